@@ -221,11 +221,7 @@ std::shared_ptr<const SlotSet> Core::slots_of(Node& node) {
     node.slots = nullptr;
     return nullptr;
   }
-  auto set = std::make_shared<SlotSet>();
-  for (uint16_t s = 0; s < kSlotCount; ++s) {
-    if (owner[s] == &node) set->insert(Slot(s));
-  }
-  node.slots = std::move(set);
+  node.slots = std::make_shared<SlotSet>(SlotSet::where([&](Slot s) { return owner[s.value] == &node; }));
   return node.slots;
 }
 

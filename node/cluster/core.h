@@ -214,6 +214,8 @@ struct Core {
   std::optional<Instant> save_later_since;
   bool save_soon = false;  // news of others: promises nothing, should survive a crash
   std::optional<Instant> saved_at;
+  bool save_claim = false;  // what is written in this step is a claim (Promises::mark_claim)
+  std::string disk_error;   // why the files cannot be written; empty: they can
   Urgency publish = Urgency::kNow;
   bool topology_changed = true;  // nodes, slots or their migration: the view needs another slot table
   bool order_changed = true;     // nodes came or went: positions in the view are others
@@ -242,11 +244,19 @@ struct Core {
     save_soon = true;
     changed(Urgency::kSoon);
   }
-  // Our role, epochs, votes or slot ownership changed.
-  void must_save() {
+  // We voted, or gave something up. If the write fails, the vote stays here and the rest goes on.
+  void save_now() {
     save_conf = true;
     changed(Urgency::kNow);
   }
+  // We took a role, an epoch or slots, or obeyed an order. Nothing goes on before it is on disk.
+  void must_save() {
+    save_claim = true;
+    save_now();
+  }
+  // Likewise of our own file: a generation or a voter list.
+  void must_save_own() { save_own = save_claim = true; }
+  bool can_save() const { return disk_error.empty(); }
 
   // --- nodes ---
   Node* find(const NodeId& id);

@@ -90,7 +90,7 @@ struct Count {
 using Effect = std::variant<SendMessage, OpenLink, CloseLink, Reply, PublishView, SetReplicaOf, PromoteSelf, FlushData,
                             DropKeysInSlots, PauseWrites, ResumeWrites, PresenceConfirmed, DeliverPublish, LogLine, Count>;
 
-// A whole file to replace atomically and durably: write a temporary, fsync it, rename, fsync the directory.
+// A whole file to replace atomically and durably.
 struct PersistFile {
   enum class Kind {
     kNodesConf,  // in Redis' format
@@ -125,16 +125,21 @@ class PersistGroup {
   std::vector<PersistFile> files_;
 };
 
-// Effects that promise what the persist group of the same step says. When the write fails they must never be carried
-// out: the node stops (the core has already gone on as if they were).
+// Effects that promise what the persist group of the same step says.
 class Promises {
  public:
   void add(Effect e) { effects_.push_back(std::move(e)); }
   bool empty() const { return effects_.empty(); }
   std::vector<Effect> redeem(const Persisted&) && { return std::move(effects_); }
+  // The step took a role, a slot, an epoch, a generation or a voter list: every later message would tell of it.
+  void mark_claim() { claim_ = true; }
+  // After a failed write: the effects that promise nothing; the next step must be DiskStatus. Nothing after a claim:
+  // then the driver takes no step until the write has succeeded.
+  std::optional<std::vector<Effect>> without_disk() const;
 
  private:
   std::vector<Effect> effects_;
+  bool claim_ = false;
 };
 
 struct Effects {

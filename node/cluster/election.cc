@@ -154,6 +154,7 @@ Millis auth_retry(const Core& c) {
 const char* reason_not_to_stand(Core& c) {
   if (c.own.electorate.unsure) return "VotesForgotten: what we did as a voter is not known";
   if (accepted_small_list(c)) return "SmallVoterList: a list of fewer than three voters is being agreed on";
+  if (!c.can_save()) return "StateNotSaved: the epoch of an election could not be written to disk";
   if (forced(c)) return nullptr;
   Node& primary = *c.self->primary;
   if (!primary.failed() || !primary.owns_slots()) return "";  // the ordinary case: nothing to report
@@ -234,7 +235,7 @@ void ask_for_votes(Core& c) {
   e.requested = true;
   e.asked = c.now;
   e.votes.clear();
-  c.must_save();
+  c.save_now();
   c.notice(fmt::format("Starting a failover election for epoch {}.", e.epoch.value));
   c.count("guccho_cluster_elections_started_total");
   // On a voter list we have a vote ourselves: given and saved like any other.
@@ -269,6 +270,7 @@ void count_votes(Core& c) {
 // Why a vote is refused; empty: it is given.
 std::string reason_to_refuse(Core& c, const Node& sender, const bus::Header& h) {
   const bool force = (h.message_flags & bus::kMessageForceAck) != 0;
+  if (!c.can_save()) return "StateNotSaved: " + c.disk_error;
   if (h.current_epoch < c.current_epoch) {
     return fmt::format("reqEpoch ({}) < curEpoch({})", h.current_epoch.value, c.current_epoch.value);
   }
@@ -298,6 +300,13 @@ std::string reason_to_refuse(Core& c, const Node& sender, const bus::Header& h) 
   return newer;
 }
 
+void report_refusal(Core& c, const Node& sender, const bus::Header& h, std::string_view why) {
+  const auto denied = std::pair(sender.id, h.current_epoch);
+  const LogLevel level = denied == c.last_denied ? LogLevel::kDebug : LogLevel::kNotice;  // it asks again and again
+  c.last_denied = denied;
+  c.log(level, fmt::format("Failover auth denied to {}: {}", sender.id.view(), why));
+}
+
 // May we vote for this candidate at all? Both must count by the same voters, or two majorities need not meet.
 bool same_electorate(Core& c, const bus::Header& h) {
   if (c.own.electorate.unsure) return false;
@@ -312,29 +321,29 @@ bool same_electorate(Core& c, const bus::Header& h) {
 }  // namespace
 
 void on_auth_request(Core& c, Node& sender, const bus::Header& h) {
-  if (!same_electorate(c, h)) return;
+  if (!same_electorate(c, h)) {
+    if (is_voter(c, *c.self)) report_refusal(c, sender, h, "it counts by other voters, or ours are not certain");
+    return;
+  }
   const auto vote = [&c, &sender] {
     bus::Message m{.header = make_header(c, bus::MessageType::kFailoverAuthAck, &sender), .body = bus::EmptyBody{}};
     m.header.current_epoch = c.last_vote_epoch;
     send_to(c, sender, std::move(m));
   };
   const bool again = c.voted_for == sender.id && c.last_vote_epoch == h.current_epoch && c.last_vote_epoch.value != 0;
-  if (again) {
+  if (again && c.can_save()) {
     vote();  // in case the first was lost
     return;
   }
   if (const std::string why = reason_to_refuse(c, sender, h); !why.empty()) {
-    const auto denied = std::pair(sender.id, h.current_epoch);
-    const LogLevel level = denied == c.last_denied ? LogLevel::kDebug : LogLevel::kNotice;  // it asks again and again
-    c.last_denied = denied;
-    c.log(level, fmt::format("Failover auth denied to {}: {}", sender.id.view(), why));
+    report_refusal(c, sender, h, why);
     return;
   }
   c.last_vote_epoch = c.current_epoch;
   c.voted_for = sender.id;
   sender.primary->voted_time = c.now;
   sender.primary->voted_replica = sender.id;
-  c.must_save();
+  c.save_now();
   c.notice(fmt::format("Failover auth granted to {} for epoch {}", sender.id.view(), c.current_epoch.value));
   c.count("guccho_cluster_votes_total");
   vote();

@@ -196,7 +196,7 @@ void adopt(Core& c, const VoterList& list, By by = By::kOthers) {
   // Votes given under one version are not counted under another.
   if (c.election.requested) cancel_election(c);
   c.voted_for = NodeId();
-  c.save_own = true;
+  c.must_save_own();
   c.save_conf = true;  // the epoch that we learnt with it
   c.changed(Urgency::kNow);
   c.notice(fmt::format(
@@ -479,7 +479,7 @@ bool found_list_again(Core& c) {
 }
 
 void electorate_tick(Core& c) {
-  if (!c.loaded) return;
+  if (!c.loaded || !c.can_save()) return;
   if (c.own.electorate.unsure) remember_if_harmless(c);
   if (c.own.electorate.unsure) return;
   if (c.own.electorate.list.version == 0) {
@@ -503,7 +503,7 @@ void electorate_tick(Core& c) {
 
 void on_voter_list(Core& c, const Node& sender, const VoterList& list) {
   const VoterList& mine = c.own.electorate.list;
-  if (list.version == 0) return;
+  if (list.version == 0 || !c.can_save()) return;
   if (mine.version == 0) {
     return may_begin_with(c, list) ? adopt(c, list) : report_list_not_taken(c, sender, list);
   }
@@ -532,7 +532,7 @@ void on_voter_list(Core& c, const Node& sender, const VoterList& list) {
 }
 
 void on_electorate_message(Core& c, Node& sender, const ElectorateBody& body) {
-  if (!sender.is_guccho || c.own.electorate.unsure) return;
+  if (!sender.is_guccho || c.own.electorate.unsure || !c.can_save()) return;
   if (body.step != Step::kPrepare && body.step != Step::kAccept) {
     on_answer(c, sender.id, body);
     return;

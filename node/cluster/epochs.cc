@@ -24,7 +24,7 @@ void observe_epochs(Core& c, Node& sender, const bus::Header& h) {
 // smaller name takes a new epoch; all see the same pair, so exactly one moves.
 void resolve_collision(Core& c, Node& sender, ConfigEpoch epoch) {
   if (!sender.is_primary() || !c.self->is_primary() || epoch != c.self->config_epoch) return;
-  if (sender.id <= c.self->id) return;
+  if (sender.id <= c.self->id || !c.can_save()) return;
   c.current_epoch = CurrentEpoch(c.current_epoch.value + 1);
   c.self->config_epoch = ConfigEpoch(c.current_epoch.value);
   c.must_save();

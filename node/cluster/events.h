@@ -172,6 +172,11 @@ struct ConfigChanged {
   Config config;
 };
 
+// A write of the two files failed, or is bound to; or the first one since then succeeded.
+struct DiskStatus {
+  std::string error;  // empty: it succeeded
+};
+
 // --- data and replication ---
 
 // Once per start, when loading ended; until then the node serves nothing and takes part in gossip only.
@@ -226,6 +231,6 @@ struct PublishToCluster {
 
 using Event = std::variant<Tick, LinkEstablished, LinkFailed, LinkLost, LinkAccepted, MessageReceived, ClientRequest,
                            ConfigChanged, DatasetLoaded, DatasetStatus, ReplicationStatus, SyncedFrom, WasAbsent,
-                           PublishToCluster>;
+                           PublishToCluster, DiskStatus>;
 
 }  // namespace guccho::cluster

@@ -96,7 +96,7 @@ void serve_what_we_have(Core& c, const std::string& why, bool loss_accepted) {
   c.shard_made_up = false;
   if (loss_accepted) c.own.loss_accepted = true;
   c.own.held = {.source = c.self->id, .generation = c.own.generation};
-  c.save_own = true;
+  c.must_save_own();
   c.changed(Urgency::kNow);
 }
 
@@ -121,7 +121,7 @@ void load_as_primary(Core& c, const DatasetLoaded& e) {
   const bool older_copy = e.outcome == Outcome::kPartial || (!known && e.outcome == Outcome::kComplete);
   c.own.generation = next_generation(c);
   c.own.loss_accepted = false;
-  c.save_own = true;
+  c.must_save_own();
   if (!lost) {
     c.own.held = {.source = c.self->id, .generation = c.own.generation};
     return;

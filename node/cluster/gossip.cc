@@ -121,7 +121,7 @@ void on_extensions(Core& c, Node& sender, const bus::Extensions& x) {
     c.banned[f.id] = c.now + ttl;
     c.remove_node(*n);
     report_lost_voters(c);
-    c.must_save();
+    c.save_now();
   }
 }
 

@@ -12,11 +12,6 @@ namespace guccho::cluster {
 
 namespace {
 
-// Changes that promise nothing (suspicions, addresses) reach the disk within this time.
-constexpr Millis kSaveLater{1000};
-// News of others are written no more often than this: each time the disk is waited for, and so is who moves slots.
-constexpr Micros kSaveNews{100'000};
-
 void first_step(Core& c) {
   c.started = c.now;
   c.started_as_primary = c.self->is_primary() && c.self->owns_slots();
@@ -30,7 +25,7 @@ void first_step(Core& c) {
     c.own.shard_id = primary != nullptr && !primary->shard_id.is_null() ? primary->shard_id : c.rng.node_id();
     c.self->shard_id = c.own.shard_id;
     c.shard_made_up = c.self->is_primary() && c.self->owns_slots();
-    c.save_own = true;
+    c.must_save_own();
   }
   for (const PersistedNode::Moving& m : c.dropped_moves) {
     c.log(LogLevel::kWarning,
@@ -63,7 +58,7 @@ void on_event(Core& c, const Tick&) {
   if (c.self->is_replica() && (!c.orphans_looked_for || c.now - *c.orphans_looked_for >= c.pace())) {
     c.orphans_looked_for = c.now;
     track_orphans(c);
-    migrate_to_orphan(c);
+    if (c.can_save()) migrate_to_orphan(c);
   }
 }
 
@@ -111,36 +106,6 @@ void publish_if_due(Core& c, bool tick) {
   c.publish = Urgency::kNone;
   // First of all: a view that takes a role or a slot away is in force before anything that follows from it.
   c.promises.insert(c.promises.begin(), PublishView{.view = c.view});
-}
-
-void save_if_due(Core& c) {
-  if (c.save_later && !c.save_later_since) c.save_later_since = c.now;
-  if (c.save_later_since && c.now - *c.save_later_since >= kSaveLater) c.save_conf = true;
-  if (c.save_soon) {
-    const Micros pause = std::max(c.pace(), kSaveNews);
-    if (!c.saved_at || c.now >= *c.saved_at + pause) {
-      c.save_conf = true;
-    } else {
-      c.wake_at(*c.saved_at + pause);
-    }
-  }
-  // We may end between the two files. A new role is not on disk before the generation that began with it; a new voter
-  // list not before the epoch that we learnt with it (electorate.cc).
-  const bool promoted = std::any_of(c.promises.begin(), c.promises.end(),
-                                    [](const Effect& e) { return std::holds_alternative<PromoteSelf>(e); });
-  const auto save_own = [&c] {
-    if (c.save_own) c.fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(c.own)});
-  };
-  if (promoted) save_own();
-  if (c.save_conf) {
-    c.fx.persist.add({.kind = PersistFile::Kind::kNodesConf, .text = nodes_conf_text(c)});
-    c.save_later = c.save_soon = false;
-    c.save_later_since.reset();
-    c.saved_at = c.now;
-  }
-  if (!promoted) save_own();
-  c.save_conf = false;
-  c.save_own = false;
 }
 
 }  // namespace

@@ -4,7 +4,7 @@
 // How to drive it: one thread calls step() for each event and carries out the effects:
 //   auto fx = member.step(now, wall, event);
 //   do all of fx.immediate;
-//   auto receipt = fx.persist.write(write_file_durably);      // failed: stop the node, nothing was promised
+//   auto receipt = fx.persist.write(write_file_durably);      // failed: see Promises::without_disk
 //   do all of std::move(fx.after_persist).redeem(*receipt), in order;
 #pragma once
 

@@ -68,7 +68,7 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
       new_primary = &claimant;
       ++lost;
       // What was on its way is on the new owner's disk, which outweighs ours.
-      if (!expected) c.must_save();
+      if (!expected) c.save_now();
     }
     c.assign(s, claimant);
     c.learned();
@@ -152,7 +152,7 @@ void follow(Core& c, Node& primary, const std::string& reason) {
   }
   cancel_election(c);
   end_manual_failover(c);
-  c.must_save();
+  c.save_now();
   c.emit(SetReplicaOf{.primary = primary.id, .reason = reason});
   // The new primary must know at once who holds its data, should it be restarted without it.
   broadcast_pong(c);
@@ -252,7 +252,7 @@ void release_unclaimed(Core& c) {
                                         "one with CLUSTER ADDSLOTS or redis-cli --cluster fix.",
                                         released.str()));
   released.for_each([&c](Slot s) { c.unassign(s); });
-  c.must_save();
+  c.save_now();
 }
 
 }  // namespace guccho::cluster

@@ -305,6 +305,9 @@ Answer handle(Core& c, const request::AcceptLoss&) {
 
 void on_event(Core& c, const ClientRequest& e) {
   const bool number = std::holds_alternative<request::CountFailureReports>(e.request);
+  if (!c.can_save() && needs_disk(c, e.request)) {
+    return c.emit(Reply{.request = e.id, .result = fail("ERR StateNotSaved: nothing was changed: " + c.disk_error)});
+  }
   Answer answer = std::visit([&c](const auto& r) { return handle(c, r); }, e.request);
   const bool changes_owner = std::holds_alternative<request::ClaimReceived>(e.request) ||
                              std::holds_alternative<request::GiveSlots>(e.request);

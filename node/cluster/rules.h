@@ -164,6 +164,13 @@ void update_state(Core& c);
 // requests.cc: what clients ask for.
 void on_event(Core& c, const ClientRequest& e);
 
+// --- saving.cc ---
+void on_event(Core& c, const DiskStatus& e);
+// At the end of a step: fills its persist group.
+void save_if_due(Core& c);
+// Whether the request is refused while nothing can be saved.
+bool needs_disk(const Core& c, const Request& r);
+
 // whole_slots.cc: likewise, for slots that move as a whole.
 Result<std::string> handle(Core& c, const request::LeaveSlots& r);
 Result<std::string> handle(Core& c, const request::ReceiveSlots& r);

@@ -71,13 +71,13 @@ struct SlotTable {
 enum class DownReason : uint8_t {
   kNone,
   kLoading,           // DatasetLoaded has not come yet
-  kAwaitingTakeover,  // we lost the data that a replica may still hold (rule 2)
+  kAwaitingTakeover,  // we lost the data that a replica may still hold
   kRejoining,         // back from a partition or just started: waiting before writes are served
   kMinority,          // no majority of the slot-owning primaries can be reached
   kUncovered          // a slot has no owner or its owner failed, and full coverage is required
 };
 
-// How failures are voted on (rule 5).
+// How failures are voted on.
 struct ElectorateView {
   bool primaries = true;  // slot-owning primaries vote, as in Redis; otherwise `voters` do
   bus::VoterList voters;

@@ -149,6 +149,7 @@ struct ClusterPart {
   uint64_t votes = 0;       // that this node gave
   uint64_t suspicions = 0;  // that this node began to have
   uint64_t absences = 0;    // of this node: it stood still
+  bool state_not_saved = false;
   uint64_t electorate_size = 0;
   uint64_t data_generation = 0;
   std::string node_id;

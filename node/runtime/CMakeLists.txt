@@ -5,7 +5,7 @@ guccho_library(guccho_runtime
           listener.cc load.cc machine.cc measure.cc migration.cc migration_run.cc move_record.cc net.cc node.cc open_slot.cc peer_client.cc poller.cc ports.cc
           prefetch.cc primary_link.cc psync_reply.cc publish.cc pubsub.cc replica_feed.cc replication.cc
           replication_log.cc reply_order.cc resolver.cc router.cc router_blocking.cc router_reply.cc router_upstream.cc
-          script.cc script_busy.cc shutdown.cc single_job.cc slot_move.cc slot_moves.cc slot_purge.cc spool.cc stream.cc
+          script.cc script_busy.cc shutdown.cc single_job.cc slot_move.cc slot_moves.cc slot_purge.cc spool.cc state_file.cc stream.cc
           stream_applier.cc sync_pieces.cc tls.cc
           tracking.cc transaction.cc transfer.cc users.cc watch_table.cc worker.cc
   DEPS guccho_base guccho_bus guccho_cluster guccho_commands guccho_config guccho_metrics guccho_rdb guccho_resp

@@ -24,6 +24,15 @@ constexpr Millis kFailoverPeriod(2);
 // A peer that does not take this much is cut off: gossip is periodic, so nothing is lost by starting over.
 constexpr size_t kMaxLinkBacklog = size_t{16} << 20;
 
+// The slot of a SETSLOT. Tools send thousands of them, one after the other.
+std::optional<Slot> only_slot_of(const cluster::Request& request) {
+  const auto slot_of = [](const auto& r) -> std::optional<Slot> {
+    if constexpr (requires { r.slot; }) return r.slot;
+    return std::nullopt;
+  };
+  return std::visit(slot_of, request);
+}
+
 }  // namespace
 
 // One bus connection, either direction.
@@ -173,7 +182,10 @@ class Control::Acceptor final : public EventHandler {
 };
 
 Control::Control(Node& node, const cluster::PersistedState& persisted)
-    : node_(node), member_(cluster_config_of(*node.config(), node.bus_port()), persisted, Rng(random_seed())) {
+    : node_(node),
+      member_(cluster_config_of(*node.config(), node.bus_port()), persisted, Rng(random_seed())),
+      nodes_conf_(node.data_dir().file(node.config()->cluster_config_file)),
+      own_file_(node.data_dir().file(own_file(node.config()->cluster_config_file))) {
   poller_.add(wakeup_.fd(), EPOLLIN, wakeup_);
 }
 
@@ -192,7 +204,8 @@ Status Control::listen() {
 Status Control::begin() {
   last_tick_ = monotonic_now();
   step(cluster::Tick{});
-  return {};
+  check_disk();
+  return claim_saved_;
 }
 
 void Control::start() {
@@ -214,6 +227,7 @@ void Control::run() {
     Instant due = last_tick_ + (now < watch_until_ ? kFailoverPeriod : kTickPeriod);
     if (wake_at_) due = std::min(due, *wake_at_);
     const auto wait = std::clamp(std::chrono::ceil<Millis>(due - now), Millis(0), kTickPeriod);
+    node_.notice_absence();  // the last turn may have waited for the disk
     node_.control_sleeps_until(now + wait);
     poller_.wait_then(wait, [this] {
       node_.notice_absence();
@@ -271,8 +285,13 @@ void Control::take_posted() {
   for (const cluster::Event& e : events) step(e);
   for (Request& r : requests) {
     if (refuse_role(r)) continue;
+    check_disk();
     // Answers may depend on whether slots are empty.
-    reported_non_empty_ = node_.non_empty_slots();
+    if (const std::optional<Slot> slot = only_slot_of(r.request)) {
+      node_.keys_in_slot(*slot) > 0 ? reported_non_empty_.insert(*slot) : reported_non_empty_.erase(*slot);
+    } else {
+      reported_non_empty_ = node_.non_empty_slots();
+    }
     step(cluster::DatasetStatus{reported_non_empty_});
     if (std::holds_alternative<cluster::request::Failover>(r.request)) {
       watch_until_ = monotonic_now() + member_.config().manual_failover_timeout;
@@ -312,7 +331,7 @@ void Control::step(cluster::Event event) {
 
 void Control::run_due() {
   stepping_ = true;
-  while (!due_.empty()) {
+  while (!due_.empty() && claim_saved_) {
     const cluster::Event next = std::move(due_.front());
     due_.pop_front();
     carry_out(member_.step(monotonic_now(), wall_now(), next));
@@ -323,21 +342,44 @@ void Control::run_due() {
 void Control::carry_out(cluster::Effects effects) {
   if (effects.wake_at && (!wake_at_ || *effects.wake_at < *wake_at_)) wake_at_ = effects.wake_at;
   carry_out(effects.immediate);
-  const auto config = node_.config();
-  Result<cluster::Persisted> receipt = effects.persist.write([&](const cluster::PersistFile& file) {
-    const bool own = file.kind == cluster::PersistFile::Kind::kOwn;
-    const std::string& name = config->cluster_config_file;
-    return node_.data_dir().replace(own ? own_file(name) : name, file.text);
-  });
-  // Nothing of what the write was to cover may become visible.
-  if (!receipt) return stop_node(receipt.error().text);
+  Result<cluster::Persisted> receipt = save(effects.persist);
+  if (!receipt) {
+    disk_failed_.store(true);
+    if (const auto harmless = effects.after_persist.without_disk()) {
+      due_.emplace_front(cluster::DiskStatus{receipt.error().text});
+      return carry_out(*harmless);
+    }
+    log::warning("StateNotSaved: {}. This node is silent until what it has just claimed is on disk.",
+                 receipt.error().text);
+  }
+  // To the others and to our clients this is a disk that takes long.
+  while (!receipt) {
+    const bool starting = node_.view() == nullptr;
+    if (starting || stopping_.load()) {
+      claim_saved_ = fail(receipt.error().text);
+      return;
+    }
+    std::this_thread::sleep_for(kTickPeriod);
+    receipt = save(effects.persist);
+  }
+  if (!effects.persist.empty() && disk_failed_.exchange(false)) due_.emplace_front(cluster::DiskStatus{});
   carry_out(std::move(effects.after_persist).redeem(*receipt));
 }
 
-void Control::stop_node(const std::string& why) {
-  log::warning("Fatal: the cluster state cannot be saved: {}. Stopping, since nothing may be promised without it.",
-               why);
-  _exit(1);
+Result<cluster::Persisted> Control::save(const cluster::PersistGroup& files) {
+  return files.write([this](const cluster::PersistFile& file) {
+    return (file.kind == cluster::PersistFile::Kind::kOwn ? own_file_ : nodes_conf_).replace(file.text);
+  });
+}
+
+// The core cannot take a request back, but it can refuse one.
+void Control::check_disk() {
+  if (disk_failed_.load()) return;
+  Status writable = nodes_conf_.check();
+  if (writable) writable = own_file_.check();
+  if (writable) return;
+  disk_failed_.store(true);
+  step(cluster::DiskStatus{writable.error().text});
 }
 
 // One overload for each effect.

@@ -25,6 +25,7 @@
 #include "node/resp/buffer.h"
 #include "node/runtime/poller.h"
 #include "node/runtime/resolver.h"
+#include "node/runtime/state_file.h"
 #include "node/runtime/stream.h"
 
 namespace guccho::runtime {
@@ -55,6 +56,8 @@ class Control {
 
   // Messages refused by the decoder, by bus::Reject. Any thread.
   uint64_t rejected(bus::Reject reason) const { return rejected_[static_cast<size_t>(reason)].value(); }
+  // The last attempt to write the cluster state failed.
+  bool disk_failed() const { return disk_failed_.load(); }
   uint64_t link_count() const { return link_count_.value(); }
   uint64_t counter(const std::string& name) const;
   // The bus connections as of the last tick.
@@ -97,10 +100,16 @@ class Control {
   void report_node_state();
   void publish_links();
   void lose(cluster::LinkId id, cluster::Event event);
-  void stop_node(const std::string& why);
+  Result<cluster::Persisted> save(const cluster::PersistGroup& files);
+  void check_disk();
 
   Node& node_;
   cluster::Member member_;
+  StateFile nodes_conf_;
+  StateFile own_file_;
+  std::atomic<bool> disk_failed_{false};
+  // An error: a claim was not saved when the node started or stopped, so the core takes no more steps.
+  Status claim_saved_;
   Poller poller_;
   Wakeup wakeup_;
   std::thread thread_;

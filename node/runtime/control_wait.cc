@@ -80,8 +80,12 @@ void Control::publish(std::shared_ptr<const cluster::View> view) {
   const auto late = [this, takes_away = change.takes_away] {
     if (takes_away) node_.set_loss_pending(true);
   };
-  const auto pending = std::make_shared<PendingView>(std::move(view));
-  in_section([this, pending] { node_.change_view(pending->exchange(nullptr)).apply(); }, settled, late);
+  const auto pending = std::make_shared<PendingView>(view);
+  const auto apply = [this, pending, view, change] {
+    const auto newest = pending->exchange(nullptr);
+    newest == view ? change.apply() : node_.change_view(newest).apply();
+  };
+  in_section(apply, settled, late);
   if (awaited_) awaited_->view = pending;
 }
 

@@ -210,6 +210,7 @@ metrics::Snapshot Node::measure() const {
            .user_main_thread = micros(thread.ru_utime)};
 
   measure_cluster(*view_.load(), s.cluster);
+  s.cluster.state_not_saved = control_->disk_failed();
   s.cluster.failovers = failovers_.load();
   s.cluster.elections_started = control_->counter("guccho_cluster_elections_started_total");
   s.cluster.elections_won = control_->counter("guccho_cluster_elections_won_total");

@@ -21,13 +21,14 @@
 namespace guccho::runtime {
 namespace {
 
-std::shared_ptr<const RouteTable> make_routes(std::shared_ptr<const cluster::View> view) {
+std::shared_ptr<const RouteTable> make_routes(std::shared_ptr<const cluster::View> view, const RouteTable* old) {
   auto routes = std::make_shared<RouteTable>();
   routes->is_primary = view->self().is_primary();
+  const auto& owner = view->slots->owner;
+  const bool same_owners = old != nullptr && old->view->slots->owner == owner;
+  routes->owned = same_owners ? old->owned : SlotSet::where([&](Slot s) { return owner[s.value] == 0; });
   if (routes->is_primary && view->cluster_ok) {
-    for (uint16_t s = 0; s < kSlotCount; ++s) {
-      if (view->slots->owner[s] == 0) routes->served.insert(Slot(s));
-    }
+    routes->served = routes->owned;
     for (const auto& moving : view->slots->migrating) routes->served.erase(moving.slot);
     for (const auto& moving : view->slots->importing) routes->served.erase(moving.slot);
   }
@@ -36,13 +37,12 @@ std::shared_ptr<const RouteTable> make_routes(std::shared_ptr<const cluster::Vie
 }
 
 // What was ours to serve and is not. A slot that begins to move is still ours.
-bool takes_away(const cluster::View& before, const cluster::View& after) {
-  if (!before.self().is_primary()) return false;
-  if (!after.self().is_primary() || (before.cluster_ok && !after.cluster_ok)) return true;
-  for (uint16_t s = 0; s < kSlotCount; ++s) {
-    if (before.owns(Slot(s)) && !after.owns(Slot(s))) return true;
-  }
-  return false;
+bool takes_away(const RouteTable& before, const RouteTable& after) {
+  if (!before.is_primary) return false;
+  if (!after.is_primary || (before.view->cluster_ok && !after.view->cluster_ok)) return true;
+  SlotSet lost = before.owned;
+  lost -= after.owned;
+  return !lost.empty();
 }
 
 }  // namespace
@@ -241,8 +241,8 @@ std::pair<std::shared_ptr<const RouteTable>, uint64_t> Node::routes() const {
 }
 
 Node::ViewChange Node::change_view(std::shared_ptr<const cluster::View> view) {
-  std::shared_ptr<const RouteTable> fresh = make_routes(view);
   const std::shared_ptr<const RouteTable> old = routes().first;
+  std::shared_ptr<const RouteTable> fresh = make_routes(view, old.get());
   const auto swap = [this, view, fresh] {
     log::set_role(fresh->is_primary ? 'M' : 'S');
     {
@@ -273,7 +273,7 @@ Node::ViewChange Node::change_view(std::shared_ptr<const cluster::View> view) {
                 for (auto& w : workers_) w->refresh_routes();
               },
           .exclusively = true,
-          .takes_away = takes_away(*old->view, *view)};
+          .takes_away = takes_away(*old, *fresh)};
 }
 
 void Node::run_exclusively(const std::function<void()>& work) {

@@ -45,6 +45,7 @@ class SlotMoves;
 // What workers need of the view for each command. Immutable; replaced as a whole.
 struct RouteTable {
   std::shared_ptr<const cluster::View> view;
+  SlotSet owned;
   SlotSet served;  // served without a further look: ours, not moving, the cluster is up
   bool is_primary = true;
 };

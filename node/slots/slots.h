@@ -62,6 +62,18 @@ class SlotSet {
       }
     }
   }
+  // The slots for which test(Slot) is true.
+  template <class Test>
+  static SlotSet where(Test&& test) {
+    SlotSet set;
+    for (size_t w = 0; w < set.words_.size(); ++w) {
+      uint64_t bits = 0;
+      for (size_t i = 64; i-- > 0;) bits = bits << 1 | uint64_t{test(Slot(static_cast<uint16_t>(w * 64 + i)))};
+      set.words_[w] = bits;
+    }
+    return set;
+  }
+
   // Bit s%8 of byte s/8, as on the cluster bus.
   static SlotSet from_bytes(std::span<const uint8_t, kBytes> bytes);
   void to_bytes(std::span<uint8_t, kBytes> bytes) const;

@@ -11,6 +11,7 @@ namespace guccho::sim {
 struct Disk {
   std::string nodes_conf;  // empty: never written
   std::string own;
+  bool broken = false;  // every write fails
 
   void write(const cluster::PersistFile& file) {
     (file.kind == cluster::PersistFile::Kind::kNodesConf ? nodes_conf : own) = file.text;

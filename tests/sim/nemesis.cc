@@ -11,6 +11,7 @@ using Loaded = Process::Loaded;
 bool Nemesis::rage(Micros duration) {
   const Instant end = world_.now() + duration;
   while (world_.now() < end) {
+    if (rng_.below(8) == 0) break_disk();  // beside another fault, or nothing would be written
     one_fault();
     if (!world_.run_for(between(Millis(100), Millis(6'000)))) return false;
   }
@@ -50,6 +51,7 @@ void Nemesis::calm_down() {
   world_.network.heal();
   world_.transport.heal();
   for (int i = 0; i < world_.size(); ++i) {
+    world_.process(i).break_disk(false);
     world_.process(i).thaw();
     world_.process(i).stop_at_next_write(false);
     start(i, any_outcome());
@@ -140,6 +142,16 @@ void Nemesis::crash_in_write() {
   // Several at once: a failover, during which votes are written, makes it interesting.
   for (uint64_t i = 0; i <= rng_.below(3); ++i) world_.process(any_node()).stop_at_next_write();
   if (rng_.below(2) == 0) crash(false);
+}
+
+void Nemesis::break_disk() {
+  const int node = any_node();
+  world_.trace_event("broken disk", node);
+  world_.process(node).break_disk(true);
+  world_.after(between(Millis(500), Millis(12'000)), [this, node] {
+    world_.process(node).break_disk(false);
+    world_.process(node).thaw();
+  });
 }
 
 void Nemesis::freeze() {

@@ -28,6 +28,7 @@ class Nemesis {
   void restart_empty_at_once();
   void crash_everybody();
   void crash_in_write();
+  void break_disk();
   void freeze();
   void partition();
   void cut_one_way();

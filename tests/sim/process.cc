@@ -191,6 +191,8 @@ void Process::finish_write() {
     });
     return;
   }
+  if (disk_.broken) return fail_write();
+  if (std::exchange(disk_failed_, false)) inbox_.push_front(cluster::DiskStatus{});
   cluster::Effects fx = std::exchange(pending_, {});
   const uint32_t incarnation = incarnation_;
   const auto receipt = fx.persist.write([this](const cluster::PersistFile& file) {
@@ -201,6 +203,27 @@ void Process::finish_write() {
   writing_ = false;
   apply(fx.immediate);
   if (incarnation == incarnation_) apply(std::move(fx.after_persist).redeem(*receipt));
+  if (incarnation != incarnation_) return;
+  handling_ = false;
+  drain();
+}
+
+// As node/runtime/control.cc. A process that waits for its disk is a frozen one to everybody else.
+void Process::fail_write() {
+  const uint32_t incarnation = incarnation_;
+  disk_.write_some(pending_.persist, world_.rng.below(pending_.persist.files().size()));
+  const auto harmless = pending_.after_persist.without_disk();
+  if (!harmless) {
+    freeze();
+    return finish_write();
+  }
+  const cluster::Effects fx = std::exchange(pending_, {});
+  disk_failed_ = true;
+  inbox_.push_front(cluster::DiskStatus{"broken"});
+  handling_ = true;
+  writing_ = false;
+  apply(fx.immediate);
+  if (incarnation == incarnation_) apply(*harmless);
   if (incarnation != incarnation_) return;
   handling_ = false;
   drain();

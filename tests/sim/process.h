@@ -53,6 +53,8 @@ class Process {
   void thaw();
   // Ends in the middle of its next write to disk, at a point that the seed chooses.
   void stop_at_next_write(bool on = true) { stop_at_write_ = on; }
+  // Writes fail, each after a part of its files that the seed chooses.
+  void break_disk(bool broken) { disk_.broken = broken; }
   // While it is down: our own file beside nodes.conf is removed.
   void lose_own_file() { disk_.own.clear(); }
   void jump_wall_clock(Millis by) { clock_.jump_wall(by); }
@@ -75,6 +77,7 @@ class Process {
   void carry_out(cluster::Effects fx);
   void begin_write(cluster::Effects fx);
   void finish_write();
+  void fail_write();
   void apply(const std::vector<cluster::Effect>& effects);
   void apply_one(const cluster::Effect& effect);
   void drain();
@@ -103,6 +106,7 @@ class Process {
   bool stop_at_write_ = false;
   bool handling_ = false;
   bool writing_ = false;
+  bool disk_failed_ = false;  // as the core was told
   cluster::Effects pending_;  // of the step whose write is under way
   std::deque<cluster::Event> inbox_;
   Instant next_tick_ = Instant::max();

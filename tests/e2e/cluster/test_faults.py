@@ -1,5 +1,6 @@
 """Machines and operators fail while clients write and read."""
 
+import os
 import signal
 import time
 from collections.abc import Callable
@@ -15,7 +16,7 @@ GAP = 2.0  # seconds in which writes may stand still
 LEASE = DEPLOYMENT = "guccho-operator"
 LEADS_SECONDS = 20  # until another operator leads
 RETURN_SECONDS = 60  # until an operator that was away has mended everything
-AWAY_SECONDS = 10
+AWAY_SECONDS = int(os.environ.get("GUCCHO_TEST_AWAY_SECONDS", "10"))  # 120 by hand
 THAWED_SECONDS = 5  # several rounds of an operator
 
 
