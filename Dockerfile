@@ -10,7 +10,7 @@ RUN ./dev deps build \
  && strip build/release/bin/guccho-node build/release/bin/guccho-operator build/release/bin/guccho
 
 FROM ${BASE}
-ARG PACKAGES="libgrpc++1.51 libprotobuf32 libprometheus-cpp-core1.0 libprometheus-cpp-pull1.0 libcivetweb1 libcpprest2.10 \
+ARG PACKAGES="libgrpc++1.51 libprotobuf32 libprometheus-cpp-core1.0 libcpprest2.10 \
       libfmt9 libspdlog1.10 libyaml-cpp0.7 libre2-9 liblzf1 libssl3 liblua5.1-0 lua-cjson lua-bitop"
 RUN apt-get update -q \
  && apt-get install -y -q --no-install-recommends ${PACKAGES} \

@@ -1,6 +1,5 @@
 // guccho-node: reads the configuration, wires the parts, waits for the end.
 #include <signal.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -74,16 +73,12 @@ void handle_signals() {
   signal(SIGHUP, SIG_IGN);
 }
 
-// Room for the clients that maxclients promises, as redis-server makes it.
-void raise_descriptor_limit(uint32_t maxclients) {
-  rlimit limit{};
-  const rlim_t wanted = rlim_t{maxclients} + 128;
-  if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= wanted) return;
-  limit.rlim_cur = std::min(wanted, limit.rlim_max);
-  if (setrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur < wanted) {
-    guccho::log::warning("Only {} file descriptors are allowed, maxclients {} needs {}", limit.rlim_cur, maxclients,
-                         wanted);
-  }
+void fit_maxclients(uint32_t& maxclients) {
+  const uint32_t room = guccho::runtime::make_room_for_clients(maxclients);
+  if (room == maxclients) return;
+  guccho::log::warning("maxclients is lowered from {} to {}: raise the limit of open files (ulimit -n, LimitNOFILE)",
+                       maxclients, room);
+  maxclients = room;
 }
 
 }  // namespace
@@ -128,7 +123,7 @@ int main(int argc, char** argv) {
     return refuse("logfile: cannot write '" + options.config.logfile + "' (make its directory, or name another file)");
   }
   for (const std::string& w : loaded->warnings) log::warning("{}", w);
-  raise_descriptor_limit(options.config.maxclients);
+  fit_maxclients(options.config.maxclients);
   const std::string pid_file = options.config.pidfile;
 
   try {

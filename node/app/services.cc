@@ -131,13 +131,13 @@ class RunningServices final : public Services {
     if (Status s = open_admin(*config); !s) return s;
     if (config->metrics_port != 0) {
       auto endpoint =
-          metrics::PrometheusEndpoint::start(config->bind, config->metrics_port, [&node] { return measure(node); });
+          metrics::serve_metrics(config->bind, config->metrics_port, [&node] { return measure(node); });
       if (!endpoint) return fail("metrics-port: " + endpoint.error().text);
       prometheus_ = std::move(*endpoint);
     }
     if (config->health_port != 0) {
       auto endpoint =
-          metrics::HealthEndpoint::start(config->bind, config->health_port, [&node] { return health_of(node); });
+          metrics::serve_health(config->bind, config->health_port, [&node] { return health_of(node); });
       if (!endpoint) return fail("health-port: " + endpoint.error().text);
       health_ = std::move(*endpoint);
     }
@@ -185,8 +185,8 @@ class RunningServices final : public Services {
 
   AdminBridge bridge_;
   std::unique_ptr<admin::AdminServer> admin_;
-  std::unique_ptr<metrics::PrometheusEndpoint> prometheus_;
-  std::unique_ptr<metrics::HealthEndpoint> health_;
+  std::unique_ptr<metrics::HttpPages> prometheus_;
+  std::unique_ptr<metrics::HttpPages> health_;
 };
 
 }  // namespace

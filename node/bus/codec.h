@@ -42,10 +42,12 @@ std::string encode(const Message& message);
 // Cuts a byte stream into messages.
 class Framer {
  public:
-  // Redis sends published messages whole; 64 MiB is far above what a cluster bus should carry.
+  // Far above any heartbeat, with which every link begins.
   static constexpr size_t kDefaultLimit = size_t{64} << 20;
   explicit Framer(size_t limit = kDefaultLimit) : limit_(limit) {}
 
+  // Published messages travel whole, and may be as long as the length field can say.
+  void lift_limit() { limit_ = UINT32_MAX; }
   void append(std::string_view bytes) { buffer_.append(bytes); }
   // The next complete message's bytes, empty when more input is needed. A reason means that the stream is lost: close
   // the link. The view is good until the next call of append() or next().

@@ -64,7 +64,7 @@ std::string get_ip(const char (&field)[wire::kIpLength]) {
   const size_t length = strnlen(field, sizeof(field));
   if (length == sizeof(field)) refuse(Reject::kBadAddress);
   const std::string_view text(field, length);
-  const auto ok = [](char c) { return is_alnum(c) || c == '.' || c == ':' || c == '-' || c == '%'; };
+  const auto ok = [](char c) { return is_alnum(c) || c == '.' || c == ':' || c == '-' || c == '_' || c == '%'; };
   if (!std::all_of(text.begin(), text.end(), ok)) refuse(Reject::kBadAddress);
   return std::string(text);
 }

@@ -10,6 +10,8 @@ std::expected<std::string_view, Reject> Framer::next() {
   // What was handed out before is dropped when it is at least half of the buffer: amortised O(1) a byte.
   if (begin_ > 0 && begin_ * 2 >= buffer_.size()) {
     buffer_.erase(0, begin_);
+    constexpr size_t kLargeMessage = size_t{1} << 20;
+    if (begin_ > kLargeMessage) buffer_.shrink_to_fit();
     begin_ = 0;
   }
   const std::string_view rest = std::string_view(buffer_).substr(begin_);

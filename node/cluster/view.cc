@@ -149,7 +149,7 @@ std::string print_node(const View& view, NodeIndex node, bool tls) {
   return print_line(view, node, tls, view.slots_of(node));
 }
 
-std::vector<std::pair<std::string, std::string>> print_info(const View& view) {
+std::vector<std::pair<std::string, std::string>> print_info(const View& view, uint64_t links_over_limit) {
   const uint16_t assigned = view.slots->assigned;
   std::vector<std::pair<std::string, std::string>> out{
       {"cluster_state", view.cluster_ok ? "ok" : "fail"},
@@ -174,7 +174,7 @@ std::vector<std::pair<std::string, std::string>> print_info(const View& view) {
   };
   messages(view.stats.sent, "sent");
   messages(view.stats.received, "received");
-  out.emplace_back("total_cluster_links_buffer_limit_exceeded", "0");
+  out.emplace_back("total_cluster_links_buffer_limit_exceeded", std::to_string(links_over_limit));
   return out;
 }
 

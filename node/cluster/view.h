@@ -133,6 +133,6 @@ std::string print_node(const View& view, NodeIndex node, bool tls);
 // Lines for all nodes at once in O(nodes + slots); [i] belongs to view.nodes[i].
 std::vector<std::string> print_node_lines(const View& view, bool tls);
 // CLUSTER INFO: name and value pairs in Redis' order ("cluster_state", "ok") ...
-std::vector<std::pair<std::string, std::string>> print_info(const View& view);
+std::vector<std::pair<std::string, std::string>> print_info(const View& view, uint64_t links_over_limit = 0);
 
 }  // namespace guccho::cluster

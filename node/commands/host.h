@@ -143,6 +143,8 @@ class Host {
   // Hands a request to the member core; its reply completes `reply_to`.
   virtual void cluster_request(cluster::Request request, Deferred reply_to) = 0;
   virtual std::vector<ClusterLink> cluster_links() const = 0;
+  // How many were closed for cluster-link-sendbuf-limit.
+  virtual uint64_t cluster_links_over_limit() const { return 0; }
 
   // Completes a deferred reply with RESP bytes. Any thread.
   virtual void complete(Deferred reply_to, std::string resp_bytes) = 0;

@@ -243,8 +243,8 @@ constexpr Directive kDirectives[] = {
                                                          "shard channels work while the cluster is down"),
     yes_no<&Config::cluster_slot_stats_enabled>("cluster-slot-stats-enabled", kPlain,
                                                 "count CPU time and traffic by slot for CLUSTER SLOT-STATS"),
-    memory<&Config::cluster_link_sendbuf_limit>("cluster-link-sendbuf-limit", kIneffective, 0, kAny,
-                                                "bus connections have no limit of unsent bytes"),
+    memory<&Config::cluster_link_sendbuf_limit>("cluster-link-sendbuf-limit", kPlain, 0, kAny,
+                                                "unsent bytes at which a bus connection is closed; 0: no limit"),
 
     // Replication.
     text<&Config::masteruser>("masteruser", kSensitive, "user name that a replica shows to its primary"),

@@ -3,12 +3,11 @@ guccho_library(guccho_metrics
           snapshot.cc stats_table.cc worker_stats.cc
   DEPS guccho_base)
 
-# The HTTP endpoints: /metrics through prometheus-cpp, the probes through the civetweb that it brings.
+# The HTTP endpoints: prometheus-cpp prints /metrics, Boost.Beast serves it and the probes.
 if(GUCCHO_WITH_GRPC)
   find_package(prometheus-cpp CONFIG REQUIRED)
-  find_library(CIVETWEB civetweb REQUIRED)
-  find_library(CIVETWEB_CPP civetweb-cpp REQUIRED)
+  find_package(Boost REQUIRED)
   guccho_library(guccho_prometheus
-    SOURCES health.cc http_address.cc prometheus.cc
-    DEPS guccho_metrics prometheus-cpp::core prometheus-cpp::pull ${CIVETWEB_CPP} ${CIVETWEB})
+    SOURCES health.cc http_pages.cc prometheus.cc
+    DEPS guccho_metrics prometheus-cpp::core Boost::headers)
 endif()

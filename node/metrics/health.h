@@ -11,6 +11,7 @@
 
 #include "node/base/result.h"
 #include "node/base/time.h"
+#include "node/metrics/http_pages.h"
 
 namespace guccho::metrics {
 
@@ -38,14 +39,8 @@ struct HealthAnswer {
 };
 HealthAnswer answer(Probe probe, const HealthFacts& facts);
 
-class HealthEndpoint {
- public:
-  // Stops; waits for a running request, and up to 2 s for the library's own loop: a process that ends leaves it out.
-  virtual ~HealthEndpoint() = default;
-
-  // `bind` as the directive. `facts` is called from the endpoint's threads, possibly two at once.
-  static Result<std::unique_ptr<HealthEndpoint>> start(std::span<const std::string> bind, uint16_t port,
-                                                       std::function<HealthFacts()> facts);
-};
+// `bind` as the directive. `facts` is called from the endpoint's thread.
+Result<std::unique_ptr<HttpPages>> serve_health(std::span<const std::string> bind, uint16_t port,
+                                                const std::function<HealthFacts()>& facts);
 
 }  // namespace guccho::metrics

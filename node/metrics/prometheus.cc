@@ -1,11 +1,13 @@
 // Gives the registry to prometheus-cpp: one metric family for each row.
 #include "node/metrics/prometheus.h"
 
-#include <prometheus/collectable.h>
-#include <prometheus/exposer.h>
+#include <prometheus/counter.h>
+#include <prometheus/registry.h>
+#include <prometheus/summary.h>
 #include <prometheus/text_serializer.h>
 
-#include "node/metrics/http_address.h"
+#include <chrono>
+
 #include "node/metrics/registry.h"
 
 namespace guccho::metrics {
@@ -81,40 +83,39 @@ std::vector<prometheus::MetricFamily> families(const Snapshot& snapshot) {
   return out;
 }
 
-class Source : public prometheus::Collectable {
+// Adds the figures about the scrapes themselves, under the names that prometheus-cpp's own server gives them.
+class Scrapes {
  public:
-  explicit Source(std::function<Snapshot()> take) : take_(std::move(take)) {}
-  std::vector<prometheus::MetricFamily> Collect() const override { return families(take_()); }
-
- private:
-  std::function<Snapshot()> take_;
-};
-
-class Endpoint : public PrometheusEndpoint {
- public:
-  explicit Endpoint(std::function<Snapshot()> take) : source_(std::make_shared<Source>(std::move(take))) {}
-
-  void listen(const std::string& addresses) {
-    // One thread serves; a client that sends nothing for two seconds is dropped so that it cannot keep that thread.
-    exposer_ = std::make_unique<prometheus::Exposer>(
-        std::vector<std::string>{"listening_ports", addresses, "num_threads", "1", "request_timeout_ms", "2000"});
-    exposer_->RegisterCollectable(source_);
+  Page page(const std::function<Snapshot()>& take) {
+    const auto begin = std::chrono::steady_clock::now();
+    std::string text = prometheus::TextSerializer().Serialize(registry_.Collect()) + exposition(take());
+    count_.Increment();
+    bytes_.Increment(static_cast<double>(text.size()));
+    micros_.Observe(std::chrono::duration<double, std::micro>(std::chrono::steady_clock::now() - begin).count());
+    return {.text = std::move(text), .type = "text/plain; version=0.0.4; charset=utf-8"};
   }
 
  private:
-  std::shared_ptr<Source> source_;
-  std::unique_ptr<prometheus::Exposer> exposer_;  // ends before the source
+  prometheus::Counter& counter(const std::string& name, const std::string& help) {
+    return prometheus::BuildCounter().Name(name).Help(help).Register(registry_).Add({});
+  }
+
+  prometheus::Registry registry_;
+  prometheus::Counter& count_ = counter("exposer_scrapes_total", "Scrapes of this page");
+  prometheus::Counter& bytes_ = counter("exposer_transferred_bytes_total", "Bytes of all scrapes");
+  prometheus::Summary& micros_ = prometheus::BuildSummary()
+                                     .Name("exposer_request_latencies")
+                                     .Help("Microseconds that making this page took")
+                                     .Register(registry_)
+                                     .Add({}, prometheus::Summary::Quantiles{{0.5, 0.05}, {0.9, 0.01}, {0.99, 0.001}});
 };
 
 }  // namespace
 
-Result<std::unique_ptr<PrometheusEndpoint>> PrometheusEndpoint::start(std::span<const std::string> bind, uint16_t port,
-                                                                      std::function<Snapshot()> take) {
-  auto endpoint = std::make_unique<Endpoint>(std::move(take));
-  const Status listening =
-      listen_on(bind, port, "metrics-port", [&](const std::string& addresses) { endpoint->listen(addresses); });
-  if (!listening) return fail(listening.error().text);
-  return endpoint;
+Result<std::unique_ptr<HttpPages>> serve_metrics(std::span<const std::string> bind, uint16_t port,
+                                                 const std::function<Snapshot()>& take) {
+  const auto page = [take, scrapes = std::make_shared<Scrapes>()] { return scrapes->page(take); };
+  return HttpPages::serve(bind, port, "metrics-port", {{"/metrics", page}});
 }
 
 std::string exposition(const Snapshot& snapshot) {

@@ -1,4 +1,4 @@
-// The Prometheus endpoint: GET /metrics on a port of its own, served by threads of its own. A scrape takes one snapshot
+// The Prometheus endpoint: GET /metrics on a port of its own, served by a thread of its own. A scrape takes one snapshot
 // and prints the registry; it never touches a worker's hot path.
 #pragma once
 
@@ -9,19 +9,14 @@
 #include <string>
 
 #include "node/base/result.h"
+#include "node/metrics/http_pages.h"
 #include "node/metrics/snapshot.h"
 
 namespace guccho::metrics {
 
-class PrometheusEndpoint {
- public:
-  // Stops; waits for a running scrape, and up to 2 s for the library's own loop: a process that ends leaves it out.
-  virtual ~PrometheusEndpoint() = default;
-
-  // `bind` as the directive. `take` is called from the endpoint's thread, one call at a time.
-  static Result<std::unique_ptr<PrometheusEndpoint>> start(std::span<const std::string> bind, uint16_t port,
-                                                           std::function<Snapshot()> take);
-};
+// `bind` as the directive. `take` is called from the endpoint's thread, one call at a time.
+Result<std::unique_ptr<HttpPages>> serve_metrics(std::span<const std::string> bind, uint16_t port,
+                                                 const std::function<Snapshot()>& take);
 
 // The exposition text itself, as /metrics answers it.
 std::string exposition(const Snapshot& snapshot);

@@ -11,6 +11,7 @@
 #include "node/base/log.h"
 #include "node/runtime/clock.h"
 #include "node/runtime/cluster_config.h"
+#include "node/runtime/control_link.h"
 #include "node/runtime/net.h"
 #include "node/runtime/node.h"
 #include "node/runtime/replication.h"
@@ -21,8 +22,6 @@ namespace {
 constexpr Millis kTickPeriod(100);
 // While writes are paused for a manual failover, the replica must learn the final offset soon.
 constexpr Millis kFailoverPeriod(2);
-// A peer that does not take this much is cut off: gossip is periodic, so nothing is lost by starting over.
-constexpr size_t kMaxLinkBacklog = size_t{16} << 20;
 
 // The slot of a SETSLOT. Tools send thousands of them, one after the other.
 std::optional<Slot> only_slot_of(const cluster::Request& request) {
@@ -34,152 +33,6 @@ std::optional<Slot> only_slot_of(const cluster::Request& request) {
 }
 
 }  // namespace
-
-// One bus connection, either direction.
-class Control::Link final : public EventHandler {
- public:
-  Link(Control& control, cluster::LinkId id, Stream stream, bool connecting)
-      : control_(control), id_(id), stream_(std::move(stream)), connecting_(connecting) {
-    if (!connecting_) remember_addresses();
-    control_.poller_.add(stream_.fd(), EPOLLIN | (connecting_ ? EPOLLOUT : 0u), *this);
-  }
-  ~Link() override { control_.poller_.remove(stream_.fd()); }
-
-  void on_events(uint32_t events) override {
-    if (dead_) return;
-    if (connecting_ && !finish_connect()) return;
-    if ((events & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0) read();
-    if (!dead_ && (events & EPOLLOUT) != 0) flush();
-  }
-
-  void send(std::string_view bytes) {
-    if (dead_) return;
-    out_.append(bytes);
-    if (out_.size() > kMaxLinkBacklog) return lose(false);
-    if (!connecting_) flush();
-  }
-  void mark_dead() { dead_ = true; }
-  commands::ClusterLink describe() const {
-    return {.inbound = id_.inbound(),
-            .node = peer_,
-            .created = created_,
-            .writing = !out_.empty(),
-            .send_buffer_allocated = out_.capacity(),
-            .send_buffer_used = out_.size()};
-  }
-
- private:
-  bool finish_connect() {
-    const int error = connect_error(stream_.fd());
-    if (error != 0) {
-      control_.lose(id_, cluster::LinkFailed{.link = id_, .refused = error == ECONNREFUSED});
-      return false;
-    }
-    connecting_ = false;
-    remember_addresses();
-    update_interest();
-    control_.step(cluster::LinkEstablished{.link = id_});
-    return !dead_;
-  }
-
-  void remember_addresses() {
-    remote_ip_ = remote_ip(stream_.fd());
-    local_ip_ = local_ip(stream_.fd());
-  }
-
-  void read() {
-    char chunk[65536];
-    do {
-      const IoResult r = stream_.read(chunk, sizeof chunk);
-      if (r.status == IoStatus::kWouldBlock) break;
-      if (r.status != IoStatus::kDone) return lose(true);
-      framer_.append({chunk, r.bytes});
-      while (!dead_) {
-        const auto bytes = framer_.next();
-        if (!bytes) return reject(bytes.error());
-        if (bytes->empty()) break;
-        auto message = bus::decode(*bytes);
-        if (!message) {
-          reject(message.error());
-          break;
-        }
-        peer_ = message->header.sender;
-        control_.step(cluster::MessageReceived{.link = id_,
-                                               .message = std::make_shared<bus::Message>(std::move(*message)),
-                                               .remote_ip = remote_ip_,
-                                               .local_ip = local_ip_});
-      }
-    } while (!dead_ && stream_.has_buffered_input());
-  }
-
-  // A malformed packet: counted, and the link is given up, since what follows cannot be trusted either.
-  void reject(bus::Reject reason) {
-    control_.rejected_[static_cast<size_t>(reason)].add();
-    log::warning("Bad message on the cluster bus from {}: {}. Closing the link.", remote_ip_, bus::name(reason));
-    lose(false);
-  }
-
-  void flush() {
-    while (!out_.empty()) {
-      const IoResult r = stream_.write(out_.view());
-      if (r.status == IoStatus::kWouldBlock) break;
-      if (r.status != IoStatus::kDone) return lose(true);
-      out_.consume(r.bytes);
-    }
-    out_.shrink(65536);
-    update_interest();
-  }
-
-  void update_interest() {
-    const bool want = !out_.empty() || stream_.wants_write();
-    if (want == watching_writes_) return;
-    watching_writes_ = want;
-    control_.poller_.modify(stream_.fd(), EPOLLIN | (want ? EPOLLOUT : 0u), *this);
-  }
-
-  void lose(bool reset) { control_.lose(id_, cluster::LinkLost{.link = id_, .reset = reset}); }
-
-  Control& control_;
-  const cluster::LinkId id_;
-  Stream stream_;
-  bool connecting_;
-  bool watching_writes_ = true;
-  bool dead_ = false;
-  NodeId peer_;  // of the last message
-  const UnixMillis created_ = wall_now();
-  std::string remote_ip_;
-  std::string local_ip_;
-  bus::Framer framer_;
-  resp::Buffer out_;
-};
-
-class Control::Acceptor final : public EventHandler {
- public:
-  Acceptor(Control& control, int fd) : control_(control), fd_(fd) { control_.poller_.add(fd_, EPOLLIN, *this); }
-  ~Acceptor() override {
-    control_.poller_.remove(fd_);
-    close(fd_);
-  }
-  void on_events(uint32_t) override {
-    for (;;) {
-      const Accepted peer = accept_one(fd_);
-      if (peer.fd < 0) return;
-      set_no_delay(peer.fd);
-      const bool tls = control_.node_.config()->tls_cluster;
-      Stream stream = tls ? Stream::tls_server(peer.fd, *control_.node_.tls(), kBusAuth) : Stream::plain(peer.fd);
-      const cluster::LinkId id(control_.next_inbound_++ | cluster::LinkId::kInbound);
-      control_.links_[id.value] = std::make_unique<Link>(control_, id, std::move(stream), false);
-      control_.step(cluster::LinkAccepted{.link = id, .remote_ip = peer.ip});
-    }
-  }
-
- private:
-  // Members of a cluster authenticate each other.
-  static constexpr config::TlsAuthClients kBusAuth = config::TlsAuthClients::kYes;
-
-  Control& control_;
-  int fd_;
-};
 
 Control::Control(Node& node, const cluster::PersistedState& persisted)
     : node_(node),
@@ -197,7 +50,7 @@ Status Control::listen() {
   const auto config = node_.config();
   Result<std::vector<int>> fds = listen_tcp(*config, node_.bus_port());
   if (!fds) return fail("cluster bus: " + fds.error().text);
-  for (const int fd : *fds) acceptors_.push_back(std::make_unique<Acceptor>(*this, fd));
+  for (const int fd : *fds) ports_.emplace_back(std::make_unique<BusPort>(*this, fd))->start(poller_);
   return {};
 }
 
@@ -241,6 +94,7 @@ void Control::run() {
       wake_at_.reset();
       report_node_state();
       step(cluster::Tick{});
+      close_silent_links();
       publish_links();
       node_.tidy_after_clients();
       node_.sample_statistics();
@@ -544,7 +398,8 @@ void Control::close_link(cluster::LinkId id) {
   if (resolving_.erase(id.value) > 0) resolver_->drop(id.value);
   const auto it = links_.find(id.value);
   if (it == links_.end()) return;
-  it->second->mark_dead();
+  silent_.erase(id.value);
+  it->second->close();
   closed_.push_back(std::move(it->second));
   links_.erase(it);
   link_count_.set(links_.size());

@@ -8,6 +8,7 @@
 #include <deque>
 #include <functional>
 #include <future>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -59,13 +60,14 @@ class Control {
   // The last attempt to write the cluster state failed.
   bool disk_failed() const { return disk_failed_.load(); }
   uint64_t link_count() const { return link_count_.value(); }
+  uint64_t links_over_limit() const { return links_over_limit_.value(); }
   uint64_t counter(const std::string& name) const;
   // The bus connections as of the last tick.
   std::vector<commands::ClusterLink> links() const;
 
  private:
   class Link;
-  class Acceptor;
+  class BusPort;
   friend class Link;
   struct Request {
     cluster::Request request;
@@ -95,6 +97,7 @@ class Control {
   void resolve(const cluster::OpenLink& request);
   void take_resolved();
   void close_link(cluster::LinkId id);
+  void close_silent_links();
   void take_posted();
   bool refuse_role(const Request& request) const;
   void report_node_state();
@@ -114,7 +117,8 @@ class Control {
   Wakeup wakeup_;
   std::thread thread_;
   std::atomic<bool> stopping_{false};
-  std::vector<std::unique_ptr<Acceptor>> acceptors_;
+  std::vector<std::unique_ptr<BusPort>> ports_;
+  std::map<uint64_t, Instant> silent_;  // inbound links without a message so far, and when they came; oldest first
   std::unordered_map<uint64_t, std::unique_ptr<Link>> links_;
   std::vector<std::unique_ptr<Link>> closed_;  // destroyed after the events of the turn
   uint64_t next_inbound_ = 1;
@@ -146,6 +150,7 @@ class Control {
 
   std::array<metrics::Counter, bus::kRejectCount> rejected_;
   metrics::Counter link_count_;
+  metrics::Counter links_over_limit_;
   mutable std::mutex published_mutex_;
   std::vector<commands::ClusterLink> published_links_;
   mutable std::mutex counters_mutex_;

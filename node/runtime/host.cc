@@ -12,6 +12,7 @@
 #include "node/runtime/cluster_config.h"
 #include "node/runtime/control.h"
 #include "node/runtime/exec_requests.h"
+#include "node/runtime/machine.h"
 #include "node/runtime/migration.h"
 #include "node/runtime/node.h"
 #include "node/runtime/replication.h"
@@ -57,6 +58,10 @@ std::vector<commands::ClusterLink> Node::cluster_links() const {
   return control_->links();
 }
 
+uint64_t Node::cluster_links_over_limit() const {
+  return control_->links_over_limit();
+}
+
 // ---- configuration ----
 
 Status Node::config_set(std::span<const std::pair<std::string, std::string>> pairs) {
@@ -65,6 +70,13 @@ Status Node::config_set(std::span<const std::pair<std::string, std::string>> pai
   Result<config::Config> changed = config::set(*old, views, false);
   if (!changed) return fail(changed.error().text);
   auto fresh = std::make_shared<const config::Config>(std::move(*changed));
+  if (fresh->maxclients > old->maxclients) {
+    if (const uint32_t room = make_room_for_clients(fresh->maxclients); room < fresh->maxclients) {
+      return fail(config::set_failed("maxclients",
+                                     "The operating system is not able to handle the specified number of clients, "
+                                     "try with " + std::to_string(room)));
+    }
+  }
   std::shared_ptr<const TlsContexts> contexts = tls_.load();
   if (wants_tls(*fresh)) {
     // Certificates are read again on any change of theirs, also under the same name.

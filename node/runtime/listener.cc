@@ -32,15 +32,7 @@ constexpr const char* kProtected =
 
 }  // namespace
 
-Listener::~Listener() {
-  if (poller_ != nullptr) poller_->remove(fd_);
-  close(fd_);
-}
-
-void Listener::start(Poller& poller) {
-  poller_ = &poller;
-  poller.add(fd_, EPOLLIN, *this);
-}
+Listener::Listener(Node& node, int fd, PortKind kind) : Acceptor(fd, kAcceptsPerTurn), node_(node), kind_(kind) {}
 
 void Listener::refuse(int fd, const char* text) {
   (void)!::send(fd, text, std::strlen(text), MSG_NOSIGNAL | MSG_DONTWAIT);
@@ -48,38 +40,24 @@ void Listener::refuse(int fd, const char* text) {
   node_.worker(0).stats().connections_rejected.add();
 }
 
-void Listener::on_events(uint32_t) {
-  for (int i = 0; i < kAcceptsPerTurn; ++i) {
-    const Accepted peer = accept_one(fd_);
-    if (peer.fd < 0) {
-      if (errno != EAGAIN && errno != EINTR)
-        log::warning("Error accepting a client connection: {}", std::strerror(errno));
-      return;
-    }
-    const auto config = node_.config();
-    if (config->protected_mode && !node_.password_required() && !peer.is_loopback) {
-      refuse(peer.fd, kProtected);
-      continue;
-    }
-    if (!node_.client_joined()) {
-      refuse(peer.fd, "-ERR max number of clients + cluster connections reached\r\n");
-      continue;
-    }
-    if (!peer.is_unix) {
-      set_no_delay(peer.fd);
-      if (config->tcp_keepalive.count() > 0) set_keepalive(peer.fd, config->tcp_keepalive);
-    }
-    const bool tls = kind_ == PortKind::kClusterTls || (kind_ == PortKind::kRouter && config->router_tls);
-    auto stream = std::make_shared<Stream>(tls ? Stream::tls_server(peer.fd, *node_.tls(), config->tls_auth_clients)
-                                               : Stream::plain(peer.fd));
-    Worker& worker = node_.worker(next_worker_);
-    next_worker_ = static_cast<uint16_t>((next_worker_ + 1) % node_.worker_count());
-    const bool router = kind_ == PortKind::kRouter;
-    if (&worker == &node_.worker(0)) {
-      worker.adopt(std::move(*stream), peer, router);
-    } else {
-      worker.post([&worker, stream, peer, router] { worker.adopt(std::move(*stream), peer, router); });
-    }
+void Listener::accepted(const Accepted& peer) {
+  const auto config = node_.config();
+  if (config->protected_mode && !node_.password_required() && !peer.is_loopback) return refuse(peer.fd, kProtected);
+  if (!node_.client_joined()) return refuse(peer.fd, "-ERR max number of clients + cluster connections reached\r\n");
+  if (!peer.is_unix) {
+    set_no_delay(peer.fd);
+    if (config->tcp_keepalive.count() > 0) set_keepalive(peer.fd, config->tcp_keepalive);
+  }
+  const bool tls = kind_ == PortKind::kClusterTls || (kind_ == PortKind::kRouter && config->router_tls);
+  auto stream = std::make_shared<Stream>(tls ? Stream::tls_server(peer.fd, *node_.tls(), config->tls_auth_clients)
+                                             : Stream::plain(peer.fd));
+  Worker& worker = node_.worker(next_worker_);
+  next_worker_ = static_cast<uint16_t>((next_worker_ + 1) % node_.worker_count());
+  const bool router = kind_ == PortKind::kRouter;
+  if (&worker == &node_.worker(0)) {
+    worker.adopt(std::move(*stream), peer, router);
+  } else {
+    worker.post([&worker, stream, peer, router] { worker.adopt(std::move(*stream), peer, router); });
   }
 }
 

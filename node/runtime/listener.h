@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "node/runtime/poller.h"
+#include "node/runtime/acceptor.h"
 
 namespace guccho::runtime {
 
@@ -11,23 +11,19 @@ class Node;
 
 enum class PortKind : uint8_t { kCluster, kClusterTls, kRouter, kUnix };
 
-class Listener final : public EventHandler {
+class Listener final : public Acceptor {
  public:
   // Takes the listening descriptor; start() registers it.
-  Listener(Node& node, int fd, PortKind kind) : node_(node), fd_(fd), kind_(kind) {}
-  ~Listener() override;
-  void start(Poller& poller);
+  Listener(Node& node, int fd, PortKind kind);
   PortKind kind() const { return kind_; }
-  void on_events(uint32_t events) override;
   bool serves_clients() const override { return true; }
 
  private:
+  void accepted(const Accepted& peer) override;
   void refuse(int fd, const char* text);
 
   Node& node_;
-  int fd_;
   PortKind kind_;
-  Poller* poller_ = nullptr;
   uint16_t next_worker_ = 0;
 };
 

@@ -4,8 +4,10 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <sched.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <functional>
@@ -101,6 +103,17 @@ config::ContainerLimits limits_of_groups(const std::string& mount, const std::st
     add({.memory_limit_in_bytes = read_or_empty(folder + "/memory.limit_in_bytes")});
   });
   return limits;
+}
+
+uint32_t make_room_for_clients(uint32_t clients) {
+  constexpr rlim_t kKeptBack = 128;
+  // A client that waits at another node takes a second one, and each of a thousand nodes a few.
+  const rlim_t comfortable = 2 * rlim_t{clients} + 8192;
+  rlimit limit{};
+  if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return clients;
+  const rlimit raised{.rlim_cur = std::min(comfortable, limit.rlim_max), .rlim_max = limit.rlim_max};
+  if (raised.rlim_cur > limit.rlim_cur && setrlimit(RLIMIT_NOFILE, &raised) == 0) limit = raised;
+  return static_cast<uint32_t>(std::min<rlim_t>(clients, limit.rlim_cur - std::min(kKeptBack, limit.rlim_cur * 3 / 4)));
 }
 
 config::Config defaults_of_this_machine() {

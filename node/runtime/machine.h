@@ -21,6 +21,10 @@ std::vector<std::string> matching_files(const std::string& pattern);
 // the control groups, usually /sys/fs/cgroup; `own_groups`: what /proc/self/cgroup says.
 config::ContainerLimits limits_of_groups(const std::string& mount, const std::string& own_groups);
 
+// Raises the process' limit of file descriptors for so many clients, as far as it may. Returns how many of them fit
+// beside what the node keeps back for files, the bus and replication.
+uint32_t make_room_for_clients(uint32_t clients);
+
 // Workers and maxmemory from the control group's limits, else from the machine.
 config::Config defaults_of_this_machine();
 

@@ -218,6 +218,7 @@ metrics::Snapshot Node::measure() const {
   s.cluster.suspicions = control_->counter("guccho_cluster_suspicions_total");
   s.cluster.absences = control_->counter("guccho_cluster_absences_total");
   for (const commands::ClusterLink& link : control_->links()) s.memory.cluster_links += link.send_buffer_allocated;
+  s.cluster.links_buffer_limit_exceeded = cluster_links_over_limit();
   s.cluster.links = control_->link_count();
   for (size_t i = 0; i < bus::kRejectCount; ++i)
     s.cluster.packets_dropped += control_->rejected(static_cast<bus::Reject>(i));

@@ -202,6 +202,7 @@ class Node final : public commands::Host {
   std::shared_ptr<const cluster::View> view() const override;
   void cluster_request(cluster::Request request, commands::Deferred reply_to) override;
   std::vector<commands::ClusterLink> cluster_links() const override;
+  uint64_t cluster_links_over_limit() const override;
   void complete(commands::Deferred reply_to, std::string resp_bytes) override;
   // As complete() for a client that waits and may not, since this node is a primary no more; its connection ends.
   void end_wait_by_role(commands::Deferred reply_to);

@@ -162,7 +162,7 @@ void PrimaryLink::flush() {
 }
 
 void PrimaryLink::watch() {
-  const bool writes = !out_.empty() || stream_.wants_write();
+  const bool writes = stream_.waits_for_room(!out_.empty());
   const uint32_t wanted = (reading_ ? EPOLLIN : 0u) | (writes ? EPOLLOUT : 0u);
   if (wanted == watched_) return;
   watched_ = wanted;

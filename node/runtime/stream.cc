@@ -45,6 +45,9 @@ Stream Stream::tls_server(int fd, const TlsContexts& contexts, config::TlsAuthCl
   if (auth == config::TlsAuthClients::kYes) verify = SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT;
   if (auth == config::TlsAuthClients::kOptional) verify = SSL_VERIFY_PEER;
   SSL_set_verify(s.ssl_, verify, nullptr);
+  // A resumed session shows no certificate: it is good only where the same was demanded when it began.
+  const unsigned char demanded[] = {static_cast<unsigned char>(auth)};
+  SSL_set_session_id_context(s.ssl_, demanded, sizeof demanded);
   SSL_set_fd(s.ssl_, fd);
   SSL_set_accept_state(s.ssl_);
   return s;
@@ -71,6 +74,10 @@ void Stream::close() {
 
 bool Stream::has_buffered_input() const {
   return ssl_ != nullptr && SSL_pending(ssl_) > 0;
+}
+
+bool Stream::awaits_handshake() const {
+  return SSL_is_init_finished(ssl_) == 0 && SSL_want_read(ssl_);
 }
 
 IoResult Stream::tls_outcome(int result) {

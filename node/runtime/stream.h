@@ -54,11 +54,15 @@ class Stream {
   bool has_buffered_input() const;
   // TLS may need the opposite direction to go on: a read that waits for writability.
   bool wants_write() const { return wants_write_; }
+  // Whether to wait for writability. Unsent bytes are no reason while TLS waits for the peer's part of a handshake:
+  // the socket is writable all that time. Ask again after each read.
+  bool waits_for_room(bool unsent) const { return wants_write_ || (unsent && !(is_tls() && awaits_handshake())); }
   const std::string& reason() const { return reason_; }
   void close();
 
  private:
   IoResult tls_outcome(int result);
+  bool awaits_handshake() const;
 
   int fd_ = -1;
   SSL* ssl_ = nullptr;

@@ -112,10 +112,9 @@ Result<SslContext> make_context(const config::Config& c, bool server) {
     SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_SERVER);
     SSL_CTX_sess_set_cache_size(context.get(), static_cast<long>(c.tls_session_cache_size));
     SSL_CTX_set_timeout(context.get(), static_cast<long>(c.tls_session_cache_timeout.count()));
-    constexpr unsigned char kSessionId[] = "guccho";
-    SSL_CTX_set_session_id_context(context.get(), kSessionId, sizeof kSessionId - 1);
   } else {
     SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_OFF);
+    SSL_CTX_set_options(context.get(), SSL_OP_NO_TICKET);
   }
   return context;
 }

@@ -6,7 +6,7 @@ find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 guccho_library(guccho_operator_app
   SOURCES
-    commands.cc down.cc in_cluster.cc look.cc operator_metrics.cc options.cc pages.cc run.cc screen.cc state_path.cc
+    commands.cc down.cc in_cluster.cc look.cc operator_metrics.cc options.cc run.cc screen.cc state_path.cc
     status_json.cc table.cc up.cc
   DEPS guccho_operator_engine guccho_operator_plan guccho_operator_local guccho_operator_kubernetes guccho_operator_nodes
        guccho_prometheus CLI11::CLI11 nlohmann_json::nlohmann_json)

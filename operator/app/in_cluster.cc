@@ -9,8 +9,8 @@
 #include <thread>
 
 #include "node/base/log.h"
+#include "node/metrics/http_pages.h"
 #include "operator/app/operator_metrics.h"
-#include "operator/app/pages.h"
 #include "operator/app/run.h"
 #include "operator/backend/kubernetes/api/lease.h"
 #include "operator/backend/kubernetes/api/store.h"
@@ -75,14 +75,17 @@ int run(const InCluster& options) {
   };
   kube::KubernetesLeadership leadership(**client, {.lease = lease, .name = own_name(), .changed = lead});
 
-  auto health = Pages::serve(options.health_port, {{"/live", [] { return Page{.text = "ok\n"}; }},
+  using guccho::metrics::HttpPages;
+  using guccho::metrics::Page;
+  const std::vector<std::string> everywhere = {"*", "-::*"};
+  auto health = HttpPages::serve(everywhere, options.health_port, "port", {{"/live", [] { return Page{.text = "ok\n"}; }},
                                                    {"/ready", [&] {
                                                       const auto ready = store.list({});
                                                       return Page{.ok = ready.has_value(),
                                                                   .text = ready ? "ok\n" : ready.error().text + "\n"};
                                                     }}});
   if (!health) return complain("--health-port: " + health.error().text);
-  auto scraped = Pages::serve(options.metrics_port, {{"/metrics", [&] {
+  auto scraped = HttpPages::serve(everywhere, options.metrics_port, "port", {{"/metrics", [&] {
                                                         return Page{.text = metrics.text(),
                                                                     .type = "text/plain; version=0.0.4"};
                                                       }}});

@@ -39,7 +39,7 @@ PURE = ["node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "no
         "node/acl", "operator/model", "operator/plan"]
 
 # Headers of node/base that are not for pure folders.
-IMPURE_BASE_HEADERS = ["node/base/log.h"]
+IMPURE_BASE_HEADERS = ["node/base/descriptor.h", "node/base/log.h"]
 
 # Libraries that only compute.
 PURE_LIBRARIES = ("fmt/", "openssl/crypto.h", "openssl/sha.h", "nlohmann/", "yaml-cpp/", "re2/", "xxhash.h")
@@ -67,11 +67,10 @@ CONFINED = {
     "grpc/": ["node/admin", "operator/backend/nodes"],
     "google/protobuf/": ["node/admin", "operator/backend/nodes"],
     "prometheus/": ["node/metrics", "operator/app"],
-    "CivetServer.h": ["node/metrics", "operator/app"],
     "spdlog/": ["node/base"],
     "cpprest/": ["operator/backend/kubernetes/api"],
     "pplx/": ["operator/backend/kubernetes/api"],
-    "boost/": ["operator/backend/kubernetes/api"],
+    "boost/": ["node/metrics", "operator/backend/kubernetes/api"],
     "openssl/": ["node/acl", "node/runtime", "node/scripting", "operator/backend/kubernetes"],
     "lua5.1/": ["node/scripting"],
     "yaml-cpp/": ["operator/model"],

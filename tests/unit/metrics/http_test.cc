@@ -11,7 +11,6 @@
 #include <fstream>
 
 #include "node/metrics/health.h"
-#include "node/metrics/http_address.h"
 #include "node/metrics/prometheus.h"
 
 namespace guccho::metrics {
@@ -81,12 +80,6 @@ Snapshot busy_snapshot() {
   return s;
 }
 
-TEST(HttpAddress, BindAsCivetwebWantsIt) {
-  const std::vector<std::string> bind = {"*", "-::*", "10.0.0.1", "::1", "-1.2.3.4"};
-  EXPECT_EQ(listening_ports(bind, 9121, true), "0.0.0.0:9121,[::]:9121,10.0.0.1:9121,[::1]:9121,1.2.3.4:9121");
-  EXPECT_EQ(listening_ports(bind, 9121, false), "0.0.0.0:9121,10.0.0.1:9121");
-}
-
 TEST(Prometheus, Exposition) {
   const std::string text = exposition(busy_snapshot());
   EXPECT_THAT(text, HasSubstr("\nredis_up 1\n"));
@@ -124,7 +117,7 @@ TEST(Prometheus, PromtoolFindsTheExpositionWellFormed) {
 TEST(Prometheus, Endpoint) {
   const uint16_t port = free_port();
   int taken = 0;
-  const auto endpoint = PrometheusEndpoint::start(kLoopback, port, [&] {
+  const auto endpoint = serve_metrics(kLoopback, port, [&] {
     ++taken;
     return busy_snapshot();
   });
@@ -138,11 +131,11 @@ TEST(Prometheus, Endpoint) {
 TEST(Prometheus, PortInUseIsNamed) {
   const BoundPort taken;
   ASSERT_EQ(listen(taken.fd(), 1), 0);
-  const auto endpoint = PrometheusEndpoint::start(kLoopback, taken.port(), [] { return Snapshot(); });
+  const auto endpoint = serve_metrics(kLoopback, taken.port(), [] { return Snapshot(); });
   ASSERT_FALSE(endpoint);
   EXPECT_THAT(endpoint.error().text, StartsWith("metrics-port " + std::to_string(taken.port()) +
                                                 ": cannot listen on 127.0.0.1:" + std::to_string(taken.port())));
-  const auto health = HealthEndpoint::start(kLoopback, taken.port(), [] { return HealthFacts(); });
+  const auto health = serve_health(kLoopback, taken.port(), [] { return HealthFacts(); });
   ASSERT_FALSE(health);
   EXPECT_THAT(health.error().text, StartsWith("health-port "));
 }
@@ -152,7 +145,7 @@ TEST(Health, Endpoint) {
   HealthFacts facts;
   // An address that this machine does not have is left out when it is optional, IPv6 where the library has none.
   const std::vector<std::string> bind = {"127.0.0.1", "-192.0.2.1", "::1"};
-  const auto endpoint = HealthEndpoint::start(bind, port, [&] { return facts; });
+  const auto endpoint = serve_health(bind, port, [&] { return facts; });
   ASSERT_TRUE(endpoint) << endpoint.error().text;
   EXPECT_THAT(http_get(port, "/startup"), StartsWith("HTTP/1.1 503 Service Unavailable"));
   EXPECT_THAT(http_get(port, "/live"), StartsWith("HTTP/1.1 200 OK"));
