@@ -182,6 +182,8 @@ void Selector::note_rule(std::string_view rule, bool allow) {
 Verdict Selector::check(const Request& request) const {
   if (!allows_command(request)) return {Denial::kCommand};
   if (!all_keys_) {
+    const auto reads_all = [](const KeyPattern& k) { return (k.access & kRead) != 0 && k.pattern == "*"; };
+    if (request.reads_any_key && std::ranges::none_of(keys_, reads_all)) return {Denial::kKey};
     for (const Request::Key& key : request.keys) {
       if (!allows_key(request.arguments[key.argument], key.access)) return {Denial::kKey, key.argument};
     }

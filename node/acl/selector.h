@@ -35,6 +35,7 @@ struct Request {
   std::span<const std::string_view> arguments;
   std::span<const Key> keys;
   std::span<const Channel> channels;
+  bool reads_any_key = false;  // besides `keys`: SORT's patterns
 };
 
 struct Verdict {

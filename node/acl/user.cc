@@ -2,6 +2,7 @@
 #include "node/acl/user.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "node/acl/password.h"
 #include "node/base/words.h"
@@ -20,6 +21,21 @@ User::User(std::string name, bool all_channels) : name_(std::move(name)), select
 User User::all_powerful(const Rules& rules) {
   User user("default", false);
   for (const std::string_view rule : {"+@all", "~*", "&*", "on", "nopass"}) (void)user.apply(rules, rule);
+  return user;
+}
+
+Result<User> User::by_proxy(const Rules& rules, std::string name, std::span<const std::string_view> selectors,
+                            std::shared_ptr<const User> proxy) {
+  User user(std::move(name), false);
+  if (!proxy->unrestricted()) user.proxy_ = std::move(proxy);
+  for (const std::string_view text : selectors) {
+    Selector& selector = user.selectors_.emplace_back(false);
+    for (const auto word : std::views::split(text, ' ')) {
+      const std::string_view rule(word.begin(), word.end());
+      if (rule.empty()) continue;
+      if (Status s = selector.apply(rules.catalog, rule); !s) return fail(std::string(rule) + ": " + s.error().text);
+    }
+  }
   return user;
 }
 
@@ -104,7 +120,7 @@ Verdict User::check(const Request& request) const {
   Verdict told{Denial::kCommand};
   for (const Selector& selector : selectors_) {
     const Verdict verdict = selector.check(request);
-    if (verdict) return verdict;
+    if (verdict) return proxy_ ? proxy_->check(request) : verdict;
     if (verdict.denial > told.denial || (verdict.denial == told.denial && verdict.argument > told.argument)) {
       told = verdict;
     }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -24,6 +25,11 @@ class User {
   User(std::string name, bool all_channels);
   // The user "default" of a fresh server: everything, without a password.
   static User all_powerful(const Rules& rules);
+
+  // A user of another node, on whose behalf `proxy` acts here: it may do what both may. `selectors`: one or more, as
+  // Selector::describe() prints them.
+  static Result<User> by_proxy(const Rules& rules, std::string name, std::span<const std::string_view> selectors,
+                               std::shared_ptr<const User> proxy);
 
   // One rule: on, >password, +get, (a selector) ... Errors are redis-server's texts; then nothing changed.
   Status apply(const Rules& rules, std::string_view rule);
@@ -61,6 +67,7 @@ class User {
   bool unrestricted_ = false;
   std::vector<std::string> passwords_;  // hashes, in the order in which they were added
   std::vector<Selector> selectors_;
+  std::shared_ptr<const User> proxy_;  // null: none, or one who may do everything
 };
 
 }  // namespace guccho::acl

@@ -11,8 +11,18 @@ using Args = std::span<const std::string_view>;
 // What a search can answer besides a position.
 constexpr size_t kNotThere = SIZE_MAX;
 
+// A group or a consumer may be called "streams".
+size_t begin_of_streams(Args args) {
+  for (size_t i = 1; i < args.size(); ++i) {
+    if (equals_ignore_case("streams", args[i])) return i + 1;
+    if (equals_ignore_case("group", args[i])) i += 2;
+  }
+  return kNotThere;
+}
+
 size_t begin_of(const KeySpec& spec, Args args) {
   if (spec.begin == KeySpec::Begin::kIndex) return static_cast<size_t>(spec.index);
+  if (same_word(spec.keyword, "streams")) return begin_of_streams(args);
   // A keyword: searched from `index` on, or backwards from that place before the end; the keys follow it.
   const auto size = static_cast<int64_t>(args.size());
   const int64_t start = spec.index > 0 ? spec.index : size + spec.index;
@@ -74,11 +84,12 @@ bool collect_counted(const KeySpec& spec, size_t begin, Args args, std::vector<K
 // syntax error of the handler's. SORT has more words that take values, which may look like STORE.
 void collect_stored(const KeySpec& spec, Args args, std::vector<KeyPosition>& out) {
   constexpr size_t kFirstOption = 5;  // of GEORADIUSBYMEMBER, where Redis begins to look for GEORADIUS, too
-  for (size_t i = args.size(); i-- > kFirstOption;) {
-    if (i + 1 < args.size() && same_word(spec.keyword, args[i])) {
-      return out.push_back({static_cast<uint32_t>(i + 1), spec.flags});
-    }
+  size_t stored = 0;
+  for (size_t i = kFirstOption; i + 1 < args.size(); ++i) {
+    if (same_word(spec.keyword, args[i])) stored = i + 1;
+    if (equals_ignore_case("store", args[i]) || equals_ignore_case("storedist", args[i])) ++i;  // a key of any name
   }
+  if (stored > 0) out.push_back({static_cast<uint32_t>(stored), spec.flags});
 }
 
 void collect_sort_store(const KeySpec& spec, Args args, std::vector<KeyPosition>& out) {

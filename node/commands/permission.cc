@@ -1,9 +1,11 @@
 // The command table as a catalog for rules; keys and channels of a request.
 #include "node/commands/permission.h"
 
+#include <algorithm>
 #include <vector>
 
 #include "node/commands/categories.h"
+#include "node/commands/scripting.h"
 
 namespace guccho::commands {
 namespace {
@@ -55,7 +57,8 @@ acl::Rules acl_rules(const config::Config& config) {
   return {acl_catalog(), config.acl_pubsub_default == config::AclPubsubDefault::kAllChannels};
 }
 
-acl::Verdict check_permission(const acl::User& user, const CommandSpec& spec, std::span<const std::string_view> args) {
+acl::Verdict check_permission(const acl::User& user, const CommandSpec& spec, std::span<const std::string_view> args,
+                              bool reads_any_key) {
   if (user.unrestricted()) return {};
   std::vector<KeyPosition> positions;
   std::vector<acl::Request::Key> keys;
@@ -66,7 +69,13 @@ acl::Verdict check_permission(const acl::User& user, const CommandSpec& spec, st
   }
   const std::vector<acl::Request::Channel> channels = channels_of(spec, args.size());
   return user.check(
-      {.command = spec.id, .always_allowed = spec.has(kNoAuth), .arguments = args, .keys = keys, .channels = channels});
+      {.command = spec.id, .always_allowed = spec.has(kNoAuth), .arguments = args, .keys = keys, .channels = channels, .reads_any_key = reads_any_key});
+}
+
+bool checks_rights_itself(const CommandSpec& spec, std::span<const std::string_view> args) {
+  if (is_script_call(spec)) return true;
+  return spec.name.starts_with("sort") &&
+         std::ranges::any_of(args.subspan(2), [](std::string_view word) { return word.contains('*'); });
 }
 
 std::string denial_text(const acl::User& user, const CommandSpec& spec, std::span<const std::string_view> args,

@@ -19,7 +19,11 @@ acl::Rules acl_rules(const config::Config& config);
 // Whether the user may run this command, whose number of arguments fits the record. Keys are found by the record's key
 // specifications; arguments that do not fit them have no keys (the handler refuses them). O(selectors x patterns x
 // keys). Dispatch, EXEC, ACL DRYRUN and scripts (redis.call, redis.acl_check_cmd) ask it.
-acl::Verdict check_permission(const acl::User& user, const CommandSpec& spec, std::span<const std::string_view> args);
+acl::Verdict check_permission(const acl::User& user, const CommandSpec& spec, std::span<const std::string_view> args,
+                              bool reads_any_key = false);
+
+// Whether the command asks for further rights while it runs: a script, or SORT with a pattern.
+bool checks_rights_itself(const CommandSpec& spec, std::span<const std::string_view> args);
 
 // "User alice has no permissions to run the 'get' command", without the code NOPERM. `verbose` (DRYRUN) names key and
 // channel.

@@ -16,6 +16,7 @@
 #include "node/commands/hash_fields.h"
 #include "node/commands/list_ends.h"
 #include "node/commands/numbers.h"
+#include "node/commands/permission.h"
 #include "node/commands/ranges.h"
 #include "node/commands/text.h"
 #include "node/store/hash_value.h"
@@ -57,6 +58,15 @@ bool stays_in_slot(std::string_view pattern, Slot slot) {
   return key_slot(pattern) == slot;
 }
 
+// Which keys a pattern names is not known beforehand, so its user must be allowed to read all. False after an error
+// reply.
+bool may_follow(Context& c, std::string_view option, std::string_view pattern) {
+  if (!pattern.contains('*') || !c.caller.user) return true;
+  if (check_permission(*c.caller.user, c.spec, c.args, /*reads_any_key=*/true)) return true;
+  c.reply.error("ERR " + std::string(option) + " option of SORT denied due to insufficient ACL permissions.");
+  return false;
+}
+
 // The options; nothing after an error reply.
 std::optional<SortOptions> parse_options(Context& c, bool may_store) {
   SortOptions options;
@@ -92,6 +102,7 @@ std::optional<SortOptions> parse_options(Context& c, bool may_store) {
         c.reply.error("ERR BY option of SORT denied in Cluster mode.");
         return std::nullopt;
       } else {
+        if (!may_follow(c, "BY", pattern)) return std::nullopt;
         options.by = pattern;
       }
     } else if (is("get", 1)) {
@@ -100,6 +111,7 @@ std::optional<SortOptions> parse_options(Context& c, bool may_store) {
         c.reply.error("ERR GET option of SORT denied in Cluster mode.");
         return std::nullopt;
       }
+      if (!may_follow(c, "GET", pattern)) return std::nullopt;
       options.get.push_back(pattern);
     } else {
       c.syntax_error();

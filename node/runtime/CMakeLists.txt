@@ -3,7 +3,7 @@ guccho_library(guccho_runtime
           connection.cc control.cc control_link.cc control_wait.cc core_request.cc data_dir.cc defragment.cc diagnostics.cc dialogue.cc dispatch.cc
           eviction.cc exclusive.cc exec_job.cc exec_requests.cc full_sync.cc hand_over.cc host.cc huge_pages.cc invalidate.cc
           listener.cc load.cc machine.cc measure.cc migration.cc migration_run.cc move_record.cc net.cc node.cc open_slot.cc peer_client.cc poller.cc ports.cc
-          prefetch.cc primary_link.cc psync_reply.cc publish.cc pubsub.cc replica_feed.cc replication.cc
+          prefetch.cc primary_link.cc proxy_exec.cc psync_reply.cc publish.cc pubsub.cc replica_feed.cc replication.cc
           replication_log.cc reply_order.cc resolver.cc router.cc router_blocking.cc router_reply.cc router_upstream.cc
           script.cc script_busy.cc shutdown.cc single_job.cc slot_move.cc slot_moves.cc slot_purge.cc spool.cc state_file.cc stream.cc
           stream_applier.cc sync_pieces.cc tls.cc

@@ -11,6 +11,7 @@
 #include "node/routing/routing.h"
 #include "node/runtime/clock.h"
 #include "node/runtime/node.h"
+#include "node/runtime/proxy_exec.h"
 #include "node/runtime/router.h"
 #include "node/runtime/router_reply.h"
 #include "node/runtime/worker.h"
@@ -244,7 +245,8 @@ bool Worker::dispatch_once(Connection& c, std::span<const std::string_view> args
     c.close_soon();
     return false;
   }
-  if (spec == nullptr || !commands::arity_fits(*spec, args.size())) {
+  const bool by_proxy = spec == known().exec && !c.router && is_proxy_exec(args);
+  if (spec == nullptr || (!commands::arity_fits(*spec, args.size()) && !by_proxy)) {
     return refuse(c, spec, rejection(spec, commands::arity_error(spec, args)));
   }
   if (!c.authenticated && !spec->has(commands::kNoAuth)) {
@@ -328,8 +330,9 @@ bool Worker::dispatch_once(Connection& c, std::span<const std::string_view> args
   const bool about_connection =
       c.router && spec->where == Where::kHome && (spec->categories & commands::kCatConnection);
   if (!forwarded && !about_connection && !(plan && plan->forward)) {
-    // What is queued takes memory, whatever it does later.
-    const uint32_t refused_for = queueing ? flags | commands::kDenyOom : flags;
+    // What is queued takes memory, whatever it does later. A router sends each script as a transaction of its own.
+    const bool lone_reader = c.transaction.queue.empty() && !has_effect(spec->flags) && commands::is_script_call(*spec);
+    const uint32_t refused_for = queueing && !lone_reader ? flags | commands::kDenyOom : flags;
     if (const std::string_view error = node_refusal(refused_for); !error.empty()) {
       return refuse(c, spec, rejection(spec, error));
     }
@@ -449,6 +452,7 @@ bool Worker::run_exclusive(Connection& c, const CommandSpec& spec, std::span<con
                    .run = [this, &spec, copy = std::move(copy), version = routes_version_](Connection& connection) {
                      const std::vector<std::string_view> views(copy.begin(), copy.end());
                      const commands::Caller caller = caller_of(connection);
+                     if (!is_permitted(connection, spec, views)) return release_later(connection.id);
                      std::string error;
                      if (version != routes_version_) error = why_no_longer(spec, views, caller);
                      bool done = true;

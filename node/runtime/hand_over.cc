@@ -179,7 +179,16 @@ void Worker::run_held_tasks() {
   held_clients_.clear();
   for (HeldTask& held : std::exchange(held_tasks_, {})) {
     const std::vector<std::string_view> args(held.args.begin(), held.args.end());
-    run_task(held.from, held.task, args, true, replies_to(held.from));
+    const Task& task = held.task;
+    ReplyBatch& replies = replies_to(held.from);
+    const std::string denied = task.watch ? "" : late_denial(task.caller, *task.spec, args, task.exec.get());
+    if (denied.empty()) {
+      run_task(held.from, task, args, true, replies);
+      continue;
+    }
+    const size_t mark = replies.bytes.size();
+    resp::ReplyWriter(replies.bytes, task.caller.resp).error(denied);
+    replies.headers.push_back({task.client_id, task.sequence, replies.bytes.size() - mark});
   }
 }
 

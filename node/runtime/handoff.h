@@ -31,6 +31,8 @@ struct ExecJob {
   // For a run away from the connection: the error of each command that its user may no longer run, empty for the
   // others; no elements when it may run all.
   std::vector<std::string> denials = {};
+  // Whose rights bind the scripts in it (proxy_exec.h); null: those of the connection.
+  std::shared_ptr<const acl::User> on_behalf_of = {};
   // For MONITOR, while somebody does: whose it is, and the word EXEC as it was sent.
   struct Shown {
     std::string client;

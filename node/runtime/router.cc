@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <limits>
 
+#include "node/commands/permission.h"
 #include "node/commands/scripting.h"
 #include "node/resp/parser.h"
 #include "node/runtime/clock.h"
 #include "node/runtime/node.h"
+#include "node/runtime/proxy_exec.h"
 #include "node/runtime/router_reply.h"
 #include "node/runtime/worker.h"
 
@@ -24,6 +26,9 @@ constexpr std::string_view kNoPrimary =
 constexpr std::string_view kOvertaken =
     "TRYAGAIN The slot changed hands; the command was not executed, but a later one of the same pipeline was";
 
+constexpr std::string_view kRightsUnknown =
+    "-NOPERM The node of this key is of a version that cannot apply your user's rules to a forwarded script or SORT; use "
+    "the cluster port\r\n";
 // What EXEC answers to a transaction of one command, before the command's own reply.
 constexpr std::string_view kArrayOfOne = "*1\r\n";
 
@@ -60,6 +65,7 @@ void Router::take(Connection& c, const CommandSpec& spec, std::span<const std::s
   f.spec = &spec;
   f.resp = c.resp;
   f.request = request.view();
+  f.judged = true;
   describe(f, args);
   if (spec.has(commands::kBlocking)) return blocking_.submit(std::move(f));
   submit(std::move(f));
@@ -67,8 +73,8 @@ void Router::take(Connection& c, const CommandSpec& spec, std::span<const std::s
 
 void Router::describe(Forward& f, std::span<const std::string_view> args) {
   f.writes = has_effect(worker_.effective_flags(*f.spec, args));
-  // By the command alone: a function of that name may be another one over there.
-  f.script = commands::is_script_call(*f.spec) && has_effect(f.spec->flags);
+  f.script = commands::is_script_call(*f.spec);
+  f.checks_rights = commands::checks_rights_itself(*f.spec, args);
 }
 
 void Router::take_back(uint64_t client, uint64_t sequence, std::string_view request) {
@@ -118,11 +124,41 @@ void Router::take_exec(Connection& c, const CommandSpec& spec, std::unique_ptr<E
 
 void Router::submit(Forward f) {
   if (loads_.empty()) loads_.resize(kSlotCount);
+  if (f.exec) {
+    f.checks_rights = std::ranges::any_of(
+        f.exec->queue, [](const commands::QueuedCommand& q) { return checks_rights_itself(*q.spec, views_of(q)); });
+  }
   f.order = ++next_order_;
   f.deadline = monotonic_now() + worker_.config().router_max_wait;
   ++held_;
   held_bytes_ += f.request.size();
   if (lanes_.contains(f.slot.value) || !try_send(f)) park(std::move(f));
+}
+
+// ---- rights ----
+
+// The error when the client's user may not do it any more; empty when it may.
+std::string Router::denial(const Connection& c, const Forward& f) {
+  if (c.user->unrestricted()) return {};
+  resp::CommandParser parser;
+  parser.next(f.request, {.max_bulk_length = std::numeric_limits<size_t>::max() / 2});
+  return worker_.late_denial(worker_.caller_of(c), *f.spec, parser.args(), f.exec.get());
+}
+
+// Before each attempt. False: the command has left the router's custody.
+bool Router::judge(Forward& f) {
+  if (f.judged && !f.checks_rights) return true;
+  const Connection* c = worker_.find_connection(f.client);
+  if (c == nullptr || c->closing()) {
+    forget(f);
+    return false;
+  }
+  if (const std::string error = f.judged ? "" : denial(*c, f); !error.empty()) {
+    answer_error(f, error);
+    return false;
+  }
+  f.proxy_exec = f.checks_rights && !c->user->unrestricted() ? proxy_exec_request(*c->user) : "";
+  return true;
 }
 
 // ---- where to ----
@@ -160,6 +196,7 @@ Upstream& Router::upstream_to(const NodeId& node, resp::Version version) {
 
 // Moves the command to where it is executed; false (and the command untouched) when it has to wait.
 bool Router::try_send(Forward& f) {
+  if (!judge(f)) return true;
   const Place place = place_of(f);
   Load& load = loads_[f.slot.value];
   if (place.where == Where::kNowhere) {
@@ -198,6 +235,7 @@ void Router::run_here(Forward f, bool if_keys) {
                                 .resp = f.resp,
                                 .asking = f.ask,
                                 .no_touch = c->no_touch,
+                                .worker = worker_.index(),
                                 .user = c->user->unrestricted() ? nullptr : c->user};
   resp::CommandParser parser;
   std::span<const std::string_view> args;
@@ -270,13 +308,14 @@ bool Router::take_local_reply(uint64_t client, uint64_t sequence, std::string_vi
 
 void Router::replied(Forward f, std::string_view reply, const NodeId& from) {
   release_load(f.slot);
-  if (f.script && reply.starts_with(kArrayOfOne)) return executed(std::move(f), reply.substr(kArrayOfOne.size()));
+  if (f.wrapped() && reply.starts_with(kArrayOfOne)) return executed(std::move(f), reply.substr(kArrayOfOne.size()));
   std::string aborted;
-  if (f.script || f.exec) {
-    const std::string reason = abort_reason(reply, f.queueing_error);
+  if (f.wrapped() || f.exec) {
+    std::string reason = abort_reason(reply, f.queueing_error);
+    if (reason.contains("wrong number of arguments for 'exec'")) reason = kRightsUnknown;
     if (!reason.empty()) {
       if (read_refusal(reason).kind != Refusal::kNone) return refused(std::move(f), reason, from);
-      aborted = f.script ? reason : "-EXECABORT Transaction discarded because of: " + reason.substr(1);
+      aborted = f.wrapped() ? reason : "-EXECABORT Transaction discarded because of: " + reason.substr(1);
       reply = aborted;
     }
   }
@@ -379,6 +418,7 @@ void Router::answer_error(const Forward& f, std::string_view text) {
 void Router::park(Forward f) {
   if (f.probe) lanes_[f.slot.value].probing = false;
   f.probe = false;
+  f.judged = false;
   if (f.rests && !f.waited) {
     f.waited = true;
     worker_.stats().router_waits.add();

@@ -9,8 +9,11 @@
 // the connection is answered UNCERTAIN; a read is sent again, and may then see a later write of the same pipeline that
 // was answered UNCERTAIN.
 //
-// A script may return any error, MOVED and TRYAGAIN too. One that may write goes to another node as a transaction of
-// its own: there its result is an element of EXEC's reply, and only what is not is the node's refusal.
+// A script may return any error, MOVED and TRYAGAIN too. It goes to another node as a transaction of its own: there its
+// result is an element of EXEC's reply, and only what is not is the node's refusal.
+//
+// Rights are those that the client has at this node when its command leaves or runs. What checks rights while it runs
+// takes them along (proxy_exec.h).
 //
 // Blocking commands are a barrier of their connection and go through connections of their own (router_blocking.h).
 //
@@ -69,6 +72,7 @@ class Router final : public UpstreamUser {
   bool blocks(uint64_t client) const { return blocking_.contains(client); }
   size_t blocked_count() const { return blocking_.size(); }
   void client_gone(uint64_t client) { blocking_.client_gone(client); }
+  void rights_changed(const Connection& c) { blocking_.rights_changed(c); }
   // This node ends soon: a client that waits at another one is to wait elsewhere.
   void send_away(uint64_t client) { blocking_.send_away(client); }
   // A reply of another worker of this node; true when it belonged to the router. `refused`: nothing was executed.
@@ -112,6 +116,8 @@ class Router final : public UpstreamUser {
   void describe(Forward& forward, std::span<const std::string_view> args);
   void take_exec_back(Connection& c, Forward forward, std::unique_ptr<ExecJob> job);
   void submit(Forward forward);
+  std::string denial(const Connection& c, const Forward& forward);
+  bool judge(Forward& forward);
   bool try_send(Forward& forward);
   void run_here(Forward forward, bool if_keys);
   std::string refusal_here(const Forward& forward);

@@ -89,6 +89,10 @@ void BlockingForwards::place(uint64_t client) {
   Waiting& w = waiting_.at(client);
   if (w.rests) --resting_;
   w.rests = false;
+  if (const Connection* c = worker_.find_connection(client); c != nullptr) {
+    const std::string error = router_.denial(*c, w.forward);
+    if (!error.empty()) return answer(client, "-" + error + "\r\n");
+  }
   const Router::Place place = router_.place_of(w.forward);
   switch (place.where) {
     case Router::Where::kNowhere:
@@ -120,8 +124,8 @@ void BlockingForwards::run_here(uint64_t client, bool if_keys) {
   if (const std::string_view error = worker_.node_refusal(f.spec->flags); !error.empty()) {
     return refused(client, "-" + std::string(error) + "\r\n", router_.view().self().id);
   }
-  const commands::Caller caller{
-      .client_id = client, .resp = f.resp, .asking = f.ask, .no_touch = c->no_touch, .router = true};
+  commands::Caller caller = worker_.caller_of(*c);
+  caller.asking = f.ask;
   resp::CommandParser parser;
   parser.next(f.request, {.max_bulk_length = std::numeric_limits<size_t>::max() / 2});
   const std::span<const std::string_view> args = parser.args();
@@ -174,7 +178,8 @@ void BlockingForwards::replied(Forward f, std::string_view reply, const NodeId& 
   if (it == waiting_.end()) return;  // the client is gone, or it was CLIENT UNBLOCK
   Waiting& w = it->second;
   const bool handed_back = reply.starts_with(kHandedBack);
-  if (handed_back) {
+  const bool hung_up = !std::exchange(w.denial, {}).empty();
+  if (handed_back || hung_up) {
     // Its node closes this connection after these words: a command sent on it now would be lost with it.
     dead_.push_back(std::move(w.upstream));
     worker_.wake();
@@ -219,6 +224,7 @@ void BlockingForwards::lost(Forward f, bool sent) {
   f.ask = false;
   const bool uncertain = sent && f.writes;
   it->second.forward = std::move(f);
+  if (const std::string denial = it->second.denial; !denial.empty()) return answer(client, "-" + denial + "\r\n");
   if (!uncertain) return rest(it->second);
   worker_.stats().router_uncertain.add();
   worker_.stats().errors.record("UNCERTAIN");
@@ -269,6 +275,15 @@ bool BlockingForwards::unblock(uint64_t client, bool with_error) {
   control->send(std::move(f));
   worker_.wake();
   return true;
+}
+
+void BlockingForwards::rights_changed(const Connection& c) {
+  const auto it = waiting_.find(c.id);
+  if (it == waiting_.end()) return;
+  Waiting& w = it->second;
+  if (!w.upstream || w.upstream->idle() || !w.denial.empty()) return;
+  w.denial = router_.denial(c, w.upstream->first());
+  if (!w.denial.empty()) w.upstream->hang_up();
 }
 
 void BlockingForwards::send_away(uint64_t client) {

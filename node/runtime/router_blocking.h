@@ -20,6 +20,7 @@
 
 namespace guccho::runtime {
 
+class Connection;
 class Router;
 class Worker;
 
@@ -41,6 +42,8 @@ class BlockingForwards final : public UpstreamUser {
   bool rests() const { return resting_ > 0; }
   bool unblock(uint64_t client, bool with_error);
   void client_gone(uint64_t client);
+  // Ends the waiting at another node of a command that the client's user may not run any more.
+  void rights_changed(const Connection& c);
   // Ends the waiting, unless an element comes just then: as at the timeout, or, where there is none, with the
   // connection.
   void send_away(uint64_t client);
@@ -59,6 +62,7 @@ class BlockingForwards final : public UpstreamUser {
     bool rests = false;                  // it has no place: looked at each tick
     bool here = false;                   // another worker of this node has it, if its keys are there
     bool endless = false;                // it has no timeout
+    std::string denial;                  // not empty: its right was taken, and this is its reply unless one is on its way
   };
   void place(uint64_t client);
   void run_here(uint64_t client, bool if_keys);

@@ -1,6 +1,8 @@
 // Connecting, sending, matching replies, losing the connection.
 #include "node/runtime/router_upstream.h"
 
+#include <sys/socket.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -78,21 +80,28 @@ void Upstream::greet() {
 
 void Upstream::send(Forward forward) {
   const size_t before = out_.size();
-  forward.replies_before = forward.exec ? 1 + forward.exec->queue.size() : forward.script ? 2 : 0;
+  forward.replies_before = forward.exec ? 1 + forward.exec->queue.size() : forward.wrapped() ? 2 : 0;
   forward.queueing_error.clear();
   if (forward.ask) {
     out_.append("*1\r\n$6\r\nASKING\r\n");
     ++forward.replies_before;
   }
-  if (forward.script) out_.append("*1\r\n$5\r\nMULTI\r\n");
-  out_.append(forward.request);
-  if (forward.script) out_.append("*1\r\n$4\r\nEXEC\r\n");
+  constexpr std::string_view kExec = "*1\r\n$4\r\nEXEC\r\n";
+  std::string_view request = forward.request;
+  if (forward.exec) request.remove_suffix(kExec.size());
+  if (forward.wrapped()) out_.append("*1\r\n$5\r\nMULTI\r\n");
+  out_.append(request);
+  if (forward.exec || forward.wrapped()) out_.append(forward.proxy_exec.empty() ? kExec : forward.proxy_exec);
   queued_ += out_.size() - before;
   under_way_.push_back({.forward = std::move(forward), .end = queued_});
   if (!in_dirty_list_) {
     in_dirty_list_ = true;
     user_.flush_later(*this);
   }
+}
+
+void Upstream::hang_up() const {
+  shutdown(stream_.fd(), SHUT_WR);
 }
 
 void Upstream::flush() {

@@ -34,7 +34,10 @@ struct Forward {
   const commands::CommandSpec* spec = nullptr;
   resp::Version resp = resp::Version::kResp2;
   bool writes = false;
-  bool script = false;            // may write, and goes as a transaction of its own
+  bool script = false;            // any error may be its own result
+  bool checks_rights = false;     // commands::checks_rights_itself, of it or of a command in it
+  bool judged = false;            // its rights were checked in this turn
+  std::string proxy_exec;         // ends its transaction at another node (proxy_exec.h); empty: EXEC does
   std::unique_ptr<ExecJob> exec;  // of a transaction
   std::string request;            // the bytes to send; a transaction's from MULTI to EXEC
   Instant deadline{};             // of waiting
@@ -51,6 +54,9 @@ struct Forward {
   // While it is under way: replies that come before the one that counts (of ASKING, MULTI and what EXEC runs).
   size_t replies_before = 0;
   std::string queueing_error;  // the first error among those, whole
+
+  // It goes to another node as a transaction of its own.
+  bool wrapped() const { return !exec && (script || !proxy_exec.empty()); }
 };
 
 // Who gave the commands.
@@ -73,6 +79,10 @@ class Upstream final : public EventHandler {
   const NodeId& node() const { return node_; }
   uint32_t number() const { return number_; }
   bool idle() const { return under_way_.empty(); }
+  // The oldest command that is under way; not when idle.
+  const Forward& first() const { return under_way_.front().forward; }
+  // Sends nothing more, so that the other node closes the connection. What it has answered by then still arrives.
+  void hang_up() const;
   resp::Version version() const { return version_; }
   // What the other node calls this connection (CLIENT ID); 0 before it has answered the greeting.
   uint64_t remote_client() const { return greeting_replies_ == 0 ? remote_client_ : 0; }

@@ -11,6 +11,7 @@
 #include "node/runtime/clock.h"
 #include "node/runtime/exec_requests.h"
 #include "node/runtime/node.h"
+#include "node/runtime/proxy_exec.h"
 #include "node/runtime/router.h"
 #include "node/runtime/worker.h"
 
@@ -233,6 +234,11 @@ bool Worker::run_exec(Connection& c, std::span<const std::string_view> args, con
     reply.error("EXECABORT Transaction discarded because of previous errors.");
     return true;
   }
+  Result<acl::UserRef> on_behalf_of;
+  if (is_proxy_exec(args)) on_behalf_of = user_of_proxy_exec(args, *config_, c.user);
+  if (!on_behalf_of) {
+    return refuse(c, &spec, "EXECABORT Transaction discarded because of: NOPERM " + on_behalf_of.error().text);
+  }
   if (plan.forward) return forward_exec(c, args, needs);
   // Where the watched keys live: 0 workers, one, or several.
   std::set<uint16_t> places;
@@ -243,6 +249,7 @@ bool Worker::run_exec(Connection& c, std::span<const std::string_view> args, con
   job->queue = std::move(c.transaction.queue);
   job->watch = watch_of(c.transaction);
   job->effect = needs.effect;
+  job->on_behalf_of = std::move(*on_behalf_of);
   if (node_.has_monitors()) job->shown = ExecJob::Shown{.client = monitored_name(c), .word = std::string(args[0])};
   end_transaction(c);
   const commands::Caller caller = caller_of(c);
@@ -396,6 +403,8 @@ void Worker::execute_exec(const ExecJob& job, commands::Caller caller, commands:
     if (!q.spec->keys.empty() && commands::find_keys(*q.spec, args, key_scratch_) && !key_scratch_.empty()) {
       slot = key_slot(args[key_scratch_.front().index]);
     }
+    if (session != nullptr) caller.user = session->user->unrestricted() ? nullptr : session->user;
+    if (job.on_behalf_of) caller.user = job.on_behalf_of;
     show(args, *q.spec);
     execute(*q.spec, args, slot, caller, session, out);
   }

@@ -8,6 +8,7 @@
 #include "node/commands/permission.h"
 #include "node/runtime/clock.h"
 #include "node/runtime/node.h"
+#include "node/runtime/router.h"
 
 namespace guccho::runtime {
 
@@ -18,7 +19,13 @@ using commands::Session;
 Result<acl::Users> Node::read_aclfile(const config::Config& config) const {
   const Result<std::string> text = data_dir_.read(config.aclfile);
   if (!text) return fail("Error loading ACLs, opening file '" + config.aclfile + "': " + text.error().text);
-  return acl::Users::parse(commands::acl_rules(config), *text, config.aclfile);
+  Result<acl::Users> users = acl::Users::parse(commands::acl_rules(config), *text, config.aclfile);
+  if (users && !config.requirepass.empty() && !users->password_required()) {
+    return fail("'" + config.aclfile +
+                "' overrides requirepass, and lets everybody in without a password. Write the line "
+                "'user default on >PASSWORD ~* &* +@all' there, or remove requirepass");
+  }
+  return users;
 }
 
 Status Node::load_users() {
@@ -106,8 +113,11 @@ void Node::update_sessions(Session* asking, const acl::Users* closes_changed_sin
     if (session.user == nullptr) return;
     acl::UserRef user = now->find(session.user->name());
     const bool gone = user == nullptr || is_changed(*user);
-    session.user = user != nullptr ? std::move(user) : now->default_user();
-    rebind_blocked(session);
+    if (user != session.user) {
+      // What a deleted user left waiting is allowed nothing.
+      session.user = user != nullptr ? std::move(user) : std::make_shared<const acl::User>(session.user->name(), false);
+      rebind_blocked(session);
+    }
     if (!gone && !overhears(session)) return;
     session.authenticated = false;
     close_session(session, &session == asking);
@@ -117,9 +127,30 @@ void Node::update_sessions(Session* asking, const acl::Users* closes_changed_sin
 // A command that waits was allowed by the rules as they were.
 void Node::rebind_blocked(const Session& session) {
   if (session.kind == commands::SessionKind::kReplica || session.kind == commands::SessionKind::kPrimary) return;
-  const auto& c = static_cast<const Connection&>(session);
-  if (c.blocked_at == Connection::kNowhere) return;
-  worker(c.blocked_at).blocked().set_user(c.id, c.user->unrestricted() ? nullptr : c.user);
+  for (auto& w : workers_) w->rebind_waiting(static_cast<const Connection&>(session));
+}
+
+void Worker::rebind_waiting(const Connection& c) {
+  const acl::UserRef user = c.user->unrestricted() ? nullptr : c.user;
+  if (c.blocked_at == index_) blocked_.set_user(c.id, user);
+  if (c.worker == index_) router_->rights_changed(c);
+  if (!held_clients_.contains(c.id)) return;
+  for (HeldTask& held : held_tasks_) {
+    if (held.task.client_id == c.id) held.task.caller.user = user;
+  }
+}
+
+std::string Worker::late_denial(const commands::Caller& caller, const commands::CommandSpec& spec,
+                                std::span<const std::string_view> args, const ExecJob* exec) {
+  if (exec == nullptr) {
+    const std::string why = denial(caller, spec, args, acl::LogContext::kTopLevel);
+    return why.empty() ? why : "NOPERM " + why;
+  }
+  for (const commands::QueuedCommand& q : exec->queue) {
+    const std::string why = denial(caller, *q.spec, views_of(q), acl::LogContext::kMulti);
+    if (!why.empty()) return "EXECABORT Transaction discarded because of: NOPERM " + why;
+  }
+  return {};
 }
 
 // ---- the log ----

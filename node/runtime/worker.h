@@ -122,6 +122,13 @@ class Worker final : public commands::EffectSink {
   // Why the caller's user may not do this, without the code NOPERM; noted for ACL LOG. Empty when it may.
   std::string denial(const commands::Caller& caller, const commands::CommandSpec& spec,
                      std::span<const std::string_view> args, acl::LogContext context);
+  // The same of a command, or of all that a transaction (`exec`, else null) holds, that had to wait since it was
+  // allowed: the whole error.
+  std::string late_denial(const commands::Caller& caller, const commands::CommandSpec& spec,
+                          std::span<const std::string_view> args, const ExecJob* exec);
+  // Inside the exclusive section: what of this connection waits here is bound by its user's present rules.
+  void rebind_waiting(const Connection& c);
+  commands::Caller caller_of(const Connection& c) const;
   // Whether the node as a whole takes a command with these flags now; the error text otherwise.
   std::string_view node_refusal(uint32_t flags);
   // Runs a whole transaction here.
@@ -192,8 +199,6 @@ class Worker final : public commands::EffectSink {
   int64_t append_log_batch();
   // ... but for those of the command, script or transaction that runs: what earlier ones wrote counts from now on.
   void append_finished_units();
-  // Puts bytes that are already requests into the turn's batch (MULTI and EXEC around a transaction).
-  resp::Buffer& log_batch() { return log_batch_; }
 
   // Sends a command to the worker that owns its slot.
   void hand_over(uint16_t to, Connection& connection, Task task, std::span<const std::string_view> args);
@@ -358,7 +363,6 @@ class Worker final : public commands::EffectSink {
   bool run_far_script(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
   bool run_on_owner(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                     const Target& target);
-  commands::Caller caller_of(const Connection& c) const;
   bool is_for_router(const Connection& c, const Target& target) const;
   void count_slot_usage(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                         uint64_t nanos, size_t reply_bytes, size_t log_mark);

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "node/scripting/sandbox.h"
+#include "node/scripting/settings.h"
 #include "node/scripting/values.h"
 
 namespace guccho::scripting {
@@ -75,6 +76,7 @@ void Engine::run(int arguments, std::string_view name, ScriptHost& host, resp::R
   }
   calls_.host = nullptr;
   lua_settop(lua_, kHandler);
+  restore_settings(lua_);
 }
 
 // The error is on top of the stack: a table by the handler, or a text of Lua's own (no memory, an error in the

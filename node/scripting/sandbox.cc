@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "node/scripting/libraries.h"
+#include "node/scripting/settings.h"
 
 namespace guccho::scripting {
 namespace {
@@ -274,6 +275,7 @@ void add_base(lua_State* lua) {
   keep(lua, {"assert", "collectgarbage", "error", "gcinfo", "ipairs", "rawequal", "rawget", "rawset", "select",
              "setmetatable", "tonumber", "tostring", "type", "unpack", "xpcall", "coroutine", "_VERSION"});
   lua_pop(lua, 1);
+  watch_collector_settings(lua);
   wrap(lua, "rawget", reading);
   wrap(lua, "unpack", reading);
   wrap(lua, "rawset", changing);
@@ -334,6 +336,7 @@ lua_State* new_sandbox() {
   add_table(lua);
   add_math(lua);
   open(lua, "cjson", luaopen_cjson);
+  watch_json_settings(lua);
   publish(lua, "cjson");
   open(lua, "bit", luaopen_bit);
   publish(lua, "bit");
