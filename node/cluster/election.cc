@@ -165,6 +165,9 @@ const char* reason_not_to_stand(Core& c) {
     return "NoAutomaticFailover: fewer than three voters: only a proof of death (CLUSTER FAILOVER TAKEOVER) may raise "
            "us";
   }
+  if (c.replication.diverged) {
+    return "ReplicaDiverged: a write of the primary could not be applied here. CLUSTER FAILOVER FORCE accepts its loss";
+  }
   if (const char* reason = data_too_old(c); reason != nullptr) return reason;
   return sibling_holds_more(c) ? "OlderData: we never synced with the failed primary, and a sibling did" : nullptr;
 }

@@ -208,6 +208,8 @@ struct ReplicationStatus {
   std::optional<Instant> down_since;
   // Primary, after PauseWrites: no write is under way any more and `offset` is final.
   bool writes_stopped = false;
+  // Replica: it could not apply a write of its primary, and has had no full sync since.
+  bool diverged = false;
 };
 
 // A full or partial sync from the primary has completed: from now on our data is that primary's.

@@ -14,7 +14,7 @@ namespace {
 // either.
 bool has_all_of_primary(const Core& c, ReplOffset offset) {
   return c.replication.link_up && c.self->primary != nullptr && c.own.held.source == c.self->primary->id &&
-         c.replication.offset == offset;
+         c.replication.offset == offset && !c.replication.diverged;
 }
 
 void start(Core& c) {

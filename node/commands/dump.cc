@@ -78,13 +78,20 @@ std::optional<Expiry> read_ttl(Context& c, bool absolute) {
   return Expiry{UnixMillis(Millis(when))};
 }
 
-// As it was sent, but for the time, which becomes absolute.
+// As it was sent, but for the time, which becomes absolute, and for the payload of a newer server.
 void replicate_restore(Context& c, const RestoreOptions& o, std::optional<UnixMillis> when) {
-  if (!when || o.absolute) return;
-  const std::string time = std::to_string(when->time_since_epoch().count());
   std::vector<std::string_view> request(c.args.begin(), c.args.end());
-  request[2] = time;
-  request.emplace_back("ABSTTL");
+  std::string time;
+  if (when && !o.absolute) {
+    request[2] = time = std::to_string(when->time_since_epoch().count());
+    request.emplace_back("ABSTTL");
+  }
+  std::string payload;
+  if (rdb::is_newer(c.arg(3)) && !c.caller.from_primary) {
+    const store::Entry* entry = c.data.find(c.key(1));
+    if (entry == nullptr) return c.replicate_as({"DEL", c.arg(1)});
+    request[3] = payload = rdb::dump(*entry);
+  }
   c.replicate_as(request);
 }
 

@@ -147,6 +147,12 @@ void function_restore(Context& c) {
   if (Status s = c.host.functions().restore(*codes, policy->on_collision, policy->flush); !s) {
     return c.reply.error("ERR " + s.error().text);
   }
+  // Replicas get it in our RDB version, whichever it came in.
+  std::string payload(*body);
+  rdb::append_payload_footer(payload);
+  std::vector<std::string_view> request(c.args.begin(), c.args.end());
+  request[2] = payload;
+  c.replicate_as(request);
   c.mark_dirty();
   c.reply.ok();
 }

@@ -19,6 +19,7 @@
 #include "node/commands/permission.h"
 #include "node/commands/ranges.h"
 #include "node/commands/text.h"
+#include "node/rdb/dump.h"
 #include "node/store/hash_value.h"
 #include "node/store/list_value.h"
 #include "node/store/set_value.h"
@@ -313,6 +314,7 @@ void Sorter::store(const KeyRef& key) {
       if (!look_up(pattern, item.text, texts.emplace_back())) texts.back().clear();
     }
   }
+  const bool patterns = !options_.get.empty() || checks_rights_itself(c_.spec, c_.args);
   const bool replaces = c_.find_for_write(key) != nullptr;
   c_.data.erase(key);
   if (!texts.empty()) {
@@ -321,8 +323,11 @@ void Sorter::store(const KeyRef& key) {
     list.finish();
     if (!replaces) c_.created(key.bytes);
     c_.changed(key.bytes, config::kNotifyList, "sortstore");
+    // Redis 7.0 refuses these options in a cluster, also from its primary.
+    if (patterns) c_.replicate_as({"RESTORE", key.bytes, "0", rdb::dump(*c_.data.find(key)), "REPLACE"});
   } else if (replaces) {
     c_.changed(key.bytes, config::kNotifyGeneric, "del");
+    if (patterns) c_.replicate_as({"DEL", key.bytes});
   }
   c_.reply.integer(static_cast<int64_t>(texts.size()));
 }

@@ -192,6 +192,7 @@ struct Config {
   uint64_t repl_backlog_size = 1u << 20;  // at most kMaxReplBacklog
   Seconds repl_backlog_ttl{3600};
   Seconds repl_timeout{60};
+  bool repl_assume_field_expiry = false;
   Seconds repl_ping_replica_period{10};
   Seconds repl_diskless_sync_delay{5};
   uint32_t repl_diskless_sync_max_replicas = 0;

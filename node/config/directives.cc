@@ -267,6 +267,8 @@ constexpr Directive kDirectives[] = {
             "bytes of writes kept for replicas that reconnect, at most 8gb", 1, kAny),
     number<&Config::repl_backlog_ttl>("repl-backlog-ttl", kIneffective, 0, kInt,
                                       "the backlog is kept without replicas"),
+    yes_no<&Config::repl_assume_field_expiry>(
+        "repl-assume-field-expiry", kPlain, "replicas that tell no version know hash fields that expire, as Redis 7.4 does"),
     number<&Config::repl_timeout>("repl-timeout", kPlain, 1, kInt, "seconds of silence that end a replication link"),
     number<&Config::repl_ping_replica_period>("repl-ping-replica-period", kPlain, 1, kInt,
                                               "seconds between a primary's pings to replicas",

@@ -105,6 +105,8 @@ struct ReplicationPart {
   uint64_t backlog_size = 0;
   int64_t backlog_first_offset = 0;
   uint64_t backlog_length = 0;
+  bool diverged = false;
+  uint64_t divergences = 0;
   uint64_t full_syncs = 0;
   uint64_t partial_syncs_ok = 0;
   uint64_t partial_syncs_refused = 0;

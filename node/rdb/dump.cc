@@ -74,6 +74,11 @@ std::string dump(const store::Entry& entry) {
   return payload;
 }
 
+bool is_newer(std::string_view payload) {
+  return payload.size() >= kFooterBytes &&
+         little_endian(payload.substr(payload.size() - kFooterBytes, kVersionBytes)) > kWrittenVersion;
+}
+
 bool is_dump(std::string_view payload) {
   if (payload.size() < kFooterBytes) return false;
   const std::string_view checked = payload.substr(0, payload.size() - 8);

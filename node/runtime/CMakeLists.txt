@@ -1,6 +1,6 @@
 guccho_library(guccho_runtime
   SOURCES absence.cc acceptor.cc ack_waiters.cc apply.cc blocked_clients.cc blocking.cc clients.cc clock.cc cluster_config.cc
-          connection.cc control.cc control_link.cc control_wait.cc core_request.cc data_dir.cc defragment.cc diagnostics.cc dialogue.cc dispatch.cc
+          connection.cc control.cc control_link.cc control_wait.cc core_request.cc data_dir.cc defragment.cc diagnostics.cc dialect.cc dialogue.cc dispatch.cc
           eviction.cc exclusive.cc exec_job.cc exec_requests.cc full_sync.cc hand_over.cc host.cc huge_pages.cc invalidate.cc
           listener.cc load.cc machine.cc measure.cc migration.cc migration_run.cc move_record.cc net.cc node.cc open_slot.cc peer_client.cc poller.cc ports.cc
           prefetch.cc primary_link.cc proxy_exec.cc psync_reply.cc publish.cc pubsub.cc replica_feed.cc replication.cc

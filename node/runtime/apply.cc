@@ -1,5 +1,4 @@
 // The primary's stream on a worker of a replica: its share, which the link's thread hands over in batches.
-#include "node/base/log.h"
 #include "node/runtime/clock.h"
 #include "node/runtime/node.h"
 #include "node/runtime/replication.h"
@@ -34,8 +33,7 @@ void Worker::apply(const commands::CommandSpec& spec, std::span<const std::strin
   apply_reply_.clear();
   execute(spec, args, slot, caller, nullptr, apply_reply_);
   if (!apply_reply_.empty() && apply_reply_.data()[0] == '-') {
-    log::warning("A command of the primary's stream failed here: {}: {}", spec.full_name,
-                 apply_reply_.view().substr(1, apply_reply_.size() - 3));
+    node_.replication().diverge(spec.full_name, apply_reply_.view().substr(1, apply_reply_.size() - 3));
   }
 }
 

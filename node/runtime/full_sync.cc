@@ -25,7 +25,25 @@ constexpr size_t kOpenBytes = size_t{4} << 20;
 // The log tells of a spool each time that it grew by so much.
 constexpr uint64_t kSpoolNews = uint64_t{256} << 20;
 
+std::string function_records(Node& node) {
+  const scripting::LibrariesPtr libraries = node.functions().current();
+  std::string records;
+  for (const auto& [name, library] : libraries->by_name) rdb::append_function(records, library->code);
+  return records;
+}
+
 }  // namespace
+
+std::string transfer_of_functions(Node& node) {
+  struct File final : rdb::ByteSink {
+    void write(std::string_view more) override { bytes += more; }
+    std::string bytes;
+  } file;
+  rdb::StreamWriter writer(file);
+  writer.begin({{"redis-ver", "7.2.0"}}, function_records(node), 0, 0, false);
+  writer.finish();
+  return "$" + std::to_string(file.bytes.size()) + "\r\n" + file.bytes;
+}
 
 // One worker's snapshot: a sink that serialises entries into pieces.
 class FullSync::Piece final : public rdb::SnapshotWriter {
@@ -131,9 +149,8 @@ void FullSync::cut() {
     w.keyspace().begin_snapshot(all, *piece);
     w.set_snapshot([piece] { return piece->step(); });
   }
-  for (const auto& [name, library] : node_.functions().current()->by_name) {
-    rdb::append_function(functions_, library->code);
-  }
+  functions_ = function_records(node_);
+  if (!timed_fields_) node_.log_dialect().note_plain_data(node_.log().head());
   offset_.store(node_.log().head(), std::memory_order_release);
 }
 

@@ -20,6 +20,9 @@ class ReplicaFeed;
 class Spool;
 class SyncPieces;
 
+// The function libraries alone as an RDB file, with its length in front. Any thread.
+std::string transfer_of_functions(Node& node);
+
 class FullSync {
  public:
   // Pieces waiting to be sent: above the first limit workers pause the snapshot (not the writes); above the second,
@@ -41,6 +44,8 @@ class FullSync {
   int64_t offset() const { return offset_.load(std::memory_order_acquire); }
   // The cut happened: answers the replicas and begins the stream.
   void begin(std::vector<ReplicaFeed*> feeds, const std::string& replication_id);
+  // After the cut: hashes have fields that expire.
+  bool has_timed_fields() const { return timed_fields_; }
   bool begun() const { return begun_; }
 
   enum class Progress : uint8_t { kMore, kDone, kFailed };

@@ -12,6 +12,7 @@
 #include "node/runtime/cluster_config.h"
 #include "node/runtime/control.h"
 #include "node/runtime/exec_requests.h"
+#include "node/runtime/full_sync.h"
 #include "node/runtime/machine.h"
 #include "node/runtime/migration.h"
 #include "node/runtime/node.h"
@@ -300,14 +301,23 @@ bool read_hello(const commands::Context& c, ReplicaHello& hello) {
     } else if (equals(option, "capa")) {
       hello.can_eof |= equals(value, "eof");
       hello.can_psync2 |= equals(value, "psync2");
+      // Redis 8 is known by the second.
+      hello.can_field_expiry |= equals(value, kFieldExpiryCapability) || equals(value, "rdb-channel-repl");
+    } else if (equals(option, "version")) {
+      std::from_chars(value.data(), value.data() + value.size(), hello.major_version);
+    } else if (equals(option, "rdb-filter-only")) {
+      if (!equals(value, "functions")) {
+        c.reply.error("ERR Unsupported rdb-filter-only option: " + std::string(value));
+        return false;
+      }
+      hello.functions_only = true;
     } else if (equals(option, "rdb-only")) {
       if (value != "0" && value != "1") {
         c.reply.error("ERR value is out of range, must be one of 0 or 1");
         return false;
       }
       hello.rdb_only = value == "1";
-    } else if (!equals(option, "ack") && !equals(option, "fack") && !equals(option, "getack") &&
-               !equals(option, "version")) {
+    } else if (!equals(option, "ack") && !equals(option, "fack") && !equals(option, "getack")) {
       c.reply.error("ERR Unrecognized REPLCONF option: " + std::string(option));
       return false;
     }
@@ -337,7 +347,7 @@ void Node::replication_command(Session& session, commands::Context& context) {
   if (!v->self().is_primary() && !replication_->link_up()) {
     return context.reply.error("NOMASTERLINK Can't SYNC while not connected with my master");
   }
-  // Emptiness must not be fed to replicas that may still hold the data (rule 2 of the design). Replicas of every kind
+  // Emptiness must not be fed to replicas that may still hold the data. Replicas of every kind
   // take these two codes for "ask again later".
   if (v->down_reason == cluster::DownReason::kLoading) {
     return context.reply.error("LOADING Redis is loading the dataset in memory");
@@ -345,6 +355,11 @@ void Node::replication_command(Session& session, commands::Context& context) {
   if (v->self().is_primary() && v->down_reason == cluster::DownReason::kAwaitingTakeover) {
     return context.reply.error(
         "NOMASTERLINK This primary restarted without its data and waits for a replica to take over");
+  }
+  if (connection.replica_hello.functions_only) {
+    if (!request.old_sync) return context.reply.error("ERR rdb-filter-only goes with SYNC");
+    connection.close_after_reply = true;
+    return context.reply.raw(transfer_of_functions(*this));
   }
   // The stream leaves the worker after this turn, when the command is out of the connection's hands.
   context.defer();

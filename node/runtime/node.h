@@ -22,6 +22,7 @@
 #include "node/metrics/snapshot.h"
 #include "node/runtime/clock.h"
 #include "node/runtime/data_dir.h"
+#include "node/runtime/dialect.h"
 #include "node/runtime/exclusive.h"
 #include "node/runtime/huge_pages.h"
 #include "node/runtime/poller.h"
@@ -85,6 +86,7 @@ class Node final : public commands::Host {
   ExclusiveSection& exclusive() { return *exclusive_; }
   HugePages& huge_pages() { return huge_pages_; }
   ReplicationLog& log() { return log_; }
+  LogDialect& log_dialect() { return log_dialect_; }
   Control& control() { return *control_; }
   Replication& replication() { return *replication_; }
   SlotMoves& slot_moves() { return *slot_moves_; }
@@ -303,6 +305,7 @@ class Node final : public commands::Host {
 
   SubscriptionDirectory directory_;
   ReplicationLog log_;
+  LogDialect log_dialect_;
   scripting::ScriptCache scripts_;
   scripting::Catalog functions_;
   scripting::BusyScripts busy_scripts_;

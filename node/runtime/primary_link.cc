@@ -19,6 +19,7 @@ namespace {
 
 constexpr Millis kRetryPeriod(250);
 constexpr Millis kForeignPause(1000);  // after another node answered at the primary's address
+constexpr Millis kLongestPause(30'000);
 constexpr Millis kAckPeriod(100);
 constexpr Millis kSignPeriod(1000);
 constexpr size_t kReadChunk = 64 * 1024;
@@ -118,6 +119,17 @@ void PrimaryLink::disconnect(const std::string& why) {
   replication_.publish_status();
 }
 
+// Each full sync costs the primary a walk over its data, and the next one may end as this one did. The pause doubles
+// until there was no such failure for a while.
+void PrimaryLink::back_off(const std::string& why) {
+  const Instant now = monotonic_now();
+  const bool again = now - backed_off_ < 4 * kLongestPause;
+  pause_ = again ? std::clamp(2 * pause_, kRetryPeriod, kLongestPause) : kRetryPeriod;
+  backed_off_ = now;
+  disconnect(why + "; next attempt in " + std::to_string(pause_.count()) + " ms");
+  next_attempt_ = now + pause_;
+}
+
 void PrimaryLink::on_events(uint32_t events) {
   if (state_ == State::kConnecting) {
     const int error = connect_error(stream_.fd());
@@ -207,7 +219,7 @@ void PrimaryLink::send_handshake() {
     request({"REPLCONF", "ip-address", config->replica_announce_ip});
     answers_.push_back(Answer::kOther);
   }
-  request({"REPLCONF", "capa", "eof", "capa", "psync2"});
+  request({"REPLCONF", "capa", "eof", "capa", "psync2", "capa", kFieldExpiryCapability});
   answers_.push_back(Answer::kOther);
   connected_at_ = wall_now();
   send(b.view());
@@ -226,7 +238,7 @@ bool PrimaryLink::is_our_primary(std::string_view name) const {
 void PrimaryLink::send_psync() {
   resp::Buffer b;
   // What we have may be continued when the primary knows our history; our own id counts after a demotion.
-  asked_to_continue_ = replication_.node_.log().active();
+  asked_to_continue_ = replication_.node_.log().active() && !replication_.diverged_.load();
   if (asked_to_continue_) {
     const std::string next = std::to_string(applier_.read_offset() + 1);
     const std::initializer_list<std::string_view> args{"PSYNC", replication_.replid_, next};
@@ -339,6 +351,7 @@ void PrimaryLink::take_psync_reply(std::string_view line) {
       replication_.replid2_ = replication_.replid_;
       replication_.second_offset_ = applier_.read_offset() + 1;
       replication_.replid_ = reply->replid;
+      replication_.drop_feeds("it must learn the new replication ID");
     }
     log::notice("Successful partial resynchronization with the primary {}", join_address(ip_, port_));
     state_ = State::kOnline;
@@ -351,7 +364,7 @@ void PrimaryLink::take_psync_reply(std::string_view line) {
   }
   new_replid_ = reply->replid;
   new_offset_ = reply->offset;
-  // Data is given up only for data that contains it (rule 2 of the design).
+  // Data is given up only for data that contains it.
   const auto view = replication_.node_.view();
   const cluster::NodeView* n = view->find(primary_);
   if (n != nullptr) {
@@ -361,7 +374,7 @@ void PrimaryLink::take_psync_reply(std::string_view line) {
     }
   }
   Result<int> fd = replication_.node_.data_dir().temporary();
-  if (!fd) return disconnect(fd.error().text);
+  if (!fd) return back_off(fd.error().text);
   transfer_ = std::make_unique<Transfer>(*fd);
   transfer_read_ = 0;
   state_ = State::kTransfer;
@@ -372,7 +385,7 @@ void PrimaryLink::take_psync_reply(std::string_view line) {
 
 void PrimaryLink::take_transfer() {
   const Result<bool> complete = transfer_->take(in_);
-  if (!complete) return disconnect(complete.error().text);
+  if (!complete) return back_off(complete.error().text);
   transfer_read_ = transfer_->bytes();
   if (*complete) finish_transfer();
 }
@@ -382,11 +395,14 @@ void PrimaryLink::finish_transfer() {
   log::notice("Transfer complete ({} bytes): checking and loading", transfer_read_);
   const auto between = [this] { say_alive(); };
   if (Status s = check_rdb(transfer_->fd(), between); !s) {
-    return disconnect("the transfer is damaged: " + s.error().text);
+    return back_off("the transfer is damaged: " + s.error().text);
   }
   applier_.wait_until_applied();
   Status loaded;
-  const auto begin_stream = [&] { node.log().restart(new_offset_); };
+  const auto begin_stream = [&] {
+    node.log().restart(new_offset_);
+    node.log_dialect().restart();
+  };
   if (transfer_read_ <= kLoadedAtOnce) {
     node.run_exclusively([&] {
       loaded = replace_data_at_once(node, transfer_->fd());
@@ -407,9 +423,11 @@ void PrimaryLink::finish_transfer() {
       node.flush_everything();
       node.log().deactivate();
     });
-    return disconnect("cannot load the transfer: " + loaded.error().text);
+    replication_.diverged_.store(true);
+    return back_off("cannot load the transfer: " + loaded.error().text);
   }
   node.set_loading(false);
+  replication_.diverged_.store(false);
   replication_.keys_loaded_.store(node.key_count());
   replication_.replid_ = new_replid_;
   replication_.replid2_ = std::string(40, '0');
@@ -463,6 +481,8 @@ void PrimaryLink::take_stream() {
   size_t boundary = 0;
   resp::ParseStatus status;
   while ((status = parser_.next(in_.view().substr(scanned_), limits)) == resp::ParseStatus::kCommand) {
+    // What follows may mean something else here: it may be of another database.
+    if (replication_.diverged_.load(std::memory_order_relaxed)) break;
     scanned_ += parser_.consumed();
     if (!parser_.args().empty()) applier_.take(parser_.args());
     if (!applier_.in_transaction()) boundary = scanned_;
@@ -487,6 +507,8 @@ void PrimaryLink::finish() {
 
 void PrimaryLink::acknowledge(Instant now) {
   const int64_t applied = applier_.applied_offset();
+  // After the offset was read: a worker tells of a failure before it tells of its progress.
+  if (replication_.diverged_.load()) return back_off("ReplicaDiverged");
   const bool requested = applier_.acknowledgement_requested();
   const bool due =
       now - last_ack_ >= Millis(1000) || requested || (applied != acknowledged_ && now - last_ack_ >= kAckPeriod);

@@ -73,6 +73,7 @@ class PrimaryLink final : public EventHandler {
  private:
   void connect();
   void disconnect(const std::string& why);
+  void back_off(const std::string& why);
   void send_handshake();
   void send_psync();
   bool read_some();
@@ -132,6 +133,8 @@ class PrimaryLink final : public EventHandler {
 
   Instant last_io_{};
   Instant next_attempt_{};
+  Millis pause_{0};  // of the last back_off()
+  Instant backed_off_{};
   std::optional<Instant> down_since_;
 };
 

@@ -175,6 +175,10 @@ bool ReplicaFeed::write_file() {
 }
 
 bool ReplicaFeed::write_log(int64_t committed) {
+  if (!knows_field_expiry && !replication_.node_.log_dialect().is_oldest_from(position)) {
+    fail(std::string(kFieldExpiryRefusal));
+    return false;
+  }
   if (state != State::kOnline) return true;
   while (position < committed) {
     const IoResult r = stream_.write(replication_.node_.log().read(position, committed));

@@ -76,6 +76,7 @@ class ReplicaFeed final : public EventHandler {
   Instant last_acknowledged{};
   Instant last_written{};  // when the socket last took bytes
   OutputLimit<Instant> output_limit;
+  bool knows_field_expiry = false;
   bool dead = false;
   const uint64_t client_id;
 

@@ -142,7 +142,10 @@ bool Replication::can_continue(const SyncRequest& request) const {
 }
 
 void Replication::serve(ReplicaFeed& feed, const SyncRequest& request) {
-  if (can_continue(request)) {
+  feed.knows_field_expiry = knows_field_expiry(feed.hello, feed.ip, *node_.view(), *node_.config());
+  const auto timed = [](const store::Keyspace* k) { return k->timed_hashes() != 0; };
+  if (!feed.knows_field_expiry && std::ranges::any_of(node_.keyspaces(), timed)) return refuse_for_field_expiry(feed);
+  if (can_continue(request) && (feed.knows_field_expiry || node_.log_dialect().is_oldest_from(request.offset - 1))) {
     ++partial_ok_;
     log::notice("Partial resynchronization request from {}:{} accepted, from offset {}", feed.ip,
                 feed.hello.listening_port, request.offset);
@@ -150,7 +153,7 @@ void Replication::serve(ReplicaFeed& feed, const SyncRequest& request) {
     return feed.go_online(request.offset - 1);
   }
   if (request.offset > 0) ++partial_refused_;
-  // Rule 2 of the design: an empty primary must not overwrite what a replica may still hold. Redis replicas try again
+  // An empty primary must not overwrite what a replica may still hold. Redis replicas try again
   // after this answer, and so do ours.
   const cluster::DownReason down = node_.view()->down_reason;
   if (down == cluster::DownReason::kLoading || down == cluster::DownReason::kAwaitingTakeover) {
@@ -161,6 +164,12 @@ void Replication::serve(ReplicaFeed& feed, const SyncRequest& request) {
   ++full_syncs_;  // as in Redis one for each replica, also when they share the transfer
   feed.state = ReplicaFeed::State::kWaiting;
   begin_full_sync();
+}
+
+// With this code a replica keeps its data, logs the text, and asks again.
+void Replication::refuse_for_field_expiry(ReplicaFeed& feed) {
+  feed.send("-NOMASTERLINK " + std::string(kFieldExpiryRefusal) + "\r\n");
+  feed.fail(std::string(kFieldExpiryRefusal));
 }
 
 // One at a time; replicas that ask meanwhile wait for the next one, or come along when the cut is not made yet.
@@ -193,7 +202,8 @@ void Replication::begin_transfer() {
   fed_ = std::max(fed_, node_.log().committed());
   std::vector<ReplicaFeed*> waiting;
   for (const auto& f : feeds_) {
-    if (!f->dead && f->state == ReplicaFeed::State::kWaiting) waiting.push_back(f.get());
+    if (f->dead || f->state != ReplicaFeed::State::kWaiting) continue;
+    full_sync_->has_timed_fields() && !f->knows_field_expiry ? refuse_for_field_expiry(*f) : waiting.push_back(f.get());
   }
   full_sync_->begin(std::move(waiting), replid_);
 }
@@ -401,6 +411,14 @@ void Replication::follow(NodeId primary) {
   });
 }
 
+void Replication::diverge(std::string_view command, std::string_view why) {
+  if (diverged_.exchange(true)) return;
+  divergences_.fetch_add(1);
+  log::warning("ReplicaDiverged: '{}' of the primary's stream cannot be applied: {}. This replica needs a full sync.",
+               command, why);
+  wakeup_.notify();
+}
+
 void Replication::introduce_again() {
   post([this] {
     if (link_) link_->introduce_again();
@@ -414,8 +432,9 @@ void Replication::promote(std::function<void()> done) {
       link_->finish();
       // A new history that continues the old one: replicas of the old primary may go on from where they are.
       replid2_ = replid_;
-      second_offset_ = node_.log().head() + 1;
+      second_offset_ = diverged_.exchange(false) ? -1 : node_.log().head() + 1;
       replid_ = random_node_id().str();
+      drop_feeds("it must learn the new replication ID");
       link_.reset();
       link_up_.store(false);
     }
@@ -538,6 +557,7 @@ commands::ReplicationStatus Replication::status() const {
 cluster::ReplicationStatus Replication::status_event() const {
   std::lock_guard lock(published_mutex_);
   cluster::ReplicationStatus e = published_.event;
+  e.diverged = diverged_.load();
   e.offset = ReplOffset(published_.status.is_primary ? node_.log().head() : offset());
   return e;
 }
@@ -557,6 +577,8 @@ void Replication::measure(metrics::Snapshot& into) const {
   into.replication = published_.part;
   for (size_t i = 0; i < kCounters.size(); ++i) into.replication.*kCounters[i] -= at_reset_[i];
   if (published_.status.is_primary) into.replication.offset = node_.log().head();
+  into.replication.diverged = diverged_.load();
+  into.replication.divergences = divergences_.load();
   into.replication.waiters = waiters_.size();
   into.persistence.last_load_keys_loaded = keys_loaded_.load();
   // The link to the primary counts as a client, those to replicas do not.

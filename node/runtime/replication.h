@@ -67,6 +67,9 @@ class Replication {
   // there, the write is on its way to them. What the sockets do not take at once, and what else there is to do, is the
   // thread's.
   void log_grew();
+  // A write of the primary's stream could not be applied. Until a full sync has replaced the data, this replica
+  // acknowledges nothing and does not stand for election.
+  void diverge(std::string_view command, std::string_view why);
   // A worker applied a batch or produced a piece of a snapshot.
   void progress() { wakeup_.notify(); }
 
@@ -105,6 +108,7 @@ class Replication {
   }
   void serve(ReplicaFeed& feed, const SyncRequest& request);
   bool can_continue(const SyncRequest& request) const;
+  static void refuse_for_field_expiry(ReplicaFeed& feed);
   void begin_full_sync();
   void begin_transfer();
   void give_up_cut();
@@ -153,6 +157,8 @@ class Replication {
   bool follows_ = false;  // of the control thread
 
   std::atomic<bool> link_up_{false};
+  std::atomic<bool> diverged_{false};
+  std::atomic<uint64_t> divergences_{0};
   std::atomic<uint64_t> good_replicas_{0};
   std::atomic<size_t> replica_count_{0};
   std::atomic<int64_t> replica_offset_{0};

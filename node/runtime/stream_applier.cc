@@ -7,9 +7,9 @@
 #include <optional>
 #include <utility>
 
-#include "node/base/log.h"
 #include "node/commands/text.h"
 #include "node/runtime/node.h"
+#include "node/runtime/replication.h"
 
 namespace guccho::runtime {
 namespace {
@@ -41,22 +41,30 @@ void StreamApplier::take(std::span<const std::string_view> args) {
     in_transaction_ = false;
     return apply_transaction();
   }
+  const commands::CommandSpec* spec = commands::resolve(args);
+  if (!in_transaction_) last_command_ = spec;
+  node_.log_dialect().note(args);
+  if (!is_to_be_applied(spec, args)) return;
   if (in_transaction_) {
     transaction_.emplace_back(args.begin(), args.end());
-    return;
+  } else {
+    apply(*spec, args);
   }
-  const commands::CommandSpec* spec = commands::resolve(args);
-  last_command_ = spec;
-  if (commands::same_word(args[0], "ping")) return;
-  if (commands::same_word(args[0], "replconf")) {
+}
+
+bool StreamApplier::is_to_be_applied(const commands::CommandSpec* spec, std::span<const std::string_view> args) {
+  const auto diverge = [&](std::string_view why) {
+    node_.replication().diverge(args[0], why);
+    return false;
+  };
+  if (spec == nullptr || spec->handler == nullptr) return diverge("the command is not known here");
+  if (!commands::arity_fits(*spec, args.size())) return diverge("wrong number of arguments");
+  if (spec->name == "select") return args[1] != "0" && diverge("there is only database 0 here");
+  if (spec->name == "replconf") {
     acknowledgement_requested_ |= args.size() > 1 && commands::same_word(args[1], "getack");
-    return;
+    return false;
   }
-  if (spec == nullptr) {
-    log::warning("The primary sent a command that is not known here and was not applied: '{}'", args[0]);
-    return;
-  }
-  apply(*spec, args);
+  return spec->name != "ping";
 }
 
 void StreamApplier::drop_transaction() {
@@ -65,7 +73,6 @@ void StreamApplier::drop_transaction() {
 }
 
 void StreamApplier::apply(const commands::CommandSpec& spec, std::span<const std::string_view> args) {
-  if (commands::same_word(spec.name, "select")) return;  // there is one database
   std::vector<commands::KeyPosition> keys;
   if (spec.keys.empty() || !commands::find_keys(spec, args, keys) || keys.empty()) {
     const Request request(args.begin(), args.end());
@@ -90,7 +97,7 @@ void StreamApplier::apply_transaction() {
   for (const Request& r : requests) {
     const std::vector<std::string_view> args(r.begin(), r.end());
     const commands::CommandSpec* spec = commands::resolve(args);
-    if (spec == nullptr || spec->keys.empty() || !commands::find_keys(*spec, args, keys) || keys.empty()) {
+    if (spec->keys.empty() || !commands::find_keys(*spec, args, keys) || keys.empty()) {
       one_worker = false;
       break;
     }
@@ -112,7 +119,6 @@ void StreamApplier::apply_everywhere(std::span<const Request> requests) {
     for (const Request& r : requests) {
       const std::vector<std::string_view> args(r.begin(), r.end());
       const commands::CommandSpec* spec = commands::resolve(args);
-      if (spec == nullptr || spec->handler == nullptr) continue;
       Slot slot;
       if (!spec->keys.empty() && commands::find_keys(*spec, args, keys) && !keys.empty()) {
         slot = key_slot(args[keys.front().index]);

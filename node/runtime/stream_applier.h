@@ -28,7 +28,7 @@ class StreamApplier {
   // `while_waiting` at least every 10 ms.
   StreamApplier(Node& node, Wakeup& wakeup, const std::atomic<bool>& stopping, std::function<void()> while_waiting);
 
-  // One command of the stream; what is not known is logged and passed over.
+  // One command of the stream; what cannot be applied makes the replica diverge.
   void take(std::span<const std::string_view> args);
   // Between MULTI and EXEC nothing of the transaction is applied yet.
   bool in_transaction() const { return in_transaction_; }
@@ -68,6 +68,7 @@ class StreamApplier {
   };
 
   void apply(const commands::CommandSpec& spec, std::span<const std::string_view> args);
+  bool is_to_be_applied(const commands::CommandSpec* spec, std::span<const std::string_view> args);
   void apply_transaction();
   void apply_everywhere(std::span<const Request> requests);
   void deliver(int64_t start);

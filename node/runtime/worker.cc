@@ -396,6 +396,7 @@ void Worker::replicate(std::span<const std::string_view> args) {
     log_batch_.append("*1\r\n$5\r\nMULTI\r\n");
     exec_replicated_ = true;
   }
+  node_.log_dialect().note(args);
   resp::append_request(log_batch_, args);
 }
 
