@@ -5,6 +5,8 @@
 
 #include <optional>
 
+#include "node/base/encoding.h"
+
 namespace guccho::acl {
 namespace {
 
@@ -37,8 +39,8 @@ std::string_view trim(std::string_view text) {
 std::vector<std::string_view> words_of(std::string_view line) {
   std::vector<std::string_view> words;
   while (!line.empty()) {
-    const std::string_view word = line.substr(0, line.find(' '));
-    words.push_back(word);
+    const std::string_view word = line.substr(0, line.find_first_of(" \t"));
+    if (!word.empty()) words.push_back(word);
     line.remove_prefix(std::min(line.size(), word.size() + 1));
   }
   return words;
@@ -119,6 +121,9 @@ void Users::set_default_password(const Rules& rules, std::string_view password) 
 }
 
 Result<Users> Users::parse(const Rules& rules, std::string_view text, const std::string& path) {
+  const Result<std::string> decoded = text_of_file(text);
+  if (!decoded) return fail(path + ": " + decoded.error().text);
+  text = *decoded;
   Users users(rules);
   std::map<std::string, bool, std::less<>> seen;
   std::string errors;
@@ -126,10 +131,10 @@ Result<Users> Users::parse(const Rules& rules, std::string_view text, const std:
     const size_t end = text.find('\n');
     const std::string_view line = trim(text.substr(0, end));
     text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
-    if (line.empty()) continue;
+    if (line.empty() || line.starts_with('#')) continue;
     const std::vector<std::string_view> words = words_of(line);
     const std::string where = fmt::format("{}:{}", path, number);
-    if (words[0] != "user" || words.size() < 2) {
+    if (!same_ignoring_case(words[0], "user") || words.size() < 2) {
       errors += where + " should start with user keyword followed by the username. ";
     } else if (has_blanks(words[1])) {
       errors += fmt::format("'{}: username '{}' contains invalid characters. ", where, words[1]);

@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "node/app/daemon.h"
 #ifdef GUCCHO_WITH_SERVICES
 #include "node/app/services.h"
 #endif
@@ -86,6 +87,7 @@ void fit_maxclients(uint32_t& maxclients) {
 int main(int argc, char** argv) {
   using namespace guccho;
   const std::vector<std::string> args(argv + 1, argv + argc);
+  app::hide_secrets({argv, static_cast<size_t>(argc)});
   if (!args.empty() && args[0] == "--supervise") {
     if (args.size() != 2) return refuse("--supervise: name the one directory that holds the desired state");
     if (Status s = supervise::supervise({.directory = args[1], .program = absolute("/proc/self/exe")}); !s) {
@@ -125,6 +127,10 @@ int main(int argc, char** argv) {
   for (const std::string& w : loaded->warnings) log::warning("{}", w);
   fit_maxclients(options.config.maxclients);
   const std::string pid_file = options.config.pidfile;
+  const config::Supervised supervised = options.config.supervised;
+  options.notifies = supervised == config::Supervised::kSystemd ||
+                     (supervised == config::Supervised::kAuto && app::has_service_manager());
+  const bool notifies = options.notifies;
 
   try {
     runtime::Node node(std::move(options));
@@ -142,10 +148,11 @@ int main(int argc, char** argv) {
     }
 #endif
     if (!pid_file.empty()) write_pid_file(pid_file);
+    if (notifies) app::notify_service_manager("READY=1\nSTATUS=Ready to accept connections");
     node.run();
     if (!pid_file.empty()) unlink(pid_file.c_str());
 #ifdef GUCCHO_WITH_SERVICES
-    // The HTTP library takes up to two seconds to stop; the process ends here anyway.
+    // The services would wait for calls that the stopped node does not answer.
     std::fflush(nullptr);
     _exit(0);
 #endif

@@ -1,8 +1,9 @@
 // The log on top of spdlog: thread-safe sinks, flushed at every line so that a crash loses none.
 #include "node/base/log.h"
 
+#include <fcntl.h>
 #include <spdlog/pattern_formatter.h>
-#include <spdlog/sinks/basic_file_sink.h>
+#include <spdlog/sinks/base_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 #include <unistd.h>
@@ -10,6 +11,8 @@
 #include <atomic>
 #include <memory>
 #include <mutex>
+
+#include "node/base/descriptor.h"
 
 namespace guccho::log {
 namespace {
@@ -19,6 +22,32 @@ std::atomic<char> g_role{'M'};
 
 // The character that Redis prints for each level.
 constexpr char kMarks[] = {'.', '-', '*', '#'};
+
+// Opens its file for each line, as redis-server does: logrotate renames it and tells nobody. When that fails the line
+// goes to the file that was open before, and on a full disk it is lost.
+class FileSink final : public spdlog::sinks::base_sink<std::mutex> {
+ public:
+  explicit FileSink(std::string path) : path_(std::move(path)) {}
+
+  bool reopen() {
+    Descriptor file(open(path_.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644));
+    if (!file) return false;
+    file_ = std::move(file);
+    return true;
+  }
+
+ private:
+  void sink_it_(const spdlog::details::log_msg& message) override {
+    spdlog::memory_buf_t line;
+    formatter_->format(message, line);
+    reopen();
+    (void)!::write(file_.get(), line.data(), line.size());
+  }
+  void flush_() override {}
+
+  const std::string path_;
+  Descriptor file_;
+};
 
 std::shared_ptr<spdlog::logger> make_logger(spdlog::sink_ptr sink) {
   auto logger = std::make_shared<spdlog::logger>("guccho", std::move(sink));
@@ -43,7 +72,10 @@ bool configure(Level level, const std::string& path) {
     if (path.empty()) {
       sink = std::make_shared<spdlog::sinks::stdout_sink_mt>();
     } else {
-      sink = std::make_shared<spdlog::sinks::basic_file_sink_mt>(path);
+      spdlog::details::os::create_dir(spdlog::details::os::dir_name(path));
+      const auto file = std::make_shared<FileSink>(path);
+      if (!file->reopen()) return false;
+      sink = file;
     }
     auto fresh = make_logger(std::move(sink));
     std::lock_guard lock(g_mutex);

@@ -16,15 +16,33 @@ using cluster::NodeIndex;
 using cluster::NodeView;
 using cluster::View;
 
-// NODES shows one port a node: the TLS one to clients that came over TLS, where the cluster itself uses it.
-bool shows_tls_port(Context& c, const View& view) {
-  return view.tls_cluster && c.session->tls;
+routing::Client client_of(Context& c) {
+  return {.tls = c.caller.tls, .ipv6 = c.caller.ipv6};
 }
 
-routing::Client client_of(Context& c) {
-  // "[::1]:4711" or "::1:4711" against "127.0.0.1:4711".
-  const std::string_view local = c.session->local_address;
-  return {.tls = c.session->tls, .ipv6 = std::count(local.begin(), local.end(), ':') > 1};
+// The view with the addresses that nodes announce for clients in place of their own.
+std::shared_ptr<const View> view_for_client(Context& c) {
+  auto view = c.host.view();
+  if (std::ranges::all_of(view->nodes, [](const NodeView& n) { return n.client == bus::ClientAddress(); })) return view;
+  auto shown = std::make_shared<View>(*view);
+  for (NodeView& n : shown->nodes) {
+    if (const std::string& ip = c.caller.ipv6 ? n.client.ipv6 : n.client.ipv4; !ip.empty()) n.ip = ip;
+    if (n.client.port != 0) n.tcp_port = n.client.port;
+    if (n.client.tls_port != 0) n.tls_port = n.client.tls_port;
+  }
+  return shown;
+}
+
+// The primary under which CLUSTER SHARDS lists a node. One that was replaced while it is dead still counts as a
+// primary, without slots: it and those that follow it belong to its successor.
+NodeIndex head_of_shard(const View& view, NodeIndex index) {
+  if (!view.nodes[index].is_primary()) index = view.nodes[index].primary;
+  if (index == kNoNode) return index;
+  const NodeView& node = view.nodes[index];
+  if (node.slot_count > 0 || node.shard_id.is_null()) return index;
+  const auto successor = std::ranges::find_if(
+      view.nodes, [&](const NodeView& n) { return n.slot_count > 0 && n.shard_id == node.shard_id; });
+  return successor == view.nodes.end() ? index : static_cast<NodeIndex>(successor - view.nodes.begin());
 }
 
 std::vector<NodeIndex> replicas_of(const View& view, NodeIndex primary) {
@@ -112,7 +130,7 @@ void reply_shards_node(Context& c, const View& view, NodeIndex index) {
 }
 
 void reply_replicas(Context& c) {
-  const auto view = c.host.view();
+  const auto view = view_for_client(c);
   const auto id = read_node_id(c, c.arg(2));
   if (!id) return;
   const NodeIndex primary = view->index_of(*id);
@@ -120,7 +138,7 @@ void reply_replicas(Context& c) {
   if (view->nodes[primary].is_replica()) return c.reply.error("ERR The specified node is not a master");
   const std::vector<NodeIndex> replicas = replicas_of(*view, primary);
   c.reply.array(replicas.size());
-  for (const NodeIndex replica : replicas) c.reply.bulk(print_node(*view, replica, shows_tls_port(c, *view)));
+  for (const NodeIndex replica : replicas) c.reply.bulk(print_node(*view, replica, c.caller.tls));
 }
 
 }  // namespace
@@ -136,8 +154,8 @@ void cluster_myshardid(Context& c) {
 }
 
 void cluster_nodes(Context& c) {
-  const auto view = c.host.view();
-  c.reply.verbatim("txt", print_nodes(*view, shows_tls_port(c, *view)));
+  const auto view = view_for_client(c);
+  c.reply.verbatim("txt", print_nodes(*view, c.caller.tls));
 }
 
 void cluster_info(Context& c) {
@@ -155,7 +173,7 @@ void cluster_slaves(Context& c) {
 
 // One element for each run of slots with one owner.
 void cluster_slots(Context& c) {
-  const auto view = c.host.view();
+  const auto view = view_for_client(c);
   const size_t mark = c.reply.begin_deferred();
   size_t ranges = 0;
   const auto& owner = view->slots->owner;
@@ -176,14 +194,19 @@ void cluster_slots(Context& c) {
 
 // One element for each primary, with or without slots, and its replicas.
 void cluster_shards(Context& c) {
-  const auto view = c.host.view();
+  const auto view = view_for_client(c);
   const size_t mark = c.reply.begin_deferred();
   size_t shards = 0;
+  std::vector<std::vector<NodeIndex>> members(view->nodes.size());
   for (size_t i = 0; i < view->nodes.size(); ++i) {
-    if (!view->nodes[i].is_primary()) continue;
+    const NodeIndex head = head_of_shard(*view, static_cast<NodeIndex>(i));
+    if (head != kNoNode && head != i) members[head].push_back(static_cast<NodeIndex>(i));
+  }
+  for (size_t i = 0; i < view->nodes.size(); ++i) {
     const auto primary = static_cast<NodeIndex>(i);
+    if (head_of_shard(*view, primary) != primary) continue;
     const std::vector<SlotRange> ranges = view->slots_of(primary);
-    const std::vector<NodeIndex> replicas = replicas_of(*view, primary);
+    const std::vector<NodeIndex>& replicas = members[primary];
     c.reply.map(2);
     c.reply.bulk("slots");
     c.reply.array(ranges.size() * 2);

@@ -31,6 +31,8 @@ struct Caller {
   bool from_primary = false;  // the replication stream: no routing, no expiry decisions, no reply
   bool no_touch = false;      // CLIENT NO-TOUCH: reads leave the access clock alone
   bool router = false;        // came in on the router port
+  bool tls = false;           // with the next one: which address of another node it is told
+  bool ipv6 = false;
   uint16_t worker = 0;        // the connection's
   bool tracked = false;       // the keys that it reads are remembered for this client (CLIENT TRACKING)
   bool in_exec = false;       // inside EXEC
@@ -105,6 +107,7 @@ struct Session {
   bool no_evict = false;
   bool no_touch = false;
   bool tls = false;
+  bool ipv6 = false;
   bool router = false;  // came in on the router port
   bool close_after_reply = false;
   Transaction transaction;

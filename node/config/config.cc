@@ -13,8 +13,10 @@ uint16_t Config::bus_port() const {
 }
 
 std::string Config::default_admin_socket() const {
-  if (cluster_config_file == kDefaultClusterConfigFile) return std::string(kDefaultAdminSocket);
-  return "admin/" + cluster_config_file + ".sock";
+  const size_t name_at = cluster_config_file.rfind('/') + 1;
+  const std::string folder = cluster_config_file.substr(0, name_at);
+  const std::string name = cluster_config_file.substr(name_at);
+  return folder + (name == kDefaultClusterConfigFile ? std::string(kDefaultAdminSocket) : "admin/" + name + ".sock");
 }
 
 std::string Config::admin_term_file() const {

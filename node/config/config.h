@@ -39,6 +39,7 @@ enum class EndpointType : uint8_t { kIp, kHostname, kUnknown };
 // Who may use what a directive guards: nobody, everybody, or clients of this machine.
 enum class AclPubsubDefault : uint8_t { kAllChannels, kResetChannels };
 enum class Guard : uint8_t { kNo, kYes, kLocal };
+enum class Supervised : uint8_t { kNo, kAuto, kSystemd, kUpstart };
 
 // Limits of a client's output buffer in bytes; 0 means none. A client is closed above `hard`, or when it stays above
 // `soft` for `soft_for`.
@@ -149,6 +150,7 @@ struct Config {
   std::string logfile;    // empty: standard output
   LogLevel loglevel = LogLevel::kNotice;
   std::string pidfile;
+  Supervised supervised = Supervised::kNo;
   Seconds shutdown_timeout{10};  // how long a stopping primary waits for its replicas
   Seconds shutdown_linger{0};    // how long a node goes on answering after it handed its role over
   Guard enable_protected_configs = Guard::kNo;

@@ -3,9 +3,12 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <cctype>
 #include <map>
 #include <set>
 
+#include "node/base/encoding.h"
 #include "node/base/words.h"
 #include "node/config/fields.h"
 
@@ -22,13 +25,22 @@ std::string_view trim(std::string_view s) {
   return s.substr(first, s.find_last_not_of(kBlanks) - first + 1);
 }
 
+// For a directive that takes one value.
+std::string_view advice_on_count(Arguments args) {
+  if (args.size() < 2) return "";
+  if (args[0] == "=") return " (write no '=')";
+  if (args[1].starts_with('#')) return " (a comment needs a line of its own)";
+  return " (it takes one: write a unit without a blank, and a text with blanks in quotes)";
+}
+
 class Loader {
  public:
   Loader(const Files& files, const Config& defaults) : files_(files), loaded_{defaults, defaults, {}} {}
 
   Status file(const std::string& path, int depth) {
     if (depth > kMaxIncludeDepth) return fail(path + ": files include each other more than 16 deep");
-    const Result<std::string> text = files_.read(path);
+    Result<std::string> text = files_.read(path);
+    if (text) text = text_of_file(*text);
     if (!text) return fail(fmt::format("{}: cannot read the configuration: {}", path, text.error().text));
     return lines(*text, path == "-" ? "standard input" : path, depth);
   }
@@ -43,13 +55,17 @@ class Loader {
     const Directive* d = find_directive(name);
     if (d == nullptr) return unknown(where, name);
     if (!d->has(kManyArguments) && args.size() != 1) {
-      return fail(fmt::format("{}: {}: wrong number of arguments", where, d->name));
+      return fail(fmt::format("{}: {}: wrong number of arguments{}", where, d->name, advice_on_count(args)));
     }
+    // Several words may come as one argument, as they do with CONFIG SET.
+    std::vector<std::string> words;
+    if (d->has(kManyArguments) && args.size() == 1 && split_words(args[0], words) && words.size() > 1) args = words;
     if (args.empty()) return fail(fmt::format("{}: {}: wrong number of arguments", where, d->name));
     given_.insert(d);
     std::erase_if(refused_, [&](const Refused& r) { return r.directive == d; });
     if (Status s = d->read(*d, args, loaded_.config); !s) {
       std::string why = fmt::format("{}: {}: {}", where, d->name, s.error().text);
+      if (d->kind == Kind::kMemory && why.ends_with("memory value")) why += ", such as 512mb or 5gb";
       if (!d->has(kReplaceable)) return fail(std::move(why));
       refused_.push_back({d, std::move(why)});
     }
@@ -174,6 +190,14 @@ Status check_admin(const Config& c) {
   return {};
 }
 
+// Other nodes refuse every message of a node whose address could not stand in nodes.conf.
+Status check_announced(const Config& c) {
+  constexpr size_t kLongest = 45;
+  const auto fits = [](unsigned char ch) { return std::isalnum(ch) != 0 || std::string_view(".:-_%").contains(char(ch)); };
+  if (c.cluster_announce_ip.size() <= kLongest && std::ranges::all_of(c.cluster_announce_ip, fits)) return {};
+  return fail("cluster-announce-ip is no address of at most 45 characters: a longer name goes into cluster-announce-hostname");
+}
+
 Status check_users(const Config& c) {
   if (c.aclfile.empty() || c.users.empty()) return {};
   return fail(fmt::format("{}: user: users are in the aclfile '{}'; define them there, or remove that directive",
@@ -184,11 +208,14 @@ Status check_users(const Config& c) {
 
 Status check_consistency(const Config& c) {
   if (c.port == 0 && c.tls_port == 0) return fail("port and tls-port are both 0: a cluster node needs one of them");
+  if (c.cluster_config_file.empty() || c.cluster_config_file.ends_with('/')) {
+    return fail("cluster-config-file must name a file, such as nodes.conf");
+  }
   if (c.bus_port() == 0) {
     return fail(fmt::format("the bus port would be {} + 10000, which is no port: set cluster-port",
                             c.tls_cluster ? c.tls_port : c.port));
   }
-  for (Status (*check)(const Config&) : {check_ports, check_tls, check_admin, check_users}) {
+  for (Status (*check)(const Config&) : {check_ports, check_tls, check_admin, check_announced, check_users}) {
     if (Status s = check(c); !s) return s;
   }
   return {};

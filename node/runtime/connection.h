@@ -140,6 +140,15 @@ class Connection final : public EventHandler, public commands::Session {
   size_t memory();
   void shrink_buffers();
 
+  // For WAIT: whether a command that may write came since note_logged(), and the end of the replication log then.
+  bool wrote = false;
+  int64_t written_until = 0;
+  // All that this connection wrote is before `head`.
+  void note_logged(int64_t head) {
+    if (wrote) written_until = head;
+    wrote = false;
+  }
+
   // Bookkeeping of the worker.
   bool in_flush_list = false;
   bool handed_over = false;  // commands to other workers since the last flush

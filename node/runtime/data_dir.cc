@@ -85,10 +85,17 @@ bool DataDir::exists(const std::string& name) const {
 }
 
 Status DataDir::replace(const std::string& name, std::string_view text) const {
-  const std::string target = file(name);
+  // These files hold passwords, and are often links: the new one is where the old one was, and as closed to others.
+  const std::string target = absolute(file(name)).value_or(file(name));
+  struct stat old {};
+  const bool existed = stat(target.c_str(), &old) == 0;
   const std::string temporary = target + ".tmp-" + std::to_string(getpid());
-  const int fd = ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+  const int fd = ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, existed ? 0600 : 0644);
   if (fd < 0) return fail("cannot write '" + temporary + "': " + reason());
+  if (existed) {
+    (void)!fchown(fd, old.st_uid, old.st_gid);
+    fchmod(fd, old.st_mode & 0777);
+  }
   Status written = write_all(fd, text);
   if (written && fsync(fd) != 0) written = fail(reason());
   close(fd);

@@ -91,6 +91,8 @@ commands::Caller Worker::caller_of(const Connection& c) const {
           .from_primary = false,
           .no_touch = c.no_touch,
           .router = c.router,
+          .tls = c.tls,
+          .ipv6 = c.ipv6,
           .worker = index_,
           .tracked = c.tracking && c.tracking->remembers(),
           .in_exec = false,
@@ -148,7 +150,7 @@ Worker::Target Worker::find_target(const commands::Caller& caller, const Command
   const routing::Decision decision = routing::route(*routes_->view, query);
   if (!std::holds_alternative<routing::Serve>(decision)) {
     target.elsewhere = !std::holds_alternative<routing::CrossSlot>(decision);
-    target.error = routing::error_text(*routes_->view, decision, {.tls = false, .ipv6 = false});
+    target.error = routing::error_text(*routes_->view, decision, {.tls = caller.tls, .ipv6 = caller.ipv6});
   }
   return target;
 }
@@ -172,7 +174,7 @@ std::string Worker::route_by_keys(Slot slot, const commands::Caller& caller, con
   const routing::Decision decision = routing::route(*routes_->view, query);
   if (std::holds_alternative<routing::Serve>(decision)) return {};
   if (std::holds_alternative<routing::Ask>(decision)) stats_.redirects_ask.add();
-  return routing::error_text(*routes_->view, decision, {.tls = false, .ipv6 = false});
+  return routing::error_text(*routes_->view, decision, {.tls = caller.tls, .ipv6 = caller.ipv6});
 }
 
 // False: the user may not; it was told and noted.
@@ -207,7 +209,8 @@ bool Worker::dispatch(Connection& c, std::span<const std::string_view> args, con
   if (is_plain(c, known_before, args.size())) [[likely]] {
     c.last_command = known_before.spec;
     ++c.commands;
-    const commands::Caller caller{.client_id = c.id, .resp = c.resp, .readonly = c.readonly, .worker = index_};
+    const commands::Caller caller{.client_id = c.id, .resp = c.resp, .readonly = c.readonly, .tls = c.tls, .ipv6 = c.ipv6, .worker = index_};
+    c.wrote |= has_effect(known_before.spec->flags);
     const Slot slot = known_before.key->slot;
     if (!known_before.here) {
       const uint64_t place = c.reserve_reply();
@@ -359,6 +362,7 @@ bool Worker::dispatch_once(Connection& c, std::span<const std::string_view> args
   }
 
   c.last_command = spec;
+  c.wrote |= has_effect(flags) || spec->has(commands::kAdmin);  // CLUSTER IMPORTSLOTS deletes keys
   ++c.commands;
   // Commands of a transaction are shown when it runs, and EXEC behind them.
   if (!queueing && !runs_queue && node_.has_monitors()) feed_monitors(monitored_name(c), args, *spec);

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "node/base/encoding.h"
 #include "node/base/log.h"
 #include "node/base/random.h"
 #include "node/commands/permission.h"
@@ -113,7 +114,8 @@ void Node::put_in_force(std::shared_ptr<const config::Config> config) {
 
 Status Node::config_rewrite() {
   if (options_.config_file.empty()) return fail("ERR The server is running without a config file");
-  const Result<std::string> old = data_dir_.read(options_.config_file);
+  Result<std::string> old = data_dir_.read(options_.config_file);
+  if (old) old = text_of_file(*old);
   // What cannot be read must not be replaced by a file that lacks all that was in it.
   if (!old && data_dir_.exists(options_.config_file)) {
     log::warning("CONFIG REWRITE failed: {}", old.error().text);
@@ -266,8 +268,14 @@ commands::ReplicationStatus Node::replication_status() const {
 
 void Node::wait_for_replicas(commands::Acknowledged what, int64_t replicas, Millis timeout, Deferred reply_to) {
   // What the connection wrote elsewhere is in the log, since its reply is here: WAIT is a barrier.
-  worker(reply_to.worker).append_finished_units();
-  replication_->wait(what, replicas, timeout, reply_to);
+  Worker& home = worker(reply_to.worker);
+  home.append_finished_units();
+  Connection& c = *home.find_connection(reply_to.client_id);
+  const int64_t head = log_.head();
+  c.note_logged(head);
+  // A replica without an append-only file is at 0 there. A full sync may have set the log back.
+  const int64_t least = what == commands::Acknowledged::kInFile ? 1 : 0;
+  replication_->wait(what, std::min(std::max(c.written_until, least), head), replicas, timeout, reply_to);
 }
 
 void Node::migrate(commands::Migration migration, Deferred reply_to) {

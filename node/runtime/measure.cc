@@ -144,6 +144,7 @@ metrics::Snapshot Node::measure() const {
   s.server.tcp_port = config->port;
   s.server.server_time_usec = static_cast<uint64_t>(now.time_since_epoch().count()) * 1000;
   s.server.uptime_seconds = static_cast<uint64_t>((now - started_).count() / 1000);
+  if (options_.notifies) s.server.supervised = "systemd";
   s.server.hz = config->hz;
   s.server.worker_threads = workers_.size();
   s.server.slowest_worker_turn_age_millis = static_cast<uint64_t>(slowest_worker_turn_age().count());

@@ -188,6 +188,12 @@ Result<std::string> Node::hand_over_role(Instant deadline, const std::function<b
   if (chosen == nullptr) return fail("ERR the replica refused: " + refusal);
   while (go_on() && view_.load()->self().is_primary()) {
     if (monotonic_now() >= deadline) return fail("ERR the replica did not take over in time");
+    const std::shared_ptr<const cluster::View> now = view_.load();
+    const cluster::NodeView* heir = now->find(chosen->id);
+    if (heir == nullptr || (!heir->link_up && heir->has(bus::kFlagPfail | bus::kFlagFail))) {
+      return fail("ERR the replica is gone");
+    }
+    if (now->down_reason == cluster::DownReason::kMinority) return fail("ERR no majority is left to elect the replica");
     usleep(5000);  // the view is replaced by the control thread; there is nothing to be woken by
   }
   if (view_.load()->self().is_primary()) return fail("ERR aborted");

@@ -56,6 +56,7 @@ struct NodeOptions {
   config::Config defaults;  // of this machine, for CONFIG REWRITE
   std::string config_file;  // absolute; empty: started without one
   std::string executable;
+  bool notifies = false;  // systemd is told when the node serves
 };
 
 class Node final : public commands::Host {

@@ -335,9 +335,9 @@ void Replication::append_received(std::string_view bytes) {
 
 // ---- WAIT ----
 
-void Replication::wait(commands::Acknowledged what, int64_t replicas, Millis timeout, commands::Deferred reply_to) {
+void Replication::wait(commands::Acknowledged what, int64_t position, int64_t replicas, Millis timeout, commands::Deferred reply_to) {
   AckWaiters::Waiter waiter{
-      .what = what, .position = node_.log().head(), .replicas = replicas, .deadline = {}, .reply_to = reply_to};
+      .what = what, .position = position, .replicas = replicas, .deadline = {}, .reply_to = reply_to};
   const Instant now = monotonic_now();
   // A deadline further away than the clock reaches is none.
   const bool ends = timeout > Millis(0) && timeout < std::chrono::floor<Millis>(Instant::max() - now);

@@ -51,9 +51,9 @@ class Replication {
   // The control thread: calls `done` when all that was received is applied and the link is gone, so that the node may
   // write: at once when it follows nobody, otherwise on the replication thread. A new replication id begins.
   void promote(std::function<void()> done);
-  // WAIT, WAITAOF: completes when `replicas` acknowledged everything that is in the log now, or at the timeout (0:
+  // WAIT, WAITAOF: completes when `replicas` acknowledged the log up to `position`, or at the timeout (0:
   // never).
-  void wait(commands::Acknowledged what, int64_t replicas, Millis timeout, commands::Deferred reply_to);
+  void wait(commands::Acknowledged what, int64_t position, int64_t replicas, Millis timeout, commands::Deferred reply_to);
   // Ends a client's WAIT or WAITAOF early; false when it has none. Waits for nobody.
   bool unblock(uint64_t client_id, bool with_error);
   // The client is gone.

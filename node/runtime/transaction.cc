@@ -207,7 +207,7 @@ ExecPlan Worker::plan_exec(const Connection& c) {
     const routing::Decision decision = routing::route(*routes_->view, query);
     if (!plan.route_at_owner && !std::holds_alternative<routing::Serve>(decision)) {
       plan.forward = c.router && !needs.crosses_slots;
-      if (!plan.forward) plan.error = routing::error_text(*routes_->view, decision, {});
+      if (!plan.forward) plan.error = routing::error_text(*routes_->view, decision, {.tls = c.tls, .ipv6 = c.ipv6});
     }
   }
   // While the slot moves, it goes where its keys are, if it can go anywhere.
@@ -364,7 +364,7 @@ std::string Worker::route_exec(const ExecJob& job, Slot slot, const commands::Ca
   query.multiple_keys = seen.size() > 1;
   const routing::Decision decision = routing::route(*routes_->view, query);
   if (std::holds_alternative<routing::Serve>(decision)) return {};
-  return routing::error_text(*routes_->view, decision, {});
+  return routing::error_text(*routes_->view, decision, {.tls = caller.tls, .ipv6 = caller.ipv6});
 }
 
 void Worker::execute_exec(const ExecJob& job, commands::Caller caller, commands::Session* session, resp::Buffer& out) {

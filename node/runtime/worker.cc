@@ -116,6 +116,7 @@ void Worker::adopt(Stream stream, const Accepted& peer, bool router) {
   connection->id = node_.next_client_id();
   connection->worker = index_;
   connection->router = router;
+  connection->ipv6 = peer.local_ip.contains(':');
   connection->created = connection->last_interaction = now_;
   const std::shared_ptr<const acl::Users> users = node_.users();
   connection->user = users->default_user();
@@ -292,6 +293,9 @@ void Worker::flush_connections() {
     }
     c->in_flush_list = c->handed_over = c->flush_put_off = false;
     if (c->closing()) continue;
+    if (c->wrote && !c->has_outstanding() && c->held() == Hold::kNone && log_batch_.empty()) {
+      c->note_logged(node_.log().head());
+    }
     if (!c->flush() || (away && c->at_rest())) {
       c->close_soon();
     } else {

@@ -9,6 +9,6 @@ file(READ ${crd} GUCCHO_CRD_YAML)
 configure_file(crd.cc.in ${CMAKE_CURRENT_BINARY_DIR}/crd.cc @ONLY)
 
 guccho_library(guccho_operator_model
-  SOURCES encoding.cc fields.cc names.cc parse.cc print.cc render.cc rules.cc schema.cc yaml.cc
+  SOURCES fields.cc names.cc parse.cc print.cc render.cc rules.cc schema.cc yaml.cc
     ${CMAKE_CURRENT_BINARY_DIR}/crd.cc
   DEPS guccho_base guccho_slots nlohmann_json::nlohmann_json yaml-cpp PkgConfig::RE2)

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "operator/model/crd.h"
-#include "operator/model/encoding.h"
+#include "node/base/encoding.h"
 #include "operator/model/fields.h"
 #include "operator/model/schema.h"
 #include "operator/model/yaml.h"

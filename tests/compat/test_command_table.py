@@ -6,7 +6,8 @@ from integration.lib.server import GUCCHO, REDIS
 
 # Where 7.2 says otherwise than the 7.0 that is installed. Full name of the command -> field -> why.
 CHANGED = {
-    "wait": {"flags": "7.2 lets scripts call it"},
+    **dict.fromkeys(["wait", "blmove", "blpop", "brpop", "brpoplpush", "bzpopmax", "bzpopmin"],
+                    {"flags": "7.2 lets scripts call it"}),
     "zrank": {"arity": "WITHSCORE came with 7.2"},
     "zrevrank": {"arity": "WITHSCORE came with 7.2"},
 }

@@ -1,12 +1,12 @@
 // Byte-order marks, UTF-16, and what is no UTF-8.
-#include "operator/model/encoding.h"
+#include "node/base/encoding.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
 
-namespace guccho::ops {
+namespace guccho {
 namespace {
 
 constexpr size_t kUtf16Unit = 2;
@@ -81,7 +81,7 @@ size_t character_size(std::string_view text) {
 
 }  // namespace
 
-Result<std::string> utf8_of(std::string_view bytes) {
+Result<std::string> text_of_file(std::string_view bytes) {
   using std::string_view_literals::operator""sv;
   if (bytes.starts_with("\xFF\xFE"sv)) return from_utf16(bytes.substr(kUtf16Unit), /*big_endian=*/false);
   if (bytes.starts_with("\xFE\xFF"sv)) return from_utf16(bytes.substr(kUtf16Unit), /*big_endian=*/true);
@@ -89,6 +89,15 @@ Result<std::string> utf8_of(std::string_view bytes) {
     return from_utf16(bytes, /*big_endian=*/bytes[0] == '\0');
   }
   if (bytes.starts_with("\xEF\xBB\xBF"sv)) bytes.remove_prefix(3);
+  std::string text(bytes);
+  if (!text.contains('\n')) std::ranges::replace(text, '\r', '\n');
+  return text;
+}
+
+Result<std::string> utf8_of(std::string_view bytes) {
+  Result<std::string> text = text_of_file(bytes);
+  if (!text) return text;
+  bytes = *text;
   for (size_t at = 0; at < bytes.size();) {
     const size_t size = character_size(bytes.substr(at));
     if (size == 0) {
@@ -97,7 +106,7 @@ Result<std::string> utf8_of(std::string_view bytes) {
     }
     at += size;
   }
-  return std::string(bytes);
+  return text;
 }
 
-}  // namespace guccho::ops
+}  // namespace guccho
