@@ -1,5 +1,5 @@
 # The node: one library a folder, in dependency order.
-foreach(part base slots resp store bus cluster routing config acl metrics replication rdb aof scripting commands runtime admin supervise app)
+foreach(part base slots resp store bus cluster routing config machine acl metrics replication rdb aof scripting commands runtime admin supervise app)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})
   endif()

@@ -21,7 +21,7 @@
 #include "node/base/log.h"
 #include "node/config/load.h"
 #include "node/runtime/data_dir.h"
-#include "node/runtime/machine.h"
+#include "node/machine/machine.h"
 #include "node/runtime/node.h"
 #include "node/supervise/supervisor.h"
 
@@ -37,7 +37,7 @@ void on_signal(int) {
 
 Result<std::string> read_file(const std::string& path) {
   if (path == "-") return std::string(std::istreambuf_iterator<char>(std::cin), {});
-  return guccho::runtime::read_whole_file(path);
+  return guccho::machine::read_whole_file(path);
 }
 
 std::string absolute(const std::string& path) {
@@ -75,7 +75,7 @@ void handle_signals() {
 }
 
 void fit_maxclients(uint32_t& maxclients) {
-  const uint32_t room = guccho::runtime::make_room_for_clients(maxclients);
+  const uint32_t room = guccho::machine::make_room_for_clients(maxclients);
   if (room == maxclients) return;
   guccho::log::warning("maxclients is lowered from {} to {}: raise the limit of open files (ulimit -n, LimitNOFILE)",
                        maxclients, room);
@@ -97,7 +97,7 @@ int main(int argc, char** argv) {
   }
   Result<config::CommandLine> line = config::parse_command_line(args);
   if (!line) return refuse(line.error().text);
-  const config::Config defaults = runtime::defaults_of_this_machine();
+  const config::Config defaults = machine::defaults_of_this_machine();
   if (line->action == config::CommandLine::Action::kHelp) {
     std::fputs(config::help_text(defaults).c_str(), stdout);
     std::fputs(kSuperviseHelp, stdout);
@@ -109,7 +109,7 @@ int main(int argc, char** argv) {
   }
   std::setlocale(LC_COLLATE, "");  // for SORT ALPHA and the order of included files, before there are threads
   Result<config::Loaded> loaded =
-      config::load(*line, {.read = read_file, .matching = runtime::matching_files}, defaults);
+      config::load(*line, {.read = read_file, .matching = machine::matching_files}, defaults);
   if (!loaded) return refuse(loaded.error().text);
 
   runtime::NodeOptions options;

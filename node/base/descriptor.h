@@ -17,8 +17,11 @@ class Descriptor {
     std::swap(fd_, other.fd_);
     return *this;
   }
-  ~Descriptor() {
-    if (fd_ >= 0) close(fd_);
+  ~Descriptor() { reset(); }
+
+  int release() { return std::exchange(fd_, -1); }
+  void reset() {
+    if (fd_ >= 0) close(release());
   }
 
   int get() const { return fd_; }

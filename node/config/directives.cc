@@ -5,6 +5,7 @@
 #include <limits>
 #include <vector>
 
+#include "node/base/spelling.h"
 #include "node/config/fields.h"
 
 namespace guccho::config {
@@ -440,22 +441,6 @@ constexpr bool well_formed() {
 }
 static_assert(well_formed(), "names are unique, ranges and helps are there");
 
-// Levenshtein's distance: letters to insert, remove or replace.
-size_t edit_distance(std::string_view a, std::string_view b) {
-  std::vector<size_t> row(b.size() + 1);
-  for (size_t j = 0; j <= b.size(); ++j) row[j] = j;
-  for (size_t i = 1; i <= a.size(); ++i) {
-    size_t diagonal = row[0];
-    row[0] = i;
-    for (size_t j = 1; j <= b.size(); ++j) {
-      const size_t replaced = diagonal + (a[i - 1] != b[j - 1]);
-      diagonal = row[j];
-      row[j] = std::min({replaced, row[j] + 1, row[j - 1] + 1});
-    }
-  }
-  return row.back();
-}
-
 }  // namespace
 
 std::span<const Directive> directives() {
@@ -482,19 +467,9 @@ std::string_view refusal(std::string_view name) {
 }
 
 std::string_view nearest_directive(std::string_view name) {
-  constexpr size_t kLongest = 64;  // the cost is quadratic, and no directive is longer
-  if (name.size() > kLongest) return {};
-  std::string_view best;
-  // Two letters, so that two swapped ones count as near.
-  size_t best_distance = std::max<size_t>(name.size() / 3, name.size() < 4 ? 1 : 2) + 1;
-  for (const Directive& d : kDirectives) {
-    const size_t distance = edit_distance(name, d.name);
-    if (distance < best_distance) {
-      best_distance = distance;
-      best = d.name;
-    }
-  }
-  return best;
+  std::vector<std::string_view> names;
+  for (const Directive& d : kDirectives) names.push_back(d.name);
+  return nearest_word(name, names);
 }
 
 }  // namespace guccho::config

@@ -11,7 +11,7 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "node/runtime/machine.h"
+#include "node/machine/machine.h"
 
 namespace guccho::runtime {
 namespace {
@@ -77,7 +77,7 @@ Status DataDir::open(const std::string& path, const std::string& lock_name) {
 }
 
 Result<std::string> DataDir::read(const std::string& name) const {
-  return read_whole_file(file(name));
+  return machine::read_whole_file(file(name));
 }
 
 bool DataDir::exists(const std::string& name) const {

@@ -14,7 +14,7 @@
 #include "node/runtime/control.h"
 #include "node/runtime/exec_requests.h"
 #include "node/runtime/full_sync.h"
-#include "node/runtime/machine.h"
+#include "node/machine/machine.h"
 #include "node/runtime/migration.h"
 #include "node/runtime/node.h"
 #include "node/runtime/replication.h"
@@ -73,7 +73,7 @@ Status Node::config_set(std::span<const std::pair<std::string, std::string>> pai
   if (!changed) return fail(changed.error().text);
   auto fresh = std::make_shared<const config::Config>(std::move(*changed));
   if (fresh->maxclients > old->maxclients) {
-    if (const uint32_t room = make_room_for_clients(fresh->maxclients); room < fresh->maxclients) {
+    if (const uint32_t room = machine::make_room_for_clients(fresh->maxclients); room < fresh->maxclients) {
       return fail(config::set_failed("maxclients",
                                      "The operating system is not able to handle the specified number of clients, "
                                      "try with " + std::to_string(room)));

@@ -55,10 +55,10 @@ Status StateFile::outcome(bool done) const {
 bool StateFile::open_spare() {
   if (!is_only_name(spare_path_, spare_)) {
     // The directory may be another one of the same name.
-    directory_ = Descriptor();
+    directory_.reset();
     directory_ = Descriptor(open(path_.substr(0, path_.rfind('/') + 1).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     if (!directory_) return false;
-    spare_ = Descriptor();
+    spare_.reset();
     spare_ = Descriptor(open(spare_path_.c_str(), kOpenFlags));
     if (!is_only_name(spare_path_, spare_)) {
       unlink(spare_path_.c_str());

@@ -28,6 +28,12 @@ bool is_dead(const std::string& holder) {
 
 }  // namespace
 
+// Who takes it at this very moment finds a dead holder, and waits.
+bool DirectoryLock::is_held(const std::string& directory, const std::string& name) {
+  const Fd fd(::open((directory + "/" + name).c_str(), O_RDONLY | O_CLOEXEC));
+  return fd && ::flock(fd.get(), LOCK_SH | LOCK_NB) != 0;
+}
+
 Result<DirectoryLock> DirectoryLock::take(const std::string& directory, const std::string& name) {
   const std::string path = directory + "/" + name;
   Fd fd(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
@@ -37,7 +43,7 @@ Result<DirectoryLock> DirectoryLock::take(const std::string& directory, const st
     if (errno == EINTR) continue;
     if (errno != EWOULDBLOCK) return system_error(path);
     const auto holder = read_file(path);
-    if (!holder || !is_dead(*holder) || std::chrono::steady_clock::now() >= deadline) {
+    if (!holder || (!holder->empty() && !is_dead(*holder)) || std::chrono::steady_clock::now() >= deadline) {
       const std::string who = holder && !holder->empty() ? *holder : "unknown";
       return fail(fmt::format("{} is in use by process {}", directory, who));
     }

@@ -8,29 +8,12 @@
 #include <string_view>
 #include <utility>
 
+#include "node/base/descriptor.h"
 #include "node/base/result.h"
 
 namespace guccho::supervise {
 
-// A file descriptor that is closed when this goes; -1 holds none.
-class Fd {
- public:
-  explicit Fd(int fd = -1) : fd_(fd) {}
-  Fd(Fd&& other) noexcept : fd_(other.release()) {}
-  Fd& operator=(Fd&& other) noexcept {
-    std::swap(fd_, other.fd_);
-    return *this;
-  }
-  ~Fd() { reset(); }
-  int get() const { return fd_; }
-  int release() { return std::exchange(fd_, -1); }
-  void reset() {
-    if (fd_ >= 0) ::close(release());
-  }
-
- private:
-  int fd_;
-};
+using Fd = Descriptor;
 
 // "PATH: No such file or directory" and the like: what errno says. All errors below are such.
 std::unexpected<Error> system_error(const std::string& path);

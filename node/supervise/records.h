@@ -41,6 +41,9 @@ Result<Desired> parse_desired(std::string_view text);
 
 // How a process ended. That it exists is the proof that the process is dead.
 struct ExitRecord {
+  // `how` of a process that could not execute the node's program.
+  static constexpr std::string_view kNoProgram = "exited with status 126";
+
   ProcessIdentity process;
   std::string how;  // "exited with status 1", "killed by signal 9"
   UnixMillis at{};

@@ -13,6 +13,7 @@
 #include "operator/app/status_json.h"
 #include "operator/app/table.h"
 #include "operator/backend/local/admission.h"
+#include "operator/backend/local/local_backend.h"
 #include "operator/backend/local/local_store.h"
 #include "operator/backend/nodes/grpc_node_admin.h"
 #include "operator/model/parse.h"
@@ -46,6 +47,18 @@ Result<Seen> see(const Where& where) {
 
 void print(const std::string& text) {
   std::fputs(text.c_str(), stdout);
+}
+
+void say_if_no_operator(const local::StateDir& state) {
+  if (!state.has_leader()) print("  no operator runs: changes and repairs wait until `guccho up` starts one\n");
+}
+
+int print_plan(const Observed& observed, const RedisCluster& cluster) {
+  const Plan next = plan(observed, cluster, wall_clock());
+  for (const Step& step : next.steps) print(describe(step) + "\n");
+  for (const Hold& hold : next.holds) print(fmt::format("held back: {}: {}\n", hold.name, hold.message));
+  if (next.steps.empty() && next.holds.empty()) print("nothing is to be done\n");
+  return 0;
 }
 
 // What the planner would refuse the change for; empty when it would be carried out. What only has to be waited for,
@@ -87,26 +100,32 @@ int run(const StatusCommand& command) {
     print(status_json(seen->cluster, rows) + "\n");
     return 0;
   }
+  if (local::is_shut_down(seen->state)) {
+    print(seen->cluster.key.name + ": Down, by `guccho down`; `guccho up` starts it again, empty\n");
+    return 0;
+  }
   for (const std::string& line : summary_lines(seen->cluster)) print(line + "\n");
+  say_if_no_operator(seen->state);
   if (const std::string line = moves_line(seen->cluster.status); !line.empty()) print(line + "\n");
   print("\n" + table_text(rows));
   return 0;
 }
 
 int run(const PlanCommand& command) {
-  auto seen = see(command.where);
-  if (!seen) return complain(seen.error().text);
-  if (!command.file.empty()) {
-    auto wanted = local_resource_of_file(command.file);
-    if (!wanted) return complain(wanted.error().text, kBadUsage);
-    if (wanted->key != seen->cluster.key) return complain(fmt::format("{} is {}", command.file, wanted->key.str()));
-    seen->cluster.spec = wanted->spec;
+  if (command.file.empty()) {
+    const auto seen = see(command.where);
+    return seen ? print_plan(seen->observed, seen->cluster) : complain(seen.error().text);
   }
-  const Plan next = plan(seen->observed, seen->cluster, wall_clock());
-  for (const Step& step : next.steps) print(describe(step) + "\n");
-  for (const Hold& hold : next.holds) print(fmt::format("held back: {}: {}\n", hold.name, hold.message));
-  if (next.steps.empty() && next.holds.empty()) print("nothing is to be done\n");
-  return 0;
+  const auto wanted = local_resource_of_file(command.file);
+  if (!wanted) return complain(wanted.error().text, kBadUsage);
+  if (auto meant = check_name(command.where, wanted->key.name); !meant) return complain(meant.error().text);
+  const Where where{.state = command.where.state, .name = wanted->key.name};
+  if (!find_state(where)) return print_plan({.world = {.complete = true, .at = wall_clock()}}, *wanted);
+  auto seen = see(where);
+  if (!seen) return complain(seen.error().text);
+  if (wanted->key != seen->cluster.key) return complain(fmt::format("{} is {}", command.file, wanted->key.str()));
+  seen->cluster.spec = wanted->spec;
+  return print_plan(seen->observed, seen->cluster);
 }
 
 int run(const Scale& command) {
@@ -127,6 +146,7 @@ int run(const Scale& command) {
   if (!applied) return complain(applied.error().text);
   print(fmt::format("{}: {} primaries with {} replicas each are asked for now (generation {})\n", applied->key.name,
                     applied->spec.primaries, applied->spec.replicas_per_primary, applied->generation));
+  say_if_no_operator(seen->state);
   return 0;
 }
 
@@ -140,6 +160,7 @@ int run(const Rebalance& command) {
   const auto moves = plan(seen->observed, wanted, wall_clock()).status.moves;
   print(fmt::format("{}: {} slots are to move until all {} primaries have the same number\n", applied->key.name,
                     moves ? moves->slots_left : 0, applied->spec.primaries));
+  say_if_no_operator(seen->state);
   return 0;
 }
 
@@ -170,11 +191,13 @@ int run(const Kill& command) {
 
 int run(const List&) {
   for (const std::string& name : known_clusters()) {
-    const auto state = find_state({.state = {}, .name = name});
-    const auto cluster = state ? state->resource() : Result<std::optional<RedisCluster>>(std::nullopt);
-    const bool readable = cluster && *cluster;
-    print(fmt::format("{}  {}  {}\n", name, readable ? to_string((*cluster)->status.phase) : "unreadable",
-                      state ? state->path() : ""));
+    const Where where{.state = {}, .name = name};
+    const auto state = find_state(where);
+    // The stored status is as old as the last operator.
+    const auto seen = see(where);
+    std::string_view phase = "unreadable";
+    if (seen) phase = local::is_shut_down(seen->state) ? "Down" : to_string(seen->cluster.status.phase);
+    print(fmt::format("{}  {}  {}\n", name, phase, state ? state->path() : ""));
   }
   return 0;
 }

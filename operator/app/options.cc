@@ -6,6 +6,8 @@
 #include <CLI/CLI.hpp>
 #include <string_view>
 
+#include "node/base/spelling.h"
+
 namespace guccho::ops::app {
 namespace {
 
@@ -49,6 +51,22 @@ void add_in_cluster(CLI::App& command, InCluster& options) {
   add("--health-port", options.health_port, "/live and /ready", "PORT");
 }
 
+// For the first word that the parser could not place; empty when there is none.
+std::string unknown_word(const CLI::App& app) {
+  const std::vector<std::string> left = app.remaining(true);
+  if (left.empty()) return "";
+  const std::string& word = left.front();
+  const CLI::App& command = app.get_subcommands().empty() ? app : *app.get_subcommands().front();
+  std::vector<std::string> known;
+  for (const CLI::App* sub : command.get_subcommands({})) known.push_back(sub->get_name());
+  for (const CLI::Option* option : command.get_options()) known.push_back(option->get_name());
+  std::string hint = did_you_mean(word, std::vector<std::string_view>(known.begin(), known.end()));
+  if (!word.starts_with('-') && command.get_option_no_throw("--file") != nullptr) {
+    hint = fmt::format(" (did you mean '-f {}'?)", word);
+  }
+  return fmt::format("'{}' is not expected here{}", word, hint);
+}
+
 // Runs the parser; what CLI11 would print is returned.
 std::optional<Print> parse(CLI::App& app, int argc, const char* const* argv) {
   try {
@@ -59,7 +77,9 @@ std::optional<Print> parse(CLI::App& app, int argc, const char* const* argv) {
     app.exit(wanted, out, error);
     return Print{out.str(), 0};
   } catch (const CLI::ParseError& wrong) {
-    return Print{fmt::format("{}: {} (--help shows the usage)\n", app.get_name(), wrong.what()), kBadUsage};
+    std::string why = unknown_word(app);
+    if (why.empty()) why = wrong.what();
+    return Print{fmt::format("{}: {} (--help shows the usage)\n", app.get_name(), why), kBadUsage};
   }
 }
 

@@ -24,13 +24,26 @@ std::string event_line(const Event& event) {
 class Terminal final : public Screen {
  public:
   void show(const RedisCluster& cluster, const std::vector<Row>& rows) override {
+    winsize size{};
+    ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size);
+    const size_t width = size.ws_col > 0 ? size.ws_col : 80;
+    // Above the last two lines and that of the cursor. What scrolls out cannot be drawn over.
+    const size_t room = std::max<size_t>(size.ws_row > 0 ? size.ws_row : 24, 5) - 3;
     std::string text;
     for (const std::string& line : summary_lines(cluster)) text += line + '\n';
     if (const std::string line = moves_line(cluster.status); !line.empty()) text += line + '\n';
-    text += '\n' + table_text(rows) + '\n';
-    for (const std::string& line : events_) text += line + '\n';
-    text += "\nCtrl-C ends the operator and leaves the nodes running; `guccho down` ends them and their keys.\n";
-    draw(text);
+    text += '\n' + table_text(rows, width);
+    auto lines = static_cast<size_t>(std::ranges::count(text, '\n'));
+    if (lines > room) {
+      for (; lines >= room; --lines) text.resize(text.rfind('\n', text.size() - 2) + 1);
+      text += "... `guccho status` shows all nodes\n";
+    } else if (lines < room) {
+      text += '\n';
+      const size_t shown = std::min(events_.size(), room - lines - 1);
+      for (size_t i = events_.size() - shown; i < events_.size(); ++i) text += events_[i] + '\n';
+    }
+    text += "\nCtrl-C leaves the nodes running; `guccho down` ends them and their keys.\n";
+    draw(text, width);
   }
   void event(const Event& event) override {
     events_.push_back(event_line(event));
@@ -39,15 +52,13 @@ class Terminal final : public Screen {
 
  private:
   // Cuts lines at the terminal's width: a wrapped one would spoil the count of lines to go up.
-  void draw(const std::string& text) {
-    winsize size{};
-    ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size);
-    const size_t width = size.ws_col > 0 ? size.ws_col : 80;
+  void draw(const std::string& text, size_t width) {
     std::string out = drawn_ > 0 ? fmt::format("\x1b[{}A", drawn_) : "";
     drawn_ = 0;
     for (size_t at = 0; at < text.size(); ++drawn_) {
       const size_t end = text.find('\n', at);
-      out += text.substr(at, std::min(end - at, width)) + "\x1b[K\n";  // and clear what stood there before
+      const std::string line = end - at > width ? text.substr(at, width - 1) + '>' : text.substr(at, end - at);
+      out += "\x1b[K" + line + '\n';  // cleared first: at the right edge that would take the last character
       at = end + 1;
     }
     out += "\x1b[J";

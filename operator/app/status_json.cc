@@ -29,6 +29,7 @@ ordered_json node_json(const Row& row) {
           {"port", row.endpoints.port},
           {"busPort", row.endpoints.bus_port},
           {"routerPort", row.endpoints.router_port},
+          {"metricsPort", row.endpoints.metrics_port},
           {"incarnation", or_null(row.incarnation.value)},
           {"pid", process ? ordered_json(process->pid) : ordered_json(nullptr)}};
 }

@@ -68,13 +68,15 @@ Row row_of(const Instance& instance, const Observed& observed, const RedisCluste
 }
 
 constexpr std::array<const char*, 8> kHeadings = {"NODE", "ID", "ROLE", "SLOTS", "KEYS", "IN SYNC", "ADDRESS", "STATE"};
+constexpr std::array<size_t, 4> kLeftOutFirst = {1, 5, 3, 4};  // ID, IN SYNC, SLOTS, KEYS
 using Cells = std::array<std::string, kHeadings.size()>;
 
 std::string address_text(const Endpoints& endpoints) {
   if (endpoints.port == 0) return "";
-  return endpoints.router_port == 0
-             ? fmt::format("{}:{}", endpoints.host, endpoints.port)
-             : fmt::format("{}:{}, router {}", endpoints.host, endpoints.port, endpoints.router_port);
+  std::string text = fmt::format("{}:{}", endpoints.host, endpoints.port);
+  if (endpoints.router_port != 0) text += fmt::format(", router {}", endpoints.router_port);
+  if (endpoints.metrics_port != 0) text += fmt::format(", metrics {}", endpoints.metrics_port);
+  return text;
 }
 
 Cells cells_of(const Row& row) {
@@ -91,7 +93,7 @@ std::vector<Row> rows_of(const Observed& observed, const RedisClusterStatus& mem
   return rows;
 }
 
-std::string table_text(const std::vector<Row>& rows) {
+std::string table_text(const std::vector<Row>& rows, size_t width) {
   std::vector<Cells> lines(1);
   std::ranges::copy(kHeadings, lines[0].begin());
   for (const Row& row : rows) lines.push_back(cells_of(row));
@@ -99,10 +101,17 @@ std::string table_text(const std::vector<Row>& rows) {
   for (const Cells& line : lines) {
     for (size_t i = 0; i < line.size(); ++i) widths[i] = std::max(widths[i], line[i].size());
   }
+  for (const size_t column : kLeftOutFirst) {
+    size_t needed = 0;
+    for (const size_t one : widths) needed += one == 0 ? 0 : one + 2;
+    if (needed - 2 > width) widths[column] = 0;
+  }
   std::string out;
   for (const Cells& line : lines) {
     std::string text;
-    for (size_t i = 0; i < line.size(); ++i) text += fmt::format("{:<{}}  ", line[i], widths[i]);
+    for (size_t i = 0; i < line.size(); ++i) {
+      if (widths[i] != 0) text += fmt::format("{:<{}}  ", line[i], widths[i]);
+    }
     text.erase(text.find_last_not_of(' ') + 1);
     out += text + '\n';
   }

@@ -91,13 +91,13 @@ sigset_t block_ending_signals() {
   return set;
 }
 
-// Shows what happens until a signal or `guccho down`. Returns why it ended.
+// Shows what happens until a signal or `guccho down`. Returns why it ended, and what becomes of the nodes.
 std::string watch(const local::StateDir& state, const sigset_t& signals, News& news, Screen& screen) {
   const auto nodes = make_grpc_node_admin();
   const timespec tick{0, std::chrono::nanoseconds(kTick).count()};
   for (int ticks = 0;; ++ticks) {
     for (const Event& event : news.take_events()) screen.event(event);
-    if (state.down_asked()) return "`guccho down` was called";
+    if (state.down_asked()) return "`guccho down` was called: it ends the operator, then the nodes";
     auto cluster = ticks % kTicksBetweenLooks == 0 ? state.resource() : Result<std::optional<RedisCluster>>();
     if (cluster && *cluster) {
       if (auto status = news.status()) (*cluster)->status = std::move(*status);
@@ -105,7 +105,7 @@ std::string watch(const local::StateDir& state, const sigset_t& signals, News& n
       if (observed) screen.show(**cluster, rows_of(*observed, (*cluster)->status));
     }
     if (const int number = ::sigtimedwait(&signals, nullptr, &tick); number > 0) {
-      return fmt::format("signal {}", number);
+      return fmt::format("signal {}: the operator ends, the nodes stay as they are", number);
     }
   }
 }
@@ -123,7 +123,11 @@ int operate(const Up& command, Screen& screen) {
   const auto state = from_file ? make_state(command.where, from_file->key.name) : find_state(command.where);
   if (!state) return complain(state.error().text);
   auto leader = state->lead();
-  if (!leader) return complain(leader.error().text + ": another operator keeps this cluster");
+  if (!leader && !state->has_leader()) return complain(leader.error().text);
+  if (!leader) {
+    return complain(leader.error().text +
+                    ": another operator keeps this cluster. End it first (Ctrl-C): the nodes serve on meanwhile");
+  }
   const auto program = choose_node_program(*state, command.node_program);
   if (!program) return complain(program.error().text);
   if (from_file) {
@@ -150,7 +154,7 @@ int operate(const Up& command, Screen& screen) {
     std::jthread worker([&](std::stop_token stop) { engine.run(1, stop); });
     why = watch(*state, signals, news, screen);
   }
-  std::fputs(fmt::format("guccho: {}: the operator ends, the nodes stay as they are\n", why).c_str(), stderr);
+  std::fputs(fmt::format("guccho: {}\n", why).c_str(), stderr);
   return 0;
 }
 

@@ -169,7 +169,12 @@ void Reconciler::say(const RedisCluster& cluster, State& state, Event::Severity 
 }
 
 void Reconciler::say_holds(const Plan& plan, const RedisCluster& cluster, State& state) {
-  for (const Hold& hold : plan.holds) say(cluster, state, Event::Severity::kWarning, hold.name, hold.message);
+  const bool under_way = plan.status.phase == Phase::kInitializing || plan.status.phase == Phase::kReconciling;
+  for (const Hold& hold : plan.holds) {
+    // New nodes take a moment to start and to meet.
+    const bool expected = under_way && (hold.name == "NodeSilent" || hold.name == "NotAcquainted");
+    say(cluster, state, expected ? Event::Severity::kNormal : Event::Severity::kWarning, hold.name, hold.message);
+  }
 }
 
 void Reconciler::publish_roles(const Plan& plan, const RedisCluster& cluster, State& state, std::stop_token stop) {

@@ -55,7 +55,8 @@ PersistenceSpec persistence_of(const json& in) {
 LocalSpec local_of(const json& in) {
   return {.host = in.at("host"),
           .first_port = in.value("firstPort", uint16_t{0}),
-          .first_router_port = in.value("firstRouterPort", uint16_t{0})};
+          .first_router_port = in.value("firstRouterPort", uint16_t{0}),
+          .first_metrics_port = in.value("firstMetricsPort", uint16_t{0})};
 }
 
 RedisClusterSpec spec_of(const json& spec) {

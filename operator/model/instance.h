@@ -82,6 +82,7 @@ struct Endpoints {
   uint16_t bus_port = 0;
   uint16_t router_port = 0;  // 0: none
   std::string admin;         // gRPC target: "unix:/path" or "host:port"
+  uint16_t metrics_port = 0;  // of a local node; 0: none
   friend bool operator==(const Endpoints&, const Endpoints&) = default;
 };
 

@@ -53,6 +53,7 @@ json spec_json(const RedisClusterSpec& spec) {
   put(out["local"], "host", spec.local.host);
   if (spec.local.first_port) out["local"]["firstPort"] = spec.local.first_port;
   if (spec.local.first_router_port) out["local"]["firstRouterPort"] = spec.local.first_router_port;
+  if (spec.local.first_metrics_port) out["local"]["firstMetricsPort"] = spec.local.first_metrics_port;
   return out;
 }
 

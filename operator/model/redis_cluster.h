@@ -66,6 +66,7 @@ struct LocalSpec {
   std::string host;         // address of every node
   uint16_t first_port = 0;  // client port of the first node; the next ones follow; 0: the backend's default
   uint16_t first_router_port = 0;
+  uint16_t first_metrics_port = 0;  // 0: nodes have none
   friend bool operator==(const LocalSpec&, const LocalSpec&) = default;
 };
 

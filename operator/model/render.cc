@@ -86,6 +86,7 @@ std::string later_fields(const RedisClusterSpec& spec) {
     text += fmt::format("imagePullPolicy {}\n", to_string(spec.image_pull_policy));
   }
   for (const std::string& secret : spec.image_pull_secrets) text += fmt::format("imagePullSecret {}\n", secret);
+  if (spec.local.first_metrics_port != 0) text += fmt::format("firstMetricsPort {}\n", spec.local.first_metrics_port);
   if (spec.placement != defaults.placement) {
     text += fmt::format("placement {} {}\n", spec.placement.topology_key, spec.placement.required);
   }

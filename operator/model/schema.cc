@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 
+#include "node/base/spelling.h"
 #include "operator/model/yaml.h"
 
 namespace guccho::ops {
@@ -256,10 +257,32 @@ class Judge {
     if (!value.is_string() || !schema.contains("pattern")) return {};
     const auto& pattern = schema["pattern"].get_ref<const std::string&>();
     if (compiled_.patterns.at(pattern)(value.get_ref<const std::string&>())) return {};
-    return fail(fmt::format("{}: {} does not match {}", path, shown(value), pattern));
+    return fail(fmt::format("{}: {} does not match {}{}", path, shown(value), pattern, advice_on(pattern)));
+  }
+
+  // The patterns of the fields that people write, in words.
+  static std::string_view advice_on(std::string_view pattern) {
+    if (pattern.contains("|Gi|")) return ": write a size such as 512Mi, 5Gi or 5G";
+    if (pattern.ends_with("m?$")) return ": write cores, such as 2 or 500m";
+    if (pattern.starts_with("^[a-z](")) return ": use lower-case letters, digits and '-', and begin with a letter";
+    if (pattern.starts_with("^[0-9]+\\.")) return ": write three numbers, such as 0.1.0";
+    if (pattern.starts_with("^[0-9a-f:.]")) return ": write an IP address, such as 127.0.0.1";
+    return "";
+  }
+
+  static std::string meant_field(const json& schema, std::string_view name) {
+    if (!schema.contains("properties")) return "";
+    std::vector<std::string_view> names;
+    for (const auto& [known, part] : schema["properties"].get_ref<const json::object_t&>()) names.push_back(known);
+    return did_you_mean(name, names);
   }
 
   Status check_object(const json& schema, const json& value, const std::string& path) const {
+    // First, since a field that seems to be missing may be misspelt.
+    for (const auto& [name, part] : value.items()) {
+      if (property_schema(schema, name) != nullptr) continue;
+      return fail(fmt::format("{}: unknown field{}", at(path, name), meant_field(schema, name)));
+    }
     for (const json& name : schema.value("required", json::array())) {
       const auto& key = name.get_ref<const std::string&>();
       if (!value.contains(key)) return fail(fmt::format("{}: is required", at(path, key)));
@@ -268,9 +291,7 @@ class Judge {
       return fail(fmt::format("{}: must have at most {} entries", path, schema["maxProperties"].dump()));
     }
     for (const auto& [name, part] : value.items()) {
-      const json* part_schema = property_schema(schema, name);
-      if (!part_schema) return fail(fmt::format("{}: unknown field", at(path, name)));
-      if (auto ok = check(*part_schema, part, at(path, name)); !ok) return ok;
+      if (auto ok = check(*property_schema(schema, name), part, at(path, name)); !ok) return ok;
     }
     return {};
   }

@@ -271,6 +271,7 @@ spec:
                     # The bus listens on the client port plus 10000.
                     firstPort: {type: integer, format: int32, minimum: 1, maximum: 55535}
                     firstRouterPort: {type: integer, format: int32, minimum: 1, maximum: 65535}
+                    firstMetricsPort: {type: integer, format: int32, minimum: 1, maximum: 65535}
             status:
               type: object
               properties:

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/base/encoding.h"
 #include "node/base/words.h"
 #include "node/config/load.h"
 #include "node/supervise/files.h"
@@ -73,7 +74,8 @@ Status check_version(const RedisClusterSpec& spec) {
 Status check_shared_ports(const RedisClusterSpec& spec) {
   for (const char* name : {"metrics-port", "health-port", "admin-port"}) {
     if (word_of(spec, name).value_or("0") == "0") continue;
-    return fail(fmt::format("spec.config.{}: all nodes run on this machine and cannot share one port", name));
+    const char* instead = name == std::string_view("metrics-port") ? ": use spec.local.firstMetricsPort" : "";
+    return fail(fmt::format("spec.config.{}: all nodes run on this machine and cannot share one port{}", name, instead));
   }
   return {};
 }
@@ -172,7 +174,9 @@ Result<std::string> password_of(const AuthSpec& auth) {
   if (auth.password_file.empty()) return std::string();
   auto text = supervise::read_file(auth.password_file);
   if (!text) return fail("spec.auth.passwordFile: " + text.error().text);
-  std::string password = text->substr(0, text->find('\n'));
+  text = text_of_file(*text);
+  if (!text) return fail(fmt::format("spec.auth.passwordFile: {}: {}", auth.password_file, text.error().text));
+  std::string password = text->substr(0, text->find_first_of("\r\n"));
   if (password.empty()) return fail(fmt::format("spec.auth.passwordFile: {}: first line is empty", auth.password_file));
   return password;
 }

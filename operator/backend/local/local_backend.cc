@@ -55,6 +55,7 @@ Instance instance_of(const StateDir& state, const PlaceFacts& facts) {
   out.endpoints.port = facts.place.port;
   out.endpoints.bus_port = facts.place.bus_port;
   out.endpoints.router_port = facts.place.router_port;
+  out.endpoints.metrics_port = facts.place.metrics_port;
   out.endpoints.admin = fmt::format("unix:{}/{}", state.data_path(facts.id), kAdminSocket);
   out.host_name = machine_name();
   return out;
@@ -85,6 +86,11 @@ World world_of(const StateDir& state, const std::vector<PlaceFacts>& all, const 
   if (cluster) {
     world.ended = ended_runs(state, all, cluster->status);
     name_revisions(state, all, *cluster, world);
+    if (password_waits(state, all, cluster->spec)) {
+      world.troubles.push_back({"PasswordChangePending", "NodesRun",
+                                "the changed password is not in force until `guccho down`, which ends all keys, and "
+                                "`guccho up`"});
+    }
   }
   return world;
 }
@@ -105,45 +111,19 @@ bool exists(const PlaceFacts& facts) {
   return !facts.place.removed;
 }
 
-bool ports_are_free(const Place& place) {
-  return can_listen(place.host, place.port) && can_listen(place.host, place.bus_port) &&
-         can_listen(place.host, place.router_port);
-}
-
 // Its supervisor waits between two starts.
 bool waits_for_start(const PlaceFacts& facts) {
   return facts.supervisor == Presence::kRunning && facts.process == Presence::kGone && facts.record->failures > 0;
 }
 
-// The addresses for the next start of a place where nothing runs: the present ones if they can be had, else new ones.
-Result<Place> choose_place(const LocalSpec& local, const PlaceFacts& facts, const std::vector<PlaceFacts>& all) {
-  const uint16_t first = local.first_port ? local.first_port : kDefaultFirstPort;
-  const uint16_t first_router = local.first_router_port ? local.first_router_port : kDefaultFirstRouterPort;
-  Place place = facts.place;
-  place.removed = false;
-  const bool as_wished =
-      place.host == local.host && place.first_port == first && place.first_router_port == first_router;
-  if (as_wished && ports_are_free(place)) return place;
-  std::set<uint16_t> taken;
-  for (const PlaceFacts& other : all) {
-    if (other.id != facts.id) taken.insert({other.place.port, other.place.bus_port, other.place.router_port});
-  }
-  auto chosen = choose_ports(first, first_router, taken, [&](uint16_t port) { return can_listen(local.host, port); });
-  if (!chosen) {
-    // An address that cannot be had makes every port look taken.
-    if (auto host = check_host(local.host); !host) return std::unexpected(host.error());
-    return std::unexpected(chosen.error());
-  }
-  place.host = local.host;
-  place.port = chosen->port;
-  place.bus_port = static_cast<uint16_t>(chosen->port + kBusOffset);
-  place.router_port = chosen->router_port;
-  place.first_port = first;
-  place.first_router_port = first_router;
-  return place;
-}
-
 }  // namespace
+
+bool is_shut_down(const StateDir& state) {
+  const auto all = read_all(state);
+  return all && !all->empty() && std::ranges::all_of(*all, [](const PlaceFacts& facts) {
+    return is_down(facts) && (!facts.desired || facts.desired->goal == Desired::Goal::kStop);
+  });
+}
 
 Result<World> observe_only(const StateDir& state) {
   const auto all = read_all(state);
@@ -175,16 +155,20 @@ void LocalBackend::mend(const PlaceFacts& facts, const AllFacts& all, const Call
   const bool waits = shall_run && waits_for_start(facts);
   if (waits) take_spec_over(facts, all);
   const bool left_stopped = shall_run && facts.desired->goal == Desired::Goal::kStop;
-  const bool lost_ports = waits && !ports_are_free(facts.place);
+  // A supervisor knows one path of the program, which may be gone with its folder.
+  const bool lost_program = waits && facts.record->last_exit &&
+                            facts.record->last_exit->how == supervise::ExitRecord::kNoProgram &&
+                            ::access(spawner_.program().c_str(), X_OK) == 0;
+  const bool cannot_start = lost_program || (waits && !ports_are_free(facts.place));
   // A node without a supervisor needs one also for its end.
   const bool needs_supervisor = facts.supervisor == Presence::kGone && (shall_run || facts.process != Presence::kGone);
-  if (!left_stopped && !lost_ports && !needs_supervisor) return;
+  if (!left_stopped && !cannot_start && !needs_supervisor) return;
   int64_t& mended_at = mended_at_[facts.id];
   if (mended_at != 0 && monotonic_seconds() - mended_at < kMendSeconds) return;
   mended_at = monotonic_seconds();
 
   const Status done = !shall_run   ? spawner_.start(state_.place_path(facts.id))
-                      : lost_ports ? move_place(facts, all, call)
+                      : cannot_start ? move_place(facts, all, call)
                                    : restart_place(facts.id, all);
   if (done) return;
   const std::string text = fmt::format("{}: {}", facts.id.str(), done.error().text);
@@ -219,6 +203,7 @@ void LocalBackend::take_spec_over(const PlaceFacts& facts, const AllFacts& all) 
   if (paused_) return;
   const auto cluster = present_resource();
   if (!cluster || facts.desired->revision == revision_of(*cluster)) return;
+  if (facts.place.first_metrics_port != cluster->spec.local.first_metrics_port) return;  // that takes start()
   const auto next = render_present(*cluster, facts.id, all);
   if (!next || next->revision == facts.desired->revision) return;
   Desired desired = *facts.desired;
@@ -227,12 +212,12 @@ void LocalBackend::take_spec_over(const PlaceFacts& facts, const AllFacts& all) 
   if (state_.write_node_config(facts.id, next->config)) (void)state_.write_desired(facts.id, desired);
 }
 
-// New addresses for a node that its supervisor cannot start. They are looked for first: without them the supervisor
+// Another supervisor for a node that this one cannot start. Addresses are looked for first: without them this one
 // would be ended for nothing.
 Status LocalBackend::move_place(const PlaceFacts& facts, const AllFacts& all, const CallContext& call) {
   const auto cluster = present_resource();
   if (!cluster) return std::unexpected(cluster.error());
-  if (auto place = choose_place(cluster->spec.local, facts, all); !place) return std::unexpected(place.error());
+  if (auto place = choose_addresses(cluster->spec.local, facts, all, false); !place) return std::unexpected(place.error());
   end_supervisor(facts, call);
   return restart_place(facts.id, all);
 }
@@ -245,14 +230,14 @@ Status LocalBackend::restart_place(InstanceId id, const AllFacts& all) {
   if (facts->supervisor == Presence::kGone && spawner_.running(state_.place_path(id))) return {};
   const auto cluster = present_resource();
   if (!cluster) return std::unexpected(cluster.error());
-  if (!is_down(*facts)) return start(*facts, all, cluster->spec.local);
+  if (!is_down(*facts)) return start(*facts, cluster->spec.local);
   const auto next = render_present(*cluster, id, all);
   if (!next) {
     if (auto fits = check_as_it_was(state_, all, id); !fits) return fits;
-    return start(*facts, all, cluster->spec.local);
+    return start(*facts, cluster->spec.local);
   }
   if (auto done = write_rendering(*facts, *next); !done) return done;
-  return start(*facts, all, next->local);
+  return start(*facts, next->local);
 }
 
 // The configuration before the revision's name, which start() writes: a node that starts in between is at worst taken
@@ -268,25 +253,38 @@ Status LocalBackend::write_rendering(PlaceFacts& facts, const Rendering& renderi
 }
 
 // Lets a place run: its addresses, its desired state, its supervisor, as far as they are missing.
-Status LocalBackend::start(const PlaceFacts& facts, const AllFacts& all, const LocalSpec& local) {
+Status LocalBackend::start(const PlaceFacts& facts, const LocalSpec& local) {
   const std::string directory = state_.place_path(facts.id);
   if (facts.supervisor == Presence::kUnknown) return fail("whether its supervisor runs cannot be told");
   if (spawner_.running(directory) && facts.supervisor == Presence::kGone)
     return {};  // has not written its first record
   Desired desired = facts.desired.value_or(Desired{});
   desired.goal = Desired::Goal::kRun;
-  if (is_down(facts)) {
-    auto place = choose_place(local, facts, all);
-    if (!place) return std::unexpected(place.error());
-    if (*place != facts.place) {
-      if (auto done = state_.write_place(facts.id, *place); !done) return done;
-    }
-    desired.arguments = node_arguments(state_.node_config_path(facts.id), *place);
+  const auto all = read_all(state_);  // another place may have taken ports in this round
+  if (!all) return std::unexpected(all.error());
+  const auto addresses = choose_addresses(local, facts, *all, !is_down(facts));
+  if (!addresses) return std::unexpected(addresses.error());
+  if (addresses->place != facts.place) {
+    if (auto done = state_.write_place(facts.id, addresses->place); !done) return done;
+    report_busy_ports(facts.id, *addresses);
   }
+  desired.arguments = node_arguments(state_.node_config_path(facts.id), addresses->place);
   // Unchanged, this wakes a supervisor for nothing, which is cheaper than another way to be wrong.
   if (auto done = state_.write_desired(facts.id, desired); !done) return done;
   if (facts.supervisor == Presence::kRunning) return {};
   return spawner_.start(directory);
+}
+
+// Clients and firewalls may have been set up for the ports in the resource.
+void LocalBackend::report_busy_ports(InstanceId id, const Addresses& addresses) {
+  std::string ports;
+  for (const uint16_t port : addresses.busy) {
+    if (reported_busy_.insert(port).second) ports += fmt::format(" {}", port);
+  }
+  if (ports.empty()) return;
+  const std::string text = fmt::format("in use by another program:{}; {} has port {} and router port {}", ports,
+                                       id.str(), addresses.place.port, addresses.place.router_port);
+  emit({}, {Event::Severity::kWarning, "PortInUse", text, unix_now()});
 }
 
 Answer LocalBackend::ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
@@ -331,7 +329,7 @@ Answer LocalBackend::ensure_place(const RedisCluster& cluster, InstanceId id, co
   } else if (facts.supervisor == Presence::kRunning && facts.desired->goal == Desired::Goal::kRun) {
     return Answer::accepted();  // as it shall be
   }
-  return answer_of(start(facts, all, next->local));
+  return answer_of(start(facts, next->local));
 }
 
 // For a supervisor between two starts: it ends as soon as it reads this. Whether it did shows in the facts.

@@ -5,10 +5,12 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "operator/backend/backend.h"
+#include "operator/backend/local/addresses.h"
 #include "operator/backend/local/rendering.h"
 #include "operator/backend/local/spawn.h"
 #include "operator/backend/local/state_dir.h"
@@ -17,6 +19,9 @@ namespace guccho::ops::local {
 
 // What runs, without changing anything: for those who do not lead. `complete` is false when some file cannot be read.
 Result<World> observe_only(const StateDir& state);
+
+// Whether `guccho down` has ended all nodes, and no `guccho up` came since.
+bool is_shut_down(const StateDir& state);
 
 // One state directory is one cluster, so that the object keys in the calls say nothing new. The caller holds
 // StateDir::lead(). Not thread-safe: one object, one thread.
@@ -63,7 +68,8 @@ class LocalBackend final : public Backend {
   Status move_place(const PlaceFacts& facts, const AllFacts& all, const CallContext& call);
   Answer ensure_place(const RedisCluster& cluster, InstanceId id, const std::string& revision,
                       std::optional<InstanceId> sibling, const AllFacts& all);
-  Status start(const PlaceFacts& facts, const AllFacts& all, const LocalSpec& local);
+  Status start(const PlaceFacts& facts, const LocalSpec& local);
+  void report_busy_ports(InstanceId id, const Addresses& addresses);
   Status restart_place(InstanceId id, const AllFacts& all);
   void end_supervisor(const PlaceFacts& facts, const CallContext& call);
   Answer remove(const PlaceFacts& facts);
@@ -72,6 +78,7 @@ class LocalBackend final : public Backend {
   SupervisorSpawner spawner_;
   std::function<void(const Event&)> on_event_;
   std::map<InstanceId, int64_t> mended_at_;  // seconds of the monotonic clock, from 1
+  std::set<uint16_t> reported_busy_;
   // As of the last look.
   bool paused_ = false;
   RedisClusterStatus resolved_;  // what absent fields of the spec mean

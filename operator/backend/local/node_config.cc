@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "node/base/words.h"
+#include "node/machine/machine.h"
 #include "operator/model/render.h"
 
 namespace guccho::ops::local {
@@ -15,6 +16,11 @@ std::string node_config(const RedisClusterSpec& spec, const std::string& data_di
     out += fmt::format("{} {}\n", name, value.empty() ? "\"\"" : value);
   }
   for (const auto& [name, value] : limit_directives(spec)) out += fmt::format("{} {}\n", name, value);
+  // Each node would take the limit of a container around them all for its own.
+  static const uint64_t of_all = machine::defaults_of_this_machine().maxmemory;
+  if (of_all != 0 && spec.resources.limits.memory.empty() && !spec.config.contains("maxmemory")) {
+    out += fmt::format("maxmemory {}\n", of_all / static_cast<uint64_t>(std::max(1, spec.total())));
+  }
   const auto put = [&](std::string_view name, std::string_view value) {
     out += fmt::format("{} {}\n", name, quote_word(value));
   };
@@ -29,7 +35,7 @@ std::string node_config(const RedisClusterSpec& spec, const std::string& data_di
 }
 
 std::vector<std::string> node_arguments(const std::string& config_path, const Place& place) {
-  return {config_path,
+  std::vector<std::string> arguments = {config_path,
           "--bind",
           place.host,
           "--port",
@@ -40,6 +46,8 @@ std::vector<std::string> node_arguments(const std::string& config_path, const Pl
           std::to_string(place.router_port),
           "--cluster-announce-ip",
           place.host};
+  if (place.metrics_port != 0) arguments.insert(arguments.end(), {"--metrics-port", std::to_string(place.metrics_port)});
+  return arguments;
 }
 
 }  // namespace guccho::ops::local

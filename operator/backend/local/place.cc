@@ -24,6 +24,10 @@ std::string to_text(const Place& place) {
   put_line(out, "router-port", std::to_string(place.router_port));
   put_line(out, "first-port", std::to_string(place.first_port));
   put_line(out, "first-router-port", std::to_string(place.first_router_port));
+  if (place.metrics_port != 0) {
+    put_line(out, "metrics-port", std::to_string(place.metrics_port));
+    put_line(out, "first-metrics-port", std::to_string(place.first_metrics_port));
+  }
   put_line(out, "removed", place.removed ? "yes" : "no");
   return out;
 }
@@ -37,6 +41,8 @@ Result<Place> parse_place(std::string_view text) {
     if (name == "router-port") return supervise::read_number(value, out.router_port);
     if (name == "first-port") return supervise::read_number(value, out.first_port);
     if (name == "first-router-port") return supervise::read_number(value, out.first_router_port);
+    if (name == "metrics-port") return supervise::read_number(value, out.metrics_port);
+    if (name == "first-metrics-port") return supervise::read_number(value, out.first_metrics_port);
     out.removed = value == "yes";
     return name == "removed" && (value == "yes" || value == "no");
   };

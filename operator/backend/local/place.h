@@ -23,6 +23,9 @@ struct Place {
   uint16_t first_router_port = 0;
   // Its process is ended, and the place exists no more once it is gone; its storage stays until released.
   bool removed = false;
+  // As the ports above, but these may change while the node runs, for its next start. 0: none.
+  uint16_t metrics_port = 0;
+  uint16_t first_metrics_port = 0;
   friend bool operator==(const Place&, const Place&) = default;
 };
 std::string to_text(const Place& place);

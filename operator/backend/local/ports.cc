@@ -89,6 +89,15 @@ Result<PortChoice> choose_ports(uint16_t first_port, uint16_t first_router_port,
   return PortChoice{*port, *router};
 }
 
+Result<uint16_t> choose_metrics_port(uint16_t first, const std::set<uint16_t>& taken,
+                                     const std::function<bool(uint16_t)>& is_free) {
+  const auto port = first_port_that(first, 65535, [&](int number) {
+    return !taken.contains(static_cast<uint16_t>(number)) && is_free(static_cast<uint16_t>(number));
+  });
+  if (!port) return fail(fmt::format("no free metrics port from {} on: change spec.local.firstMetricsPort", first));
+  return *port;
+}
+
 bool can_listen(const std::string& host, uint16_t port) {
   return bind_to(host, port) == 0;
 }

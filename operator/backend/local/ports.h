@@ -27,6 +27,10 @@ struct PortChoice {
 Result<PortChoice> choose_ports(uint16_t first_port, uint16_t first_router_port, const std::set<uint16_t>& taken,
                                 const std::function<bool(uint16_t)>& is_free);
 
+// Likewise the first free metrics port from `first` on.
+Result<uint16_t> choose_metrics_port(uint16_t first, const std::set<uint16_t>& taken,
+                                     const std::function<bool(uint16_t)>& is_free);
+
 // Asks the kernel by binding; true means free at that moment.
 bool can_listen(const std::string& host, uint16_t port);
 

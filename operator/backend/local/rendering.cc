@@ -81,6 +81,12 @@ Result<Rendering> render(const StateDir& state, const std::vector<PlaceFacts>& a
   return out;
 }
 
+bool password_waits(const StateDir& state, const std::vector<PlaceFacts>& all, const RedisClusterSpec& spec) {
+  const auto password = password_of(spec.auth);
+  const auto running = in_force(state, all);
+  return password && running && *running && (*running)->password != *password;
+}
+
 bool lacks_only_password(const StateDir& state, InstanceId id, const Rendering& next) {
   if (!next.revision.ends_with(kFormerPassword)) return false;
   const auto present = supervise::read_file(state.node_config_path(id));

@@ -30,6 +30,9 @@ struct Rendering {
 Result<Rendering> render(const StateDir& state, const std::vector<PlaceFacts>& all, const RedisCluster& cluster,
                          InstanceId id, const std::string& revision);
 
+// Whether the nodes that run have another password than the spec's file holds.
+bool password_waits(const StateDir& state, const std::vector<PlaceFacts>& all, const RedisClusterSpec& spec);
+
 // Whether `next` is what the place has already, but for a password that waits.
 bool lacks_only_password(const StateDir& state, InstanceId id, const Rendering& next);
 

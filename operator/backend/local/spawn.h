@@ -20,6 +20,7 @@ class SupervisorSpawner {
   // Returns once the process is started; whether it came up is in its record, and in supervisor.log if not. Does
   // nothing while an earlier one of this directory that we started still runs.
   Status start(const std::string& directory);
+  const std::string& program() const { return program_; }
   // True while the supervisor that we started for this directory runs.
   bool running(const std::string& directory);
 

@@ -326,6 +326,10 @@ Result<StateDir::Leader> StateDir::lead() const {
   return Leader{std::move(*lock), FencingTerm{term}};
 }
 
+bool StateDir::has_leader() const {
+  return supervise::DirectoryLock::is_held(path_, "operator.lock");
+}
+
 Status StateDir::raise_term(FencingTerm term) const {
   return write_atomically(path_ + "/term", fmt::format("{}\n", term.value));
 }

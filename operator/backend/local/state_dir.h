@@ -81,6 +81,7 @@ class StateDir {
     FencingTerm term;
   };
   Result<Leader> lead() const;
+  bool has_leader() const;
   // Only by the leader: the next one begins above this term.
   Status raise_term(FencingTerm term) const;
 

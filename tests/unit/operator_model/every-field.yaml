@@ -50,6 +50,7 @@ spec:
     host: 127.0.0.2
     firstPort: 7100
     firstRouterPort: 7200
+    firstMetricsPort: 7300
 status:
   phase: Degraded
   observedGeneration: 6

@@ -6,7 +6,7 @@
 
 #include <filesystem>
 
-#include "node/runtime/machine.h"
+#include "node/machine/machine.h"
 
 namespace guccho::runtime {
 namespace {

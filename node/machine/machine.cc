@@ -1,5 +1,5 @@
 // Control group files, and files as a whole.
-#include "node/runtime/machine.h"
+#include "node/machine/machine.h"
 
 #include <fcntl.h>
 #include <glob.h>
@@ -16,7 +16,7 @@
 
 #include "node/config/limits.h"
 
-namespace guccho::runtime {
+namespace guccho::machine {
 namespace {
 
 std::string read_or_empty(const std::string& path) {
@@ -120,4 +120,4 @@ config::Config defaults_of_this_machine() {
   return config::defaults_for(limits_of_groups("/sys/fs/cgroup", read_or_empty("/proc/self/cgroup")), usable_cpus());
 }
 
-}  // namespace guccho::runtime
+}  // namespace guccho::machine

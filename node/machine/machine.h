@@ -8,7 +8,7 @@
 #include "node/config/config.h"
 #include "node/config/limits.h"
 
-namespace guccho::runtime {
+namespace guccho::machine {
 
 // The whole file; the error is the reason alone ("No such file or directory").
 Result<std::string> read_whole_file(const std::string& path);
@@ -28,4 +28,4 @@ uint32_t make_room_for_clients(uint32_t clients);
 // Workers and maxmemory from the control group's limits, else from the machine.
 config::Config defaults_of_this_machine();
 
-}  // namespace guccho::runtime
+}  // namespace guccho::machine
