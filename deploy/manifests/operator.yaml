@@ -171,6 +171,11 @@ spec:
                 description: For clusters of processes on this machine; not used on
                   Kubernetes.
                 properties:
+                  firstMetricsPort:
+                    format: int32
+                    maximum: 65535
+                    minimum: 1
+                    type: integer
                   firstPort:
                     format: int32
                     maximum: 55535

@@ -61,6 +61,11 @@ std::string apply_line(const Rules& rules, User& user, std::span<const std::stri
       errors += fmt::format("{}: Error in applying operation '{}': {}. ", where, rule, why);
     } else if (!other) {
       errors += fmt::format("{}: {}. ", where, why);
+      // By its number, since the word may be a password that lacks its '>'.
+      if (why == "Syntax error") {
+        errors += fmt::format("Rule {} is none of on, off, >password, ~keys, &channels, +command and their kin. ",
+                              &rule - joined->data() + 1);
+      }
       other = true;
     }
   }
@@ -136,6 +141,7 @@ Result<Users> Users::parse(const Rules& rules, std::string_view text, const std:
     const std::string where = fmt::format("{}:{}", path, number);
     if (!same_ignoring_case(words[0], "user") || words.size() < 2) {
       errors += where + " should start with user keyword followed by the username. ";
+      if (line.contains("\xC2\xA0")) errors += "It has a no-break space: type a plain one. ";
     } else if (has_blanks(words[1])) {
       errors += fmt::format("'{}: username '{}' contains invalid characters. ", where, words[1]);
     } else if (!seen.emplace(words[1], true).second) {

@@ -19,7 +19,7 @@ bool is_name(const std::string& text) {
 // Why these slots cannot go from this node to that one, as this node sees it; OK otherwise.
 grpc::Status check_owners(const cluster::View& view, const SlotSet& slots, const NodeId& target) {
   const cluster::NodeView* node = view.find(target);
-  const auto conflict = [](std::string text) { return grpc::Status(grpc::StatusCode::ABORTED, std::move(text)); };
+  const auto conflict = [](const std::string& text) { return grpc::Status(grpc::StatusCode::ABORTED, text); };
   if (!view.self().is_primary()) return conflict("this node is a replica");
   if (target == view.self().id) return conflict("the target is this node");
   if (node == nullptr || node->has(bus::kFlagHandshake)) return conflict(fmt::format("{} is unknown", target.view()));

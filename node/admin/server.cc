@@ -25,6 +25,7 @@ constexpr size_t kMaxSocketPath = 107;        // sun_path less its final zero
 constexpr int kMaxThreads = 16;               // calls beyond that are refused, not queued
 constexpr unsigned kCertificateRefresh = 10;  // seconds
 constexpr int kMaxMessage = 1 << 20;          // requests are small
+constexpr int kHandshakeMillis = 10'000;      // for which a silent stranger holds a descriptor
 
 // gRPC would write to standard error; what it has to say (refused handshakes, mostly) belongs into the node's log.
 void log_of_grpc(gpr_log_func_args* args) {
@@ -147,6 +148,7 @@ class Server final : public AdminServer {
     for (const std::string& address : addresses) builder.AddListeningPort(address, credentials);
     // Two processes on one port would share the callers between them.
     builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);
+    builder.AddChannelArgument(GRPC_ARG_SERVER_HANDSHAKE_TIMEOUT_MS, kHandshakeMillis);
     builder.SetMaxReceiveMessageSize(kMaxMessage);
     builder.SetResourceQuota(grpc::ResourceQuota("admin").SetMaxThreads(kMaxThreads));
     builder.SetSyncServerOption(grpc::ServerBuilder::NUM_CQS, 1);

@@ -10,23 +10,10 @@
 #include <cstdio>
 #include <cstring>
 
+#include "node/base/descriptor.h"
+
 namespace guccho::admin {
 namespace {
-
-class Descriptor {
- public:
-  explicit Descriptor(int fd) : fd_(fd) {}
-  ~Descriptor() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
-  bool open() const { return fd_ >= 0; }
-  int get() const { return fd_; }
-
- private:
-  int fd_;
-};
 
 std::unexpected<Error> system_failure(const std::string& path, std::string_view what) {
   return fail(fmt::format("{}: {}: {}", path, what, std::strerror(errno)));
@@ -34,7 +21,7 @@ std::unexpected<Error> system_failure(const std::string& path, std::string_view 
 
 Result<std::string> read_all(const std::string& path) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file.open()) {
+  if (!file) {
     if (errno == ENOENT) return std::string("0\n");
     return system_failure(path, "cannot read the fencing term");
   }
@@ -64,7 +51,7 @@ Status TermFile::raise(uint64_t term) {
   const std::string text = fmt::format("{}\n", term);
   {
     const Descriptor file(::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-    if (!file.open()) return system_failure(temporary, "cannot write the fencing term");
+    if (!file) return system_failure(temporary, "cannot write the fencing term");
     if (::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
         ::fsync(file.get()) != 0) {
       return system_failure(temporary, "cannot write the fencing term");
@@ -75,7 +62,7 @@ Status TermFile::raise(uint64_t term) {
   const size_t slash = path_.rfind('/');
   const std::string directory = slash == std::string::npos ? "." : path_.substr(0, slash + 1);
   const Descriptor parent(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!parent.open() || ::fsync(parent.get()) != 0) return system_failure(directory, "cannot sync the directory");
+  if (!parent || ::fsync(parent.get()) != 0) return system_failure(directory, "cannot sync the directory");
   term_ = term;
   return {};
 }

@@ -20,8 +20,8 @@
 #endif
 #include "node/base/log.h"
 #include "node/config/load.h"
-#include "node/runtime/data_dir.h"
 #include "node/machine/machine.h"
+#include "node/runtime/data_dir.h"
 #include "node/runtime/node.h"
 #include "node/supervise/supervisor.h"
 

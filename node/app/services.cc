@@ -130,14 +130,12 @@ class RunningServices final : public Services {
     const auto config = node.config();
     if (Status s = open_admin(*config); !s) return s;
     if (config->metrics_port != 0) {
-      auto endpoint =
-          metrics::serve_metrics(config->bind, config->metrics_port, [&node] { return measure(node); });
+      auto endpoint = metrics::serve_metrics(config->bind, config->metrics_port, [&node] { return measure(node); });
       if (!endpoint) return fail("metrics-port: " + endpoint.error().text);
       prometheus_ = std::move(*endpoint);
     }
     if (config->health_port != 0) {
-      auto endpoint =
-          metrics::serve_health(config->bind, config->health_port, [&node] { return health_of(node); });
+      auto endpoint = metrics::serve_health(config->bind, config->health_port, [&node] { return health_of(node); });
       if (!endpoint) return fail("health-port: " + endpoint.error().text);
       health_ = std::move(*endpoint);
     }

@@ -83,9 +83,10 @@ void on_event(Core& c, const DiskStatus& e) {
   c.saved_at = c.now;
   c.changed(Urgency::kNow);
   if (c.can_save()) return c.notice("The cluster state is saved again.");
-  c.log(LogLevel::kWarning,
-        fmt::format("StateNotSaved: {}. This node serves on. It neither votes nor stands for election until it can save.",
-                    e.error));
+  c.log(
+      LogLevel::kWarning,
+      fmt::format("StateNotSaved: {}. This node serves on. It neither votes nor stands for election until it can save.",
+                  e.error));
   cancel_election(c);
   c.proposal.active = false;
 }

@@ -160,7 +160,8 @@ void cluster_nodes(Context& c) {
 
 void cluster_info(Context& c) {
   std::string text;
-  for (const auto& [name, value] : print_info(*c.host.view(), c.host.cluster_links_over_limit())) text += name + ":" + value + "\r\n";
+  for (const auto& [name, value] : print_info(*c.host.view(), c.host.cluster_links_over_limit()))
+    text += name + ":" + value + "\r\n";
   c.reply.verbatim("txt", text);
 }
 

@@ -68,8 +68,12 @@ acl::Verdict check_permission(const acl::User& user, const CommandSpec& spec, st
     }
   }
   const std::vector<acl::Request::Channel> channels = channels_of(spec, args.size());
-  return user.check(
-      {.command = spec.id, .always_allowed = spec.has(kNoAuth), .arguments = args, .keys = keys, .channels = channels, .reads_any_key = reads_any_key});
+  return user.check({.command = spec.id,
+                     .always_allowed = spec.has(kNoAuth),
+                     .arguments = args,
+                     .keys = keys,
+                     .channels = channels,
+                     .reads_any_key = reads_any_key});
 }
 
 bool checks_rights_itself(const CommandSpec& spec, std::span<const std::string_view> args) {

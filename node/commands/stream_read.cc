@@ -211,6 +211,7 @@ class GroupRead {
         PendingEntry& pending = *StreamGroup::entry(at);
         pending.delivered = c_.now;
         ++pending.deliveries;
+        replicate_claim(c_, source_.key.bytes, *source_.group, at.id(), pending);
       } else {
         c_.reply.array(2);
         reply_stream_id(c_.reply, at.id());

@@ -204,7 +204,7 @@ constexpr Directive kDirectives[] = {
     // Cluster.
     only("cluster-enabled", "yes", "a node is always a cluster node", kImmutable),
     text<&Config::cluster_config_file>("cluster-config-file", kImmutable,
-                                            "what the node knows of the cluster; written by the node"),
+                                       "what the node knows of the cluster; written by the node"),
     number<&Config::cluster_node_timeout>("cluster-node-timeout", kPlain, 100, kDayMillis,
                                           "milliseconds of silence after which a node is suspected"),
     number<&Config::cluster_port>("cluster-port", kImmutable, 0, kPort, "cluster bus; 0: the cluster port + 10000"),
@@ -269,7 +269,8 @@ constexpr Directive kDirectives[] = {
     number<&Config::repl_backlog_ttl>("repl-backlog-ttl", kIneffective, 0, kInt,
                                       "the backlog is kept without replicas"),
     yes_no<&Config::repl_assume_field_expiry>(
-        "repl-assume-field-expiry", kPlain, "replicas that tell no version know hash fields that expire, as Redis 7.4 does"),
+        "repl-assume-field-expiry", kPlain,
+        "replicas that tell no version know hash fields that expire, as Redis 7.4 does"),
     number<&Config::repl_timeout>("repl-timeout", kPlain, 1, kInt, "seconds of silence that end a replication link"),
     number<&Config::repl_ping_replica_period>("repl-ping-replica-period", kPlain, 1, kInt,
                                               "seconds between a primary's pings to replicas",

@@ -193,9 +193,12 @@ Status check_admin(const Config& c) {
 // Other nodes refuse every message of a node whose address could not stand in nodes.conf.
 Status check_announced(const Config& c) {
   constexpr size_t kLongest = 45;
-  const auto fits = [](unsigned char ch) { return std::isalnum(ch) != 0 || std::string_view(".:-_%").contains(char(ch)); };
+  const auto fits = [](unsigned char ch) {
+    return std::isalnum(ch) != 0 || std::string_view(".:-_%").contains(char(ch));
+  };
   if (c.cluster_announce_ip.size() <= kLongest && std::ranges::all_of(c.cluster_announce_ip, fits)) return {};
-  return fail("cluster-announce-ip is no address of at most 45 characters: a longer name goes into cluster-announce-hostname");
+  return fail(
+      "cluster-announce-ip is no address of at most 45 characters: a longer name goes into cluster-announce-hostname");
 }
 
 Status check_users(const Config& c) {

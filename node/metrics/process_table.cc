@@ -132,7 +132,7 @@ constexpr Metric kTable[] = {
     gauge(kMemory, "used_memory_overhead", "redis_memory_used_overhead_bytes",
           "Of the memory in use, buckets of tables", GUCCHO_READ(overhead(s))),
     gauge(kMemory, "used_memory_startup", "redis_memory_used_startup_bytes",
-          "Always 0: memory in use is that of tables, keys and values, and a node starts without", read_zero),
+          "Resident memory before the first key; used_memory does not include it", GUCCHO_READ(s.memory.startup)),
     gauge(kMemory, "used_memory_dataset", "redis_memory_used_dataset_bytes", "Memory of keys and values",
           GUCCHO_READ(dataset(s))),
     info_only(kMemory, "used_memory_dataset_perc", GUCCHO_READ(dataset_percent(s)), Format::kPercent),

@@ -77,6 +77,7 @@ std::vector<prometheus::MetricFamily> families(const Snapshot& snapshot) {
   for (const Metric& metric : registry()) {
     if (metric.prometheus.empty() || (metric.when != nullptr && !metric.when(snapshot))) continue;
     prometheus::MetricFamily family{std::string(metric.prometheus), std::string(metric.help), type_of(metric.type), {}};
+    if (const std::string_view why = why_constant(metric); !why.empty()) family.help.append(". Constant: ").append(why);
     add_value(family, metric.type, metric.read(snapshot));
     if (!family.metric.empty()) out.push_back(std::move(family));
   }

@@ -1,5 +1,5 @@
-// The Prometheus endpoint: GET /metrics on a port of its own, served by a thread of its own. A scrape takes one snapshot
-// and prints the registry; it never touches a worker's hot path.
+// The Prometheus endpoint: GET /metrics on a port of its own, served by a thread of its own. A scrape takes one
+// snapshot and prints the registry; it never touches a worker's hot path.
 #pragma once
 
 #include <cstdint>

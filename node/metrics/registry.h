@@ -78,6 +78,9 @@ struct Metric {
 // In the order in which INFO prints the fields of a section.
 std::span<const Metric> registry();
 
+// Why nothing that a node does changes it; empty for those that move.
+std::string_view why_constant(const Metric& metric);
+
 // "Server", "Clients", ...: the heading in INFO; empty for those that are not sections of INFO.
 std::string_view title(Section section);
 

@@ -46,6 +46,7 @@ struct TlsPart {
 };
 
 struct MemoryPart {
+  uint64_t startup = 0;
   uint64_t rss = 0;
   uint64_t allocator_allocated = 0;  // bytes handed out by the allocators, slabs included
   uint64_t allocator_active = 0;

@@ -158,7 +158,7 @@ constexpr Metric kTable[] = {
     info_only(kStats, "tracking_total_keys", GUCCHO_READ(s.tracking.keys)),
     info_only(kStats, "tracking_total_items", GUCCHO_READ(s.tracking.items)),
     info_only(kStats, "tracking_total_prefixes", GUCCHO_READ(s.tracking.prefixes)),
-    absent(kStats, "unexpected_error_replies"),
+    info_only(kStats, "unexpected_error_replies", GUCCHO_READ(s.replication.divergences)),
     counter(kStats, "total_error_replies", "redis_total_error_replies", "Error replies", GUCCHO_READ(s.workers.errors)),
     absent(kStats, "dump_payload_sanitizations"),
     counter(kStats, "total_reads_processed", "redis_total_reads_processed", "Reads from client connections",

@@ -1,6 +1,6 @@
 // A client connection: reads, parses, keeps the order of replies, and hands commands to its worker.
 //
-// Order (rule 3 of the design): commands of one slot take effect in the order sent, replies leave in the order sent;
+// Order: commands of one slot take effect in the order sent, replies leave in the order sent;
 // commands about the connection, transactions, and node-wide commands are barriers. Commands of different slots may
 // run on different workers at the same time.
 #pragma once

@@ -122,7 +122,8 @@ void Control::Link::take_messages() {
 // A message of a newer server is skipped. After a malformed one, what follows cannot be trusted either.
 void Control::Link::reject(bus::Reject reason) {
   control_.rejected_[static_cast<size_t>(reason)].add();
-  if (reason == bus::Reject::kUnknownType) return log::verbose("Skipped a bus message of unknown type from {}", remote_ip_);
+  if (reason == bus::Reject::kUnknownType)
+    return log::verbose("Skipped a bus message of unknown type from {}", remote_ip_);
   log::warning("Bad message on the cluster bus from {}: {}. Closing the link.", remote_ip_, bus::name(reason));
   lose(false);
 }

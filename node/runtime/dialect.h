@@ -17,7 +17,8 @@ namespace guccho::runtime {
 // What our replicas say with REPLCONF capa.
 inline constexpr std::string_view kFieldExpiryCapability = "hash-field-expiry";
 inline constexpr std::string_view kFieldExpiryRefusal =
-    "FieldExpiryUnknown: hashes here have fields that expire, and the replica did not say that it knows them (for Redis "
+    "FieldExpiryUnknown: hashes here have fields that expire, and the replica did not say that it knows them (for "
+    "Redis "
     "7.4, set repl-assume-field-expiry)";
 
 // By what the replica at `ip` told; one that told nothing is taken for Redis 7.0.

@@ -209,7 +209,8 @@ bool Worker::dispatch(Connection& c, std::span<const std::string_view> args, con
   if (is_plain(c, known_before, args.size())) [[likely]] {
     c.last_command = known_before.spec;
     ++c.commands;
-    const commands::Caller caller{.client_id = c.id, .resp = c.resp, .readonly = c.readonly, .tls = c.tls, .ipv6 = c.ipv6, .worker = index_};
+    const commands::Caller caller{
+        .client_id = c.id, .resp = c.resp, .readonly = c.readonly, .tls = c.tls, .ipv6 = c.ipv6, .worker = index_};
     c.wrote |= has_effect(known_before.spec->flags);
     const Slot slot = known_before.key->slot;
     if (!known_before.here) {

@@ -8,13 +8,13 @@
 #include "node/commands/permission.h"
 #include "node/config/directives.h"
 #include "node/config/edit.h"
+#include "node/machine/machine.h"
 #include "node/metrics/info.h"
 #include "node/runtime/clock.h"
 #include "node/runtime/cluster_config.h"
 #include "node/runtime/control.h"
 #include "node/runtime/exec_requests.h"
 #include "node/runtime/full_sync.h"
-#include "node/machine/machine.h"
 #include "node/runtime/migration.h"
 #include "node/runtime/node.h"
 #include "node/runtime/replication.h"
@@ -76,7 +76,8 @@ Status Node::config_set(std::span<const std::pair<std::string, std::string>> pai
     if (const uint32_t room = machine::make_room_for_clients(fresh->maxclients); room < fresh->maxclients) {
       return fail(config::set_failed("maxclients",
                                      "The operating system is not able to handle the specified number of clients, "
-                                     "try with " + std::to_string(room)));
+                                     "try with " +
+                                         std::to_string(room)));
     }
   }
   std::shared_ptr<const TlsContexts> contexts = tls_.load();

@@ -113,6 +113,7 @@ uint64_t Node::peak_memory() const {
 }
 
 void Node::sample_statistics() {
+  if (startup_memory_ == 0) startup_memory_ = resident_bytes();
   (void)peak_memory();
   metrics::Rates::Totals totals;
   for (const auto& w : workers_) {
@@ -159,6 +160,7 @@ metrics::Snapshot Node::measure() const {
   s.latency_percentiles = config->latency_tracking_info_percentiles;
 
   for (const auto& w : workers_) metrics::add_worker(s, w->stats(), command_names());
+  s.memory.startup = startup_memory_;
   s.memory.rss = resident_bytes();
   s.memory.maxmemory = config->maxmemory;
   constexpr std::string_view kPolicy[] = {"maxmemory-policy"};

@@ -140,8 +140,9 @@ Result<int> listen_unix(const config::Config& config) {
 Accepted accept_one(int listener) {
   Accepted out;
   Address peer;
-  out.fd = accept4(listener, peer.raw(), &peer.length, SOCK_NONBLOCK | SOCK_CLOEXEC);
+  out.fd = accept(listener, peer.raw(), &peer.length);  // accept4 hides a shortage (node/app/patient_accept.cc)
   if (out.fd < 0) return out;
+  fcntl(out.fd, F_SETFL, O_NONBLOCK);
   if (peer.storage.ss_family == AF_UNIX) {
     out.is_unix = out.is_loopback = true;
     return out;

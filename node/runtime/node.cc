@@ -206,7 +206,7 @@ void Node::hand_over(std::function<void(Result<std::string>)> done) {
     *outcome = hand_over_role(monotonic_now() + config()->shutdown_timeout, [this] { return !ending(); });
   };
   const bool begun = hand_over_job_.begin(work, [outcome, done] { done(std::move(*outcome)); });
-  if (!begun) done(fail("ERR the primary role is being handed over already, or the node stops"));
+  if (!begun) done(fail("ERR the primary role is being handed over already, or the node stops or can start no thread"));
 }
 
 std::vector<NodeId> Node::synced_replicas() const {

@@ -340,6 +340,7 @@ class Node final : public commands::Host {
   commands::SlowLog slow_log_;
 
   metrics::Rates rates_;
+  uint64_t startup_memory_ = 0;  // of the first sample, before any thread runs
   mutable std::atomic<uint64_t> peak_memory_{0};
   std::atomic<uint64_t> failovers_{0};
   std::atomic<uint64_t> writes_before_reset_{0};  // CONFIG RESETSTAT forgets the calls of commands

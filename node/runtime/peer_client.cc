@@ -1,13 +1,15 @@
 // One exchange of a dialogue.
 #include "node/runtime/peer_client.h"
 
+#include <stdexcept>
+
 #include "node/resp/writer.h"
 #include "node/runtime/clock.h"
 #include "node/runtime/dialogue.h"
 
 namespace guccho::runtime {
 
-Result<std::string> ask_peer(const Peer& peer, const std::vector<std::string_view>& request) {
+Result<std::string> ask_peer(const Peer& peer, const std::vector<std::string_view>& request) try {
   const Wakeup never;
   Dialogue there(never);
   there.end_at(monotonic_now() + peer.timeout);
@@ -36,6 +38,8 @@ Result<std::string> ask_peer(const Peer& peer, const std::vector<std::string_vie
   if (!there.write(out.view())) return fail(there.reason());
   if (!there.read_line(line)) return fail(there.reason());
   return line;
+} catch (const std::runtime_error& no_descriptor) {
+  return fail(no_descriptor.what());
 }
 
 }  // namespace guccho::runtime

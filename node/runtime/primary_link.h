@@ -62,6 +62,7 @@ class PrimaryLink final : public EventHandler {
   int64_t read_offset() const { return applier_.read_offset(); }
   int64_t applied_offset() const { return applier_.applied_offset(); }
   uint64_t transfer_read() const { return transfer_read_; }
+  uint64_t transfer_announced() const { return transfer_ ? transfer_->announced_bytes() : 0; }
   std::string_view role_state() const;
   // The link as CLIENT LIST shows it while it is online.
   commands::Session describe() const;

@@ -175,7 +175,7 @@ bool ReplicaFeed::write_file() {
 }
 
 bool ReplicaFeed::write_log(int64_t committed) {
-  if (!knows_field_expiry && !replication_.node_.log_dialect().is_oldest_from(position)) {
+  if (needs_log() && !knows_field_expiry && !replication_.node_.log_dialect().is_oldest_from(position)) {
     fail(std::string(kFieldExpiryRefusal));
     return false;
   }

@@ -335,7 +335,8 @@ void Replication::append_received(std::string_view bytes) {
 
 // ---- WAIT ----
 
-void Replication::wait(commands::Acknowledged what, int64_t position, int64_t replicas, Millis timeout, commands::Deferred reply_to) {
+void Replication::wait(commands::Acknowledged what, int64_t position, int64_t replicas, Millis timeout,
+                       commands::Deferred reply_to) {
   AckWaiters::Waiter waiter{
       .what = what, .position = position, .replicas = replicas, .deadline = {}, .reply_to = reply_to};
   const Instant now = monotonic_now();
@@ -532,6 +533,8 @@ void Replication::publish_status() {
     p.part.sync_in_progress = link_->state() == PrimaryLink::State::kTransfer;
     p.part.replica_read_offset = link_->read_offset();
     p.part.replica_offset = p.status.offset.value;
+    p.part.sync_total_bytes = link_->transfer_announced();
+    p.part.sync_last_io_seconds = static_cast<uint64_t>(idle.count() / 1000);
     p.part.sync_read_bytes = link_->transfer_read();
     if (link_->down_since()) {
       p.part.link_down_seconds =

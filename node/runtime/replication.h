@@ -53,7 +53,8 @@ class Replication {
   void promote(std::function<void()> done);
   // WAIT, WAITAOF: completes when `replicas` acknowledged the log up to `position`, or at the timeout (0:
   // never).
-  void wait(commands::Acknowledged what, int64_t position, int64_t replicas, Millis timeout, commands::Deferred reply_to);
+  void wait(commands::Acknowledged what, int64_t position, int64_t replicas, Millis timeout,
+            commands::Deferred reply_to);
   // Ends a client's WAIT or WAITAOF early; false when it has none. Waits for nobody.
   bool unblock(uint64_t client_id, bool with_error);
   // The client is gone.

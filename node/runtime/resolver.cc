@@ -9,6 +9,7 @@
 #include <deque>
 #include <mutex>
 #include <optional>
+#include <system_error>
 #include <thread>
 #include <utility>
 
@@ -38,13 +39,13 @@ struct Resolver::State {
   std::condition_variable changed;
   std::deque<std::pair<uint64_t, std::string>> waiting;
   std::optional<uint64_t> running;  // nothing: none, or it was dropped
+  bool started = false;
   bool stopped = false;
   Answer answer;
 };
 
 Resolver::Resolver(Answer answer) : state_(std::make_shared<State>()) {
   state_->answer = std::move(answer);
-  std::thread([state = state_] { run(state); }).detach();
 }
 
 Resolver::~Resolver() {
@@ -56,6 +57,12 @@ Resolver::~Resolver() {
 bool Resolver::ask(uint64_t request, std::string name) {
   const std::lock_guard lock(state_->mutex);
   if (state_->waiting.size() >= kMostWaiting) return false;
+  try {
+    if (!state_->started) std::thread([state = state_] { run(state); }).detach();
+    state_->started = true;
+  } catch (const std::system_error&) {  // the process may have no more threads
+    return false;
+  }
   state_->waiting.emplace_back(request, std::move(name));
   state_->changed.notify_one();
   return true;

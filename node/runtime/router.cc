@@ -27,7 +27,8 @@ constexpr std::string_view kOvertaken =
     "TRYAGAIN The slot changed hands; the command was not executed, but a later one of the same pipeline was";
 
 constexpr std::string_view kRightsUnknown =
-    "-NOPERM The node of this key is of a version that cannot apply your user's rules to a forwarded script or SORT; use "
+    "-NOPERM The node of this key is of a version that cannot apply your user's rules to a forwarded script or SORT; "
+    "use "
     "the cluster port\r\n";
 // What EXEC answers to a transaction of one command, before the command's own reply.
 constexpr std::string_view kArrayOfOne = "*1\r\n";

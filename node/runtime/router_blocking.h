@@ -62,7 +62,7 @@ class BlockingForwards final : public UpstreamUser {
     bool rests = false;                  // it has no place: looked at each tick
     bool here = false;                   // another worker of this node has it, if its keys are there
     bool endless = false;                // it has no timeout
-    std::string denial;                  // not empty: its right was taken, and this is its reply unless one is on its way
+    std::string denial;  // not empty: its right was taken, and this is its reply unless one is on its way
   };
   void place(uint64_t client);
   void run_here(uint64_t client, bool if_keys);

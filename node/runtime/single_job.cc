@@ -1,6 +1,7 @@
 // Beginning and ending the one thread.
 #include "node/runtime/single_job.h"
 
+#include <system_error>
 #include <utility>
 
 namespace guccho::runtime {
@@ -10,11 +11,16 @@ bool SingleJob::begin(std::function<void()> job, std::function<void()> afterward
   if (stopped_ || busy_.load()) return false;
   if (thread_.joinable()) thread_.join();
   busy_.store(true);
-  thread_ = std::thread([this, job = std::move(job), afterwards = std::move(afterwards)] {
-    job();
+  try {
+    thread_ = std::thread([this, job = std::move(job), afterwards = std::move(afterwards)] {
+      job();
+      busy_.store(false);
+      afterwards();
+    });
+  } catch (const std::system_error&) {  // the process may have no more threads
     busy_.store(false);
-    afterwards();
-  });
+    return false;
+  }
   return true;
 }
 

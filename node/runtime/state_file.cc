@@ -21,8 +21,8 @@ constexpr off_t kBlockBytes = 512;  // of st_blocks
 bool is_only_name(const std::string& path, const Descriptor& file) {
   struct stat named {};
   struct stat opened {};
-  return file && lstat(path.c_str(), &named) == 0 && fstat(file.get(), &opened) == 0 &&
-         named.st_ino == opened.st_ino && named.st_dev == opened.st_dev && opened.st_nlink == 1;
+  return file && lstat(path.c_str(), &named) == 0 && fstat(file.get(), &opened) == 0 && named.st_ino == opened.st_ino &&
+         named.st_dev == opened.st_dev && opened.st_nlink == 1;
 }
 
 // A failure here is no error: the text may fit all the same.

@@ -25,6 +25,8 @@ class Transfer {
   int fd() const { return fd_; }
   // Of the payload, without the mark.
   uint64_t bytes() const { return bytes_; }
+  // Its whole length; 0 when the primary did not tell it.
+  uint64_t announced_bytes() const { return left_ < 0 ? 0 : bytes_ + static_cast<uint64_t>(left_); }
 
  private:
   static constexpr size_t kMarkLength = 40;

@@ -206,7 +206,10 @@ void Worker::turn() {
   if (!memory_waiters_.empty()) release_memory_waiters();
   if (router_->active()) router_->step();
   if (snapshot_step_) step_snapshot();
-  if (keyspace_.pending_frees() > 0) keyspace_.free_step(kFreeBudget);
+  if (keyspace_.pending_frees() > 0) {
+    keyspace_.free_step(kFreeBudget);
+    stats_.lazyfree_pending.set(keyspace_.pending_frees());
+  }
   if (defragment_effort_ != 0 && nanos_now() >= next_defragment_) defragment_some();
   if (nanos_now() >= next_periodic_) periodic();
   if (expire_more_) expire_some();
@@ -370,6 +373,7 @@ void Worker::expire_some() {
   };
   const auto progress = keyspace_.expire_cycle(now_, kExpireBudget, on_key, on_fields);
   expire_more_ = progress.more;
+  if (progress.more) stats_.expire_time_cap_reached.add();
   const uint64_t took = nanos_now() - start;
   stats_.expire_cycle_nanos.add(took);
   expire_not_before_ = start + 4 * took;

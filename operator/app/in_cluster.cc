@@ -48,7 +48,7 @@ int run(const InCluster& options) {
   std::string own_namespace = environment("POD_NAMESPACE");
   if (own_namespace.empty()) own_namespace = config->namespace_name;
   const std::string server = config->server;
-  auto client = kube::make_client(std::move(*config));
+  auto client = kube::make_client(*config);
   if (!client) return complain(client.error().text, kBadUsage);
 
   sigset_t signals;
@@ -78,17 +78,17 @@ int run(const InCluster& options) {
   using guccho::metrics::HttpPages;
   using guccho::metrics::Page;
   const std::vector<std::string> everywhere = {"*", "-::*"};
-  auto health = HttpPages::serve(everywhere, options.health_port, "port", {{"/live", [] { return Page{.text = "ok\n"}; }},
-                                                   {"/ready", [&] {
-                                                      const auto ready = store.list({});
-                                                      return Page{.ok = ready.has_value(),
-                                                                  .text = ready ? "ok\n" : ready.error().text + "\n"};
-                                                    }}});
+  auto health =
+      HttpPages::serve(everywhere, options.health_port, "port",
+                       {{"/live", [] { return Page{.text = "ok\n"}; }},
+                        {"/ready", [&] {
+                           const auto ready = store.list({});
+                           return Page{.ok = ready.has_value(), .text = ready ? "ok\n" : ready.error().text + "\n"};
+                         }}});
   if (!health) return complain("--health-port: " + health.error().text);
-  auto scraped = HttpPages::serve(everywhere, options.metrics_port, "port", {{"/metrics", [&] {
-                                                        return Page{.text = metrics.text(),
-                                                                    .type = "text/plain; version=0.0.4"};
-                                                      }}});
+  auto scraped = HttpPages::serve(
+      everywhere, options.metrics_port, "port",
+      {{"/metrics", [&] { return Page{.text = metrics.text(), .type = "text/plain; version=0.0.4"}; }}});
   if (!scraped) return complain("--metrics-port: " + scraped.error().text);
 
   log::notice("guccho-operator {} at {}, Lease {}", GUCCHO_VERSION, server, lease.str());

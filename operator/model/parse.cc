@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "operator/model/crd.h"
 #include "node/base/encoding.h"
+#include "operator/model/crd.h"
 #include "operator/model/fields.h"
 #include "operator/model/schema.h"
 #include "operator/model/yaml.h"

@@ -21,7 +21,7 @@ std::optional<int> number_after(std::string_view prefix, std::string_view name) 
   name.remove_prefix(1);
   int number = 0;
   const char* const end = name.data() + name.size();
-  const auto [stop, error] = std::from_chars(name.data(), end, number);
+  const auto [stop, error] = std::from_chars(name.data(), name.data() + name.size(), number);
   return error == std::errc() && stop == end && number >= 0 ? std::optional(number) : std::nullopt;
 }
 

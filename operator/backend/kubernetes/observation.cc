@@ -80,7 +80,7 @@ UnixMillis time_at(const json& object, std::initializer_list<const char*> path, 
 
 // Why a pod whose container never ran does not run it.
 std::string waiting_for(const json& pod) {
-  const std::string reason = text(node_container(pod), {"state", "waiting", "reason"});
+  std::string reason = text(node_container(pod), {"state", "waiting", "reason"});
   if (!reason.empty()) return reason;
   const json& scheduled = condition(pod, "PodScheduled");
   if (text(scheduled, {"status"}) == "False") return text(scheduled, {"reason"});

@@ -40,7 +40,8 @@ Result<Addresses> choose_addresses(const LocalSpec& local, const PlaceFacts& fac
 
   const uint16_t first = local.first_port != 0 ? local.first_port : kDefaultFirstPort;
   const uint16_t first_router = local.first_router_port != 0 ? local.first_router_port : kDefaultFirstRouterPort;
-  const bool as_wished = place.host == local.host && place.first_port == first && place.first_router_port == first_router;
+  const bool as_wished =
+      place.host == local.host && place.first_port == first && place.first_router_port == first_router;
   if (!may_run) place.removed = false;
   if (!may_run && !(as_wished && serving_ports_are_free(place))) {
     // An address that cannot be had makes every port look taken.

@@ -75,7 +75,8 @@ Status check_shared_ports(const RedisClusterSpec& spec) {
   for (const char* name : {"metrics-port", "health-port", "admin-port"}) {
     if (word_of(spec, name).value_or("0") == "0") continue;
     const char* instead = name == std::string_view("metrics-port") ? ": use spec.local.firstMetricsPort" : "";
-    return fail(fmt::format("spec.config.{}: all nodes run on this machine and cannot share one port{}", name, instead));
+    return fail(
+        fmt::format("spec.config.{}: all nodes run on this machine and cannot share one port{}", name, instead));
   }
   return {};
 }
@@ -177,6 +178,7 @@ Result<std::string> password_of(const AuthSpec& auth) {
   text = text_of_file(*text);
   if (!text) return fail(fmt::format("spec.auth.passwordFile: {}: {}", auth.password_file, text.error().text));
   std::string password = text->substr(0, text->find_first_of("\r\n"));
+  password.erase(password.find_last_not_of(" \t") + 1);  // nobody sees them in the file
   if (password.empty()) return fail(fmt::format("spec.auth.passwordFile: {}: first line is empty", auth.password_file));
   return password;
 }

@@ -121,8 +121,8 @@ bool waits_for_start(const PlaceFacts& facts) {
 bool is_shut_down(const StateDir& state) {
   const auto all = read_all(state);
   return all && !all->empty() && std::ranges::all_of(*all, [](const PlaceFacts& facts) {
-    return is_down(facts) && (!facts.desired || facts.desired->goal == Desired::Goal::kStop);
-  });
+           return is_down(facts) && (!facts.desired || facts.desired->goal == Desired::Goal::kStop);
+         });
 }
 
 Result<World> observe_only(const StateDir& state) {
@@ -167,9 +167,9 @@ void LocalBackend::mend(const PlaceFacts& facts, const AllFacts& all, const Call
   if (mended_at != 0 && monotonic_seconds() - mended_at < kMendSeconds) return;
   mended_at = monotonic_seconds();
 
-  const Status done = !shall_run   ? spawner_.start(state_.place_path(facts.id))
+  const Status done = !shall_run     ? spawner_.start(state_.place_path(facts.id))
                       : cannot_start ? move_place(facts, all, call)
-                                   : restart_place(facts.id, all);
+                                     : restart_place(facts.id, all);
   if (done) return;
   const std::string text = fmt::format("{}: {}", facts.id.str(), done.error().text);
   emit({}, {Event::Severity::kWarning, "NotStarted", text, unix_now()});
@@ -217,7 +217,8 @@ void LocalBackend::take_spec_over(const PlaceFacts& facts, const AllFacts& all) 
 Status LocalBackend::move_place(const PlaceFacts& facts, const AllFacts& all, const CallContext& call) {
   const auto cluster = present_resource();
   if (!cluster) return std::unexpected(cluster.error());
-  if (auto place = choose_addresses(cluster->spec.local, facts, all, false); !place) return std::unexpected(place.error());
+  if (auto place = choose_addresses(cluster->spec.local, facts, all, false); !place)
+    return std::unexpected(place.error());
   end_supervisor(facts, call);
   return restart_place(facts.id, all);
 }

@@ -36,17 +36,18 @@ std::string node_config(const RedisClusterSpec& spec, const std::string& data_di
 
 std::vector<std::string> node_arguments(const std::string& config_path, const Place& place) {
   std::vector<std::string> arguments = {config_path,
-          "--bind",
-          place.host,
-          "--port",
-          std::to_string(place.port),
-          "--cluster-port",
-          std::to_string(place.bus_port),
-          "--router-port",
-          std::to_string(place.router_port),
-          "--cluster-announce-ip",
-          place.host};
-  if (place.metrics_port != 0) arguments.insert(arguments.end(), {"--metrics-port", std::to_string(place.metrics_port)});
+                                        "--bind",
+                                        place.host,
+                                        "--port",
+                                        std::to_string(place.port),
+                                        "--cluster-port",
+                                        std::to_string(place.bus_port),
+                                        "--router-port",
+                                        std::to_string(place.router_port),
+                                        "--cluster-announce-ip",
+                                        place.host};
+  if (place.metrics_port != 0)
+    arguments.insert(arguments.end(), {"--metrics-port", std::to_string(place.metrics_port)});
   return arguments;
 }
 

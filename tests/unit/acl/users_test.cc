@@ -183,7 +183,7 @@ TEST(AclFile, AllErrorsAreTold) {
             "f:2 should start with user keyword followed by the username. "
             "f:3 should start with user keyword followed by the username. "
             "WARNING: Duplicate user 'a' found on line 4. "
-            "f:5: Syntax error. "
+            "f:5: Syntax error. Rule 1 is none of on, off, >password, ~keys, &channels, +command and their kin. "
             "f:6: Unmatched parenthesis in selector definition."
             "WARNING: ACL errors detected, no change to the previously active ACL rules was performed");
 }

@@ -212,7 +212,9 @@ TEST(Load, RefusedLines) {
            {"foo bar", "redis.conf:1: unknown directive 'foo'"},
            {"maxmemry 1gb", "redis.conf:1: unknown directive 'maxmemry' (did you mean 'maxmemory'?)"},
            {"port", "redis.conf:1: port: wrong number of arguments"},
-           {"port 1 2", "redis.conf:1: port: wrong number of arguments"},
+           {"port 1 2",
+            "redis.conf:1: port: wrong number of arguments (it takes one: write a unit without a blank, and a text "
+            "with blanks in quotes)"},
            {"port abc", "redis.conf:1: port: argument couldn't be parsed into an integer"},
            {"port 0x10", "redis.conf:1: port: argument couldn't be parsed into an integer"},
            {"port 70000", "redis.conf:1: port: argument must be between 0 and 65535 inclusive"},
@@ -232,8 +234,6 @@ TEST(Load, RefusedLines) {
             "with '&'"},
            {"replicaof a 1", "redis.conf:1: replicaof: not allowed in cluster mode; use CLUSTER REPLICATE"},
            {"loadmodule x.so", "redis.conf:1: loadmodule: there are no modules"},
-           {"cluster-config-file a/b",
-            "redis.conf:1: cluster-config-file: cluster-config-file can't be a path, just a filename"},
            {"cluster-announce-hostname a_b",
             "redis.conf:1: cluster-announce-hostname: Hostnames may only contain alphanumeric characters, hyphens or "
             "dots"},
@@ -379,9 +379,10 @@ TEST(Load, TheFileOfADistribution) {
   expected.pidfile = "/run/redis/redis-server.pid";
   expected.logfile = "/var/log/redis/redis-server.log";
   expected.dir = "/var/lib/redis";
-  expected.ineffective = {{"databases", "16"}, {"supervised", "systemd"}};
+  expected.supervised = Supervised::kSystemd;
+  expected.ineffective = {{"databases", "16"}};
   EXPECT_EQ(r->config, expected);
-  EXPECT_EQ(r->warnings.size(), 2u);
+  EXPECT_EQ(r->warnings.size(), 1u);
   // Without its unit file only the daemon is in the way.
   EXPECT_THAT(error_of(load_args({"redis.conf"}, files)), HasSubstr("redis.conf:8: daemonize: only 'no' is accepted"));
 }

@@ -34,7 +34,7 @@ inline RedisCluster cluster_of(int primaries, int replicas, PersistenceMode mode
 class Driver {
  public:
   // A status is written after three rounds.
-  static constexpr EngineOptions kOptions{.status_interval = Millis(300)};
+  static inline const EngineOptions kOptions{.status_interval = Millis(300)};
 
   explicit Driver(const RedisCluster& cluster, uint64_t seed = 1) : world(seed), clock(world) {
     world.put_resource(cluster);

@@ -118,6 +118,7 @@ class StubApi {
     }
     std::unique_lock lock(mutex_);
     const auto it = objects_.find(place);
+    // NOLINTNEXTLINE(performance-unnecessary-value-param)
     const auto answer = [&](int status, const nlohmann::json body) {  // a copy: others may change the object now
       lock.unlock();
       wire.reply(status, body);

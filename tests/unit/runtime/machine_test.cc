@@ -91,7 +91,8 @@ TEST_F(GroupsTest, VersionOne) {
   write("memory/memory.limit_in_bytes", "9223372036854771712\n");
   write("cpu/pod/cpu.cfs_quota_us", "50000\n");
   write("cpu/pod/cpu.cfs_period_us", "100000\n");
-  const auto limits = machine::limits_of_groups(path_, "9:name=systemd:/x\n4:memory:/pod/container\n1:cpu,cpuacct:/pod\n0::/\n");
+  const auto limits =
+      machine::limits_of_groups(path_, "9:name=systemd:/x\n4:memory:/pod/container\n1:cpu,cpuacct:/pod\n0::/\n");
   EXPECT_EQ(limits.memory, kGiB);
   EXPECT_EQ(limits.cpus, 0.5);
 }

@@ -98,7 +98,7 @@ class Client {
 };
 
 // A client over the network. An error when the configuration cannot work; nothing is sent yet.
-Result<std::unique_ptr<Client>> make_client(Config config);
+Result<std::unique_ptr<Client>> make_client(const Config& config);
 
 // The name of an object, from its metadata.
 ObjectKey key_of(const nlohmann::json& object);

@@ -50,20 +50,21 @@ struct Section {
   // Given as FIELD-data, or as FIELD, the path of a file beside this one.
   Result<std::string> data_or_file(const char* field, const std::filesystem::path& directory) const {
     const std::string data_field = fmt::format("{}-data", field);
-    const auto data = text(data_field.c_str());
+    auto data = text(data_field.c_str());
     if (!data) return data;
     if (!data->empty()) {
       auto decoded = from_base64(*data);
       if (!decoded) return fail(fmt::format("{}.{}: {}", where, data_field, decoded.error().text));
       return decoded;
     }
-    const auto path = text(field);
+    auto path = text(field);
     if (!path || path->empty()) return path;
     return read_file(directory / *path);
   }
   Status refuse(std::initializer_list<const char*> unsupported) const {
     for (const char* field : unsupported) {
       const auto it = fields.find(field);
+      // NOLINTNEXTLINE(readability-container-size-empty): no JSON string is empty()
       if (it == fields.end() || it->is_null() || *it == false || *it == "") continue;
       return fail(fmt::format("{}.{}: is not supported", where, field));
     }

@@ -221,7 +221,7 @@ ApiResult<void> HttpClient::stream(const Request& request, const std::function<b
 
 }  // namespace
 
-Result<std::unique_ptr<Client>> make_client(Config config) {
+Result<std::unique_ptr<Client>> make_client(const Config& config) {
   auto endpoint = Endpoint::make(config);
   if (!endpoint) return std::unexpected(std::move(endpoint.error()));
   return std::make_unique<HttpClient>(std::move(*endpoint), config);
