@@ -4,7 +4,8 @@ wait for clusters. Prints one line a test, the reports of the failures, and "N p
 
   tests/run.py [--jobs N] [--server guccho|redis] [--allow-none] [FILTER...]     FILTER: part of file:Class.test, any may match
 
-Those of tests/e2e need a Kubernetes: they run only with --under e2e or a folder in it (./dev e2e run). Files that say
+Those of tests/e2e need a Kubernetes: they run only with --under e2e or a folder in it (./dev e2e run). Those of
+tests/system need root, and run only with --under system. Files that say
 RUNS_ALONE = True, since they break what others use, come last and one after the other.
 """
 
@@ -169,9 +170,10 @@ class Run:
 
 
 def files_under(folder):
-    """Those of tests/e2e only when it is asked for."""
+    """Those of tests/e2e and tests/system only when they are asked for."""
     found = sorted(glob.glob(os.path.join(TESTS, folder or "", "**", "test_*.py"), recursive=True))
-    return [path for path in found if folder or not path.startswith(os.path.join(TESTS, "e2e", ""))]
+    apart = (os.path.join(TESTS, "e2e", ""), os.path.join(TESTS, "system", ""))
+    return [path for path in found if folder or not path.startswith(apart)]
 
 
 def main():

@@ -1,4 +1,4 @@
-"""redis-cli --cluster create, check and info against nodes that were started by hand (done-when 2)."""
+"""redis-cli --cluster create, check and info against nodes that were started by hand."""
 
 import re
 import subprocess

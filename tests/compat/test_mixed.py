@@ -1,4 +1,4 @@
-"""Debian's redis-server and our nodes in one cluster (done-when 3): they see each other as healthy, agree on failures, vote
+"""Debian's redis-server and our nodes in one cluster: they see each other as healthy, agree on failures, vote
 for each other's replicas in both directions, and replicate from each other."""
 
 import os

@@ -18,6 +18,15 @@ def program(path, text):
     os.chmod(path, 0o755)
 
 
+class Help(unittest.TestCase):
+    def test_asking_for_it_does_nothing_else(self):
+        with tempfile.TemporaryDirectory(prefix="guccho-dev-") as project:
+            dev = shutil.copy(os.path.join(ROOT, "dev"), project)
+            for words in (["--help"], ["build", "--help"], ["up", "x", "-h"]):
+                self.assertIn("./dev test", subprocess.check_output([dev, *words], text=True, timeout=30))
+            self.assertEqual(os.listdir(project), ["dev"])
+
+
 class Up(unittest.TestCase):
     def test_files_are_found_where_the_caller_stands(self):
         directory = os.path.realpath(tempfile.mkdtemp(prefix="guccho-dev-"))

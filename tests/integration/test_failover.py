@@ -1,4 +1,4 @@
-"""A primary dies, freezes, or hands over: who takes over, by which electorate, and what is kept (done-when 6, rules 5 and 2)."""
+"""A primary dies, freezes, or hands over: who takes over, by which electorate, and what is kept."""
 
 import time
 

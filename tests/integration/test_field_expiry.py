@@ -135,18 +135,16 @@ class FieldExpiry(Case):
         until(lambda: offset(primary) == offset(replica) and primary.call("HLEN", "h") == 1, 20, "the primary deletes it")
 
     def test_an_old_redis_is_refused_while_fields_expire(self):
-        # A redis-server 7.0 cannot hold what has expiries in hashes: it says so, and syncs once none is there.
+        # A redis-server 7.0 cannot hold what has expiries in hashes: it is told so, and syncs once none is there.
         cluster = self.cluster(1, 1, kinds=[SUBJECT, REDIS], repl_backlog_size="1mb")
         primary, replica = cluster.servers
         primary.call("HSET", "h", "a", 1)
         cluster.wait_replicated()
-        replica.kill()
+        begin = offset(replica)
         primary.call("HPEXPIREAT", "h", FAR, "FIELDS", 1, "a")
-        begin = offset(primary)
-        until(lambda: primary.call("HSET", "filler", "f", "x" * 1_000_000) is not None and
-              int(primary.info("replication")["repl_backlog_first_byte_offset"]) > begin, 60, "a full sync is needed")
-        replica.restart()
-        until(lambda: "Can't handle RDB format version 12" in replica.log(), 30, "the replica refuses the version")
+        until(lambda: "FieldExpiryUnknown" in replica.log(), 30, "the replica is refused by name")
+        self.assertLess(offset(replica) - begin, len("HPEXPIREAT h FIELDS 1 a"))
+        self.assertEqual(replica.call("DBSIZE"), 1)
         primary.call("HPERSIST", "h", "FIELDS", 1, "a")
         until(lambda: replica.call("ROLE")[3] == b"connected", 60, "the replica is synced")
         with replica.connect() as connection:

@@ -168,7 +168,7 @@ class Stop(Manners):
         self.assertGreaterEqual(time.monotonic() - begin, self.LINGER)
 
         done = [client.done for client in clients]
-        until(lambda: all(client.done > before or client.problems for client, before in zip(clients, done)), 10,
+        until(lambda: all(client.done > before or client.problems for client, before in zip(clients, done, strict=False)), 10,
               "they go on")
         for client in clients:
             client.stop()

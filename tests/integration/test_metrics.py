@@ -11,7 +11,6 @@ from integration.lib.pages import metrics, open_pages
 from integration.lib.resp import encode
 from integration.lib.wait import Timeout, hold, until
 
-
 MOVED_BY_CLIENTS = [
     "redis_commands_processed_total", "redis_keyspace_hits_total", "redis_keyspace_misses_total",
     "redis_expired_keys_total", "redis_net_input_bytes_total", "redis_net_output_bytes_total",

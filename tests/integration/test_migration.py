@@ -57,7 +57,7 @@ class Migration(Case):
         source, target = cluster.servers[:2]
         names = fill(source, 0, 5460, 20000)
         source.call("PEXPIRE", names[0], 1000000)
-        source.call("WAIT", 1, 5000)
+        cluster.wait_replicated()
         admin.migrate(source, target.node_id(), [(0, 2000), (2500, 5460)], "keys")
         end = admin.finished(source, "keys")
         self.assertEqual("STATE_DONE", end["state"], end)

@@ -8,6 +8,7 @@ import time
 from integration.lib import admin
 from integration.lib.case import Case
 from integration.lib.cluster import covers
+from integration.lib.limits import failing_disk
 from integration.lib.resp import Connection, ReplyError, encode
 from integration.lib.server import GUCCHO
 from integration.lib.slots import names_in, slot_of
@@ -193,7 +194,7 @@ class MigrationFaults(Case):
             self.assertEqual([], load.problems[:5])
         with target.connect(timeout=60) as connection:
             values = connection.pipeline([("GET", name) for name in self.names])
-        wrong = [name for name, value in zip(self.names, values) if value != (None if emptied else name.encode())]
+        wrong = [name for name, value in zip(self.names, values, strict=False) if value != (None if emptied else name.encode())]
         self.assertEqual([], wrong[:5], f"{len(wrong)} of {KEYS}")
         cluster.wait_replicated()
         for server in cluster.living():
@@ -290,6 +291,21 @@ class MigrationFaults(Case):
                     cluster.servers[1].freeze()
                     time.sleep(seconds) if seconds else cluster.wait_failover(8000, cluster.servers[1])
                     cluster.servers[1].thaw()
+                    self.finish(cluster, load)
+                cluster.remove()
+
+    def test_a_disk_fails(self):
+        """Slots leave a node without a disk, and none come to it."""
+        for side, done in ((0, True), (1, False)):
+            with self.subTest(side=side):
+                cluster = self.begin()
+                with Load(cluster, by_replica=True) as load:
+                    self.order(cluster)
+                    with failing_disk(cluster.servers[side]):
+                        end = admin.finished(cluster.servers[0], NAME)
+                        self.assertEqual(end["state"] == "STATE_DONE", done, end)
+                        load.works()
+                    until(lambda: cluster.servers[side].info("guccho")["state_not_saved"] == "0", 10, "it saves again")
                     self.finish(cluster, load)
                 cluster.remove()
 

@@ -5,6 +5,7 @@ import os
 import shutil
 import signal
 
+from integration.lib import resp
 from integration.lib.local import parse_identity, running
 from integration.lib.wait import until
 from integration.test_operator import OperatorCase
@@ -29,8 +30,8 @@ class Small(OperatorCase):
         cluster = self.local(1, 1).up().wait_settled()
         self.assertEqual(cluster.condition("NoAutomaticFailover"), "True", "two are too few to vote")
         primary = next(node for node in cluster.nodes() if node.slots)
-        self.assertEqual(primary.call("SET", "key", "value"), "OK")
-        self.assertEqual(primary.call("WAIT", "1", "5000"), 1)
+        with resp.Connection(primary.port) as client:
+            self.assertEqual(client.pipeline([("SET", "key", "value"), ("WAIT", 1, 5000)]), ["OK", 1])
         cluster.run("kill", primary.place)
         new = until(lambda: next((node for node in cluster.nodes() if node.slots and node.id != primary.id), None), 30,
                     "the replica took over")

@@ -154,7 +154,8 @@ class LengthFirst(Case):
         primary, _ = self.filled()
         replica = self.check(primary, sync=False)
         # What it was sent is not what it has: that it says itself.
-        self.assertEqual(primary.call("WAIT", 1, 200), 0)
+        with primary.connect() as client:
+            self.assertEqual(client.pipeline([("DEL", "no such key"), ("WAIT", 1, 200)]), [0, 0])
         begin = replica.offset
         until(lambda: replica.send("REPLCONF", "ACK", begin) or primary.call("ROLE")[2][0][2] == str(begin).encode(), 10,
               "the acknowledgement counts")

@@ -1,5 +1,4 @@
-"""Replicas of both kinds hold the primary's data, through a full sync under load, node-wide commands and expiry (rule 1,
-done-when 7)."""
+"""Replicas of both kinds hold the primary's data, through a full sync under load, node-wide commands and expiry."""
 
 import os
 

@@ -1,5 +1,5 @@
-"""Processes that are killed and come back: at once and without their data (rule 2, done-when 5), all at the same time and at
-other addresses (done-when 9)."""
+"""Processes that are killed and come back: at once and without their data, all at the same time and at
+other addresses."""
 
 import os
 

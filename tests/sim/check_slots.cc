@@ -13,6 +13,8 @@ void Checker::check_claims(int node, const cluster::View& view) {
   const uint64_t epoch = view.self().config_epoch.value;
   // Epoch 0 is every new node's: a claim in it is an administrator's assignment, not a decision of the cluster.
   if (epoch == 0) return;
+  const uint64_t generation = view.self().generation.generation.value;
+  if (first_epochs_.try_emplace({node, generation}, epoch).first->second != epoch) raised_.insert({node, epoch});
   auto& claims = claims_[epoch];
   SlotSet& mine = claims[node];
   for (uint16_t s = 0; s < kSlotCount; ++s) {
@@ -20,6 +22,9 @@ void Checker::check_claims(int node, const cluster::View& view) {
   }
   for (const auto& [by, slots] : claims) {
     if (by == node || !slots.intersects(mine)) continue;
+    // A primary resolves a collision without asking anybody, as in Redis, and may take the epoch of an election that is
+    // under way. That is one more collision; the check of convergence sees that it is resolved, too.
+    if (raised_.contains({node, epoch}) != raised_.contains({by, epoch})) continue;
     SlotSet both = slots;
     both &= mine;
     return broken("one_owner_per_epoch", name(node) + " and " + name(by) + " both own slots " + both.str() +

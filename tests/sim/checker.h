@@ -115,6 +115,8 @@ class Checker {
   std::vector<Books> books_;
   std::map<uint64_t, std::map<int, SlotSet>> claims_;            // config epoch -> claimant -> what it claimed in it
   std::map<std::pair<NodeId, uint64_t>, bus::VoterList> lists_;  // (founder, version)
+  std::map<std::pair<int, uint64_t>, uint64_t> first_epochs_;    // (primary, its data generation) -> config epoch
+  std::set<std::pair<int, uint64_t>> raised_;                    // (primary, a later config epoch of that generation)
   std::vector<Position> safe_;                                   // by shard: what all its members held at one time
 };
 

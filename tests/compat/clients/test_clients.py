@@ -1,4 +1,4 @@
-"""Real cluster clients through a failover, with and without TLS (done-when 2). `./dev test` builds the programs into
+"""Real cluster clients through a failover, with and without TLS. `./dev test` builds the programs into
 build/clients; what they do is told in README.md here."""
 
 import json

@@ -36,6 +36,7 @@ DELIBERATE = [
     ("fields of 7.2", "types XINFO STREAM s FULL", "7.2 tells when a consumer last got something"),
     ("ACL CAT by category", "sorted ACL CAT HASH", "fields that expire came with 7.4 and 8.0"),
     ("COMMAND INFO of transactions and connections", "COMMAND INFO time role wait", "7.2 lets scripts call WAIT"),
+    ("COMMAND INFO of sorted sets", "COMMAND INFO bzpopmin bzpopmax bzmpop", "7.2 lets scripts call them"),
     ("EVAL: commands that scripts may not call", "EVAL \"return redis.call('wait',1,1)\" 0", "7.2 lets scripts call it"),
     ("MIGRATE in transactions and scripts", "EXEC", "no worker waits for another server, and a transaction cannot"),
     ("MIGRATE in transactions and scripts",

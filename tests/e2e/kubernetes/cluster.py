@@ -120,7 +120,8 @@ class Cluster:
         deadline = time.monotonic() + END_SECONDS
         name, last = f"node{node.number}", f"{node.number:02x}"
         command = [*self.enter("net"), "ip", "link", "add", name, "master", "nodes", "up", "address",
-                   f"02:00:c6:12:00:{last}", "type", "veth", "peer", "name", "eth0", "address", f"02:00:c6:12:01:{last}", "netns", str(first.pid)]
+                   f"02:00:c6:12:00:{last}", "type", "veth", "peer", "name", "eth0", "address", f"02:00:c6:12:01:{last}",
+                   "netns", str(first.pid)]
         while (done := subprocess.run(command, capture_output=True, text=True, check=False)).returncode != 0:
             if time.monotonic() > deadline:
                 raise RuntimeError(f"{node.name} has no network: {done.stderr}")

@@ -152,7 +152,8 @@ class ClusterCase(Case):
     def expect_clean(self, load: Load, gap: float) -> None:
         """No error, no wrong value, and writes never stood still for longer than this."""
         self.expect_right(load)
-        self.assertLess(load.longest_gap, gap, f"{load.longest_wait:.1f} s on one connection ({load.slowest}); {load.reconnects} broke")
+        self.assertLess(load.longest_gap, gap,
+                        f"{load.longest_wait:.1f} s on one connection ({load.slowest}); {load.reconnects} broke")
 
     def expect_right(self, load: Load) -> None:
         """No error, and no wrong value."""

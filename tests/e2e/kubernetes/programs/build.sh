@@ -9,6 +9,7 @@ trap 'rm -rf "$work"' EXIT
 version=$(sed -nE 's/^\tk8s.io\/kubernetes v([0-9.]+)$/\1/p' go.mod)
 
 # Fetches what conda-forge has: the newest patch of the same Kubernetes, and a Helm that many people still have.
+# shellcheck disable=SC2016  # it writes a script
 fetch() {
   local minor=${version%.*} name
   MAMBA_ROOT_PREFIX=$work/mamba micromamba create --yes --quiet --no-rc --prefix "$work/fetched" --override-channels \
@@ -38,7 +39,7 @@ build() {
   local major minor package=k8s.io/component-base/version
   IFS=. read -r major minor _ <<<"$version"
   echo "building Kubernetes $version: this takes 10 minutes on two cores, once"
-  "$go" build -trimpath -o "$out/kubernetes" \
+  "$go" build -trimpath -gcflags=all=-dwarf=false -o "$out/kubernetes" \
     -ldflags "-s -w -X $package.gitVersion=v$version -X $package.gitMajor=$major -X $package.gitMinor=$minor" .
 }
 
@@ -49,6 +50,6 @@ elif fetch; then
   echo "Kubernetes $("$out/kubectl" version --client -o json | sed -nE 's/.*"gitVersion": "v([^"]+)".*/\1/p'), from conda-forge"
 else
   echo "conda-forge's builds could not be had"
-  rm -rf "$out/bin"
+  rm -rf "${out:?}/bin"
   build
 fi

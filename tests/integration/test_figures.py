@@ -1,0 +1,229 @@
+"""Every field of INFO and every metric takes two values at real nodes, or the node's table says why it is constant."""
+
+import collections
+import contextlib
+import os
+import re
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+from integration.lib import handmade, ports, resp
+from integration.lib.case import Case
+from integration.lib.cluster import Cluster
+from integration.lib.limits import failing_disk
+from integration.lib.pages import metrics, open_pages
+from integration.lib.server import BINARIES, ROOT
+from integration.lib.tls import Certificates
+from integration.lib.wait import until
+
+# Rows of the table that stand for several lines.
+ROW_OF_LINE = re.compile(r"(listener|slave)\d+|(cmdstat|errorstat|latency_percentiles_usec)_.*|cluster_stats_messages_.+_(\w+)")
+# What this test cannot bring about.
+NOT_DRIVEN = {"uptime_in_days": "takes a day"}
+
+
+class Figures(Case):
+    def setUp(self):
+        super().setUp()
+        self.seen = collections.defaultdict(set)
+
+    def look(self, *servers):
+        for server in servers:
+            lines = {**server.info("everything"), **server.info("guccho"), **server.cluster_info()}
+            for name, value in lines.items():
+                several = ROW_OF_LINE.fullmatch(name)
+                self.seen[several[several.lastindex] if several else name].add(value)
+            for sample, value in metrics(server).items():
+                name = sample.partition("{")[0]
+                if name.endswith(("_seconds_count", "_usec_count")):
+                    name = name.removesuffix("_count")
+                self.seen[name].add(sample if name.endswith("_info") else value)
+
+    def moves(self, server, *names, meanwhile=lambda: None):
+        def moved():
+            meanwhile()
+            self.look(server)
+            return all(len(self.seen[name]) > 1 for name in names)
+        until(moved, 30, f"{names} move")
+
+    def client(self, port, *commands):
+        """Sends them, reads nothing, and stays."""
+        connection = self.enterContext(resp.Connection(port))
+        with contextlib.suppress(OSError):
+            connection.send(b"".join(resp.encode(*command) for command in commands))
+        return connection
+
+    def test_each_moves_or_says_why_not(self):
+        cluster = Cluster(3, 1, io_threads=2, cluster_require_full_coverage="no", router_max_wait=50, repl_backlog_size="1mb")
+        self._started.append(cluster)
+        self.addCleanup(cluster.remove)
+        for server in cluster.servers:
+            open_pages(server, self.addCleanup)
+            server.directives["router-port"] = ports.take()[0]
+        cluster.start()
+        until(lambda: self.look(*cluster.servers) or True, 10, "the pages are there")
+        cluster.form()
+        for drive in (self.clients, self.limits, self.memory, self.busy_worker, self.settings, self.failures, self.full_sync):
+            self.look(*cluster.living())
+            drive(cluster)
+        self.look(*cluster.living())
+        table = [line.split("\t") for line in subprocess.check_output(f"{BINARIES}/metrics_table", text=True).splitlines()]
+        rows = [(name, why) for _, field, metric, _, why in table if field not in NOT_DRIVEN for name in (field, metric) if name]
+        self.assertEqual([(name, why, list(self.seen[name])[:2]) for name, why in rows
+                          if (len(self.seen[name]) > 1) == bool(why)], [])
+
+    def clients(self, cluster):
+        server, other = cluster.servers[:2]
+        for commands in ("SET b 1 EX 1000; GET b; GET {b}none; GET a; LPOP b; SET {b}1 1 PX 1; SET f 1; SET {06S}1 1; WATCH b",
+                         "HSET {b}h f v; HPEXPIRE {b}h 1 FIELDS 1 f; EVAL return 0; WAIT 5 0", "BLPOP {b}list 100",
+                         "XGROUP CREATE {b}s g $ MKSTREAM; XREADGROUP GROUP g c BLOCK 0 STREAMS {b}s >",
+                         "SUBSCRIBE x; PSUBSCRIBE x*; SSUBSCRIBE b", "CLIENT TRACKING on; GET {b}read",
+                         "CLIENT TRACKING on BCAST PREFIX p",
+                         "ACL SETUSER u on >p +get +publish; AUTH u wrong; AUTH u p; SET b 1; GET b; PUBLISH x y",
+                         f"CLUSTER SETSLOT 0 MIGRATING {other.node_id()}; GET {{06S}}",
+                         f"CLUSTER SETSLOT 6000 IMPORTING {other.node_id()}"):
+            self.client(server.port, *(command.split() for command in commands.split(";")))
+        server.call("FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() end)")
+        self.client(server.port).send(b"*x\r\n")
+        self.client(server.port + 10000).send(b"no message of the bus")
+        self.moves(server, "expired_keys", "expired_subkeys", "watching_clients", "total_watched_keys", "pubsub_clients",
+                   "clients_in_timeout_table", "redis_db_avg_ttl_seconds", "slots_importing", "slots_migrating")
+        for slot in (0, 6000):
+            server.call("CLUSTER", "SETSLOT", slot, "STABLE")
+
+    def limits(self, cluster):
+        server, big = cluster.servers[0], os.urandom(16 << 20)
+        server.call("SET", "b", big)
+        with server.connect() as admin:
+            for name, limit, command, figure in (
+                    ("client-query-buffer-limit", "1mb", ("SET", "b", big), "query_buffer_limit_disconnections"),
+                    ("client-output-buffer-limit", "normal 1mb 0 0", ("GET", "b"), "output_buffer_limit_disconnections"),
+                    ("maxmemory-clients", "4mb", ("GET", "b"), "evicted_clients"),
+                    ("cluster-link-sendbuf-limit", "1mb", ("PUBLISH", "y", big), "total_cluster_links_buffer_limit_exceeded")):
+                before = admin.call("CONFIG", "GET", name)[1]
+                admin.call("CONFIG", "SET", name, limit)
+                self.client(server.port, command)
+                self.moves(server, figure)
+                admin.call("CONFIG", "SET", name, before)
+            admin.call("CONFIG", "SET", "maxclients", 1)
+            self.client(server.port).read()
+            admin.call("CONFIG", "SET", "maxclients", 500)
+        with self.client(server.port, ("GET", "b")):
+            self.moves(server, "client_recent_max_output_buffer")
+        with self.client(server.port, ("REPLCONF", "capa", "eof"), ("SYNC",)):
+            self.moves(server, "mem_clients_slaves", "redis_mem_clients_slaves")
+        self.client(server.port, ("PSYNC", "a" * 40, 5)).read()
+        server.call("DEL", "b")
+        with failing_disk(server):
+            server.ask("CLUSTER", "SAVECONFIG")
+            self.look(server)
+
+    def memory(self, cluster):
+        server = cluster.servers[1]
+
+        def repeat(call, step=1):
+            server.call("EVAL", f"for i = 1, 100000, {step} do redis.call({call}) end", 1, "c")
+        server.call("CONFIG", "SET", "active-defrag-ignore-bytes", "100kb", "latency-monitor-threshold", 1)
+        repeat("'SET', '{c}' .. i, string.rep('x', 100)")
+        repeat("'DEL', '{c}' .. i", 2)
+        self.moves(server, "active_defrag_running", "redis_active_defrag_running", "active_defrag_key_hits",
+                   "total_active_defrag_time")
+        server.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", "4mb")
+        self.moves(server, "evicted_keys", meanwhile=lambda: server.ask("SET", "c", 1))
+        server.call("CONFIG", "SET", "maxmemory", 0)
+        repeat("'SET', '{c}' .. i, 1, 'PX', 1")
+        self.moves(server, "expired_time_cap_reached_count", "expire_cycle_cpu_milliseconds")
+        repeat("'SADD', '{c}set', 'member' .. i")
+        server.call("UNLINK", "{c}set")
+        self.moves(server, "lazyfreed_objects")
+
+    def busy_worker(self, cluster):
+        server = cluster.servers[2]
+
+        def fill_its_queue():
+            clients = [self.client(server.port) for _ in range(8)]
+            script = self.client(server.port, ("EVAL", "local t = redis.call('TIME')[1] + 3; "
+                                               "repeat until redis.call('TIME')[1] + 0 >= t", 1, "a"))
+            for client in clients * 600:
+                client.send(resp.encode("GET", "a"))
+                time.sleep(0.0002)
+            script.read()
+        self.moves(server, "handover_queue_full", meanwhile=fill_its_queue)
+
+    def settings(self, cluster):
+        for server in (cluster.servers[2], cluster.servers[5]):
+            server.call("CONFIG", "SET", "hz", 20, "replica-priority", 5, "replica-read-only", "no", "replica-announced", "no",
+                        "repl-backlog-size", "2mb", "min-replicas-to-write", 1)
+        for server in cluster.servers[1:3]:
+            certificates = Certificates(self.enterContext(tempfile.TemporaryDirectory()))
+            port = ports.take()[0]
+            server.call("CONFIG", "SET", "tls-port", port, "tls-cert-file", certificates.certificate, "tls-key-file",
+                        certificates.key, "tls-ca-cert-file", certificates.ca)
+            self.client(port, ("PING",))
+            time.sleep(1)  # the next certificate ends later
+
+    def failures(self, cluster):
+        observer, frozen, restarted, _, successor, replica = cluster.servers
+        routed = self.client(observer.directives["router-port"])
+        routed.call("SET", "c", 1)
+        successor.call("CONFIG", "SET", "cluster-replica-no-failover", "yes")
+        frozen.freeze()
+        restarted.freeze()
+        routed.send(resp.encode("SET", "c", 2))
+        self.moves(observer, "cluster_slots_pfail", "redis_cluster_slots_pfail", "router_uncertain")
+        restarted.thaw()
+        self.moves(observer, "cluster_slots_fail", "redis_cluster_slots_fail")
+        routed.send(resp.encode("GET", "c"))
+        self.moves(observer, "router_timeouts")
+        self.look(successor, restarted)
+        successor.call("CONFIG", "SET", "cluster-replica-no-failover", "no")
+        cluster.wait_failover(6000, frozen)
+        frozen.thaw()
+        cluster.wait_healthy()
+        self.look(*cluster.servers)
+        if restarted.role() == "slave":
+            restarted, replica = replica, restarted
+        restarted.call("CONFIG", "SET", "min-replicas-to-write", 0)
+        restarted.call("SET", "a", "for the full sync")
+        cluster.wait_replicated()
+        replica.freeze()
+        restarted.kill()
+        restarted.directives.update({"io-threads": 1, "supervised": "systemd"})
+        restarted.restart()
+        restarted.call("CONFIG", "SET", "min-replicas-to-write", 1)
+        self.moves(restarted, "awaiting_data", "guccho_awaiting_data")
+        replica.thaw()
+        cluster.wait_healthy()
+
+    def full_sync(self, cluster):
+        primary = cluster.owner_of(0)
+        replica, node_id = cluster.replicas_of(primary)[0], primary.node_id()
+        # It passes the check of its form and fails to load, which leaves the replica loading: a set with a member twice.
+        data = b"REDIS0009\x02\x01k\x02\x01a\x01a\xff" + bytes(8)
+        replica.call("CLIENT", "KILL", "TYPE", "master")
+        self.moves(primary, "sync_partial_ok")
+        replica.call("CONFIG", "SET", "cluster-replica-no-failover", "yes")
+        primary.kill()
+        by_hand = handmade.Primary(primary.port, node_id)
+        self.addCleanup(by_hand.close)
+        by_hand.accept().feed(("NEWCOMMAND",))
+        link = by_hand.accept(b"+FULLRESYNC " + b"a" * 40 + b" 0\r\n")
+        self.moves(replica, "master_sync_last_io_seconds_ago", "master_link_down_since_seconds")
+        link.send(b"$%d\r\n" % len(data) + data[:10])
+        self.moves(replica, "master_sync_total_bytes", "master_sync_read_bytes")
+        link.send(data[10:])
+        self.moves(replica, "loading", "redis_loading_dump_file")
+        moved = cluster.owner_of(6000)
+        follower = cluster.replicas_of(moved)[0]
+        moved.call("CONFIG", "SET", "cluster-announce-ip", "127.0.0.2")
+        self.moves(follower, "master_host")
+
+
+class Reference(Case):
+    def test_the_pages_are_made_from_the_tables(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        subprocess.run([f"{ROOT}/deploy/package/reference.py", BINARIES, folder], check=True)
+        for page in ("directives.md", "metrics.md"):
+            self.assertEqual(Path(ROOT, "docs", page).read_text(), Path(folder, page).read_text(), "run ./dev docs")
