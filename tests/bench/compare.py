@@ -1,19 +1,20 @@
 #!/usr/bin/python3
-"""Server CPU time per operation, ours beside redis-server in one run: both in cluster mode with all slots on one node and one
-worker, driven by redis-benchmark. Prints microseconds and ratios (below 1: we need less).
+"""Server CPU time per operation, ours beside redis-server and, if it is on PATH, valkey-server in one run: each in cluster mode
+with all slots on one node and one worker, driven by redis-benchmark. Prints microseconds and ratios (below 1: we need less).
 
   tests/bench/compare.py [--rounds N] [--scale N] [COMMAND...]      COMMAND: get set incr hset mget
 """
 
 import argparse
 import os
+import shutil
 import statistics
 import subprocess
 import sys
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
-from integration.lib.server import GUCCHO, REDIS, Server
+from integration.lib.server import GUCCHO, REDIS, Kind, Server
 from integration.lib.wait import until
 
 KEYS = 100000
@@ -64,26 +65,31 @@ def main():
     arguments = parser.parse_args()
     commands = arguments.commands or ["get", "set", "incr", "hset", "mget"]
 
-    redis, ours = started(REDIS), started(GUCCHO)
+    kinds = [GUCCHO, REDIS]
+    if valkey := shutil.which("valkey-server"):
+        kinds.append(Kind("valkey", valkey, REDIS.directives))
+    else:
+        print("without Valkey: there is no valkey-server on PATH")
+    servers = [started(kind) for kind in kinds]
     try:
+        for kind in kinds:
+            print(subprocess.check_output([kind.executable, "--version"], text=True).strip())
         print(f"server CPU per operation, median of {arguments.rounds}; {KEYS} keys, {CLIENTS} clients, values of "
               f"{len(VALUE)} bytes, MGET of {MGET_KEYS}")
-        print(f"{'command':8} {'pipeline':>8} {'redis us':>9} {'guccho us':>10} {'ratio':>6} "
-              f"{'redis op/s':>11} {'guccho op/s':>12}")
+        print(f"{'command':8} {'pipeline':>8}", *(f"{kind.name + ' us':>12} {'ratio':>6} {'op/s':>8}" for kind in kinds))
         for pipeline, operations in OPERATIONS.items():
             for name in commands:
                 count = int(operations * arguments.scale / (4 if name == "mget" else 1))
-                # In turns, so that whatever else the machine does falls on both.
-                rounds = [(measure(redis, pipeline, count, COMMANDS[name]), measure(ours, pipeline, count, COMMANDS[name]))
+                # In turns, so that whatever else the machine does falls on all.
+                rounds = [[measure(server, pipeline, count, COMMANDS[name]) for server in servers]
                           for _ in range(arguments.rounds)]
-                redis_cpu, our_cpu = (statistics.median(each[side][0] for each in rounds) for side in (0, 1))
-                redis_rate, our_rate = (statistics.median(each[side][1] for each in rounds) for side in (0, 1))
-                print(f"{name.upper():8} {pipeline:8} {redis_cpu:9.2f} {our_cpu:10.2f} {our_cpu / redis_cpu:6.2f} "
-                      f"{redis_rate:11.0f} {our_rate:12.0f}", flush=True)
-        print(f"resident memory: redis {redis.resident_bytes() / 2**20:.1f} MiB, guccho {ours.resident_bytes() / 2**20:.1f} MiB")
+                medians = [list(map(statistics.median, zip(*of_server))) for of_server in zip(*rounds)]
+                print(f"{name.upper():8} {pipeline:8}",
+                      *(f"{cpu:12.2f} {medians[0][0] / cpu:6.2f} {rate:8.0f}" for cpu, rate in medians), flush=True)
+        print("resident memory:", ", ".join(f"{server.kind} {server.resident_bytes() / 2**20:.1f} MiB" for server in servers))
     finally:
-        redis.remove()
-        ours.remove()
+        for server in servers:
+            server.remove()
 
 
 if __name__ == "__main__":
