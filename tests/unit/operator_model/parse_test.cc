@@ -51,7 +51,7 @@ const std::vector<Case>& cases() {
       {"the line of a directive", resource("\n  primaries: 3\n  config:\n    hz: 10\n    port: 1\n"),
        "line 8: spec.config.port: the operator chooses where nodes listen"},
       {"the line of an entry", resource("\n  primaries: 3\n  imagePullSecrets:\n  - name: a\n  - nam: b\n"),
-       "line 8: spec.imagePullSecrets[1].name: is required"},
+       "line 8: spec.imagePullSecrets[1].nam: unknown field (did you mean 'name'?)"},
       {"the line of what lacks a field", resource("\n  replicasPerPrimary: 1"), "line 4: spec.primaries: is required"},
       {"a line of json",
        "{\"apiVersion\": \"guccho.io/v1\", \"kind\": \"RedisCluster\",\n\"metadata\": {\"name\": \"c\"},\n\"spec\":\n"
