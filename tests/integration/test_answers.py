@@ -16,7 +16,33 @@ def shards(server):
         return [shard[b"nodes"] for shard in connection.call("CLUSTER", "SHARDS")]
 
 
+def documented_arguments(commands):
+    """Each argument in a reply of COMMAND DOCS, at any depth, with the name of its command."""
+    for name, command in commands.items():
+        waiting = list(command.get(b"arguments", []))
+        while waiting:
+            argument = waiting.pop()
+            waiting += argument.get(b"arguments", [])
+            yield name, argument
+        yield from documented_arguments(command.get(b"subcommands", {}))
+
+
 class Answers(Case):
+    def test_the_prompt_of_redis_cli_reads_command_docs(self):
+        server = self.cluster(1, 0).servers[0]
+        with server.connect(protocol=3) as connection:
+            arguments = list(documented_arguments(connection.call("COMMAND", "DOCS")))
+        self.assertGreater(len(arguments), 1000)
+        for name, argument in arguments:
+            kind = argument.get(b"type", b"")
+            self.assertRegex(kind, b"^(string|integer|double|key|pattern|unix-time|pure-token|oneof|block)$", name)
+            self.assertEqual(b"arguments" in argument, kind in (b"oneof", b"block"), name)
+            self.assertTrue(b"token" in argument or kind != b"pure-token", name)
+        for protocol in ("-2", "-3"):
+            answers = subprocess.check_output(["redis-cli", protocol, "-p", str(server.port)], text=True, timeout=30,
+                                              input="set a b\nget a\nhelp cluster importslots\n")
+            self.assertRegex(answers, r"(?s)^OK\nb\n.*start-slot end-slot")
+
     def test_a_tls_client_is_sent_to_tls_ports(self):
         certificates = Certificates(self.enterContext(tempfile.TemporaryDirectory()))
         cluster = Cluster(2, 0, **{**certificates.directives(), "tls-cluster": "no"})

@@ -163,7 +163,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .summary = "An internal command for moving whole hash slots to a node",
         .complexity = "O(N) where N is the number of keys that were left behind in these slots",
         .arguments = "step/oneof{begin/pure-token=BEGIN claim/pure-token=CLAIM end/pure-token=END} node-id/string "
-                     "token/string range/block*?{start-slot/integer end-slot/integer}",
+                     "token/string range/block?*{start-slot/integer end-slot/integer}",
     },
     {
         .name = "info",
