@@ -32,20 +32,16 @@ void ReplicationLog::restart(int64_t offset) {
 }
 
 ReplicationLog::Segment* ReplicationLog::segment_for_writing(int64_t number) {
+  // While the log is full, the cell holds an older segment, which the reader may free at any moment.
+  while (number - first() / static_cast<int64_t>(kSegmentBytes) >= std::ssize(segments_)) std::this_thread::yield();
   std::atomic<Segment*>& cell = segments_[static_cast<size_t>(number) % segments_.size()];
-  for (;;) {
-    Segment* s = cell.load(std::memory_order_acquire);
-    if (s != nullptr && s->number == number) return s;
-    if (s != nullptr) {
-      std::this_thread::yield();  // as much is kept as can be: the reader has to trim first
-      continue;
-    }
-    Segment* fresh = spare_.exchange(nullptr, std::memory_order_acq_rel);
-    if (fresh == nullptr) fresh = new Segment;
-    fresh->number = number;
-    if (cell.compare_exchange_strong(s, fresh, std::memory_order_acq_rel)) return fresh;
-    delete fresh;
-  }
+  Segment* s = cell.load(std::memory_order_acquire);
+  if (s != nullptr) return s;
+  Segment* fresh = spare_.exchange(nullptr, std::memory_order_acq_rel);
+  if (fresh == nullptr) fresh = new Segment;
+  if (cell.compare_exchange_strong(s, fresh, std::memory_order_acq_rel)) return fresh;
+  delete fresh;
+  return s;
 }
 
 int64_t ReplicationLog::append(size_t writer, std::string_view bytes) {
