@@ -60,7 +60,6 @@ class ReplicationLog {
 
  private:
   struct Segment {
-    int64_t number;
     char bytes[kSegmentBytes];
   };
   struct alignas(64) InFlight {
