@@ -37,12 +37,7 @@ else()
     if(GUCCHO_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
       target_compile_options(${name} PRIVATE -Wno-stringop-overflow)  # the same, in instrumented code
     endif()
-    if(ARGN)
-      list(TRANSFORM ARGN PREPEND ${CMAKE_SOURCE_DIR}/ OUTPUT_VARIABLE own)
-      target_precompile_headers(${name} PRIVATE ${GUCCHO_STANDARD_HEADERS} ${own})
-    else()
-      target_precompile_headers(${name} REUSE_FROM ${header})
-    endif()
+    target_precompile_headers(${name} REUSE_FROM ${header})
   endfunction()
   set(GUCCHO_EMPTY_SOURCE ${CMAKE_BINARY_DIR}/empty.cc)
   file(CONFIGURE OUTPUT ${GUCCHO_EMPTY_SOURCE} CONTENT "")  # touched only when it is new
@@ -60,13 +55,22 @@ function(guccho_precompiled_gtest)
   endif()
 endfunction()
 
-# guccho_library(NAME SOURCES a.cc ... [PRECOMPILE header ...] [DEPS lib ...])
-# PRECOMPILE names headers that most of the sources include. It pays from some twenty sources on.
+# The release and sanitizer presets compile a target's sources in groups (CMAKE_UNITY_BUILD), so that headers are parsed
+# and templates are instantiated once a group. This takes out the sources whose file-local names another source has too.
+function(guccho_compile_apart)
+  set_source_files_properties(${ARGN} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+endfunction()
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 24)
+if(CMAKE_UNITY_BUILD)
+  target_compile_options(guccho_flags INTERFACE -Wno-subobject-linkage)  # g++ takes the sources of a group for headers
+endif()
+
+# guccho_library(NAME SOURCES a.cc ... [DEPS lib ...])
 function(guccho_library name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;PRECOMPILE;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
   target_link_libraries(${name} PUBLIC guccho_flags ${ARG_DEPS})
-  guccho_precompile(${name} guccho_standard ${ARG_PRECOMPILE})
+  guccho_precompile(${name} guccho_standard)
 endfunction()
 
 # guccho_executable(NAME SOURCES a.cc ... [DEPS lib ...])

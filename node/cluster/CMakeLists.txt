@@ -3,3 +3,4 @@ guccho_library(guccho_cluster
           links.cc manual_failover.cc member.cc nodes_conf.cc own_file.cc ownership.cc packet.cc peers.cc replica_migration.cc
           requests.cc saving.cc shard_moves.cc snapshot.cc state.cc view.cc voters.cc whole_slots.cc
   DEPS guccho_base guccho_bus guccho_slots)
+guccho_compile_apart(generation.cc state.cc whole_slots.cc)

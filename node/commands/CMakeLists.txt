@@ -14,6 +14,9 @@ guccho_library(guccho_commands
           records/migrate.cc records/persistence.cc records/pubsub.cc
           records/scripting.cc records/server.cc records/set.cc records/sort.cc records/sorted_set.cc records/stream.cc
           records/string.cc records/transaction.cc
-  PRECOMPILE node/commands/handlers.h node/store/keyspace.h
   DEPS guccho_base guccho_slots guccho_resp guccho_store guccho_config guccho_cluster guccho_routing guccho_acl
        guccho_rdb guccho_scripting)
+file(GLOB records records/*.cc)
+guccho_compile_apart(${records})
+guccho_compile_apart(introspection.cc latency.cc set_combine.cc stream_claim.cc stream_read.cc string.cc zset_combine.cc
+                     zset_pop.cc zset_support.cc)

@@ -3,3 +3,4 @@ guccho_library(guccho_rdb
   SOURCES dump.cc format.cc functions.cc input.cc load.cc packed.cc reader.cc snapshot_writer.cc stream_reader.cc
           values.cc writer.cc
   DEPS guccho_store fmt::fmt liblzf::liblzf)
+guccho_compile_apart(functions.cc)

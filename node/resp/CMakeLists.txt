@@ -1,1 +1,2 @@
 guccho_library(guccho_resp SOURCES batch.cc parser.cc reply_framer.cc writer.cc DEPS guccho_base)
+guccho_compile_apart(reply_framer.cc)

@@ -8,6 +8,7 @@ guccho_library(guccho_runtime
           script.cc script_busy.cc shutdown.cc single_job.cc slot_move.cc slot_moves.cc slot_purge.cc spool.cc state_file.cc stream.cc
           stream_applier.cc sync_pieces.cc tls.cc
           tracking.cc transaction.cc transfer.cc users.cc watch_table.cc worker.cc
-  PRECOMPILE node/runtime/node.h node/base/log.h
   DEPS guccho_base guccho_bus guccho_cluster guccho_commands guccho_config guccho_machine guccho_metrics guccho_rdb guccho_resp
        guccho_routing guccho_slots guccho_store OpenSSL::SSL Threads::Threads guccho_acl guccho_scripting)
+guccho_compile_apart(clients.cc listener.cc router_blocking.cc router_upstream.cc script.cc slot_move.cc slot_moves.cc
+                     worker.cc)

@@ -5,3 +5,4 @@ guccho_library(guccho_scripting
   SOURCES catalog.cc engine.cc evaluator.cc function_engine.cc msgpack.cc redis_api.cc running.cc sandbox.cc script_cache.cc settings.cc sha1.cc
           shebang.cc struct.cc values.cc
   DEPS guccho_base guccho_resp OpenSSL::Crypto PkgConfig::LUA)
+guccho_compile_apart(struct.cc)

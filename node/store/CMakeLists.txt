@@ -5,3 +5,4 @@ guccho_library(guccho_store
           stream_block.cc stream_group.cc stream_image.cc stream_parts.cc stream_value.cc string_value.cc table.cc table_walk.cc
           value_walk.cc zset_tree.cc zset_value.cc
   DEPS guccho_base guccho_slots)
+guccho_compile_apart(element_walk.cc hash_value.cc list_value.cc string_value.cc table.cc zset_value.cc)

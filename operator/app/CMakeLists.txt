@@ -12,3 +12,4 @@ guccho_library(guccho_operator_app
        guccho_prometheus CLI11::CLI11 nlohmann_json::nlohmann_json)
 guccho_executable(guccho SOURCES guccho.cc DEPS guccho_operator_app)
 guccho_executable(guccho-operator SOURCES guccho_operator.cc DEPS guccho_operator_app)
+guccho_compile_apart(up.cc)

@@ -12,3 +12,4 @@ guccho_library(guccho_operator_model
   SOURCES fields.cc names.cc parse.cc print.cc render.cc rules.cc schema.cc yaml.cc
     ${CMAKE_CURRENT_BINARY_DIR}/crd.cc
   DEPS guccho_base guccho_slots nlohmann_json::nlohmann_json yaml-cpp PkgConfig::RE2)
+guccho_compile_apart(print.cc yaml.cc)

@@ -26,29 +26,46 @@ def is_shell(name: str) -> bool:
     return name.endswith(".sh") or re.match(rb"#!.*\b(ba)?sh\n", Path(name).read_bytes()) is not None
 
 
-def write_compile_commands() -> None:
-    """Without g++'s precompiled header, which clang cannot read, and with each file once."""
-    entries = {entry["file"]: entry for entry in json.loads(Path("build/release/compile_commands.json").read_text())}
-    for entry in entries.values():
-        entry["command"] = re.sub(r" -include \S+| -W\S+", "", entry["command"]) + " -w"
-        # clang refuses cpprestsdk's json.h with the constexpr unique_ptr of C++23, which this macro switches on.
-        if "<cpprest/" in Path(entry["file"]).read_text():
-            entry["command"] += " -U__cpp_constexpr_dynamic_alloc"
+def sources_of(entry: dict[str, str]) -> list[str]:
+    """What one run of the compiler takes: a source, or a group of them."""
+    path = Path(entry["file"])
+    names = re.findall(r'#include "(.*)"', path.read_text()) if path.parent.name == "Unity" else [str(path)]
+    return [os.path.relpath(name) for name in names]
+
+
+def write_groups(files: list[str]) -> list[str]:
+    """Groups these sources as the build does, each one once, and writes how the groups are compiled."""
     WORK.mkdir(parents=True, exist_ok=True)
-    (WORK / "compile_commands.json").write_text(json.dumps(list(entries.values())))
+    left = {name for name in files if name.endswith(".cc")}
+    entries: list[dict[str, str]] = []
+    for entry in json.loads(Path("build/release/compile_commands.json").read_text()):
+        sources = [name for name in sources_of(entry) if name in left]
+        if not sources:
+            continue
+        left -= set(sources)
+        group = ROOT / WORK / f"group{len(entries)}.cc"
+        group.write_text("".join(f'#include "{name}"  // NOLINT(bugprone-suspicious-include)\n' for name in sources))
+        # Without g++'s precompiled header, which clang cannot read.
+        command = re.sub(r" -include \S+| -W\S+", "", entry["command"]).replace(entry["file"], str(group)) + " -w"
+        # clang refuses cpprestsdk's json.h with the constexpr unique_ptr of C++23, which this macro switches on.
+        if any("<cpprest/" in Path(name).read_text() for name in sources):
+            command += " -U__cpp_constexpr_dynamic_alloc"
+        entries.append({"directory": entry["directory"], "file": str(group), "command": command})
+    (WORK / "compile_commands.json").write_text(json.dumps(entries))
+    return [entry["file"] for entry in entries] + sorted(left)
 
 
 def commands(tools: str, clang_tidy: str, chosen: list[str]) -> list[list[str]]:
     new = new_files()
     files = chosen or new
     python = [name for name in files if name.endswith(".py")]
-    headers = "|".join(re.escape(name) for name in new if name.endswith(".h"))
+    headers = "|".join(re.escape(name) for name in new if name.endswith((".h", ".cc")))
     runs = [([f"{tools}/ruff", "check", "--no-cache", "--quiet", "--output-format=concise"], python),
             ([f"{tools}/mypy", "--strict", f"--cache-dir={WORK}/mypy"],
              [name for name in python if not name.startswith("tests/")]),
             (["shellcheck"], list(filter(is_shell, files)))]
     runs += [([clang_tidy, "--quiet", f"-p={WORK}", f"--header-filter=({headers})$"], [name])
-             for name in files if name.endswith(".cc")]
+             for name in write_groups(files)]
     return [command + names for command, names in runs if names]
 
 
@@ -61,7 +78,6 @@ def passes(command: list[str]) -> bool:
 
 def main() -> int:
     os.chdir(ROOT)
-    write_compile_commands()
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         results = list(pool.map(passes, commands(sys.argv[1], sys.argv[2], sys.argv[3:])))
     print(f"{results.count(True)} passed, {results.count(False)} failed")

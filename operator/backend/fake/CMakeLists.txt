@@ -2,3 +2,4 @@
 guccho_library(guccho_operator_fake
   SOURCES fake_leaders.cc fake_world.cc sim_moves.cc sim_nodes.cc
   DEPS guccho_operator_backend)
+guccho_compile_apart(sim_nodes.cc)

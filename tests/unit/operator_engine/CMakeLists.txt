@@ -8,3 +8,4 @@ guccho_test(operator_engine_test
 if(GUCCHO_SANITIZE AND TEST operator_engine_test)
   set_tests_properties(operator_engine_test PROPERTIES ENVIRONMENT GUCCHO_CHAOS_SEEDS=3 LABELS shortened COST 100)
 endif()
+guccho_compile_apart(scaling_test.cc)

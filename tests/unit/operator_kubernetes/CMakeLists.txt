@@ -7,3 +7,4 @@ if(GUCCHO_WITH_GRPC)
     SOURCES backend_test.cc
     DEPS guccho_operator_kubernetes)
 endif()
+guccho_compile_apart(observation_test.cc)

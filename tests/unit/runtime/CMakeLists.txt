@@ -4,3 +4,4 @@ guccho_test(runtime_test
           pubsub_test.cc replication_log_test.cc reply_order_test.cc single_job_test.cc spool_test.cc
           spsc_queue_test.cc sync_pieces_test.cc tracking_test.cc watch_table_test.cc
   DEPS guccho_runtime)
+guccho_compile_apart(machine_test.cc watch_table_test.cc)

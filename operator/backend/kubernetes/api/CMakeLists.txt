@@ -11,3 +11,4 @@ guccho_library(guccho_kubernetes_api
   DEPS guccho_operator_backend cpprestsdk::cpprest OpenSSL::SSL nlohmann_json::nlohmann_json)
 # Its macro U would break fmt.
 target_compile_definitions(guccho_kubernetes_api PRIVATE _TURN_OFF_PLATFORM_STRING)
+guccho_compile_apart(client.cc)
