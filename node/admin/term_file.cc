@@ -11,6 +11,7 @@
 #include <cstring>
 
 #include "node/base/descriptor.h"
+#include "node/files/data_dir.h"
 
 namespace guccho::admin {
 namespace {
@@ -47,22 +48,9 @@ Result<TermFile> TermFile::open(std::string path) {
 }
 
 Status TermFile::raise(uint64_t term) {
-  const std::string temporary = path_ + ".tmp";
-  const std::string text = fmt::format("{}\n", term);
-  {
-    const Descriptor file(::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-    if (!file) return system_failure(temporary, "cannot write the fencing term");
-    if (::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
-        ::fsync(file.get()) != 0) {
-      return system_failure(temporary, "cannot write the fencing term");
-    }
+  if (Status s = files::replace_file(path_, fmt::format("{}\n", term)); !s) {
+    return fail("cannot write the fencing term: " + s.error().text);
   }
-  if (std::rename(temporary.c_str(), path_.c_str()) != 0)
-    return system_failure(path_, "cannot replace the fencing term");
-  const size_t slash = path_.rfind('/');
-  const std::string directory = slash == std::string::npos ? "." : path_.substr(0, slash + 1);
-  const Descriptor parent(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!parent || ::fsync(parent.get()) != 0) return system_failure(directory, "cannot sync the directory");
   term_ = term;
   return {};
 }

@@ -20,8 +20,8 @@
 #endif
 #include "node/base/log.h"
 #include "node/config/load.h"
+#include "node/files/data_dir.h"
 #include "node/machine/machine.h"
-#include "node/runtime/data_dir.h"
 #include "node/runtime/node.h"
 #include "node/supervise/supervisor.h"
 
@@ -37,7 +37,7 @@ void on_signal(int) {
 
 Result<std::string> read_file(const std::string& path) {
   if (path == "-") return std::string(std::istreambuf_iterator<char>(std::cin), {});
-  return guccho::machine::read_whole_file(path);
+  return guccho::files::read_whole_file(path);
 }
 
 std::string absolute(const std::string& path) {
@@ -117,7 +117,7 @@ int main(int argc, char** argv) {
   options.defaults = loaded->defaults;
   if (line->file) options.config_file = absolute(*line->file);
   options.executable = absolute(argv[0]);
-  Result<std::string> dir = runtime::enter_directory(options.config.dir);
+  Result<std::string> dir = files::enter_directory(options.config.dir);
   if (!dir) return refuse(dir.error().text);
   options.config.dir = *dir;
   const auto level = static_cast<log::Level>(std::min<int>(static_cast<int>(options.config.loglevel), 3));

@@ -9,10 +9,9 @@
 #include "node/admin/server.h"
 #include "node/metrics/health.h"
 #include "node/metrics/prometheus.h"
-#include "node/runtime/control.h"
-#include "node/runtime/replication.h"
-#include "node/runtime/slot_moves.h"
-#include "node/runtime/tls.h"
+#include "node/migration/slot_moves.h"
+#include "node/net/tls.h"
+#include "node/replication/replication.h"
 #include "node/supervise/identity.h"
 
 namespace guccho::app {
@@ -44,7 +43,7 @@ class AdminBridge final : public admin::AdminHost {
   }
 
   void submit(cluster::Request request, Done done) override {
-    node_.control().submit(std::move(request), [done](const Result<std::string>& result, bool) { done(result); });
+    node_.submit_to_core(std::move(request), std::move(done));
   }
 
   std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) override {
@@ -78,12 +77,12 @@ class AdminBridge final : public admin::AdminHost {
     return facts_of(node_.slot_moves().progress_of(id));
   }
 
-  void drain(Done done) override { node_.hand_over(std::move(done)); }
+  void drain(Done done) override { node_.begin_role_hand_over(std::move(done)); }
   void shutdown(bool hand_over) override { node_.begin_shutdown(hand_over); }
 
  private:
-  static admin::MigrationFacts facts_of(const runtime::SlotProgress& p) {
-    using From = runtime::SlotProgress::State;
+  static admin::MigrationFacts facts_of(const migration::SlotProgress& p) {
+    using From = migration::SlotProgress::State;
     using To = admin::MigrationFacts::State;
     const To state = p.state == From::kRunning ? To::kRunning
                      : p.state == From::kDone  ? To::kDone
@@ -163,7 +162,7 @@ class RunningServices final : public Services {
     metrics::Snapshot snapshot = node.measure();
     // gRPC reads this one by itself when it is replaced.
     const std::string file = node.config()->admin_tls_cert_file;
-    const std::optional<int64_t> end = file.empty() ? std::nullopt : runtime::certificates_end(file);
+    const std::optional<int64_t> end = file.empty() ? std::nullopt : net::certificates_end(file);
     if (end) snapshot.tls.certificates.push_back({.use = "admin", .expiry_seconds = *end});
     return snapshot;
   }

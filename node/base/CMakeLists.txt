@@ -1,3 +1,3 @@
 guccho_library(guccho_base
-  SOURCES crc.cc encoding.cc glob.cc log.cc pages.cc random.cc real.cc spelling.cc words.cc
+  SOURCES clock.cc crc.cc encoding.cc glob.cc log.cc pages.cc random.cc real.cc spelling.cc wakeup.cc words.cc
   DEPS fmt::fmt spdlog::spdlog)

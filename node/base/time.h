@@ -10,7 +10,7 @@ namespace guccho {
 using Millis = std::chrono::milliseconds;
 using Micros = std::chrono::microseconds;
 
-// The time lines have no now(): only runtime/clock.h makes values of them.
+// The time lines have no now(): only base/clock.h makes values of them.
 struct MonotonicTimeline {
   using rep = int64_t;
   using period = std::micro;

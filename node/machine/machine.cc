@@ -15,12 +15,13 @@
 #include <thread>
 
 #include "node/config/limits.h"
+#include "node/files/data_dir.h"
 
 namespace guccho::machine {
 namespace {
 
 std::string read_or_empty(const std::string& path) {
-  return read_whole_file(path).value_or(std::string());
+  return files::read_whole_file(path).value_or(std::string());
 }
 
 // The process' group in the hierarchy of a controller of version 1, or in that of version 2 (""), from the lines
@@ -61,23 +62,6 @@ unsigned usable_cpus() {
 }
 
 }  // namespace
-
-Result<std::string> read_whole_file(const std::string& path) {
-  const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return fail(std::strerror(errno));
-  std::string text;
-  char chunk[65536];
-  for (;;) {
-    const ssize_t n = ::read(fd, chunk, sizeof chunk);
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) {
-      const int error = errno;
-      ::close(fd);
-      return n == 0 ? Result<std::string>(std::move(text)) : fail(std::strerror(error));
-    }
-    text.append(chunk, static_cast<size_t>(n));
-  }
-}
 
 std::vector<std::string> matching_files(const std::string& pattern) {
   glob_t found{};

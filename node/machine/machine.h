@@ -10,9 +10,6 @@
 
 namespace guccho::machine {
 
-// The whole file; the error is the reason alone ("No such file or directory").
-Result<std::string> read_whole_file(const std::string& path);
-
 // The paths that match a pattern of glob(7), in the order of LC_COLLATE; none when none does, or the directory cannot
 // be read.
 std::vector<std::string> matching_files(const std::string& pattern);

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "node/runtime/clock.h"
+#include "node/base/clock.h"
 
 namespace guccho::runtime {
 
@@ -20,7 +20,7 @@ void ExclusiveSection::update_requested() {
 }
 
 // All who are parked go on.
-void ExclusiveSection::let_go() {
+void ExclusiveSection::resume_parked() {
   parked_ = 0;
   ++generation_;
   released_.notify_all();
@@ -88,14 +88,14 @@ void ExclusiveSection::release() {
   seized_ = false;
   update_requested();
   // With works waiting the others stay parked; the caller parks soon.
-  if (!requested_.load(std::memory_order_relaxed)) let_go();
+  if (!requested_.load(std::memory_order_relaxed)) resume_parked();
 }
 
 void ExclusiveSection::suspend() {
   const std::lock_guard lock(mutex_);
   ++suspended_;
   update_requested();
-  if (!requested_.load(std::memory_order_relaxed)) let_go();
+  if (!requested_.load(std::memory_order_relaxed)) resume_parked();
 }
 
 void ExclusiveSection::resume() {
@@ -131,7 +131,7 @@ void ExclusiveSection::run_if_complete(std::unique_lock<std::mutex>& lock) {
   measured_(nanos_now() - since);
   lock.lock();
   update_requested();
-  let_go();
+  resume_parked();
 }
 
 }  // namespace guccho::runtime

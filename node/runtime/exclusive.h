@@ -30,8 +30,8 @@ class ExclusiveSection {
     park([] {});
   }
 
-  // ... and while it waits, and set_serving(true) holds, calls `serve` again and again: a work, or who seized the section,
-  // takes long, and its clients want an answer.
+  // ... and while it waits, and set_serving(true) holds, calls `serve` again and again: a work, or who seized the
+  // section, takes long, and its clients want an answer.
   void park(const std::function<void()>& serve);
   // From within the section only. false returns when no worker serves any more.
   void set_serving(bool serving);
@@ -55,7 +55,7 @@ class ExclusiveSection {
  private:
   void run_if_complete(std::unique_lock<std::mutex>& lock);
   void update_requested();
-  void let_go();
+  void resume_parked();
   void wake_all();
 
   const size_t workers_;

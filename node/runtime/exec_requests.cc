@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "node/resp/writer.h"
-#include "node/runtime/control.h"
+#include "node/runtime/control/control.h"
 #include "node/runtime/node.h"
 
 namespace guccho::runtime {

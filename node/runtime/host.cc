@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "node/base/clock.h"
 #include "node/base/encoding.h"
 #include "node/base/log.h"
 #include "node/base/random.h"
@@ -10,17 +11,16 @@
 #include "node/config/edit.h"
 #include "node/machine/machine.h"
 #include "node/metrics/info.h"
-#include "node/runtime/clock.h"
-#include "node/runtime/cluster_config.h"
-#include "node/runtime/control.h"
+#include "node/migration/migration.h"
+#include "node/migration/slot_moves.h"
+#include "node/replication/full_sync.h"
+#include "node/replication/replication.h"
+#include "node/runtime/control/cluster_config.h"
+#include "node/runtime/control/control.h"
 #include "node/runtime/exec_requests.h"
-#include "node/runtime/full_sync.h"
-#include "node/runtime/migration.h"
 #include "node/runtime/node.h"
-#include "node/runtime/replication.h"
-#include "node/runtime/router.h"
-#include "node/runtime/script_run.h"
-#include "node/runtime/slot_moves.h"
+#include "node/runtime/router/router.h"
+#include "node/runtime/worker/script_run.h"
 
 namespace guccho::runtime {
 
@@ -56,6 +56,14 @@ void Node::cluster_request(cluster::Request request, Deferred reply_to) {
   });
 }
 
+void Node::tell_core(cluster::Event event) {
+  control_->post(std::move(event));
+}
+
+void Node::submit_to_core(cluster::Request request, std::function<void(const Result<std::string>&)> done) {
+  control_->submit(std::move(request), [done = std::move(done)](const auto& result, bool) { done(result); });
+}
+
 std::vector<commands::ClusterLink> Node::cluster_links() const {
   return control_->links();
 }
@@ -80,14 +88,14 @@ Status Node::config_set(std::span<const std::pair<std::string, std::string>> pai
                                          std::to_string(room)));
     }
   }
-  std::shared_ptr<const TlsContexts> contexts = tls_.load();
-  if (wants_tls(*fresh)) {
+  std::shared_ptr<const net::TlsContexts> contexts = tls_.load();
+  if (net::wants_tls(*fresh)) {
     // Certificates are read again on any change of theirs, also under the same name.
     const bool touched = std::any_of(pairs.begin(), pairs.end(), [](const auto& p) {
       return config::find_directive(p.first)->name.starts_with("tls-");  // p.first: in any case of letters
     });
     if (touched) {
-      Result<std::shared_ptr<const TlsContexts>> read = load_tls(*fresh);
+      Result<std::shared_ptr<const net::TlsContexts>> read = net::load_tls(*fresh);
       if (!read) return fail(config::set_failed(pairs.front().first, read.error().text));
       contexts = *read;
     }
@@ -191,7 +199,7 @@ void Node::close_session(Session& session, bool after_reply) {
   c.home().wake();
   if (!after_reply) {
     // At once, and not when its own worker hears of it: nothing may be taken for who was killed before.
-    if (c.blocked_at != Connection::kNowhere) worker(c.blocked_at).end_blocked(c.id);
+    if (c.blocked_at != Connection::kNowhere) worker(c.blocked_at).blocking().end_client(c.id);
     return c.close_soon();
   }
   c.close_after_reply = true;
@@ -214,7 +222,7 @@ void Node::unpause_clients() {
 
 bool Node::unblock(uint64_t client_id, bool with_error) {
   for (auto& w : workers_) {
-    if (w->unblock(client_id, with_error) || w->router().unblock(client_id, with_error)) return true;
+    if (w->blocking().unblock(client_id, with_error) || w->router().unblock(client_id, with_error)) return true;
   }
   return replication_->unblock(client_id, with_error);
 }
@@ -280,7 +288,8 @@ void Node::wait_for_replicas(commands::Acknowledged what, int64_t replicas, Mill
 }
 
 void Node::migrate(commands::Migration migration, Deferred reply_to) {
-  migrations_->submit(std::move(migration), [this, reply_to](std::string reply) { complete(reply_to, std::move(reply)); });
+  migrations_->submit(std::move(migration),
+                      [this, reply_to](std::string reply) { complete(reply_to, std::move(reply)); });
 }
 
 void Node::import_slots(commands::SlotImport import, Deferred reply_to) {
@@ -295,7 +304,7 @@ bool equals(std::string_view a, std::string_view lower) {
 }
 
 // REPLCONF: pairs of option and value. False: an option is unknown (its error was written).
-bool read_hello(const commands::Context& c, ReplicaHello& hello) {
+bool read_hello(const commands::Context& c, replication::ReplicaHello& hello) {
   for (size_t i = 1; i + 1 < c.argc(); i += 2) {
     const std::string_view option = c.arg(i);
     const std::string_view value = c.arg(i + 1);
@@ -311,7 +320,7 @@ bool read_hello(const commands::Context& c, ReplicaHello& hello) {
       hello.can_eof |= equals(value, "eof");
       hello.can_psync2 |= equals(value, "psync2");
       // Redis 8 is known by the second.
-      hello.can_field_expiry |= equals(value, kFieldExpiryCapability) || equals(value, "rdb-channel-repl");
+      hello.can_field_expiry |= equals(value, replication::kFieldExpiryCapability) || equals(value, "rdb-channel-repl");
     } else if (equals(option, "version")) {
       std::from_chars(value.data(), value.data() + value.size(), hello.major_version);
     } else if (equals(option, "rdb-filter-only")) {
@@ -344,7 +353,7 @@ void Node::replication_command(Session& session, commands::Context& context) {
     if (read_hello(context, connection.replica_hello)) context.reply.ok();
     return;
   }
-  SyncRequest request;
+  replication::SyncRequest request;
   request.old_sync = name == "sync";
   if (!request.old_sync) {
     request.replication_id = context.arg(1);
@@ -368,7 +377,7 @@ void Node::replication_command(Session& session, commands::Context& context) {
   if (connection.replica_hello.functions_only) {
     if (!request.old_sync) return context.reply.error("ERR rdb-filter-only goes with SYNC");
     connection.close_after_reply = true;
-    return context.reply.raw(transfer_of_functions(*this));
+    return context.reply.raw(replication::transfer_of_functions(*this));
   }
   // The stream leaves the worker after this turn, when the command is out of the connection's hands.
   context.defer();
@@ -378,12 +387,12 @@ void Node::replication_command(Session& session, commands::Context& context) {
     if (c == nullptr || c->closing()) return;
     std::string unsent;
     std::string unread;
-    const ReplicaHello hello = c->replica_hello;
+    const replication::ReplicaHello hello = c->replica_hello;
     if (c->subscriptions) home.leave_channels(*c);
     if (c->tracking) home.leave_tracking(*c);
     Session as_client = *c;
     as_client.kind = commands::SessionKind::kReplica;
-    Stream stream = c->take_stream(unsent, unread);
+    net::Stream stream = c->take_stream(unsent, unread);
     c->close_soon();
     replication_->adopt_replica(std::move(stream), std::move(unsent), std::move(unread), hello, request,
                                 std::move(as_client));

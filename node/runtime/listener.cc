@@ -9,7 +9,7 @@
 #include <memory>
 
 #include "node/base/log.h"
-#include "node/runtime/net.h"
+#include "node/net/sockets.h"
 #include "node/runtime/node.h"
 
 namespace guccho::runtime {
@@ -32,7 +32,7 @@ constexpr const char* kProtected =
 
 }  // namespace
 
-Listener::Listener(Node& node, int fd, PortKind kind) : Acceptor(fd, kAcceptsPerTurn), node_(node), kind_(kind) {}
+Listener::Listener(Node& node, int fd, PortKind kind) : net::Acceptor(fd, kAcceptsPerTurn), node_(node), kind_(kind) {}
 
 void Listener::refuse(int fd, const char* text) {
   (void)!::send(fd, text, std::strlen(text), MSG_NOSIGNAL | MSG_DONTWAIT);
@@ -40,17 +40,17 @@ void Listener::refuse(int fd, const char* text) {
   node_.worker(0).stats().connections_rejected.add();
 }
 
-void Listener::accepted(const Accepted& peer) {
+void Listener::accepted(const net::Accepted& peer) {
   const auto config = node_.config();
   if (config->protected_mode && !node_.password_required() && !peer.is_loopback) return refuse(peer.fd, kProtected);
   if (!node_.client_joined()) return refuse(peer.fd, "-ERR max number of clients + cluster connections reached\r\n");
   if (!peer.is_unix) {
-    set_no_delay(peer.fd);
-    if (config->tcp_keepalive.count() > 0) set_keepalive(peer.fd, config->tcp_keepalive);
+    net::set_no_delay(peer.fd);
+    if (config->tcp_keepalive.count() > 0) net::set_keepalive(peer.fd, config->tcp_keepalive);
   }
   const bool tls = kind_ == PortKind::kClusterTls || (kind_ == PortKind::kRouter && config->router_tls);
-  auto stream = std::make_shared<Stream>(tls ? Stream::tls_server(peer.fd, *node_.tls(), config->tls_auth_clients)
-                                             : Stream::plain(peer.fd));
+  auto stream = std::make_shared<net::Stream>(
+      tls ? net::Stream::tls_server(peer.fd, *node_.tls(), config->tls_auth_clients) : net::Stream::plain(peer.fd));
   Worker& worker = node_.worker(next_worker_);
   next_worker_ = static_cast<uint16_t>((next_worker_ + 1) % node_.worker_count());
   const bool router = kind_ == PortKind::kRouter;

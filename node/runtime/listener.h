@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "node/runtime/acceptor.h"
+#include "node/net/acceptor.h"
 
 namespace guccho::runtime {
 
@@ -11,7 +11,7 @@ class Node;
 
 enum class PortKind : uint8_t { kCluster, kClusterTls, kRouter, kUnix };
 
-class Listener final : public Acceptor {
+class Listener final : public net::Acceptor {
  public:
   // Takes the listening descriptor; start() registers it.
   Listener(Node& node, int fd, PortKind kind);
@@ -19,7 +19,7 @@ class Listener final : public Acceptor {
   bool serves_clients() const override { return true; }
 
  private:
-  void accepted(const Accepted& peer) override;
+  void accepted(const net::Accepted& peer) override;
   void refuse(int fd, const char* text);
 
   Node& node_;

@@ -8,13 +8,13 @@
 #include <cstring>
 #include <tuple>
 
+#include "node/base/clock.h"
 #include "node/config/edit.h"
-#include "node/runtime/clock.h"
-#include "node/runtime/control.h"
+#include "node/net/stream.h"
+#include "node/net/tls.h"
+#include "node/replication/replication.h"
+#include "node/runtime/control/control.h"
 #include "node/runtime/node.h"
-#include "node/runtime/replication.h"
-#include "node/runtime/stream.h"
-#include "node/runtime/tls.h"
 
 namespace guccho::runtime {
 namespace {
@@ -70,8 +70,8 @@ void measure_cluster(const cluster::View& view, metrics::ClusterPart& out) {
   out.data_generation = view.self().generation.generation.value;
 }
 
-void measure_tls(const TlsContexts* contexts, metrics::TlsPart& out) {
-  out.handshake_failures = failed_tls_handshakes();
+void measure_tls(const net::TlsContexts* contexts, metrics::TlsPart& out) {
+  out.handshake_failures = net::failed_tls_handshakes();
   if (contexts == nullptr) return;
   const auto add = [&](const char* use, std::optional<int64_t> end) {
     if (end) out.certificates.push_back({.use = use, .expiry_seconds = *end});

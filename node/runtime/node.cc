@@ -6,17 +6,18 @@
 #include <algorithm>
 #include <future>
 
+#include "node/base/clock.h"
 #include "node/base/log.h"
 #include "node/base/random.h"
 #include "node/commands/permission.h"
-#include "node/runtime/clock.h"
-#include "node/runtime/control.h"
+#include "node/migration/migration.h"
+#include "node/migration/slot_moves.h"
+#include "node/net/peer_client.h"
+#include "node/net/sockets.h"
+#include "node/replication/replication.h"
+#include "node/runtime/control/control.h"
 #include "node/runtime/listener.h"
-#include "node/runtime/migration.h"
-#include "node/runtime/net.h"
-#include "node/runtime/peer_client.h"
-#include "node/runtime/replication.h"
-#include "node/runtime/slot_moves.h"
+#include "node/runtime/router/router.h"
 
 namespace guccho::runtime {
 namespace {
@@ -65,6 +66,7 @@ Node::Node(NodeOptions options)
   const uint16_t count = worker_count_;
   for (uint16_t i = 0; i < count; ++i) {
     workers_.push_back(std::make_unique<Worker>(*this, i, count));
+    workers_.back()->set_router(std::make_unique<Router>(*workers_.back()));
     workers_.back()->set_config(config);
     keyspaces_.push_back(&workers_.back()->keyspace());
   }
@@ -85,15 +87,15 @@ Node::~Node() {
 Status Node::start() {
   const auto config = config_.load();
   if (Status s = data_dir_.open(config->dir, config->cluster_config_file); !s) return s;
-  if (wants_tls(*config)) {
+  if (net::wants_tls(*config)) {
     if (Status s = reload_tls(); !s) return s;
   }
   if (Status s = load_users(); !s) return s;
   if (Status s = load_cluster_state(); !s) return s;
   if (Status s = open_ports(); !s) return s;
-  replication_ = std::make_unique<Replication>(*this);
-  migrations_ = std::make_unique<Migrations>(*this);
-  slot_moves_ = std::make_unique<SlotMoves>(*this, *migrations_);
+  replication_ = std::make_unique<replication::Replication>(*this);
+  migrations_ = std::make_unique<migration::Migrations>(*this);
+  slot_moves_ = std::make_unique<migration::SlotMoves>(*this, *migrations_);
   if (Status s = control_->begin(); !s) return s;
   for (auto& w : workers_) w->refresh_routes();
   for (auto& l : listeners_) l->start(workers_[0]->poller());
@@ -145,14 +147,14 @@ Status Node::load_cluster_state() {
 }
 
 Status Node::reload_tls() {
-  Result<std::shared_ptr<const TlsContexts>> contexts = load_tls(*config_.load());
+  Result<std::shared_ptr<const net::TlsContexts>> contexts = net::load_tls(*config_.load());
   if (!contexts) return fail(contexts.error().text);
   tls_.store(*contexts);
   return {};
 }
 
-// Asks the most advanced replica to take over by a manual failover, which loses no write, and waits for it. The next one is
-// asked only when this one refuses, as one does that stops: without an answer it may have begun.
+// Asks the most advanced replica to take over by a manual failover, which loses no write, and waits for it. The next
+// one is asked only when this one refuses, as one does that stops: without an answer it may have begun.
 Result<std::string> Node::hand_over_role(Instant deadline, const std::function<bool()>& go_on) {
   std::lock_guard lock(hand_over_mutex_);
   const std::shared_ptr<const cluster::View> v = view_.load();
@@ -170,14 +172,14 @@ Result<std::string> Node::hand_over_role(Instant deadline, const std::function<b
   std::string refusal;
   for (const cluster::NodeView* heir : heirs) {
     log::notice("Handing the primary role over to {}", heir->id.view());
-    const Result<std::string> answer = ask_peer({.ip = heir->ip,
-                                                 .port = use_tls ? heir->tls_port : heir->tcp_port,
-                                                 .id = heir->id,
-                                                 .user = config->masteruser,
-                                                 .password = config->masterauth,
-                                                 .tls = use_tls ? tls_.load() : nullptr,
-                                                 .timeout = Millis(2000)},
-                                                {"CLUSTER", "FAILOVER"});
+    const Result<std::string> answer = net::ask_peer({.ip = heir->ip,
+                                                      .port = use_tls ? heir->tls_port : heir->tcp_port,
+                                                      .id = heir->id,
+                                                      .user = config->masteruser,
+                                                      .password = config->masterauth,
+                                                      .tls = use_tls ? tls_.load() : nullptr,
+                                                      .timeout = Millis(2000)},
+                                                     {"CLUSTER", "FAILOVER"});
     if (!answer) return fail("ERR the replica cannot be asked: " + answer.error().text);
     if (answer->starts_with('+')) {
       chosen = heir;
@@ -200,7 +202,7 @@ Result<std::string> Node::hand_over_role(Instant deadline, const std::function<b
   return std::string("handed over to ") + chosen->id.str();
 }
 
-void Node::hand_over(std::function<void(Result<std::string>)> done) {
+void Node::begin_role_hand_over(std::function<void(Result<std::string>)> done) {
   const auto outcome = std::make_shared<Result<std::string>>(std::string());
   const auto work = [this, outcome] {
     *outcome = hand_over_role(monotonic_now() + config()->shutdown_timeout, [this] { return !ending(); });
@@ -224,6 +226,7 @@ std::vector<NodeId> Node::synced_replicas() const {
 
 void Node::stop_threads() {
   ending_.store(true);
+  snapshots_.close();
   if (slot_moves_) slot_moves_->stop();  // needs the workers, as the next one does
   if (migrations_) migrations_->stop();
   hand_over_job_.stop();
@@ -309,12 +312,7 @@ void Node::drop_keys(const SlotSet& slots) {
     for (uint32_t s = range.first.value; s <= range.last.value; ++s) {
       const Slot slot(static_cast<uint16_t>(s));
       Worker& w = worker(owner_of(slot));
-      w.keyspace().for_each_in_slot(slot, [&](const store::Entry& e) {
-        const std::string_view request[] = {"UNLINK", e.key()};
-        w.replicate(request);
-        w.watches().touch(e.key(), [] { return true; });
-        if (w.tracking().wanted) w.touch_tracked(e.key(), 0);
-      });
+      w.keyspace().for_each_in_slot(slot, [&](const store::Entry& e) { w.announce_drop(e.key()); });
       w.keyspace().flush_slot(slot);
     }
   }

@@ -1,5 +1,5 @@
-// The node: owns the workers, the log, the exclusive section, the control and replication threads; implements what
-// commands need of the whole (commands::Host). Everything else in runtime/ is one of its parts.
+// The node: owns the workers, the replication log, the exclusive section and the other threads, and implements what
+// each folder's host.h asks of the whole.
 #pragma once
 
 #include <atomic>
@@ -13,35 +13,43 @@
 #include <utility>
 #include <vector>
 
+#include "node/base/clock.h"
 #include "node/base/result.h"
 #include "node/cluster/events.h"
 #include "node/cluster/view.h"
 #include "node/commands/host.h"
 #include "node/config/config.h"
+#include "node/dataset/snapshot.h"
+#include "node/files/data_dir.h"
 #include "node/metrics/rate.h"
 #include "node/metrics/snapshot.h"
-#include "node/runtime/clock.h"
-#include "node/runtime/data_dir.h"
-#include "node/runtime/dialect.h"
+#include "node/migration/host.h"
+#include "node/net/poller.h"
+#include "node/net/tls.h"
+#include "node/oplog/replication_log.h"
+#include "node/replication/dialect.h"
+#include "node/replication/host.h"
 #include "node/runtime/exclusive.h"
 #include "node/runtime/huge_pages.h"
-#include "node/runtime/poller.h"
-#include "node/runtime/replication_log.h"
 #include "node/runtime/single_job.h"
-#include "node/runtime/tls.h"
-#include "node/runtime/worker.h"
+#include "node/runtime/worker/worker.h"
 #include "node/scripting/catalog.h"
 #include "node/scripting/running.h"
 #include "node/scripting/script_cache.h"
 #include "node/slots/slots.h"
 
+namespace guccho::migration {
+class Migrations;
+class SlotMoves;
+}  // namespace guccho::migration
+namespace guccho::replication {
+class Replication;
+}
+
 namespace guccho::runtime {
 
 class Control;
-class Replication;
 class Listener;
-class Migrations;
-class SlotMoves;
 
 // What workers need of the view for each command. Immutable; replaced as a whole.
 struct RouteTable {
@@ -59,7 +67,7 @@ struct NodeOptions {
   bool notifies = false;  // systemd is told when the node serves
 };
 
-class Node final : public commands::Host {
+class Node final : public commands::Host, public migration::Host, public replication::Host {
  public:
   explicit Node(NodeOptions options);
   ~Node() override;
@@ -77,7 +85,7 @@ class Node final : public commands::Host {
   void begin_shutdown(bool hand_over, bool wait = true);
   // Hands the primary role to the most advanced synced replica and goes on serving. One at a time: another is refused
   // meanwhile, and when the node has stopped. `done` runs on a thread of its own, or at once when refused.
-  void hand_over(std::function<void(Result<std::string>)> done);
+  void begin_role_hand_over(std::function<void(Result<std::string>)> done);
   // This node ends soon: clients without a command under way are to find another one.
   bool sends_clients_away() const { return sends_clients_away_.load(std::memory_order_relaxed); }
   // Our replicas that are online.
@@ -86,30 +94,30 @@ class Node final : public commands::Host {
   // ---- parts ----
   ExclusiveSection& exclusive() { return *exclusive_; }
   HugePages& huge_pages() { return huge_pages_; }
-  ReplicationLog& log() { return log_; }
-  LogDialect& log_dialect() { return log_dialect_; }
+  oplog::ReplicationLog& replication_log() override { return log_; }
+  replication::LogDialect& log_dialect() override { return log_dialect_; }
   Control& control() { return *control_; }
-  Replication& replication() { return *replication_; }
-  SlotMoves& slot_moves() { return *slot_moves_; }
+  replication::Replication& replication() { return *replication_; }
+  migration::SlotMoves& slot_moves() { return *slot_moves_; }
   SubscriptionDirectory& directory() { return directory_; }
-  Worker& worker(uint16_t i) { return *workers_[i]; }
-  uint16_t worker_count() const { return static_cast<uint16_t>(workers_.size()); }
-  uint16_t owner_of(Slot slot) const { return static_cast<uint16_t>(slot.value % worker_count_); }
+  Worker& worker(uint16_t i) override { return *workers_[i]; }
+  uint16_t worker_count() const override { return static_cast<uint16_t>(workers_.size()); }
+  uint16_t owner_of(Slot slot) const override { return static_cast<uint16_t>(slot.value % worker_count_); }
   // Writer indexes of the log beyond the workers'.
-  size_t replication_writer() const { return workers_.size(); }
-  std::shared_ptr<const config::Config> config() const { return config_.load(); }
-  std::shared_ptr<const TlsContexts> tls() const { return tls_.load(); }
+  size_t replication_writer() const override { return workers_.size(); }
+  std::shared_ptr<const config::Config> config() const override { return config_.load(); }
+  std::shared_ptr<const net::TlsContexts> tls() const override { return tls_.load(); }
   Status reload_tls();
   // Where the bus was opened at the start.
   uint16_t bus_port() const { return bus_port_; }
-  DataDir& data_dir() { return data_dir_; }
+  files::DataDir& data_dir() override { return data_dir_; }
 
   // ---- state that workers ask for ----
-  bool stopping() const { return stopping_.load(std::memory_order_relaxed); }
+  bool stopping() const override { return stopping_.load(std::memory_order_relaxed); }
   // The node stops and that cannot be undone: scripts end, and so does whatever waits for something that takes long.
   bool ending() const { return ending_.load(std::memory_order_relaxed); }
   bool loading() const { return loading_.load(std::memory_order_relaxed); }
-  void set_loading(bool loading) { loading_.store(loading); }
+  void set_loading(bool loading) override { loading_.store(loading); }
   bool link_to_primary_up() const;
   uint64_t good_replicas() const;
   // Whether writes are refused by min-replicas-to-write.
@@ -120,7 +128,7 @@ class Node final : public commands::Host {
   // The greatest used memory that anybody was told of, and no less than now.
   uint64_t peak_memory() const;
   // Whether clients wait: CLIENT PAUSE, a manual failover, or the end of this process.
-  bool paused(UnixMillis now, bool writes) const {
+  bool paused(UnixMillis now, bool writes) const override {
     const int64_t t = now.time_since_epoch().count();
     return t < paused_all_until_.load(std::memory_order_relaxed) ||
            (writes &&
@@ -130,7 +138,7 @@ class Node final : public commands::Host {
   // Whether this node did not run for a while and does not know yet whether its slots are still its own, or knows that
   // some are not while its workers do not: clients get no answers meanwhile, lest they be told of writes that no other
   // node will ever have.
-  bool fenced() const {
+  bool fenced() const override {
     return absence_.load(std::memory_order_acquire) != confirmed_absence_.load(std::memory_order_acquire) ||
            loss_pending_.load(std::memory_order_acquire);
   }
@@ -141,7 +149,7 @@ class Node final : public commands::Host {
   void presence_confirmed(uint64_t number);
   // The control thread: a view that takes slots away cannot be put in force yet; it is now.
   void set_loss_pending(bool pending);
-  bool paused_for_failover(UnixMillis now) const {
+  bool paused_for_failover(UnixMillis now) const override {
     return now.time_since_epoch().count() < failover_pause_until_.load(std::memory_order_relaxed);
   }
   void pause_for_failover(UnixMillis until) { failover_pause_until_.store(until.time_since_epoch().count()); }
@@ -153,7 +161,7 @@ class Node final : public commands::Host {
   std::shared_mutex& nested_turns() { return nested_turns_; }
   bool has_monitors() const { return monitors_.load(std::memory_order_relaxed) > 0; }
   void feed_monitors(const std::string& line);
-  uint64_t next_client_id() { return next_client_id_.fetch_add(1) + 1; }
+  uint64_t next_client_id() override { return next_client_id_.fetch_add(1) + 1; }
   // False when maxclients is reached.
   bool client_joined();
   void client_left() { clients_.fetch_sub(1); }
@@ -161,7 +169,7 @@ class Node final : public commands::Host {
   void tidy_after_clients();
   // Likewise: what INFO shows as rates, and the peak of used memory.
   void sample_statistics();
-  void log_grew();
+  void log_grew() override;
   // Inside the exclusive section, before all keys are removed.
   void break_all_watches();
   void all_keys_go();
@@ -177,7 +185,7 @@ class Node final : public commands::Host {
   std::pair<std::shared_ptr<const RouteTable>, uint64_t> routes() const;
   uint64_t routes_version() const { return routes_version_.load(std::memory_order_acquire); }
   // Runs work in the exclusive section and waits for its end. Not from a worker's thread.
-  void run_exclusively(const std::function<void()>& work);
+  void run_exclusively(const std::function<void()>& work) override;
   // The slots that hold keys now.
   SlotSet non_empty_slots() const;
   // Erases all keys (inside the exclusive section).
@@ -201,14 +209,24 @@ class Node final : public commands::Host {
   // The age of the least lively worker's last turn.
   Millis slowest_worker_turn_age() const;
 
+  // ---- dataset::Host, migration::Host, replication::Host ----
+
+  dataset::SnapshotQueue& snapshots() override { return snapshots_; }
+  void request_section(std::function<void()> work) override { exclusive_->request(std::move(work)); }
+  void request_cut(std::function<void()> work) override;
+  std::string function_records() override;
+  Status load_library(std::string_view code) override;
+  void clear_data() override;
+  void tell_core(cluster::Event event) override;
+  void submit_to_core(cluster::Request request, std::function<void(const Result<std::string>&)> done) override;
+
   // ---- commands::Host ----
   std::shared_ptr<const cluster::View> view() const override;
   void cluster_request(cluster::Request request, commands::Deferred reply_to) override;
   std::vector<commands::ClusterLink> cluster_links() const override;
   uint64_t cluster_links_over_limit() const override;
   void complete(commands::Deferred reply_to, std::string resp_bytes) override;
-  // As complete() for a client that waits and may not, since this node is a primary no more; its connection ends.
-  void end_wait_by_role(commands::Deferred reply_to);
+  void end_wait_by_role(commands::Deferred reply_to) override;
   Status config_set(std::span<const std::pair<std::string, std::string>> pairs) override;
   Status config_rewrite() override;
   std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) override;
@@ -296,29 +314,30 @@ class Node final : public commands::Host {
   NodeOptions options_;
   const uint16_t worker_count_;
   std::atomic<std::shared_ptr<const config::Config>> config_;
-  std::atomic<std::shared_ptr<const TlsContexts>> tls_;
+  std::atomic<std::shared_ptr<const net::TlsContexts>> tls_;
   std::atomic<std::shared_ptr<const acl::Users>> users_;
   std::atomic<bool> password_required_{false};
-  DataDir data_dir_;
+  files::DataDir data_dir_;
   const uint16_t bus_port_;
   std::string run_id_;
   UnixMillis started_{};
 
   SubscriptionDirectory directory_;
-  ReplicationLog log_;
-  LogDialect log_dialect_;
+  oplog::ReplicationLog log_;
+  replication::LogDialect log_dialect_;
   scripting::ScriptCache scripts_;
   scripting::Catalog functions_;
   scripting::BusyScripts busy_scripts_;
   std::shared_mutex nested_turns_;
   HugePages huge_pages_;
+  dataset::SnapshotQueue snapshots_{*this};  // outlives the workers, whose walks end their turn in it
   std::vector<std::unique_ptr<Worker>> workers_;
   std::vector<store::Keyspace*> keyspaces_;
   std::unique_ptr<ExclusiveSection> exclusive_;
   std::unique_ptr<Control> control_;
-  std::unique_ptr<Replication> replication_;
-  std::unique_ptr<Migrations> migrations_;
-  std::unique_ptr<SlotMoves> slot_moves_;
+  std::unique_ptr<replication::Replication> replication_;
+  std::unique_ptr<migration::Migrations> migrations_;
+  std::unique_ptr<migration::SlotMoves> slot_moves_;
   std::vector<std::unique_ptr<Listener>> listeners_;
   std::vector<commands::Session> link_sessions_;  // what for_each_session() last showed of replication's links
   Wakeup stop_event_;

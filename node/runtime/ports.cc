@@ -7,11 +7,11 @@
 
 #include "node/base/log.h"
 #include "node/config/edit.h"
-#include "node/runtime/control.h"
+#include "node/net/sockets.h"
+#include "node/replication/replication.h"
+#include "node/runtime/control/control.h"
 #include "node/runtime/listener.h"
-#include "node/runtime/net.h"
 #include "node/runtime/node.h"
-#include "node/runtime/replication.h"
 
 namespace guccho::runtime {
 namespace {
@@ -38,7 +38,7 @@ class Opened {
   }
   Status open(const config::Config& config, const PortDirective& p) {
     if (config.*p.port == 0) return {};
-    Result<std::vector<int>> fds = listen_tcp(config, config.*p.port);
+    Result<std::vector<int>> fds = net::listen_tcp(config, config.*p.port);
     if (!fds) return fail(fds.error().text);
     for (const int fd : *fds) sockets_.emplace_back(fd, p.kind);
     return {};
@@ -59,7 +59,7 @@ Status Node::open_ports() {
   }
   for (const auto& [fd, kind] : opened.take()) listeners_.push_back(std::make_unique<Listener>(*this, fd, kind));
   if (!config->unixsocket.empty()) {
-    Result<int> fd = listen_unix(*config);
+    Result<int> fd = net::listen_unix(*config);
     if (!fd) return fail(fd.error().text);
     listeners_.push_back(std::make_unique<Listener>(*this, *fd, PortKind::kUnix));
   }

@@ -11,10 +11,10 @@
 #include <chrono>
 #include <climits>
 
+#include "node/base/clock.h"
 #include "node/base/log.h"
-#include "node/runtime/clock.h"
+#include "node/replication/replication.h"
 #include "node/runtime/node.h"
-#include "node/runtime/replication.h"
 
 namespace guccho::runtime {
 namespace {

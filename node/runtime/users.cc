@@ -3,12 +3,12 @@
 
 #include <algorithm>
 
+#include "node/base/clock.h"
 #include "node/base/log.h"
 #include "node/commands/client_text.h"
 #include "node/commands/permission.h"
-#include "node/runtime/clock.h"
 #include "node/runtime/node.h"
-#include "node/runtime/router.h"
+#include "node/runtime/router/router.h"
 
 namespace guccho::runtime {
 
@@ -132,7 +132,7 @@ void Node::rebind_blocked(const Session& session) {
 
 void Worker::rebind_waiting(const Connection& c) {
   const acl::UserRef user = c.user->unrestricted() ? nullptr : c.user;
-  if (c.blocked_at == index_) blocked_.set_user(c.id, user);
+  if (c.blocked_at == index_) blocked().set_user(c.id, user);
   if (c.worker == index_) router_->rights_changed(c);
   if (!held_clients_.contains(c.id)) return;
   for (HeldTask& held : held_tasks_) {

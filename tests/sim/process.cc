@@ -19,7 +19,7 @@ struct Overloaded : Fs... {
 constexpr Micros kTickPeriod{100'000};
 // A core that wakes more often than this in one tick period would keep a processor busy.
 constexpr int kMaxTicks = 100;
-// Shorter stand-stills are no reason for anybody to suspect us (node/runtime/absence.cc).
+// Shorter stand-stills are no reason for anybody to suspect us (node/runtime/worker/absence.cc).
 constexpr Millis kLeastAbsence{100};
 
 }  // namespace
@@ -98,7 +98,7 @@ void Process::thaw() {
   drain();
 }
 
-// As node/runtime/absence.cc: the first thing that a process does when it runs again.
+// As node/runtime/worker/absence.cc: the first thing that a process does when it runs again.
 void Process::notice_absence() {
   const auto late = std::chrono::duration_cast<Millis>(world_.now() - frozen_since_);
   if (late <= std::max(kLeastAbsence, config_.node_timeout / 2) || view_ == nullptr) return;
@@ -208,7 +208,7 @@ void Process::finish_write() {
   drain();
 }
 
-// As node/runtime/control.cc. A process that waits for its disk is a frozen one to everybody else.
+// As node/runtime/control/control.cc. A process that waits for its disk is a frozen one to everybody else.
 void Process::fail_write() {
   const uint32_t incarnation = incarnation_;
   disk_.write_some(pending_.persist, world_.rng.below(pending_.persist.files().size()));

@@ -68,6 +68,9 @@ def includes_follow_the_rule(tree):
             target = folder_of(header, rules.ALLOWED)
             if target is None or target != folder and not allows(rules.ALLOWED[folder], target):
                 bad.append(f"{name}:{number}: {folder} may not include {header}")
+            part = folder_of(name, rules.WALLS)
+            if part and folder_of(header, rules.WALLS[part]):
+                bad.append(f"{name}:{number}: {part} may not include {header}")
     return bad
 
 

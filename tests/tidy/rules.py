@@ -10,17 +10,29 @@ ALLOWED = {
     "node/cluster": ["node/base", "node/slots", "node/bus"],
     "node/routing": ["node/base", "node/slots", "node/cluster"],
     "node/config": ["node/base"],
-    "node/machine": ["node/base", "node/config"],
+    "node/machine": ["node/base", "node/config", "node/files"],
     "node/acl": ["node/base", "node/config"],
     "node/metrics": ["node/base"],
     "node/rdb": ["node/base", "node/slots", "node/store"],
     "node/scripting": ["node/base", "node/resp", "node/config"],
     "node/commands": ["node/base", "node/slots", "node/resp", "node/store", "node/cluster", "node/routing", "node/config",
                       "node/acl", "node/metrics", "node/rdb", "node/scripting"],
+    "node/net": ["node/base", "node/config", "node/resp"],
+    "node/files": ["node/base"],
+    "node/oplog": ["node/base", "node/config"],
+    "node/dataset": ["node/base", "node/config", "node/resp", "node/slots", "node/store", "node/rdb", "node/commands"],
+    "node/replication": ["node/base", "node/dataset", "node/oplog", "node/net", "node/files", "node/config", "node/resp",
+                         "node/slots", "node/store", "node/rdb", "node/cluster", "node/commands", "node/metrics"],
+    # With node/files, since it keeps the record of its last order on disk.
+    "node/migration": ["node/base", "node/net", "node/files", "node/config", "node/resp", "node/slots", "node/store",
+                       "node/rdb", "node/cluster", "node/commands"],
+    "node/persistence": ["node/base", "node/dataset", "node/oplog", "node/files", "node/config", "node/resp", "node/slots",
+                         "node/rdb", "node/metrics"],
     "node/runtime": ["node/base", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing",
                      "node/config", "node/acl", "node/metrics", "node/rdb", "node/scripting", "node/commands",
-                     "node/machine"],
-    "node/admin": ["node/base", "node/slots", "node/cluster", "node/config", "node/metrics"],
+                     "node/machine", "node/net", "node/files", "node/oplog", "node/dataset", "node/replication",
+                     "node/migration", "node/persistence"],
+    "node/admin": ["node/base", "node/files", "node/slots", "node/cluster", "node/config", "node/metrics"],
     "node/supervise": ["node/base"],
     "node/app": ["node"],
     "operator/model": ["node/base", "node/slots"],
@@ -35,13 +47,21 @@ ALLOWED = {
     "operator/app": ["node/base", "node/slots", "node/metrics", "node/supervise", "operator"],
 }
 
+# The parts of node/runtime are one library. Part -> the parts that it may not include.
+WALLS = {
+    "node/runtime/worker": ["node/runtime/router", "node/runtime/control"],
+    "node/runtime/router": ["node/runtime/control"],
+    "node/runtime/control": ["node/runtime/router"],
+    "node/runtime/node.h": ["node/runtime/router", "node/runtime/control"],
+}
+
 # Folders that compute only: time is passed in, effects are returned. They may link each other, and nothing else of ours
 # but node/base, whose log and random sources they may not include.
 PURE = ["node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing", "node/config",
         "node/acl", "operator/model", "operator/plan"]
 
 # Headers of node/base that are not for pure folders.
-IMPURE_BASE_HEADERS = ["node/base/descriptor.h", "node/base/log.h"]
+IMPURE_BASE_HEADERS = ["node/base/clock.h", "node/base/descriptor.h", "node/base/log.h", "node/base/wakeup.h"]
 
 # Libraries that only compute.
 PURE_LIBRARIES = ("fmt/", "openssl/crypto.h", "openssl/sha.h", "nlohmann/", "yaml-cpp/", "re2/", "xxhash.h")
@@ -73,7 +93,7 @@ CONFINED = {
     "cpprest/": ["operator/backend/kubernetes/api"],
     "pplx/": ["operator/backend/kubernetes/api"],
     "boost/": ["node/metrics", "operator/backend/kubernetes/api"],
-    "openssl/": ["node/acl", "node/runtime", "node/scripting", "operator/backend/kubernetes"],
+    "openssl/": ["node/acl", "node/net", "node/scripting", "operator/backend/kubernetes"],
     "lua5.1/": ["node/scripting"],
     "yaml-cpp/": ["operator/model"],
 }

@@ -1,5 +1,5 @@
 // What the router reads out of error replies, which node a redirection names, and what the router port refuses.
-#include "node/runtime/router_reply.h"
+#include "node/runtime/router/router_reply.h"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "node/runtime/handoff.h"
+#include "node/runtime/worker/parcels.h"
 
 namespace guccho::runtime {
 namespace {

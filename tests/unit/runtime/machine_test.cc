@@ -7,6 +7,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "node/files/data_dir.h"
+
 namespace guccho::runtime {
 namespace {
 
@@ -34,11 +36,11 @@ std::string error_of(const Result<std::string>& r) {
 TEST_F(FilesTest, ReadAsAWhole) {
   const std::string text = std::string(200'000, 'x') + '\0' + "\n";
   std::ofstream(in("file"), std::ios::binary) << text;
-  EXPECT_EQ(machine::read_whole_file(in("file")).value_or(""), text);
+  EXPECT_EQ(files::read_whole_file(in("file")).value_or(""), text);
   std::ofstream(in("empty")) << "";
-  EXPECT_EQ(machine::read_whole_file(in("empty")).value_or("?"), "");
-  EXPECT_EQ(error_of(machine::read_whole_file(in("gone"))), "No such file or directory");
-  EXPECT_EQ(error_of(machine::read_whole_file(path_)), "Is a directory");
+  EXPECT_EQ(files::read_whole_file(in("empty")).value_or("?"), "");
+  EXPECT_EQ(error_of(files::read_whole_file(in("gone"))), "No such file or directory");
+  EXPECT_EQ(error_of(files::read_whole_file(path_)), "Is a directory");
 }
 
 TEST_F(FilesTest, Matching) {

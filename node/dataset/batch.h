@@ -1,0 +1,66 @@
+// What a dealing thread gives a worker at once: commands of a stream, or records of an RDB.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "node/base/wakeup.h"
+#include "node/dataset/host.h"
+#include "node/rdb/record.h"
+#include "node/resp/buffer.h"
+
+namespace guccho::dataset {
+
+// Who hears how the batches went. Workers use it until they have applied the last one.
+struct Feedback {
+  Source source;
+  Wakeup& applied;  // must live as long as the workers
+  // `position` is the one that the item was added with; `what` is the name of the command, or the key.
+  std::function<void(uint64_t position, std::string_view what, std::string_view why)> failed;
+};
+
+// Puts a record into the keyspace. Fails when the key was there.
+Status load_new_key(store::Keyspace& keyspace, rdb::Record&& record);
+
+class Batch {
+ public:
+  explicit Batch(const Feedback& feedback) : feedback_(feedback) {}
+
+  // `key` is the index of the first key in `args`.
+  void add_command(uint64_t position, Slot slot, const commands::CommandSpec& spec,
+                   std::span<const std::string_view> args, size_t key);
+  // `size` is about what the record takes in memory.
+  void add_record(uint64_t position, Slot slot, rdb::Record&& record, size_t size);
+
+  size_t bytes() const { return items_.size() * sizeof(Item) + strings_.size() + record_bytes_; }
+  Wakeup& applied() const { return feedback_.applied; }
+
+  // On the worker's thread.
+  void apply(Worker& worker);
+
+ private:
+  enum class Kind : uint8_t { kCommand, kString, kExpiringString, kRecord };
+  struct Item {
+    uint64_t position = 0;
+    const commands::CommandSpec* spec = nullptr;
+    UnixMillis expiry{};
+    uint32_t strings = 0;  // how many of strings_ are its own
+    uint32_t key = 0;      // which of them is the key
+    Slot slot;
+    Kind kind = Kind::kCommand;
+  };
+
+  void add(Item item, std::span<const std::string_view> strings);
+  void apply(Worker& worker, const Item& item, const store::KeyRef& key, std::span<const std::string_view> strings);
+
+  const Feedback& feedback_;
+  std::vector<Item> items_;
+  resp::Buffer strings_;             // each as a length of 32 bits and its bytes
+  std::deque<rdb::Record> records_;  // of the items of kind kRecord
+  size_t record_bytes_ = 0;
+};
+
+}  // namespace guccho::dataset

@@ -1,0 +1,77 @@
+// What snapshots and loading need of the node. The runtime implements it.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "node/base/result.h"
+#include "node/commands/command.h"
+#include "node/store/keyspace.h"
+
+namespace guccho::dataset {
+
+class Batch;
+class SnapshotQueue;
+
+enum class SnapshotStep : uint8_t { kMore, kWait, kDone };
+
+// Where a stream of commands comes from. Those of a file count in no statistics.
+enum class Source : uint8_t { kPrimary, kFile };
+
+class Worker {
+ public:
+  virtual ~Worker() = default;
+
+  // ---- one dealing thread at a time ----
+
+  // False: the queue is full, and the batch stays with the caller.
+  virtual bool push_batch(std::unique_ptr<Batch>& batch) = 0;
+  // How many batches the worker has applied since it began.
+  virtual uint64_t applied_batches() const = 0;
+  virtual void wake() = 0;
+
+  // ---- the worker's thread, or anybody inside the exclusive section ----
+
+  virtual store::Keyspace& keyspace() = 0;
+  // Runs a command as a replica does. Returns its error, which is valid until the next call, or an empty text.
+  virtual std::string_view apply(Source source, const commands::CommandSpec& spec,
+                                 std::span<const std::string_view> args, Slot slot) = 0;
+  // The next turns call `step` until it is done.
+  virtual void set_snapshot(std::function<SnapshotStep()> step) = 0;
+};
+
+class Host {
+ public:
+  virtual ~Host() = default;
+
+  // ---- any thread ----
+
+  virtual uint16_t worker_count() const = 0;
+  virtual uint16_t owner_of(Slot slot) const = 0;
+  virtual Worker& worker(uint16_t index) = 0;
+  // Outside of the exclusive section for their counters only.
+  virtual std::span<store::Keyspace* const> keyspaces() = 0;
+  virtual uint64_t key_count() const = 0;
+  // The function libraries as RDB records.
+  virtual std::string function_records() = 0;
+  virtual SnapshotQueue& snapshots() = 0;
+  // The workers end: nobody may wait for them.
+  virtual bool stopping() const = 0;
+
+  // Runs `work` in the exclusive section and waits for its end. Not from a worker's thread.
+  virtual void run_exclusively(const std::function<void()>& work) = 0;
+  // Returns at once. Runs `work` in the exclusive section at a moment when the data holds exactly what the replication
+  // log holds, and that log is active.
+  virtual void request_cut(std::function<void()> work) = 0;
+
+  // ---- inside the exclusive section ----
+
+  // Erases all keys and function libraries.
+  virtual void clear_data() = 0;
+  virtual Status load_library(std::string_view code) = 0;
+};
+
+}  // namespace guccho::dataset

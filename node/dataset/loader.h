@@ -1,0 +1,54 @@
+// Loading files while the workers run: one thread reads, and each worker builds the keys of its own slots.
+#pragma once
+
+#include <functional>
+#include <mutex>
+#include <span>
+#include <string_view>
+
+#include "node/dataset/stream_applier.h"
+#include "node/rdb/record.h"
+
+namespace guccho::dataset {
+
+// Takes what a file holds, in the order of the file. A `position` is an offset in the file.
+class LoadTarget {
+ public:
+  virtual ~LoadTarget() = default;
+  // The record takes `size` bytes of the file.
+  virtual void record(uint64_t position, rdb::Record&& record, size_t size) = 0;
+  virtual Status library(std::string_view code) = 0;
+  virtual void command(uint64_t position, std::span<const std::string_view> args) = 0;
+  // After each part of a file. May wait. Fails when something earlier could not be applied, and names its offset.
+  virtual Status pace() = 0;
+  // After each file, also a bad one: waits until all of it is applied, but for a transaction without its EXEC.
+  virtual Status finish_file() = 0;
+};
+
+class Loader final : public LoadTarget {
+ public:
+  // The reader waits while so much is on its way to the workers.
+  static constexpr size_t kMostUnderWay = size_t{4} << 20;
+
+  // `wakeup` must live as long as the workers.
+  Loader(Host& node, Wakeup& wakeup, std::function<void()> while_waiting);
+
+  void record(uint64_t position, rdb::Record&& record, size_t size) override;
+  Status library(std::string_view code) override;
+  void command(uint64_t position, std::span<const std::string_view> args) override { applier_.take(args, position); }
+  Status pace() override;
+  Status finish_file() override;
+
+ private:
+  void note_failure(uint64_t position, std::string_view what, std::string_view why);
+  Status outcome();
+
+  Host& node_;
+  Dealer dealer_;
+  StreamApplier applier_;
+  std::mutex mutex_;
+  Status outcome_;
+  uint64_t failed_at_ = UINT64_MAX;
+};
+
+}  // namespace guccho::dataset

@@ -1,0 +1,194 @@
+// The cut, each worker's walk, and whose turn it is.
+#include "node/dataset/snapshot.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "node/base/clock.h"
+
+namespace guccho::dataset {
+namespace {
+
+constexpr size_t kPieceBytes = 64 * 1024;
+// What one worker serialises in a turn of its loop.
+constexpr size_t kStepBytes = 32 * 1024;
+// A value of which so much was made before it is whole leaves in parts.
+constexpr size_t kOpenBytes = size_t{4} << 20;
+
+}  // namespace
+
+Summary Summary::of(Host& node) {
+  Summary summary{.functions = node.function_records()};
+  for (const store::Keyspace* keyspace : node.keyspaces()) {
+    summary.keys += keyspace->keys();
+    summary.expiring_keys += keyspace->keys_with_expiry();
+    summary.used_memory += keyspace->used_bytes();
+    summary.timed_fields |= keyspace->timed_hashes() != 0;
+  }
+  return summary;
+}
+
+void Summary::write(rdb::StreamWriter& writer, const rdb::AuxFields& more) const {
+  rdb::AuxFields fields = {{"redis-ver", "7.2.0"},
+                           {"redis-bits", "64"},
+                           {"ctime", std::to_string(wall_now().time_since_epoch().count() / 1000)},
+                           {"used-mem", std::to_string(used_memory)}};
+  fields.insert(fields.end(), more.begin(), more.end());
+  writer.begin(fields, functions, keys, expiring_keys, timed_fields);
+}
+
+rdb::AuxFields replication_fields(const std::string& id, int64_t offset) {
+  return {{"repl-stream-db", "0"}, {"repl-id", id}, {"repl-offset", std::to_string(offset)}, {"aof-base", "0"}};
+}
+
+void write_keys_at_once(Host& node, rdb::StreamWriter& writer, const rdb::WriteOptions& options) {
+  std::string records;
+  for (uint16_t number = 0; number < kSlotCount; ++number) {
+    const Slot slot(number);
+    node.keyspaces()[node.owner_of(slot)]->for_each_in_slot(slot, [&](const store::Entry& entry) {
+      rdb::append_entry(records, entry, options);
+      if (records.size() >= kPieceBytes) writer.entries(std::exchange(records, {}));
+    });
+  }
+  writer.entries(records);
+  writer.finish();
+}
+
+// One worker's part: a sink that serialises entries into pieces.
+class Snapshot::Walk final : public rdb::SnapshotWriter {
+ public:
+  Walk(std::shared_ptr<Snapshot> snapshot, store::Keyspace& keyspace)
+      : SnapshotWriter(snapshot->options_),
+        snapshot_(std::move(snapshot)),
+        pieces_(snapshot_->pieces_),
+        keyspace_(keyspace) {}
+
+  // One turn's work.
+  SnapshotStep step() {
+    switch (pieces_.state(keyspace_.worker())) {
+      case Pieces::State::kGo:
+        break;
+      case Pieces::State::kWait:
+        return SnapshotStep::kWait;
+      case Pieces::State::kOver:
+        keyspace_.abort_snapshot();
+        return SnapshotStep::kDone;
+    }
+    if (!pass_part()) return SnapshotStep::kWait;
+    if (keyspace_.snapshot_step(kStepBytes)) return SnapshotStep::kMore;
+    pass_records();
+    pieces_.finished();
+    snapshot_->news_.notify();
+    return SnapshotStep::kDone;
+  }
+
+  void entry(Slot slot, const store::Entry& whole) override {
+    ++keys_;
+    SnapshotWriter::entry(slot, whole);
+  }
+  void end_value(uint64_t id) override {
+    ++keys_;
+    SnapshotWriter::end_value(id);
+  }
+
+ private:
+  void grew() override {
+    if (record_bytes() >= kPieceBytes) pass_records();
+    pass_part();
+    // What was there before, since a part may be of any size.
+    if (std::exchange(unfinished_before_, unfinished_bytes()) > kAbortBytes) pieces_.give_up();
+  }
+
+  void pass_records() {
+    pieces_.add(take_records());
+    snapshot_->keys_done_.fetch_add(std::exchange(keys_, 0), std::memory_order_relaxed);
+    snapshot_->news_.notify();
+  }
+
+  // Lets a value that is large leave before it is whole. False: it is another worker's turn.
+  bool pass_part() {
+    if (!open_) {
+      if (oldest_bytes() < kOpenBytes) return true;
+      open_ = pieces_.open(keyspace_.worker());
+      if (!open_) return false;
+    } else if (oldest_bytes() < kPieceBytes && !last_part_is_there()) {
+      return true;
+    }
+    Part part = take_part();
+    open_ = !part.last;
+    pieces_.add_part(std::move(part.chunks), part.last);
+    snapshot_->news_.notify();
+    return true;
+  }
+
+  const std::shared_ptr<Snapshot> snapshot_;
+  Pieces& pieces_;
+  store::Keyspace& keyspace_;
+  bool open_ = false;  // our oldest value leaves in parts
+  size_t unfinished_before_ = 0;
+  uint64_t keys_ = 0;  // since the last pass_records()
+};
+
+void Snapshot::cancel() {
+  const std::lock_guard lock(cut_mutex_);
+  cancelled_.store(true);
+  pieces_.cancel();
+}
+
+void Snapshot::cut(Host& node, const std::shared_ptr<Snapshot>& snapshot) {
+  const std::lock_guard lock(snapshot->cut_mutex_);
+  if (snapshot->cancelled_.load()) return;
+  const SlotSet all = SlotSet::where([](Slot) { return true; });
+  snapshot->pieces_.begin(node.worker_count());
+  for (uint16_t i = 0; i < node.worker_count(); ++i) {
+    Worker& worker = node.worker(i);
+    auto walk = std::make_shared<Walk>(snapshot, worker.keyspace());
+    worker.keyspace().begin_snapshot(all, *walk);
+    worker.set_snapshot([walk] { return walk->step(); });
+  }
+  snapshot->summary_ = Summary::of(node);
+  snapshot->at_cut_(snapshot->summary_);
+  snapshot->is_cut_.store(true, std::memory_order_release);
+  snapshot->news_.notify();
+}
+
+Result<bool> Snapshot::pump(rdb::StreamWriter& writer) {
+  if (cancelled_.load()) return fail("the snapshot was cancelled");
+  const std::optional<Pieces::Taken> taken = pieces_.take();
+  if (!taken) {
+    return fail(fmt::format("more than {} MB of values that were overwritten meanwhile wait", kAbortBytes >> 20));
+  }
+  for (const std::string& piece : taken->pieces) writer.entries(piece);
+  if (taken->last) writer.finish();
+  return taken->last;
+}
+
+void SnapshotQueue::add(std::shared_ptr<Snapshot> snapshot) {
+  {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(waiting_, [](const auto& earlier) { return earlier->cancelled_.load(); });
+    waiting_.push_back(std::move(snapshot));
+    if (std::exchange(in_turn_, true)) return;
+  }
+  begin_next_turn();
+}
+
+void SnapshotQueue::close() {
+  const std::lock_guard lock(mutex_);
+  closed_ = true;
+}
+
+void SnapshotQueue::begin_next_turn() {
+  std::unique_lock lock(mutex_);
+  in_turn_ = !waiting_.empty() && !closed_;
+  if (!in_turn_) return;
+  const std::shared_ptr<Snapshot> next = std::move(waiting_.front());
+  waiting_.pop_front();
+  lock.unlock();
+  // The cut and the walks share this pointer, and the last of them to end begins the next turn.
+  const std::shared_ptr<Snapshot> turn(next.get(), [this, next](Snapshot*) { begin_next_turn(); });
+  node_.request_cut([this, turn] { Snapshot::cut(node_, turn); });
+}
+
+}  // namespace guccho::dataset

@@ -1,0 +1,3 @@
+guccho_library(guccho_files
+  SOURCES data_dir.cc spool.cc state_file.cc
+  DEPS guccho_base)

@@ -1,0 +1,73 @@
+// What moving keys and slots needs of the node. The runtime implements it.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "node/cluster/events.h"
+#include "node/cluster/view.h"
+#include "node/commands/context.h"
+#include "node/config/config.h"
+#include "node/files/data_dir.h"
+#include "node/migration/leaving_keys.h"
+#include "node/net/tls.h"
+#include "node/store/keyspace.h"
+
+namespace guccho::migration {
+
+// A worker thread. Any thread may call post(); the rest is for the work that was posted.
+class Worker : public commands::EffectSink {
+ public:
+  virtual void post(std::function<void()> work) = 0;
+  // A script is under way: the data must be left alone.
+  virtual bool serves_busy() const = 0;
+  virtual UnixMillis now() const = 0;
+  // The view by which this worker serves, and how it takes the newest one.
+  virtual const cluster::View& view() const = 0;
+  virtual void refresh_routes() = 0;
+
+  virtual store::Keyspace& keyspace() = 0;
+  virtual LeavingKeys& leaving() = 0;
+  // Sets `changed` when the key changes.
+  virtual void watch_key(std::string_view key, const commands::WatchFlag& changed) = 0;
+  // Tells replicas, watchers and client-side caches that a key of another node's slot is about to be erased.
+  virtual void announce_drop(std::string_view key) = 0;
+  // Serves the clients that wait for what was changed.
+  virtual void finish_unit() = 0;
+  virtual int64_t append_log_batch() = 0;
+
+  virtual bool has_client(uint64_t id) = 0;
+  virtual void close_client(uint64_t id) = 0;
+};
+
+// Any thread.
+class Host {
+ public:
+  virtual ~Host() = default;
+
+  virtual std::shared_ptr<const config::Config> config() const = 0;
+  virtual std::shared_ptr<const net::TlsContexts> tls() const = 0;
+  virtual files::DataDir& data_dir() = 0;
+  virtual void complete(commands::Deferred reply_to, std::string resp_bytes) = 0;
+
+  virtual NodeId my_id() const = 0;
+  virtual std::shared_ptr<const cluster::View> view() const = 0;
+  // The control thread calls `done`.
+  virtual void submit_to_core(cluster::Request request, std::function<void(const Result<std::string>&)> done) = 0;
+  // While one of these holds, the data must stay as it is.
+  virtual bool paused(UnixMillis now, bool writes) const = 0;
+  virtual bool paused_for_failover(UnixMillis now) const = 0;
+  virtual bool fenced() const = 0;
+
+  virtual uint16_t worker_count() const = 0;
+  virtual uint16_t owner_of(Slot slot) const = 0;
+  virtual Worker& worker(uint16_t index) = 0;
+  // For its counters only.
+  virtual store::Keyspace& keyspace_of(Slot slot) = 0;
+  virtual uint64_t keys_in_slot(Slot slot) const = 0;
+  virtual void log_grew() = 0;
+};
+
+}  // namespace guccho::migration

@@ -1,0 +1,15 @@
+// Keys of slots that belong to another node, left behind by a move: removed by and by, so that no client waits for it.
+#pragma once
+
+#include "node/base/wakeup.h"
+#include "node/slots/slots.h"
+
+namespace guccho::migration {
+
+class Host;
+
+// On a thread that may wait. Leaves alone what this node owns, and slots that SETSLOT opened for keys from elsewhere.
+// Ends early when `stop` is notified, or when this node is no primary any more.
+void purge_foreign_keys(Host& node, const SlotSet& slots, const Wakeup& stop);
+
+}  // namespace guccho::migration

@@ -1,0 +1,52 @@
+// What a replica understands. All replicas read one log, so commands go into it in the words of Redis 7.0: a newer
+// command or option is replicated as its result. Hash fields that expire have no such words. A replica that does not
+// know them is refused while there are any, since it would skip what it cannot apply and call itself in sync.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include "node/cluster/view.h"
+#include "node/config/config.h"
+#include "node/replication/replica_hello.h"
+
+namespace guccho::replication {
+
+// What our replicas say with REPLCONF capa.
+inline constexpr std::string_view kFieldExpiryCapability = "hash-field-expiry";
+inline constexpr std::string_view kFieldExpiryRefusal =
+    "FieldExpiryUnknown: hashes here have fields that expire, and the replica did not say that it knows them (for "
+    "Redis "
+    "7.4, set repl-assume-field-expiry)";
+
+// By what the replica at `ip` told; one that told nothing is taken for Redis 7.0.
+bool knows_field_expiry(const ReplicaHello& hello, std::string_view ip, const cluster::View& view,
+                        const config::Config& config);
+
+// Which part of the replication log Redis 7.0 understands.
+class LogDialect {
+ public:
+  // Any thread, before the request is appended.
+  void note(std::span<const std::string_view> request) {
+    if (request[0].size() >= kShortestNewerName && is_newer(request)) oldest_from_.store(kNowhere);
+  }
+  // Inside the exclusive section: at this position no field expires.
+  void note_plain_data(int64_t position) {
+    if (oldest_from_.load() == kNowhere) oldest_from_.store(position);
+  }
+  // Whether that holds for all from `position` on. Ask after reading how far the log reaches.
+  bool is_oldest_from(int64_t position) const { return position >= oldest_from_.load(); }
+  // The log begins anew, at any position.
+  void restart() { oldest_from_.store(0); }
+
+ private:
+  static constexpr size_t kShortestNewerName = 6;
+  static constexpr int64_t kNowhere = INT64_MAX;
+  static bool is_newer(std::span<const std::string_view> request);
+
+  std::atomic<int64_t> oldest_from_{0};
+};
+
+}  // namespace guccho::replication

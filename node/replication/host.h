@@ -1,0 +1,45 @@
+// What replication needs of the node. The runtime implements it. Any thread.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "node/cluster/events.h"
+#include "node/cluster/view.h"
+#include "node/commands/context.h"
+#include "node/config/config.h"
+#include "node/dataset/host.h"
+#include "node/files/data_dir.h"
+#include "node/net/tls.h"
+#include "node/oplog/replication_log.h"
+#include "node/replication/dialect.h"
+
+namespace guccho::replication {
+
+class Host : public virtual dataset::Host {
+ public:
+  virtual std::shared_ptr<const config::Config> config() const = 0;
+  virtual std::shared_ptr<const net::TlsContexts> tls() const = 0;
+  virtual files::DataDir& data_dir() = 0;
+
+  virtual oplog::ReplicationLog& replication_log() = 0;
+  // The writer index of the replication thread.
+  virtual size_t replication_writer() const = 0;
+  virtual LogDialect& log_dialect() = 0;
+
+  virtual std::shared_ptr<const cluster::View> view() const = 0;
+  virtual void tell_core(cluster::Event event) = 0;
+  virtual bool paused_for_failover(UnixMillis now) const = 0;
+  // Clients are answered LOADING.
+  virtual void set_loading(bool loading) = 0;
+  // As run_exclusively(), but returns at once.
+  virtual void request_section(std::function<void()> work) = 0;
+
+  virtual uint64_t next_client_id() = 0;
+  virtual void complete(commands::Deferred reply_to, std::string resp_bytes) = 0;
+  // As complete() for a client that waits and may not, since this node is a primary no more; its connection ends.
+  virtual void end_wait_by_role(commands::Deferred reply_to) = 0;
+};
+
+}  // namespace guccho::replication

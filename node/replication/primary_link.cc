@@ -1,0 +1,552 @@
+// Handshake, transfer, stream.
+#include "node/replication/primary_link.h"
+
+#include <algorithm>
+
+#include "node/base/clock.h"
+#include "node/base/log.h"
+#include "node/cluster/generation.h"
+#include "node/dataset/load.h"
+#include "node/net/sockets.h"
+#include "node/replication/host.h"
+#include "node/replication/psync_reply.h"
+#include "node/replication/replication.h"
+#include "node/resp/writer.h"
+
+namespace guccho::replication {
+namespace {
+
+constexpr Millis kRetryPeriod(250);
+constexpr Millis kForeignPause(1000);  // after another node answered at the primary's address
+constexpr Millis kLongestPause(30'000);
+constexpr Millis kAckPeriod(100);
+constexpr Millis kSignPeriod(1000);
+constexpr size_t kReadChunk = 64 * 1024;
+constexpr size_t kMostLine = 64 * 1024;  // of the handshake
+// Memory of what was received and is not applied; a worker may be busy with a script for any time. Reading ends above
+// it and goes on below half of it.
+constexpr size_t kMostUnapplied = size_t{64} << 20;
+// More than a kernel holds of what a dead primary sent. One that lives could go on sending for ever.
+constexpr uint64_t kMostHeld = uint64_t{256} << 20;
+
+}  // namespace
+
+PrimaryLink::PrimaryLink(Replication& replication, NodeId primary)
+    : replication_(replication),
+      primary_(primary),
+      dealer_(replication.node_,
+              {dataset::Source::kPrimary, replication.wakeup_,
+               [&replication](uint64_t, auto command, auto why) { replication.diverge(command, why); }},
+              [this] { say_alive(); }),
+      applier_(replication.node_, dealer_, replication.node_.replication_log().head()) {
+  refresh_address();
+}
+
+PrimaryLink::~PrimaryLink() {
+  if (stream_.is_open()) replication_.poller_.remove(stream_.fd());
+}
+
+void PrimaryLink::refresh_address() {
+  const auto view = replication_.node_.view();
+  const cluster::NodeView* n = view->find(primary_);
+  if (n == nullptr) return;
+  const bool tls = replication_.node_.config()->tls_replication;
+  const uint16_t port = tls ? n->tls_port : n->tcp_port;
+  if (n->ip == ip_ && port == port_ && tls == tls_) return;
+  ip_ = n->ip;
+  port_ = port;
+  tls_ = tls;
+  if (state_ != State::kIdle) disconnect("the primary's address changed");
+  next_attempt_ = Instant();
+}
+
+void PrimaryLink::introduce_again() {
+  if (state_ != State::kIdle) disconnect("our port changed");
+  next_attempt_ = Instant();
+}
+
+std::string_view PrimaryLink::role_state() const {
+  switch (state_) {
+    case State::kIdle:
+      return "connect";
+    case State::kConnecting:
+      return "connecting";
+    case State::kHandshake:
+      return "handshake";
+    case State::kTransfer:
+      return "sync";
+    case State::kOnline:
+      return "connected";
+  }
+  return "none";
+}
+
+// ---- connection ----
+
+void PrimaryLink::connect() {
+  const auto config = replication_.node_.config();
+  next_attempt_ = monotonic_now() + kRetryPeriod;
+  if (ip_.empty() || port_ == 0) return;
+  Result<int> fd = net::connect_tcp(ip_, port_, config->bind_source_addr);
+  if (!fd) return;
+  net::set_no_delay(*fd);
+  stream_ = tls_ ? net::Stream::tls_client(*fd, *replication_.node_.tls()) : net::Stream::plain(*fd);
+  state_ = State::kConnecting;
+  last_io_ = monotonic_now();
+  reading_ = true;
+  watched_ = EPOLLIN | EPOLLOUT;
+  replication_.poller_.add(*fd, watched_, *this);
+}
+
+void PrimaryLink::disconnect(const std::string& why) {
+  if (state_ == State::kOnline) {
+    log::warning("Connection with the primary {} lost: {}", net::join_address(ip_, port_), why);
+    applier_.advance(0);
+    down_since_ = monotonic_now();
+    replication_.link_up_.store(false);
+  } else if (state_ == State::kTransfer || state_ == State::kHandshake) {
+    log::warning("Synchronisation with the primary {} failed: {}", net::join_address(ip_, port_), why);
+  }
+  if (stream_.is_open()) replication_.poller_.remove(stream_.fd());
+  stream_.close();
+  stream_ = net::Stream();
+  transfer_.reset();
+  in_.clear();
+  out_.clear();
+  parser_.reset();
+  scanned_ = 0;
+  reading_ = true;
+  applier_.drop_transaction();
+  state_ = State::kIdle;
+  next_attempt_ = monotonic_now() + kRetryPeriod;
+  replication_.publish_status();
+}
+
+// Each full sync costs the primary a walk over its data, and the next one may end as this one did. The pause doubles
+// until there was no such failure for a while.
+void PrimaryLink::back_off(const std::string& why) {
+  const Instant now = monotonic_now();
+  const bool again = now - backed_off_ < 4 * kLongestPause;
+  pause_ = again ? std::clamp(2 * pause_, kRetryPeriod, kLongestPause) : kRetryPeriod;
+  backed_off_ = now;
+  disconnect(why + "; next attempt in " + std::to_string(pause_.count()) + " ms");
+  next_attempt_ = now + pause_;
+}
+
+void PrimaryLink::on_events(uint32_t events) {
+  if (state_ == State::kConnecting) {
+    const int error = net::connect_error(stream_.fd());
+    if (error != 0) {
+      replication_.poller_.remove(stream_.fd());
+      stream_.close();
+      state_ = State::kIdle;
+      return;
+    }
+    if ((events & EPOLLOUT) == 0) return;
+    send_handshake();
+    return;
+  }
+  if (state_ == State::kIdle) return;
+  // TLS may have waited for this to go on reading.
+  const bool read_waits = (events & EPOLLOUT) != 0 && stream_.wants_write();
+  if ((events & EPOLLOUT) != 0) flush();
+  if (state_ != State::kIdle && (read_waits || (events & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0)) read();
+}
+
+void PrimaryLink::send(std::string_view bytes) {
+  out_.append(bytes);
+  flush();
+}
+
+// False when the connection is broken.
+bool PrimaryLink::write_out() {
+  while (!out_.empty()) {
+    const net::IoResult r = stream_.write(out_.view());
+    if (r.status == net::IoStatus::kWouldBlock) break;
+    if (r.status != net::IoStatus::kDone) return false;
+    out_.consume(r.bytes);
+  }
+  return true;
+}
+
+void PrimaryLink::flush() {
+  if (write_out()) return watch();
+  const std::string why = stream_.reason();
+  drain();
+  if (state_ != State::kIdle) disconnect(why);
+}
+
+void PrimaryLink::watch() {
+  const bool writes = stream_.waits_for_room(!out_.empty());
+  const uint32_t wanted = (reading_ ? EPOLLIN : 0u) | (writes ? EPOLLOUT : 0u);
+  if (wanted == watched_) return;
+  watched_ = wanted;
+  replication_.poller_.modify(stream_.fd(), wanted, *this);
+}
+
+// While this thread waits for workers, or loads: the primary must not take that for a dead replica.
+void PrimaryLink::say_alive() {
+  const Instant now = monotonic_now();
+  if ((state_ != State::kTransfer && state_ != State::kOnline) || now - last_sign_ < kSignPeriod) return;
+  last_sign_ = now;
+  out_.append("\n");
+  (void)write_out();  // a broken link is noticed when it is read
+}
+
+// ---- handshake ----
+
+void PrimaryLink::send_handshake() {
+  state_ = State::kHandshake;
+  const auto config = replication_.node_.config();
+  resp::Buffer b;
+  const auto request = [&b](std::initializer_list<std::string_view> args) {
+    resp::append_request(b, {args.begin(), args.size()});
+  };
+  answers_.clear();
+  if (!config->masterauth.empty()) {
+    if (config->masteruser.empty()) {
+      request({"AUTH", config->masterauth});
+    } else {
+      request({"AUTH", config->masteruser, config->masterauth});
+    }
+    answers_.push_back(Answer::kPassword);
+  }
+  // What follows it in this round trip changes nothing at whoever answers.
+  request({"CLUSTER", "MYID"});
+  answers_.push_back(Answer::kIdLength);
+  const uint16_t own_port = tls_ ? config->tls_port : config->port;
+  const uint16_t announced = config->replica_announce_port != 0 ? config->replica_announce_port : own_port;
+  request({"REPLCONF", "listening-port", std::to_string(announced)});
+  answers_.push_back(Answer::kOther);
+  if (!config->replica_announce_ip.empty()) {
+    request({"REPLCONF", "ip-address", config->replica_announce_ip});
+    answers_.push_back(Answer::kOther);
+  }
+  request({"REPLCONF", "capa", "eof", "capa", "psync2", "capa", kFieldExpiryCapability});
+  answers_.push_back(Answer::kOther);
+  connected_at_ = wall_now();
+  send(b.view());
+}
+
+bool PrimaryLink::is_our_primary(std::string_view name) const {
+  const auto id = NodeId::parse(name);
+  if (!id || *id == primary_) return true;
+  // Older versions go by their former name after CLUSTER RESET HARD. On the bus it has proved who it is.
+  const auto view = replication_.node_.view();
+  const cluster::NodeView* n = view->find(primary_);
+  return n != nullptr && n->link_up && n->pong_received > connected_at_;
+}
+
+// Once everything before it is answered: a Redis primary refuses PSYNC while it has replies to send.
+void PrimaryLink::send_psync() {
+  resp::Buffer b;
+  // What we have may be continued when the primary knows our history; our own id counts after a demotion.
+  asked_to_continue_ = replication_.node_.replication_log().active() && !replication_.diverged_.load();
+  if (asked_to_continue_) {
+    const std::string next = std::to_string(applier_.read_offset() + 1);
+    const std::initializer_list<std::string_view> args{"PSYNC", replication_.replid_, next};
+    resp::append_request(b, {args.begin(), args.size()});
+  } else {
+    const std::initializer_list<std::string_view> args{"PSYNC", "?", "-1"};
+    resp::append_request(b, {args.begin(), args.size()});
+  }
+  send(b.view());
+}
+
+// What one read gives, and what follows from it; false when there was nothing, or the link is no more.
+bool PrimaryLink::read_some() {
+  char* into = in_.reserve(kReadChunk);
+  const net::IoResult r = stream_.read(into, in_.spare());
+  if (r.status == net::IoStatus::kWouldBlock) return false;
+  if (r.status != net::IoStatus::kDone) {
+    disconnect(r.status == net::IoStatus::kClosed ? "closed by the primary" : stream_.reason());
+    return false;
+  }
+  in_.commit(r.bytes);
+  replication_.bytes_received_ += r.bytes;
+  last_io_ = monotonic_now();
+  consume();
+  return state_ != State::kIdle;
+}
+
+void PrimaryLink::read() {
+  do {
+    if (!read_some()) break;
+    reading_ = state_ != State::kOnline || dealer_.unapplied_bytes() < kMostUnapplied;
+  } while (reading_ && stream_.has_buffered_input());
+  if (state_ != State::kIdle) watch();
+}
+
+// Before the link ends: what the kernel holds of the stream was sent by the primary, and is applied.
+void PrimaryLink::drain() {
+  const uint64_t end = replication_.bytes_received_ + kMostHeld;
+  while (state_ == State::kOnline && replication_.bytes_received_ < end && read_some()) {
+  }
+}
+
+void PrimaryLink::consume() {
+  while (state_ == State::kHandshake && take_handshake_line()) {
+  }
+  if (state_ == State::kTransfer) take_transfer();
+  if (state_ == State::kOnline) take_stream();
+}
+
+// One line of the answers; false when more input is needed or the state changed.
+bool PrimaryLink::take_handshake_line() {
+  const std::string_view bytes = in_.view();
+  const size_t end = bytes.find('\n');
+  if (end == std::string_view::npos) {
+    if (bytes.size() > kMostLine) disconnect("the primary sent a line without an end");
+    return false;
+  }
+  std::string line(bytes.substr(0, end));
+  if (line.ends_with('\r')) line.pop_back();
+  in_.consume(end + 1);
+  if (line.empty()) return true;  // a primary that prepares a transfer keeps the link alive with newlines
+  if (answers_.empty()) {
+    take_psync_reply(line);
+    return state_ == State::kHandshake;
+  }
+  if (!take_answer(line)) return false;
+  if (answers_.empty()) send_psync();
+  return state_ == State::kHandshake;
+}
+
+// False when the link ended over it.
+bool PrimaryLink::take_answer(const std::string& line) {
+  const Answer answer = answers_.front();
+  answers_.pop_front();
+  const bool refused = line[0] == '-';
+  if (answer == Answer::kPassword && refused) {
+    disconnect("the primary refused our password (masterauth): " + line);
+    return false;
+  }
+  if (line.starts_with("-NOAUTH") || line.starts_with("-LOADING")) {
+    disconnect("the primary answered " + line);
+    return false;
+  }
+  if (answer == Answer::kIdLength) {
+    if (line[0] == '$') {
+      answers_.push_front(Answer::kId);
+    } else if (line.starts_with("-NOPERM")) {
+      // Redis' own advice gives such a user less.
+      log::warning("The user of masteruser may not ask {} for its ID (grant it +cluster|myid): it is taken for {}",
+                   net::join_address(ip_, port_), primary_.view());
+    } else {
+      disconnect("the primary does not say who it is: " + line);
+      return false;
+    }
+  }
+  if (answer == Answer::kId && !is_our_primary(line)) {
+    disconnect("another node answers there: " + line + " instead of " + primary_.str());
+    next_attempt_ = monotonic_now() + kForeignPause;
+    return false;
+  }
+  return true;
+}
+
+void PrimaryLink::take_psync_reply(std::string_view line) {
+  const Result<PsyncReply> reply = parse_psync_reply(line);
+  if (!reply) return disconnect(reply.error().text);
+  if (!reply->full) {
+    if (!asked_to_continue_) return disconnect("the primary continues what we have not asked for");
+    if (!reply->replid.empty() && reply->replid != replication_.replid_) {
+      replication_.replid2_ = replication_.replid_;
+      replication_.second_offset_ = applier_.read_offset() + 1;
+      replication_.replid_ = reply->replid;
+      replication_.drop_feeds("it must learn the new replication ID");
+    }
+    log::notice("Successful partial resynchronization with the primary {}", net::join_address(ip_, port_));
+    state_ = State::kOnline;
+    if (client_id_ == 0) begin_client();
+    down_since_.reset();
+    replication_.link_up_.store(true);
+    replication_.node_.tell_core(cluster::SyncedFrom{primary_});
+    replication_.publish_status();
+    return;
+  }
+  new_replid_ = reply->replid;
+  new_offset_ = reply->offset;
+  // Data is given up only for data that contains it.
+  const auto view = replication_.node_.view();
+  const cluster::NodeView* n = view->find(primary_);
+  if (n != nullptr) {
+    const cluster::SyncDecision d = cluster::decide_full_sync(view->held, primary_, n->generation);
+    if (d != cluster::SyncDecision::kAccept) {
+      return disconnect("refused: the primary restarted without the data that we hold of it");
+    }
+  }
+  Result<int> fd = replication_.node_.data_dir().temporary();
+  if (!fd) return back_off(fd.error().text);
+  transfer_ = std::make_unique<Transfer>(*fd);
+  transfer_read_ = 0;
+  state_ = State::kTransfer;
+  log::notice("Full resync from the primary {}: {}:{}", net::join_address(ip_, port_), new_replid_, new_offset_);
+}
+
+// ---- transfer ----
+
+void PrimaryLink::take_transfer() {
+  const Result<bool> complete = transfer_->take(in_);
+  if (!complete) return back_off(complete.error().text);
+  transfer_read_ = transfer_->bytes();
+  if (*complete) finish_transfer();
+}
+
+void PrimaryLink::finish_transfer() {
+  Host& node = replication_.node_;
+  log::notice("Transfer complete ({} bytes): checking and loading", transfer_read_);
+  const auto between = [this] { say_alive(); };
+  if (Status s = dataset::check_rdb(transfer_->fd(), between); !s) {
+    return back_off("the transfer is damaged: " + s.error().text);
+  }
+  dealer_.wait_until_applied();
+  Status loaded;
+  const auto begin_stream = [&] {
+    node.replication_log().restart(new_offset_);
+    node.log_dialect().restart();
+  };
+  if (transfer_read_ <= dataset::kLoadedAtOnce) {
+    node.run_exclusively([&] {
+      loaded = dataset::replace_data_at_once(node, transfer_->fd());
+      begin_stream();
+    });
+  } else {
+    node.set_loading(true);
+    loaded = dataset::replace_data(node, replication_.wakeup_, transfer_->fd(), between);
+    node.run_exclusively(begin_stream);
+  }
+  transfer_.reset();
+  replication_.fed_ = new_offset_;
+  applier_.restart(new_offset_);
+  if (!loaded) {
+    // What we had is gone and what came is not whole: hold nothing rather than half.
+    node.set_loading(true);
+    node.run_exclusively([&] {
+      node.clear_data();
+      node.replication_log().deactivate();
+    });
+    replication_.diverged_.store(true);
+    return back_off("cannot load the transfer: " + loaded.error().text);
+  }
+  node.set_loading(false);
+  replication_.diverged_.store(false);
+  replication_.keys_loaded_.store(node.key_count());
+  replication_.replid_ = new_replid_;
+  replication_.replid2_ = std::string(40, '0');
+  replication_.second_offset_ = -1;
+  acknowledged_ = -1;
+  state_ = State::kOnline;
+  last_io_ = monotonic_now();  // nobody listened meanwhile: it is not the primary that was silent
+  begin_client();
+  down_since_.reset();
+  replication_.link_up_.store(true);
+  node.tell_core(cluster::SyncedFrom{primary_});
+  replication_.drop_feeds("our data set was replaced");
+  replication_.publish_status();
+  log::notice("Synchronisation with the primary {} finished", net::join_address(ip_, port_));
+}
+
+// ---- as a client ----
+
+void PrimaryLink::begin_client() {
+  client_id_ = replication_.node_.next_client_id();
+  client_since_ = wall_now();
+  applier_.reset_last_command();
+}
+
+commands::Session PrimaryLink::describe() const {
+  commands::Session s;
+  s.id = client_id_;
+  s.kind = commands::SessionKind::kPrimary;
+  s.address = net::join_address(ip_, port_);
+  s.local_address = net::local_address(stream_.fd());
+  s.fd = stream_.fd();
+  s.tls = tls_;
+  s.created = client_since_;
+  s.last_interaction = wall_now() - std::chrono::duration_cast<Millis>(monotonic_now() - last_io_);
+  s.last_command = applier_.last_command();
+  s.query_buffer_used = in_.size();
+  s.query_buffer_free = in_.capacity() - in_.size();
+  s.output_buffer_used = out_.size();
+  return s;
+}
+
+void PrimaryLink::end_session(uint64_t client_id) {
+  if (state_ == State::kOnline && client_id == client_id_) disconnect("killed by CLIENT KILL");
+}
+
+// ---- stream ----
+
+void PrimaryLink::take_stream() {
+  resp::ParserLimits limits;
+  limits.max_bulk_length = UINT32_MAX;  // what a batch's lengths can say
+  size_t boundary = 0;
+  resp::ParseStatus status;
+  while ((status = parser_.next(in_.view().substr(scanned_), limits)) == resp::ParseStatus::kCommand) {
+    if (!parser_.args().empty() && !replication_.diverged_.load(std::memory_order_relaxed)) {
+      replication_.node_.log_dialect().note(parser_.args());
+      applier_.take(parser_.args());
+    }
+    // What follows may mean something else here: it may be of another database.
+    if (replication_.diverged_.load(std::memory_order_relaxed)) break;
+    scanned_ += parser_.consumed();
+    if (!applier_.in_transaction()) boundary = scanned_;
+  }
+  if (boundary != 0) {
+    replication_.append_received(in_.view().substr(0, boundary));
+    in_.consume(boundary);
+    scanned_ -= boundary;
+    in_.shrink(1 << 20);
+    applier_.advance(static_cast<int64_t>(boundary));
+    replication_.feed_all();
+  }
+  // Commands before the mistake count: they are applied, and are not to be asked for again.
+  if (status == resp::ParseStatus::kError) disconnect("the stream is malformed: " + parser_.error());
+}
+
+void PrimaryLink::finish() {
+  drain();
+  applier_.settle();
+  if (state_ != State::kIdle) disconnect("following ends");
+}
+
+void PrimaryLink::acknowledge(Instant now) {
+  const int64_t applied = applier_.applied_offset();
+  // After the offset was read: a worker tells of a failure before it tells of its progress.
+  if (replication_.diverged_.load()) return back_off("ReplicaDiverged");
+  const bool requested = applier_.acknowledgement_requested();
+  const bool due =
+      now - last_ack_ >= Millis(1000) || requested || (applied != acknowledged_ && now - last_ack_ >= kAckPeriod);
+  if (!due) return;
+  // An explicit request is answered for everything before it.
+  if (requested && applied != applier_.read_offset()) return;
+  applier_.acknowledged();
+  acknowledged_ = applied;
+  last_ack_ = now;
+  resp::Buffer b;
+  const std::string offset = std::to_string(applied);
+  const std::string_view request[] = {"REPLCONF", "ACK", offset};
+  resp::append_request(b, request);
+  send(b.view());
+}
+
+void PrimaryLink::turn(Instant now) {
+  dealer_.push();
+  if (!reading_ && dealer_.unapplied_bytes() <= kMostUnapplied / 2) {
+    reading_ = true;
+    read();  // TLS may hold bytes of which no event tells
+  }
+  if (state_ == State::kIdle && now >= next_attempt_) {
+    refresh_address();
+    connect();
+  }
+  if (state_ == State::kOnline) acknowledge(now);
+  const auto silent = [&] { return monotonic_now() - last_io_ > replication_.node_.config()->repl_timeout; };
+  if (state_ == State::kIdle || !reading_ || !silent()) return;
+  // This thread may have waited for workers for long: what came meanwhile says that the primary is there.
+  if (state_ != State::kConnecting) read();
+  if (state_ != State::kIdle && reading_ && silent()) disconnect("timeout");
+}
+
+}  // namespace guccho::replication

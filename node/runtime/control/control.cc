@@ -1,0 +1,414 @@
+// The control thread's loop and the performance of the core's effects.
+#include "node/runtime/control/control.h"
+
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <tuple>
+
+#include "node/base/clock.h"
+#include "node/base/log.h"
+#include "node/net/sockets.h"
+#include "node/replication/replication.h"
+#include "node/runtime/control/cluster_config.h"
+#include "node/runtime/control/control_link.h"
+#include "node/runtime/node.h"
+
+namespace guccho::runtime {
+namespace {
+
+constexpr Millis kTickPeriod(100);
+// While writes are paused for a manual failover, the replica must learn the final offset soon.
+constexpr Millis kFailoverPeriod(2);
+
+// The slot of a SETSLOT. Tools send thousands of them, one after the other.
+std::optional<Slot> only_slot_of(const cluster::Request& request) {
+  const auto slot_of = [](const auto& r) -> std::optional<Slot> {
+    if constexpr (requires { r.slot; }) return r.slot;
+    return std::nullopt;
+  };
+  return std::visit(slot_of, request);
+}
+
+}  // namespace
+
+Control::Control(Node& node, const cluster::PersistedState& persisted)
+    : node_(node),
+      member_(cluster_config_of(*node.config(), node.bus_port()), persisted, Rng(random_seed())),
+      nodes_conf_(node.data_dir().file(node.config()->cluster_config_file)),
+      own_file_(node.data_dir().file(own_file(node.config()->cluster_config_file))) {
+  poller_.add(wakeup_.fd(), EPOLLIN, wakeup_);
+}
+
+Control::~Control() {
+  stop();
+}
+
+Status Control::listen() {
+  const auto config = node_.config();
+  Result<std::vector<int>> fds = net::listen_tcp(*config, node_.bus_port());
+  if (!fds) return fail("cluster bus: " + fds.error().text);
+  for (const int fd : *fds) ports_.emplace_back(std::make_unique<BusPort>(*this, fd))->start(poller_);
+  return {};
+}
+
+Status Control::begin() {
+  last_tick_ = monotonic_now();
+  step(cluster::Tick{});
+  check_disk();
+  return claim_saved_;
+}
+
+void Control::start() {
+  thread_ = std::thread([this] { run(); });
+}
+
+void Control::stop() {
+  if (!thread_.joinable()) return;
+  stopping_.store(true);
+  wakeup_.notify();
+  thread_.join();
+  for (auto& [id, done] : waiting_) done(fail("ERR The node is shutting down"), false);
+  waiting_.clear();
+}
+
+void Control::run() {
+  while (!stopping_.load()) {
+    const Instant now = monotonic_now();
+    Instant due = last_tick_ + (now < watch_until_ ? kFailoverPeriod : kTickPeriod);
+    if (wake_at_) due = std::min(due, *wake_at_);
+    const auto wait = std::clamp(std::chrono::ceil<Millis>(due - now), Millis(0), kTickPeriod);
+    node_.notice_absence();  // the last turn may have waited for the disk
+    node_.control_sleeps_until(now + wait);
+    poller_.wait_then(wait, [this] {
+      node_.notice_absence();
+      node_.control_sleeps_until(monotonic_now());
+    });
+    if (awaited_) go_on();
+    take_posted();
+    const Instant after = monotonic_now();
+    if (after >= due) {
+      last_tick_ = after;
+      wake_at_.reset();
+      report_node_state();
+      step(cluster::Tick{});
+      close_silent_links();
+      publish_links();
+      node_.tidy_after_clients();
+      node_.sample_statistics();
+    }
+    closed_.clear();
+  }
+}
+
+void Control::submit(cluster::Request request, Done done) {
+  {
+    std::lock_guard lock(mutex_);
+    requests_.push_back({std::move(request), std::move(done)});
+  }
+  wakeup_.notify();
+}
+
+void Control::submit_together(std::vector<std::pair<cluster::Request, Done>> requests) {
+  {
+    std::lock_guard lock(mutex_);
+    for (auto& [request, done] : requests) requests_.push_back({std::move(request), std::move(done)});
+  }
+  wakeup_.notify();
+}
+
+void Control::post(cluster::Event event) {
+  {
+    std::lock_guard lock(mutex_);
+    events_.push_back(std::move(event));
+  }
+  wakeup_.notify();
+}
+
+void Control::take_posted() {
+  std::vector<Request> requests;
+  std::vector<cluster::Event> events;
+  {
+    std::lock_guard lock(mutex_);
+    requests.swap(requests_);
+    events.swap(events_);
+  }
+  take_resolved();
+  for (const cluster::Event& e : events) step(e);
+  for (Request& r : requests) {
+    if (refuse_role(r)) continue;
+    check_disk();
+    // Answers may depend on whether slots are empty.
+    if (const std::optional<Slot> slot = only_slot_of(r.request)) {
+      node_.keys_in_slot(*slot) > 0 ? reported_non_empty_.insert(*slot) : reported_non_empty_.erase(*slot);
+    } else {
+      reported_non_empty_ = node_.non_empty_slots();
+    }
+    step(cluster::DatasetStatus{reported_non_empty_});
+    if (std::holds_alternative<cluster::request::Failover>(r.request)) {
+      watch_until_ = monotonic_now() + member_.config().manual_failover_timeout;
+    }
+    const cluster::RequestId id(next_request_++);
+    waiting_[id.value] = std::move(r.done);
+    step(cluster::ClientRequest{.id = id, .request = std::move(r.request)});
+  }
+}
+
+// Whoever stops has handed its role over, and would only have to do it again.
+bool Control::refuse_role(const Request& r) const {
+  const auto* failover = std::get_if<cluster::request::Failover>(&r.request);
+  if (failover == nullptr || failover->mode != cluster::request::Failover::Mode::kDefault) return false;
+  if (!node_.stop_requested()) return false;
+  r.done(fail("ERR This node is stopping and takes no primary's role, please use CLUSTER FAILOVER FORCE"), false);
+  return true;
+}
+
+void Control::report_node_state() {
+  const SlotSet non_empty = node_.non_empty_slots();
+  if (non_empty != reported_non_empty_) {
+    reported_non_empty_ = non_empty;
+    step(cluster::DatasetStatus{non_empty});
+  }
+  cluster::ReplicationStatus status = node_.replication().status_event();
+  status.writes_stopped = writes_stopped_;
+  step(std::move(status));
+}
+
+// Carrying out effects may cause events (a link breaks while it is written to); they wait until the step is done, since
+// effects of one step must all be carried out before those of the next.
+void Control::step(cluster::Event event) {
+  due_.push_back(std::move(event));
+  if (!stepping_) run_due();
+}
+
+void Control::run_due() {
+  stepping_ = true;
+  while (!due_.empty() && claim_saved_) {
+    const cluster::Event next = std::move(due_.front());
+    due_.pop_front();
+    carry_out(member_.step(monotonic_now(), wall_now(), next));
+  }
+  stepping_ = false;
+}
+
+void Control::carry_out(cluster::Effects effects) {
+  if (effects.wake_at && (!wake_at_ || *effects.wake_at < *wake_at_)) wake_at_ = effects.wake_at;
+  carry_out(effects.immediate);
+  Result<cluster::Persisted> receipt = save(effects.persist);
+  if (!receipt) {
+    disk_failed_.store(true);
+    if (const auto harmless = effects.after_persist.without_disk()) {
+      due_.emplace_front(cluster::DiskStatus{receipt.error().text});
+      return carry_out(*harmless);
+    }
+    log::warning("StateNotSaved: {}. This node is silent until what it has just claimed is on disk.",
+                 receipt.error().text);
+  }
+  // To the others and to our clients this is a disk that takes long.
+  while (!receipt) {
+    const bool starting = node_.view() == nullptr;
+    if (starting || stopping_.load()) {
+      claim_saved_ = fail(receipt.error().text);
+      return;
+    }
+    std::this_thread::sleep_for(kTickPeriod);
+    receipt = save(effects.persist);
+  }
+  if (!effects.persist.empty() && disk_failed_.exchange(false)) due_.emplace_front(cluster::DiskStatus{});
+  carry_out(std::move(effects.after_persist).redeem(*receipt));
+}
+
+Result<cluster::Persisted> Control::save(const cluster::PersistGroup& files) {
+  return files.write([this](const cluster::PersistFile& file) {
+    return (file.kind == cluster::PersistFile::Kind::kOwn ? own_file_ : nodes_conf_).replace(file.text);
+  });
+}
+
+// The core cannot take a request back, but it can refuse one.
+void Control::check_disk() {
+  if (disk_failed_.load()) return;
+  Status writable = nodes_conf_.check();
+  if (writable) writable = own_file_.check();
+  if (writable) return;
+  disk_failed_.store(true);
+  step(cluster::DiskStatus{writable.error().text});
+}
+
+// One overload for each effect.
+struct Control::Performer {
+  Control& c;
+
+  void operator()(const cluster::SendMessage& e) {
+    const auto it = c.links_.find(e.link.value);
+    if (it != c.links_.end()) it->second->send(bus::encode(*e.message));
+  }
+  void operator()(const cluster::OpenLink& e) { c.open_link(e); }
+  void operator()(const cluster::CloseLink& e) { c.close_link(e.link); }
+  void operator()(const cluster::Reply& e) {
+    const auto it = c.waiting_.find(e.request.value);
+    if (it == c.waiting_.end()) return;
+    const Done done = std::move(it->second);
+    c.waiting_.erase(it);
+    done(e.result, e.integer);
+  }
+  void operator()(const cluster::PublishView& e) {
+    const auto publish = [this_ = &c, view = e.view] { this_->publish(view); };
+    // The data must be whole before the first write is taken.
+    e.view->self().is_primary() ? c.promote(publish) : publish();
+  }
+  void operator()(const cluster::SetReplicaOf& e) {
+    c.following_ = e.primary;
+    c.node_.replication().follow(e.primary);
+  }
+  void operator()(const cluster::PromoteSelf& e) {
+    log::notice("Becoming a primary: {}", e.reason);
+    c.following_ = NodeId();
+    c.promote([] {});
+  }
+  void operator()(const cluster::FlushData&) {
+    c.promote([this_ = &c] { this_->in_section([this_] { this_->node_.flush_everything(); }, [] {}); });
+  }
+  void operator()(const cluster::DropKeysInSlots& e) {
+    Node& node = c.node_;
+    c.in_section([&node, slots = e.slots] { node.drop_keys(slots); }, [&node] { node.log_grew(); });
+  }
+  void operator()(const cluster::PauseWrites& e) {
+    const auto pause = [&node = c.node_, until = e.until] {
+      node.pause_for_failover(wall_now() + std::chrono::ceil<Millis>(until - monotonic_now()));
+    };
+    // Inside the exclusive section no write is under way, so the offset reported next is final.
+    c.in_section(pause, [this_ = &c, until = e.until] {
+      this_->writes_stopped_ = true;
+      this_->watch_until_ = until;
+      cluster::ReplicationStatus status = this_->node_.replication().status_event();
+      status.writes_stopped = true;
+      this_->step(std::move(status));
+    });
+  }
+  void operator()(const cluster::ResumeWrites&) {
+    c.node_.pause_for_failover(UnixMillis());
+    c.writes_stopped_ = false;
+    c.watch_until_ = Instant();
+  }
+  void operator()(const cluster::PresenceConfirmed& e) { c.node_.presence_confirmed(e.number); }
+  void operator()(const cluster::DeliverPublish& e) { c.node_.deliver_from_cluster(e.sharded, e.channel, e.message); }
+  void operator()(const cluster::LogLine& e) {
+    switch (e.level) {
+      case cluster::LogLevel::kDebug:
+        return log::debug("{}", e.text);
+      case cluster::LogLevel::kVerbose:
+        return log::verbose("{}", e.text);
+      case cluster::LogLevel::kNotice:
+        return log::notice("{}", e.text);
+      case cluster::LogLevel::kWarning:
+        return log::warning("{}", e.text);
+    }
+  }
+  void operator()(const cluster::Count& e) {
+    std::lock_guard lock(c.counters_mutex_);
+    c.counters_[e.name] += e.by;
+  }
+};
+
+void Control::carry_out(const std::vector<cluster::Effect>& effects) {
+  for (const cluster::Effect& e : effects) awaited_ ? put_off(e) : carry_out(e);
+}
+
+void Control::carry_out(const cluster::Effect& effect) {
+  std::visit(Performer{*this}, effect);
+}
+
+uint64_t Control::counter(const std::string& name) const {
+  std::lock_guard lock(counters_mutex_);
+  const auto it = counters_.find(name);
+  return it == counters_.end() ? 0 : it->second;
+}
+
+void Control::publish_links() {
+  std::vector<commands::ClusterLink> fresh;
+  for (const auto& [id, link] : links_) fresh.push_back(link->describe());
+  // Both directions of a peer side by side, outbound first, as redis-server lists them: clients pair them by position.
+  std::ranges::sort(fresh, {},
+                    [](const commands::ClusterLink& link) { return std::tuple(link.node.view(), link.inbound); });
+  std::lock_guard lock(published_mutex_);
+  published_links_ = std::move(fresh);
+}
+
+std::vector<commands::ClusterLink> Control::links() const {
+  std::lock_guard lock(published_mutex_);
+  return published_links_;
+}
+
+// The core goes on meanwhile; it closes the link if the answer takes too long.
+void Control::resolve(const cluster::OpenLink& request) {
+  if (!resolver_) {
+    resolver_.emplace([this](uint64_t link, Result<std::string> ip) {
+      {
+        std::lock_guard lock(mutex_);
+        resolved_.emplace_back(link, std::move(ip));
+      }
+      wakeup_.notify();
+    });
+  }
+  if (!resolver_->ask(request.link.value, request.hostname)) return post(cluster::LinkFailed{.link = request.link});
+  resolving_[request.link.value] = request;
+}
+
+void Control::take_resolved() {
+  std::vector<std::pair<uint64_t, Result<std::string>>> resolved;
+  {
+    std::lock_guard lock(mutex_);
+    resolved.swap(resolved_);
+  }
+  for (const auto& [link, ip] : resolved) {
+    const auto it = resolving_.find(link);
+    if (it == resolving_.end()) continue;
+    cluster::OpenLink request = std::move(it->second);
+    resolving_.erase(it);
+    if (ip) {
+      log::verbose("Node {} is looked for at {}", request.hostname, *ip);
+      request.ip = *ip;
+      request.hostname.clear();
+      open_link(request);
+    } else {
+      log::verbose("{}", ip.error().text);
+      step(cluster::LinkFailed{.link = request.link});
+    }
+  }
+}
+
+void Control::open_link(const cluster::OpenLink& request) {
+  if (!request.hostname.empty()) return resolve(request);
+  const auto config = node_.config();
+  Result<int> fd = net::connect_tcp(request.ip, request.bus_port, config->bind_source_addr);
+  if (!fd) {
+    const bool refused = errno == ECONNREFUSED;
+    post(cluster::LinkFailed{.link = request.link, .refused = refused});
+    return;
+  }
+  net::set_no_delay(*fd);
+  net::Stream stream = config->tls_cluster ? net::Stream::tls_client(*fd, *node_.tls()) : net::Stream::plain(*fd);
+  links_[request.link.value] = std::make_unique<Link>(*this, request.link, std::move(stream), true);
+  link_count_.set(links_.size());
+}
+
+void Control::close_link(cluster::LinkId id) {
+  if (resolving_.erase(id.value) > 0) resolver_->drop(id.value);
+  const auto it = links_.find(id.value);
+  if (it == links_.end()) return;
+  silent_.erase(id.value);
+  it->second->close();
+  closed_.push_back(std::move(it->second));
+  links_.erase(it);
+  link_count_.set(links_.size());
+}
+
+// The link ended by itself: forget it, then tell the core.
+void Control::lose(cluster::LinkId id, cluster::Event event) {
+  close_link(id);
+  step(std::move(event));
+}
+
+}  // namespace guccho::runtime

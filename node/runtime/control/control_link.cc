@@ -1,0 +1,181 @@
+// Reading and writing bus messages; the limits for connections that have not sent one.
+#include "node/runtime/control/control_link.h"
+
+#include <algorithm>
+#include <cerrno>
+
+#include "node/base/clock.h"
+#include "node/base/log.h"
+#include "node/runtime/node.h"
+
+namespace guccho::runtime {
+namespace {
+
+constexpr size_t kChunkBytes = 65536;
+// The bus asks for no password. Of the connections that have sent no message it keeps so many, and one for each known
+// node; the oldest goes first.
+constexpr size_t kMostSilent = 16;
+constexpr Millis kLeastPatience(1000);  // with those; cluster-node-timeout when that is longer
+// Fewer than kMostSilent, so that a member is read before those who came after it push it out.
+constexpr int kAcceptsPerTurn = 4;
+
+}  // namespace
+
+Control::Link::Link(Control& control, cluster::LinkId id, net::Stream stream, bool connecting)
+    : control_(control),
+      id_(id),
+      stream_(std::move(stream)),
+      connecting_(connecting),
+      watching_writes_(connecting),
+      created_(wall_now()) {
+  if (!connecting_) remember_addresses();
+  control_.poller_.add(stream_.fd(), EPOLLIN | (connecting_ ? EPOLLOUT : 0U), *this);
+}
+
+Control::Link::~Link() {
+  close();
+}
+
+void Control::Link::close() {
+  if (dead()) return;
+  control_.poller_.remove(stream_.fd());
+  stream_.close();
+}
+
+// With TLS a write may wait for input, and a read for room to write.
+void Control::Link::on_events(uint32_t events) {
+  if (dead() || (connecting_ && !finish_connect())) return;
+  if ((events & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0 || stream_.wants_write()) read();
+  if (!dead()) flush();
+}
+
+void Control::Link::send(std::string_view bytes) {
+  if (dead()) return;
+  out_.append(bytes);
+  if (!connecting_) flush();
+  if (dead() || out_.empty()) return;
+  const uint64_t limit = control_.node_.config()->cluster_link_sendbuf_limit;
+  if (limit == 0 || out_.size() <= limit) return;
+  control_.links_over_limit_.add();
+  log::warning("Closing the bus link with {}: {} unsent bytes exceed cluster-link-sendbuf-limit", remote_ip_,
+               out_.size());
+  lose(false);
+}
+
+commands::ClusterLink Control::Link::describe() const {
+  return {.inbound = id_.inbound(),
+          .node = peer_,
+          .created = created_,
+          .writing = !out_.empty(),
+          .send_buffer_allocated = out_.capacity(),
+          .send_buffer_used = out_.size()};
+}
+
+bool Control::Link::finish_connect() {
+  const int error = net::connect_error(stream_.fd());
+  if (error != 0) {
+    control_.lose(id_, cluster::LinkFailed{.link = id_, .refused = error == ECONNREFUSED});
+    return false;
+  }
+  connecting_ = false;
+  remember_addresses();
+  control_.step(cluster::LinkEstablished{.link = id_});
+  return !dead();
+}
+
+void Control::Link::remember_addresses() {
+  remote_ip_ = net::remote_ip(stream_.fd());
+  local_ip_ = net::local_ip(stream_.fd());
+}
+
+void Control::Link::read() {
+  char chunk[kChunkBytes];
+  do {
+    const net::IoResult r = stream_.read(chunk, sizeof chunk);
+    if (r.status == net::IoStatus::kWouldBlock) break;
+    if (r.status != net::IoStatus::kDone) return lose(true);
+    framer_.append({chunk, r.bytes});
+    take_messages();
+  } while (!dead() && stream_.has_buffered_input());
+}
+
+void Control::Link::take_messages() {
+  while (!dead()) {
+    const auto bytes = framer_.next();
+    if (!bytes) return reject(bytes.error());
+    if (bytes->empty()) return;
+    if (peer_.is_null()) control_.silent_.erase(id_.value);
+    auto message = bus::decode(*bytes);
+    if (!message) {
+      reject(message.error());
+      continue;
+    }
+    if (peer_.is_null()) framer_.lift_limit();
+    peer_ = message->header.sender;
+    control_.step(cluster::MessageReceived{.link = id_,
+                                           .message = std::make_shared<bus::Message>(std::move(*message)),
+                                           .remote_ip = remote_ip_,
+                                           .local_ip = local_ip_});
+  }
+}
+
+// A message of a newer server is skipped. After a malformed one, what follows cannot be trusted either.
+void Control::Link::reject(bus::Reject reason) {
+  control_.rejected_[static_cast<size_t>(reason)].add();
+  if (reason == bus::Reject::kUnknownType)
+    return log::verbose("Skipped a bus message of unknown type from {}", remote_ip_);
+  log::warning("Bad message on the cluster bus from {}: {}. Closing the link.", remote_ip_, bus::name(reason));
+  lose(false);
+}
+
+void Control::Link::flush() {
+  while (!out_.empty()) {
+    const net::IoResult r = stream_.write(out_.view());
+    if (r.status == net::IoStatus::kWouldBlock) break;
+    if (r.status != net::IoStatus::kDone) return lose(true);
+    out_.consume(r.bytes);
+  }
+  out_.shrink(kChunkBytes);
+  update_interest();
+}
+
+void Control::Link::update_interest() {
+  const bool want = stream_.waits_for_room(!out_.empty());
+  if (want == watching_writes_) return;
+  watching_writes_ = want;
+  control_.poller_.modify(stream_.fd(), EPOLLIN | (want ? EPOLLOUT : 0U), *this);
+}
+
+void Control::Link::lose(bool reset) {
+  control_.lose(id_, cluster::LinkLost{.link = id_, .reset = reset});
+}
+
+Control::BusPort::BusPort(Control& control, int fd) : net::Acceptor(fd, kAcceptsPerTurn), control_(control) {}
+
+void Control::BusPort::accepted(const net::Accepted& peer) {
+  const auto config = control_.node_.config();
+  net::set_no_delay(peer.fd);
+  // Nothing else ends the link of a host that went dark.
+  if (config->tcp_keepalive.count() > 0) net::set_keepalive(peer.fd, config->tcp_keepalive);
+  // Members of a cluster authenticate each other.
+  net::Stream stream = config->tls_cluster
+                           ? net::Stream::tls_server(peer.fd, *control_.node_.tls(), config::TlsAuthClients::kYes)
+                           : net::Stream::plain(peer.fd);
+  const cluster::LinkId id(control_.next_inbound_++ | cluster::LinkId::kInbound);
+  control_.links_[id.value] = std::make_unique<Link>(control_, id, std::move(stream), false);
+  control_.link_count_.set(control_.links_.size());
+  control_.silent_.emplace(id.value, monotonic_now());
+  control_.step(cluster::LinkAccepted{.link = id, .remote_ip = peer.ip});
+  control_.close_silent_links();
+}
+
+void Control::close_silent_links() {
+  const Instant overdue = monotonic_now() - std::max(kLeastPatience, member_.config().node_timeout);
+  const size_t most = kMostSilent + member_.view()->nodes.size();
+  while (!silent_.empty() && (silent_.size() > most || silent_.begin()->second < overdue)) {
+    const cluster::LinkId id(silent_.begin()->first);
+    lose(id, cluster::LinkLost{.link = id});
+  }
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,59 @@
+// The sockets of the cluster bus, on the control thread.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "node/net/acceptor.h"
+#include "node/runtime/control/control.h"
+
+namespace guccho::runtime {
+
+// One bus connection, of either direction.
+class Control::Link final : public EventHandler {
+ public:
+  Link(Control& control, cluster::LinkId id, net::Stream stream, bool connecting);
+  ~Link() override;
+
+  void on_events(uint32_t events) override;
+  // Ends the link when more than cluster-link-sendbuf-limit is unsent.
+  void send(std::string_view bytes);
+  // Closes the socket. The object stays until the events of this turn are delivered.
+  void close();
+  commands::ClusterLink describe() const;
+
+ private:
+  bool finish_connect();
+  void remember_addresses();
+  void read();
+  void take_messages();
+  void reject(bus::Reject reason);
+  void flush();
+  void update_interest();
+  void lose(bool reset);
+  bool dead() const { return !stream_.is_open(); }
+
+  Control& control_;
+  const cluster::LinkId id_;
+  net::Stream stream_;
+  bool connecting_;
+  bool watching_writes_;
+  NodeId peer_;  // of the last message
+  const UnixMillis created_;
+  std::string remote_ip_;
+  std::string local_ip_;
+  bus::Framer framer_;
+  resp::Buffer out_;
+};
+
+class Control::BusPort final : public net::Acceptor {
+ public:
+  BusPort(Control& control, int fd);
+
+ private:
+  void accepted(const net::Accepted& peer) override;
+
+  Control& control_;
+};
+
+}  // namespace guccho::runtime

@@ -1,0 +1,31 @@
+// When a worker compacts its memory.
+#pragma once
+
+#include "node/store/keyspace.h"
+
+namespace guccho::runtime {
+
+class Worker;
+
+class Defragmenter {
+ public:
+  Defragmenter(Worker& worker, store::Keyspace& keyspace, uint16_t workers)
+      : worker_(worker), keyspace_(keyspace), workers_(workers) {}
+
+  void watch_fragmentation();
+  bool is_active() const { return effort_ != 0; }
+  // When step() is due, by nanos_now().
+  uint64_t next_step() const { return next_step_; }
+  void step();
+
+ private:
+  Worker& worker_;
+  store::Keyspace& keyspace_;
+  const uint16_t workers_;
+  unsigned effort_ = 0;  // percent of the thread's time
+  uint64_t next_step_ = 0;
+  uint64_t rest_until_ = 0;  // compaction was in vain
+  size_t held_before_walk_ = 0;
+};
+
+}  // namespace guccho::runtime

@@ -1,0 +1,218 @@
+// Eviction above maxmemory, over all workers.
+//
+// Memory is the node's, keys are a worker's. As in redis-server the best of a few random keys is evicted: every worker
+// publishes how good its best sampled key is, and evicts as long as no other published a better one; then it asks that
+// other, which samples anew. Nothing is locked: a worker is asked by a flag and a wake-up. Meanwhile writes are taken,
+// as by redis-server while its eviction runs over its time limit, until the node is above maxmemory by the slack, with
+// what is on its way to other workers counted as memory; from there on commands that need memory wait for the
+// evictions.
+#include <algorithm>
+#include <cmath>
+#include <optional>
+
+#include "node/base/clock.h"
+#include "node/runtime/node.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+namespace {
+
+constexpr size_t kFreedAtOnce = 1024;
+// How far writes may run ahead of evictions on other workers: a 64th of maxmemory, within these.
+constexpr uint64_t kMinSlack = uint64_t{64} << 10;
+constexpr uint64_t kMaxSlack = uint64_t{8} << 20;
+
+// Nothing: noeviction.
+std::optional<store::EvictionPolicy> eviction_policy(config::MaxmemoryPolicy policy) {
+  using Policy = config::MaxmemoryPolicy;
+  using Evict = store::EvictionPolicy;
+  switch (policy) {
+    case Policy::kNoEviction:
+      return std::nullopt;
+    case Policy::kAllkeysLru:
+      return Evict::kAllkeysLru;
+    case Policy::kAllkeysLfu:
+      return Evict::kAllkeysLfu;
+    case Policy::kAllkeysRandom:
+      return Evict::kAllkeysRandom;
+    case Policy::kVolatileLru:
+      return Evict::kVolatileLru;
+    case Policy::kVolatileLfu:
+      return Evict::kVolatileLfu;
+    case Policy::kVolatileRandom:
+      return Evict::kVolatileRandom;
+    case Policy::kVolatileTtl:
+      return Evict::kVolatileTtl;
+  }
+  return std::nullopt;
+}
+
+// One stretch of evictions, after which others are served: as long as redis-server's for maxmemory-eviction-tenacity.
+uint64_t stretch_nanos(uint32_t tenacity) {
+  constexpr uint64_t kStep = 50'000;
+  constexpr uint64_t kNoEnd = uint64_t{3600} * 1'000'000'000;
+  if (tenacity >= 100) return kNoEnd;
+  if (tenacity <= 10) return kStep * tenacity;
+  return static_cast<uint64_t>(10 * kStep * std::pow(1.15, tenacity - 10));
+}
+
+bool is_random(store::EvictionPolicy policy) {
+  return policy == store::EvictionPolicy::kAllkeysRandom || policy == store::EvictionPolicy::kVolatileRandom;
+}
+
+}  // namespace
+
+size_t Eviction::evictable_keys() const {
+  using Policy = config::MaxmemoryPolicy;
+  const Policy policy = worker_.config().maxmemory_policy;
+  const bool all = policy == Policy::kAllkeysLru || policy == Policy::kAllkeysLfu || policy == Policy::kAllkeysRandom;
+  return all ? keyspace_.keys() : keyspace_.keys_with_expiry();
+}
+
+uint64_t Eviction::memory_limit_with_slack() const {
+  return worker_.config().maxmemory + std::clamp(worker_.config().maxmemory / 64, kMinSlack, kMaxSlack);
+}
+
+uint64_t Eviction::bytes_under_way() const {
+  if (count_ == 1) return 0;
+  uint64_t handed = 0;
+  uint64_t taken = 0;
+  for (uint16_t i = 0; i < count_; ++i) handed += node_.worker(i).eviction().handed_bytes_.value();
+  for (uint16_t i = 0; i < count_; ++i) taken += node_.worker(i).eviction().taken_bytes_.value();
+  return handed - std::min(handed, taken);  // what was handed over and done between the two sums is in the second only
+}
+
+void Eviction::ask_to_evict() {
+  if (!asked_.exchange(true)) worker_.wake();
+}
+
+// False: no worker has anything to free.
+bool Eviction::ask_all_to_evict() {
+  bool possible = false;
+  for (uint16_t i = 0; i < count_; ++i) {
+    Eviction& w = node_.worker(i).eviction();
+    if (w.evictable_keys() == 0 && w.keyspace_.pending_frees() == 0) continue;
+    possible = true;
+    w.ask_to_evict();
+  }
+  return possible;
+}
+
+Eviction::Memory Eviction::ensure_memory() {
+  const auto enough = [this](uint64_t used) {
+    return used + bytes_under_way() <= memory_limit_with_slack() ? Memory::kEnough : Memory::kWait;
+  };
+  uint64_t used = node_.used_memory();
+  if (used <= worker_.config().maxmemory) return enough(used);
+  if (node_.paused(worker_.now(), true))
+    return Memory::kEnough;  // nothing is evicted; who writes now is let through by the pause
+  const auto policy = eviction_policy(worker_.config().maxmemory_policy);
+  if (!policy) return Memory::kNone;
+  evict_here(*policy);
+  used = node_.used_memory();
+  if (used <= worker_.config().maxmemory) return enough(used);
+  if (!ask_all_to_evict()) return Memory::kNone;
+  return enough(used) == Memory::kEnough ? Memory::kSoon : Memory::kWait;
+}
+
+// Until the node is below maxmemory, this worker has no key that qualifies, another has a better one, or the stretch is
+// over.
+void Eviction::evict_here(store::EvictionPolicy policy) {
+  const uint64_t begin = nanos_now();
+  evict_until(policy, begin + stretch_nanos(worker_.config().maxmemory_eviction_tenacity));
+  worker_.note_if_slow("eviction-cycle", nanos_now() - begin);
+}
+
+void Eviction::evict_until(store::EvictionPolicy policy, uint64_t end) {
+  for (;;) {
+    if (node_.used_memory() <= worker_.config().maxmemory) return;
+    if (keyspace_.pending_frees() > 0) {
+      keyspace_.free_step(kFreedAtOnce);
+    } else {
+      const auto victim = sample_victim(policy);
+      if (!victim) return;
+      if (count_ > 1) {
+        if (Eviction* other = better_place_to_evict(policy, victim->score)) return other->ask_to_evict();
+      }
+      const std::string_view request[] = {worker_.config().lazyfree_lazy_eviction ? "UNLINK" : "DEL", victim->key};
+      keyspace_.erase({victim->slot, victim->key});
+      worker_.replicate(request);
+      worker_.key_changed(victim->slot, victim->key, config::kNotifyEvicted, "evicted");
+      worker_.stats().evicted_keys.add();
+    }
+    if (nanos_now() > end) return ask_to_evict();
+  }
+}
+
+std::optional<store::EvictionCandidate> Eviction::sample_victim(store::EvictionPolicy policy) {
+  auto victim = keyspace_.evict_candidate(policy, worker_.config().maxmemory_samples);
+  score_.store(victim ? victim->score + kNoVictim + 1 : kNoVictim, std::memory_order_relaxed);
+  return victim;
+}
+
+// The worker with the best published key, if it is not this one, or one that has yet to publish; a random policy draws
+// any key of the node.
+Eviction* Eviction::better_place_to_evict(store::EvictionPolicy policy, uint64_t own_score) {
+  if (is_random(policy)) {
+    size_t total = 0;
+    for (uint16_t i = 0; i < count_; ++i) total += node_.worker(i).eviction().evictable_keys();
+    if (total == 0) return nullptr;
+    uint64_t drawn = own_score % total;  // a random number under this policy
+    for (uint16_t i = 0; i < count_; ++i) {
+      Eviction& w = node_.worker(i).eviction();
+      const size_t keys = w.evictable_keys();
+      if (drawn < keys) return &w == this ? nullptr : &w;
+      drawn -= keys;
+    }
+    return nullptr;
+  }
+  Eviction* best = nullptr;
+  uint64_t best_score = own_score + kNoVictim + 1;
+  for (uint16_t i = 0; i < count_; ++i) {
+    Eviction& w = node_.worker(i).eviction();
+    const uint64_t score = w.score_.load(std::memory_order_relaxed);
+    if (&w == this || w.evictable_keys() == 0) continue;
+    if (score == kNoSample) return &w;
+    if (score <= best_score) continue;
+    best = &w;
+    best_score = score;
+  }
+  return best;
+}
+
+void Eviction::evict_when_asked() {
+  asked_.store(false);
+  const auto policy = eviction_policy(worker_.config().maxmemory_policy);
+  if (!policy || worker_.config().maxmemory == 0 || !worker_.routes().is_primary || node_.paused(worker_.now(), true))
+    return;
+  evict_here(*policy);
+}
+
+// The timer's part: evicts without a write, as after CONFIG SET maxmemory, and keeps the published score fresh when it
+// will be needed soon.
+void Eviction::watch_memory() {
+  const auto policy = eviction_policy(worker_.config().maxmemory_policy);
+  if (!policy || worker_.config().maxmemory == 0 || !worker_.routes().is_primary) return;
+  const uint64_t used = node_.used_memory();
+  if (used > worker_.config().maxmemory) {
+    if (!node_.paused(worker_.now(), true)) ask_to_evict();
+    return;
+  }
+  if (count_ == 1 || used < worker_.config().maxmemory - worker_.config().maxmemory / 8) return;
+  (void)sample_victim(*policy);
+}
+
+void Eviction::release_waiters() {
+  const bool must_wait = worker_.config().maxmemory != 0 && worker_.routes().is_primary &&
+                         node_.used_memory() + bytes_under_way() > memory_limit_with_slack();
+  if (must_wait) {
+    const bool evicting =
+        worker_.config().maxmemory_policy != config::MaxmemoryPolicy::kNoEviction && ask_all_to_evict();
+    if (evicting || bytes_under_way() > 0) return;
+  }
+  for (const uint64_t id : std::exchange(waiters_, {})) {
+    if (Connection* c = worker_.find_connection(id); c != nullptr && c->held() == Hold::kPaused) c->release();
+  }
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,72 @@
+// A worker's part in keeping the node below maxmemory. eviction.cc says how the workers share it.
+#pragma once
+
+#include <atomic>
+#include <optional>
+#include <vector>
+
+#include "node/metrics/worker_stats.h"
+#include "node/store/keyspace.h"
+
+namespace guccho::runtime {
+
+class Node;
+class Worker;
+
+class Eviction {
+ public:
+  enum class Memory : uint8_t {
+    kEnough,
+    kSoon,  // above maxmemory by little, and keys are being evicted
+    kWait,  // above by more: the command must wait for them
+    kNone   // nothing can be freed
+  };
+
+  Eviction(Node& node, Worker& worker, store::Keyspace& keyspace, uint16_t workers)
+      : node_(node), worker_(worker), keyspace_(keyspace), count_(workers) {}
+
+  // Before a command that needs memory.
+  Memory ensure_memory();
+  // Some worker found the node above maxmemory.
+  bool is_asked() const { return asked_.load(); }
+  void evict_when_asked();
+  void watch_memory();
+  void forget_sample() { score_.store(kNoSample); }
+
+  // Connections on hold until keys are evicted.
+  void add_waiter(uint64_t client) { waiters_.push_back(client); }
+  bool has_waiters() const { return !waiters_.empty(); }
+  void release_waiters();
+
+  // Bytes of arguments sent to other workers, and of their tasks that are done here. What all sent and nobody has done
+  // yet may become memory.
+  void count_sent(size_t bytes) { handed_bytes_.add(bytes); }
+  void count_done(size_t bytes) { taken_bytes_.add(bytes); }
+
+ private:
+  static constexpr uint64_t kNoSample = 0;
+  static constexpr uint64_t kNoVictim = 1;
+
+  void evict_here(store::EvictionPolicy policy);
+  void evict_until(store::EvictionPolicy policy, uint64_t end);
+  void ask_to_evict();
+  bool ask_all_to_evict();
+  Eviction* better_place_to_evict(store::EvictionPolicy policy, uint64_t own_score);
+  std::optional<store::EvictionCandidate> sample_victim(store::EvictionPolicy policy);
+  size_t evictable_keys() const;
+  uint64_t memory_limit_with_slack() const;
+  uint64_t bytes_under_way() const;
+
+  Node& node_;
+  Worker& worker_;
+  store::Keyspace& keyspace_;
+  const uint16_t count_;  // of workers
+  std::vector<uint64_t> waiters_;
+  std::atomic<bool> asked_{false};
+  metrics::Counter handed_bytes_;
+  metrics::Counter taken_bytes_;
+  // How good the best key of this worker's last sample is to evict: kNoSample, kNoVictim, or the score above these.
+  std::atomic<uint64_t> score_{kNoSample};
+};
+
+}  // namespace guccho::runtime

@@ -1,0 +1,3 @@
+guccho_test(dataset_test
+  SOURCES apply_progress_test.cc load_test.cc pieces_test.cc
+  DEPS guccho_dataset)

@@ -1,0 +1,3 @@
+guccho_test(files_test
+  SOURCES data_dir_test.cc spool_test.cc
+  DEPS guccho_files)

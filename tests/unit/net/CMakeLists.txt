@@ -1,0 +1,3 @@
+guccho_test(net_test
+  SOURCES output_limit_test.cc
+  DEPS guccho_net)
