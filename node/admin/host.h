@@ -55,6 +55,7 @@ struct StatusFacts {
   bool in_sync = false;                  // true for a primary
   std::vector<NodeId> in_sync_replicas;  // of a primary
   bool draining = false;
+  std::string persistence_error;
   MigrationFacts migration;  // the one that runs, or the last one
 };
 

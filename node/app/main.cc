@@ -148,6 +148,11 @@ int main(int argc, char** argv) {
     }
 #endif
     if (!pid_file.empty()) write_pid_file(pid_file);
+    if (Status s = node.restore(); !s) {
+      log::warning("Cannot start: {}", s.error().text);
+      if (!pid_file.empty()) unlink(pid_file.c_str());
+      return refuse(s.error().text);
+    }
     if (notifies) app::notify_service_manager("READY=1\nSTATUS=Ready to accept connections");
     node.run();
     if (!pid_file.empty()) unlink(pid_file.c_str());

@@ -38,6 +38,7 @@ class AdminBridge final : public admin::AdminHost {
     facts.in_sync = replication.is_primary || facts.link == admin::ReplicationLink::kUp;
     if (replication.is_primary) facts.in_sync_replicas = node_.synced_replicas();
     facts.migration = facts_of(node_.slot_moves().progress());
+    facts.persistence_error = node_.persistence().measure().error;
     facts.draining = node_.stop_requested();
     return facts;
   }
@@ -177,7 +178,8 @@ class RunningServices final : public Services {
             .is_replica = !view->self().is_primary(),
             .synced = replication.link_state == "connected",
             .awaiting_data = view->down_reason == cluster::DownReason::kAwaitingTakeover,
-            .stopping = node.stop_requested()};
+            .stopping = node.stop_requested(),
+            .disk_error = node.persistence().measure().error};
   }
 
   AdminBridge bridge_;

@@ -62,6 +62,8 @@ struct ManualFailover {
 struct AwaitingTakeover {
   bool active = false;
   bool bounded = false;  // we hold an older copy: serve it after a while, as Redis would
+  bool outdated = false;  // of that copy, see DatasetLoaded
+  ReplOffset offset;      // of that copy; keys that expire move our own on
   Instant since{};
   NodeId candidate;
   Instant asked_at{};

@@ -189,7 +189,12 @@ struct DatasetLoaded {
   Outcome outcome = Outcome::kNothing;
   ReplOffset offset;  // position in the replication stream of what was loaded
   SlotSet non_empty;  // slots that hold keys
+  // Not written under our last generation: the offset may be of another history than that of our replicas.
+  bool outdated = false;
 };
+
+// The node takes writes that its files will not have, though these may call themselves complete.
+struct FilesEnded {};
 
 // Which slots hold keys now. Sent with each change of emptiness that the runtime notices (at most every 100 ms), and
 // always directly before a ClientRequest whose answer depends on it (FlushSlots, SetSlot*, Replicate, Reset).
@@ -232,7 +237,7 @@ struct PublishToCluster {
 };
 
 using Event = std::variant<Tick, LinkEstablished, LinkFailed, LinkLost, LinkAccepted, MessageReceived, ClientRequest,
-                           ConfigChanged, DatasetLoaded, DatasetStatus, ReplicationStatus, SyncedFrom, WasAbsent,
-                           PublishToCluster, DiskStatus>;
+                           ConfigChanged, DatasetLoaded, FilesEnded, DatasetStatus, ReplicationStatus, SyncedFrom,
+                           WasAbsent, PublishToCluster, DiskStatus>;
 
 }  // namespace guccho::cluster

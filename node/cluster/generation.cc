@@ -59,7 +59,7 @@ bool better(const Core& c, const Node& a, const Node* b) {
 
 // With an older copy of the data of our own, only a replica that is ahead of it is worth asking.
 bool holds_more(const Core& c, const Node& r) {
-  return !c.awaiting.bounded || r.offset > c.replication.offset;
+  return !c.awaiting.bounded || r.offset > c.awaiting.offset || (c.awaiting.outdated && !r.generation.held_partial);
 }
 
 struct Holders {
@@ -133,10 +133,13 @@ void load_as_primary(Core& c, const DatasetLoaded& e) {
     return;
   }
   c.own.held = {};
-  c.awaiting = AwaitingTakeover{.active = true, .bounded = older_copy, .since = c.now};
+  c.awaiting = AwaitingTakeover{
+      .active = true, .bounded = older_copy, .outdated = e.outdated, .offset = e.offset, .since = c.now};
   c.log(LogLevel::kWarning, fmt::format("This primary was restarted {}. It serves nothing until its replicas have said "
                                         "what they hold.",
-                                        known ? "without the data it held" : "and does not know which data it held"));
+                                        !known       ? "and does not know which data it held"
+                                        : older_copy ? "from files that may lack its last writes"
+                                                     : "without the data it held"));
 }
 
 }  // namespace
@@ -172,6 +175,14 @@ void on_event(Core& c, const DatasetLoaded& e) {
   if (c.self->primary != nullptr) {
     c.emit(SetReplicaOf{.primary = c.self->primary->id, .reason = "as before the restart"});
   }
+}
+
+// Files count as complete only for the generation that they name.
+void on_event(Core& c, const FilesEnded&) {
+  if (!c.loaded || !c.self->is_primary() || c.own.held.source != c.self->id) return;
+  c.own.held.generation = c.own.generation = next_generation(c);
+  c.save_own = true;
+  c.changed(Urgency::kNow);
 }
 
 void on_event(Core& c, const SyncedFrom& e) {
@@ -224,7 +235,10 @@ void awaiting_tick(Core& c) {
   const bool time_is_up = c.now - a.since > c.config.node_timeout * kBoundedWait;
   if (!holders.unheard && !holders.unreachable) {
     // Replicas with less than our older copy may replace what they have by it.
-    serve_what_we_have(c, "No replica holds the data that this primary lost: it serves what it has.", a.bounded);
+    serve_what_we_have(c,
+                       a.bounded ? "No replica holds more than the files of this primary: it serves them."
+                                 : "No replica holds the data that this primary lost: it serves what it has.",
+                       a.bounded);
   } else if (time_is_up && (a.bounded || !holders.must_wait)) {
     serve_what_we_have(c, "No replica took over in time: this primary serves the data that it has.", true);
   }

@@ -7,6 +7,7 @@
 //   promised <round> <node id or ->
 //   accepted <round> <node id> <version> <founder id> <list|primaries> <id,...>   (absent: nothing accepted)
 //   forgot <still unsure: 0 or 1>                                    (absent: nothing was forgotten)
+//   optional-<name> <values>                                         (for later versions; skipped when not known)
 #include <fmt/core.h>
 
 #include <charconv>
@@ -129,6 +130,7 @@ Result<OwnState> parse_own_file(std::string_view text) {
       continue;
     }
     if (!parse_line(name, values, own)) {
+      if (name.starts_with("optional-")) continue;
       return fail(fmt::format("cluster state file line {}: unknown name '{}'", number, name));
     }
     if (!values.ok()) return fail(fmt::format("cluster state file line {}: bad values of '{}'", number, name));

@@ -149,6 +149,7 @@ void migrate_to_orphan(Core& c);
 
 // generation.cc
 void on_event(Core& c, const DatasetLoaded& e);
+void on_event(Core& c, const FilesEnded& e);
 void on_event(Core& c, const SyncedFrom& e);
 void awaiting_tick(Core& c);
 void on_generation(Core& c, Node& sender);

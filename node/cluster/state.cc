@@ -71,6 +71,7 @@ DownReason judge(Core& c) {
 // A primary that was away waits before it serves: the others may have replaced it and their news is on its way.
 bool must_wait(Core& c) {
   if (!c.self->is_primary() || c.state_ok) return false;
+  if (c.order.size() == 1) c.started_as_primary = false;  // there are no others
   if (const Instant until = *c.started + kWritableDelay; c.started_as_primary && c.now < until) {
     c.wake_at(until);
     return true;

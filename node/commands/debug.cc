@@ -61,6 +61,8 @@ void help(Context& c) {
   constexpr std::string_view kLines[] = {"DEBUG <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
                                          "OBJECT <key>",
                                          "    Show low level info about `key` and associated value.",
+                                         "RELOAD",
+                                         "    Save the snapshot file and load it again.",
                                          "SLEEP <seconds>",
                                          "    Stop the server for <seconds>. Decimals allowed.",
                                          "HELP",
@@ -79,6 +81,10 @@ void handlers::debug(Context& c) {
         "server.");
   }
   if (c.argc() == 2 && equals_ignore_case("help", c.arg(1))) return help(c);
+  if (c.argc() == 2 && equals_ignore_case("reload", c.arg(1))) {
+    return c.caller.in_exec ? c.reply.error("ERR Command not allowed inside a transaction")
+                            : c.host.save(true, c.defer());
+  }
   if (c.argc() == 3 && equals_ignore_case("sleep", c.arg(1))) return sleep(c);
   if (c.argc() == 3 && equals_ignore_case("object", c.arg(1))) return object(c);
   c.reply.error("ERR unknown subcommand or wrong number of arguments for '" + std::string(c.arg(1).substr(0, 128)) +

@@ -192,7 +192,6 @@ void wait(Context& c) {
       std::ranges::count_if(status.replicas, [&](const auto& link) { return link.acknowledged >= status.offset; }));
 }
 
-// There is no append-only file here; replicas that are redis-servers may have one.
 void waitaof(Context& c) {
   const auto local = parse_integer(c.arg(1));
   if (!local) return c.not_an_integer();
@@ -206,13 +205,14 @@ void waitaof(Context& c) {
         "ERR WAITAOF cannot be used with replica instances. Please also note that writes to replicas are just local "
         "and are not propagated.");
   }
-  if (*local > 0) {
+  if (*local > 0 && !c.config.appendonly) {
     return c.reply.error("ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
   }
-  if (!c.caller.in_exec) return c.host.wait_for_replicas(Acknowledged::kInFile, *replicas, *timeout, c.defer());
+  const Acknowledged what = *local > 0 ? Acknowledged::kInFileHereToo : Acknowledged::kInFile;
+  if (!c.caller.in_exec) return c.host.wait_for_replicas(what, *replicas, *timeout, c.defer());
   const ReplicationStatus status = c.host.replication_status();
   c.reply.array(2);
-  c.reply.integer(0);
+  c.reply.integer(status.in_file >= status.offset ? 1 : 0);
   c.reply.integer(
       std::ranges::count_if(status.replicas, [&](const auto& link) { return link.in_file >= status.offset; }));
 }

@@ -56,7 +56,10 @@ struct ReplicaLink {
 };
 
 // What a replica must have done with the writes that WAIT or WAITAOF waits for.
-enum class Acknowledged : uint8_t { kApplied, kInFile };
+enum class Acknowledged : uint8_t { kApplied, kInFile, kInFileHereToo };
+
+// What became of an order to write a file.
+enum class FileOrder : uint8_t { kStarted, kScheduled, kAlreadyRuns };
 
 // MIGRATE: keys of one slot of this node, to be carried to another server.
 struct Migration {
@@ -91,6 +94,7 @@ struct ReplicationStatus {
   std::string replication_id2;  // of the time before the last promotion; 40 zeros when none
   ReplOffset offset{};
   ReplOffset second_offset{-1};
+  ReplOffset in_file{-1};  // as far as this node's AOF is synced
   std::vector<ReplicaLink> replicas;
   // Of a replica.
   std::string primary_ip;
@@ -226,6 +230,12 @@ class Host {
   virtual void import_slots(SlotImport import, Deferred reply_to) = 0;
   // PSYNC, SYNC, REPLCONF: the connection becomes, or speaks as, a replica. Writes its own replies.
   virtual void replication_command(Session& session, Context& context) = 0;
+  // SAVE, and DEBUG RELOAD with `reload`: completes when the file is on disk.
+  virtual void save(bool reload, Deferred reply_to) = 0;
+  virtual FileOrder save_in_background() = 0;
+  virtual FileOrder rewrite_aof() = 0;
+  // Seconds since 1970; before the first save the start, as in redis-server.
+  virtual int64_t last_save() const = 0;
   // Does not return a reply when the process ends; completes with an error otherwise.
   virtual void shutdown(const ShutdownOptions& options, Deferred reply_to) = 0;
   // SHUTDOWN ABORT: ends a shutdown that still waits for replicas; false when there is none.
@@ -248,7 +258,6 @@ class Host {
   virtual uint64_t next_random() = 0;
   // TIME: since 1970, as of now.
   virtual Micros wall_clock() = 0;
-  virtual UnixMillis started() const = 0;
   virtual NodeId my_id() const = 0;
 };
 

@@ -1,5 +1,4 @@
-// Commands about files, of which this version writes none, and about modules, of which there are none: what they say
-// instead is in the order in which redis-server checks its arguments.
+// Commands about files, and about modules, of which there are none.
 #include <string>
 
 #include "node/commands/handlers.h"
@@ -10,12 +9,6 @@
 namespace guccho::commands::handlers {
 namespace {
 
-void no_files(Context& c, std::string_view name) {
-  c.reply.error("ERR " + std::string(name) +
-                " is not available: this version writes no files, the copies of the data "
-                "are its replicas'");
-}
-
 void no_modules(Context& c) {
   c.reply.error("ERR MODULE command not allowed. This server has no modules, whatever enable-module-command says.");
 }
@@ -23,21 +16,29 @@ void no_modules(Context& c) {
 }  // namespace
 
 void bgrewriteaof(Context& c) {
-  no_files(c, "BGREWRITEAOF");
+  const FileOrder order = c.host.rewrite_aof();
+  if (order == FileOrder::kAlreadyRuns)
+    return c.reply.error("ERR Background append only file rewriting already in progress");
+  const bool later = order == FileOrder::kScheduled || c.caller.in_exec;
+  c.reply.simple(later ? "Background append only file rewriting scheduled"
+                       : "Background append only file rewriting started");
 }
 
+// During a rewrite it is scheduled also without SCHEDULE.
 void bgsave(Context& c) {
   if (c.argc() > 2 || (c.argc() == 2 && !equals_ignore_case("schedule", c.arg(1)))) return c.syntax_error();
-  no_files(c, "BGSAVE");
+  const FileOrder order = c.host.save_in_background();
+  if (order == FileOrder::kAlreadyRuns) return c.reply.error("ERR Background save already in progress");
+  const bool later = order == FileOrder::kScheduled || c.caller.in_exec;
+  c.reply.simple(later ? "Background saving scheduled" : "Background saving started");
 }
 
 void save(Context& c) {
-  no_files(c, "SAVE");
+  c.host.save(false, c.defer());
 }
 
-// As redis-server before its first save: its start.
 void lastsave(Context& c) {
-  c.reply.integer(c.host.started().time_since_epoch().count() / 1000);
+  c.reply.integer(c.host.last_save());
 }
 
 void module_help(Context& c) {

@@ -41,6 +41,15 @@ enum class AclPubsubDefault : uint8_t { kAllChannels, kResetChannels };
 enum class Guard : uint8_t { kNo, kYes, kLocal };
 enum class Supervised : uint8_t { kNo, kAuto, kSystemd, kUpstart };
 
+enum class Fsync : uint8_t { kEverysec, kAlways, kNo };
+
+// A snapshot is due when the last one is so old and so many writes came since.
+struct SavePoint {
+  Seconds after{0};
+  uint64_t changes = 0;
+  friend bool operator==(const SavePoint&, const SavePoint&) = default;
+};
+
 // Limits of a client's output buffer in bytes; 0 means none. A client is closed above `hard`, or when it stays above
 // `soft` for `soft_for`.
 struct BufferLimit {
@@ -155,6 +164,20 @@ struct Config {
   Seconds shutdown_linger{0};    // how long a node goes on answering after it handed its role over
   Guard enable_protected_configs = Guard::kNo;
   Guard enable_debug_command = Guard::kNo;
+
+  // Data files.
+  std::vector<SavePoint> save;
+  std::string dbfilename = "dump.rdb";
+  bool stop_writes_on_bgsave_error = true;
+  bool rdbcompression = true;
+  bool rdbchecksum = true;
+  bool appendonly = false;
+  std::string appendfilename = "appendonly.aof";
+  std::string appenddirname = "appendonlydir";
+  Fsync appendfsync = Fsync::kEverysec;
+  uint32_t auto_aof_rewrite_percentage = 100;
+  uint64_t auto_aof_rewrite_min_size = uint64_t{64} << 20;
+  bool aof_load_truncated = true;
 
   // Cluster.
   std::string cluster_config_file{kDefaultClusterConfigFile};

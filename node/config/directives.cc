@@ -83,8 +83,7 @@ constexpr Directive fixed_number(std::string_view name, std::string_view value, 
 }
 
 constexpr std::string_view kNoFork = "nothing here forks";
-constexpr std::string_view kNoAof = "there is no append-only file yet";
-constexpr std::string_view kNoRdbFile = "there are no snapshots on disk yet";
+constexpr std::string_view kAlwaysInSteps = "large files always go to the disk in steps";
 constexpr std::string_view kOwnTables = "the tables have an allocator and a growth of their own";
 constexpr std::string_view kNoPinning = "threads are not pinned to CPUs";
 
@@ -289,7 +288,7 @@ constexpr Directive kDirectives[] = {
     unused("repl-diskless-sync", Kind::kBool, "yes", "a full sync is always streamed"),
     unused("repl-diskless-load", Kind::kEnum, "disabled", "a full sync is always loaded as it arrives",
            "disabled, on-empty-db, swapdb"),
-    unused("replica-ignore-disk-write-errors", Kind::kBool, "no", kNoAof),
+    unused("replica-ignore-disk-write-errors", Kind::kBool, "no", "a replica with a failing disk always goes on"),
     unused("propagation-error-behavior", Kind::kEnum, "ignore", "a replica that fails to apply a write syncs anew",
            "ignore, panic, panic-on-replicas"),
     unused("rdb-del-sync-files", Kind::kBool, "no", "a full sync leaves no files"),
@@ -375,26 +374,31 @@ constexpr Directive kDirectives[] = {
     number<&Config::busy_reply_threshold>("busy-reply-threshold", kPlain, 0, kInt,
                                           "milliseconds after which a script counts as busy", "lua-time-limit"),
 
-    // Persistence: a later version's.
+    // Data files.
     special("save", Kind::kList, kManyArguments | kRepeatable | kReplaceable, fields::read_save, fields::print_save,
-            "snapshots on disk; only \"\" is accepted, they are not available yet"),
-    only("appendonly", "no", "the append-only file is not available yet", kPlain),
-    unused("dbfilename", Kind::kString, "dump.rdb", kNoRdbFile, "", kProtected),
-    unused("stop-writes-on-bgsave-error", Kind::kBool, "yes", kNoRdbFile),
-    unused("rdbcompression", Kind::kBool, "yes", kNoRdbFile),
-    unused("rdbchecksum", Kind::kBool, "yes", kNoRdbFile, "", kImmutable),
-    unused("rdb-save-incremental-fsync", Kind::kBool, "yes", kNoRdbFile),
-    unused("appendfilename", Kind::kString, "appendonly.aof", kNoAof, "", kImmutable),
-    unused("appenddirname", Kind::kString, "appendonlydir", kNoAof, "", kImmutable),
-    unused("appendfsync", Kind::kEnum, "everysec", kNoAof, "everysec, always, no"),
-    unused("no-appendfsync-on-rewrite", Kind::kBool, "no", kNoAof),
-    unused("auto-aof-rewrite-percentage", Kind::kInteger, "100", kNoAof),
-    unused("auto-aof-rewrite-min-size", Kind::kMemory, "67108864", kNoAof),
-    unused("aof-load-truncated", Kind::kBool, "yes", kNoAof),
-    unused("aof-use-rdb-preamble", Kind::kBool, "yes", kNoAof),
-    unused("aof-timestamp-enabled", Kind::kBool, "no", kNoAof),
-    unused("aof-rewrite-incremental-fsync", Kind::kBool, "yes", kNoAof),
-    unused("aof-disable-auto-gc", Kind::kBool, "no", kNoAof, "", kHidden),
+            "pairs of seconds and writes after which the snapshot file is saved; \"\": never"),
+    yes_no<&Config::appendonly>("appendonly", kReplaceable, "write every change to the append-only file (AOF)"),
+    file_name<&Config::dbfilename>("dbfilename", kProtected, "name of the snapshot file in dir"),
+    yes_no<&Config::stop_writes_on_bgsave_error>("stop-writes-on-bgsave-error", kPlain,
+                                                 "with save points, refuse writes while saving fails"),
+    yes_no<&Config::rdbcompression>("rdbcompression", kPlain,
+                                    "compress strings in the snapshot file and the AOF's base"),
+    yes_no<&Config::rdbchecksum>("rdbchecksum", kImmutable, "end the snapshot file and the AOF's base with a checksum"),
+    unused("rdb-save-incremental-fsync", Kind::kBool, "yes", kAlwaysInSteps),
+    file_name<&Config::appendfilename>("appendfilename", kImmutable, "how the names of the AOF's files begin"),
+    file_name<&Config::appenddirname>("appenddirname", kImmutable, "name of the AOF's directory in dir"),
+    one_of<&Config::appendfsync>("appendfsync", kPlain, "everysec, always, no", "when the AOF is synced"),
+    unused("no-appendfsync-on-rewrite", Kind::kBool, "no", "appendfsync also holds during a rewrite"),
+    number<&Config::auto_aof_rewrite_percentage>("auto-aof-rewrite-percentage", kPlain, 0, kInt,
+                                                 "rewrite the AOF when it has outgrown its base by so much; 0: never"),
+    memory<&Config::auto_aof_rewrite_min_size>("auto-aof-rewrite-min-size", kPlain, 0, kAny,
+                                               "a smaller AOF is not rewritten for its growth"),
+    yes_no<&Config::aof_load_truncated>("aof-load-truncated", kPlain, "load an AOF whose last command is torn"),
+    unused("aof-use-rdb-preamble", Kind::kBool, "yes", "the base is always written as an RDB"),
+    unused("aof-timestamp-enabled", Kind::kBool, "no", "the AOF holds the replication log as it is"),
+    unused("aof-rewrite-incremental-fsync", Kind::kBool, "yes", kAlwaysInSteps),
+    unused("aof-disable-auto-gc", Kind::kBool, "no", "a rewrite always removes the files that it replaces", "",
+           kHidden),
 
     // Operation.
     text<&Config::admin_socket>("admin-socket", kImmutable,

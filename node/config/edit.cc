@@ -67,6 +67,7 @@ Result<Config> set(const Config& config, std::span<const std::pair<std::string_v
     const Directive& d = *find_directive(name);
     const std::vector<std::string> args =
         d.has(kManyArguments) ? split_blanks(value) : std::vector<std::string>{std::string(value)};
+    if (d.name == "save") changed.save.clear();  // only the lines of a file add up
     if (Status s = d.read(d, args, changed); !s) return fail(set_failed(name, s.error().text));
   }
   if (Status s = check_consistency(changed); !s) return fail(set_failed(pairs.back().first, s.error().text));

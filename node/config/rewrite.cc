@@ -29,8 +29,8 @@ std::vector<std::string> lines_of(const Directive& d, std::string_view name, con
     return {fmt::format("{} {}", name, quote_word(d.kind == Kind::kMemory ? memory_text(value) : value))};
   }
   const std::vector<std::string> words = split_blanks(value);
-  // client-output-buffer-limit has one line for each class of four words; other lists have one line.
-  const size_t step = d.has(kRepeatable) ? 4 : words.size();
+  // client-output-buffer-limit has one line for each class of four words, save for each point; other lists have one.
+  const size_t step = d.name == "save" ? 2 : d.has(kRepeatable) ? 4 : words.size();
   std::vector<std::string> lines;
   for (size_t i = 0; i < words.size(); ++i) {
     if (i % step == 0) lines.emplace_back(name);

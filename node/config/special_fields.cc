@@ -34,19 +34,26 @@ Status read_dir(const Directive&, Arguments args, Config& c) {
   return {};
 }
 
-Status read_save(const Directive&, Arguments args, Config&) {
-  if (args.size() == 1 && args[0].empty()) return {};
+Status read_save(const Directive&, Arguments args, Config& c) {
+  if (args.size() == 1 && args[0].empty()) {
+    c.save.clear();
+    return {};
+  }
   if (args.size() % 2 != 0) return fail("Invalid save parameters");
   for (size_t i = 0; i < args.size(); i += 2) {
     const auto seconds = parse_integer(args[i]);
     const auto changes = parse_integer(args[i + 1]);
     if (!seconds || !changes || *seconds < 1 || *changes < 0) return fail("Invalid save parameters");
+    c.save.push_back({Seconds(*seconds), static_cast<uint64_t>(*changes)});
   }
-  return fail("snapshots on disk are not available yet: use save \"\"");
+  return {};
 }
 
-std::string print_save(const Directive&, const Config&) {
-  return "";
+std::string print_save(const Directive&, const Config& c) {
+  std::string out;
+  for (const SavePoint& point : c.save)
+    out += fmt::format("{}{} {}", out.empty() ? "" : " ", point.after.count(), point.changes);
+  return out;
 }
 
 Status read_buffer_limits(const Directive&, Arguments args, Config& c) {

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "node/base/result.h"
+#include "node/files/disk.h"
 
 namespace guccho::files {
 
@@ -18,7 +19,7 @@ class Spool {
  public:
   // What a spool leaves free of the file system: the node's own files live there too. A data set that would not leave
   // so much is given up, as on a full disk.
-  static constexpr uint64_t kReserve = uint64_t{64} << 20;
+  static constexpr uint64_t kReserve = kFreeBytes;
 
   static Result<std::shared_ptr<Spool>> make(const DataDir& dir);
   explicit Spool(int fd) : fd_(fd) {}

@@ -21,13 +21,7 @@ constexpr Reason kReasons[] = {
      "current_cow_peak current_cow_size current_cow_size_age current_fork_perc rdb_last_cow_size aof_last_cow_size "
      "module_fork_in_progress module_fork_last_cow_size latest_fork_usec total_forks used_cpu_sys_children "
      "used_cpu_user_children"},
-    {"there are no snapshot files yet",
-     "current_save_keys_processed current_save_keys_total rdb_bgsave_in_progress rdb_last_bgsave_status "
-     "rdb_last_bgsave_time_sec rdb_current_bgsave_time_sec rdb_saves rdb_last_load_keys_expired"},
-    {"there is no append-only file yet",
-     "mem_aof_buffer aof_enabled aof_rewrite_in_progress aof_rewrite_scheduled aof_last_rewrite_time_sec "
-     "aof_current_rewrite_time_sec aof_last_bgrewrite_status aof_rewrites aof_rewrites_consecutive_failures "
-     "aof_last_write_status"},
+    {"a key that has expired is loaded, and then deleted as any other", "rdb_last_load_keys_expired"},
     {"a replica serves nothing while it loads", "async_loading"},
     {"the allocator counts all that it holds as resident", "allocator_rss_bytes"},
     {"the command FAILOVER is not for clusters", "master_failover_state"},

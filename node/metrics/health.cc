@@ -11,9 +11,11 @@ Result<std::unique_ptr<HttpPages>> serve_health(std::span<const std::string> bin
       return Page{.ok = a.ok, .text = a.reason + "\n"};
     };
   };
-  return HttpPages::serve(
-      bind, port, "health-port",
-      {{"/startup", page(Probe::kStartup)}, {"/live", page(Probe::kLive)}, {"/ready", page(Probe::kReady)}});
+  return HttpPages::serve(bind, port, "health-port",
+                          {{"/startup", page(Probe::kStartup)},
+                           {"/live", page(Probe::kLive)},
+                           {"/ready", page(Probe::kReady)},
+                           {"/disk", page(Probe::kDisk)}});
 }
 
 }  // namespace guccho::metrics

@@ -1,6 +1,7 @@
 // Health: whether the node has started, is alive, is ready, as a pure rule, and the plain HTTP endpoint that
-// Kubernetes' probes ask (/startup, /live, /ready: 200, or 503 with the reason). Never the state of another shard: else
-// one lost slot would take every node out of service.
+// Kubernetes' probes ask (/startup, /live, /ready: 200, or 503 with the reason). /disk fails while data files cannot be
+// written; the others do not, since the node still serves reads and a restart would lose data. Never the state of
+// another shard: else one lost slot would take every node out of service.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +16,7 @@
 
 namespace guccho::metrics {
 
-enum class Probe : uint8_t { kStartup, kLive, kReady };
+enum class Probe : uint8_t { kStartup, kLive, kReady, kDisk };
 
 // What the answers follow from.
 struct HealthFacts {
@@ -27,6 +28,7 @@ struct HealthFacts {
   bool synced = false;         // of a replica: streaming from its primary
   bool awaiting_data = false;  // a primary that came back without its data and serves nothing
   bool stopping = false;       // on its way out: no new clients
+  std::string disk_error;
 };
 
 // A worker that did not turn for so long is stuck: loops wake at least ten times a second, and no command may take

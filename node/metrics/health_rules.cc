@@ -20,6 +20,7 @@ HealthAnswer ready(const HealthFacts& facts) {
 }  // namespace
 
 HealthAnswer answer(Probe probe, const HealthFacts& facts) {
+  if (probe == Probe::kDisk) return {facts.disk_error.empty(), facts.disk_error.empty() ? "ok" : facts.disk_error};
   const bool stuck = facts.slowest_turn_age > kStuckAfter;
   if (probe == Probe::kStartup) return facts.loaded ? HealthAnswer{true, "ok"} : HealthAnswer{false, "loading"};
   // Loading takes as long as it takes: a node that is killed for it would begin again.

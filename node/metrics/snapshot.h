@@ -60,12 +60,36 @@ struct MemoryPart {
   uint64_t replication_backlog = 0;
 };
 
+// Saves of the snapshot file, or rewrites of the AOF.
+struct FileJob {
+  bool in_progress = false;
+  int64_t current_seconds = -1;
+  int64_t last_seconds = -1;
+  uint64_t count = 0;
+  uint64_t failures = 0;  // in a row
+  std::string error;      // of the last one
+};
+
 struct PersistencePart {
   bool loading = false;
+  uint64_t load_began_millis = 0;  // since 1970
+  uint64_t bytes_to_load = 0;      // 0 once the files are loaded
+  uint64_t bytes_loaded = 0;
+  uint64_t last_load_keys_loaded = 0;
   uint64_t rdb_changes_since_last_save = 0;
   uint64_t rdb_last_save_time = 0;  // seconds since 1970
-  uint64_t last_load_keys_loaded = 0;
-  uint64_t last_load_keys_expired = 0;
+  FileJob save;
+  FileJob rewrite;
+  bool rewrite_scheduled = false;
+  uint64_t keys_to_save = 0;
+  uint64_t keys_saved = 0;
+  bool aof_enabled = false;
+  bool aof_write_failed = false;
+  uint64_t aof_size = 0;
+  uint64_t aof_base_size = 0;
+  uint64_t aof_unwritten = 0;
+  uint64_t aof_delayed_syncs = 0;
+  std::string error;  // why files that the configuration asks for are not written
 };
 
 struct ReplicaLine {

@@ -7,7 +7,8 @@
 
 namespace guccho::metrics {
 
-std::span<const Metric> process_table();      // server, clients, memory, persistence, CPU
+std::span<const Metric> process_table();  // server, clients, memory, CPU
+std::span<const Metric> persistence_table();
 std::span<const Metric> stats_table();        // stats, commands, errors, latencies
 std::span<const Metric> replication_table();  // replication, cluster, keyspace
 std::span<const Metric> guccho_table();       // what Redis does not have

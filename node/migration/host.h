@@ -68,6 +68,8 @@ class Host {
   virtual store::Keyspace& keyspace_of(Slot slot) = 0;
   virtual uint64_t keys_in_slot(Slot slot) const = 0;
   virtual void log_grew() = 0;
+  // Waits until the AOF, if there is one, has all that was written.
+  virtual Status sync_aof() = 0;
 };
 
 }  // namespace guccho::migration

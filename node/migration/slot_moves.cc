@@ -238,6 +238,8 @@ std::string SlotMoves::claim_import(const commands::SlotImport& import) {
     return error_reply("ERR These slots are not arriving");
   }
   if (import_.flushes != flushes_.load()) return error_reply("ERR The keys that arrived were removed by a FLUSHALL");
+  // The claim is on disk at once, and the source then deletes its keys.
+  if (Status s = node_.sync_aof(); !s) return error_reply("ERR " + s.error().text);
   const auto claimed = ask_core(node_, request::ClaimReceived{import.slots, import.from}, stop_);
   if (!claimed) return error_reply(claimed.error().text);
   import_.claimed = true;

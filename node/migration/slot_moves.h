@@ -59,6 +59,8 @@ class SlotMoves {
   void connection_closed(uint64_t client) {
     if (importer_.load(std::memory_order_relaxed) == client) end_import(client);
   }
+  // After start(): of the last order that the process before this one took.
+  NodeId last_target() const { return recorded_.target; }
   // All keys of this node are removed, and with them what has arrived.
   void keys_removed() { flushes_.fetch_add(1); }
 

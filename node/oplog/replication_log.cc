@@ -81,6 +81,7 @@ std::string_view ReplicationLog::read(int64_t from, int64_t until) const {
 }
 
 void ReplicationLog::trim(int64_t keep_from) {
+  keep_from = std::min(keep_from, pinned_.load());
   const int64_t size = static_cast<int64_t>(kSegmentBytes);
   int64_t first = first_.load(std::memory_order_relaxed);
   while ((first / size + 1) * size <= keep_from) {

@@ -1,14 +1,15 @@
-// The one ordered log: every write of every worker, in one stream with one offset. The backlog, replicas and (later)
-// files are readers of it. Per slot its order is the order of execution, since one worker executes a slot's commands
+// The one ordered log: every write of every worker, in one stream with one offset. The backlog, replicas and the AOF
+// are readers of it. Per slot its order is the order of execution, since one worker executes a slot's commands
 // and appends its batches in order.
 //
 // Offsets are positions: `committed()` bytes have been written, the byte at position p is Redis' byte number p + 1, and
 // committed() is Redis' master_repl_offset.
 //
 // Writers reserve a range with one atomic step and copy in parallel; readers see only the prefix in which nothing is
-// missing. There is one reader thread, which also trims.
+// missing. Replication reads and trims. The AOF's thread reads too, and pins what it has not read yet.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -57,6 +58,10 @@ class ReplicationLog {
   std::string_view read(int64_t from, int64_t until) const;
   // The reader's thread: forgets whole segments below `keep_from`.
   void trim(int64_t keep_from);
+  // trim() keeps everything from `position` on, which must be kept now. restart() needs the log unpinned.
+  void pin(int64_t position) { pinned_.store(position); }
+  void unpin() { pinned_.store(INT64_MAX); }
+  int64_t pinned_bytes() const { return std::max<int64_t>(head() - pinned_.load(), 0); }
 
  private:
   struct Segment {
@@ -74,6 +79,7 @@ class ReplicationLog {
   std::atomic<bool> active_{false};
   std::atomic<int64_t> head_{0};
   std::atomic<int64_t> first_{0};
+  std::atomic<int64_t> pinned_{INT64_MAX};
   std::vector<InFlight> in_flight_;
   std::vector<std::atomic<Segment*>> segments_;
   std::atomic<Segment*> spare_{nullptr};

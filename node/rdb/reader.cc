@@ -107,6 +107,7 @@ Result<bool> Reader::step() {
 Status Reader::read_header(Input& in) {
   const std::string_view header = in.take(9);
   if (in.short_of_bytes()) return {};
+  if (header.starts_with("VALKEY")) return fail(fmt::format("{:?}, the format of Valkey 9, cannot be read", header));
   if (!header.starts_with("REDIS")) return fail("not an RDB: no \"REDIS\" at its start");
   int version = 0;
   for (const char digit : header.substr(5)) {

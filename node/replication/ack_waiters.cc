@@ -4,25 +4,27 @@
 #include <algorithm>
 
 namespace guccho::replication {
-namespace {
 
-// Of WAITAOF the first number is that of our own append-only files.
-std::string wait_reply(commands::Acknowledged what, int64_t replicas) {
-  return (what == commands::Acknowledged::kInFile ? "*2\r\n:0\r\n:" : ":") + std::to_string(replicas) + "\r\n";
+AckWaiters::Answer AckWaiters::answer_of(const Waiter& waiter) const {
+  std::string reply = ":" + std::to_string(replicas_that_reached(waiter)) + "\r\n";
+  if (waiter.what == commands::Acknowledged::kApplied) return {waiter.reply_to, reply};
+  return {waiter.reply_to, (own_file_ >= waiter.position ? "*2\r\n:1\r\n" : "*2\r\n:0\r\n") + reply};
 }
 
-}  // namespace
+bool AckWaiters::is_satisfied(const Waiter& waiter) const {
+  if (waiter.what == commands::Acknowledged::kInFileHereToo && own_file_ < waiter.position) return false;
+  return replicas_that_reached(waiter) >= waiter.replicas;
+}
 
 int64_t AckWaiters::replicas_that_reached(const Waiter& waiter) const {
   return std::ranges::count_if(replicas_, [&](const Position& p) {
-    return (waiter.what == commands::Acknowledged::kInFile ? p.in_file : p.applied) >= waiter.position;
+    return (waiter.what != commands::Acknowledged::kApplied ? p.in_file : p.applied) >= waiter.position;
   });
 }
 
 std::optional<AckWaiters::Answer> AckWaiters::add(const Waiter& waiter) {
   const std::lock_guard lock(mutex_);
-  const int64_t reached = replicas_that_reached(waiter);
-  if (reached >= waiter.replicas) return Answer{waiter.reply_to, wait_reply(waiter.what, reached)};
+  if (is_satisfied(waiter)) return answer_of(waiter);
   const uint64_t client = waiter.reply_to.client_id;
   waiters_.emplace(Place(waiter.position, client), waiter);
   positions_.emplace(client, waiter.position);
@@ -39,23 +41,45 @@ void AckWaiters::erase(std::map<Place, Waiter>::iterator at) {
 }
 
 AckWaiters::Answer AckWaiters::take(std::map<Place, Waiter>::iterator at) {
-  const Waiter& waiter = at->second;
-  Answer answer{waiter.reply_to, wait_reply(waiter.what, replicas_that_reached(waiter))};
+  Answer answer = answer_of(at->second);
   erase(at);
   return answer;
 }
 
-std::vector<AckWaiters::Answer> AckWaiters::update(std::vector<Position> replicas, Instant now) {
+// Who waits for more than `furthest` waits on.
+std::vector<AckWaiters::Answer> AckWaiters::take_satisfied(int64_t furthest) {
   std::vector<Answer> answers;
+  for (auto at = waiters_.begin(); at != waiters_.end() && at->second.position <= furthest;) {
+    const auto here = at++;
+    if (is_satisfied(here->second)) answers.push_back(take(here));
+  }
+  return answers;
+}
+
+std::vector<AckWaiters::Answer> AckWaiters::update_own_file(int64_t position) {
+  const std::lock_guard lock(mutex_);
+  own_file_ = position;
+  return take_satisfied(position);
+}
+
+std::vector<AckWaiters::Answer> AckWaiters::end_own_file() {
+  std::vector<Answer> answers;
+  const std::lock_guard lock(mutex_);
+  for (auto at = waiters_.begin(); at != waiters_.end();) {
+    const auto here = at++;
+    if (here->second.what != commands::Acknowledged::kInFileHereToo) continue;
+    answers.push_back(
+        {take(here).reply_to, "-ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.\r\n"});
+  }
+  return answers;
+}
+
+std::vector<AckWaiters::Answer> AckWaiters::update(std::vector<Position> replicas, Instant now) {
   const std::lock_guard lock(mutex_);
   replicas_ = std::move(replicas);
   int64_t furthest = -1;
   for (const Position& p : replicas_) furthest = std::max({furthest, p.applied, p.in_file});
-  // Who waits for what no replica has waits on.
-  for (auto at = waiters_.begin(); at != waiters_.end() && at->second.position <= furthest;) {
-    const auto here = at++;
-    if (replicas_that_reached(here->second) >= here->second.replicas) answers.push_back(take(here));
-  }
+  std::vector<Answer> answers = take_satisfied(furthest);
   while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
     const uint64_t client = deadlines_.begin()->second;
     answers.push_back(take(waiters_.find({positions_.at(client), client})));

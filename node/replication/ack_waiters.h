@@ -42,6 +42,10 @@ class AckWaiters {
   // Where the replicas are now. Returns the answers of those who need not wait any longer, or may not. O(replicas +
   // waiters at positions that some replica has).
   std::vector<Answer> update(std::vector<Position> replicas, Instant now);
+  // This node's own AOF is synced up to `position`.
+  std::vector<Answer> update_own_file(int64_t position);
+  // appendonly was switched off: errors for those who wait for this node's AOF.
+  std::vector<Answer> end_own_file();
   // CLIENT UNBLOCK: the client's answer, nothing when it does not wait here.
   std::optional<Answer> unblock(uint64_t client, bool with_error);
   // The client is gone.
@@ -56,6 +60,9 @@ class AckWaiters {
   using Place = std::pair<int64_t, uint64_t>;  // position, client
 
   int64_t replicas_that_reached(const Waiter& waiter) const;
+  bool is_satisfied(const Waiter& waiter) const;
+  Answer answer_of(const Waiter& waiter) const;
+  std::vector<Answer> take_satisfied(int64_t furthest);
   Answer take(std::map<Place, Waiter>::iterator at);
   void erase(std::map<Place, Waiter>::iterator at);
 
@@ -64,6 +71,7 @@ class AckWaiters {
   std::unordered_map<uint64_t, int64_t> positions_;   // by client
   std::set<std::pair<Instant, uint64_t>> deadlines_;  // with the client
   std::vector<Position> replicas_;                    // as of the last update()
+  int64_t own_file_ = -1;
 };
 
 }  // namespace guccho::replication

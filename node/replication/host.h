@@ -36,6 +36,21 @@ class Host : public virtual dataset::Host {
   // As run_exclusively(), but returns at once.
   virtual void request_section(std::function<void()> work) = 0;
 
+  // ---- the data files ----
+
+  // Before the first byte under this ID is appended.
+  virtual void replication_id_changed(const std::string& id) = 0;
+  // The replication thread has appended.
+  virtual void wake_aof() = 0;
+  // The AOF is far behind, and catches up: the primary's stream must wait.
+  virtual bool is_aof_congested() const = 0;
+  // Around the load of a full sync. `fd` is its payload, or -1 when the load failed. The second call waits for the
+  // disk.
+  virtual void before_full_sync() = 0;
+  virtual void after_full_sync(int fd, const std::function<void()>& between) = 0;
+
+  // ---- clients ----
+
   virtual uint64_t next_client_id() = 0;
   virtual void complete(commands::Deferred reply_to, std::string resp_bytes) = 0;
   // As complete() for a client that waits and may not, since this node is a primary no more; its connection ends.

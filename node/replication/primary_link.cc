@@ -272,7 +272,8 @@ bool PrimaryLink::read_some() {
 void PrimaryLink::read() {
   do {
     if (!read_some()) break;
-    reading_ = state_ != State::kOnline || dealer_.unapplied_bytes() < kMostUnapplied;
+    reading_ = state_ != State::kOnline ||
+               (dealer_.unapplied_bytes() < kMostUnapplied && !replication_.node_.is_aof_congested());
   } while (reading_ && stream_.has_buffered_input());
   if (state_ != State::kIdle) watch();
 }
@@ -353,7 +354,7 @@ void PrimaryLink::take_psync_reply(std::string_view line) {
     if (!reply->replid.empty() && reply->replid != replication_.replid_) {
       replication_.replid2_ = replication_.replid_;
       replication_.second_offset_ = applier_.read_offset() + 1;
-      replication_.replid_ = reply->replid;
+      replication_.set_id(reply->replid);
       replication_.drop_feeds("it must learn the new replication ID");
     }
     log::notice("Successful partial resynchronization with the primary {}", net::join_address(ip_, port_));
@@ -401,6 +402,7 @@ void PrimaryLink::finish_transfer() {
     return back_off("the transfer is damaged: " + s.error().text);
   }
   dealer_.wait_until_applied();
+  node.before_full_sync();
   Status loaded;
   const auto begin_stream = [&] {
     node.replication_log().restart(new_offset_);
@@ -416,7 +418,7 @@ void PrimaryLink::finish_transfer() {
     loaded = dataset::replace_data(node, replication_.wakeup_, transfer_->fd(), between);
     node.run_exclusively(begin_stream);
   }
-  transfer_.reset();
+  const std::unique_ptr<Transfer> payload = std::move(transfer_);
   replication_.fed_ = new_offset_;
   applier_.restart(new_offset_);
   if (!loaded) {
@@ -427,12 +429,13 @@ void PrimaryLink::finish_transfer() {
       node.replication_log().deactivate();
     });
     replication_.diverged_.store(true);
+    node.after_full_sync(-1, between);
     return back_off("cannot load the transfer: " + loaded.error().text);
   }
   node.set_loading(false);
   replication_.diverged_.store(false);
-  replication_.keys_loaded_.store(node.key_count());
-  replication_.replid_ = new_replid_;
+  replication_.set_id(new_replid_);
+  node.after_full_sync(payload->fd(), between);
   replication_.replid2_ = std::string(40, '0');
   replication_.second_offset_ = -1;
   acknowledged_ = -1;
@@ -516,24 +519,31 @@ void PrimaryLink::acknowledge(Instant now) {
   // After the offset was read: a worker tells of a failure before it tells of its progress.
   if (replication_.diverged_.load()) return back_off("ReplicaDiverged");
   const bool requested = applier_.acknowledgement_requested();
+  const int64_t in_file = std::min(replication_.in_file_.load(), applied);
+  // A request may be that of a WAITAOF, which waits for the sync behind it.
+  const bool synced_since = in_file > acknowledged_in_file_ && acknowledged_in_file_ < requested_at_;
+  const bool moved = applied != acknowledged_ || in_file != acknowledged_in_file_;
   const bool due =
-      now - last_ack_ >= Millis(1000) || requested || (applied != acknowledged_ && now - last_ack_ >= kAckPeriod);
+      now - last_ack_ >= Millis(1000) || requested || synced_since || (moved && now - last_ack_ >= kAckPeriod);
   if (!due) return;
   // An explicit request is answered for everything before it.
   if (requested && applied != applier_.read_offset()) return;
   applier_.acknowledged();
   acknowledged_ = applied;
+  acknowledged_in_file_ = in_file;
+  if (requested) requested_at_ = applied;
   last_ack_ = now;
   resp::Buffer b;
   const std::string offset = std::to_string(applied);
-  const std::string_view request[] = {"REPLCONF", "ACK", offset};
-  resp::append_request(b, request);
+  const std::string file_offset = std::to_string(in_file);
+  const std::string_view request[] = {"REPLCONF", "ACK", offset, "FACK", file_offset};
+  resp::append_request(b, std::span(request).first(in_file < 0 ? 3 : 5));
   send(b.view());
 }
 
 void PrimaryLink::turn(Instant now) {
   dealer_.push();
-  if (!reading_ && dealer_.unapplied_bytes() <= kMostUnapplied / 2) {
+  if (!reading_ && dealer_.unapplied_bytes() <= kMostUnapplied / 2 && !replication_.node_.is_aof_congested()) {
     reading_ = true;
     read();  // TLS may hold bytes of which no event tells
   }

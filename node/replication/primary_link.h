@@ -68,8 +68,8 @@ class PrimaryLink final : public EventHandler {
   commands::Session describe() const;
   // CLIENT KILL: when the link is this client, ends it; it is made again soon.
   void end_session(uint64_t client_id);
-  // What is waiting for room in workers' queues.
-  bool has_undelivered() const { return dealer_.has_undelivered(); }
+  // What is waiting for room in workers' queues, or in the AOF.
+  bool has_undelivered() const { return !reading_ || dealer_.has_undelivered(); }
 
  private:
   void connect();
@@ -127,6 +127,8 @@ class PrimaryLink final : public EventHandler {
   dataset::Dealer dealer_;
   dataset::StreamApplier applier_;
   int64_t acknowledged_ = -1;
+  int64_t acknowledged_in_file_ = -1;
+  int64_t requested_at_ = -1;  // the offset of the last request for an acknowledgement
   Instant last_ack_{};
 
   // For CLIENT LIST; as in Redis a partial resynchronisation goes on as the same client.

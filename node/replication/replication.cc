@@ -31,7 +31,27 @@ Replication::~Replication() {
 }
 
 void Replication::start() {
+  node_.replication_id_changed(replid_);
   thread_ = std::thread([this] { run(); });
+}
+
+// The ID is always a new one: a replica may have bytes behind the files' end, which this node will write differently.
+void Replication::begin(const std::string& id) {
+  const std::lock_guard turn(turn_);
+  fed_ = node_.replication_log().head();
+  if (!id.empty()) {
+    replid2_ = id;
+    second_offset_ = fed_ + 1;
+    restarted_ = true;
+  }
+  publish_status();
+  begun_.store(true);
+  wakeup_.notify();
+}
+
+void Replication::set_id(std::string id) {
+  replid_ = std::move(id);
+  node_.replication_id_changed(replid_);
 }
 
 void Replication::stop() {
@@ -70,6 +90,7 @@ void Replication::take_posted() {
 }
 
 void Replication::run() {
+  while (!begun_.load() && !stopping_.load()) wakeup_.wait(kTurn);
   Instant last_turn{};
   std::unique_lock turn(turn_);
   while (!stopping_.load()) {
@@ -121,6 +142,7 @@ bool Replication::feed_online() {
   fed_ = std::max(fed_, node_.replication_log().committed());
   bool all = !full_sync_;
   for (const auto& f : feeds_) all &= f->dead || f->feed_little(fed_);
+  make_room();
   return all;
 }
 
@@ -191,7 +213,7 @@ void Replication::cut(const std::function<void()>& work) {
   if (node_.stopping()) return;
   if (!node_.replication_log().active() && !link_) {
     // A new history begins, as in Redis when the backlog is made.
-    replid_ = random_node_id().str();
+    set_id(random_node_id().str());
     replid2_ = std::string(40, '0');
     second_offset_ = -1;
   }
@@ -276,6 +298,7 @@ void Replication::append_own(std::string_view request) {
   if (!node_.replication_log().active() || link_ || !node_.view()->self().is_primary()) return;
   if (node_.paused_for_failover(wall_now())) return;  // the offset that the replica waits for is final
   node_.replication_log().append(node_.replication_writer(), request);
+  node_.wake_aof();
   fed_ = std::max(fed_, node_.replication_log().committed());
 }
 
@@ -327,7 +350,13 @@ int64_t Replication::needed_from() const {
 // full sync that takes too long.
 void Replication::make_room() {
   oplog::ReplicationLog& log = node_.replication_log();
-  if (!log.active() || !log.is_full_from(log.first())) return;
+  if (!log.active()) return;
+  // A segment that is freed as soon as it can be is the next one to be filled, while the processor still caches it.
+  if (std::abs(fed_ - trimmed_at_) >= static_cast<int64_t>(log.kSegmentBytes / 2)) {
+    trimmed_at_ = fed_;
+    log.trim(needed_from());
+  }
+  if (!log.is_full_from(log.first())) return;
   for (const auto& f : feeds_) {
     if (f->dead || !f->needs_log() || !log.is_full_from(f->position)) continue;
     f->fail("the log cannot keep more for it: it is " + std::to_string(log.head() - f->position) + " bytes behind");
@@ -337,9 +366,10 @@ void Replication::make_room() {
 
 // A stretch of the primary's stream. In pieces, since who appends is who trims.
 void Replication::append_received(std::string_view bytes) {
-  constexpr size_t kPiece = size_t{64} << 20;
+  constexpr size_t kPiece = size_t{1} << 30;
   for (; !bytes.empty(); bytes.remove_prefix(std::min(kPiece, bytes.size()))) {
     node_.replication_log().append(node_.replication_writer(), bytes.substr(0, kPiece));
+    node_.wake_aof();
     fed_ = std::max(fed_, node_.replication_log().committed());
     make_room();
   }
@@ -356,7 +386,17 @@ void Replication::wait(commands::Acknowledged what, int64_t position, int64_t re
   const bool ends = timeout > Millis(0) && timeout < std::chrono::floor<Millis>(Instant::max() - now);
   if (ends) waiter.deadline = now + timeout;
   if (const auto answer = waiters_.add(waiter)) return node_.complete(answer->reply_to, answer->reply);
-  ask_for_acknowledgements();
+  replicas > 0 ? ask_for_acknowledgements() : wakeup_.notify();
+}
+
+void Replication::aof_synced(int64_t position) {
+  if (in_file_.exchange(position) == position) return;
+  for (const AckWaiters::Answer& a : waiters_.update_own_file(position)) node_.complete(a.reply_to, a.reply);
+  if (link_up()) wakeup_.notify();
+}
+
+void Replication::aof_ended() {
+  for (const AckWaiters::Answer& a : waiters_.end_own_file()) node_.complete(a.reply_to, a.reply);
 }
 
 bool Replication::unblock(uint64_t client_id, bool with_error) {
@@ -422,6 +462,12 @@ void Replication::follow(NodeId primary) {
       const std::lock_guard lock(cut_mutex_);
       ++links_begun_;
     }
+    // Nothing was written since the start, and the primary can only know the ID of the files.
+    if (std::exchange(restarted_, false) && second_offset_ == node_.replication_log().head() + 1) {
+      set_id(std::exchange(replid2_, std::string(40, '0')));
+      second_offset_ = -1;
+      drop_feeds("it must learn the new replication ID");
+    }
     link_ = std::make_unique<PrimaryLink>(*this, primary);
     link_up_.store(false);
     publish_status();
@@ -450,7 +496,7 @@ void Replication::promote(std::function<void()> done) {
       // A new history that continues the old one: replicas of the old primary may go on from where they are.
       replid2_ = replid_;
       second_offset_ = diverged_.exchange(false) ? -1 : node_.replication_log().head() + 1;
-      replid_ = random_node_id().str();
+      set_id(random_node_id().str());
       drop_feeds("it must learn the new replication ID");
       link_.reset();
       link_up_.store(false);
@@ -570,6 +616,7 @@ void Replication::publish_status() {
 commands::ReplicationStatus Replication::status() const {
   std::lock_guard lock(published_mutex_);
   commands::ReplicationStatus s = published_.status;
+  s.in_file = ReplOffset(in_file_.load());
   if (s.is_primary) s.offset = ReplOffset(node_.replication_log().head());
   return s;
 }
@@ -600,7 +647,6 @@ void Replication::measure(metrics::Snapshot& into) const {
   into.replication.diverged = diverged_.load();
   into.replication.divergences = divergences_.load();
   into.replication.waiters = waiters_.size();
-  into.persistence.last_load_keys_loaded = keys_loaded_.load();
   // The link to the primary counts as a client, those to replicas do not.
   if (published_.event.link_up) ++into.workers.connected_clients;
 }

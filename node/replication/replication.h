@@ -35,7 +35,10 @@ class Replication {
   explicit Replication(Host& node);
   ~Replication();
 
+  // The thread does nothing until begin().
   void start();
+  // The files are loaded, and the log is at their end. Up to there it has the history `id`; empty: none that is known.
+  void begin(const std::string& id);
   // Last of all: what the workers wrote goes to the replicas that take it at once.
   void stop();
 
@@ -57,6 +60,9 @@ class Replication {
             commands::Deferred reply_to);
   // Ends a client's WAIT or WAITAOF early; false when it has none. Waits for nobody.
   bool unblock(uint64_t client_id, bool with_error);
+  // This node's AOF is synced up to `position` (-1: there is none); appendonly was switched off.
+  void aof_synced(int64_t position);
+  void aof_ended();
   // The client is gone.
   void forget_waiter(uint64_t client_id) { waiters_.forget(client_id); }
   // Asks the replicas how far they are.
@@ -99,6 +105,7 @@ class Replication {
 
   void run();
   void post(std::function<void()> work);
+  void set_id(std::string id);
   bool has_posted();
   void take_posted();
   void every_second();
@@ -152,7 +159,10 @@ class Replication {
   uint64_t partial_refused_ = 0;
   uint64_t bytes_sent_ = 0;
   uint64_t bytes_received_ = 0;
-  std::atomic<uint64_t> keys_loaded_{0};  // by the last full sync that this node took
+  bool restarted_ = false;  // replid2_ is that of the files, and no primary was followed since
+  int64_t trimmed_at_ = 0;  // fed_ at the last trim
+  std::atomic<bool> begun_{false};
+  std::atomic<int64_t> in_file_{-1};
 
   std::mutex cut_mutex_;      // held during a cut that this thread does not wait for
   uint64_t links_begun_ = 0;  // changed under it

@@ -80,6 +80,9 @@ Status Node::config_set(std::span<const std::pair<std::string, std::string>> pai
   Result<config::Config> changed = config::set(*old, views, false);
   if (!changed) return fail(changed.error().text);
   auto fresh = std::make_shared<const config::Config>(std::move(*changed));
+  if (fresh->appendonly != old->appendonly && is_restoring()) {
+    return fail(config::set_failed("appendonly", "the files are being loaded"));
+  }
   if (fresh->maxclients > old->maxclients) {
     if (const uint32_t room = machine::make_room_for_clients(fresh->maxclients); room < fresh->maxclients) {
       return fail(config::set_failed("maxclients",
@@ -116,6 +119,11 @@ void Node::put_in_force(std::shared_ptr<const config::Config> config) {
     update_sessions(nullptr, nullptr);
   }
   for (auto& w : workers_) w->set_config(config);
+  persistence_.reconfigure(*old, *config);
+  if (old->appendonly && !config->appendonly) {
+    replication_->aof_ended();
+    tell_core(cluster::FilesEnded{});
+  }
   if (config->loglevel != old->loglevel) log::set_level(static_cast<log::Level>(config->loglevel));
   cluster::Config fresh = cluster_config_of(*config, bus_port_);
   if (fresh != cluster_config_of(*old, bus_port_)) control_->post(cluster::ConfigChanged{std::move(fresh)});
@@ -147,7 +155,7 @@ std::vector<std::pair<std::string, std::string>> Node::config_get(std::span<cons
 }
 
 void Node::reset_statistics() {
-  writes_before_reset_.store(measure().persistence.rdb_changes_since_last_save);
+  writes_before_reset_.store(write_count());
   for (auto& w : workers_) w->stats().reset();
   replication_->reset_statistics();
 }
@@ -283,7 +291,8 @@ void Node::wait_for_replicas(commands::Acknowledged what, int64_t replicas, Mill
   const int64_t head = log_.head();
   c.note_logged(head);
   // A replica without an append-only file is at 0 there. A full sync may have set the log back.
-  const int64_t least = what == commands::Acknowledged::kInFile ? 1 : 0;
+  const int64_t least = what == commands::Acknowledged::kApplied ? 0 : 1;
+  if (what == commands::Acknowledged::kInFileHereToo) persistence_.aof().request_sync();
   replication_->wait(what, std::min(std::max(c.written_until, least), head), replicas, timeout, reply_to);
 }
 

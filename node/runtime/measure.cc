@@ -91,17 +91,6 @@ metrics::ScriptsPart measure_scripts(const scripting::ScriptCache& cache, const 
   return out;
 }
 
-// Calls of commands that write. Cheaper than to count changes, which would cost each of them.
-uint64_t writes_of(const std::vector<metrics::CommandTotals>& commands) {
-  uint64_t sum = 0;
-  for (size_t i = 0; i < commands.size(); ++i) {
-    const metrics::CommandTotals& c = commands[i];
-    if (commands::command_by_id(static_cast<uint16_t>(i)).has(commands::kWrite))
-      sum += c.calls - std::min(c.calls, c.failed);
-  }
-  return sum;
-}
-
 }  // namespace
 
 uint64_t Node::peak_memory() const {
@@ -181,11 +170,9 @@ metrics::Snapshot Node::measure() const {
     s.workers.timed_hashes += k->timed_hashes();
   }
   s.memory.peak = peak_memory();
-  s.persistence.loading = loading();
+  s.persistence = persistence_.measure();
   s.scripts = measure_scripts(scripts_, functions_);
   s.workers.function_memory += functions_.memory();
-  s.persistence.rdb_changes_since_last_save = writes_before_reset_.load() + writes_of(s.commands);
-  s.persistence.rdb_last_save_time = static_cast<uint64_t>(started_.time_since_epoch().count() / 1000);
   s.rates = rates_.part();
   measure_tls(tls_.load().get(), s.tls);
   s.pubsub = directory_.measure();

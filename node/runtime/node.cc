@@ -96,21 +96,23 @@ Status Node::start() {
   replication_ = std::make_unique<replication::Replication>(*this);
   migrations_ = std::make_unique<migration::Migrations>(*this);
   slot_moves_ = std::make_unique<migration::SlotMoves>(*this, *migrations_);
+  const Result<uint64_t> file_bytes = persistence_.open();
+  if (!file_bytes) return fail(file_bytes.error().text);
   if (Status s = control_->begin(); !s) return s;
   for (auto& w : workers_) w->refresh_routes();
-  for (auto& l : listeners_) l->start(workers_[0]->poller());
   huge_pages_.start();
   sample_statistics();  // what the first clients do counts
   for (auto& w : workers_) w->start();
   replication_->start();
   migrations_->start();
   slot_moves_->start();
+  if (*file_bytes <= dataset::kLoadedAtOnce) {
+    if (Status s = restore(); !s) return s;
+  }
   control_->start();
-  // Persistence comes with a later version: a start holds no data, and says so to the cluster.
-  control_->post(cluster::DatasetLoaded{});
-  loading_.store(false);
-  log::notice("Ready to accept connections tcp: port {}, bus {}, {} worker(s), node id {}", config->port, bus_port_,
-              workers_.size(), my_id().view());
+  run_exclusively([this] {
+    for (auto& l : listeners_) l->start(workers_[0]->poller());
+  });
   return {};
 }
 
@@ -227,6 +229,7 @@ std::vector<NodeId> Node::synced_replicas() const {
 void Node::stop_threads() {
   ending_.store(true);
   snapshots_.close();
+  persistence_.saver().stop();
   if (slot_moves_) slot_moves_->stop();  // needs the workers, as the next one does
   if (migrations_) migrations_->stop();
   hand_over_job_.stop();
@@ -235,6 +238,7 @@ void Node::stop_threads() {
   for (auto& w : workers_) w->wake();
   for (auto& w : workers_) w->join();
   if (replication_) replication_->stop();  // sends what the workers wrote
+  persistence_.aof().stop();
   huge_pages_.stop();
 }
 
@@ -261,6 +265,7 @@ Node::ViewChange Node::change_view(std::shared_ptr<const cluster::View> view) {
       routes_version_.fetch_add(1, std::memory_order_release);
     }
     view_.store(view);
+    mark_origin(*view);
   };
   // Who was told that a slot is expected here (SETSLOT IMPORTING) sends its keys at once.
   const auto same = [](const cluster::SlotTable::Moving& a, const cluster::SlotTable::Moving& b) {
@@ -308,6 +313,7 @@ void Node::flush_everything() {
 }
 
 void Node::drop_keys(const SlotSet& slots) {
+  if (is_restoring()) return;  // more of them may come: settle_foreign_keys()
   for (const SlotRange& range : slots.ranges()) {
     for (uint32_t s = range.first.value; s <= range.last.value; ++s) {
       const Slot slot(static_cast<uint16_t>(s));
@@ -340,6 +346,7 @@ uint64_t Node::good_replicas() const {
   return replication_->good_replicas();
 }
 void Node::log_grew() {
+  wake_aof();
   if (replication_) replication_->log_grew();
 }
 

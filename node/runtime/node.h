@@ -27,6 +27,7 @@
 #include "node/net/poller.h"
 #include "node/net/tls.h"
 #include "node/oplog/replication_log.h"
+#include "node/persistence/persistence.h"
 #include "node/replication/dialect.h"
 #include "node/replication/host.h"
 #include "node/runtime/exclusive.h"
@@ -67,19 +68,23 @@ struct NodeOptions {
   bool notifies = false;  // systemd is told when the node serves
 };
 
-class Node final : public commands::Host, public migration::Host, public replication::Host {
+class Node final : public commands::Host, public migration::Host, public replication::Host, public persistence::Host {
  public:
   explicit Node(NodeOptions options);
   ~Node() override;
 
   // Locks the data directory, loads the cluster state, opens all ports. The error is one line: what, where, what to do.
   Status start();
+  // Loads the data files, unless they were so small that start() did. Clients are answered LOADING meanwhile. Succeeds
+  // without them when a stop is requested.
+  Status restore();
+  bool is_restoring() const { return restoring_.load(); }
   // Returns when the node has stopped (after request_stop()).
   void run();
   // Async-signal-safe: begins an orderly shutdown, as SIGTERM does.
   void request_stop();
 
-  bool stop_requested() const { return stop_asked_.load() || abortable_.load() || ending(); }
+  bool stop_requested() const override { return stop_asked_.load() || abortable_.load() || ending(); }
   // As request_stop(); without the hand-over of the primary role, or without waiting for replicas, when told so. A
   // later call may cut an earlier one short.
   void begin_shutdown(bool hand_over, bool wait = true);
@@ -96,6 +101,8 @@ class Node final : public commands::Host, public migration::Host, public replica
   HugePages& huge_pages() { return huge_pages_; }
   oplog::ReplicationLog& replication_log() override { return log_; }
   replication::LogDialect& log_dialect() override { return log_dialect_; }
+  persistence::Persistence& persistence() { return persistence_; }
+  const persistence::Persistence& persistence() const { return persistence_; }
   Control& control() { return *control_; }
   replication::Replication& replication() { return *replication_; }
   migration::SlotMoves& slot_moves() { return *slot_moves_; }
@@ -116,7 +123,7 @@ class Node final : public commands::Host, public migration::Host, public replica
   bool stopping() const override { return stopping_.load(std::memory_order_relaxed); }
   // The node stops and that cannot be undone: scripts end, and so does whatever waits for something that takes long.
   bool ending() const { return ending_.load(std::memory_order_relaxed); }
-  bool loading() const { return loading_.load(std::memory_order_relaxed); }
+  bool loading() const override { return loading_.load(std::memory_order_relaxed); }
   void set_loading(bool loading) override { loading_.store(loading); }
   bool link_to_primary_up() const;
   uint64_t good_replicas() const;
@@ -190,6 +197,8 @@ class Node final : public commands::Host, public migration::Host, public replica
   SlotSet non_empty_slots() const;
   // Erases all keys (inside the exclusive section).
   void flush_everything();
+  // The same, and the replication log and the files follow.
+  void flush_and_log();
   // Inside the exclusive section: erases the keys of slots that another node owns now, and tells our replicas.
   void drop_keys(const SlotSet& slots);
 
@@ -209,7 +218,7 @@ class Node final : public commands::Host, public migration::Host, public replica
   // The age of the least lively worker's last turn.
   Millis slowest_worker_turn_age() const;
 
-  // ---- dataset::Host, migration::Host, replication::Host ----
+  // ---- the Host of dataset, migration, persistence and replication ----
 
   dataset::SnapshotQueue& snapshots() override { return snapshots_; }
   void request_section(std::function<void()> work) override { exclusive_->request(std::move(work)); }
@@ -217,6 +226,16 @@ class Node final : public commands::Host, public migration::Host, public replica
   std::string function_records() override;
   Status load_library(std::string_view code) override;
   void clear_data() override;
+  uint64_t write_count() const override;
+  void aof_advanced() override;
+  void wake_aof() override { persistence_.aof().log_grew(); }
+  bool is_aof_congested() const override { return persistence_.aof().is_congested(); }
+  Status sync_aof() override { return persistence_.sync_aof(); }
+  void replication_id_changed(const std::string& id) override;
+  void before_full_sync() override { persistence_.before_full_sync(); }
+  void after_full_sync(int fd, const std::function<void()>& between) override {
+    persistence_.after_full_sync(fd, between);
+  }
   void tell_core(cluster::Event event) override;
   void submit_to_core(cluster::Request request, std::function<void(const Result<std::string>&)> done) override;
 
@@ -271,6 +290,10 @@ class Node final : public commands::Host, public migration::Host, public replica
   void replication_command(commands::Session& session, commands::Context& context) override;
   void shutdown(const commands::ShutdownOptions& options, commands::Deferred reply_to) override;
   bool abort_shutdown() override;
+  void save(bool reload, commands::Deferred reply_to) override;
+  commands::FileOrder save_in_background() override;
+  commands::FileOrder rewrite_aof() override;
+  int64_t last_save() const override;
   std::shared_ptr<const acl::Users> users() const override { return users_.load(); }
   void set_users(acl::Users users, commands::Session& asking) override;
   Status load_users(commands::Session& asking) override;
@@ -282,7 +305,6 @@ class Node final : public commands::Host, public migration::Host, public replica
   bool password_required() const { return password_required_.load(std::memory_order_relaxed); }
   uint64_t next_random() override;
   Micros wall_clock() override { return wall_micros(); }
-  UnixMillis started() const override { return started_; }
   NodeId my_id() const override { return view_.load()->self().id; }
 
  private:
@@ -301,7 +323,11 @@ class Node final : public commands::Host, public migration::Host, public replica
   void update_sessions(commands::Session* asking, const acl::Users* closes_changed_since);
   void rebind_blocked(const commands::Session& session);
   Result<std::string> hand_over_role(Instant deadline, const std::function<bool()>& go_on);
+  // data.cc
+  void mark_origin(const cluster::View& view);
+  void settle_foreign_keys(const persistence::Restored& restored);
   // shutdown.cc
+  Status close_files();
   void prepare_to_stop();
   void hand_over_before_stop(Instant deadline);
   void linger(config::Seconds time);
@@ -334,6 +360,7 @@ class Node final : public commands::Host, public migration::Host, public replica
   std::vector<std::unique_ptr<Worker>> workers_;
   std::vector<store::Keyspace*> keyspaces_;
   std::unique_ptr<ExclusiveSection> exclusive_;
+  persistence::Persistence persistence_{*this};
   std::unique_ptr<Control> control_;
   std::unique_ptr<replication::Replication> replication_;
   std::unique_ptr<migration::Migrations> migrations_;
@@ -367,6 +394,8 @@ class Node final : public commands::Host, public migration::Host, public replica
   std::atomic<bool> stop_asked_{false};
   std::atomic<bool> abortable_{false};  // the stop is being prepared
   std::atomic<bool> stop_without_hand_over_{false};
+  std::atomic<commands::ShutdownOptions> shutdown_options_;  // of the last SHUTDOWN
+  std::atomic<bool> restoring_{true};
   std::atomic<bool> stop_now_{false};  // waits for nothing
   std::atomic<bool> sends_clients_away_{false};
   std::mutex shutdowns_mutex_;

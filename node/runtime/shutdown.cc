@@ -1,5 +1,6 @@
 // The orderly end of the process, by SIGTERM, SHUTDOWN or the admin service: the primary role is handed over, or at
-// least the replicas get what they lack; then the threads end. Until then it may be aborted.
+// least the replicas get what they lack; until then it may be aborted. Then the files get the last writes, and the
+// threads end. As in Redis, a node that cannot save goes on serving.
 //
 // With shutdown-linger the node goes on answering in between. Whoever sends clients here (a Service of Kubernetes)
 // needs a moment to learn that the node is not ready any more: connections are left alone for the first half of the
@@ -40,6 +41,7 @@ void Node::shutdown(const commands::ShutdownOptions& options, commands::Deferred
     const std::lock_guard lock(shutdowns_mutex_);
     shutdowns_.push_back(reply_to);
   }
+  shutdown_options_.store(options);
   // With a script in the way that does not end, the primary role cannot be handed over.
   begin_shutdown(!options.now && !options.force && !busy_scripts_.any(), !options.now);
 }
@@ -58,11 +60,20 @@ void Node::run() {
       if (poll(&wait, 1, -1) > 0) stop_event_.on_events(POLLIN);
     }
     log::notice("User requested shutdown...");
+    if (is_restoring()) break;
     abortable_.store(true);
     stop_asked_.store(false);
     prepare_to_stop();
-    if (abortable_.exchange(false)) break;
-    log::notice("Shutdown was aborted (SHUTDOWN ABORT)");
+    if (!abortable_.exchange(false)) {
+      log::notice("Shutdown was aborted (SHUTDOWN ABORT)");
+    } else if (const Status closed = close_files(); closed || shutdown_options_.load().force) {
+      break;
+    } else {
+      log::warning("The node does not stop, since it cannot save: {}. SHUTDOWN NOSAVE stops it.", closed.error().text);
+      tell_core(cluster::FilesEnded{});
+      stop_asked_.store(false);
+    }
+    shutdown_options_.store({});
     writes_end_.store(false);
     stop_without_hand_over_.store(false);
     stop_now_.store(false);
@@ -71,6 +82,14 @@ void Node::run() {
   }
   stop_threads();
   log::notice("Guccho is now ready to exit, bye bye...");
+}
+
+Status Node::close_files() {
+  stop_asked_.store(true);
+  const bool saves = shutdown_options_.load().save || !config()->save.empty();
+  if (!saves && !config()->appendonly) return {};
+  writes_end_.store(true);
+  return persistence_.prepare_exit(saves, [this] { return !shutdown_options_.load().nosave; });
 }
 
 void Node::refuse_shutdowns() {

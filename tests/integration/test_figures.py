@@ -9,12 +9,12 @@ import tempfile
 import time
 from pathlib import Path
 
-from integration.lib import handmade, ports, resp
+from integration.lib import files, handmade, ports, resp
 from integration.lib.case import Case
 from integration.lib.cluster import Cluster
 from integration.lib.limits import failing_disk
 from integration.lib.pages import metrics, open_pages
-from integration.lib.server import BINARIES, ROOT
+from integration.lib.server import BINARIES, ROOT, Server
 from integration.lib.tls import Certificates
 from integration.lib.wait import until
 
@@ -69,10 +69,44 @@ class Figures(Case):
             self.look(*cluster.living())
             drive(cluster)
         self.look(*cluster.living())
+        self.data_files()
         table = [line.split("\t") for line in subprocess.check_output(f"{BINARIES}/metrics_table", text=True).splitlines()]
         rows = [(name, why) for _, field, metric, _, why in table if field not in NOT_DRIVEN for name in (field, metric) if name]
         self.assertEqual([(name, why, list(self.seen[name])[:2]) for name, why in rows
                           if (len(self.seen[name]) > 1) == bool(why)], [])
+
+    def data_files(self):
+        server = Server(appendonly="yes")
+        self.addCleanup(server.remove)
+        open_pages(server, self.addCleanup)
+        files.allow_faults(server)
+        files.serve_all(server.start()).call("SET", "k", 1)
+        self.moves(server, "aof_enabled")
+        with files.fault(server, "hang write temp-dump*"):
+            server.call("BGSAVE")
+            server.call("BGREWRITEAOF")
+            self.moves(server, "current_save_keys_processed")
+        files.finish_jobs(server)
+        with files.fault(server, "hang sync *"):
+            server.call("BGREWRITEAOF")
+            time.sleep(1.5)
+            self.client(server.port, ("SET", "k", 2))
+            self.moves(server, "aof_buffer_length")
+        self.moves(server, "aof_delayed_fsync")
+        for call in ("write", "sync"):
+            until(lambda: not files.figure(server, "persistence_error"), 20, "the disk works")
+            with files.fault(server, f"fail {call} *"):
+                self.client(server.port, ("BGSAVE",), ("BGREWRITEAOF",), ("SET", "k", 3))
+                until(lambda: list(server.info("persistence").values()).count("err") == 3, 20, "all files fail")
+                self.look(server)
+        for length in (1000, 2000):
+            server.kill()
+            with files.aof_files(server)[-1].open("ab") as last:
+                last.write(resp.encode("EVAL", "for i = 1, 1000000 do end", 0, "x" * 4000) * length)
+            server.start(wait=False)
+            until(lambda: self.look(server) or files.figure(server, "loading_loaded_bytes") != "0", 20, "it loads")
+            self.moves(server, "loading_loaded_perc", "loading_eta_seconds")
+            time.sleep(1)  # the next load begins in another second
 
     def clients(self, cluster):
         server, other = cluster.servers[:2]

@@ -139,6 +139,11 @@ void Control::take_posted() {
   for (const cluster::Event& e : events) step(e);
   for (Request& r : requests) {
     if (refuse_role(r)) continue;
+    // What the others do depends on the data.
+    if (node_.is_restoring() && !std::holds_alternative<cluster::request::Meet>(r.request)) {
+      r.done(fail("LOADING Redis is loading the dataset in memory"), false);
+      continue;
+    }
     check_disk();
     // Answers may depend on whether slots are empty.
     if (const std::optional<Slot> slot = only_slot_of(r.request)) {
@@ -268,7 +273,7 @@ struct Control::Performer {
     c.promote([] {});
   }
   void operator()(const cluster::FlushData&) {
-    c.promote([this_ = &c] { this_->in_section([this_] { this_->node_.flush_everything(); }, [] {}); });
+    c.promote([this_ = &c] { this_->in_section([this_] { this_->node_.flush_and_log(); }, [] {}); });
   }
   void operator()(const cluster::DropKeysInSlots& e) {
     Node& node = c.node_;

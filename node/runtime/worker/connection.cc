@@ -168,7 +168,8 @@ void Connection::update_interest() {
   if (!stream_.is_open()) return;
   uint32_t want = 0;
   if (hold_ == Hold::kNone || query_.size() <= kReadChunk) want |= EPOLLIN;
-  if (!out_.empty() || stream_.wants_write()) want |= EPOLLOUT;
+  const bool may_send = durability.waiting == 0 ? !out_.empty() : durability.cleared != 0;
+  if (may_send || stream_.wants_write()) want |= EPOLLOUT;
   if (want == interest_) return;
   interest_ = want;
   home_.poller().modify(stream_.fd(), interest_, *this);
@@ -183,6 +184,7 @@ bool Connection::flush(size_t most) {
     home_.stats().net_output_bytes.add(r.bytes);
     out_.consume(r.bytes);
     most -= r.bytes;
+    durability.cleared -= std::min(durability.cleared, r.bytes);
   }
   if (out_.empty() && close_after_reply && pending_.empty()) return false;
   update_interest();

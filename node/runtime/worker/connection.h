@@ -149,6 +149,17 @@ class Connection final : public EventHandler, public commands::Session {
     wrote = false;
   }
 
+  // For AofWait. The output is `cleared` bytes that may leave, `waiting` bytes, and a rest that was not judged yet.
+  struct Durability {
+    size_t cleared = 0;
+    size_t waiting = 0;
+    int64_t position = 0;        // of the replication log, which the waiting bytes need
+    bool waiting_wrote = false;  // they may answer a write
+    bool wrote = false;          // the rest may
+  };
+  Durability durability;
+  size_t ready_bytes() const { return out_.size(); }
+
   // Bookkeeping of the worker.
   bool in_flush_list = false;
   bool handed_over = false;  // commands to other workers since the last flush

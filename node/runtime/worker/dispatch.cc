@@ -99,11 +99,12 @@ commands::Caller Worker::caller_of(const Connection& c) const {
 
 std::string_view Worker::node_refusal(uint32_t flags) {
   memory_wait_ = false;
-  if ((flags & commands::kDenyOom) != 0 && config_->maxmemory != 0 && routes_->is_primary) {
+  if ((flags & commands::kDenyOom) != 0 && config_->maxmemory != 0 && routes_->is_primary && !node_.loading()) {
     const Eviction::Memory memory = eviction().ensure_memory();
     if (memory == Eviction::Memory::kNone) return "OOM command not allowed when used memory > 'maxmemory'.";
     memory_wait_ = memory == Eviction::Memory::kWait;
   }
+  if ((flags & commands::kWrite) != 0 && routes_->is_primary && !disk_refusal_.empty()) return disk_refusal_;
   if ((flags & commands::kWrite) != 0 && routes_->is_primary && node_.lacks_replicas(*config_)) {
     return "NOREPLICAS Not enough good replicas to write.";
   }
@@ -198,7 +199,8 @@ bool Worker::is_plain(const Connection& c, const Ahead::Command& known_before, s
   if (!c.is_plain() || !c.user->unrestricted() || serving_busy_) return false;
   if (!routes_->is_primary || !routes_->served.contains(known_before.key->slot)) return false;
   if (config_->maxmemory != 0 && spec->has(commands::kDenyOom)) return false;
-  if (config_->min_replicas_to_write != 0 && spec->has(commands::kWrite)) return false;
+  const bool checks_writes = config_->min_replicas_to_write != 0 || aof_congested_ || !disk_refusal_.empty();
+  if (checks_writes && has_effect(spec->flags)) return false;
   return !node_.loading() && !node_.fenced() && !node_.has_monitors() &&
          !node_.paused(now_, spec->has(commands::kWrite));
 }
@@ -209,7 +211,7 @@ bool Worker::dispatch(Connection& c, std::span<const std::string_view> args, con
     ++c.commands;
     const commands::Caller caller{
         .client_id = c.id, .resp = c.resp, .readonly = c.readonly, .tls = c.tls, .ipv6 = c.ipv6, .worker = index_};
-    c.wrote |= has_effect(known_before.spec->flags);
+    if (has_effect(known_before.spec->flags)) c.wrote = c.durability.wrote = true;
     const Slot slot = known_before.key->slot;
     if (!known_before.here) {
       const uint64_t place = c.reserve_reply();
@@ -263,7 +265,8 @@ bool Worker::dispatch_once(Connection& c, std::span<const std::string_view> args
   const uint32_t flags = runs_queue ? exec_flags(*spec, c.transaction) : effective_flags(*spec, args);
   const bool about_data = spec->where != Where::kHome || spec == known().exec;
   const bool pausable = c.kind == commands::SessionKind::kNormal || c.kind == commands::SessionKind::kPubsub;
-  if ((pausable && node_.paused(now_, has_effect(flags))) || (about_data && node_.fenced())) {
+  const bool waits = node_.paused(now_, has_effect(flags)) || (aof_congested_ && has_effect(flags));
+  if ((pausable && waits) || (about_data && node_.fenced())) {
     c.hold(Hold::kPaused);
     paused_.push_back(c.id);
     count_blocked();
@@ -362,6 +365,8 @@ bool Worker::dispatch_once(Connection& c, std::span<const std::string_view> args
 
   c.last_command = spec;
   c.wrote |= has_effect(flags) || spec->has(commands::kAdmin);  // CLUSTER IMPORTSLOTS deletes keys
+  // While the files fail, what came this far cannot write here.
+  c.durability.wrote |= has_effect(flags) && disk_refusal_.empty() && routes_->is_primary;
   ++c.commands;
   // Commands of a transaction are shown when it runs, and EXEC behind them.
   if (!queueing && !runs_queue && node_.has_monitors()) feed_monitors(monitored_name(c), args, *spec);

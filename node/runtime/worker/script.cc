@@ -270,6 +270,7 @@ std::string ScriptRun::why_not(const CommandSpec* spec, std::span<const std::str
   // A script that has written goes on, lest half of it be done.
   if (spec->has(commands::kWrite) && !written_) {
     if (!context_.is_primary && !from_primary_) return std::string(kReadonlyError);
+    if (context_.is_primary && !worker_.disk_refusal_.empty()) return worker_.disk_refusal_;
     if (context_.is_primary && node_.lacks_replicas(*worker_.config_)) {
       return "NOREPLICAS Not enough good replicas to write.";
     }

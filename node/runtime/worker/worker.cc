@@ -38,6 +38,7 @@ Worker::Worker(Node& node, uint16_t index, uint16_t count)
       count_(count),
       stats_(commands::command_id_count()),
       keyspace_(index, count),
+      aof_wait_(*this, node.persistence().aof().gate()),
       outgoing_(count),
       overflow_(count) {
   for (uint16_t i = 0; i < count; ++i) inbox_.push_back(std::make_unique<SpscQueue<Parcel, kQueueCapacity>>());
@@ -164,7 +165,8 @@ void Worker::run() {
   // What was computed is committed before the thread ends.
   commit_turn();
   if (!node_.fenced()) {
-    for (const auto& [id, c] : connections_) c->flush(SIZE_MAX);
+    (void)node_.sync_aof();
+    for (const auto& [id, c] : connections_) aof_wait_.flush(*c, false, SIZE_MAX);
   }
   node_.exclusive().leave();
 }
@@ -184,7 +186,8 @@ void Worker::turn() {
   if (!busy) {
     timeout = millis_until(next_periodic_, before);
     if (!flush_list_.empty()) timeout = std::min(timeout, kFlushDelay);
-    if (expire_more_ || snapshot_step_ || eviction_.has_waiters()) timeout = std::min(timeout, Millis(1));
+    if (expire_more_ || snapshot_step_ || aof_congested_ || eviction_.has_waiters())
+      timeout = std::min(timeout, Millis(1));
     if (router_->active()) timeout = std::min(timeout, Forwarder::kTick);
     if (defragmenter_.is_active()) timeout = std::min(timeout, millis_until(defragmenter_.next_step(), before));
     if (const uint64_t due = blocked().next_deadline(); due != 0) {
@@ -194,12 +197,13 @@ void Worker::turn() {
   // Handlers run inside wait(); the clock of the turn is read after the sleep, by the first of them.
   now_ = UnixMillis();
   uint64_t start = 0;
-  poller_.wait_then(timeout, [this, &start] {
+  const int events = poller_.wait_then(timeout, [this, &start] {
     now_ = wall_now();
     keyspace_.set_access_clock(now_);
     start = command_start_ =
         nanos_now();  // each command moves command_start_ on, also those that run inside wait_then()
     node_.notice_absence();
+    look_at_files();
     receive_parcels();
     read_ahead_.set_gathering(true);
   });
@@ -211,7 +215,7 @@ void Worker::turn() {
   if (eviction_.is_asked()) eviction_.evict_when_asked();
   if (eviction_.has_waiters()) eviction_.release_waiters();
   if (router_->active()) router_->step();
-  if (snapshot_step_) step_snapshot();
+  if (snapshot_step_) step_snapshot(events == 0 && !has_input());
   if (keyspace_.pending_frees() > 0) {
     keyspace_.free_step(kFreeBudget);
     stats_.lazyfree_pending.set(keyspace_.pending_frees());
@@ -287,6 +291,7 @@ void Worker::flush_connections() {
   if (node_.fenced()) return withhold_replies();
   const bool counting = client_memory_limit(*config_) != 0;
   const bool away = node_.sends_clients_away();
+  aof_wait_.begin_round();
   // A flush may not schedule new ones: it only writes.
   std::vector<Connection*> later;
   for (Connection* c : flush_list_) {
@@ -302,10 +307,9 @@ void Worker::flush_connections() {
     }
     c->in_flush_list = c->handed_over = c->flush_put_off = false;
     if (c->closing()) continue;
-    if (c->wrote && !c->has_outstanding() && c->held() == Hold::kNone && log_batch_.empty()) {
-      c->note_logged(node_.replication_log().head());
-    }
-    if (!c->flush() || (away && c->at_rest())) {
+    const bool all_logged = !c->has_outstanding() && c->held() == Hold::kNone && log_batch_.empty();
+    if (c->wrote && all_logged) c->note_logged(node_.replication_log().head());
+    if (!aof_wait_.flush(*c, all_logged) || (away && c->at_rest())) {
       c->close_soon();
     } else {
       close_if_over_limit(*c);
@@ -313,6 +317,7 @@ void Worker::flush_connections() {
     if (counting) count_memory(*c);
   }
   flush_list_.swap(later);
+  aof_wait_.end_round();
 }
 
 // ---- timers ----
@@ -324,7 +329,8 @@ void Worker::periodic() {
     expire_more_ = true;
     expire_some();
   }
-  eviction_.watch_memory();
+  node_.persistence().watch();
+  if (!node_.loading()) eviction_.watch_memory();
   defragmenter_.watch_fragmentation();
   watches_.sweep(kSweepBudget);
   router_->step();
@@ -393,10 +399,25 @@ void Worker::note_if_slow(std::string_view event, uint64_t nanos) {
   }
 }
 
-void Worker::step_snapshot() {
+void Worker::look_at_files() {
+  const persistence::Persistence& files = node_.persistence();
+  if (!files.refuses_writes(*config_)) {
+    disk_refusal_.clear();
+  } else if (disk_refusal_.empty()) {
+    disk_refusal_ = files.refusal();
+  }
+  const bool congested = files.aof().is_congested() && routes_->is_primary;
+  if (std::exchange(aof_congested_, congested) && !congested) release_paused();
+}
+
+// A snapshot gets the time that clients leave, and an eighth when they leave none.
+void Worker::step_snapshot(bool idle) {
   const uint64_t begin = nanos_now();
+  if (!idle && begin < snapshot_not_before_) return;
   const dataset::SnapshotStep outcome = snapshot_step_();
-  note_if_slow("snapshot-step", nanos_now() - begin);
+  const uint64_t took = nanos_now() - begin;
+  snapshot_not_before_ = begin + 8 * took;
+  note_if_slow("snapshot-step", took);
   snapshot_waits_ = outcome == dataset::SnapshotStep::kWait;
   if (outcome == dataset::SnapshotStep::kDone) snapshot_step_ = nullptr;
 }
@@ -446,6 +467,8 @@ bool Worker::keeps_expired() const {
 
 void Worker::removing_all_keys() {
   node_.all_keys_go();
+  // Else a restart would bring the keys back.
+  if (!config_->save.empty() && !node_.loading()) node_.persistence().saver().save(persistence::Saver::Reason::kOwn);
 }
 
 }  // namespace guccho::runtime

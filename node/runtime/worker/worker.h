@@ -28,6 +28,7 @@
 #include "node/migration/leaving_keys.h"
 #include "node/net/poller.h"
 #include "node/net/sockets.h"
+#include "node/runtime/worker/aof_wait.h"
 #include "node/runtime/worker/blocked_clients.h"
 #include "node/runtime/worker/blocking.h"
 #include "node/runtime/worker/connection.h"
@@ -96,6 +97,7 @@ class Worker final : public migration::Worker, public dataset::Worker {
   // An event of LATENCY, when it took latency-monitor-threshold or more.
   void note_if_slow(std::string_view event, uint64_t nanos);
 
+  AofWait& aof_wait() { return aof_wait_; }
   Blocking& blocking() { return blocking_; }
   BlockedClients& blocked() { return blocking_.clients(); }
   Eviction& eviction() { return eviction_; }
@@ -270,7 +272,8 @@ class Worker final : public migration::Worker, public dataset::Worker {
   void release_paused();
   void expire_some();
   bool has_input() const;
-  void step_snapshot();
+  void step_snapshot(bool idle);
+  void look_at_files();
 
   // invalidate.cc
   void remember_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
@@ -368,6 +371,10 @@ class Worker final : public migration::Worker, public dataset::Worker {
   store::Keyspace keyspace_;
   WatchTable watches_;
   migration::LeavingKeys leaving_;
+  AofWait aof_wait_;
+  // As of the beginning of the turn: the error for writes while files fail; the AOF is so far behind that writes wait.
+  std::string disk_refusal_;
+  bool aof_congested_ = false;
   Blocking blocking_{*this};
   Eviction eviction_{node_, *this, keyspace_, count_};
   Defragmenter defragmenter_{*this, keyspace_, count_};
@@ -465,6 +472,7 @@ class Worker final : public migration::Worker, public dataset::Worker {
   // A snapshot that is under way: continued a little each turn.
   std::function<dataset::SnapshotStep()> snapshot_step_;
   bool snapshot_waits_ = false;
+  uint64_t snapshot_not_before_ = 0;  // while clients have work for this worker
 };
 
 }  // namespace guccho::runtime

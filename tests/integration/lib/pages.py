@@ -39,8 +39,8 @@ def metrics(server):
     return samples
 
 
-def readiness(server):
+def readiness(server, path="/ready"):
     """"ok", or why the node is not ready."""
-    status, text = _get(server, "health-port", "/ready")
+    status, text = _get(server, "health-port", path)
     assert (status == 200) == (text == "ok\n"), (status, text)
     return text.strip()

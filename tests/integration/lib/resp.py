@@ -2,6 +2,7 @@
 
 Real client libraries hide what a reply looked like; tests of the protocol need to see it."""
 
+import select
 import socket
 
 
@@ -52,6 +53,10 @@ class Connection:
 
     def send(self, data):
         self._socket.sendall(data)
+
+    def has_input(self, seconds):
+        """Whether the server sends more within that time."""
+        return bool(select.select([self._socket], [], [], seconds)[0])
 
     def settimeout(self, seconds):
         self._socket.settimeout(seconds)

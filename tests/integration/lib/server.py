@@ -75,6 +75,7 @@ class Server:
         if tls:
             self.directives.update(tls.directives())
         self.directives.update({name.replace("_", "-"): value for name, value in directives.items()})
+        self.environment = {}  # beside that of the test
         self.process = None
         self.frozen = False
 
@@ -102,7 +103,7 @@ class Server:
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen([self.kind.executable, conf, *arguments], stdin=subprocess.DEVNULL,
                                             stdout=log, stderr=log, cwd=self.cwd, start_new_session=True,
-                                            preexec_fn=die_with_parent)
+                                            env={**os.environ, **self.environment}, preexec_fn=die_with_parent)
         if wait:
             self.wait_up()
         return self

@@ -156,7 +156,11 @@ struct FakeHost : Host {
   void forget_denials() override { noted_denials.clear(); }
   uint64_t next_random() override { return Rng(random++).next(); }
   Micros wall_clock() override { return Micros(1'700'000'000'000'042); }
-  UnixMillis started() const override { return UnixMillis(Millis(1'600'000'000'999)); }
+  FileOrder file_order = FileOrder::kStarted;
+  void save(bool reload, Deferred) override { calls.push_back(reload ? "reload" : "save"); }
+  FileOrder save_in_background() override { return file_order; }
+  FileOrder rewrite_aof() override { return file_order; }
+  int64_t last_save() const override { return 1'600'000'000; }
   NodeId my_id() const override { return cluster_view->self().id; }
 };
 

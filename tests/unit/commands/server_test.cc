@@ -147,19 +147,26 @@ TEST(Server, SlowLog) {
   run_steps(node, steps);
 }
 
-TEST(Server, FilesAndModulesThatAreNotThere) {
+TEST(Server, OrdersToWriteFiles) {
+  Node node;
+  EXPECT_EQ(node.run("LASTSAVE"), ":1600000000|");
+  EXPECT_EQ(node.run("BGSAVE x"), "-ERR syntax error|");
+  EXPECT_EQ(node.run("BGSAVE SCHEDULE x"), "-ERR syntax error|");
+  EXPECT_EQ(node.run("BGSAVE Schedule"), "+Background saving started|");
+  EXPECT_EQ(node.run("BGREWRITEAOF"), "+Background append only file rewriting started|");
+  node.host.file_order = FileOrder::kScheduled;
+  EXPECT_EQ(node.run("BGSAVE SCHEDULE"), "+Background saving scheduled|");
+  EXPECT_EQ(node.run("BGREWRITEAOF"), "+Background append only file rewriting scheduled|");
+  node.host.file_order = FileOrder::kAlreadyRuns;
+  EXPECT_EQ(node.run("BGSAVE"), "-ERR Background save already in progress|");
+  EXPECT_EQ(node.run("BGREWRITEAOF"), "-ERR Background append only file rewriting already in progress|");
+  EXPECT_EQ(node.run("SAVE"), "");
+  EXPECT_EQ(node.host.calls, std::vector<std::string>{"save"});
+}
+
+TEST(Server, ModulesThatAreNotThere) {
   Node node;
   const Step steps[] = {
-      {"LASTSAVE", ":1600000000|"},
-      {"SAVE", "-ERR SAVE is not available: this version writes no files, the copies of the data are its replicas'|"},
-      {"BGSAVE",
-       "-ERR BGSAVE is not available: this version writes no files, the copies of the data are its replicas'|"},
-      {"BGSAVE Schedule",
-       "-ERR BGSAVE is not available: this version writes no files, the copies of the data are its replicas'|"},
-      {"BGSAVE x", "-ERR syntax error|"},
-      {"BGSAVE SCHEDULE x", "-ERR syntax error|"},
-      {"BGREWRITEAOF",
-       "-ERR BGREWRITEAOF is not available: this version writes no files, the copies of the data are its replicas'|"},
       {"MODULE LIST", "*0|"},
       {"MODULE LOAD x",
        "-ERR MODULE command not allowed. This server has no modules, whatever enable-module-command says.|"},

@@ -104,8 +104,7 @@ TEST(ConfigSet, Refusals) {
            {{{"repl-backlog-size", "8589934593"}},
             FAILED("repl-backlog-size",
                    "argument must be at most 8589934592 (8gb), as much as the replication log can keep")},
-           {{{"appendonly", "yes"}},
-            FAILED("appendonly", "only 'no' is accepted: the append-only file is not available yet")},
+           {{{"appendonly", "maybe"}}, FAILED("appendonly", "argument must be 'yes' or 'no'")},
        }) {
     const Result<Config> r = set({}, c.pairs, true);
     EXPECT_EQ(r ? "accepted" : r.error().text, c.reply);

@@ -163,8 +163,8 @@ TEST(Load, ARefusedValueMayBeReplaced) {
   const Result<Loaded> r =
       load_args({"f", "--daemonize", "no", "--save", "", "--appendonly", "no", "--cluster-enabled", "yes"}, files);
   ASSERT_TRUE(r) << error_of(r);
-  EXPECT_EQ(error_of(load_args({"f", "--daemonize", "no", "--appendonly", "no", "--cluster-enabled", "yes"}, files)),
-            "f:3: save: snapshots on disk are not available yet: use save \"\"");
+  EXPECT_TRUE(r->config.save.empty());
+  EXPECT_THAT(error_of(load_args({"f", "--daemonize", "no"}, files)), HasSubstr("f:5: cluster-enabled"));
   EXPECT_THAT(error_of(load_args({"f", "--save", "", "--save", "60 1"}, files)), HasSubstr("f:1: daemonize"));
   EXPECT_THAT(error_of(load_args({"--daemonize", "no", "--daemonize", "yes"})), HasSubstr("daemonize: only 'no'"));
 }
@@ -222,9 +222,7 @@ TEST(Load, RefusedLines) {
            {"unixsocketperm 7777", "redis.conf:1: unixsocketperm: argument must be between 0 and 777 inclusive"},
            {"maxmemory \"1gb", "redis.conf:1: unbalanced quotes"},
            {"save 60", "redis.conf:1: save: Invalid save parameters"},
-           {"save 60 1", "redis.conf:1: save: snapshots on disk are not available yet: use save \"\""},
-           {"appendonly yes",
-            "redis.conf:1: appendonly: only 'no' is accepted: the append-only file is not available yet"},
+           {"dbfilename a/b", "redis.conf:1: dbfilename: dbfilename can't be a path, just a filename"},
            {"cluster-enabled no",
             "redis.conf:1: cluster-enabled: only 'yes' is accepted: a node is always a cluster node"},
            {"databases 0", "redis.conf:1: databases: argument must be between 1 and 2147483647 inclusive"},

@@ -1,0 +1,43 @@
+// Write, sync, rename, sync the directory.
+#include "node/files/new_file.h"
+
+namespace guccho::files {
+
+NewFile::NewFile(Disk& disk, std::string directory, const std::string& temporary_name)
+    : disk_(disk),
+      directory_(std::move(directory)),
+      path_(directory_ + "/" + temporary_name),
+      status_(disk.remove(path_)) {
+  if (!status_) return;
+  if (auto file = disk_.create(path_)) {
+    file_ = std::move(*file);
+  } else {
+    status_ = fail(file.error().text);
+  }
+}
+
+NewFile::~NewFile() {
+  (void)disk_.remove(path_);
+}
+
+void NewFile::append(std::string_view bytes) {
+  // Gigabytes that wait for one sync would hold up the syncs of the AOF and of nodes.conf.
+  constexpr uint64_t kWriteback = uint64_t{8} << 20;
+  if (status_) status_ = file_->append(bytes);
+  if (status_ && size_ / kWriteback != (size_ + bytes.size()) / kWriteback) status_ = file_->begin_writeback();
+  size_ += bytes.size();
+}
+
+Status NewFile::finish() {
+  if (status_ && file_) status_ = file_->sync();
+  file_.reset();
+  return status_;
+}
+
+Status NewFile::commit(const std::string& name) {
+  if (finish()) status_ = disk_.rename(path_, directory_ + "/" + name);
+  if (status_) status_ = disk_.sync_directory(directory_);
+  return status_;
+}
+
+}  // namespace guccho::files

@@ -1,0 +1,190 @@
+// Commands, "#" lines, and where a file is torn. The parser of clients is too lenient for this: it takes any line for a
+// command, and does not look at the end of an argument.
+#include "node/persistence/aof_reader.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "node/resp/buffer.h"
+
+namespace guccho::persistence {
+namespace {
+
+constexpr size_t kReadBytes = 128 * 1024;
+constexpr size_t kLongestLine = 1024;  // that redis-server reads
+
+enum class Parsed : uint8_t { kWhole, kShort, kBad };
+
+Parsed take_line_end(std::string_view& in) {
+  if (!in.starts_with("\r\n")) return in.empty() || in == "\r" ? Parsed::kShort : Parsed::kBad;
+  in.remove_prefix(2);
+  return Parsed::kWhole;
+}
+
+// "*3\r\n" or "$5\r\n".
+Parsed take_length(std::string_view& in, char kind, uint64_t& length) {
+  if (in.empty()) return Parsed::kShort;
+  if (in[0] != kind) return Parsed::kBad;
+  size_t at = 1;
+  for (length = 0; at < in.size() && in[at] >= '0' && in[at] <= '9'; ++at) {
+    length = length * 10 + static_cast<uint64_t>(in[at] - '0');
+    if (length > UINT32_MAX) return Parsed::kBad;
+  }
+  if (at == 1 && in.size() > 1) return Parsed::kBad;
+  in.remove_prefix(at);
+  return take_line_end(in);
+}
+
+// When it is not whole, `in` begins where the parser stopped.
+Parsed take_command(std::string_view& in, std::vector<std::string_view>& args) {
+  uint64_t count = 0;
+  if (const Parsed p = take_length(in, '*', count); p != Parsed::kWhole) return p;
+  if (count == 0) return Parsed::kBad;
+  for (args.clear(); args.size() < count;) {
+    uint64_t length = 0;
+    if (const Parsed p = take_length(in, '$', length); p != Parsed::kWhole) return p;
+    if (in.size() < length) return Parsed::kShort;
+    args.push_back(in.substr(0, length));
+    in.remove_prefix(length);
+    if (const Parsed p = take_line_end(in); p != Parsed::kWhole) return p;
+  }
+  return Parsed::kWhole;
+}
+
+bool is_word(std::string_view word, std::string_view lower) {
+  return std::ranges::equal(word, lower, [](char a, char b) { return (a | 0x20) == b; });
+}
+
+// A power cut may leave a file with its new size and without its new bytes. A command never ends in a zero.
+Result<uint64_t> size_without_zeros(const files::Readable& file, uint64_t begin) {
+  std::string chunk;
+  for (uint64_t end = file.size; end > begin; end -= chunk.size()) {
+    chunk.resize(std::min<uint64_t>(end - begin, 4096));
+    const auto read = files::read_at(file.descriptor.get(), end - chunk.size(), chunk.data(), chunk.size());
+    if (read != chunk.size()) return fail(read ? "the file shrinks" : read.error().text);
+    if (const size_t last = chunk.find_last_not_of('\0'); last != std::string::npos)
+      return end - chunk.size() + last + 1;
+  }
+  return begin;
+}
+
+class Replay {
+ public:
+  Replay(uint64_t begin, dataset::LoadTarget& target) : target_(target), position_(begin) {
+    result_.whole_size = begin;
+  }
+
+  Result<Replayed> run(int fd, uint64_t end, const dataset::OnProgress& progress) {
+    for (uint64_t at = position_; at < end;) {
+      // A long command is parsed again after each read, so the reads double.
+      const size_t size = std::min<uint64_t>(end - at, std::max(kReadBytes, input_.size()));
+      const Result<size_t> read = files::read_at(fd, at, input_.reserve(size), size);
+      if (read.value_or(0) == 0) return fail(read ? "the file shrinks" : read.error().text);
+      input_.commit(*read);
+      at += *read;
+      Status s = take_all();
+      if (s) s = target_.pace();
+      if (s) s = progress(*read);
+      if (!s) return fail(s.error().text);
+    }
+    if (swallows_commands()) return bad("a length reaches beyond the end of the file, over other commands");
+    return result_;
+  }
+
+ private:
+  std::unexpected<Error> bad(std::string_view why) const { return fail(fmt::format("offset {}: {}", position_, why)); }
+
+  Status take_all() {
+    while (!input_.empty()) {
+      std::string_view rest = input_.view();
+      const bool is_note = rest[0] == '#';
+      const Parsed parsed = is_note ? take_note(rest) : take_command(rest, args_);
+      if (parsed == Parsed::kShort) break;
+      if (parsed == Parsed::kBad) return bad("these bytes are no command");
+      const size_t size = input_.size() - rest.size();
+      if (!is_note) {
+        if (Status s = pass_command(); !s) return s;
+        command_bytes_ += static_cast<int64_t>(size);
+      }
+      input_.consume(size);
+      position_ += size;
+      if (in_transaction_) continue;
+      result_.whole_size = position_;
+      result_.command_bytes = command_bytes_;
+    }
+    return {};
+  }
+
+  Parsed take_note(std::string_view& in) {
+    const size_t end = in.substr(0, kLongestLine).find("\r\n");
+    if (end == std::string_view::npos) return in.size() < kLongestLine ? Parsed::kShort : Parsed::kBad;
+    if (in.starts_with(kEndLine)) result_.end_mark = parse_count(in.substr(0, end).substr(kEndLine.size()));
+    in.remove_prefix(end + 2);
+    return Parsed::kWhole;
+  }
+
+  Status pass_command() {
+    result_.end_mark.reset();
+    result_.selects |= is_word(args_[0], "select");
+    if (is_word(args_[0], "multi") && std::exchange(in_transaction_, true)) return bad("MULTI inside MULTI");
+    if (is_word(args_[0], "exec") && !std::exchange(in_transaction_, false)) return bad("EXEC without MULTI");
+    target_.command(position_, args_);
+    return {};
+  }
+
+  // A damaged length looks like a torn end, and to cut there would lose all that follows. The sign of it is that the
+  // unfinished argument ends with a whole command or our last line.
+  bool swallows_commands() {
+    std::string_view rest = input_.view();
+    if (take_command(rest, args_) != Parsed::kShort) return false;
+    if (rest.contains(fmt::format("\r\n{}", kEndLine))) return true;
+    const size_t last = rest.rfind("\r\n*");
+    if (last == std::string_view::npos) return false;
+    rest.remove_prefix(last + 2);
+    return take_command(rest, args_) == Parsed::kWhole && rest.empty();
+  }
+
+  dataset::LoadTarget& target_;
+  resp::Buffer input_;
+  uint64_t position_;  // of input_ in the file
+  std::vector<std::string_view> args_;
+  bool in_transaction_ = false;
+  int64_t command_bytes_ = 0;
+  Replayed result_;
+};
+
+}  // namespace
+
+std::optional<Mark> read_mark_line(const files::Readable& file) {
+  std::string head(kLongestLine, '\0');
+  head.resize(files::read_at(file.descriptor.get(), 0, head.data(), head.size()).value_or(0));
+  const size_t end = head.find("\r\n");
+  if (!head.starts_with(kMarkLine) || end == std::string::npos) return std::nullopt;
+  return parse_mark(std::string_view(head).substr(0, end));
+}
+
+Result<Replayed> replay(const files::Readable& file, uint64_t begin, dataset::LoadTarget& target,
+                        const dataset::OnProgress& progress) {
+  const Result<uint64_t> end = size_without_zeros(file, begin);
+  if (!end) return fail(end.error().text);
+  Result<Replayed> replayed = Replay(begin, target).run(file.descriptor.get(), *end, progress);
+  if (Status applied = target.finish_file(); !applied) return fail(applied.error().text);
+  return replayed;
+}
+
+Result<int64_t> count_command_bytes(const files::Readable& file) {
+  struct Nobody final : dataset::LoadTarget {
+    void record(uint64_t, rdb::Record&&, size_t) override {}
+    Status library(std::string_view) override { return {}; }
+    void command(uint64_t, std::span<const std::string_view>) override {}
+    Status pace() override { return {}; }
+    Status finish_file() override { return {}; }
+  } nobody;
+  const Result<Replayed> replayed = replay(file, 0, nobody, [](size_t) { return Status(); });
+  if (!replayed) return fail(replayed.error().text);
+  return replayed->command_bytes;
+}
+
+}  // namespace guccho::persistence

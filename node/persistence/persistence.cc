@@ -1,0 +1,161 @@
+// The order of the parts at the start, at a full sync and at the end.
+#include "node/persistence/persistence.h"
+
+#include <future>
+
+#include "node/base/log.h"
+
+namespace guccho::persistence {
+
+Persistence::Persistence(Host& node)
+    : node_(node),
+      aof_(files::system_disk(), AofNames(*node.config()), node.replication_log(), [&node] { node.aof_advanced(); }),
+      saver_(node, files::system_disk(), aof_) {}
+
+Result<uint64_t> Persistence::open() {
+  const auto config = node_.config();
+  aof_.configure(config->appendonly, config->appendfsync);
+  aof_.start();
+  if (Status s = config->appendonly ? aof_.open() : Status(); !s) return fail("appendonly: " + s.error().text);
+  Status locked;
+  if (!config->save.empty() || files::may_exist(config->dir + "/" + config->dbfilename)) locked = saver_.lock_dump();
+  if (!locked && !config->save.empty()) return fail("dbfilename: " + locked.error().text);
+  // Nodes that save nothing may share a directory.
+  if (!locked) log::warning("The snapshot file is not loaded: {}", locked.error().text);
+
+  Result<Sources> sources = choose_sources(*config, locked.has_value());
+  if (!sources) return fail(sources.error().text);
+  sources_ = std::move(*sources);
+  if (Status s = sources_.is_aof() ? aof_.open() : Status(); !s) return fail(s.error().text);
+  aof_.change_mark([this](Mark& mark) { mark.era = sources_.last_era + 1; });
+  saver_.start();
+  load_began_.store(wall_now().time_since_epoch().count());
+  bytes_to_load_.store(sources_.bytes());
+  return sources_.bytes();
+}
+
+Result<Restored> Persistence::load() {
+  constexpr Millis kNewsPeriod(5000);
+  const Instant began = monotonic_now();
+  Instant next_news = began + kNewsPeriod;
+  const auto progress = [&](size_t bytes) -> Status {
+    if (node_.stop_requested()) return fail("the node stops");
+    const uint64_t loaded = bytes_loaded_ += bytes;
+    if (monotonic_now() < next_news) return {};
+    next_news += kNewsPeriod;
+    log::notice("Loading: {} of {} MB, {} keys", loaded >> 20, sources_.bytes() >> 20, node_.key_count());
+    return {};
+  };
+  dataset::Loader loader(node_, loader_wakeup_, [] {});
+  Result<Restored> restored = restore(sources_, node_.config()->aof_load_truncated, loader, progress);
+  if (!restored || !restored->found) return restored;
+  keys_loaded_.store(node_.key_count());
+  log::notice("DB loaded from {}: {:.3f} seconds, {} keys", restored->from_aof ? "append only file" : "disk",
+              std::chrono::duration<double>(monotonic_now() - began).count(), node_.key_count());
+  return restored;
+}
+
+Status Persistence::begin(const Restored& restored) {
+  const auto config = node_.config();
+  const Sources sources = std::exchange(sources_, {});
+  bytes_to_load_.store(0);
+  if (restored.found || config->appendonly) {
+    node_.run_exclusively([&] { node_.replication_log().restart(restored.offset); });
+  }
+  if (!config->appendonly) {
+    if (restored.from_aof && !config->save.empty()) saver_.save(Saver::Reason::kOwn);
+    return {};
+  }
+  if (restored.from_aof) return aof_.resume(restored.last_part_size);
+  if (!sources.dump) return saver_.write_empty_base();
+  log::notice("appendonly is yes: a copy of '{}' becomes the base of the AOF", sources.dump->path);
+  return saver_.copy_as_base(sources.dump->descriptor.get(), [] {});
+}
+
+void Persistence::before_full_sync() {
+  saver_.suspend();
+  aof_.abandon();
+}
+
+// A failure is the disk's, not the sync's: the saver tries again, from memory.
+void Persistence::after_full_sync(int fd, const std::function<void()>& between) {
+  const auto config = node_.config();
+  keys_loaded_.store(node_.key_count());
+  if (fd >= 0 && config->appendonly) {
+    if (Status s = saver_.copy_as_base(fd, between); !s) log::warning("AofNotRewritten: {}", s.error().text);
+  }
+  if (fd >= 0 && !config->save.empty() && !saver_.copy_as_dump(fd, between)) saver_.save(Saver::Reason::kOwn);
+  saver_.resume();
+}
+
+void Persistence::reconfigure(const config::Config& old, const config::Config& fresh) {
+  aof_.configure(fresh.appendonly, fresh.appendfsync);
+  if (fresh.appendonly && !old.appendonly) saver_.rewrite();
+}
+
+void Persistence::watch() {
+  aof_.watch();
+  saver_.watch();
+}
+
+std::string Persistence::refusal() const {
+  if (aof_.refuses_writes()) return "MISCONF Errors writing to the AOF file: " + aof_.facts().error;
+  return "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Writes are "
+         "refused until a save succeeds (stop-writes-on-bgsave-error). INFO persistence has the reason.";
+}
+
+Status Persistence::sync_aof() {
+  const int64_t head = node_.replication_log().head();
+  if (aof_.gate().is_active()) aof_.request_sync();
+  while (aof_.gate().is_active() && aof_.synced() < head) {
+    aof_.watch();
+    if (aof_.is_stuck() || node_.replication_log().head() < head) return fail("AofNotWritten: " + aof_.facts().error);
+    std::this_thread::sleep_for(Micros(200));
+  }
+  return {};
+}
+
+Status Persistence::prepare_exit(bool save, const std::function<bool()>& go_on) {
+  constexpr Millis kPause(5);
+  const auto may_wait = [&] { return go_on() && !node_.loading(); };
+  // The AOF on disk, if there is one, is older than the data.
+  for (const uint64_t failures = measure().rewrite.failures; aof_.needs_base() && may_wait();) {
+    const metrics::PersistencePart now = measure();
+    if (now.rewrite.failures > failures) return fail(now.rewrite.error);
+    std::this_thread::sleep_for(kPause);
+  }
+  if (Status s = sync_aof(); !s) log::warning("{}", s.error().text);
+  if (!save || !may_wait()) return {};
+  log::notice("Saving the final RDB snapshot before exiting.");
+  const auto outcome = std::make_shared<std::promise<Status>>();
+  std::future<Status> saved = outcome->get_future();
+  saver_.save(Saver::Reason::kExit, [outcome](const Status& s) { outcome->set_value(s); });
+  while (saved.wait_for(kPause) != std::future_status::ready) {
+    if (!may_wait()) return {};
+  }
+  return saved.get();
+}
+
+metrics::PersistencePart Persistence::measure() const {
+  const auto config = node_.config();
+  const AofWriter::Facts aof = aof_.facts();
+  metrics::PersistencePart part;
+  saver_.measure(part);
+  part.loading = node_.loading();
+  part.load_began_millis = static_cast<uint64_t>(load_began_.load());
+  part.bytes_to_load = bytes_to_load_.load();
+  part.bytes_loaded = bytes_loaded_.load();
+  part.last_load_keys_loaded = keys_loaded_.load();
+  part.aof_enabled = config->appendonly;
+  part.aof_write_failed = !aof.error.empty();
+  part.aof_size = aof.size;
+  part.aof_base_size = aof.base_size;
+  part.aof_unwritten = static_cast<uint64_t>(node_.replication_log().pinned_bytes());
+  part.aof_delayed_syncs = aof.delayed_syncs;
+  part.error = aof.error;
+  if (part.error.empty() && config->appendonly) part.error = part.rewrite.error;
+  if (part.error.empty() && !config->save.empty()) part.error = part.save.error;
+  return part;
+}
+
+}  // namespace guccho::persistence

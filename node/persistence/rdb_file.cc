@@ -1,0 +1,25 @@
+// The head with our mark, and copying.
+#include "node/persistence/rdb_file.h"
+
+namespace guccho::persistence {
+
+rdb::StreamWriter& RdbFile::begin(const dataset::Summary& summary, const Mark& mark) {
+  rdb::AuxFields fields = dataset::replication_fields(mark.replication_id, mark.offset);
+  fields.emplace_back(kMarkField, print_mark(mark));
+  summary.write(writer_, fields);
+  return writer_;
+}
+
+Status RdbFile::copy(int fd, const std::function<void()>& between) {
+  std::string chunk(size_t{256} << 10, '\0');
+  while (status()) {
+    const Result<size_t> read = files::read_at(fd, size(), chunk.data(), chunk.size());
+    if (!read) return fail(read.error().text);
+    if (*read == 0) break;
+    append({chunk.data(), *read});
+    between();
+  }
+  return status();
+}
+
+}  // namespace guccho::persistence

@@ -1,0 +1,194 @@
+// Choosing between snapshot file and AOF, and loading them file by file.
+#include "node/persistence/restore.h"
+
+#include <algorithm>
+#include <map>
+
+#include "node/base/log.h"
+#include "node/persistence/aof_files.h"
+#include "node/persistence/aof_reader.h"
+
+namespace guccho::persistence {
+namespace {
+
+std::unexpected<Error> bad_file(const files::Readable& file, std::string_view why) {
+  return fail(fmt::format("'{}': {}", file.path, why));
+}
+
+std::map<std::string, std::string> fields_of(const files::Readable& rdb) {
+  const rdb::AuxFields fields = dataset::read_aux_fields(rdb.descriptor.get());
+  return {fields.begin(), fields.end()};
+}
+
+std::optional<Mark> mark_of(const files::Readable& rdb) {
+  return parse_mark(fields_of(rdb)[std::string(kMarkField)]);
+}
+
+Result<Sources> open_aof(const AofNames& names) {
+  const auto manifest = read_manifest(names);
+  if (!manifest) return fail(manifest.error().text);
+  Sources sources;
+  if (!*manifest) return sources;
+  if (const auto& base = (*manifest)->base) {
+    auto file = files::open_for_reading(names.path(base->name));
+    if (!file) return fail(file.error().text + " (the manifest lists it)");
+    sources.base = std::move(*file);
+  }
+  for (const Manifest::Entry& part : (*manifest)->parts) {
+    auto file = files::open_for_reading(names.path(part.name));
+    if (!file) return fail(file.error().text + " (the manifest lists it)");
+    sources.parts.push_back(std::move(*file));
+  }
+  return sources;
+}
+
+// Nothing: neither is known to be newer.
+std::optional<bool> is_aof_newer(const files::Readable& last_part, const Mark& aof, const Mark& dump) {
+  if (aof.origin.node != dump.origin.node) return std::nullopt;
+  if (aof.era != dump.era) return aof.era > dump.era;
+  if (aof.offset > dump.offset) return true;
+  const Result<int64_t> bytes = count_command_bytes(last_part);
+  if (!bytes || aof.offset + *bytes == dump.offset) return std::nullopt;
+  return aof.offset + *bytes > dump.offset;
+}
+
+class Restorer {
+ public:
+  Restorer(dataset::LoadTarget& target, const dataset::OnProgress& progress) : target_(target), progress_(progress) {}
+
+  Status load_dump(const files::Readable& file) {
+    if (const Result<uint64_t> end = load_rdb(file); !end) return fail(end.error().text);
+    if (const std::optional<Mark> mark = mark_of(file)) {
+      restored.origin = mark->origin;
+      restored.complete = mark->complete;
+    }
+    return {};
+  }
+
+  // An RDB, commands, or the one and then the other.
+  Status load_base(const files::Readable& file) {
+    char first = 0;
+    (void)files::read_at(file.descriptor.get(), 0, &first, 1);
+    const bool is_text = first == '*' || first == '#' || (file.size == 0 && !file.path.ends_with(".rdb"));
+    const Result<uint64_t> begin = is_text ? Result<uint64_t>(0) : load_rdb(file);
+    if (!begin) return fail(begin.error().text);
+    const Result<Replayed> replayed = load_commands(file, *begin, "only the last incremental file may");
+    if (!replayed) return fail(replayed.error().text);
+    if (replayed->command_bytes != 0) restored.replication_id.clear();
+    return {};
+  }
+
+  // `why_whole`: why it may not be torn; empty when it may.
+  Status load_part(const files::Readable& file, std::string_view why_whole) {
+    const std::optional<Mark> mark = read_mark_line(file);
+    if (mark && next_offset_ && mark->offset != *next_offset_) {
+      return bad_file(file, fmt::format("offset 0: it continues the replication log at {}, but the file before it ends "
+                                        "at {} (to load it all the same, remove its first line)",
+                                        mark->offset, *next_offset_));
+    }
+    const Result<Replayed> replayed = load_commands(file, 0, why_whole);
+    if (!replayed) return fail(replayed.error().text);
+    restored.last_part_size = replayed->whole_size;
+    const int64_t end = (mark ? mark->offset : restored.offset) + replayed->command_bytes;
+    // A primary of ours writes no SELECT: redis-server has appended to its file.
+    const bool ours = mark && !(replayed->selects && mark->origin.generation != 0);
+    const bool unedited = ours && replayed->end_mark.value_or(end) == end;
+    // More replicas know the older ID, which holds as long as nothing was written under the newer one.
+    const bool keeps_id = unedited && !restored.replication_id.empty() && end == restored.offset;
+    if (!keeps_id) restored.replication_id = unedited ? mark->replication_id : "";
+    restored.offset = end;
+    restored.origin = ours ? mark->origin : Origin();
+    restored.complete = ours && (mark->complete || replayed->end_mark);
+    next_offset_ = unedited ? std::optional(end) : std::nullopt;
+    return {};
+  }
+
+  Restored restored;
+
+ private:
+  Result<uint64_t> load_rdb(const files::Readable& file) {
+    Result<uint64_t> end = dataset::read_rdb(file.descriptor.get(), target_, progress_);
+    if (!end) return bad_file(file, end.error().text);
+    auto fields = fields_of(file);
+    if (const auto offset = parse_count(fields["repl-offset"]); offset && NodeId::parse(fields["repl-id"])) {
+      restored.replication_id = fields["repl-id"];
+      restored.offset = *offset;
+    }
+    return end;
+  }
+
+  Result<Replayed> load_commands(const files::Readable& file, uint64_t begin, std::string_view why_whole) {
+    Result<Replayed> replayed = replay(file, begin, target_, progress_);
+    if (!replayed) return bad_file(file, replayed.error().text);
+    if (replayed->whole_size == file.size) return replayed;
+    const std::string torn =
+        fmt::format("offset {}: the file ends inside a command or a transaction", replayed->whole_size);
+    if (!why_whole.empty()) return bad_file(file, fmt::format("{} ({})", torn, why_whole));
+    log::warning("'{}': {}. Its last {} bytes are dropped.", file.path, torn, file.size - replayed->whole_size);
+    return replayed;
+  }
+
+  dataset::LoadTarget& target_;
+  const dataset::OnProgress& progress_;
+  std::optional<int64_t> next_offset_;
+};
+
+}  // namespace
+
+uint64_t Sources::bytes() const {
+  uint64_t sum = (dump ? dump->size : 0) + (base ? base->size : 0);
+  for (const files::Readable& part : parts) sum += part.size;
+  return sum;
+}
+
+Result<Sources> choose_sources(const config::Config& config, bool with_dump) {
+  const AofNames names(config);
+  Result<Sources> aof = open_aof(names);
+  if (!aof && config.appendonly) return aof;
+  if (!aof) {
+    log::warning("appendonly is no, so this is ignored: {}", aof.error().text);
+    aof = Sources();
+  }
+  Sources dump;
+  if (const std::string path = config.dir + "/" + config.dbfilename; with_dump && files::may_exist(path)) {
+    auto file = files::open_for_reading(path);
+    if (!file) return fail(file.error().text);
+    dump.dump = std::move(*file);
+  }
+  const std::optional<Mark> aof_mark = aof->parts.empty() ? std::nullopt : read_mark_line(aof->parts.back());
+  const std::optional<Mark> dump_mark = dump.dump ? mark_of(*dump.dump) : std::nullopt;
+  aof->last_era = dump.last_era = std::max(aof_mark ? aof_mark->era : 0, dump_mark ? dump_mark->era : 0);
+  if (!aof->is_aof()) return dump;
+
+  if (!dump.dump) {
+    // Who changes from the AOF to save points wants to keep the data.
+    if (config.appendonly || (aof_mark && !config.save.empty())) return aof;
+    log::warning("appendonly is no, so the AOF in '{}' is ignored", names.directory);
+    return dump;
+  }
+  const auto newer = aof_mark && dump_mark ? is_aof_newer(aof->parts.back(), *aof_mark, *dump_mark) : std::nullopt;
+  const bool takes_aof = newer.value_or(config.appendonly);
+  log::notice("There are a snapshot file and an AOF. Loading the {}, since {}", takes_aof ? "AOF" : "snapshot file",
+              newer               ? "it is newer"
+              : config.appendonly ? "appendonly is yes"
+                                  : "appendonly is no");
+  return takes_aof ? std::move(*aof) : std::move(dump);
+}
+
+Result<Restored> restore(const Sources& sources, bool may_be_torn, dataset::LoadTarget& target,
+                         const dataset::OnProgress& progress) {
+  Restorer restorer(target, progress);
+  Status loaded;
+  if (sources.dump) loaded = restorer.load_dump(*sources.dump);
+  if (sources.base) loaded = restorer.load_base(*sources.base);
+  for (const files::Readable& part : sources.parts) {
+    const std::string_view of_last = may_be_torn ? "" : "aof-load-truncated is no";
+    if (loaded) loaded = restorer.load_part(part, &part == &sources.parts.back() ? of_last : "only the last file may");
+  }
+  if (!loaded) return fail(loaded.error().text);
+  restorer.restored.found = sources.dump || sources.is_aof();
+  restorer.restored.from_aof = sources.is_aof();
+  return restorer.restored;
+}
+
+}  // namespace guccho::persistence

@@ -1,0 +1,44 @@
+// Which files a start loads, and what they say about the data. Nothing here changes a file.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/config/config.h"
+#include "node/dataset/load.h"
+#include "node/files/disk.h"
+#include "node/persistence/mark.h"
+
+namespace guccho::persistence {
+
+// The snapshot file, or the AOF, or neither.
+struct Sources {
+  std::optional<files::Readable> dump;
+  std::optional<files::Readable> base;
+  std::vector<files::Readable> parts;
+  uint64_t last_era = 0;  // of all files that were found
+
+  bool is_aof() const { return base || !parts.empty(); }
+  uint64_t bytes() const;
+};
+
+// Where there are both, the one with the newer mark wins. Without marks that compare, `appendonly` decides, as in
+// Redis.
+Result<Sources> choose_sources(const config::Config& config, bool with_dump = true);
+
+struct Restored {
+  bool found = false;
+  bool from_aof = false;
+  Origin origin;               // empty when another program wrote last
+  bool complete = false;       // see Mark
+  std::string replication_id;  // empty: no replication can be continued
+  int64_t offset = 0;
+  uint64_t last_part_size = 0;  // without a torn end
+};
+
+// The error names file, offset and reason.
+Result<Restored> restore(const Sources& sources, bool may_be_torn, dataset::LoadTarget& target,
+                         const dataset::OnProgress& progress);
+
+}  // namespace guccho::persistence

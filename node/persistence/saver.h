@@ -1,0 +1,97 @@
+// The thread that writes snapshots to disk, one at a time: the snapshot file, and bases of the AOF.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <thread>
+#include <vector>
+
+#include "node/metrics/snapshot.h"
+#include "node/persistence/aof_writer.h"
+#include "node/persistence/host.h"
+#include "node/persistence/rdb_file.h"
+#include "node/persistence/schedule.h"
+
+namespace guccho::persistence {
+
+// Any thread. Only the functions that return a Status wait for the disk.
+class Saver {
+ public:
+  using Done = std::function<void(const Status&)>;
+  enum class Reason : uint8_t {
+    kOwn,      // a save point, FLUSHALL
+    kCommand,  // SAVE, BGSAVE
+    kReload,   // DEBUG RELOAD: the node stands still, saves, and loads the file
+    kExit      // writes have ended
+  };
+  // A snapshot that waits so long for one call of the disk gives up its turn.
+  static constexpr Millis kHungAfter{30'000};
+
+  Saver(Host& node, files::Disk& disk, AofWriter& aof);
+  ~Saver() { stop(); }
+  void start();
+  void stop();
+
+  // A save that is under way begins again. False: `reason` is a command, and one that a command ordered is under way.
+  bool save(Reason reason, Done done = {});
+  // False: one is under way.
+  bool rewrite();
+
+  // From suspend() to resume() no snapshot is written. One that is under way begins again afterwards.
+  void suspend();
+  void resume();
+  // While suspended: this RDB file holds the data, and a copy becomes the base, or the snapshot file.
+  Status copy_as_base(int fd, const std::function<void()>& between);
+  Status copy_as_dump(int fd, const std::function<void()>& between);
+  // At the start: there is no data.
+  Status write_empty_base();
+  // Before start(). With save points the node keeps the lock; without, it has it only during a save.
+  Status lock_dump();
+
+  // Several times a second: notices a disk that hangs.
+  void watch();
+  bool last_save_failed() const { return save_failed_.load(); }
+  void measure(metrics::PersistencePart& into) const;
+
+ private:
+  void run();
+  void order_what_is_due();
+  void run_save();
+  void run_rewrite();
+  Status write_dump(const std::function<Status(RdbFile&)>& fill);
+  Status write_base(const std::function<Status(RdbFile&)>& fill);
+  Status write_snapshot(RdbFile& file, const std::function<Mark()>& at_cut);
+  Status reload();
+  Status wait_for_cut(const std::shared_ptr<dataset::Snapshot>& snapshot);
+  void begin_job(JobHistory& job);
+  void end_job(JobHistory& job, const Status& outcome);
+
+  Host& node_;
+  files::Disk& disk_;
+  AofWriter& aof_;
+  Wakeup wakeup_;
+  std::thread thread_;
+  std::atomic<bool> stopping_{false};
+  std::atomic<bool> interrupted_{false};  // the job that runs is to end
+  std::atomic<bool> save_failed_{false};
+
+  std::mutex job_mutex_;  // held by the thread that writes a file
+  Descriptor dump_lock_;
+  std::string locked_dump_;
+  uint64_t writes_at_cut_ = 0;
+
+  mutable std::mutex mutex_;
+  bool suspended_ = false;
+  JobHistory saves_;
+  JobHistory rewrites_;
+  Reason reason_ = Reason::kOwn;
+  std::vector<Done> waiting_;
+  UnixMillis last_save_;
+  uint64_t writes_saved_ = 0;
+  std::shared_ptr<dataset::Snapshot> snapshot_;  // that is being written
+  std::optional<Instant> last_sign_;             // of life from the job that runs
+};
+
+}  // namespace guccho::persistence
