@@ -206,7 +206,10 @@ spec:
                     default: none
                     description: 'What a node keeps on its storage. none: a node that
                       restarts gets its keys from a replica, and a shard that loses
-                      all its nodes at once loses its keys.'
+                      all its nodes at once loses its keys. snapshot: a snapshot file,
+                      saved from time to time and before an orderly end. log: the
+                      append-only file, synced each second unless config.appendfsync
+                      says otherwise.'
                     enum:
                     - none
                     - snapshot
@@ -215,8 +218,18 @@ spec:
                   storage:
                     default: {}
                     properties:
+                      reclaimPolicy:
+                        description: What becomes of the claims when the RedisCluster
+                          is deleted; Retain unless given. The claims of nodes that
+                          a scale-in removed are deleted either way.
+                        enum:
+                        - Retain
+                        - Delete
+                        type: string
                       size:
-                        description: Not used locally.
+                        description: Given when the cluster is made, each node gets
+                          a PersistentVolumeClaim of this size, which can grow later.
+                          Without it the files end with the pod. Not used locally.
                         pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                         x-kubernetes-int-or-string: true
                       storageClassName:
@@ -434,6 +447,9 @@ spec:
                       type: integer
                     slots:
                       type: string
+                    volume:
+                      description: The uid of its PersistentVolumeClaim.
+                      type: string
                     zone:
                       type: string
                   required:
@@ -525,6 +541,9 @@ rules:
   - apiGroups: ['']
     resources: [services, secrets]
     verbs: [get, list, watch, create, patch, delete]
+  - apiGroups: ['']
+    resources: [persistentvolumeclaims]
+    verbs: [list, watch, patch, delete]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch, delete]

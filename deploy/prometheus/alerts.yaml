@@ -41,6 +41,13 @@ groups:
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: {{ $value }} slots wait to be moved, and none moves'
           description: The resource's conditions say what it waits for.
+      - alert: GucchoFilesNotWritten
+        expr: max by (namespace, cluster, pod) (guccho_persistence_failing) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.pod }} cannot write its data files'
+          description: A primary may refuse writes. The condition PersistenceFailing has the reason.
       - alert: GucchoCertificateEnds
         expr: min by (namespace, cluster, pod) (guccho_tls_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
         for: 1h

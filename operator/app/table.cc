@@ -37,7 +37,8 @@ std::string slots_text(const std::vector<SlotRange>& ranges) {
 
 std::string state_text(const NodeStatus& status) {
   if (status.loading) return "loading";
-  if (status.awaiting_data) return "without data, waits for a replica";
+  if (status.awaiting_data) return status.keys == 0 ? "without data, waits for a replica" : "asks its replicas";
+  if (!status.persistence_error.empty()) return "cannot write its files";
   if (status.draining) return "draining";
   if (status.role == Role::kReplica) {
     return status.link == ReplicationLink::kUp ? "following" : std::string(to_string(status.link));

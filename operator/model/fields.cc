@@ -49,7 +49,8 @@ PersistenceSpec persistence_of(const json& in) {
   return {
       .mode = named(in, "mode", std::array{PersistenceMode::kNone, PersistenceMode::kSnapshot, PersistenceMode::kLog}),
       .storage = {.size = text_at(in.at("storage"), "size"),
-                  .storage_class = text_at(in.at("storage"), "storageClassName")}};
+                  .storage_class = text_at(in.at("storage"), "storageClassName"),
+                  .reclaim_policy = text_at(in.at("storage"), "reclaimPolicy")}};
 }
 
 LocalSpec local_of(const json& in) {
@@ -122,6 +123,7 @@ NodeSummary node_of(const json& in) {
                      .run = {text_at(in, "run")},
                      .machine = text_at(in, "machine"),
                      .boot = text_at(in, "boot"),
+                     .volume = text_at(in, "volume"),
                      .ended = evidence_at(in, "ended")};
 }
 

@@ -97,6 +97,7 @@ struct Instance {
   std::string zone;       // empty: unknown
   std::string host_name;  // the machine
   std::string boot;       // of the machine: another boot ended all that ran before it; empty: unknown
+  std::string volume;     // the uid of the claim that holds its files beyond the pod's end; empty: none
   bool evicting = false;  // the world wants to take this place away soon
   bool ready = true;      // the world sends clients there
   friend bool operator==(const Instance&, const Instance&) = default;

@@ -83,6 +83,7 @@ struct NodeStatus {
   ElectorateView electorate;
   std::vector<PeerView> peers;  // without itself
   bool draining = false;
+  std::string persistence_error;  // why it cannot write its data files
   uint64_t fencing_term = 0;
   std::vector<SlotRange> migrating;    // slots that are open towards another node, whether or not a migration runs
   std::vector<SlotRange> importing;    // from another node

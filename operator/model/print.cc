@@ -38,6 +38,7 @@ json spec_json(const RedisClusterSpec& spec) {
   json storage = json::object();
   put(storage, "size", spec.persistence.storage.size);
   put(storage, "storageClassName", spec.persistence.storage.storage_class);
+  put(storage, "reclaimPolicy", spec.persistence.storage.reclaim_policy);
   out["persistence"] = {{"mode", to_string(spec.persistence.mode)}, {"storage", storage}};
   out["resources"] = {{"requests", quantities_json(spec.resources.requests)},
                       {"limits", quantities_json(spec.resources.limits)}};
@@ -77,6 +78,7 @@ json node_json(const NodeSummary& in) {
   put(out, "run", in.run.value);
   put(out, "machine", in.machine);
   put(out, "boot", in.boot);
+  put(out, "volume", in.volume);
   if (in.ended) out["ended"] = field_text(*in.ended);
   return out;
 }

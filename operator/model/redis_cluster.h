@@ -33,6 +33,7 @@ std::string_view to_string(PersistenceMode mode);
 struct StorageSpec {
   std::string size;           // Kubernetes quantity; a local directory has no size
   std::string storage_class;  // empty: the world's default
+  std::string reclaim_policy;  // "Delete": the storage goes with the resource
   friend bool operator==(const StorageSpec&, const StorageSpec&) = default;
 };
 
@@ -135,6 +136,7 @@ struct NodeSummary {
   Incarnation run;
   std::string machine;
   std::string boot;
+  std::string volume;             // see Instance
   std::optional<Evidence> ended;  // that run certainly ended
   friend bool operator==(const NodeSummary&, const NodeSummary&) = default;
 };

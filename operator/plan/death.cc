@@ -47,6 +47,12 @@ bool is_final(Evidence evidence) {
   return evidence != Evidence::kContainerTerminated;
 }
 
+bool restarted_from_files(const Picture& picture, const Member& member) {
+  const NodeSummary* before = picture.remembered(member.id);
+  return picture.desired.spec.persistence.mode != PersistenceMode::kNone && before && member.instance &&
+         before->run != member.instance->incarnation;
+}
+
 bool known_to_anyone(const Picture& picture, const NodeId& id) {
   return std::ranges::any_of(picture.members,
                              [&](const Member& member) { return member.answers() && member.status->peer(id); });

@@ -28,6 +28,9 @@ std::string first_unheard(const Picture& picture);
 // starts the same node again, and that run may be lost before it ever answers.
 bool is_final(Evidence evidence);
 
+// Whether this node was restarted since it was last heard, so that it holds its files and not what it held then.
+bool restarted_from_files(const Picture& picture, const Member& member);
+
 // Whether any node that answers has this one in its view.
 bool known_to_anyone(const Picture& picture, const NodeId& id);
 

@@ -56,6 +56,7 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
     spread_primaries(picture, draft);
   }
   for (const Trouble& trouble : observed.world.troubles) draft.hold(trouble.reason, trouble.message);
+  if (const auto failing = failing_files(picture)) draft.hold(failing->name, failing->message);
   Plan out;
   out.status = make_status(picture, draft, now);
   out.roles = roles_of(picture);

@@ -64,6 +64,7 @@ class StatusMaker {
     put_revision();
     put_paused();
     put_troubles();
+    if (const auto failing = failing_files(picture_)) put("PersistenceFailing", true, *failing);
     put_moves(picture_, draft_, now_, out_);
     out_.phase = phase(formed, bool(unready), bool(degraded), bool(progress));
     return std::move(out_);
@@ -111,7 +112,8 @@ bool StatusMaker::in_sync_of(const Member& member) const {
   const NodeSummary* before = picture_.remembered(member.id);
   const Member* primary = picture_.by_id(member.status->primary);
   const bool primary_has_its_data = primary && !primary->status->awaiting_data;
-  return member.status->in_sync || (!primary_has_its_data && before && before->in_sync);
+  return member.status->in_sync ||
+         (!primary_has_its_data && before && before->in_sync && !restarted_from_files(picture_, member));
 }
 
 NodeSummary StatusMaker::summary_of(const Member& member) const {
@@ -129,6 +131,7 @@ NodeSummary StatusMaker::summary_of(const Member& member) const {
           .run = instance ? instance->incarnation : Incarnation(),
           .machine = instance ? instance->host_name : "",
           .boot = instance ? instance->boot : "",
+          .volume = instance ? instance->volume : "",
           .ended = std::nullopt};
 }
 
@@ -226,7 +229,7 @@ Reason StatusMaker::is_degraded(const std::optional<std::string>& unformed) cons
     }
   }
   if (unformed) return make("ViewsDiffer", *unformed);
-  return std::nullopt;
+  return failing_files(picture_);
 }
 
 Reason StatusMaker::progressing(bool formed, const std::optional<std::string>& unformed) const {
@@ -296,6 +299,9 @@ std::optional<Hold> StatusMaker::fresh_loss() const {
     const bool was_owner = before && before->role == Role::kPrimary && !before->slots.empty();
     if (!was_owner || before->generation.value == 0 || member.status->base <= before->generation) continue;
     if (!picture_.owns_slots(member.id)) continue;
+    if (picture_.desired.spec.persistence.mode != PersistenceMode::kNone && member.status->keys != 0) {
+      return make("RestartedFromFiles", member.str() + " serves what its files held, which may lack its last writes");
+    }
     return make("RestartedEmpty", fmt::format("{} was restarted without what it held, and no replica had it; "
                                               "persistence is {}",
                                               member.str(), to_string(picture_.desired.spec.persistence.mode)));
@@ -370,6 +376,14 @@ std::optional<std::string> not_formed(const Picture& picture) {
     }
   }
   if (!picture.views_agree) return "the nodes do not agree yet who owns each slot";
+  return std::nullopt;
+}
+
+std::optional<Hold> failing_files(const Picture& picture) {
+  for (const Member& member : picture.members) {
+    if (!member.answers() || member.status->persistence_error.empty()) continue;
+    return Hold{"FilesNotWritten", fmt::format("{}: {}", member.str(), member.status->persistence_error)};
+  }
   return std::nullopt;
 }
 

@@ -24,13 +24,20 @@ bool voters_are_lost(const Picture& picture) {
   return picture.owned().size() >= 3 && (picture.owned().size() - dead) * 2 <= picture.owned().size();
 }
 
+bool was_in_sync(const Picture& picture, const Member& follower) {
+  const NodeSummary* before = picture.remembered(follower.id);
+  return follower.status->in_sync || (before && before->in_sync && !restarted_from_files(picture, follower));
+}
+
 // The follower with the most data, of those that were in sync when their primary was last heard.
 const Member* heir_of(const Picture& picture, const Death& death) {
   const Member* best = nullptr;
   for (const Member* follower : picture.followers(death.proof.node)) {
-    const NodeSummary* before = picture.remembered(follower->id);
-    const bool in_sync = follower->status->in_sync || (before && before->in_sync);
+    const bool in_sync = was_in_sync(picture, *follower);
     if (!in_sync && !(death.data_gone && follower->status->keys > 0)) continue;
+    // The primary is back, with files that hold at least as much.
+    const Member* back = picture.by_id(death.proof.node);
+    if (!in_sync && back && back->status->keys != 0 && back->status->offset >= follower->status->offset) continue;
     if (!follower->usable()) continue;
     if (!best || follower->status->offset > best->status->offset) best = follower;
   }
@@ -46,7 +53,15 @@ void take_over(const Picture& picture, Draft& draft) {
     if (!death || picture.followers(owner).empty()) continue;
     const Member* heir = heir_of(picture, *death);
     if (votes_decide(picture, owner)) {
-      if (!heir || !voters_are_lost(picture)) continue;
+      if (!heir) continue;
+      if (!voters_are_lost(picture)) {
+        // A replica that was restarted does not stand by itself, since its primary may come back with more.
+        const bool has_files = picture.desired.spec.persistence.mode != PersistenceMode::kNone;
+        if (has_files && !picture.by_id(owner) && !was_in_sync(picture, *heir) && picture.first_silence().empty()) {
+          draft.add(Failover{heir->at(), FailoverMode::kForce, death->proof});
+        }
+        continue;
+      }
       draft.hold("VotersLost", fmt::format("{}, owner of slots {}, is dead, and too few primaries are left to elect {}: "
                                            "send it CLUSTER FAILOVER TAKEOVER",
                                            owner.view(), slots.str(), heir->str()));

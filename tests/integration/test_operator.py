@@ -152,7 +152,7 @@ class Commands(OperatorCase):
                  ({"config": {"metrics-port": 9121}}, "spec.config.metrics-port"),
                  ({"config": {"maxmemory-policy": "allkeys-lru2"}}, "spec.config.maxmemory-policy"),
                  ({"config": {"tls-cluster": "yes"}}, "spec.config.tls-cluster"),
-                 ({"persistence": {"mode": "log"}}, "spec.persistence.mode"),
+                 ({"persistence": {"mode": "disk"}}, "spec.persistence.mode"),
                  ({"auth": {"passwordFile": "none"}}, "spec.auth.passwordFile"),
                  ({"local": {"host": "10.0.0.300"}}, "spec.local.host: '10.0.0.300' is no IP address")]
         good = dict(cluster.spec)

@@ -149,7 +149,9 @@ spec:
                       default: none
                       description: >-
                         What a node keeps on its storage. none: a node that restarts gets its keys from a replica, and
-                        a shard that loses all its nodes at once loses its keys.
+                        a shard that loses all its nodes at once loses its keys. snapshot: a snapshot file, saved from
+                        time to time and before an orderly end. log: the append-only file, synced each second unless
+                        config.appendfsync says otherwise.
                     storage:
                       type: object
                       default: {}
@@ -157,8 +159,16 @@ spec:
                         size:
                           x-kubernetes-int-or-string: true
                           pattern: '^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$'
-                          description: Not used locally.
+                          description: >-
+                            Given when the cluster is made, each node gets a PersistentVolumeClaim of this size, which
+                            can grow later. Without it the files end with the pod. Not used locally.
                         storageClassName: {type: string, maxLength: 253}
+                        reclaimPolicy:
+                          type: string
+                          enum: [Retain, Delete]
+                          description: >-
+                            What becomes of the claims when the RedisCluster is deleted; Retain unless given. The
+                            claims of nodes that a scale-in removed are deleted either way.
                 resources:
                   type: object
                   default: {}
@@ -330,4 +340,5 @@ spec:
                       run: {type: string}
                       machine: {type: string}
                       boot: {type: string}
+                      volume: {type: string, description: The uid of its PersistentVolumeClaim.}
                       ended: {type: string, enum: [ProcessReaped, ContainerTerminated, StorageDeleted, MachineDeleted]}

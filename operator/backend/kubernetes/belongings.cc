@@ -11,6 +11,7 @@
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
 #include "operator/backend/kubernetes/rendering.h"
+#include "operator/backend/kubernetes/volumes.h"
 #include "operator/model/print.h"
 
 namespace guccho::ops::kubernetes {
@@ -58,7 +59,8 @@ Answer Belongings::maintain() {
   };
   for (const auto& part : std::initializer_list<std::function<Done()>>{
            services, [this] { return keep_certificates(); }, [this] { return keep_password(); },
-           [this] { return keep_budgets(); }, [this] { return drop_old_configurations(); }}) {
+           [this] { return keep_budgets(); }, [this] { return keep_claims(); },
+           [this] { return drop_old_configurations(); }}) {
     const Done done = part();
     if (done) continue;
     if (done.error().kind == kube::Failure::kForbidden) {
@@ -96,6 +98,24 @@ Belongings::Done Belongings::keep(const kube::ResourceKind& kind, const kube::Re
     if (auto applied = client_.apply(kind, std::move(stored), call_); !applied) return std::unexpected(applied.error());
   }
   kept_.insert(key.name);
+  return {};
+}
+
+// A class that cannot grow, or a quota, must not keep pods from being made.
+Belongings::Done Belongings::keep_claims() {
+  for (const json& claim : copies_.claims(cluster_.key)) {
+    std::optional<json> patch = ownership_patch(cluster_, claim);
+    if (!patch) patch = growth_patch(cluster_, claim);
+    if (!patch) continue;
+    const auto done = client_.patch(kube::kClaims, kube::key_of(claim), *patch, call_);
+    if (done) continue;
+    const kube::Failure kind = done.error().kind;
+    if (kind == kube::Failure::kForbidden || kind == kube::Failure::kInvalid) {
+      trouble("StorageUnchanged", "ClaimRefused", done.error().text);
+    } else if (kind != kube::Failure::kConflict && kind != kube::Failure::kNotFound) {
+      return std::unexpected(done.error());
+    }
+  }
   return {};
 }
 

@@ -38,6 +38,7 @@ class Belongings {
   Done keep_password();
   Done keep_certificates();
   Done keep_budgets();
+  Done keep_claims();
   Done drop_old_configurations();
   kube::ApiResult<std::optional<std::string>> password();
   kube::ApiResult<std::optional<std::string>> own_password();

@@ -52,6 +52,7 @@ Copies::Copies(kube::Client& client, const std::vector<std::string>& namespaces,
       secrets_(client, ours(kube::kSecrets, namespaces)),
       services_(client, ours(kube::kServices, namespaces)),
       budgets_(client, ours(kube::kDisruptionBudgets, namespaces)),
+      claims_(client, ours(kube::kClaims, namespaces)),
       machines_(client, {.kind = kube::kNodes, .namespaces = {}, .labels = {}, .changed = {}}),
       pods_(client, ours(kube::kPods, namespaces, [this](const kube::Change& change) {
               const json& pod = change.after ? *change.after : *change.before;
@@ -77,6 +78,14 @@ std::vector<kube::Object> Copies::stateful_sets(const RedisCluster& cluster) con
   return out;
 }
 
+std::vector<json> Copies::claims(const ObjectKey& cluster) const {
+  std::vector<json> out;
+  for (const kube::Object& claim : claims_.list(cluster.namespace_name)) {
+    if (cluster_of(*claim) == cluster) out.push_back(*claim);
+  }
+  return out;
+}
+
 Objects Copies::objects(const RedisCluster& cluster) const {
   Objects out;
   out.complete = fresh().has_value();
@@ -87,6 +96,7 @@ Objects Copies::objects(const RedisCluster& cluster) const {
       out.pods.push_back(*pod);
     }
   }
+  if (claims_.fresh()) out.claims = claims(cluster.key);
   // The right to read machines is optional: without it their part stays unknown.
   if (machines_.fresh()) {
     out.machines.emplace();

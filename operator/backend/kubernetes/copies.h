@@ -22,6 +22,10 @@ class Copies {
   // Those of this very RedisCluster, by its uid.
   std::vector<kube::Object> stateful_sets(const RedisCluster& cluster) const;
   Objects objects(const RedisCluster& cluster) const;
+  // By name: a cluster takes over the claims that an earlier one of its name left.
+  std::vector<json> claims(const ObjectKey& cluster) const;
+  // Only a cluster with volumes needs the right to list claims.
+  Status claims_are_fresh() const { return claims_.fresh(); }
   // With what the cluster's status tells of pods that are gone.
   History history(const RedisCluster& cluster, const Objects& objects);
 
@@ -42,6 +46,7 @@ class Copies {
   kube::Reflector secrets_;
   kube::Reflector services_;
   kube::Reflector budgets_;
+  kube::Reflector claims_;
   kube::Reflector machines_;
   kube::Reflector pods_;
 };

@@ -11,6 +11,7 @@
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/rendering.h"
 #include "operator/backend/kubernetes/template_check.h"
+#include "operator/backend/kubernetes/volumes.h"
 #include "operator/model/render.h"
 
 namespace guccho::ops::kubernetes {
@@ -36,11 +37,6 @@ uint64_t term_in(const json& set) {
 
 std::vector<Trouble> troubles_of_spec(const RedisClusterSpec& spec) {
   std::vector<Trouble> out;
-  if (spec.persistence.mode != PersistenceMode::kNone) {
-    out.push_back({"PersistenceUnavailable", "NotInThisRelease",
-                   fmt::format("spec.persistence.mode: {} is not there yet, nodes keep no keys on disk: say none",
-                               to_string(spec.persistence.mode))});
-  }
   if (spec.resources.limits.memory.empty() && !spec.config.contains("maxmemory")) {
     out.push_back({"NoMemoryLimit", "NoLimit",
                    "spec.resources.limits.memory is not set: nothing bounds the keys, and a machine that runs out of memory "
@@ -74,6 +70,10 @@ void KubernetesBackend::change_basis(const ObjectKey& cluster, const std::functi
 Result<World> KubernetesBackend::observe(const RedisCluster& cluster, const CallContext&) {
   if (auto ok = copies_.fresh(); !ok) return std::unexpected(ok.error());
   const Objects objects = copies_.objects(cluster);
+  if (objects.have_volumes() && !objects.claims) {
+    const Status fresh = copies_.claims_are_fresh();
+    return fail(fresh ? "the claims were not listed yet" : fresh.error().text);
+  }
   const History history = copies_.history(cluster, objects);
   World world = world_of(cluster, objects, history, wall_clock());
   world.credentials = Belongings::credentials(copies_, cluster);
@@ -89,7 +89,9 @@ Result<World> KubernetesBackend::observe(const RedisCluster& cluster, const Call
       world.troubles.push_back({"PodTemplateInvalid", "PodsRefused", basis.refusal});
     }
   });
-  for (const auto& more : {troubles_of_spec(cluster.spec), troubles_of(cluster, objects)}) {
+  for (const auto& more :
+       {troubles_of_spec(cluster.spec), troubles_of_storage(cluster.spec.persistence, objects.stateful_sets),
+        troubles_of(cluster, objects)}) {
     world.troubles.insert(world.troubles.end(), more.begin(), more.end());
   }
   return world;
@@ -125,9 +127,6 @@ Answer KubernetesBackend::maintain(const RedisCluster& cluster, const CallContex
 
 Answer KubernetesBackend::ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
                                        const CallContext& call) {
-  if (cluster.spec.persistence.mode != PersistenceMode::kNone) {
-    return Answer::refused(troubles_of_spec(cluster.spec).at(0).message);
-  }
   const Basis basis = basis_of(cluster.key);
   if (const std::string missing = Belongings::missing(copies_, basis.kept, cluster); !missing.empty()) {
     return Answer::conflict(missing);
@@ -152,7 +151,12 @@ Answer KubernetesBackend::ensure_shard(const RedisCluster& cluster, int shard, i
   if (!owned_by(stored->object, cluster)) {
     return Answer::refused(fmt::format("Secret {} does not belong to this RedisCluster", kube::key_of(config).name));
   }
-  json wanted = stateful_set(cluster, shard, size, revision);
+  RedisCluster as_made = cluster;
+  if (!basis.shards.empty()) {
+    const json& model = *(found != basis.shards.end() ? found : basis.shards.begin())->second;
+    as_made.spec.persistence.storage = storage_in_force(cluster.spec.persistence.storage, model);
+  }
+  json wanted = stateful_set(as_made, shard, size, revision);
   wanted["metadata"]["annotations"][kTermAnnotation] = std::to_string(basis.term.value);
   if (const Answer checked = check_pods(cluster.key, wanted, revision, call); !checked.ok()) return checked;
   if (found != basis.shards.end()) {
@@ -224,8 +228,18 @@ Answer KubernetesBackend::remove_shard(const ObjectKey& cluster, int shard, cons
   return Answer::accepted();
 }
 
-Answer KubernetesBackend::release_storage(const ObjectKey&, const std::string& storage_id, const std::string&,
-                                          const CallContext&) {
+Answer KubernetesBackend::release_storage(const ObjectKey& cluster, const std::string& storage_id, const std::string&,
+                                          const CallContext& call) {
+  for (const json& claim : copies_.claims(cluster)) {
+    if (claim.at("metadata").at("uid") != storage_id) continue;
+    // Not by our copy: the place may be wanted again, and Kubernetes would delete the claim at its pod's next end.
+    const ObjectKey key = kube::key_of(claim);
+    const auto pod = client_.get(kube::kPods, {key.namespace_name, key.name.substr(kClaimPrefix.size())}, call);
+    if (pod) return Answer::conflict("a pod uses it");
+    if (pod.error().kind != kube::Failure::kNotFound) return kube::answer_of(pod.error());
+    const auto removed = client_.remove(kube::kClaims, key, {.uid = storage_id}, call);
+    if (!removed && removed.error().kind != kube::Failure::kNotFound) return kube::answer_of(removed.error());
+  }
   for (const kube::Object& pod : copies_.pods().list()) {
     if (run_name(incarnation_of(*pod)).uid == storage_id) return Answer::refused("a pod uses it");
   }
@@ -233,7 +247,7 @@ Answer KubernetesBackend::release_storage(const ObjectKey&, const std::string& s
 }
 
 Answer KubernetesBackend::grow_storage(const ObjectKey&, int, uint64_t, const CallContext&) {
-  return Answer::refused("the nodes have no volumes of their own");
+  return Answer::refused("volumes grow with spec.persistence.storage.size");
 }
 
 Answer KubernetesBackend::set_roles(const ObjectKey& cluster, const std::map<InstanceId, Role>& roles,

@@ -29,7 +29,7 @@ class KubernetesBackend final : public Backend {
   Answer remove_highest(const ObjectKey& cluster, InstanceId highest, const Incarnation& incarnation,
                         const CallContext& call) override;
   Answer remove_shard(const ObjectKey& cluster, int shard, const CallContext& call) override;
-  // Storage is the pod's own (emptyDir) and goes with it.
+  // Deletes a claim. An emptyDir goes with its pod.
   Answer release_storage(const ObjectKey& cluster, const std::string& storage_id, const std::string& evidence,
                          const CallContext& call) override;
   Answer grow_storage(const ObjectKey& cluster, int shard, uint64_t size, const CallContext& call) override;

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "operator/backend/kubernetes/naming.h"
+#include "operator/backend/kubernetes/volumes.h"
 #include "operator/model/print.h"
 
 namespace guccho::ops::kubernetes {
@@ -138,6 +139,11 @@ class Reader {
     for (const auto& [place, pod] : places) world.instances.push_back(pod ? running(place, *pod) : missing(place, world.revisions[place.shard]));
     for (const NodeSummary& node : cluster_.status.nodes) {
       if (const auto evidence = end_of(node)) world.ended.push_back({node.id, node.run, *evidence});
+      const json* claim = claim_at(node.instance);
+      if (places.contains(node.instance) || !claim || text(*claim, {"metadata", "uid"}) != node.volume) continue;
+      const bool goes = part(*claim, {"metadata"}).contains("deletionTimestamp");
+      world.left_storage.push_back(
+          {node.volume, node.instance, goes ? StorageState::kReleasing : StorageState::kPresent});
     }
     return world;
   }
@@ -151,6 +157,15 @@ class Reader {
     const auto ordinal = number_after(name.substr(0, dash), name);
     if (!shard || !ordinal) return std::nullopt;
     return InstanceId{*shard, *ordinal};
+  }
+
+  const json* claim_at(InstanceId place) const {
+    if (!objects_.claims) return nullptr;
+    const std::string name = fmt::format("{}{}", kClaimPrefix, pod_name(cluster_.key.name, place));
+    const auto found = std::ranges::find(*objects_.claims, name, [](const json& c) {
+      return text(c, {"metadata", "name"});
+    });
+    return found == objects_.claims->end() ? nullptr : &*found;
   }
 
   const json* machine(const std::string& name) const {
@@ -168,6 +183,7 @@ class Reader {
     out.life = life_of(pod, host, now_);
     out.revision = text(pod, {"metadata", "annotations", kRevisionAnnotation});
     out.storage = {.id = text(pod, {"metadata", "uid"}), .place = place, .state = StorageState::kPresent, .size = 0};
+    if (const json* claim = has_volumes_ ? claim_at(place) : nullptr) out.volume = text(*claim, {"metadata", "uid"});
     out.endpoints = endpoints_of(pod);
     out.ready = text(condition(pod, "Ready"), {"status"}) == "True";
     if (host) {
@@ -196,6 +212,17 @@ class Reader {
   }
 
   std::optional<Evidence> end_of(const NodeSummary& node) const {
+    const std::optional<Evidence> evidence = end_of_run(node);
+    if (!evidence || evidence == Evidence::kContainerTerminated || (node.volume.empty() && !has_volumes_))
+      return evidence;
+    const json* claim = claim_at(node.instance);
+    const bool lost =
+        objects_.claims && !node.volume.empty() && (!claim || text(*claim, {"metadata", "uid"}) != node.volume);
+    return lost ? Evidence::kStorageDeleted : Evidence::kContainerTerminated;
+  }
+
+  // As if it had no claim.
+  std::optional<Evidence> end_of_run(const NodeSummary& node) const {
     if (node.run.value.empty()) return std::nullopt;
     // A container's end says nothing about the next one in its pod.
     if (node.ended && *node.ended != Evidence::kContainerTerminated) return node.ended;
@@ -229,10 +256,15 @@ class Reader {
   const Objects& objects_;
   const History& history_;
   const UnixMillis now_;
+  const bool has_volumes_ = objects_.have_volumes();
   std::map<std::string, const json*> by_uid_;
 };
 
 }  // namespace
+
+bool Objects::have_volumes() const {
+  return std::ranges::any_of(stateful_sets, [](const json& set) { return !storage_of(set).size.empty(); });
+}
 
 Incarnation incarnation_of(const json& pod) {
   return {fmt::format("{}/{}", text(pod, {"metadata", "uid"}), restarts_of(pod))};

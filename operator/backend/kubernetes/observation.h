@@ -5,6 +5,7 @@
 //   its pod is gone, and the container was last seen terminated
 //   its pod is gone, and its machine was booted since, or has no Node object, or the taint "out-of-service"
 //   its pod is gone, and its machine is Ready and has renewed its Lease for the pod's grace period and a minute since
+// A node's files end with its pod. With a claim they end only when that very claim is gone too.
 #pragma once
 
 #include <map>
@@ -60,6 +61,9 @@ struct Objects {
   std::vector<json> stateful_sets;
   std::vector<json> pods;
   std::optional<std::map<std::string, json>> machines;  // Node objects by name; nothing: no right to read them
+  std::optional<std::vector<json>> claims;              // nothing: not known
+
+  bool have_volumes() const;
 };
 
 World world_of(const RedisCluster& cluster, const Objects& objects, const History& history, UnixMillis now);

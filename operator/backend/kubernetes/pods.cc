@@ -9,6 +9,7 @@
 
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/rendering.h"
+#include "operator/backend/kubernetes/volumes.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -26,7 +27,9 @@ int grace_period(const RedisClusterSpec& spec) {
       shutdown = std::numeric_limits<int>::max() / 2;
     }
   }
-  return std::max(kShortestGracePeriod, shutdown + kLingerSeconds + 5);
+  constexpr int kLastSave = 120;
+  const int saving = spec.persistence.mode == PersistenceMode::kSnapshot ? kLastSave : 0;
+  return std::max(kShortestGracePeriod, shutdown + kLingerSeconds + 5) + saving;
 }
 
 json environment() {
@@ -100,9 +103,11 @@ json volumes(const RedisCluster& cluster, const std::string& revision) {
   const auto from_secret = [](const char* volume, const std::string& secret_name) {
     return json{{"name", volume}, {"secret", {{"secretName", secret_name}, {"defaultMode", 0440}}}};
   };
-  return json::array({json{{"name", "data"}, {"emptyDir", json::object()}},
-                      from_secret("config", config_secret_name(name, revision)),
-                      from_secret("auth", auth_secret_name(name)), from_secret("admin", admin_secret_name(name))});
+  json out = json::array({from_secret("config", config_secret_name(name, revision)),
+                          from_secret("auth", auth_secret_name(name)), from_secret("admin", admin_secret_name(name))});
+  if (cluster.spec.persistence.storage.size.empty())
+    out.insert(out.begin(), json{{"name", "data"}, {"emptyDir", json::object()}});
+  return out;
 }
 
 // Pods of one shard keep apart: by machine before zone, and strictly only where that was asked for.
@@ -153,18 +158,22 @@ json stateful_set(const RedisCluster& cluster, int shard, int size, const std::s
   pods["metadata"]["annotations"].update(annotations);
   json metadata = metadata_of(cluster, shard_name(cluster.key.name, shard));
   metadata["labels"] = labels;
-  return {{"apiVersion", "apps/v1"},
-          {"kind", "StatefulSet"},
-          {"metadata", metadata},
-          {"spec",
-           {{"serviceName", nodes_service_name(cluster.key.name)},
-            {"replicas", size},
-            // Never to be changed, and the default would have pod 1 wait for pod 0, which is ready only with slots.
-            {"podManagementPolicy", "Parallel"},
-            {"updateStrategy", {{"type", "OnDelete"}}},
-            {"revisionHistoryLimit", 2},
-            {"selector", {{"matchLabels", {{kClusterLabel, cluster.key.name}, {kShardLabel, number}}}}},
-            {"template", pods}}}};
+  json set = {{"apiVersion", "apps/v1"},
+              {"kind", "StatefulSet"},
+              {"metadata", metadata},
+              {"spec",
+               {{"serviceName", nodes_service_name(cluster.key.name)},
+                {"replicas", size},
+                // Never to be changed, and the default would have pod 1 wait for pod 0, which is ready only with slots.
+                {"podManagementPolicy", "Parallel"},
+                {"updateStrategy", {{"type", "OnDelete"}}},
+                {"revisionHistoryLimit", 2},
+                {"selector", {{"matchLabels", {{kClusterLabel, cluster.key.name}, {kShardLabel, number}}}}},
+                {"template", pods}}}};
+  if (const StorageSpec& storage = cluster.spec.persistence.storage; !storage.size.empty()) {
+    set["spec"]["volumeClaimTemplates"] = json::array({claim_template(storage, labels)});
+  }
+  return set;
 }
 
 }  // namespace guccho::ops::kubernetes

@@ -14,6 +14,11 @@ std::optional<std::string> refusal_of_pods(kube::Client& client, const nlohmann:
   pod["kind"] = kube::kPods.kind;
   pod["metadata"]["namespace"] = key.namespace_name;
   pod["metadata"]["name"] = key.name + "-dry-run";
+  // As the StatefulSet's controller does.
+  for (const auto& claim : stateful_set.at("spec").value("volumeClaimTemplates", nlohmann::json::array())) {
+    const auto& name = claim.at("metadata").at("name");
+    pod["spec"]["volumes"].push_back({{"name", name}, {"persistentVolumeClaim", {{"claimName", name}}}});
+  }
   const auto reply = client.call({.method = kube::Method::kPost,
                                   .path = kube::kPods.path(key.namespace_name),
                                   .query = {{"dryRun", "All"}, {"fieldValidation", "Strict"}},

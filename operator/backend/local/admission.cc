@@ -35,12 +35,6 @@ std::optional<std::string> word_of(const RedisClusterSpec& spec, const std::stri
   return words && words->size() == 1 ? words->front() : found->second;
 }
 
-Status check_persistence(const RedisClusterSpec& spec) {
-  if (spec.persistence.mode == PersistenceMode::kNone) return {};
-  return fail(fmt::format("spec.persistence.mode: {} is not there yet: nodes keep no keys on disk (none)",
-                          to_string(spec.persistence.mode)));
-}
-
 // "512m" is how many write 512 MB, and means half a byte: without a word the node would have no limit at all.
 Status check_memory(const RedisClusterSpec& spec) {
   constexpr int64_t kLeast = int64_t{1} << 20;
@@ -160,7 +154,7 @@ Status check_protected_mode(const RedisClusterSpec& spec) {
 
 Status admissible(const RedisClusterSpec& spec) {
   for (Status (*check)(const RedisClusterSpec&) :
-       {check_version, check_persistence, check_memory, check_shared_ports, check_tls_between_nodes}) {
+       {check_version, check_memory, check_shared_ports, check_tls_between_nodes}) {
     if (auto ok = check(spec); !ok) return ok;
   }
   if (auto ok = check_host(spec.local.host); !ok) return ok;

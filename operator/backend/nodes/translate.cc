@@ -131,6 +131,7 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message) {
   out.electorate.can_decide = message.electorate().can_decide();
   for (const wire::Peer& peer : message.peers()) out.peers.push_back(peer_of(peer, read));
   out.draining = message.draining();
+  out.persistence_error = message.persistence_error();
   out.fencing_term = message.fencing_term();
   out.migrating = read.slots(message.migrating(), "migrating");
   out.importing = read.slots(message.importing(), "importing");

@@ -92,6 +92,18 @@ tests:
               description: The operator renews its own with 30 days left. Is it running, and is the Secret's writer?
   - interval: 30s
     input_series:
+      - {series: 'guccho_persistence_failing{namespace="web", cluster="shop", pod="shop-0-0"}', values: '0 1x10'}
+      - {series: 'guccho_persistence_failing{namespace="web", cluster="shop", pod="shop-1-0"}', values: '0x4 1 0x6'}
+    alert_rule_test:
+      - eval_time: 150s
+        alertname: GucchoFilesNotWritten
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: web, cluster: shop, pod: shop-0-0}
+            exp_annotations:
+              summary: web/shop-0-0 cannot write its data files
+              description: A primary may refuse writes. The condition PersistenceFailing has the reason.
+  - interval: 30s
+    input_series:
       - {series: 'guccho_operator_leader{pod="a"}', values: '1x4 0x10'}
       - {series: 'guccho_operator_leader{pod="b"}', values: '0x14'}
     alert_rule_test:

@@ -95,12 +95,11 @@ TEST(Admissible, MemoryThatIsNoneIsRefused) {
   }
 }
 
-TEST(Admissible, PersistenceIsNotThereYet) {
+TEST(Admissible, PersistenceNeedsNoStorageSize) {
   RedisClusterSpec spec = good();
   for (const PersistenceMode mode : {PersistenceMode::kSnapshot, PersistenceMode::kLog}) {
     spec.persistence.mode = mode;
-    EXPECT_THAT(problem_of(spec),
-                StartsWith("spec.persistence.mode: " + std::string(to_string(mode)) + " is not there"));
+    EXPECT_EQ(problem_of(spec), problem_of(good()));
   }
 }
 

@@ -24,7 +24,7 @@ spec:
     maxmemory-policy: allkeys-lru
   persistence:
     mode: snapshot
-    storage: {size: 8Gi, storageClassName: fast}
+    storage: {size: 8Gi, storageClassName: fast, reclaimPolicy: Delete}
   resources:
     requests: {cpu: 500m, memory: 1Gi}
     limits: {cpu: '2', memory: 2Gi}
@@ -85,4 +85,5 @@ status:
       run: 5d2f/1
       machine: worker-2
       boot: 0f5c
+      volume: 7d1e
       ended: MachineDeleted

@@ -23,6 +23,7 @@ inline constexpr ResourceKind kRedisClusters{"guccho.io", "v1", "RedisCluster", 
 inline constexpr ResourceKind kStatefulSets{"apps", "v1", "StatefulSet", "statefulsets"};
 inline constexpr ResourceKind kPods{"", "v1", "Pod", "pods"};
 inline constexpr ResourceKind kServices{"", "v1", "Service", "services"};
+inline constexpr ResourceKind kClaims{"", "v1", "PersistentVolumeClaim", "persistentvolumeclaims"};
 inline constexpr ResourceKind kSecrets{"", "v1", "Secret", "secrets"};
 inline constexpr ResourceKind kConfigMaps{"", "v1", "ConfigMap", "configmaps"};
 inline constexpr ResourceKind kVolumeClaims{"", "v1", "PersistentVolumeClaim", "persistentvolumeclaims"};

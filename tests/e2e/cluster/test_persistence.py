@@ -1,0 +1,74 @@
+"""A RedisCluster with a volume for each node."""
+
+from e2e.lib.clusters import ClusterCase
+from e2e.lib.kubectl import Object
+from e2e.lib.kubernetes import until
+
+STORAGE = {"size": "1Gi", "storageClassName": "local"}
+KEYS = 200
+
+
+class Persistence(ClusterCase):
+    def for_each_key(self, command: str) -> list[str]:
+        ask = f"timeout 5 redis-cli -h {self.address()} -p 6380 -a {self.password()} --no-auth-warning"
+        return self.kubernetes.run("sh", "-c", f"seq {KEYS} | sed 's/.*/{command}/' | {ask} || true", pod=self.client()).split()
+
+    def expect_data(self) -> None:
+        until(lambda: self.for_each_key("GET &") == [str(n + 1) for n in range(KEYS)], 120, "every key is there")
+
+    def claims(self) -> list[Object]:
+        return self.kubectl.items("persistentvolumeclaims", "--namespace", self.namespace)
+
+    def delete(self, *what: str) -> None:
+        self.kubectl("delete", "--namespace", self.namespace, *what)
+
+    def delete_all_pods(self) -> None:
+        self.delete("pods", "--selector", "guccho.io/cluster=shop")
+
+    def test_all_pods_go_and_then_a_volume_too(self) -> None:
+        self.make(primaries=3, persistence={"mode": "log", "storage": STORAGE})
+        self.wait_settled(6)
+        self.assertEqual(self.for_each_key("SET & &"), ["OK"] * KEYS)
+        nodes = {node["id"] for node in self.status()["nodes"]}
+
+        # The operator does nothing for a paused cluster, and stays for the tests beside this one.
+        self.patch(paused=True)
+        self.wait_condition("Paused")
+        self.delete_all_pods()
+        self.expect_data()
+        self.patch(paused=False)
+        self.wait_settled(6)
+        self.assertEqual({node["id"] for node in self.status()["nodes"]}, nodes)
+
+        primary = self.node("primary")
+        self.delete("persistentvolumeclaim", f"data-{primary['metadata']['name']}", "--wait=false")
+        self.delete_all_pods()
+        self.wait_replaced(primary)
+        self.expect_data()
+        self.wait_settled(6)
+        self.assertEqual(len({node["id"] for node in self.status()["nodes"]} - nodes), 1)
+        self.wait_condition("DataLost", status="False", seconds=1)
+
+    def test_the_life_of_claims(self) -> None:
+        self.make(primaries=1, persistence={"mode": "snapshot", "storage": STORAGE})
+        self.wait_settled(2)
+        self.assertEqual(self.for_each_key("SET & &"), ["OK"] * KEYS)
+        self.delete("rdc/shop", "--cascade=foreground")
+        self.make(primaries=1, persistence={"mode": "snapshot", "storage": STORAGE})
+        self.expect_data()
+        self.wait_settled(2)
+
+        self.patch(replicasPerPrimary=0, persistence={"storage": {"size": "2Gi", "reclaimPolicy": "Delete"}})
+        until(lambda: [claim["status"]["capacity"]["storage"] for claim in self.claims()] == ["2Gi"], 90, "one grown claim")
+        self.expect_data()
+        self.patch(persistence={"storage": {"storageClassName": "other"}})
+        self.assertEqual(self.wait_condition("StorageUnchanged")["reason"], "ClassIsFixed")
+        self.delete("rdc/shop")
+        until(lambda: not self.claims(), 60, "the claim goes with the resource")
+
+    def test_a_cluster_that_was_made_without_storage(self) -> None:
+        self.make(primaries=1, replicasPerPrimary=0)
+        self.patch(replicasPerPrimary=1, persistence={"storage": STORAGE})
+        self.assertEqual(self.wait_condition("PersistenceUnavailable")["reason"], "MadeWithoutStorage")
+        self.wait_settled(2)
+        self.assertEqual(self.claims(), [])
