@@ -39,13 +39,17 @@ void Batch::add_command(uint64_t position, Slot slot, const commands::CommandSpe
   add({.position = position, .spec = &spec, .key = static_cast<uint32_t>(key), .slot = slot}, args);
 }
 
+void Batch::add_string(uint64_t position, Slot slot, std::string_view key, std::string_view value,
+                       std::optional<UnixMillis> expiry) {
+  const std::string_view strings[] = {key, value};
+  const Kind kind = expiry ? Kind::kExpiringString : Kind::kString;
+  add({.position = position, .expiry = expiry.value_or(UnixMillis()), .slot = slot, .kind = kind}, strings);
+}
+
 void Batch::add_record(uint64_t position, Slot slot, rdb::Record&& record, size_t size) {
   const auto* value = std::get_if<std::string>(&record.value);
   if (value != nullptr && value->size() < kMovedFrom && !record.idle_seconds && !record.frequency) {
-    const std::string_view strings[] = {record.key, *value};
-    const Kind kind = record.expiry ? Kind::kExpiringString : Kind::kString;
-    add({.position = position, .expiry = record.expiry.value_or(UnixMillis()), .slot = slot, .kind = kind}, strings);
-    return;
+    return add_string(position, slot, record.key, *value, record.expiry);
   }
   const std::string_view key[] = {record.key};
   add({.position = position, .slot = slot, .kind = Kind::kRecord}, key);

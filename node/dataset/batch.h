@@ -32,6 +32,8 @@ class Batch {
   // `key` is the index of the first key in `args`.
   void add_command(uint64_t position, Slot slot, const commands::CommandSpec& spec,
                    std::span<const std::string_view> args, size_t key);
+  void add_string(uint64_t position, Slot slot, std::string_view key, std::string_view value,
+                  std::optional<UnixMillis> expiry);
   // `size` is about what the record takes in memory.
   void add_record(uint64_t position, Slot slot, rdb::Record&& record, size_t size);
 

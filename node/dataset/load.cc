@@ -61,6 +61,11 @@ class TargetReader final : public FileReader {
     target_.record(offset(), std::move(record), offset() - std::exchange(last_offset_, offset()));
     return {};
   }
+  Status string_record(std::string_view key, std::string_view value, std::optional<UnixMillis> expiry) override {
+    last_offset_ = offset();
+    target_.string_record(offset(), key, value, expiry);
+    return {};
+  }
   Status function(std::string_view code) override { return target_.library(code); }
 
  private:

@@ -16,6 +16,12 @@ void Loader::record(uint64_t position, rdb::Record&& record, size_t size) {
   dealer_.batch_for(slot).add_record(position, slot, std::move(record), size);
 }
 
+void Loader::string_record(uint64_t position, std::string_view key, std::string_view value,
+                           std::optional<UnixMillis> expiry) {
+  const Slot slot = key_slot(key);
+  dealer_.batch_for(slot).add_string(position, slot, key, value, expiry);
+}
+
 Status Loader::library(std::string_view code) {
   Status loaded;
   node_.run_exclusively([&] { loaded = node_.load_library(code); });

@@ -17,6 +17,11 @@ class LoadTarget {
   virtual ~LoadTarget() = default;
   // The record takes `size` bytes of the file.
   virtual void record(uint64_t position, rdb::Record&& record, size_t size) = 0;
+  // See rdb::RecordSink.
+  virtual void string_record(uint64_t position, std::string_view key, std::string_view value,
+                             std::optional<UnixMillis> expiry) {
+    record(position, {.key = std::string(key), .expiry = expiry, .value = std::string(value)}, value.size());
+  }
   virtual Status library(std::string_view code) = 0;
   virtual void command(uint64_t position, std::span<const std::string_view> args) = 0;
   // After each part of a file. May wait. Fails when something earlier could not be applied, and names its offset.
@@ -34,6 +39,8 @@ class Loader final : public LoadTarget {
   Loader(Host& node, Wakeup& wakeup, std::function<void()> while_waiting);
 
   void record(uint64_t position, rdb::Record&& record, size_t size) override;
+  void string_record(uint64_t position, std::string_view key, std::string_view value,
+                     std::optional<UnixMillis> expiry) override;
   Status library(std::string_view code) override;
   void command(uint64_t position, std::span<const std::string_view> args) override { applier_.take(args, position); }
   Status pace() override;

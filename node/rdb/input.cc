@@ -43,6 +43,13 @@ std::string Input::string() {
   return {};
 }
 
+std::optional<std::string_view> Input::plain_string() {
+  const uint8_t first = u8();
+  if ((first >> 6) == 3) return std::nullopt;
+  const std::string_view bytes = take(checked(length_from(first)));
+  return whole() ? std::optional(bytes) : std::nullopt;
+}
+
 double Input::score(bool binary) {
   double value = 0;
   if (binary) {

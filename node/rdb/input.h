@@ -55,6 +55,8 @@ class Input {
   uint64_t length();
   // In any encoding.
   std::string string();
+  // Nothing unless it is whole, and neither a number nor compressed.
+  std::optional<std::string_view> plain_string();
   // Type 5: the bytes of the number; type 3: its text after a length, with three lengths that stand for a value. NaN is
   // an error.
   double score(bool binary);

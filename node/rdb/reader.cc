@@ -125,6 +125,14 @@ Status Reader::read_header(Input& in) {
 Status Reader::read_opcode(Input& in) {
   const uint8_t byte = in.u8();
   if (in.short_of_bytes()) return {};
+  if (byte == static_cast<uint8_t>(ValueType::kString) && !record_.idle_seconds && !record_.frequency) {
+    Input rest = in;
+    const auto key = rest.plain_string();
+    if (const auto value = key ? rest.plain_string() : std::nullopt) {
+      in = rest;
+      return sink_.string_record(*key, *value, std::exchange(record_.expiry, std::nullopt));
+    }
+  }
   return byte >= static_cast<uint8_t>(Opcode::kSlotInfo) ? read_special(in, static_cast<Opcode>(byte))
                                                          : start_value(byte);
 }

@@ -22,6 +22,10 @@ class RecordSink {
  public:
   virtual ~RecordSink() = default;
   virtual Status record(Record&& record) = 0;
+  // Most records are a string that lies in the input as it is. A sink that copies it anyway saves building a Record.
+  virtual Status string_record(std::string_view key, std::string_view value, std::optional<UnixMillis> expiry) {
+    return record({.key = std::string(key), .expiry = expiry, .value = std::string(value)});
+  }
   virtual Status aux(std::string_view name, std::string_view value) = 0;
   // The source of a function library (FUNCTION2).
   virtual Status function(std::string_view code) = 0;

@@ -16,7 +16,7 @@ constexpr size_t kMaxBatch = 128;
 }  // namespace
 
 Snapshot::Snapshot(Keyspace& keyspace, const SlotSet& slots, SnapshotSink& sink)
-    : keyspace_(keyspace), slots_(slots), sink_(sink) {}
+    : keyspace_(keyspace), slots_(slots), sink_(sink), noted_(keyspace.slot_count_) {}
 
 Snapshot::~Snapshot() {
   for (Walk& w : walks_) {
@@ -29,8 +29,7 @@ Snapshot::~Snapshot() {
 }
 
 bool Snapshot::noted(Slot slot, uint64_t hash) const {
-  const auto hashes = noted_.find(slot.value);
-  return hashes != noted_.end() && hashes->second.contains(hash);
+  return noted_[keyspace_.index_of(slot)].contains(hash);
 }
 
 bool Snapshot::ahead(Slot slot, uint64_t hash) const {
@@ -40,9 +39,9 @@ bool Snapshot::ahead(Slot slot, uint64_t hash) const {
 }
 
 void Snapshot::deliver_all(Slot slot, uint64_t hash, const Entry* except) {
-  std::vector<void*> items;
-  keyspace_.table(slot).find_all(hash, items);
-  for (void* item : items) {
+  found_.clear();
+  keyspace_.table(slot).find_all(hash, found_);
+  for (void* item : found_) {
     if (item != except) deliver(slot, *static_cast<Entry*>(item));
   }
 }
@@ -154,7 +153,7 @@ size_t Snapshot::step_slot(size_t budget_bytes) {
   std::vector<void*> items;
   const auto next = table.scan(position_, batch, items);
   for (void* item : items) prefetch(item);
-  const bool any_noted = noted_.contains(slot.value);
+  const bool any_noted = !noted_[keyspace_.index_of(slot)].empty();
   size_t spent = 0;
   for (void* item : items) {
     const auto& entry = *static_cast<const Entry*>(item);
@@ -172,7 +171,7 @@ size_t Snapshot::step_slot(size_t budget_bytes) {
 
 void Snapshot::finish_slot() {
   const auto slot = static_cast<uint16_t>(slot_);
-  noted_.erase(slot);
+  if (keyspace_.owns(Slot(slot))) noted_[keyspace_.index_of(Slot(slot))] = {};
   if (const auto flushed = flushed_.find(slot); flushed != flushed_.end()) {
     if (walks_in(Slot(slot))) {
       retired_.push_back(std::move(flushed->second.table));

@@ -18,16 +18,16 @@
 //   big, its walk under way        tells its walk    its entry is freed with the  its table is kept to the end of the
 //                                                    walk (`owned`)               walks (`retired_`)
 //
-// Limits: a noted hash costs about 40 bytes until its slot is done, so at most that for each key written meanwhile.
+// Limits: a noted hash costs about 16 bytes until its slot is done, so at most that for each key written meanwhile.
 #pragma once
 
 #include <cstdint>
 #include <deque>
 #include <memory>
 #include <unordered_map>
-#include <unordered_set>
 #include <vector>
 
+#include "node/store/hash_set.h"
 #include "node/store/keyspace.h"
 #include "node/store/value_walk.h"
 
@@ -39,6 +39,8 @@ class Snapshot {
   // Frees, in pieces, what it still holds.
   ~Snapshot();
 
+  // What before_change() reads for a slot, by the keyspace's index of it.
+  const HashSet& notes(size_t index) const { return noted_[index]; }
   void before_change(Slot slot, uint64_t hash);
   // Instead of before_change for an entry about to be erased: true when the snapshot keeps the entry, to deliver and
   // free it later. Only for values that are expensive to serialise.
@@ -68,7 +70,7 @@ class Snapshot {
   // The walk is still to deliver keys of this hash.
   bool ahead(Slot slot, uint64_t hash) const;
   // From now on it passes over them.
-  void note(Slot slot, uint64_t hash) { noted_[slot.value].insert(hash); }
+  void note(Slot slot, uint64_t hash) { noted_[keyspace_.index_of(slot)].insert(hash); }
   void deliver_all(Slot slot, uint64_t hash, const Entry* except);
   void deliver(Slot slot, const Entry& entry);
   Walk& begin_walk(Slot slot, const Entry& entry);
@@ -83,7 +85,8 @@ class Snapshot {
   SnapshotSink& sink_;
   uint32_t slot_ = 0;      // the walk's position
   uint64_t position_ = 0;  // in hash order
-  std::unordered_map<uint16_t, std::unordered_set<uint64_t>> noted_;
+  std::vector<HashSet> noted_;  // by the keyspace's index of the slot
+  std::vector<void*> found_;    // scratch
   std::unordered_map<uint16_t, Flushed> flushed_;
   std::vector<Taken> taken_;
   // The first is gone through to its end before the next, so that a sink need not keep parts of all of them.

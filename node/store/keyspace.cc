@@ -56,9 +56,13 @@ Keyspace::~Keyspace() {
 
 void Keyspace::prefetch_table(const KeyRef& key) const {
   prefetch(&tables_[index_of(key.slot)]);
+  if (snapshot_) [[unlikely]]
+    prefetch(&snapshot_->notes(index_of(key.slot)));
 }
 void Keyspace::prefetch_bucket(const KeyRef& key) const {
   tables_[index_of(key.slot)].prefetch(key.hash);
+  if (snapshot_) [[unlikely]]
+    snapshot_->notes(index_of(key.slot)).prefetch(key.hash);
 }
 bool Keyspace::prefetch_entry(const KeyRef& key, size_t places) const {
   return tables_[index_of(key.slot)].prefetch_items(key.hash, places);

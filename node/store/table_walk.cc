@@ -134,11 +134,16 @@ std::optional<uint64_t> TableCore::relocate(uint64_t position, SlabAllocator& al
 void TableCore::find_all(uint64_t hash, std::vector<void*>& out) const {
   const Segment& s = segment(hash);
   const unsigned fragment = fragment_of(hash, s.depth);
-  for (size_t b = 0; b < s.bucket_count; ++b) {
+  if (!s.buckets) return;
+  size_t b = home_of(fragment, s.bucket_count);
+  for (size_t probes = 0; probes < s.bucket_count; ++probes) {
     const Bucket& bucket = s.buckets[b];
-    for (unsigned i = 0; i < bucket.size(); ++i) {
-      if (bucket.fragment(i) == fragment && hash_of_(bucket.item(i)) == hash) out.push_back(bucket.item(i));
+    for (uint32_t mask = bucket.match(fragment); mask != 0; mask &= mask - 1) {
+      void* item = bucket.item(static_cast<unsigned>(std::countr_zero(mask)));
+      if (hash_of_(item) == hash) out.push_back(item);
     }
+    if (bucket.passed() == 0) return;
+    if (++b == s.bucket_count) b = 0;
   }
 }
 

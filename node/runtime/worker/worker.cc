@@ -22,6 +22,8 @@ constexpr Millis kBusyPause{20};
 constexpr Millis kFlushDelay{1};
 // Watchers looked at by one timer for those that are gone.
 constexpr int64_t kSweepBudget = 4096;
+// The poller sleeps in whole milliseconds, so the loop does not sleep for less than this.
+constexpr uint64_t kShortestSleepNanos = 100'000;
 // Frees of large values in one turn.
 constexpr size_t kFreeBudget = 512;
 
@@ -181,7 +183,7 @@ void Worker::turn() {
   refresh_routes();
   const uint64_t before = nanos_now();
   Millis timeout(0);
-  const bool snapshot_runs = snapshot_step_ && !snapshot_waits_;
+  const bool snapshot_runs = snapshot_step_ && !snapshot_waits_ && snapshot_not_before_ < before + kShortestSleepNanos;
   const bool busy = has_input() || snapshot_runs || keyspace_.pending_frees() > 0 || eviction_.is_asked();
   if (!busy) {
     timeout = millis_until(next_periodic_, before);
@@ -215,7 +217,6 @@ void Worker::turn() {
   if (eviction_.is_asked()) eviction_.evict_when_asked();
   if (eviction_.has_waiters()) eviction_.release_waiters();
   if (router_->active()) router_->step();
-  if (snapshot_step_) step_snapshot(events == 0 && !has_input());
   if (keyspace_.pending_frees() > 0) {
     keyspace_.free_step(kFreeBudget);
     stats_.lazyfree_pending.set(keyspace_.pending_frees());
@@ -228,6 +229,7 @@ void Worker::turn() {
   deliver_own_replies();
   if (!tracking_.changed.empty()) send_broadcasts();
   commit_turn();
+  if (snapshot_step_) step_snapshot(start, events == 0);
   if (keyspace_.has_filled_parts()) node_.huge_pages().add(keyspace_.take_filled_parts());
   const uint64_t end = nanos_now();
   last_turn_.store(end, std::memory_order_relaxed);
@@ -410,13 +412,16 @@ void Worker::look_at_files() {
   if (std::exchange(aof_congested_, congested) && !congested) release_paused();
 }
 
-// A snapshot gets the time that clients leave, and an eighth when they leave none.
-void Worker::step_snapshot(bool idle) {
+// An idle worker gives a snapshot all of its time. A turn for clients puts the next step off by twice its own length,
+// since more of their work is likely to follow, but the snapshot keeps a twelfth of the time.
+void Worker::step_snapshot(uint64_t turn_start, bool idle) {
   const uint64_t begin = nanos_now();
-  if (!idle && begin < snapshot_not_before_) return;
+  if (!idle)
+    snapshot_not_before_ = std::min(std::max(snapshot_not_before_, begin) + 2 * (begin - turn_start), snapshot_due_);
+  if (begin < snapshot_not_before_) return;
   const dataset::SnapshotStep outcome = snapshot_step_();
   const uint64_t took = nanos_now() - begin;
-  snapshot_not_before_ = begin + 8 * took;
+  snapshot_due_ = begin + 12 * took;
   note_if_slow("snapshot-step", took);
   snapshot_waits_ = outcome == dataset::SnapshotStep::kWait;
   if (outcome == dataset::SnapshotStep::kDone) snapshot_step_ = nullptr;

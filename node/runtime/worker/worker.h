@@ -272,7 +272,7 @@ class Worker final : public migration::Worker, public dataset::Worker {
   void release_paused();
   void expire_some();
   bool has_input() const;
-  void step_snapshot(bool idle);
+  void step_snapshot(uint64_t turn_start, bool idle);
   void look_at_files();
 
   // invalidate.cc
@@ -472,7 +472,8 @@ class Worker final : public migration::Worker, public dataset::Worker {
   // A snapshot that is under way: continued a little each turn.
   std::function<dataset::SnapshotStep()> snapshot_step_;
   bool snapshot_waits_ = false;
-  uint64_t snapshot_not_before_ = 0;  // while clients have work for this worker
+  uint64_t snapshot_not_before_ = 0;  // clients' work puts the next step off
+  uint64_t snapshot_due_ = 0;         // but no further than this
 };
 
 }  // namespace guccho::runtime
