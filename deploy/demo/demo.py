@@ -1,6 +1,7 @@
 """The demo: a cluster forms, real clients load it with a real data set, one primary is killed and one frozen under them, and
 every record is read back. Exit status 0 only if nothing was wrong that had been acknowledged and replicated, and the cluster
-ended healthy with 3 primaries and 3 replicas. Started by `./dev run [--keep]`."""
+ended healthy with 3 primaries and 3 replicas. Before that, all nodes of a cluster with an AOF are killed at once.
+Started by `./dev run [--keep]`."""
 
 import argparse
 import bisect
@@ -11,6 +12,7 @@ import threading
 import time
 
 import records as data
+from all_at_once import kill_all
 from redis.cluster import ClusterNode, RedisCluster
 from replication import Watermarks
 from workers import CLUSTER, ROUTER, Load
@@ -18,6 +20,7 @@ from world import ROOT, World
 
 RESOURCE = os.path.join(ROOT, "deploy", "manifests", "samples", "demo.yaml")
 
+DURABLE = os.path.join(ROOT, "deploy", "manifests", "samples", "durable.yaml")
 WRITERS_PER_PORT = 2
 READERS_PER_PORT = 1
 RATE = 1500            # most operations a second of each worker, so that the failures fall into the middle
@@ -67,9 +70,10 @@ class Demo:
 
     def run(self):
         tell = self._story.tell
+        self._all_at_once()
         records = data.load()
         self._workload = Load(records, WRITERS_PER_PORT, READERS_PER_PORT, RATE)
-        tell(f"Guccho demo: {len(records):,} records of {data.FILE}")
+        tell(f"Guccho demo, part 2: failover under a load of {len(records):,} records of {data.FILE}")
         tell(f"`guccho up -f {os.path.relpath(RESOURCE, ROOT)}` makes the cluster; its nodes find each other by gossip")
         left_up = False
         try:
@@ -97,6 +101,20 @@ class Demo:
             return 1
         tell("PASSED: every acknowledged and replicated record was there and right, and the cluster ended healthy with 3+3")
         return 0
+
+    def _all_at_once(self):
+        tell = self._story.tell
+        tell(f"Guccho demo, part 1: data outlives its processes ({os.path.relpath(DURABLE, ROOT)})")
+        world = World(DURABLE, lambda line: tell(f"    operator: {line}"))
+        try:
+            world.up()
+            if not world.wait_ready(FORM_SECONDS):
+                raise SystemExit(f"the cluster did not form within {FORM_SECONDS} s\n{world.table()}")
+            self._problems += kill_all(world, "always", 0, tell) + kill_all(world, "everysec", 1, tell)
+        finally:
+            if left := world.down():
+                self._problems.append(f"processes are still there: {left}")
+        tell()
 
     def _load(self, records):
         tell = self._story.tell

@@ -1,0 +1,74 @@
+"""All six nodes of a cluster with an AOF are killed at once under writes, and their supervisors start them again."""
+
+import os
+import signal
+import socket
+import threading
+import time
+from collections.abc import Callable, Sequence
+from typing import Protocol
+
+WRITE_SECONDS, HEAL_SECONDS = 3.0, 60
+
+
+class Node(Protocol):
+    host: str
+    port: int
+    router_port: int
+    pid: int
+
+
+class World(Protocol):
+    def status(self) -> tuple[bool, Sequence[Node]]: ...
+    def wait_ready(self, seconds: float) -> bool: ...
+
+
+class Client:
+    """For commands whose reply is one line. It never sends one again, so it knows what was acknowledged."""
+
+    def __init__(self, host: str, port: int) -> None:
+        with socket.create_connection((host, port), timeout=HEAL_SECONDS) as connection:
+            self._stream = connection.makefile("rwb")
+
+    def ask(self, command: str) -> bytes:
+        try:
+            self._stream.write(command.encode() + b"\r\n")
+            self._stream.flush()
+            return self._stream.readline().strip()
+        except ConnectionError:
+            return b""
+
+
+def kill_all(world: World, policy: str, may_lose_seconds: float, tell: Callable[[str], None]) -> list[str]:
+    """Returns what was not as promised."""
+    nodes = world.status()[1]
+    if any(Client(node.host, node.port).ask(f"CONFIG SET appendfsync {policy}") != b"+OK" for node in nodes):
+        return [f"appendfsync {policy} was refused"]
+    acknowledged: dict[str, float] = {}
+
+    def write(node: Node) -> None:
+        client, count = Client(node.host, node.router_port), 0
+        while client.ask(f"SET {(key := f'{policy}:{node.port}:{count}')} 1") == b"+OK":
+            acknowledged[key] = time.monotonic()
+            count += 1
+
+    writers = [threading.Thread(target=write, args=(node,), daemon=True) for node in nodes]
+    for writer in writers:
+        writer.start()
+    time.sleep(WRITE_SECONDS)
+    killed = time.monotonic()
+    for number in (signal.SIGSTOP, signal.SIGKILL):  # so that none outlives another, and takes over
+        for node in nodes:
+            os.kill(node.pid, number)
+    for writer in writers:
+        writer.join()
+    tell(f"appendfsync {policy}: SIGKILL to all {len(nodes)} nodes after {len(acknowledged):,} acknowledged writes")
+    if not acknowledged or not world.wait_ready(HEAL_SECONDS):
+        return [f"with {policy} the cluster took no writes, or did not come back"]
+    back = time.monotonic() - killed
+    reader = Client(nodes[0].host, nodes[0].router_port)
+    lost = [killed - moment for key, moment in acknowledged.items() if reader.ask(f"EXISTS {key}") != b":1"]
+    tell(f"appendfsync {policy}: healthy again after {back:.1f} s, {len(lost)} acknowledged writes lost"
+         + (f", all of the last {max(lost) * 1000:.0f} ms" if lost else ""))
+    broken = lost and (may_lose_seconds == 0 or max(lost) > may_lose_seconds)
+    return [f"{len(lost)} writes were lost with {policy}"] if broken else []
