@@ -6,19 +6,12 @@ import threading
 import time
 
 from integration.lib.resp import Connection, ReplyError
-from integration.lib.slots import slot_of
+from integration.lib.slots import names_in, slot_of
 
 
 def tags(first, last, count, start=0):
     """Names whose slots are in that range."""
-    found = []
-    number = start
-    while len(found) < count:
-        name = f"t{number}"
-        number += 1
-        if first <= slot_of(name) <= last:
-            found.append(name)
-    return found
+    return names_in(first, last, count, prefix="t", start=start)
 
 
 class Client:

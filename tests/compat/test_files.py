@@ -1,0 +1,137 @@
+"""Data directories go between redis-server 7.0 and us, and those of earlier releases open."""
+
+import hashlib
+import shutil
+from pathlib import Path
+
+from compat.differential.generator import campaign, servers
+from compat.differential.generator.player import Player, encode
+from compat.differential.generator.test_replicas import contents
+from compat.differential.generator.units import Generator
+from integration.lib.files import FilesCase, check_with_redis_tools, finish_jobs, serve_all
+from integration.lib.server import GUCCHO, REDIS
+
+RELEASED = Path(__file__).parent / "released"
+# Each type in its small and its large encodings.
+EVERY_TYPE = """
+for _, size in ipairs({3, tonumber(ARGV[1])}) do
+  for i = 1, size do
+    redis.call('APPEND', 'string' .. size, i)
+    redis.call('HSET', 'hash' .. size, 'f' .. i, i)
+    redis.call('RPUSH', 'list' .. size, string.rep('e', i % 40))
+    redis.call('SADD', 'numbers' .. size, i)
+    redis.call('SADD', 'set' .. size, 'm' .. i)
+    redis.call('ZADD', 'zset' .. size, i / 4, 'm' .. i)
+    redis.call('XADD', 'stream' .. size, i, 'f', i)
+    redis.call('PFADD', 'hll' .. size, i)
+  end
+  redis.call('XGROUP', 'CREATE', 'stream' .. size, 'g', 0)
+  redis.call('XREADGROUP', 'GROUP', 'g', 'c', 'COUNT', 2, 'STREAMS', 'stream' .. size, '>')
+  redis.call('PEXPIREAT', 'hash' .. size, '9999999999999')
+end"""
+LIBRARY = "#!lua name=kept\nredis.register_function('kept', function() return 7 end)"
+
+
+def fill(server, size):
+    server.call("EVAL", EVERY_TYPE, 0, size)
+    server.call("FUNCTION", "LOAD", "REPLACE", LIBRARY)
+
+
+class BothWays(FilesCase):
+    def pass_back_and_forth(self, order, **directives):
+        """Each server plays random commands of all families while it writes files, and the other one starts on them."""
+        server = self.node(REDIS, io_threads=1, **campaign.SETTINGS, **directives)
+        generator = Generator(301, servers.payloads(server), 2)
+        for kind in (GUCCHO, REDIS, GUCCHO, REDIS):
+            server.call("FLUSHALL")
+            fill(server, 3000)
+            player = Player(server.port, 2)
+            for turn in range(12):
+                player.send(b"".join(encode(step.words) for unit in campaign.gather(generator.next)[0] for step in unit.steps
+                                     if not step.words[0].lower().startswith(b"flush")))
+                if turn in (3, 6):
+                    server.ask(order)
+                player.replies()
+            player.close()
+            finish_jobs(server)
+            wanted = contents(server)
+            self.assertEqual(server.terminate(), 0)
+            if server.kind is GUCCHO:
+                check_with_redis_tools(server)
+            server.kind = kind
+            server.directives["io-threads"] = 3 if kind is GUCCHO else 1
+            held = contents(serve_all(server.restart()))
+            self.assertGreater(len(wanted), 20)
+            for key in wanted.keys() | held.keys():
+                self.assertEqual(held.get(key), wanted.get(key), f"{key} at {kind}")
+
+    def test_the_snapshot_file(self):
+        self.pass_back_and_forth("BGSAVE", save="900 1")
+
+    def test_the_aof(self):
+        self.pass_back_and_forth("BGREWRITEAOF", appendonly="yes")
+
+    def test_redis_appends_to_our_last_file(self):
+        server = self.node(appendonly="yes")
+        for count, kind in enumerate((REDIS, GUCCHO, GUCCHO, GUCCHO), 1):
+            self.assertEqual(server.call("INCR", "k"), count)
+            self.assertEqual(server.info()["master_replid2"] == "0" * 40, count < 4)
+            server.terminate()
+            server.kind = kind
+            serve_all(server.restart())
+
+    def test_a_standalone_server_with_a_base_of_commands(self):
+        redis = self.server(REDIS, cluster=False, appendonly="yes", aof_use_rdb_preamble="no", aof_timestamp_enabled="yes")
+        fill(redis, 600)
+        redis.call("MSET", "a", 1, "b", 2)
+        redis.terminate()
+        ours = self.unstarted(dir=redis.directory, appendonly="yes")
+        self.assertRegex(self.refusal(ours), r"1.incr.aof': offset \d+: .MSET.*run BGREWRITEAOF first")
+        redis.restart().call("BGREWRITEAOF")
+        finish_jobs(redis)
+        redis.call("SET", "c", 3)
+        redis.terminate()
+        wanted = self.node()
+        fill(wanted, 600)
+        for value, key in enumerate("abc", 1):
+            wanted.call("SET", key, value)
+        self.assertEqual(contents(serve_all(ours.start())), contents(wanted))
+
+
+class Released(FilesCase):
+    def test_nobody_has_edited_them(self):
+        for release in RELEASED.iterdir():
+            listed = dict(line.split()[::-1] for line in (release / "SHA256SUMS").read_text().splitlines())
+            found = {str(path.relative_to(release)): hashlib.sha256(path.read_bytes()).hexdigest()
+                     for path in release.glob("*/**/*") if path.is_file()}
+            self.assertEqual(found, listed)
+
+    def started_on(self, folder, **directives):
+        """Its peers' addresses are this machine's, and not the test's: it must not be able to connect."""
+        server = self.unstarted(bind_source_addr="192.0.2.1", **directives)
+        shutil.copytree(folder, server.directory, dirs_exist_ok=True)
+        return server.start()
+
+    def test_the_state_of_each_node_opens(self):
+        files = list(RELEASED.rglob("nodes.conf"))
+        self.assertGreaterEqual(len(files), 7)
+        for path in files:
+            lines = [line.split() for line in path.read_text().splitlines() if not line.startswith("vars")]
+            server = self.started_on(path.parent)
+            self.assertEqual(server.node_id(), next(line[0] for line in lines if "myself" in line[2]))
+            self.assertEqual({node.id: node.slots for node in server.cluster_nodes()}, {line[0]: line[8:] for line in lines})
+            self.assertIn(f"shard {server.call('CLUSTER', 'MYSHARDID').decode()}", next(path.parent.glob("*.guccho")).read_text())
+
+    def test_the_data_files_open(self):
+        wanted = self.node()
+        fill(wanted, 600)
+        wanted.call("HSETEX", "timed", "PXAT", 9999999999999, "FIELDS", 1, "f", 1)
+        wanted.call("SET", "after the rewrite", 1)
+        dumps = list(RELEASED.rglob("dump.rdb"))
+        self.assertTrue(dumps)
+        for dump in dumps:
+            for appendonly, source in (("no", "disk"), ("yes", "append only file")):
+                server = serve_all(self.started_on(dump.parent, appendonly=appendonly))
+                self.assertIn(f"DB loaded from {source}", server.log())
+                self.assertEqual(contents(server), contents(wanted))
+                self.assertEqual(server.call("HPEXPIRETIME", "timed", "FIELDS", 1, "f"), [9999999999999])
