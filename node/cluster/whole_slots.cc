@@ -1,7 +1,7 @@
-// Slots that move as a whole, all keys at once, between two nodes of ours (runtime/slot_moves). The old owner serves a
-// slot until the new one has a copy of all its keys and claims it: at each moment one of them has all keys and owns the
-// slot, and whoever ends in between leaves copies behind that nobody is sent to. So what is under way is not on disk;
-// the claim is.
+// Slots that move as a whole, all keys at once, between two nodes of ours (migration/slot_moves). The old owner serves
+// a slot until the new one has a copy of all its keys and claims it: at each moment one of them has all keys and owns
+// the slot, and whoever ends in between leaves copies behind that nobody is sent to. So what is under way is not on
+// disk; the claim is.
 #include <fmt/core.h>
 
 #include <algorithm>

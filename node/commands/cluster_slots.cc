@@ -148,7 +148,7 @@ void cluster_setslot(Context& c) {
   bad_setslot(c);
 }
 
-// What another node of ours sends when it moves slots here (runtime/slot_move): a step, its ID, the move's token,
+// What another node of ours sends when it moves slots here (migration/slot_move): a step, its ID, the move's token,
 // ranges.
 void cluster_importslots(Context& c) {
   using Step = SlotImport::Step;

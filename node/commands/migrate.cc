@@ -1,4 +1,4 @@
-// MIGRATE: its arguments. What it does is done beside the workers, by runtime/migration.
+// MIGRATE: its arguments. What it does is done beside the workers, by node/migration.
 #include <charconv>
 #include <unordered_set>
 

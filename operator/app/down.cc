@@ -48,13 +48,19 @@ std::string still_running(const local::StateDir& state) {
   return out;
 }
 
-// Every key is gone with the nodes, since none is kept on disk, and for ever with --purge: nobody shall do that by a
+bool keeps_files(const local::StateDir& state) {
+  const auto resource = state.resource();
+  return resource && *resource && (*resource)->spec.persistence.mode != PersistenceMode::kNone;
+}
+
+// Without persistence every key is gone with the nodes, and for ever with --purge: nobody shall do that by a
 // command that sounds like a pause, and no script without having been told so. Otherwise the exit status.
 std::optional<int> not_meant(const Down& command, const local::StateDir& state) {
   if (command.yes) return std::nullopt;
   const std::string what =
-      command.purge
-          ? fmt::format("delete {} and all data in it", state.path())
+      command.purge ? fmt::format("delete {} and all data in it", state.path())
+      : keeps_files(state)
+          ? fmt::format("end all nodes of {}; their files stay", state.path())
           : fmt::format("end all nodes of {}, and with them every key: nothing is kept on disk", state.path());
   if (!::isatty(STDIN_FILENO)) {
     return complain(fmt::format("down would {}. Nothing was done; --yes says that it is meant", what), kBadUsage);
@@ -67,6 +73,7 @@ std::optional<int> not_meant(const Down& command, const local::StateDir& state) 
 Result<std::string> finish(const local::StateDir& state, bool purge) {
   if (!purge) {
     if (auto resumed = state.take_down_back(); !resumed) return std::unexpected(resumed.error());
+    if (keeps_files(state)) return "all nodes ended; `guccho up` starts them again from their files";
     return "all nodes ended, and their keys with them; `guccho up` starts them again, empty";
   }
   const auto gone = state.purge();

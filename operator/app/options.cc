@@ -14,7 +14,7 @@ namespace {
 constexpr const char* kFooter =
     "A cluster's state lies in ~/.local/state/guccho/NAME (or below $XDG_STATE_HOME). Where there is one cluster,\n"
     "it need not be named. Nodes go on running, and heal, while no `guccho up` runs; `guccho down` ends them, and\n"
-    "all keys with them, since nothing is kept on disk yet.\n"
+    "all keys with them unless spec.persistence keeps them on disk.\n"
     "Exit status: 0 done, 1 failed, 2 wrong usage or a file that is refused.";
 
 std::string version_of(std::string_view program) {
@@ -126,7 +126,7 @@ void add_commands(CLI::App& app, Values& values) {
       ->default_val("KILL")
       ->type_name("SIGNAL");
 
-  auto* down = app.add_subcommand("down", "end the operator, all nodes with their keys, and their supervisors");
+  auto* down = app.add_subcommand("down", "end the operator, all nodes, and their supervisors");
   add_where(*down, values.down.where);
   down->add_flag("--purge", values.down.purge, "delete the data and all other state too");
   down->add_flag("-y,--yes", values.down.yes, "do not ask");

@@ -95,14 +95,15 @@ bool renew_primary(const Picture& picture, const Member& primary, const std::str
     draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});
     return true;
   }
-  // Nodes keep no keys on their disks. With replicas that are no successors, it waits for these.
+  // Nothing proves that this run has files, or that they outlive its pod. With replicas that are no successors, it
+  // waits for these.
   if (primary.status->keys == 0 && picture.followers(primary.id).empty()) {
     draft.add(restart_of(picture, primary, revision));
     return true;
   }
   if (!draft.rollout_blocked) {
     draft.rollout_blocked = Hold{
-        "NoSyncedReplica", fmt::format("{} holds {} keys and no replica in sync has them: a restart would lose them. "
+        "NoSyncedReplica", fmt::format("{} holds {} keys and no replica in sync has them: a restart could lose them. "
                                        "Set replicasPerPrimary to 1 or more",
                                        primary.str(), primary.status->keys)};
   }

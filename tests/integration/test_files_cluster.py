@@ -135,7 +135,8 @@ class Restarts(FilesCase):
             replica.call("BGREWRITEAOF")
             for server in (primary, replica):
                 finish_jobs(server)
-                self.assertEqual([figure(server, "rdb_last_bgsave_status"), figure(server, "aof_last_bgrewrite_status")], ["ok"] * 2)
+                self.assertEqual(figure(server, "rdb_last_bgsave_status"), "ok")
+                self.assertEqual(figure(server, "aof_last_bgrewrite_status"), "ok")
         with primary.connect() as client:
             self.assertEqual(client.pipeline([("SET", "last", 1), ("WAITAOF", 1, 1, 15000)])[1], [1, 1])
         self.assertEqual(primary.info()["sync_full"], "1")

@@ -5,8 +5,19 @@ import itertools
 import re
 from pathlib import Path
 
-from integration.lib.files import (ALWAYS, Counters, FilesCase, allow_faults, aof_files, check_with_redis_tools, crash, fault,
-                                   figure, finish_jobs, serve_all)
+from integration.lib.files import (
+    ALWAYS,
+    Counters,
+    FilesCase,
+    allow_faults,
+    aof_files,
+    check_with_redis_tools,
+    crash,
+    fault,
+    figure,
+    finish_jobs,
+    serve_all,
+)
 from integration.lib.pages import metrics, open_pages, readiness
 from integration.lib.resp import encode
 from integration.lib.wait import until
@@ -158,7 +169,8 @@ class Kills(FilesCase):
             allow_faults(replica)
             replica.start().call("CLUSTER", "MEET", "127.0.0.1", primary.port)
             with fault(replica, words):
-                until(lambda: not replica.alive() or replica.ask("CLUSTER", "REPLICATE", primary.node_id()) == "OK", 20, "it follows")
+                until(lambda: not replica.alive() or replica.ask("CLUSTER", "REPLICATE", primary.node_id()) == "OK", 20,
+                      "it follows")
                 until(lambda: not replica.alive() or replica.info()["master_link_status"] == "up", 20, "it syncs or is killed")
                 replica.kill()
             replica.restart()

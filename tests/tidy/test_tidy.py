@@ -62,6 +62,8 @@ CLEAN = {
 PLANTED = [
     ("includes_follow_the_rule", "node/slots/s.cc", '// A file that breaks it.\n#include "node/store/t.h"\n',
      "node/slots/s.cc:2: node/slots may not include node/store/t.h"),
+    ("includes_follow_the_rule", "node/runtime/worker/w.h", '// A worker that knows too much.\n#include "node/runtime/router/r.h"\n',
+     "node/runtime/worker/w.h:2: node/runtime/worker may not include node/runtime/router/r.h"),
     ("includes_follow_the_rule", "node/new/n.h", "// A folder without a rule.\n", "node/new/n.h:1: this folder has no entry"),
     ("includes_follow_the_rule", "node/slots/s.cc", "// A file with brackets.\n#include <node/base/a.h>\n",
      "node/slots/s.cc:2: include our own headers in quotes"),

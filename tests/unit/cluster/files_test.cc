@@ -106,6 +106,7 @@ TEST(OwnFile, RoundTripsAndRefusesDamage) {
             "cluster state file line 2: bad values of 'generation'");
   EXPECT_EQ(parse_own_file("guccho-state 1\nsomething 1\n").error().text,
             "cluster state file line 2: unknown name 'something'");
+  EXPECT_TRUE(parse_own_file(text + "optional-something 1\n").has_value());
   EXPECT_FALSE(parse_own_file(text.substr(0, text.size() - 1)).has_value());
 }
 

@@ -91,6 +91,24 @@ TEST(Observation, ARunningPod) {
   EXPECT_TRUE(scene.look().instances[0].ready);
 }
 
+TEST(Observation, FilesOnAVolumeEndOnlyWithThatVeryClaim) {
+  Scene scene;
+  scene.cluster.status.nodes[0].volume = "claim-1";
+  scene.objects.machines->clear();
+  EXPECT_EQ(scene.end(), Evidence::kContainerTerminated) << "the claims are not known";
+  scene.objects.claims.emplace(1, json{{"metadata", {{"name", "data-shop-0-0"}, {"uid", "claim-1"}}}});
+  EXPECT_EQ(scene.end(), Evidence::kContainerTerminated);
+  EXPECT_TRUE(scene.look().left_storage.empty());
+  scene.objects.stateful_sets.clear();
+  EXPECT_EQ(scene.look().left_storage.at(0).id, "claim-1");
+
+  scene.objects.claims->at(0)["metadata"]["uid"] = "claim-2";
+  EXPECT_EQ(scene.end(), Evidence::kStorageDeleted);
+  EXPECT_TRUE(scene.look().left_storage.empty()) << "no node that is remembered had this one";
+  scene.objects.machines = {{"m1", machine(false)}};
+  EXPECT_EQ(scene.end(), std::nullopt) << "it may run on without its claim";
+}
+
 TEST(Observation, APlaceThatNeverRanIsPending) {
   Scene scene;
   scene.cluster.status.nodes.clear();

@@ -8,4 +8,4 @@ if(GUCCHO_WITH_GRPC)
     SOURCES live_test.cc
     DEPS guccho_kubernetes_api GTest::gtest GTest::gtest_main)
 endif()
-guccho_compile_apart(lease_test.cc store_test.cc)
+guccho_compile_apart(lease_test.cc reflector_test.cc store_test.cc)

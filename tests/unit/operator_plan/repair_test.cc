@@ -383,6 +383,48 @@ TEST(TakeOver, ByWhatTheWorldShows) {
   }
 }
 
+// Its replica 0-1 has been restarted from files.
+Scene after_a_restart(int primaries) {
+  Scene s(primaries, 1);
+  s.desired.spec.persistence.mode = PersistenceMode::kLog;
+  s.formed();
+  s.instance({0, 1}).incarnation = {"a later run"};
+  s.node({0, 1}).in_sync = false;
+  s.node({0, 1}).keys = 5;
+  s.node({0, 1}).offset = ReplOffset(100);
+  return s;
+}
+
+std::optional<FailoverMode> failover_in(const Plan& plan) {
+  for (const Step& step : plan.steps) {
+    if (const auto* failover = std::get_if<Failover>(&step)) return failover->mode;
+  }
+  return std::nullopt;
+}
+
+TEST(TakeOver, ARestartedReplicaWaitsUntilThePrimarysFilesAreGone) {
+  for (const auto& [primaries, mode] : {std::pair(1, FailoverMode::kTakeover), std::pair(3, FailoverMode::kForce)}) {
+    Scene s = after_a_restart(primaries);
+    s.kill({0, 0});
+    EXPECT_EQ(failover_in(s.run()), std::nullopt);
+    s.remember();
+    EXPECT_EQ(failover_in(s.run()), std::nullopt);
+    s.replace({0, 0}, 14);
+    s.prove_end({0, 0}, Evidence::kStorageDeleted);
+    EXPECT_EQ(failover_in(s.run()), mode);
+  }
+}
+
+TEST(TakeOver, OfTwoRestartedNodesTheOneWithMoreServes) {
+  Scene s = after_a_restart(1);
+  s.node({0, 0}).awaiting_data = true;
+  s.node({0, 0}).keys = 5;
+  s.node({0, 0}).offset = ReplOffset(100);
+  EXPECT_EQ(failover_in(s.run()), std::nullopt);
+  s.node({0, 0}).offset = ReplOffset(99);
+  EXPECT_EQ(failover_in(s.run()), FailoverMode::kTakeover);
+}
+
 TEST(TakeOver, WhatWasProvenOnceStaysProven) {
   Scene s = one_plus_one();
   s.kill({0, 0});
