@@ -49,7 +49,7 @@ def configure(tree, *arguments):
 
 
 def build(tree, folder, target, jobs, what="the copy does not build"):
-    environment = dict(os.environ, CCACHE_BASEDIR=str(tree), CCACHE_NOHASHDIR="1")
+    environment = dict(os.environ, CCACHE_BASEDIR=str(tree), CCACHE_NOHASHDIR="1", CCACHE_SLOPPINESS="pch_defines,time_macros")
     run(["ninja", "-C", tree / folder, f"-j{jobs}", target], what, env=environment)
 
 

@@ -21,6 +21,8 @@ namespace request = cluster::request;
 using Step = commands::SlotImport::Step;
 using State = SlotProgress::State;
 
+constexpr const char* kSourceSuffix = "-source";
+
 std::string error_reply(std::string_view text) {
   resp::Buffer out;
   resp::ReplyWriter(out, resp::Version::kResp2).error(text);
@@ -156,7 +158,16 @@ Status SlotMoves::record(const SlotProgress& progress) const {
   return node_.data_dir().replace(record_file(), print_move_record(progress));
 }
 
+// A crash leaves the copies that have arrived in the AOF. The next start must know whose they are.
+Status SlotMoves::record_source(const NodeId& source) const {
+  const std::string name = record_file() + kSourceSuffix;
+  if (!node_.config()->appendonly || node_.data_dir().read(name).value_or("") == source.view()) return {};
+  return node_.data_dir().replace(name, source.view());
+}
+
 void SlotMoves::read_record() {
+  recorded_source_ =
+      NodeId::parse(node_.data_dir().read(record_file() + kSourceSuffix).value_or("")).value_or(NodeId());
   const std::string name = record_file();
   if (!node_.data_dir().exists(name)) return;
   const Result<std::string> text = node_.data_dir().read(name);
@@ -209,6 +220,7 @@ std::string SlotMoves::begin_import(const commands::SlotImport& import, commands
     cut_off(import_);
     drop_import();
   }
+  if (Status s = record_source(import.from); !s) return error_reply("ERR " + s.error().text);
   const auto taken = ask_core(node_, request::ReceiveSlots{import.slots, import.from}, stop_);
   if (!taken) return error_reply(taken.error().text);
   {

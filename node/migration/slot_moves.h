@@ -59,8 +59,8 @@ class SlotMoves {
   void connection_closed(uint64_t client) {
     if (importer_.load(std::memory_order_relaxed) == client) end_import(client);
   }
-  // After start(): of the last order that the process before this one took.
-  NodeId last_target() const { return recorded_.target; }
+  // After start(): whether the last move from here, or to here, of the process before this one was with that node.
+  bool was_last_partner(const NodeId& id) const { return id == recorded_.target || id == recorded_source_; }
   // All keys of this node are removed, and with them what has arrived.
   void keys_removed() { flushes_.fetch_add(1); }
 
@@ -83,6 +83,7 @@ class SlotMoves {
   Status record(const SlotProgress& progress) const;
   std::string record_file() const;
   void read_record();
+  Status record_source(const NodeId& source) const;
 
   std::string answer(const commands::SlotImport& import, commands::Deferred asking);
   std::string begin_import(const commands::SlotImport& import, commands::Deferred asking);
@@ -106,6 +107,7 @@ class SlotMoves {
   std::deque<std::function<void()>> tasks_;  // each client has one at most
   SlotProgress progress_;
   SlotProgress recorded_;  // by the process before this one
+  NodeId recorded_source_;
   bool begun_ = false;     // the running order was answered
   Import import_;          // changed by the thread only
 };

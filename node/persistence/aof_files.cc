@@ -83,7 +83,8 @@ Status AofFiles::remove_leftovers(bool has_manifest) {
   if (!found) return fail(found.error().text);
   for (const std::string& name : *found) {
     if (listed_.lists(name)) continue;
-    if (is_temporary(names_, name) || (!has_manifest && is_data_file(names_, name))) {
+    const bool unfinished = has_manifest ? name == names_.temporary(kFirstManifest) : is_data_file(names_, name);
+    if (unfinished || is_temporary(names_, name)) {
       if (Status s = disk_.remove(names_.path(name)); !s) return s;
     } else if (is_data_file(names_, name)) {
       log::warning("'{}' is not in the manifest and is ignored", names_.path(name));
@@ -112,12 +113,14 @@ void AofFiles::detach() {
   for (const Manifest::Entry& part : std::exchange(unlisted_, {})) (void)disk_.remove(unlisted_path(part));
 }
 
-Manifest::Entry AofFiles::unused_name(int64_t& sequence, std::string_view kind) const {
+Manifest::Entry AofFiles::unused_name(int64_t& sequence, std::string_view kind) {
   // A directory that cannot be listed cannot be written either, and that error is the one to report.
   const auto taken = files::list_directory(names_.directory).value_or(std::vector<std::string>());
+  std::erase_if(named_, [&](const Manifest::Entry& entry) { return !std::ranges::binary_search(taken, entry.name); });
   for (;;) {
     std::string name = fmt::format("{}.{}.{}", names_.stem, ++sequence, kind);
-    if (!std::ranges::binary_search(taken, name) && !listed_.lists(name)) return {std::move(name), sequence};
+    if (!std::ranges::binary_search(taken, name) && !listed_.lists(name))
+      return named_.emplace_back(Manifest::Entry{std::move(name), sequence});
   }
 }
 
@@ -173,30 +176,39 @@ Status AofFiles::install_base(files::NewFile& base, int64_t first_part) {
   for (const auto* parts : {&listed_.parts, &unlisted_}) {
     for (const Manifest::Entry& part : *parts) (part.sequence < first_part ? next.history : next.parts).push_back(part);
   }
+  for (const Manifest::Entry& entry : named_) {
+    if (!next.lists(entry.name)) next.history.push_back(entry);
+  }
   if (listed_.base || !listed_.parts.empty()) {
     if (Status s = name_files(base, next.base->name); !s) return s;
     if (Status s = write_manifest(std::move(next)); !s) return s;
-  } else {
-    const std::string first = names_.path(names_.temporary(kFirstManifest));
-    // An earlier attempt may have left it, and then the files of that attempt need it.
-    const auto file = files::may_exist(first) ? disk_.open(first) : disk_.create(first);
-    Status s = file ? (*file)->truncate(0) : Status(fail(file.error().text));
-    if (s) s = (*file)->append(print_manifest(next));
-    if (s) s = (*file)->sync();
-    if (s) s = disk_.sync_directory(names_.directory);
-    if (s) s = name_files(base, next.base->name);
-    if (s) s = disk_.rename(first, names_.path(names_.manifest()));
-    if (!s) return s;
-    listed_ = std::move(next);
-    if (s = disk_.sync_directory(names_.directory); !s) return s;
-    measure();
+  } else if (Status s = write_first_manifest(std::move(next), base); !s) {
+    return s;
   }
   attached_ = true;
   return {};
 }
 
+Status AofFiles::write_first_manifest(Manifest next, files::NewFile& base) {
+  const std::string first = names_.path(names_.temporary(kFirstManifest));
+  // An earlier attempt may have left it, and then the files of that attempt need it.
+  const auto file = files::may_exist(first) ? disk_.open(first) : disk_.create(first);
+  if (!file) return fail(file.error().text);
+  Status s = (*file)->truncate(0);
+  if (s) s = (*file)->append(print_manifest(next));
+  if (s) s = (*file)->sync();
+  if (s) s = disk_.sync_directory(names_.directory);
+  if (s) s = name_files(base, next.base->name);
+  if (s) s = disk_.rename(first, names_.path(names_.manifest()));
+  if (!s) return s;
+  listed_ = std::move(next);
+  measure();
+  return disk_.sync_directory(names_.directory);
+}
+
 Status AofFiles::name_files(files::NewFile& base, const std::string& base_name) {
   for (const Manifest::Entry& part : unlisted_) {
+    named_.push_back(part);
     if (Status s = disk_.rename(unlisted_path(part), names_.path(part.name)); !s) return s;
   }
   unlisted_.clear();

@@ -69,9 +69,10 @@ class AofFiles {
 
  private:
   Status remove_leftovers(bool has_manifest);
-  Manifest::Entry unused_name(int64_t& sequence, std::string_view kind) const;
+  Manifest::Entry unused_name(int64_t& sequence, std::string_view kind);
   std::string unlisted_path(const Manifest::Entry& part) const { return names_.path("temp-" + part.name); }
   Status name_files(files::NewFile& base, const std::string& base_name);
+  Status write_first_manifest(Manifest next, files::NewFile& base);
   Status write_manifest(Manifest next);
   void measure();
 
@@ -80,6 +81,7 @@ class AofFiles {
   Descriptor lock_;
   Manifest listed_;
   std::vector<Manifest::Entry> unlisted_;  // parts since detach(), under temporary names
+  std::vector<Manifest::Entry> named_;     // by this process; an error may have left some outside of the manifest
   bool attached_ = false;
   int64_t base_sequence_ = 0;
   int64_t part_sequence_ = 0;

@@ -44,10 +44,11 @@ struct AofSizes {
 inline bool is_rewrite_due(const config::Config& config, const JobHistory& rewrites, const AofSizes& aof, Instant now) {
   // Each start, failover and failed rewrite adds a part.
   constexpr size_t kMostParts = 64;
-  if (!config.appendonly || config.auto_aof_rewrite_percentage == 0) return false;
-  // The pause after a failure doubles, up to an hour.
-  const config::Seconds pause(1 << std::min<uint64_t>(rewrites.failures, 12));
-  if (rewrites.failures != 0 && now - rewrites.last_end < pause) return false;
+  if (!config.appendonly) return false;
+  // The pause after a failure doubles, up to a quarter of an hour.
+  const config::Seconds pause(1 << std::min<uint64_t>(rewrites.failures, 10));
+  if (rewrites.failures != 0) return now - rewrites.last_end >= pause;
+  if (config.auto_aof_rewrite_percentage == 0) return false;
   constexpr uint64_t kWorthwhile = 4096;  // more than the marks of empty parts
   const uint64_t grown = aof.all - aof.base;
   const bool is_large = aof.all > config.auto_aof_rewrite_min_size || aof.disk_is_short;

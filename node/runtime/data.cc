@@ -35,17 +35,17 @@ Status Node::restore() {
   return {};
 }
 
-// They may be the only copy, so they stay. Only the rest of a move that this node had finished goes: its target had
-// synced its AOF before it took the slots.
+// They may be the only copy, so they stay. Only what a move left goes: the owner of those slots has the keys, as
+// the source that never gave them up, or as the target that synced its AOF before it took them.
 void Node::settle_foreign_keys(const persistence::Restored& restored) {
   const auto v = view();
   if (!v->self().is_primary()) return;
   SlotSet foreign = SlotSet::where([&](Slot s) { return !v->owns(s) && keys_in_slot(s) > 0; });
   for (const auto& moving : v->slots->importing) foreign.erase(moving.slot);
   if (restored.from_aof && restored.origin.node == my_id()) {
-    const NodeId target = slot_moves_->last_target();
-    const SlotSet moved = SlotSet::where(
-        [&](Slot s) { return foreign.contains(s) && v->owner_of(s) != nullptr && v->owner_of(s)->id == target; });
+    const SlotSet moved = SlotSet::where([&](Slot s) {
+      return foreign.contains(s) && v->owner_of(s) != nullptr && slot_moves_->was_last_partner(v->owner_of(s)->id);
+    });
     drop_keys(moved);
     wake_aof();
     foreign -= moved;

@@ -7,6 +7,8 @@ std::span<const Target> targets() {
   static constexpr Target kTargets[] = {
       {"acl_file", acl_file, acl_file_seeds},
       {"acl_rules", acl_rules, acl_rules_seeds},
+      {"aof_manifest", aof_manifest, aof_manifest_seeds},
+      {"aof_part", aof_part, aof_part_seeds},
       {"bus", bus, bus_seeds},
       {"hyperloglog", hyperloglog, hyperloglog_seeds},
       {"msgpack", msgpack, msgpack_seeds},

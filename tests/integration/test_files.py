@@ -118,6 +118,7 @@ class Aof(FilesCase):
         with Counters(server) as counters:
             until(lambda: int(figure(server, "aof_rewrites")) >= 5, 30, "five rewrites")
         server.call("CONFIG", "SET", "auto-aof-rewrite-percentage", 0)
+        time.sleep(0.2)  # one that was due just then has begun
         finish_jobs(server)
         self.assertEqual(set(aof_files(server)[0].parent.glob("*.[0-9]*")), set(aof_files(server)))
         counters.verify(crash(server))

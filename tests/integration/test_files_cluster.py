@@ -115,6 +115,17 @@ class Restarts(FilesCase):
         self.expect_everywhere(cluster, b"x" * 500)
         self.assertEqual([ahead.call("DBSIZE"), other.call("DBSIZE")], [1, 1])
 
+    def test_only_what_a_move_left_in_foreign_slots_is_deleted(self):
+        target, source, _ = self.cluster(3, 0, **ALWAYS).servers
+        source.call("SET", "c", 1)
+        with target.connect() as link:
+            link.call("CLUSTER", "IMPORTSLOTS", "BEGIN", source.node_id(), "token", 7365, 7365)
+            link.call("RESTORE-ASKING", "c", 0, source.call("DUMP", "c"))
+            target.kill()
+        with aof_files(target)[-1].open("ab") as last:
+            last.write(encode("SET", "a", "of the third node"))
+        self.assertEqual(target.restart().call("KEYS", "*"), [b"a"])
+
     def test_a_replica_that_was_reset_stays_empty(self):
         replica = self.shard(**ALWAYS).servers[1]
         replica.call("CLUSTER", "RESET", "HARD")
@@ -172,16 +183,25 @@ class Resource(FilesCase):
             cluster.write(persistence={"mode": mode})
             self.expect_data(cluster.up())
 
-    def test_all_are_killed_after_slots_have_moved(self):
+    def kill_nodes(self, nodes):
+        for number in (signal.SIGSTOP, signal.SIGKILL):
+            for node in nodes:
+                os.kill(node.pid, number)
+
+    def test_all_are_killed_at_rest_and_while_slots_move(self):
         cluster = self.local(1, 1, persistence={"mode": "log"}, config={"appendfsync": "always"})
-        for primaries in (1, 2):
+        primary = next(node for node in cluster.nodes() if node.slots)
+        primary.call("EVAL", "for i = 1, 50000 do redis.call('SET', 'key:' .. i, i) end", 0)
+        self.kill_nodes(cluster.nodes())
+        self.expect_data(cluster)
+        for primaries in (2, 1):
             cluster.run("scale", "--primaries", str(primaries))
             cluster.spec["primaries"] = primaries
-            killed = {node.pid for node in cluster.wait_settled().nodes()}
-            for number in (signal.SIGSTOP, signal.SIGKILL):
-                for pid in killed:
-                    os.kill(pid, number)
-            self.expect_data(cluster)
+            self.kill_nodes(until(lambda: any(0 < n.slot_count() < 8192 for n in cluster.nodes()) and cluster.nodes(), 60,
+                                  "slots move"))
+            cluster.wait_settled()
+            self.assertEqual(self.routed(cluster, lambda n: ("EXISTS", n)), [1] * 300)
+            self.assertEqual(sum(node.keys for node in cluster.nodes() if node.slots), 50_300)
 
     def test_the_status_tells_of_a_node_that_cannot_save(self):
         cluster = self.local(1, 0, persistence={"mode": "snapshot"})

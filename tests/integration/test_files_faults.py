@@ -105,6 +105,14 @@ class FailingDisk(FilesCase):
             self.expect_recovery(server)
             self.assertEqual(crash(server).call("GET", "more"), b"1")
 
+    def test_attempts_that_fail_at_the_manifest_leave_no_files(self):
+        server = self.watched(**ALWAYS)
+        with fault(server, "fail rename *.manifest"):
+            server.call("BGREWRITEAOF")
+            until(lambda: int(figure(server, "aof_rewrites_consecutive_failures")) >= 2, 20, "two attempts")
+        self.expect_recovery(server)
+        self.assertEqual(set(aof_files(server)[0].parent.glob("*.[0-9]*")), set(aof_files(server)))
+
     def test_a_failed_rewrite_stops_no_write(self):
         server = self.watched(**ALWAYS)
         with fault(server, "fail sync *.base"):
@@ -112,6 +120,7 @@ class FailingDisk(FilesCase):
             finish_jobs(server)
             self.assertEqual(figure(server, "aof_last_bgrewrite_status"), "err")
             server.call("SET", "k", 2)
+        until(lambda: figure(server, "aof_last_bgrewrite_status") == "ok", 20, "it tries again")
         self.assertEqual(crash(server).call("GET", "k"), b"2")
 
 
@@ -119,7 +128,8 @@ class Kills(FilesCase):
     def kill_at_each_step(self, attempt):
         """attempt(words) returns a server. Returns the names of the steps."""
         steps = set()
-        for call in ("write temp-*", "sync *[!f]", "rename *", "unlink *"):  # without the load's own writes and syncs
+        # The calls of each group come from one thread, and so in one order. The load's own writes and syncs are in none.
+        for call in ("* *dump.rdb", "* *.base", "* *.manifest", "sync appendonlydir", "rename *.[0-9]*", "unlink *.[0-9]*"):
             for nth in itertools.count(1):
                 server = attempt(f"kill {call} {nth}")
                 server.kill()
@@ -168,6 +178,8 @@ class Kills(FilesCase):
             primary.call("RPUSH", "k", 1)
             allow_faults(replica)
             replica.start().call("CLUSTER", "MEET", "127.0.0.1", primary.port)
+            until(lambda: primary.node_id() in Path(replica.directory, "nodes.conf").read_text(), 20, "they have met")
+            replica.call("FUNCTION", "FLUSH")  # answered when the files of the start are written
             with fault(replica, words):
                 until(lambda: not replica.alive() or replica.ask("CLUSTER", "REPLICATE", primary.node_id()) == "OK", 20,
                       "it follows")

@@ -34,6 +34,7 @@ add_subdirectory(node/base)
 add_subdirectory(node/slots)
 add_subdirectory(node/bus)
 add_subdirectory(node/cluster)
+set_target_properties(guccho_cluster PROPERTIES UNITY_BUILD OFF)  # a patch then costs one small file
 set(GUCCHO_SIM_ONLY ON)
 add_subdirectory(tests/sim)
 """
@@ -42,8 +43,8 @@ add_subdirectory(tests/sim)
 def prepare(tree, jobs):
     planted.copy(tree, COPIED)
     (tree / "CMakeLists.txt").write_text(TOP)
-    planted.configure(tree, "-S", tree, "-B", tree / "build/dev", "-G", "Ninja", "-DCMAKE_BUILD_TYPE=Debug",
-                      "-DCMAKE_CXX_FLAGS_DEBUG=-O1 -g1")
+    planted.configure(tree, "-S", tree, "-B", tree / "build/dev", "-G", "Ninja", "-DCMAKE_BUILD_TYPE=RelWithDebInfo",
+                      "-DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-O2", "-DCMAKE_UNITY_BUILD=ON")
     planted.build(tree, "build/dev", "sim", jobs)
 
 

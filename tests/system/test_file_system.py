@@ -92,6 +92,8 @@ class FileSystem(FilesCase):
 
     def test_a_frozen_disk(self):
         server = self.node(dir=self.disk, appendonly="yes")
+        until(lambda: "Voter list" in server.log(), 20, "it has nothing more to save of the cluster's state")
+        server.call("CLUSTER", "SAVECONFIG")
         with Counters(server) as counters:
             run("fsfreeze", "--freeze", self.disk)
             try:

@@ -37,7 +37,8 @@ TEST(Schedule, ARewriteNeedsSizeAndGrowth) {
   EXPECT_FALSE(is_rewrite_due(config, {}, {.all = 199 * kMB, .base = 100 * kMB}, second(1)));
   EXPECT_TRUE(is_rewrite_due(config, {}, {.all = 200 * kMB, .base = 100 * kMB}, second(1)));
   EXPECT_FALSE(is_rewrite_due(config, {.failures = 3}, {.parts = 65}, second(7)));
-  EXPECT_TRUE(is_rewrite_due(config, {.failures = 3}, {.parts = 65}, second(8)));
+  EXPECT_TRUE(is_rewrite_due(config, {.failures = 3}, {}, second(8)));
+  EXPECT_TRUE(is_rewrite_due(config, {}, {.parts = 65}, second(1)));
   config.auto_aof_rewrite_percentage = 0;
   EXPECT_FALSE(is_rewrite_due(config, {}, {.all = 200 * kMB}, second(1)));
 }
