@@ -385,7 +385,7 @@ TEST(Load, TheFileOfADistribution) {
   EXPECT_THAT(error_of(load_args({"redis.conf"}, files)), HasSubstr("redis.conf:8: daemonize: only 'no' is accepted"));
 }
 
-// What the file of Redis 3.2 has and that of 7.0 has no more. The snapshots are ours to refuse: there are none yet.
+// What the file of Redis 3.2 has and that of 7.0 has no more.
 TEST(Load, AnOldFile) {
   const std::string text =
       "save 900 1\nsave 300 10\nsave 60 10000\n"
@@ -395,10 +395,10 @@ TEST(Load, AnOldFile) {
       "hash-max-ziplist-entries 511\nhash-max-ziplist-value 63\nlist-max-ziplist-size -1\n"
       "list-max-ziplist-entries 512\nlist-max-ziplist-value 64\nzset-max-ziplist-entries 127\n"
       "zset-max-ziplist-value 62\nclient-output-buffer-limit slave 256mb 64mb 60\nsupervised no\n";
-  EXPECT_EQ(error_of(load_text(text)), "redis.conf:3: save: snapshots on disk are not available yet: use save \"\"");
-  const Result<Loaded> r = load_text(text + "save \"\"\n");
+  const Result<Loaded> r = load_text(text);
   ASSERT_TRUE(r) << error_of(r);
   const Config& c = r->config;
+  EXPECT_EQ(c.save, (std::vector<SavePoint>{{Seconds(900), 1}, {Seconds(300), 10}, {Seconds(60), 10000}}));
   EXPECT_EQ(c.replica_priority, 90u);
   EXPECT_EQ(c.replica_announce_ip, "5.5.5.5");
   EXPECT_EQ(c.replica_announce_port, 1234);
