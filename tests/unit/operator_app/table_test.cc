@@ -54,6 +54,8 @@ TEST(Table, StatesOfNodesThatAreNotWell) {
   observed.nodes.at({0, 0}).awaiting_data = true;
   observed.nodes.at({0, 1}).link = ReplicationLink::kSyncing;
   observed.nodes.at({0, 1}).in_sync = false;
+  EXPECT_EQ(rows_of(observed, {})[0].state, "asks its replicas");
+  observed.nodes.at({0, 0}).keys = 0;
   auto rows = rows_of(observed, {});
   EXPECT_EQ(rows[0].state, "without data, waits for a replica");
   EXPECT_EQ(rows[1].state, "syncing");
