@@ -1,14 +1,13 @@
 """Data directories go between redis-server 7.0 and us, and those of earlier releases open."""
 
 import hashlib
-import shutil
 from pathlib import Path
 
 from compat.differential.generator import campaign, servers
 from compat.differential.generator.player import Player, encode
 from compat.differential.generator.test_replicas import contents
 from compat.differential.generator.units import Generator
-from integration.lib.files import FilesCase, check_with_redis_tools, finish_jobs, serve_all
+from integration.lib.files import FilesCase, check_with_redis_tools, copy_released, finish_jobs, serve_all
 from integration.lib.server import GUCCHO, REDIS
 
 RELEASED = Path(__file__).parent / "released"
@@ -109,7 +108,7 @@ class Released(FilesCase):
     def started_on(self, folder, **directives):
         """Its peers' addresses are this machine's, and not the test's: it must not be able to connect."""
         server = self.unstarted(bind_source_addr="192.0.2.1", **directives)
-        shutil.copytree(folder, server.directory, dirs_exist_ok=True)
+        copy_released(folder, server.directory)
         return server.start()
 
     def test_the_state_of_each_node_opens(self):

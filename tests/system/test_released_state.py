@@ -1,8 +1,8 @@
 """`guccho up` on the whole state directory of a release. Its ports are fixed, so it gets a network of its own."""
 
-import shutil
 import unittest
 
+from integration.lib.files import copy_released
 from integration.lib.local import LocalCluster
 from integration.lib.resp import Connection
 from integration.lib.server import ROOT
@@ -16,7 +16,7 @@ class ReleasedState(unittest.TestCase):
         self.addCleanup(cluster.remove)
         self.describe = cluster.describe
         released = f"{ROOT}/tests/compat/released/c1e3da2/state/whole"
-        shutil.copytree(released, cluster.state)
+        copy_released(released, cluster.state)
         nodes = cluster.up(file=False).wait_settled().nodes()
         with open(f"{released}/status.json") as file:
             status = file.read()

@@ -1,6 +1,7 @@
 """Nodes with data files: faults of their disk, and clients that know what was acknowledged."""
 
 import contextlib
+import shutil
 import subprocess
 import time
 from pathlib import Path
@@ -68,6 +69,13 @@ def check_with_redis_tools(server):
         if Path(server.directory, name).exists():
             done = subprocess.run([tool, name], cwd=server.directory, capture_output=True, text=True, check=False)
             assert done.returncode == 0, done.stdout
+
+
+def copy_released(source, target):
+    """Git keeps no modes of directories, and a node wants that of its admin socket closed."""
+    shutil.copytree(source, target, dirs_exist_ok=True)
+    for directory in Path(target).glob("**/"):
+        directory.chmod(0o700)
 
 
 def allow_faults(server):
