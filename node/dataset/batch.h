@@ -37,6 +37,7 @@ class Batch {
   // `size` is about what the record takes in memory.
   void add_record(uint64_t position, Slot slot, rdb::Record&& record, size_t size);
 
+  size_t size() const { return items_.size(); }
   size_t bytes() const { return items_.size() * sizeof(Item) + strings_.size() + record_bytes_; }
   Wakeup& applied() const { return feedback_.applied; }
 

@@ -21,7 +21,12 @@ void StreamApplier::take(std::span<const std::string_view> args, uint64_t positi
   if (!in_transaction_) last_command_ = command.spec;
   if (!is_to_be_applied(command, args)) return;
   if (command.slot && !in_transaction_) {
-    return dealer_.batch_for(*command.slot).add_command(position, *command.slot, *command.spec, args, command.key);
+    Batch& batch = dealer_.batch_for(*command.slot);
+    batch.add_command(position, *command.slot, *command.spec, args, command.key);
+    // A worker applies a batch in one turn, while the replica's clients wait.
+    constexpr size_t kMostCommands = 256;
+    if (batch.size() >= kMostCommands && dealer_.feedback().source == Source::kPrimary) dealer_.deliver(read_offset_);
+    return;
   }
   transaction_.push_back({command, {args.begin(), args.end()}});
   if (!in_transaction_) apply_transaction();
