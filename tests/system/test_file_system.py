@@ -45,8 +45,10 @@ class FileSystem(FilesCase):
                 if may_lose is None:
                     server.ask(random.choice(("BGREWRITEAOF", "BGSAVE")))
                 time.sleep(random.random() / 30)
+            cut = time.monotonic()
             self.cut_power(server)
-        counters.verify(crash(server), before=end - may_lose if may_lose else float("inf"))
+        # A real cut also ends the process. Here it lives on, and a sync that overlaps the shutdown may falsely succeed.
+        counters.verify(crash(server), before=cut - (may_lose or 0))
 
     def test_always_loses_nothing(self):
         server = self.node(dir=self.disk, **ALWAYS)
