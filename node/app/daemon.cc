@@ -1,8 +1,10 @@
-// The command line as ps shows it, and systemd's notification socket.
+// The command line as ps shows it, going to the background, and systemd's notification socket.
 #include "node/app/daemon.h"
 
+#include <fcntl.h>
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -41,6 +43,28 @@ void hide_secrets(std::span<char*> argv) {
     }
     if (secret) std::fill(argument + value, argument + word.size(), '*');
   }
+}
+
+Result<Descriptor> fork_daemon() {
+  int ends[2];
+  if (pipe2(ends, O_CLOEXEC) != 0) return fail(std::string("daemonize: ") + std::strerror(errno));
+  const Descriptor from_child(ends[0]);
+  Descriptor to_parent(ends[1]);
+  const pid_t child = fork();
+  if (child < 0) return fail(std::string("daemonize: ") + std::strerror(errno));
+  if (child == 0) {
+    setsid();
+    return to_parent;
+  }
+  to_parent = Descriptor();
+  char sign = 0;
+  _exit(read(from_child.get(), &sign, 1) == 1 ? 0 : 1);
+}
+
+void detach(Descriptor parent) {
+  const Descriptor nothing(open("/dev/null", O_RDWR | O_CLOEXEC));
+  for (const int fd : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) dup2(nothing.get(), fd);
+  if (write(parent.get(), "+", 1) != 1) log::warning("The process that started this one has ended");
 }
 
 bool has_service_manager() {

@@ -120,6 +120,13 @@ int main(int argc, char** argv) {
   Result<std::string> dir = files::enter_directory(options.config.dir);
   if (!dir) return refuse(dir.error().text);
   options.config.dir = *dir;
+  const config::Supervised supervised = options.config.supervised;
+  const bool notifies = supervised == config::Supervised::kSystemd ||
+                        (supervised == config::Supervised::kAuto && app::has_service_manager());
+  options.notifies = notifies;
+  const bool daemonizes = options.config.daemonize && !notifies;
+  Result<Descriptor> parent = daemonizes ? app::fork_daemon() : Descriptor();
+  if (!parent) return refuse(parent.error().text);
   const auto level = static_cast<log::Level>(std::min<int>(static_cast<int>(options.config.loglevel), 3));
   if (!log::configure(level, options.config.logfile)) {
     return refuse("logfile: cannot write '" + options.config.logfile + "' (make its directory, or name another file)");
@@ -127,10 +134,6 @@ int main(int argc, char** argv) {
   for (const std::string& w : loaded->warnings) log::warning("{}", w);
   fit_maxclients(options.config.maxclients);
   const std::string pid_file = options.config.pidfile;
-  const config::Supervised supervised = options.config.supervised;
-  options.notifies = supervised == config::Supervised::kSystemd ||
-                     (supervised == config::Supervised::kAuto && app::has_service_manager());
-  const bool notifies = options.notifies;
 
   try {
     runtime::Node node(std::move(options));
@@ -148,6 +151,7 @@ int main(int argc, char** argv) {
     }
 #endif
     if (!pid_file.empty()) write_pid_file(pid_file);
+    if (daemonizes) app::detach(std::move(*parent));
     if (Status s = node.restore(); !s) {
       log::warning("Cannot start: {}", s.error().text);
       if (!pid_file.empty()) unlink(pid_file.c_str());

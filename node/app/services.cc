@@ -17,6 +17,16 @@
 namespace guccho::app {
 namespace {
 
+std::vector<std::string_view> cross_slot_commands(runtime::Node& node) {
+  std::vector<std::string_view> names;
+  for (uint16_t id = 0; id < commands::command_id_count(); ++id) {
+    uint64_t count = 0;
+    for (uint16_t i = 0; i < node.worker_count(); ++i) count += node.worker(i).stats().commands[id].cross_slot.value();
+    if (count != 0) names.push_back(commands::command_by_id(id).full_name);
+  }
+  return names;
+}
+
 class AdminBridge final : public admin::AdminHost {
  public:
   explicit AdminBridge(runtime::Node& node) : node_(node) {}
@@ -39,6 +49,7 @@ class AdminBridge final : public admin::AdminHost {
     if (replication.is_primary) facts.in_sync_replicas = node_.synced_replicas();
     facts.migration = facts_of(node_.slot_moves().progress());
     facts.persistence_error = node_.persistence().measure().error;
+    facts.cross_slot_commands = cross_slot_commands(node_);
     facts.draining = node_.stop_requested();
     return facts;
   }
@@ -169,7 +180,7 @@ class RunningServices final : public Services {
   }
 
   static metrics::HealthFacts health_of(const runtime::Node& node) {
-    const auto view = node.view();
+    const auto view = node.routes().first->view;  // in which a lone node has all slots
     const commands::ReplicationStatus replication = node.replication_status();
     return {.loaded = !node.loading(),
             .slowest_turn_age = node.slowest_worker_turn_age(),

@@ -246,7 +246,10 @@ Header decode_header(const wire::Header& w, MessageType type) {
                       .list_accepted = (w.own_flags & 1) != 0,
                       .unsure = (w.own_flags & 8) != 0,
                       .by_list = (w.own_flags & 2) != 0,
-                      .meant = (w.own_flags & 4) != 0};
+                      .meant = (w.own_flags & 4) != 0,
+                      .in_handshake = (w.own_flags & 16) != 0,
+                      .has_data = (w.own_flags & 32) != 0,
+                      .has_databases = (w.own_flags & 64) != 0};
   }
   return h;
 }

@@ -150,8 +150,9 @@ wire::Header encode_header(const Header& h) {
     w.own_version = h.own->version;
     w.own_electorate_tag.set(h.own->electorate_tag);
     w.own_electorate_digest.set(h.own->electorate_digest);
-    w.own_flags = static_cast<uint8_t>((h.own->list_accepted ? 1 : 0) | (h.own->by_list ? 2 : 0) |
-                                       (h.own->meant ? 4 : 0) | (h.own->unsure ? 8 : 0));
+    w.own_flags = static_cast<uint8_t>(
+        (h.own->list_accepted ? 1 : 0) | (h.own->by_list ? 2 : 0) | (h.own->meant ? 4 : 0) | (h.own->unsure ? 8 : 0) |
+        (h.own->in_handshake ? 16 : 0) | (h.own->has_data ? 32 : 0) | (h.own->has_databases ? 64 : 0));
   }
   return w;
 }

@@ -53,9 +53,12 @@ enum MessageFlag : uint8_t {
 };
 
 // What a Guccho node writes into the header bytes that Redis leaves zero and never reads (notused1). The mark itself is
-// in every message we send; the other fields are zero unless the receiver is known to be Guccho.
+// in every message we send; the fields about votes are zero unless the receiver is known to be Guccho.
 struct OwnHeader {
-  uint8_t version = 1;             // of our dialect; a greater one is read as this one
+  // From this version on a node has databases, takes keys of several slots in one command, and knows CLUSTER ROUTER.
+  static constexpr uint8_t kOneServerVersion = 2;
+
+  uint8_t version = kOneServerVersion;  // of our dialect; a greater one is read as this one
   uint64_t electorate_tag = 0;     // names the voter list that the sender knows (cluster/electorate.h); 0: none
   uint32_t electorate_digest = 0;  // of what that list says; 0: none, or the sender's version does not tell it
   // It accepted a successor of that list, which may have been decided: it may vote by another one soon.
@@ -63,6 +66,10 @@ struct OwnHeader {
   bool unsure = false;   // it holds that list and does not know what it did by it
   bool by_list = false;  // votes are counted by that list, not by slot-owning primaries
   bool meant = false;    // all the above are filled in: the receiver was known to be Guccho
+  // For cluster/admission.cc. Strangers get these too.
+  bool in_handshake = false;   // the sender does not list the receiver yet
+  bool has_data = false;       // it holds keys, or knows an owner of slots
+  bool has_databases = false;  // it holds keys in other databases than 0
   friend bool operator==(const OwnHeader&, const OwnHeader&) = default;
 };
 

@@ -61,8 +61,9 @@ struct Header {
   Be16 extensions;            // number of extensions after the gossip entries
   char own_mark[4];           // here `notused1` begins: 30 bytes that Redis leaves zero
   uint8_t own_version;
-  uint8_t own_flags;  // bit 0: a successor of the voter list was accepted; bit 1: votes are counted by the list; bit 2:
-                      // these are meant; bit 3: what the sender did by that list is not known
+  uint8_t
+      own_flags;  // bit 0: a successor of the voter list was accepted; bit 1: votes are counted by the list; bit 2:
+                  // these are meant; bit 3: what the sender did by that list is not known; bits 4 to 6: see OwnHeader
   Be64 own_electorate_tag;
   Be32 own_electorate_digest;
   uint8_t zero[12];  // here it ends

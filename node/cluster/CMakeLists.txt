@@ -1,5 +1,6 @@
 guccho_library(guccho_cluster
-  SOURCES absence.cc core.cc election.cc electorate.cc epochs.cc failure.cc forgotten_votes.cc generation.cc gossip.cc handshake.cc heartbeat.cc
+  SOURCES absence.cc admission.cc core.cc
+          election.cc electorate.cc epochs.cc failure.cc forgotten_votes.cc generation.cc gossip.cc handshake.cc heartbeat.cc
           links.cc manual_failover.cc member.cc nodes_conf.cc own_file.cc ownership.cc packet.cc peers.cc replica_migration.cc
           requests.cc saving.cc shard_moves.cc snapshot.cc state.cc view.cc voters.cc whole_slots.cc
   DEPS guccho_base guccho_bus guccho_slots)

@@ -44,6 +44,7 @@ struct Config {
   Millis manual_failover_timeout{5000};
   // How often a View is published when only times, offsets and counters changed. Other changes are published at once.
   Millis view_refresh{1000};
+  bool may_be_lone = false;  // cluster-enabled is not yes (admission.cc)
   friend bool operator==(const Config&, const Config&) = default;
 };
 

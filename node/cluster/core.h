@@ -173,6 +173,9 @@ struct Core {
 
   // --- state of the cluster as we see it (state.cc) ---
   bool loaded = false;
+  bool other_databases = false;  // than 0 hold keys here
+  bool was_member = false;       // of a cluster, since this process began
+  NodeId last_refused;           // whose handshake the log told of last
   bool state_ok = false;
   DownReason down_reason = DownReason::kLoading;
   bool recount = true;  // the counts below are older than the last change

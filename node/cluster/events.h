@@ -200,6 +200,7 @@ struct FilesEnded {};
 // always directly before a ClientRequest whose answer depends on it (FlushSlots, SetSlot*, Replicate, Reset).
 struct DatasetStatus {
   SlotSet non_empty;
+  bool other_databases = false;  // than 0 hold keys
 };
 
 // Sent at most every 100 ms, and at once when `link_up` changes or, during a manual failover (Effect PauseWrites, or as

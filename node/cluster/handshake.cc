@@ -69,9 +69,11 @@ bool handshake_in_progress(const Core& c, const std::string& ip, uint16_t bus_po
 
 Node* add_handshake_node(Core& c, const std::string& ip, uint16_t port, uint16_t other, uint16_t bus_port, bool meet,
                          const NodeId& expected) {
+  before_handshake(c);
   // It goes by a random name until its PONG tells its own.
   Node* n = c.add_node(c.rng.node_id(), static_cast<uint16_t>(bus::kFlagHandshake | (meet ? bus::kFlagMeet : 0)));
   n->expected = expected;
+  n->asks_first = !expected.is_null() || may_refuse(c);
   n->ip = ip;
   n->port = port;
   n->other_port = other;
@@ -121,7 +123,7 @@ void on_meet(Core& c, const MessageReceived& e) {
 
 void greet(Core& c, Node& node) {
   node.recognised = false;
-  if (node.in_handshake() && !node.expected.is_null()) {
+  if (node.in_handshake() && node.asks_first) {
     send_greeting(c, node.link, bus::MessageType::kPing, &node);
     return;
   }
@@ -139,11 +141,12 @@ bool on_handshake_pong(Core& c, Node& node, const MessageReceived& e) {
     return false;
   }
   Node* known = c.find(h.sender);
-  if (known == c.self) {  // somebody asked us to meet ourselves
+  if (known == c.self || !admits(c, h)) {  // the former: somebody asked us to meet ourselves
     c.remove_node(node);
     return false;
   }
-  if (!node.expected.is_null() && node.has(bus::kFlagMeet) && !std::exchange(node.recognised, true)) {
+  before_handshake(c);  // its files may have been loading when it began
+  if (node.asks_first && node.has(bus::kFlagMeet) && !std::exchange(node.recognised, true)) {
     send_heartbeat(c, node.link, bus::MessageType::kMeet, &node);
     return false;
   }

@@ -110,6 +110,9 @@ bus::Header make_header(Core& c, MessageType type, const Node* to) {
                 .cluster_ok = c.state_ok,
                 .own = bus::OwnHeader()};
   if (c.self->is_replica() && c.self->primary != nullptr) h.primary = c.self->primary->id;
+  h.own->in_handshake = to != nullptr && to->in_handshake();
+  h.own->has_data = c.assigned != 0 || !c.non_empty.empty();
+  h.own->has_databases = c.other_databases;
   if (to != nullptr && to->is_guccho) {
     h.own->electorate_tag = electorate_tag(c.own.electorate.list);
     if (c.own.electorate.list.version != 0) {

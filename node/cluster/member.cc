@@ -72,6 +72,7 @@ void on_event(Core& c, const ConfigChanged& e) {
 
 void on_event(Core& c, const DatasetStatus& e) {
   c.non_empty = e.non_empty;
+  c.other_databases = e.other_databases;
   c.remains &= e.non_empty;
 }
 
@@ -150,6 +151,7 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   if (!c.started) first_step(c);
   notice_stand_still(c);
   std::visit([&c](const auto& e) { on_event(c, e); }, event);
+  review_loneness(c);
   run_election(c);
   check_presence(c);
   const bool tick = std::holds_alternative<Tick>(event);

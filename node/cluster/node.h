@@ -84,7 +84,9 @@ struct Node {
   ReplOffset offset;
   bool takes_extensions = false;  // it set the extension flag: host names may be sent
   bool takes_shard_id = false;    // it sent a 7.2 extension: shard ids may be sent
+  bool asks_first = false;        // of a handshake: PING comes before MEET
   bool is_guccho = false;
+  bool is_older = false;  // see NodeView
   bus::GenerationInfo generation;
   bool generation_heard = false;   // since this process started
   bus::OwnHeader own;              // as last heard and meant: by which list it votes

@@ -27,6 +27,8 @@ void learn_from_header(Core& c, Node& sender, const bus::Header& h) {
     sender.is_guccho = h.own.has_value();
     c.changed(Urgency::kTick);
   }
+  const bool older = !h.own || h.own->version < bus::OwnHeader::kOneServerVersion;
+  if (std::exchange(sender.is_older, older) != older) c.changed(Urgency::kTick);
   // After its restart a node may not know yet that we would understand it: what it said before holds.
   const bus::OwnHeader own = h.own.value_or(bus::OwnHeader());
   if (sender.own != own && (own.meant || !h.own)) {
@@ -102,6 +104,8 @@ void on_heartbeat(Core& c, const MessageReceived& e) {
   const bus::Message& m = *e.message;
   const bus::Header& h = m.header;
   const auto& body = std::get<bus::PingBody>(m.body);
+  // Without an answer the sender's handshake ends too.
+  if (h.type == MessageType::kMeet && !admits(c, h)) return;
   if (h.type != MessageType::kPong) {
     learn_own_address(c, e);
     if (h.type == MessageType::kMeet) on_meet(c, e);
@@ -136,6 +140,7 @@ void on_heartbeat(Core& c, const MessageReceived& e) {
   if (h.type == MessageType::kPong) return;
   // A stranger's PING only asks who is here.
   const bool stranger = sender == nullptr && h.type == MessageType::kPing;
+  if (stranger) on_strangers_ping(c, h);
   stranger ? send_greeting(c, e.link, MessageType::kPong, nullptr)
            : send_heartbeat(c, e.link, MessageType::kPong, sender);
 }

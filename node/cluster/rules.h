@@ -51,6 +51,19 @@ void update_address(Core& c, Node& sender, const MessageReceived& e);
 bool handshake_expired(const Core& c, const Node& n);
 void apply_announce(Core& c);
 
+// admission.cc: a node that serves alone, and who may join whom.
+bool is_lone(const Core& c);
+// After each event.
+void review_loneness(Core& c);
+// A PING of a node that is not known here.
+void on_strangers_ping(Core& c, const bus::Header& h);
+// A lone node that has keys takes all slots.
+void before_handshake(Core& c);
+// Whether admits() may refuse somebody, so that a handshake must ask who is there before it sends MEET.
+bool may_refuse(const Core& c);
+// Whether the sender may become a member. The log names a refusal.
+bool admits(Core& c, const bus::Header& h);
+
 // gossip.cc: gossip entries and extensions on their way in.
 void on_gossip(Core& c, Node* sender, const bus::PingBody& body);
 void on_extensions(Core& c, Node& sender, const bus::Extensions& x);

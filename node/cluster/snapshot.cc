@@ -25,6 +25,7 @@ NodeView node_view(Core& c, const Node& n) {
              .offset = &n == c.self ? c.replication.offset : n.offset,
              .shard_id = n.shard_id,
              .is_guccho = n.is_guccho,
+             .is_older = n.is_older,
              .generation = &n == c.self ? own_generation_info(c) : n.generation,
              .slot_count = n.slot_count};
   if (n.primary != nullptr) {
@@ -98,6 +99,7 @@ void publish_view(Core& c) {
   v.current_epoch = c.current_epoch;
   v.last_vote_epoch = c.last_vote_epoch;
   v.cluster_ok = c.state_ok;
+  v.lone = is_lone(c);
   v.down_reason = c.down_reason;
   v.size = c.size;
   v.slots_pfail = c.slots_pfail;

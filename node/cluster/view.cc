@@ -136,6 +136,28 @@ std::vector<std::string> print_node_lines(const View& view, bool tls) {
   return out;
 }
 
+View as_owner_of_all(const View& lone) {
+  auto slots = std::make_shared<SlotTable>();
+  slots->owner.fill(0);
+  slots->assigned = kSlotCount;
+  View view = lone;
+  view.slots = std::move(slots);
+  view.nodes.front().slot_count = kSlotCount;
+  view.size = 1;
+  view.cluster_ok = true;
+  view.down_reason = DownReason::kNone;
+  return view;
+}
+
+std::string databases_refusal(const View& view) {
+  const auto older = std::ranges::find_if(view.nodes, &NodeView::is_older);
+  if (older == view.nodes.end()) return {};
+  return fmt::format(
+      "ERR DatabasesUnknown: only database 0 can be used while node {} ({}:{}), which is {}, is a member",
+      older->id.view(), older->ip, older->tcp_port != 0 ? older->tcp_port : older->tls_port,
+      older->is_guccho ? "an earlier version" : "not Guccho");
+}
+
 std::string print_nodes(const View& view, bool tls) {
   std::string out;
   for (const std::string& line : print_node_lines(view, tls)) {

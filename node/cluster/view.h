@@ -40,6 +40,8 @@ struct NodeView {
   ReplOffset offset;
   NodeId shard_id;
   bool is_guccho = false;
+  // It was heard, and is not Guccho or is older than bus::OwnHeader::kOneServerVersion.
+  bool is_older = false;
   GenerationInfo generation;
   uint16_t slot_count = 0;
 
@@ -96,6 +98,7 @@ struct View {
   CurrentEpoch current_epoch;
   CurrentEpoch last_vote_epoch;
   bool cluster_ok = false;
+  bool lone = false;  // this node serves all slots without owning any (admission.cc)
   DownReason down_reason = DownReason::kLoading;
   uint16_t size = 0;  // primaries that own slots
   uint16_t slots_pfail = 0;
@@ -125,6 +128,12 @@ struct View {
   // Slots of one node, in ascending ranges. O(slots).
   std::vector<SlotRange> slots_of(NodeIndex node) const;
 };
+
+// The view of a lone node as if it owned all slots.
+View as_owner_of_all(const View& lone);
+
+// The error for other databases than 0, which names the member that lacks them. Empty: all have them.
+std::string databases_refusal(const View& view);
 
 // CLUSTER NODES (Redis 7): one line a node, '\n' after each. With `tls` the port shown is the TLS port.
 std::string print_nodes(const View& view, bool tls);

@@ -1,10 +1,11 @@
 guccho_library(guccho_commands
   SOURCES acl.cc arguments.cc bitfield.cc bitmap.cc client.cc client_tracking.cc cluster.cc cluster_slots.cc
-          cluster_views.cc connection.cc context.cc debug.cc dump.cc expire.cc function.cc generic.cc geo.cc
+          cluster_views.cc cluster_router.cc connection.cc context.cc databases.cc debug.cc dump.cc
+          expire.cc function.cc generic.cc geo.cc
           geo_arguments.cc geo_search.cc geohash.cc hash.cc hash_expire.cc hash_fields.cc
           hash_getex.cc hash_random.cc help.cc hyperloglog.cc introspection.cc
           keys.cc latency.cc lcs.cc list.cc list_ends.cc list_move.cc list_pop.cc memory.cc migrate.cc numbers.cc permission.cc
-          persistence.cc
+          persistence.cc scope.cc
           pubsub.cc random_choice.cc ranges.cc scan.cc scripting.cc secrets.cc server.cc set.cc set_combine.cc set_random.cc
           slot_stats.cc slow_log.cc sort.cc stream.cc stream_arguments.cc stream_claim.cc stream_group.cc stream_info.cc
           stream_read.cc string.cc string_number.cc table.cc times.cc transaction.cc zset.cc zset_bounds.cc

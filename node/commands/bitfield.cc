@@ -177,7 +177,7 @@ void bitfield(Context& c, bool only_get) {
   std::string_view bytes = entry != nullptr ? store::string_bytes(*entry, scratch) : std::string_view();
   std::span<char> writable;
   if (size > 0) {
-    writable = store::StringValue(c.data, key, entry).writable(size);
+    writable = store::StringValue(c.data(key), key, entry).writable(size);
     bytes = {writable.data(), writable.size()};
   }
   c.reply.array(operations.size());

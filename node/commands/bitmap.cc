@@ -155,7 +155,7 @@ void setbit(Context& c) {
   const bool was_on = bit_at(old_bytes, *offset);
   const bool grows = *offset / 8 >= old_bytes.size();
   if (grows || on != was_on) {
-    const auto bytes = store::StringValue(c.data, key, entry).writable(*offset / 8 + 1);
+    const auto bytes = store::StringValue(c.data(key), key, entry).writable(*offset / 8 + 1);
     const auto mask = static_cast<char>(1u << (7 - *offset % 8));
     char& byte = bytes[*offset / 8];
     byte = static_cast<char>(on ? byte | mask : byte & ~mask);
@@ -235,11 +235,11 @@ void bitop(Context& c) {
   const bool found = c.find_for_write(target) != nullptr;
   if (!result.empty()) {
     // Without the expiry of what was there, and kept as text, which OBJECT ENCODING tells.
-    store::StringValue(c.data, target, c.data.set_string(target, {})).assign_text(result);
+    store::StringValue(c.data(target), target, c.data(target).set_string(target, {})).assign_text(result);
     if (!found) c.created(target.bytes);
     c.changed(target.bytes, config::kNotifyString, "set");
   } else if (found) {
-    c.data.erase(target);
+    c.data(target).erase(target);
     c.changed(target.bytes, config::kNotifyGeneric, "del");
   }
   c.reply.integer(static_cast<int64_t>(result.size()));

@@ -148,7 +148,7 @@ std::string describe_client(const Session& s, UnixMillis now) {
                     " idle=" + std::to_string(seconds_between(s.last_interaction, now)) + " flags=" + client_flags(s);
   const Subscriptions none;
   const Subscriptions& subscribed = s.subscriptions ? *s.subscriptions : none;
-  out += " db=0 sub=" + std::to_string(subscribed.channels.size()) +
+  out += " db=" + std::to_string(s.db.value) + " sub=" + std::to_string(subscribed.channels.size()) +
          " psub=" + std::to_string(subscribed.patterns.size()) +
          " ssub=" + std::to_string(subscribed.shard_channels.size());
   out += " multi=" + (t.active ? std::to_string(t.queue.size()) : "-1");

@@ -134,10 +134,6 @@ void client_tracking(Context& c) {
   Options o;
   if (!read_options(c, o)) return;
   if (equals_ignore_case("on", c.arg(2))) {
-    // Keys of other nodes are read there, where this connection is not known.
-    if (c.session->router) {
-      return c.reply.error("ERR CLIENT TRACKING is not served on the router port; use the cluster port");
-    }
     if (!compatible(c, o)) return;
     switch_on(c, std::move(o));
   } else if (equals_ignore_case("off", c.arg(2))) {

@@ -32,7 +32,7 @@ class SlotArguments {
 
   // False after an error reply, and once a slot was met that the core will refuse.
   bool take(Slot slot) {
-    const bool owned = view_->owner_of(slot) != nullptr;
+    const bool owned = !view_->lone && view_->owner_of(slot) != nullptr;
     if (owned == (change_ == Change::kAdd)) {
       slots_.clear();
       slots_.insert(slot);
@@ -94,6 +94,13 @@ void change_ranges(Context& c, Change change) {
   slots.finish(complete);
 }
 
+bool is_in_other_databases(const Context& c, Slot slot) {
+  for (Database db(1); db.value < c.config.database_count(); ++db.value) {
+    if (c.host.keys_in_slot(slot, db) != 0) return true;
+  }
+  return false;
+}
+
 void bad_setslot(Context& c) {
   c.reply.error("ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP");
 }
@@ -141,6 +148,11 @@ void cluster_setslot(Context& c) {
     if (c.argc() != 5 || !equals_ignore_case(action, c.arg(3))) continue;
     const auto node = NodeId::parse(c.arg(4));
     if (!node) return refuse_setslot_node(c, *slot, action, c.arg(4));
+    // Tools move the keys of database 0 only, and this node would drop the others with the slot.
+    if (action == "migrating" && is_in_other_databases(c, *slot)) {
+      return c.reply.error("ERR DatabasesInSlot: other databases than 0 hold keys of slot " +
+                           std::to_string(slot->value) + ". The operator moves such slots");
+    }
     if (action == "migrating") return ask_core(c, request::SetSlotMigrating{*slot, *node});
     if (action == "importing") return ask_core(c, request::SetSlotImporting{*slot, *node});
     return ask_core(c, request::SetSlotNode{*slot, *node});
@@ -187,7 +199,7 @@ void cluster_countkeysinslot(Context& c) {
   const auto slot = parse_integer(c.arg(2));
   if (!slot) return c.not_an_integer();
   if (*slot < 0 || *slot >= kSlotCount) return c.reply.error("ERR Invalid slot");
-  c.reply.integer(static_cast<int64_t>(c.host.keys_in_slot(Slot(static_cast<uint16_t>(*slot)))));
+  c.reply.integer(static_cast<int64_t>(c.host.keys_in_slot(Slot(static_cast<uint16_t>(*slot)), c.caller.db)));
 }
 
 void cluster_getkeysinslot(Context& c) {
@@ -203,7 +215,7 @@ void cluster_getkeysinslot(Context& c) {
   const size_t mark = c.reply.begin_deferred();
   size_t found = 0;
   if (wanted > 0) {
-    c.host.keyspace_of(slot).scan_slot(slot, 0, wanted, [&](const store::Entry& entry) {
+    c.host.keyspace_of(slot, c.caller.db).scan_slot(slot, 0, wanted, [&](const store::Entry& entry) {
       if (found == wanted) return;  // entries of one hash prefix come together, so there may be a few more
       c.reply.bulk(entry.key());
       ++found;

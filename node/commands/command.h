@@ -73,6 +73,19 @@ enum class Where : uint8_t {
   kExclusive,  // with all workers parked at a batch boundary; sees the Session and every worker's data
 };
 
+// What a command is about when it comes in on the router port. scope.cc has the table.
+enum class Scope : uint8_t {
+  kKeys,        // its keys, which one primary must have
+  kEachKey,     // its keys, wherever each one is
+  kAllShards,   // the data of all primaries
+  kAnyShard,    // what each primary has a copy of
+  kOnePrimary,  // all data, which one primary must have
+  kAllNodes,    // primaries and replicas
+  kConnection,
+  kNode,  // the node that the client is connected to
+  kRefused,
+};
+
 enum KeySpecFlag : uint16_t {
   kKeyRO = 1u << 0,
   kKeyRW = 1u << 1,
@@ -133,6 +146,7 @@ struct CommandSpec {
   std::string_view full_name = {};
   const CommandSpec* parent = nullptr;
   uint16_t id = 0;
+  Scope scope = Scope::kKeys;
   // Its only key is args[1].
   bool one_key = false;
   // ... and all that it needs is that key's owner: no waiting, no scripts, no channels.
@@ -166,6 +180,9 @@ struct KeyPosition {
   uint16_t flags;
 };
 bool find_keys(const CommandSpec& spec, std::span<const std::string_view> args, std::vector<KeyPosition>& out);
+
+// Whether it is a SORT whose BY or GET may name keys of other slots than the sorted key's.
+bool has_patterns_beyond_slot(const CommandSpec& spec, std::span<const std::string_view> args);
 
 // Whether so many arguments fit the record.
 inline bool arity_fits(const CommandSpec& spec, size_t argc) {

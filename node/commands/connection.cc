@@ -1,4 +1,4 @@
-// The connection itself: PING, ECHO, SELECT, AUTH, HELLO, RESET, QUIT. CLIENT is in client.cc.
+// The connection itself: PING, ECHO, AUTH, HELLO, RESET, QUIT. CLIENT is in client.cc.
 #include <string>
 
 #include "node/base/version.h"
@@ -88,9 +88,9 @@ void reply_hello(Context& c) {
   reply.bulk("id");
   reply.integer(static_cast<int64_t>(c.session->id));
   reply.bulk("mode");
-  reply.bulk("cluster");
+  reply.bulk(c.session->router ? "standalone" : "cluster");
   reply.bulk("role");
-  reply.bulk(c.is_primary ? "master" : "replica");
+  reply.bulk(c.is_primary || c.session->router ? "master" : "replica");
   reply.bulk("modules");
   reply.array(0);
 }
@@ -111,13 +111,6 @@ void ping(Context& c) {
 
 void echo(Context& c) {
   c.reply.bulk(c.arg(1));
-}
-
-void select(Context& c) {
-  const auto index = read_int32(c, c.arg(1));
-  if (!index) return;
-  if (*index != 0) return c.reply.error("ERR SELECT is not allowed in cluster mode");
-  c.reply.ok();
 }
 
 void auth(Context& c) {
@@ -157,6 +150,7 @@ void reset(Context& c) {
   s.kind = SessionKind::kNormal;
   s.transaction = {};
   s.name.clear();
+  s.db = Database();
   s.user = c.host.users()->default_user();
   s.authenticated = !c.host.users()->password_required();
   s.resp = resp::Version::kResp2;

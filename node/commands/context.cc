@@ -8,6 +8,16 @@
 
 namespace guccho::commands {
 
+store::Keyspace& Context::data_of(Slot other) const {
+  return host.keyspace_of(other, db_);
+}
+
+void Context::use_database(Database db) {
+  db_ = db;
+  data_ = &data_of(slot);
+  effects.use_database(db);
+}
+
 store::Entry* Context::find_for_read(const store::KeyRef& key) {
   return read(key, store::Touch::kYes);
 }
@@ -24,31 +34,31 @@ store::Entry* Context::read(const store::KeyRef& key, store::Touch touch) {
     effects.count_hit();
   } else {
     effects.count_miss();
-    effects.key_missed(slot, key.bytes);
+    effects.key_missed(key.slot, key.bytes);
   }
   return entry;
 }
 
 store::Entry* Context::find(const store::KeyRef& key, store::Touch touch, bool reading) {
-  if (caller.from_primary) return data.find(key);
+  if (caller.from_primary) return data(key).find(key);
   if (caller.no_touch && spec.name != "touch") touch = store::Touch::kNo;
-  if (store::Entry* entry = data.find_live(key, now, touch)) return entry;
-  if (is_primary && data.find(key) != nullptr && !(reading && effects.keeps_expired())) delete_expired(key);
+  if (store::Entry* entry = data(key).find_live(key, now, touch)) return entry;
+  if (is_primary && data(key).find(key) != nullptr && !(reading && effects.keeps_expired())) delete_expired(key);
   return nullptr;
 }
 
 // Announced and replicated before the command that found it: the log must show the deletion first.
 void Context::delete_expired(const store::KeyRef& key) {
-  data.erase(key);
+  data(key).erase(key);
   const std::string_view request[] = {config.lazyfree_lazy_expire ? "UNLINK" : "DEL", key.bytes};
   effects.replicate(request);
   effects.count_expired();
-  effects.key_changed(slot, key.bytes, config::kNotifyExpired, "expired");
+  effects.key_changed(key.slot, key.bytes, config::kNotifyExpired, "expired");
 }
 
 void Context::changed(std::string_view key, uint32_t event_class, std::string_view event) {
   dirty_ = true;
-  effects.key_changed(slot, key, event_class, event);
+  effects.key_changed(slot_of(key), key, event_class, event);
 }
 
 void Context::replicate_as(std::initializer_list<std::string_view> request) {

@@ -45,7 +45,7 @@ class Context;
 
 // What a blocking command that found nothing waits for (Context::block).
 struct Block {
-  std::span<const std::string_view> keys;  // of the command's slot
+  std::span<const std::string_view> keys;
   store::Type type;                        // only a key of this type can serve it
   Millis timeout{0};                       // 0: for ever
   bool null_array = true;                  // answered when the time is up: a null array, else a null
@@ -59,6 +59,8 @@ struct Block {
 class EffectSink {
  public:
   virtual ~EffectSink() = default;
+  // What follows is about this database, until the command ends.
+  virtual void use_database(Database db) = 0;
   // Appends one request to the replication log, in the order of the calls.
   virtual void replicate(std::span<const std::string_view> args) = 0;
   // A key was changed: breaks WATCHes on it, publishes the keyspace event (class bit of notify-keyspace-events, name).
@@ -72,6 +74,8 @@ class EffectSink {
   virtual uint64_t publish(bool sharded, std::string_view channel, std::string_view message) = 0;
   // All keys of the node are about to go (FLUSHALL, in the exclusive section): breaks every WATCH on a key that exists.
   virtual void removing_all_keys() = 0;
+  // Likewise for two databases that are about to change places, or one (`a` twice) that is about to be emptied.
+  virtual void replacing_databases(Database a, Database b) = 0;
   // EVAL, FCALL and their kin: runs the script here and writes its reply.
   virtual void run_script(Context& context, const ScriptCall& call) = 0;
   // The worker's interpreter of scripts.
@@ -96,8 +100,7 @@ class Context {
   std::span<const std::string_view> args;  // args[0] is the command's name; views are valid during the call only
   const CommandSpec& spec;
   resp::ReplyWriter& reply;
-  store::Keyspace& data;  // the executing worker's; in the exclusive section see Host::keyspaces()
-  Slot slot;              // of the keys; 0 for commands without keys
+  Slot slot;              // of the first key; 0 for commands without keys
   UnixMillis now;         // frozen for the command, and for a whole EXEC
   const config::Config& config;
   const Caller& caller;
@@ -109,7 +112,14 @@ class Context {
   size_t argc() const { return args.size(); }
   std::string_view arg(size_t i) const { return args[i]; }
   // The key at an argument, ready for lookups: make it once per key and handler. It borrows the argument's bytes.
-  store::KeyRef key(size_t i) const { return {slot, args[i]}; }
+  store::KeyRef key(size_t i) const { return key_named(args[i]); }
+  store::KeyRef key_named(std::string_view name) const { return {slot_of(name), name}; }
+  // Where the first key lives, and where any key of the command does.
+  store::Keyspace& data() const { return *data_; }
+  store::Keyspace& data(const store::KeyRef& key) const { return key.slot == slot ? *data_ : data_of(key.slot); }
+
+  // Lookups and changes are about the caller's database until this names another. Go back before replicating.
+  void use_database(Database db);
 
   // The entry of a key that is there and not expired, else null. An expired key is deleted (and that is replicated) on
   // a primary, hidden on a replica, and still there for the primary's own stream: only the primary decides on expiry.
@@ -122,7 +132,9 @@ class Context {
   void changed(std::string_view key, uint32_t event_class, std::string_view event);
   // A key came into being: call before changed(). Event class 'n', which almost nobody asks for.
   void created(std::string_view key) {
-    if (config.notify_keyspace_events & config::kNotifyNew) effects.key_changed(slot, key, config::kNotifyNew, "new");
+    if (config.notify_keyspace_events & config::kNotifyNew) {
+      effects.key_changed(slot_of(key), key, config::kNotifyNew, "new");
+    }
   }
   // The handler changed something that is not a key's value (FLUSHALL): replicate without an event.
   void mark_dirty() { dirty_ = true; }
@@ -163,6 +175,11 @@ class Context {
   store::Entry* read(const store::KeyRef& key, store::Touch touch);
   void delete_expired(const store::KeyRef& key);
 
+  Slot slot_of(std::string_view key) const { return caller.reach == Reach::kSlot ? slot : key_slot(key); }
+  store::Keyspace& data_of(Slot other) const;
+
+  store::Keyspace* data_;
+  Database db_;
   bool dirty_ = false;
   bool rewritten_ = false;
   bool deferred_ = false;
@@ -174,7 +191,6 @@ class Context {
       : args(a),
         spec(s),
         reply(r),
-        data(d),
         slot(sl),
         now(n),
         config(c),
@@ -182,7 +198,9 @@ class Context {
         session(se),
         host(h),
         effects(e),
-        is_primary(primary) {}
+        is_primary(primary),
+        data_(&d),
+        db_(cl.db) {}
 };
 
 }  // namespace guccho::commands

@@ -46,7 +46,7 @@ constexpr size_t kDumpOverhead = 1 + 2 + 8;
 
 void object(Context& c) {
   const Slot slot = key_slot(c.arg(2));
-  store::Keyspace& keyspace = c.host.keyspace_of(slot);
+  store::Keyspace& keyspace = c.host.keyspace_of(slot, c.caller.db);
   const store::Entry* entry = keyspace.find({slot, c.arg(2)});
   if (entry == nullptr || entry->expired(c.now)) return c.reply.error("ERR no such key");
   char address[32];

@@ -88,7 +88,7 @@ void replicate_restore(Context& c, const RestoreOptions& o, std::optional<UnixMi
   }
   std::string payload;
   if (rdb::is_newer(c.arg(3)) && !c.caller.from_primary) {
-    const store::Entry* entry = c.data.find(c.key(1));
+    const store::Entry* entry = c.data().find(c.key(1));
     if (entry == nullptr) return c.replicate_as({"DEL", c.arg(1)});
     request[3] = payload = rdb::dump(*entry);
   }
@@ -96,7 +96,7 @@ void replicate_restore(Context& c, const RestoreOptions& o, std::optional<UnixMi
 }
 
 void remove_old(Context& c, const KeyRef& key, bool was_there) {
-  c.data.erase(key);
+  c.data(key).erase(key);
   if (!was_there) return;
   c.changed(key.bytes, config::kNotifyGeneric, "del");
   c.replicate_as({c.config.lazyfree_lazy_server_del ? "UNLINK" : "DEL", key.bytes});
@@ -131,7 +131,7 @@ void restore(Context& c) {
   if (o.idle_seconds) record->idle_seconds = static_cast<uint64_t>(*o.idle_seconds);
   if (o.frequency) record->frequency = static_cast<uint8_t>(*o.frequency);
   // It takes what restore() accepts; were that untrue, no half of a value would stay.
-  if (Status s = rdb::load(c.data, std::move(*record)); !s) {
+  if (Status s = rdb::load(c.data(key), std::move(*record)); !s) {
     remove_old(c, key, there);
     return c.reply.error("ERR Bad data format");
   }

@@ -95,11 +95,11 @@ void expire_at(Context& c, TimeUnit unit, bool absolute) {
   Entry* entry = c.find_for_write(key);
   if (entry == nullptr || !conditions_hold(conditions, entry->expiry(), *when)) return c.reply.integer(0);
   if (already_expired(c, *when)) {
-    c.data.erase(key);
+    c.data(key).erase(key);
     c.changed(key.bytes, config::kNotifyGeneric, "del");
     c.replicate_as({c.config.lazyfree_lazy_expire ? "UNLINK" : "DEL", key.bytes});
   } else {
-    c.data.set_expiry(key, entry, *when);
+    c.data(key).set_expiry(key, entry, *when);
     c.changed(key.bytes, config::kNotifyGeneric, "expire");
     if (!absolute || unit == TimeUnit::kSeconds) replicate_expiry(c, *when);
   }
@@ -149,7 +149,7 @@ void persist(Context& c) {
   const KeyRef key = c.key(1);
   Entry* entry = c.find_for_write(key);
   if (entry == nullptr || !entry->has_expiry()) return c.reply.integer(0);
-  c.data.persist(key, entry);
+  c.data(key).persist(key, entry);
   c.changed(key.bytes, config::kNotifyGeneric, "persist");
   c.reply.integer(1);
 }

@@ -1,4 +1,4 @@
-// Keys of any type: deleting, renaming, copying, asking. Expiry is in expire.cc, walks over all keys in scan.cc.
+// Keys of any type: deleting, renaming, asking. Expiry is in expire.cc, walks over all keys in scan.cc.
 #include <algorithm>
 
 #include "node/commands/handlers.h"
@@ -22,7 +22,7 @@ void remove(Context& c) {
   for (size_t i = 1; i < c.argc(); ++i) {
     const KeyRef key = c.key(i);
     if (c.find_for_write(key) == nullptr) continue;
-    c.data.erase(key);
+    c.data(key).erase(key);
     c.changed(key.bytes, config::kNotifyGeneric, "del");
     ++removed;
   }
@@ -37,36 +37,12 @@ void rename(Context& c, bool only_if_new) {
   const bool taken = same || c.find_for_write(to) != nullptr;
   if (only_if_new && taken) return c.reply.integer(0);
   if (!same) {
-    c.data.rename(from, to);
+    c.data(to).move_from(c.data(from), from, to);
     c.created(to.bytes);
     c.changed(from.bytes, config::kNotifyGeneric, "rename_from");
     c.changed(to.bytes, config::kNotifyGeneric, "rename_to");
   }
   only_if_new ? c.reply.integer(1) : c.reply.ok();
-}
-
-// COPY's options; false after an error reply.
-bool parse_copy_options(Context& c, bool& replace) {
-  constexpr int64_t kDatabases = 16;  // as many as redis-server has; of which a cluster uses the first
-  int64_t database = 0;
-  for (size_t i = 3; i < c.argc(); ++i) {
-    if (equals_ignore_case("replace", c.arg(i))) {
-      replace = true;
-    } else if (equals_ignore_case("db", c.arg(i)) && i + 1 < c.argc()) {
-      const auto number = read_int32(c, c.arg(++i));
-      if (!number) return false;
-      database = *number;
-      if (database < 0 || database >= kDatabases) {
-        c.reply.error("ERR DB index is out of range");
-        return false;
-      }
-    } else {
-      c.syntax_error();
-      return false;
-    }
-  }
-  if (database != 0) c.reply.error("ERR Copying to another database is not allowed in cluster mode");
-  return database == 0;
 }
 
 bool is_lfu(const config::Config& config) {
@@ -114,24 +90,6 @@ void renamenx(Context& c) {
   rename(c, true);
 }
 
-void copy(Context& c) {
-  bool replace = false;
-  if (!parse_copy_options(c, replace)) return;
-  const KeyRef from = c.key(1);
-  const KeyRef to = c.key(2);
-  if (from.bytes == to.bytes) return c.reply.error("ERR source and destination objects are the same");
-  if (c.find_for_read(from) == nullptr) return c.reply.integer(0);
-  if (c.find_for_write(to) != nullptr && !replace) return c.reply.integer(0);
-  c.data.copy(from, to);
-  c.created(to.bytes);
-  c.changed(to.bytes, config::kNotifyGeneric, "copy_to");
-  c.reply.integer(1);
-}
-
-void move(Context& c) {
-  c.reply.error("ERR MOVE is not allowed in cluster mode");
-}
-
 void object_encoding(Context& c) {
   const Entry* entry = find_object(c);
   if (entry != nullptr) c.reply.bulk(store::encoding_name(entry->encoding()));
@@ -150,7 +108,7 @@ void object_idletime(Context& c) {
         "ERR An LFU maxmemory policy is selected, idle time not tracked. Please note that when switching between "
         "policies at runtime LRU and LFU data will take some time to adjust.");
   }
-  c.reply.integer(c.data.idle_seconds(*entry));
+  c.reply.integer(c.data().idle_seconds(*entry));
 }
 
 void object_freq(Context& c) {
@@ -161,7 +119,7 @@ void object_freq(Context& c) {
         "ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching "
         "between policies at runtime LRU and LFU data will take some time to adjust.");
   }
-  c.reply.integer(c.data.frequency(*entry));
+  c.reply.integer(c.data().frequency(*entry));
 }
 
 void object_help(Context& c) {

@@ -256,6 +256,7 @@ void script_flush(Context& c);
 void script_help(Context& c);
 void script_kill(Context& c);
 void script_load(Context& c);
+void script_show(Context& c);
 
 // function.cc
 void function_delete(Context& c);
@@ -337,6 +338,7 @@ void cluster_saveconfig(Context& c);
 void cluster_set_config_epoch(Context& c);
 void cluster_setslot(Context& c);
 void cluster_importslots(Context& c);
+void cluster_router(Context& c);
 void cluster_shards(Context& c);
 void cluster_slaves(Context& c);
 void cluster_slot_stats(Context& c);

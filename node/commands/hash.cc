@@ -35,7 +35,7 @@ std::optional<int64_t> set_fields(Context& c) {
   const KeyRef key = c.key(1);
   Entry* entry = c.find_for_write(key);
   if (!is_hash_or_missing(c, entry)) return std::nullopt;
-  HashValue hash(c.data, key, entry);
+  HashValue hash(c.data(key), key, entry);
   int64_t added = 0;
   for (size_t i = 2; i < c.argc(); i += 2) added += hash.set(c.arg(i), c.arg(i + 1)) ? 1 : 0;
   if (entry == nullptr) c.created(key.bytes);
@@ -137,7 +137,7 @@ void hlen(Context& c) {
   Entry* entry = c.find_for_read(key);
   if (entry == nullptr) return c.reply.integer(0);
   if (!is_hash_or_missing(c, entry)) return;
-  c.reply.integer(static_cast<int64_t>(HashValue(c.data, key, entry).size()));
+  c.reply.integer(static_cast<int64_t>(HashValue(c.data(key), key, entry).size()));
 }
 
 void hexists(Context& c) {
@@ -172,12 +172,12 @@ void hdel(Context& c) {
   Entry* entry = c.find_for_write(key);
   if (entry == nullptr) return c.reply.integer(0);
   if (!is_hash_or_missing(c, entry)) return;
-  HashValue hash(c.data, key, entry);
+  HashValue hash(c.data(key), key, entry);
   int64_t removed = 0;
   for (size_t i = 2; i < c.argc() && hash.size() > 0; ++i) removed += hash.erase(c.arg(i)) ? 1 : 0;
   if (removed > 0) {
     const bool empty = hash.size() == 0;
-    if (empty) c.data.erase(key);
+    if (empty) c.data(key).erase(key);
     c.changed(key.bytes, config::kNotifyHash, "hdel");
     if (empty) c.changed(key.bytes, config::kNotifyGeneric, "del");
   }

@@ -17,14 +17,14 @@ bool is_hash_or_missing(Context& c, const store::Entry* entry) {
 }
 
 HashValue open_hash(Context& c, const KeyRef& key, store::Entry* entry) {
-  HashValue hash(c.data, key, entry);
+  HashValue hash(c.data(key), key, entry);
   if (!c.caller.from_primary) hash.hide_expired(c.now);
   return hash;
 }
 
 void delete_if_empty(Context& c, const KeyRef& key, const HashValue& hash) {
   if (hash.entry() == nullptr || hash.size() != 0) return;
-  c.data.erase(key);
+  c.data(key).erase(key);
   c.effects.key_changed(key.slot, key.bytes, config::kNotifyGeneric, "del");
 }
 

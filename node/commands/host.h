@@ -67,6 +67,7 @@ struct Migration {
   uint16_t port = 0;
   Slot slot;
   std::vector<std::string> keys;
+  Database from = {};
   int64_t database = 0;  // over there
   Millis timeout{1000};  // for how long the other server may be silent
   bool copy = false;     // the keys stay here, too
@@ -94,6 +95,7 @@ struct ReplicationStatus {
   std::string replication_id2;  // of the time before the last promotion; 40 zeros when none
   ReplOffset offset{};
   ReplOffset second_offset{-1};
+  ReplOffset applied{};    // by a replica, as of now
   ReplOffset in_file{-1};  // as far as this node's AOF is synced
   std::vector<ReplicaLink> replicas;
   // Of a replica.
@@ -177,8 +179,8 @@ class Host {
   // Gives pages that nobody uses back to the system.
   virtual void release_free_memory() = 0;
 
-  // INFO's text for these sections (empty: default).
-  virtual std::string info(std::span<const std::string_view> sections) = 0;
+  // INFO's text for these sections (empty: default). `standalone`: as of a primary without cluster support.
+  virtual std::string info(std::span<const std::string_view> sections, bool standalone) = 0;
   virtual ReplicationStatus replication_status() const = 0;
 
   // Any thread: the node's scripts, its function libraries (changed in kExclusive only), and what runs for too long.
@@ -186,10 +188,17 @@ class Host {
   virtual scripting::Catalog& functions() = 0;
   virtual scripting::BusyScripts& busy_scripts() = 0;
 
-  // kExclusive only: every worker's data; keyspace_of names the one that owns a slot.
-  virtual std::span<store::Keyspace* const> keyspaces() = 0;
-  virtual store::Keyspace& keyspace_of(Slot slot) = 0;
-  // Sum of live counters, any thread.
+  // The keyspaces of all workers and databases, and those of one database. Outside of kExclusive for counters only.
+  virtual std::vector<store::Keyspace*> keyspaces() const = 0;
+  virtual std::vector<store::Keyspace*> keyspaces(Database db) const = 0;
+  // For a slot within the caller's Reach, and in kExclusive.
+  virtual store::Keyspace& keyspace_of(Slot slot, Database db) = 0;
+  // kExclusive only.
+  virtual void swap_databases(Database a, Database b) = 0;
+  // Whether a blocking command with this receipt took an element within that time. True also when that is not known.
+  virtual bool may_have_taken(uint32_t receipt, Millis within) const = 0;
+  // Sums of live counters, of all databases unless one is named. Any thread.
+  virtual uint64_t keys_in_slot(Slot slot, Database db) const = 0;
   virtual uint64_t key_count() const = 0;
   virtual uint64_t keys_in_slot(Slot slot) const = 0;
   // Since CONFIG RESETSTAT, or since the slot came here; zeros while cluster-slot-stats-enabled was off.
@@ -213,6 +222,9 @@ class Host {
   virtual std::vector<std::string> channels(bool sharded) = 0;
   virtual uint64_t subscribers(bool sharded, std::string_view channel) = 0;
   virtual uint64_t patterns() = 0;
+  virtual std::vector<std::string> pattern_names() = 0;
+  // How many would get a message of PUBLISH, by channel or by pattern.
+  virtual uint64_t receivers(std::string_view channel) = 0;
   // kExclusive only: switches client-side caching on, or adds to its prefixes, with Session::tracking as it is now.
   virtual void start_tracking(Session& session) = 0;
   // kHome or kExclusive: switches it off.

@@ -85,7 +85,7 @@ bool store_dense(Context& c, const KeyRef& key, Entry* entry, std::string_view b
     c.reply.error(kDamaged);
     return false;
   }
-  StringValue(c.data, key, entry).assign_text(dense);
+  StringValue(c.data(key), key, entry).assign_text(dense);
   c.mark_dirty();
   return true;
 }
@@ -122,7 +122,7 @@ namespace handlers {
 void pfadd(Context& c) {
   const KeyRef key = c.key(1);
   Entry* entry = c.find_for_write(key);
-  StringValue value(c.data, key, entry);
+  StringValue value(c.data(key), key, entry);
   size_t raised = 0;
   if (entry == nullptr) {
     std::string bytes = HyperLogLog::empty();
@@ -165,7 +165,7 @@ void pfcount(Context& c) {
   if (!count) return c.reply.error(kDamaged);
   // A replica's value changes by its primary's stream only.
   if (c.is_primary || c.caller.from_primary) {
-    HyperLogLog::set_cached_count(StringValue(c.data, key, entry).writable(0), *count);
+    HyperLogLog::set_cached_count(StringValue(c.data(key), key, entry).writable(0), *count);
     c.changed(key.bytes, 0, "");  // WATCH sees it; there is no event
   }
   c.reply.integer(static_cast<int64_t>(*count));
@@ -194,7 +194,7 @@ void pfmerge(Context& c) {
     if (!HyperLogLog::raise(bytes, effect, c.config.hll_sparse_max_bytes)) return c.reply.error(kDamaged);
   }
   HyperLogLog::invalidate(bytes);
-  StringValue(c.data, key, entry).assign_text(bytes);
+  StringValue(c.data(key), key, entry).assign_text(bytes);
   if (entry == nullptr) c.created(key.bytes);
   c.changed(key.bytes, config::kNotifyString, "pfadd");
   c.reply.ok();
@@ -207,7 +207,7 @@ void pfdebug(Context& c) {
   IntText scratch;
   auto bytes = bytes_of(c, *entry, scratch);
   if (!bytes) return;
-  StringValue value(c.data, key, entry);
+  StringValue value(c.data(key), key, entry);
   const std::span<char> text = value.writable(0);  // plain text from now on, as Redis leaves it whatever is asked
   entry = value.entry();
   bytes = {text.data(), text.size()};

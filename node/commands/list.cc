@@ -23,7 +23,7 @@ void push(Context& c, ListEnd end, bool only_existing) {
   Entry* entry = c.find_for_write(key);
   if (!is_list_or_missing(c, entry)) return;
   if (entry == nullptr && only_existing) return c.reply.integer(0);
-  ListValue list(c.data, key, entry);
+  ListValue list(c.data(key), key, entry);
   list.push(end, c.args.subspan(2));
   if (entry == nullptr) c.created(key.bytes);
   c.changed(key.bytes, config::kNotifyList, names_of(end).push_event);
@@ -58,7 +58,7 @@ std::optional<size_t> place_of(int64_t index, size_t size) {
 // After elements were removed other than by popping.
 void announce_removal(Context& c, const KeyRef& key, const ListValue& list, std::string_view event) {
   const bool empty = list.size() == 0;
-  if (empty) c.data.erase(key);
+  if (empty) c.data(key).erase(key);
   c.changed(key.bytes, config::kNotifyList, event);
   if (empty) c.changed(key.bytes, config::kNotifyGeneric, "del");
 }
@@ -150,7 +150,7 @@ void lset(Context& c) {
   if (!is_list_or_missing(c, entry)) return;
   const auto index = parse_integer(c.arg(2));
   if (!index) return c.not_an_integer();
-  ListValue list(c.data, key, entry);
+  ListValue list(c.data(key), key, entry);
   const auto place = place_of(*index, list.size());
   if (!place) return c.reply.error("ERR index out of range");
   list.set(*place, c.arg(3));
@@ -182,11 +182,11 @@ void ltrim(Context& c) {
   Entry* entry = c.find_for_write(key);
   if (entry == nullptr) return c.reply.ok();
   if (!is_list_or_missing(c, entry)) return;
-  ListValue list(c.data, key, entry);
+  ListValue list(c.data(key), key, entry);
   const size_t size = list.size();
   const IndexRange range = resolve_range(*start, *stop, size);
   if (range.count == 0) {
-    c.data.erase(key);
+    c.data(key).erase(key);
     c.changed(key.bytes, config::kNotifyList, "ltrim");
     c.changed(key.bytes, config::kNotifyGeneric, "del");
     return c.reply.ok();
@@ -206,7 +206,7 @@ void lrem(Context& c) {
   if (!is_list_or_missing(c, entry)) return;
   // The count's size without its sign, also of the least integer.
   const uint64_t limit = *count < 0 ? 0 - static_cast<uint64_t>(*count) : static_cast<uint64_t>(*count);
-  ListValue list(c.data, key, entry);
+  ListValue list(c.data(key), key, entry);
   const size_t removed =
       list.erase_matching(c.arg(3), limit == 0 ? SIZE_MAX : limit, *count < 0 ? ListEnd::kTail : ListEnd::kHead);
   if (removed > 0) announce_removal(c, key, list, "lrem");
@@ -220,7 +220,7 @@ void linsert(Context& c) {
   Entry* entry = c.find_for_write(key);
   if (entry == nullptr) return c.reply.integer(0);
   if (!is_list_or_missing(c, entry)) return;
-  ListValue list(c.data, key, entry);
+  ListValue list(c.data(key), key, entry);
   if (!list.insert(c.arg(3), after, c.arg(4))) return c.reply.integer(-1);
   c.changed(key.bytes, config::kNotifyList, "linsert");
   c.reply.integer(static_cast<int64_t>(list.size()));

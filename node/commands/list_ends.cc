@@ -39,9 +39,9 @@ void take(Context& c, const store::KeyRef& key, store::Entry* entry, ListEnd end
   }
   const bool all = count == list.size();
   if (all) {
-    c.data.erase(key);
+    c.data(key).erase(key);
   } else {
-    store::ListValue(c.data, key, entry).pop(end, count);
+    store::ListValue(c.data(key), key, entry).pop(end, count);
   }
   c.changed(key.bytes, config::kNotifyList, names_of(end).pop_event);
   if (all) c.changed(key.bytes, config::kNotifyGeneric, "del");

@@ -20,7 +20,7 @@ void rotate(Context& c, const KeyRef& key, Entry* entry, ListEnd from, ListEnd t
   store::IntText scratch;
   const std::string text(view.at(from == ListEnd::kHead ? 0 : view.size() - 1).element().text(scratch));
   c.reply.bulk(text);
-  ListValue list(c.data, key, entry);
+  ListValue list(c.data(key), key, entry);
   list.pop(from, 1);
   list.push(to, text);
   c.changed(key.bytes, config::kNotifyList, names_of(to).push_event);
@@ -39,7 +39,7 @@ bool move_element(Context& c, Entry* source, ListEnd from, ListEnd to) {
   if (!is_list_or_missing(c, target)) return false;
   const ListView view(*source);
   store::IntText scratch;
-  ListValue(c.data, target_key, target)
+  ListValue(c.data(target_key), target_key, target)
       .push(to, view.at(from == ListEnd::kHead ? 0 : view.size() - 1).element().text(scratch));
   if (target == nullptr) c.created(target_key.bytes);
   c.changed(target_key.bytes, config::kNotifyList, names_of(to).push_event);

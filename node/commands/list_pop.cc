@@ -26,7 +26,7 @@ struct PopRequest {
 // True when a list was found and popped from, or an error answered. Replicated as an LPOP or RPOP of what was taken.
 bool pop_first_found(Context& c, const PopRequest& request) {
   for (const std::string_view name : request.keys) {
-    const KeyRef key(c.slot, name);
+    const KeyRef key = c.key_named(name);
     Entry* entry = c.find_for_write(key);
     if (entry == nullptr) continue;
     if (!is_list_or_missing(c, entry)) return true;

@@ -39,9 +39,9 @@ void memory_usage(Context& c) {
     if (!samples) return c.not_an_integer();
     if (*samples < 0) return c.syntax_error();
   }
-  const store::Entry* entry = c.data.find(c.key(2));
+  const store::Entry* entry = c.data().find(c.key(2));
   if (entry == nullptr) return c.reply.null();
-  c.reply.integer(static_cast<int64_t>(c.data.memory_usage(*entry)));
+  c.reply.integer(static_cast<int64_t>(c.data().memory_usage(*entry)));
 }
 
 void memory_stats(Context& c) {

@@ -74,6 +74,7 @@ void migrate(Context& c) {
   m.host = c.arg(1);
   m.port = loose_port(c.arg(2));
   m.slot = key_slot(m.keys.front());
+  m.from = c.caller.db;
   m.database = *database;
   m.timeout = *timeout > 0 ? Millis(*timeout) : kDefaultTimeout;
   c.host.migrate(std::move(m), c.defer());

@@ -54,6 +54,7 @@ std::optional<double> parse_double(std::string_view text) {
 }
 
 std::optional<uint64_t> parse_cursor(std::string_view text) {
+  if (text.empty()) return 0;  // as strtoul reads it in redis-server
   const auto value = convert_all<uint64_t, 64>(text, [](const char* s, char** end) { return strtoull(s, end, 10); });
   if (!value || errno == ERANGE) return std::nullopt;
   return value;

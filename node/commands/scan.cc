@@ -3,11 +3,13 @@
 #include <limits>
 
 #include "node/base/glob.h"
+#include "node/cluster/view.h"
 #include "node/commands/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
 #include "node/commands/scan_options.h"
 #include "node/commands/text.h"
+#include "node/routing/routing.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::commands {
@@ -61,33 +63,50 @@ namespace {
 using store::Entry;
 using store::ScanCursor;
 
-// The first slot from `slot` on that holds keys; kSlotCount when there is none.
-uint32_t next_filled_slot(Host& host, uint32_t slot) {
-  while (slot < kSlotCount && host.keys_in_slot(Slot(static_cast<uint16_t>(slot))) == 0) ++slot;
-  return slot;
-}
-
-// Visits at least `count` entries from the cursor on, where there are as many, slot by slot; returns the next cursor.
-uint64_t walk(Host& host, ScanCursor cursor, size_t count, const store::Keyspace::Visit& visit) {
+// Visits at least `count` entries from the cursor on, where there are as many, slot by slot. Stops before the first
+// slot for which `takes` is false. Returns the next cursor, which is 0 behind the last slot.
+template <class Takes>
+ScanCursor walk(Context& c, ScanCursor cursor, size_t count, Takes takes, const store::Keyspace::Visit& visit) {
   size_t visited = 0;
-  const auto counting = [&](const Entry& entry) {
+  const store::Keyspace::Visit counting = [&](const Entry& entry) {
     ++visited;
     visit(entry);
   };
-  while (visited < count) {
-    const uint32_t slot = next_filled_slot(host, cursor.slot.value);
-    if (slot == kSlotCount) return 0;
-    if (slot != cursor.slot.value) cursor = {Slot(static_cast<uint16_t>(slot)), 0};
-    const auto next = host.keyspace_of(cursor.slot).scan_slot(cursor.slot, cursor.position, count - visited, counting);
-    if (next) {
-      cursor.position = *next;
-    } else if (cursor.slot.value + 1 == kSlotCount) {
-      return 0;
-    } else {
-      cursor = {Slot(static_cast<uint16_t>(cursor.slot.value + 1)), 0};
+  for (; cursor.slot.value < kSlotCount; ++cursor.slot.value, cursor.position = 0) {
+    if (!takes(cursor.slot)) return cursor;
+    if (c.host.keys_in_slot(cursor.slot, c.caller.db) == 0) continue;
+    if (visited >= count) return cursor;
+    store::Keyspace& data = c.host.keyspace_of(cursor.slot, c.caller.db);
+    if (const auto next = data.scan_slot(cursor.slot, cursor.position, count - visited, counting)) {
+      return {cursor.slot, *next};
     }
   }
-  return cursor.encode();
+  return {};
+}
+
+bool any_slot(Slot) {
+  return true;
+}
+
+// A router's SCAN goes as far as this node has all keys of each slot, and is redirected like a command on a key where
+// it has not. After ASKING it takes all that is here of one slot. Nothing after an error reply.
+std::optional<ScanCursor> walk_for_router(Context& c, ScanCursor from, size_t count,
+                                          const store::Keyspace::Visit& visit) {
+  if (c.caller.asking)
+    return walk(
+        c, from, SIZE_MAX, [&](Slot s) { return s == from.slot; }, visit);
+  const auto view = c.host.view();
+  const auto decide = [&](Slot s) { return routing::route(*view, {.slot = s, .keys_missing = 1}); };
+  const auto is_here = [&](Slot s) { return std::holds_alternative<routing::Serve>(decide(s)); };
+  if (is_here(from.slot)) return walk(c, from, count, is_here, visit);
+  c.reply.error(routing::error_text(*view, decide(from.slot), {.tls = c.caller.tls, .ipv6 = c.caller.ipv6}));
+  return std::nullopt;
+}
+
+uint64_t keys_of(std::span<store::Keyspace* const> keyspaces) {
+  uint64_t total = 0;
+  for (const store::Keyspace* k : keyspaces) total += k->keys();
+  return total;
 }
 
 // ASYNC, SYNC, or what lazyfree-lazy-user-flush says; nothing after an error reply.
@@ -97,6 +116,24 @@ std::optional<bool> flush_now(Context& c) {
   if (c.argc() == 2 && equals_ignore_case("async", c.arg(1))) return false;
   c.syntax_error();
   return std::nullopt;
+}
+
+void flush(Context& c, std::span<store::Keyspace* const> keyspaces) {
+  const auto now = flush_now(c);
+  if (!now) return;
+  constexpr size_t kFreeAtOnce = 1'000'000;
+  if (keys_of(keyspaces) == c.host.key_count()) {
+    c.effects.removing_all_keys();
+  } else {
+    c.effects.replacing_databases(c.caller.db, c.caller.db);
+  }
+  for (store::Keyspace* k : keyspaces) {
+    k->flush_all();
+    while (*now && k->free_step(kFreeAtOnce)) {
+    }
+  }
+  c.mark_dirty();
+  c.reply.ok();
 }
 
 }  // namespace
@@ -110,14 +147,19 @@ void scan(Context& c) {
   resp::Buffer keys;
   resp::ReplyWriter writer(keys, c.reply.version());
   size_t found = 0;
-  const uint64_t next = walk(c.host, ScanCursor::decode(*cursor), options.count, [&](const Entry& entry) {
+  const auto collect = [&](const Entry& entry) {
     if (entry.expired(c.now) || !options.matches(entry.key())) return;
     if (options.type && !equals_ignore_case(store::type_name(entry.type()), *options.type)) return;
     writer.bulk(entry.key());
     ++found;
-  });
+  };
+  const ScanCursor from = c.caller.any_keys ? ScanCursor::decode_short(*cursor) : ScanCursor::decode(*cursor);
+  const bool of_router = c.session != nullptr && c.session->of_router && !c.caller.in_exec;
+  const auto next =
+      of_router ? walk_for_router(c, from, options.count, collect) : walk(c, from, options.count, any_slot, collect);
+  if (!next) return;
   c.reply.array(2);
-  reply_cursor(c.reply, next);
+  reply_cursor(c.reply, c.caller.any_keys ? next->encode_short() : next->encode());
   c.reply.array(found);
   c.reply.raw(keys.view());
 }
@@ -126,7 +168,7 @@ void keys(Context& c) {
   const bool all = c.arg(1) == "*";
   const size_t mark = c.reply.begin_deferred();
   size_t found = 0;
-  walk(c.host, {}, std::numeric_limits<size_t>::max(), [&](const Entry& entry) {
+  walk(c, {}, std::numeric_limits<size_t>::max(), any_slot, [&](const Entry& entry) {
     if (entry.expired(c.now) || !(all || glob_match(c.arg(1), entry.key()))) return;
     c.reply.bulk(entry.key());
     ++found;
@@ -138,9 +180,8 @@ void keys(Context& c) {
 // none.
 void randomkey(Context& c) {
   constexpr int kTries = 100;
-  const auto keyspaces = c.host.keyspaces();
-  uint64_t total = 0;
-  for (const store::Keyspace* k : keyspaces) total += k->keys();
+  const auto keyspaces = c.host.keyspaces(c.caller.db);
+  const uint64_t total = keys_of(keyspaces);
   for (int i = 0; total > 0 && i < kTries; ++i) {
     uint64_t pick = c.host.next_random() % total;
     size_t worker = 0;
@@ -152,26 +193,15 @@ void randomkey(Context& c) {
 }
 
 void dbsize(Context& c) {
-  c.reply.integer(static_cast<int64_t>(c.host.key_count()));
+  c.reply.integer(static_cast<int64_t>(keys_of(c.host.keyspaces(c.caller.db))));
 }
 
 void flushall(Context& c) {
-  const auto now = flush_now(c);
-  if (!now) return;
-  constexpr size_t kFreeAtOnce = 1'000'000;
-  c.effects.removing_all_keys();
-  for (store::Keyspace* k : c.host.keyspaces()) {
-    k->flush_all();
-    while (*now && k->free_step(kFreeAtOnce)) {
-    }
-  }
-  c.mark_dirty();
-  c.reply.ok();
+  flush(c, c.host.keyspaces());
 }
 
-// There is one database.
 void flushdb(Context& c) {
-  flushall(c);
+  flush(c, c.host.keyspaces(c.caller.db));
 }
 
 }  // namespace handlers

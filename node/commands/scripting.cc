@@ -95,6 +95,11 @@ void script_load(Context& c) {
   c.reply.bulk(scripting::view((*compiled)->script->sha));
 }
 
+void script_show(Context& c) {
+  const scripting::ScriptCache::Entry script = c.host.scripts().find(c.arg(2));
+  script ? c.reply.bulk(script->body) : c.reply.error("NOSCRIPT No matching script.");
+}
+
 void script_help(Context& c) {
   reply_help(
       c,

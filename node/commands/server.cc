@@ -62,7 +62,7 @@ bool parse_shutdown(Context& c, ShutdownOptions& o, bool& abort) {
 }  // namespace
 
 void info(Context& c) {
-  c.reply.verbatim("txt", c.host.info(c.args.subspan(1)));
+  c.reply.verbatim("txt", c.host.info(c.args.subspan(1), c.caller.router));
 }
 
 void config_get(Context& c) {
@@ -101,7 +101,8 @@ void config_help(Context& c) {
 
 void role(Context& c) {
   const ReplicationStatus status = c.host.replication_status();
-  status.is_primary ? reply_role_of_primary(c.reply, status) : reply_role_of_replica(c.reply, status);
+  status.is_primary || c.caller.router ? reply_role_of_primary(c.reply, status)
+                                       : reply_role_of_replica(c.reply, status);
 }
 
 // Not the command's frozen time: two of one script differ.
@@ -141,10 +142,6 @@ void slaveof(Context& c) {
 
 void failover(Context& c) {
   c.reply.error("ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.");
-}
-
-void swapdb(Context& c) {
-  c.reply.error("ERR SWAPDB is not allowed in cluster mode");
 }
 
 void replconf(Context& c) {

@@ -22,6 +22,13 @@ namespace guccho::commands {
 
 struct CommandSpec;
 
+// Which data a command may touch. Whoever runs it sees to it that no other thread does meanwhile.
+enum class Reach : uint8_t {
+  kSlot,  // one slot
+  kKeys,  // the slots of the keys that it names
+  kAll,   // all slots (SORT with patterns)
+};
+
 // The part of a session that travels with a command to another worker.
 struct Caller {
   uint64_t client_id = 0;
@@ -34,6 +41,10 @@ struct Caller {
   bool tls = false;           // with the next one: which address of another node it is told
   bool ipv6 = false;
   uint16_t worker = 0;        // the connection's
+  Database db = {};
+  Reach reach = Reach::kSlot;
+  bool any_keys = false;      // it takes the cluster for one server: its keys may lie in several slots
+  uint32_t receipt = 0;       // see Session
   bool tracked = false;       // the keys that it reads are remembered for this client (CLIENT TRACKING)
   bool in_exec = false;       // inside EXEC
   bool in_script = false;     // called by a script
@@ -50,6 +61,12 @@ struct QueuedCommand {
 // Set to true by whichever worker changes a watched key; read by EXEC.
 using WatchFlag = std::shared_ptr<std::atomic<bool>>;
 
+struct WatchedKey {
+  Database db;
+  std::string name;
+  friend auto operator<=>(const WatchedKey&, const WatchedKey&) = default;
+};
+
 struct Transaction {
   bool active = false;    // between MULTI and EXEC or DISCARD
   bool poisoned = false;  // a command was refused while queueing: EXEC answers EXECABORT
@@ -58,7 +75,8 @@ struct Transaction {
   uint32_t flags_of_any = 0;  // of the queued commands, with those that a script's head adds
   uint32_t flags_of_all = ~uint32_t{0};
   WatchFlag watch_broken;  // null: nothing is watched
-  std::vector<std::string> watched_keys;
+  std::vector<WatchedKey> watched_keys;  // ascending
+  bool watches_elsewhere = false;        // the router has some of them watched at another node
 };
 
 // What a connection subscribed to. Made with its first subscription; copies of a session are for show and share it.
@@ -109,6 +127,9 @@ struct Session {
   bool tls = false;
   bool ipv6 = false;
   bool router = false;  // came in on the router port
+  bool of_router = false;  // the router of a member, which speaks for its clients (CLUSTER ROUTER HELLO)
+  Database db;
+  uint32_t receipt = 0;  // what the log says when its blocking command takes an element; 0: nothing
   bool close_after_reply = false;
   Transaction transaction;
   std::shared_ptr<Subscriptions> subscriptions;  // null: none

@@ -17,7 +17,7 @@ bool is_set_or_missing(Context& c, const store::Entry* entry) {
 
 void announce_removal(Context& c, const store::KeyRef& key, const store::SetValue& set, std::string_view event) {
   const bool empty = set.size() == 0;
-  if (empty) c.data.erase(key);
+  if (empty) c.data(key).erase(key);
   c.changed(key.bytes, config::kNotifySet, event);
   if (empty) c.changed(key.bytes, config::kNotifyGeneric, "del");
 }
@@ -33,7 +33,7 @@ void sadd(Context& c) {
   const KeyRef key = c.key(1);
   Entry* entry = c.find_for_write(key);
   if (!is_set_or_missing(c, entry)) return;
-  SetValue set(c.data, key, entry);
+  SetValue set(c.data(key), key, entry);
   const auto members = c.args.subspan(2);
   if (entry == nullptr || members.size() > 1) set.expect(members[0], members.size());
   int64_t added = 0;
@@ -48,7 +48,7 @@ void srem(Context& c) {
   Entry* entry = c.find_for_write(key);
   if (entry == nullptr) return c.reply.integer(0);
   if (!is_set_or_missing(c, entry)) return;
-  SetValue set(c.data, key, entry);
+  SetValue set(c.data(key), key, entry);
   int64_t removed = 0;
   for (size_t i = 2; i < c.argc() && set.size() > 0; ++i) removed += set.erase(c.arg(i)) ? 1 : 0;
   if (removed > 0) announce_removal(c, key, set, "srem");
@@ -64,10 +64,10 @@ void smove(Context& c) {
   if (source == nullptr) return c.reply.integer(0);
   if (!is_set_or_missing(c, source) || !is_set_or_missing(c, target)) return;
   if (from.bytes == to.bytes) return c.reply.integer(SetView(source).contains(c.arg(3)) ? 1 : 0);
-  SetValue set(c.data, from, source);
+  SetValue set(c.data(from), from, source);
   if (!set.erase(c.arg(3))) return c.reply.integer(0);
   announce_removal(c, from, set, "srem");
-  const bool added = SetValue(c.data, to, target).add(c.arg(3));
+  const bool added = SetValue(c.data(to), to, target).add(c.arg(3));
   if (target == nullptr) c.created(to.bytes);
   if (added) c.changed(to.bytes, config::kNotifySet, "sadd");
   c.reply.integer(1);

@@ -29,7 +29,7 @@ std::optional<Sets> find_sets(Context& c, Names names) {
   Sets sets;
   sets.reserve(names.size());
   for (const std::string_view name : names) {
-    const Entry* entry = c.find_for_read(KeyRef(c.slot, name));
+    const Entry* entry = c.find_for_read(c.key_named(name));
     if (!is_set_or_missing(c, entry)) return std::nullopt;
     sets.emplace_back(entry);
   }
@@ -93,9 +93,9 @@ void store(Context& c, Combine combine, std::string_view event) {
   const auto sets = find_sets(c, names);
   if (!sets) return;
   const bool replaces = c.find_for_write(key) != nullptr;
-  SetValue result(c.data, key, nullptr);
+  SetValue result(c.data(key), key, nullptr);
   if (std::ranges::find(names, key.bytes) == names.end()) {
-    c.data.erase(key);
+    c.data(key).erase(key);
     combine(*sets, [&](std::string_view member) {
       result.add(member);
       return true;
@@ -107,7 +107,7 @@ void store(Context& c, Combine combine, std::string_view event) {
       members.emplace_back(member);
       return true;
     });
-    c.data.erase(key);
+    c.data(key).erase(key);
     for (const std::string& member : members) result.add(member);
   }
   const size_t size = result.size();

@@ -29,7 +29,7 @@ void pop_one(Context& c) {
   if (entry == nullptr) return c.reply.null();
   if (!is_set_or_missing(c, entry)) return;
   Rng rng(c.host.next_random());
-  SetValue set(c.data, key, entry);
+  SetValue set(c.data(key), key, entry);
   std::string member;
   set.view().random(rng, [&](std::string_view chosen) { member = chosen; });
   set.erase(member);
@@ -43,7 +43,7 @@ void pop_all(Context& c, const KeyRef& key, const Entry* entry) {
   const SetView set(entry);
   c.reply.set(set.size());
   set.for_each([&](std::string_view member) { c.reply.bulk(member); });
-  c.data.erase(key);
+  c.data(key).erase(key);
   c.changed(key.bytes, config::kNotifySet, "spop");
   c.changed(key.bytes, config::kNotifyGeneric, "del");
   c.replicate_as({c.config.lazyfree_lazy_server_del ? "UNLINK" : "DEL", key.bytes});
@@ -68,7 +68,7 @@ void pop_many(Context& c) {
   if (!is_set_or_missing(c, entry)) return;
   const auto wanted = static_cast<size_t>(*count);
   if (wanted == 0) return c.reply.set(0);
-  SetValue set(c.data, key, entry);
+  SetValue set(c.data(key), key, entry);
   if (wanted >= set.size()) return pop_all(c, key, entry);
   Rng rng(c.host.next_random());
   std::vector<std::string> members;

@@ -2,7 +2,8 @@
 // stored as a list.
 //
 // BY and GET make names of further keys out of a pattern and each element. Redis 7.2 refuses them in cluster mode,
-// later versions take those whose names all have the hash tag of the sorted key: so do we.
+// later versions take those whose names all have the hash tag of the sorted key: so do we. A client that takes a
+// cluster of one primary for one server may use any pattern.
 #include <algorithm>
 #include <cerrno>
 #include <cmath>
@@ -99,7 +100,7 @@ std::optional<SortOptions> parse_options(Context& c, bool may_store) {
       options.by.reset();
       if (pattern.find('*') == std::string_view::npos) {
         options.sorted = false;
-      } else if (!stays_in_slot(pattern, c.slot)) {
+      } else if (c.caller.reach != Reach::kAll && !stays_in_slot(pattern, c.slot)) {
         c.reply.error("ERR BY option of SORT denied in Cluster mode.");
         return std::nullopt;
       } else {
@@ -108,7 +109,7 @@ std::optional<SortOptions> parse_options(Context& c, bool may_store) {
       }
     } else if (is("get", 1)) {
       const std::string_view pattern = c.arg(++i);
-      if (pattern != "#" && !stays_in_slot(pattern, c.slot)) {
+      if (pattern != "#" && c.caller.reach != Reach::kAll && !stays_in_slot(pattern, c.slot)) {
         c.reply.error("ERR GET option of SORT denied in Cluster mode.");
         return std::nullopt;
       }
@@ -211,7 +212,7 @@ bool Sorter::look_up(std::string_view pattern, std::string_view element, std::st
   std::string name(pattern.substr(0, star));
   name += element;
   name += behind;
-  const KeyRef key(c_.slot, name);
+  const KeyRef key = c_.key_named(name);
   Entry* entry = c_.find_for_read(key);
   if (entry == nullptr) return false;
   store::IntText scratch;
@@ -316,15 +317,15 @@ void Sorter::store(const KeyRef& key) {
   }
   const bool patterns = !options_.get.empty() || checks_rights_itself(c_.spec, c_.args);
   const bool replaces = c_.find_for_write(key) != nullptr;
-  c_.data.erase(key);
+  c_.data(key).erase(key);
   if (!texts.empty()) {
-    store::ListLoader list(c_.data, key);
+    store::ListLoader list(c_.data(key), key);
     for (const std::string& text : texts) list.add(text);
     list.finish();
     if (!replaces) c_.created(key.bytes);
     c_.changed(key.bytes, config::kNotifyList, "sortstore");
     // Redis 7.0 refuses these options in a cluster, also from its primary.
-    if (patterns) c_.replicate_as({"RESTORE", key.bytes, "0", rdb::dump(*c_.data.find(key)), "REPLACE"});
+    if (patterns) c_.replicate_as({"RESTORE", key.bytes, "0", rdb::dump(*c_.data(key).find(key)), "REPLACE"});
   } else if (replaces) {
     c_.changed(key.bytes, config::kNotifyGeneric, "del");
     if (patterns) c_.replicate_as({"DEL", key.bytes});
@@ -351,10 +352,21 @@ void sort(Context& c, bool may_store) {
   Sorter sorter(c, *options);
   sorter.load(entry);
   if (!sorter.sort()) return c.reply.error("ERR One or more scores can't be converted into double");
-  options->store ? sorter.store(KeyRef(c.slot, *options->store)) : sorter.reply();
+  options->store ? sorter.store(c.key_named(*options->store)) : sorter.reply();
 }
 
 }  // namespace
+
+bool has_patterns_beyond_slot(const CommandSpec& spec, std::span<const std::string_view> args) {
+  if (!spec.name.starts_with("sort")) return false;
+  for (size_t i = 2; i + 1 < args.size(); ++i) {
+    const std::string_view pattern = args[i + 1];
+    const bool names_keys = (equals_ignore_case("by", args[i]) && pattern.contains('*')) ||
+                            (equals_ignore_case("get", args[i]) && pattern != "#");
+    if (names_keys && !stays_in_slot(pattern, key_slot(args[1]))) return true;
+  }
+  return false;
+}
 
 void handlers::sort(Context& c) {
   commands::sort(c, true);

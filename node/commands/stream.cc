@@ -65,7 +65,7 @@ void reply_range(Context& c, StreamWalk::Direction direction) {
   if (entry == nullptr) return c.reply.array(0);
   if (!is_stream_or_missing(c, entry)) return;
   if (count && *count <= 0) return c.reply.null_array();
-  reply_stream_range(c.reply, *StreamValue(c.data, key, entry), start, end, direction,
+  reply_stream_range(c.reply, *StreamValue(c.data(key), key, entry), start, end, direction,
                      static_cast<uint64_t>(count.value_or(0)));
 }
 
@@ -83,7 +83,7 @@ void xadd(Context& c) {
   Entry* entry = c.find_for_write(key);
   if (!is_stream_or_missing(c, entry)) return;
   if (entry == nullptr && !options.create) return c.reply.null();
-  StreamValue stream(c.data, key, entry);
+  StreamValue stream(c.data(key), key, entry);
   const StreamId last = entry != nullptr ? stream->last_id : StreamId::min();
   if (last == StreamId::max()) {
     return c.reply.error("ERR The stream has exhausted the last possible ID, unable to add more items");
@@ -101,7 +101,7 @@ void xadd(Context& c) {
     c.created(key.bytes);
   }
   const uint64_t removed = stream.change([&](Stream& s, SlabAllocator& alloc) {
-    s.append(*id, texts, c.data.packed_limits(), alloc);
+    s.append(*id, texts, c.data().packed_limits(), alloc);
     return s.trim(options.trim, alloc);
   });
   c.changed(key.bytes, config::kNotifyStream, "xadd");
@@ -117,7 +117,7 @@ void xtrim(Context& c) {
   Entry* entry = c.find_for_write(key);
   if (entry == nullptr) return c.reply.integer(0);
   if (!is_stream_or_missing(c, entry)) return;
-  StreamValue stream(c.data, key, entry);
+  StreamValue stream(c.data(key), key, entry);
   const uint64_t removed = stream.change([&](Stream& s, SlabAllocator& alloc) { return s.trim(options.trim, alloc); });
   if (removed > 0) {
     c.changed(key.bytes, config::kNotifyStream, "xtrim");
@@ -136,7 +136,7 @@ void xlen(Context& c) {
   Entry* entry = c.find_for_read(key);
   if (entry == nullptr) return c.reply.integer(0);
   if (!is_stream_or_missing(c, entry)) return;
-  c.reply.integer(static_cast<int64_t>(StreamValue(c.data, key, entry)->length));
+  c.reply.integer(static_cast<int64_t>(StreamValue(c.data(key), key, entry)->length));
 }
 
 void xrange(Context& c) {
@@ -158,7 +158,7 @@ void xdel(Context& c) {
     ids.push_back(*id);
   }
   int64_t deleted = 0;
-  StreamValue(c.data, key, entry).change([&](Stream& s, SlabAllocator& alloc) {
+  StreamValue(c.data(key), key, entry).change([&](Stream& s, SlabAllocator& alloc) {
     for (const StreamId& id : ids) deleted += s.erase(id, alloc) ? 1 : 0;
   });
   if (deleted > 0) c.changed(key.bytes, config::kNotifyStream, "xdel");
@@ -190,7 +190,7 @@ void xsetid(Context& c) {
   Entry* entry = c.find_for_write(key);
   if (entry == nullptr) return c.reply.error("ERR no such key");
   if (!is_stream_or_missing(c, entry)) return;
-  StreamValue stream(c.data, key, entry);
+  StreamValue stream(c.data(key), key, entry);
   if (*id < stream->max_deleted_id) {
     return c.reply.error("ERR The ID specified in XSETID is smaller than current max_deleted_entry_id");
   }

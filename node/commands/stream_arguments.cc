@@ -117,7 +117,7 @@ bool set_limit(Context& c, std::optional<int64_t> limit, bool add, StreamTrim& t
     }
     trim.limit = static_cast<uint64_t>(*limit);
   } else if (trim.approximate) {
-    const uint64_t entries = c.data.packed_limits().stream_node_max_entries;
+    const uint64_t entries = c.data().packed_limits().stream_node_max_entries;
     trim.limit = entries == 0 ? 10000 : std::min<uint64_t>(entries, 10000) * 100;
   }
   return true;

@@ -331,7 +331,7 @@ void xpending(Context& c) {
   const KeyRef key = c.key(1);
   Entry* entry = c.find_for_read(key);
   if (!is_stream_or_missing(c, entry)) return;
-  const StreamValue stream(c.data, key, entry);
+  const StreamValue stream(c.data(key), key, entry);
   const StreamGroup* group = find_group(c, stream);
   if (group == nullptr) return;
   if (summary) return reply_summary(c, *group);
@@ -346,7 +346,7 @@ void xclaim(Context& c) {
   const KeyRef key = c.key(1);
   Entry* entry = c.find_for_read(key);
   if (!is_stream_or_missing(c, entry)) return;
-  StreamValue stream(c.data, key, entry);
+  StreamValue stream(c.data(key), key, entry);
   StreamGroup* group = find_group(c, stream);
   if (group == nullptr) return;
   ClaimOptions options;
@@ -361,7 +361,7 @@ void xautoclaim(Context& c) {
   const KeyRef key = c.key(1);
   Entry* entry = c.find_for_read(key);
   if (!is_stream_or_missing(c, entry)) return;
-  StreamValue stream(c.data, key, entry);
+  StreamValue stream(c.data(key), key, entry);
   StreamGroup* group = find_group(c, stream);
   if (group == nullptr) return;
   c.replicate_nothing();

@@ -75,7 +75,7 @@ void xgroup_create(Context& c) {
   Entry* entry = nullptr;
   if (!find_stream(c, key, options.make_stream, entry)) return;
   if (c.argc() > 8) return subcommand_syntax_error(c);
-  StreamValue stream(c.data, key, entry);
+  StreamValue stream(c.data(key), key, entry);
   StreamId id;
   if (c.arg(4) == "$") {
     if (stream) id = stream->last_id;
@@ -106,7 +106,7 @@ void xgroup_setid(Context& c) {
   const KeyRef key = c.key(2);
   Entry* entry = nullptr;
   if (!find_stream(c, key, false, entry)) return;
-  StreamValue stream(c.data, key, entry);
+  StreamValue stream(c.data(key), key, entry);
   StreamGroup* group = find_group(c, stream);
   if (group == nullptr) return;
   if (c.argc() != 5 && c.argc() != 7) return subcommand_syntax_error(c);
@@ -124,7 +124,7 @@ void xgroup_destroy(Context& c) {
   const KeyRef key = c.key(2);
   Entry* entry = nullptr;
   if (!find_stream(c, key, false, entry)) return;
-  StreamValue stream(c.data, key, entry);
+  StreamValue stream(c.data(key), key, entry);
   StreamGroup* group = stream->find_group(c.arg(3));
   if (group == nullptr) return c.reply.integer(0);
   stream.change([&](Stream& s, SlabAllocator& alloc) { s.remove_group(group, alloc); });
@@ -136,7 +136,7 @@ void xgroup_createconsumer(Context& c) {
   const KeyRef key = c.key(2);
   Entry* entry = nullptr;
   if (!find_stream(c, key, false, entry)) return;
-  StreamValue stream(c.data, key, entry);
+  StreamValue stream(c.data(key), key, entry);
   StreamGroup* group = find_group(c, stream);
   if (group == nullptr) return;
   if (group->consumers().find(c.arg(4)) != nullptr) return c.reply.integer(0);
@@ -149,7 +149,7 @@ void xgroup_delconsumer(Context& c) {
   const KeyRef key = c.key(2);
   Entry* entry = nullptr;
   if (!find_stream(c, key, false, entry)) return;
-  StreamValue stream(c.data, key, entry);
+  StreamValue stream(c.data(key), key, entry);
   StreamGroup* group = find_group(c, stream);
   if (group == nullptr) return;
   StreamConsumer* consumer = group->consumers().find(c.arg(4));
@@ -176,7 +176,7 @@ void xack(Context& c) {
   const KeyRef key = c.key(1);
   Entry* entry = c.find_for_read(key);
   if (!is_stream_or_missing(c, entry)) return;
-  StreamValue stream(c.data, key, entry);
+  StreamValue stream(c.data(key), key, entry);
   StreamGroup* group = stream ? stream->find_group(c.arg(2)) : nullptr;
   if (group == nullptr) return c.reply.integer(0);
   std::optional<StreamId> first = read_strict_id(c, c.arg(3));

@@ -34,7 +34,7 @@ StreamValue find_stream(Context& c) {
   } else if (!is_stream_or_missing(c, entry)) {
     entry = nullptr;
   }
-  return StreamValue(c.data, key, entry);
+  return StreamValue(c.data(key), key, entry);
 }
 
 void reply_field(Context& c, std::string_view name, int64_t value) {

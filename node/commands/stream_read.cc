@@ -123,7 +123,7 @@ bool find_sources(Context& c, const Options& options, std::vector<Source>& sourc
     const KeyRef key = c.key(options.streams_at + i);
     Entry* entry = c.find_for_read(key);
     if (!is_stream_or_missing(c, entry)) return false;
-    Source source{key, StreamValue(c.data, key, entry), {}};
+    Source source{key, StreamValue(c.data(key), key, entry), {}};
     if (options.has_group) {
       source.group = entry != nullptr ? source.stream->find_group(options.group) : nullptr;
       if (source.group == nullptr) {

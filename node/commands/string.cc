@@ -1,5 +1,6 @@
 // Strings: reading and writing whole values and parts of them. Counters are in string_number.cc, LCS in lcs.cc.
 #include <algorithm>
+#include <array>
 #include <vector>
 
 #include "node/commands/handlers.h"
@@ -145,7 +146,7 @@ SetOutcome set_value(Context& c, const KeyRef& key, std::string_view value, cons
   const bool differs = o.equals && (!found || !is_value(*old, *o.equals));
   if ((o.nx && found) || (o.xx && !found) || differs) return o.get ? SetOutcome::kReplied : SetOutcome::kNotDone;
 
-  c.data.set_string(key, value, when ? Ttl::at(*when) : o.keep_ttl ? Ttl::keep() : Ttl::clear());
+  c.data(key).set_string(key, value, when ? Ttl::at(*when) : o.keep_ttl ? Ttl::keep() : Ttl::clear());
   if (!found) c.created(key.bytes);
   c.changed(key.bytes, config::kNotifyString, "set");
   if (when) {
@@ -173,7 +174,7 @@ void set_all(Context& c) {
   for (size_t i = 1; i < c.argc(); i += 2) {
     const KeyRef key = c.key(i);
     const bool found = c.find_for_write(key) != nullptr;
-    c.data.set_string(key, c.arg(i + 1));
+    c.data(key).set_string(key, c.arg(i + 1));
     if (!found) c.created(key.bytes);
     c.changed(key.bytes, config::kNotifyString, "set");
   }
@@ -217,7 +218,7 @@ void getset(Context& c) {
   const KeyRef key = c.key(1);
   Entry* old = nullptr;
   if (!reply_value(c, key, &old)) return;
-  c.data.set_string(key, c.arg(2));
+  c.data(key).set_string(key, c.arg(2));
   if (old == nullptr) c.created(key.bytes);
   c.changed(key.bytes, config::kNotifyString, "set");
   c.replicate_as({"SET", key.bytes, c.arg(2)});
@@ -227,7 +228,7 @@ void getdel(Context& c) {
   const KeyRef key = c.key(1);
   Entry* entry = nullptr;
   if (!reply_value(c, key, &entry) || entry == nullptr) return;
-  c.data.erase(key);
+  c.data(key).erase(key);
   c.changed(key.bytes, config::kNotifyGeneric, "del");
   c.replicate_as({"DEL", key.bytes});
 }
@@ -237,7 +238,7 @@ void delifeq(Context& c) {
   const Entry* entry = c.find_for_write(key);
   if (entry != nullptr && !is_string(entry)) return c.wrong_type();
   if (entry == nullptr || !is_value(*entry, c.arg(2))) return c.reply.integer(0);
-  c.data.erase(key);
+  c.data(key).erase(key);
   c.changed(key.bytes, config::kNotifyGeneric, "del");
   c.replicate_as({"DEL", key.bytes});
   c.reply.integer(1);
@@ -256,15 +257,15 @@ void getex(Context& c) {
 
   IntText scratch;
   if (when && o.expiry->absolute && already_expired(c, *when)) {
-    c.data.erase(key);
+    c.data(key).erase(key);
     c.changed(key.bytes, config::kNotifyGeneric, "del");
     c.replicate_as({c.config.lazyfree_lazy_expire ? "UNLINK" : "DEL", key.bytes});
   } else if (when) {
-    c.data.set_expiry(key, entry, *when);
+    c.data(key).set_expiry(key, entry, *when);
     c.changed(key.bytes, config::kNotifyGeneric, "expire");
     c.replicate_as({"PEXPIREAT", key.bytes, print_millis(*when, scratch)});
   } else if (o.persist && entry->has_expiry()) {
-    c.data.persist(key, entry);
+    c.data(key).persist(key, entry);
     c.changed(key.bytes, config::kNotifyGeneric, "persist");
     c.replicate_as({"PERSIST", key.bytes});
   }
@@ -272,12 +273,20 @@ void getex(Context& c) {
 
 void mget(Context& c) {
   c.reply.array(c.argc() - 1);
-  for (size_t i = 1; i < c.argc(); ++i) {
-    const Entry* entry = c.find_for_read(c.key(i));
-    if (entry == nullptr || !is_string(entry)) {
-      c.reply.null();
-    } else {
-      reply_string(c, *entry);
+  // The memory of a group of keys is asked for together, so that the waits overlap.
+  std::array<std::optional<KeyRef>, 16> keys;
+  std::array<const store::Keyspace*, keys.size()> data{};
+  for (size_t first = 1; first < c.argc(); first += keys.size()) {
+    const size_t count = std::min(keys.size(), c.argc() - first);
+    for (size_t i = 0; i < count; ++i) {
+      data[i] = &c.data(keys[i].emplace(c.key(first + i)));
+      data[i]->prefetch_table(*keys[i]);
+    }
+    for (size_t i = 0; i < count; ++i) data[i]->prefetch_bucket(*keys[i]);
+    for (size_t i = 0; i < count; ++i) data[i]->prefetch_entry(*keys[i]);
+    for (size_t i = 0; i < count; ++i) {
+      const Entry* entry = c.find_for_read(*keys[i]);
+      entry == nullptr || !is_string(entry) ? c.reply.null() : reply_string(c, *entry);
     }
   }
 }
@@ -301,7 +310,7 @@ void append(Context& c) {
   const KeyRef key = c.key(1);
   Entry* entry = c.find_for_write(key);
   if (entry != nullptr && !is_string(entry)) return c.wrong_type();
-  StringValue value(c.data, key, entry);
+  StringValue value(c.data(key), key, entry);
   if (entry != nullptr && !check_length(c, value.size(), c.arg(2).size())) return;
   if (entry == nullptr) {
     value.assign(c.arg(2));  // chooses the encoding as SET does
@@ -328,7 +337,7 @@ void setrange(Context& c) {
   const std::string_view bytes = c.arg(3);
   Entry* entry = c.find_for_write(key);
   if (entry != nullptr && !is_string(entry)) return c.wrong_type();
-  StringValue value(c.data, key, entry);
+  StringValue value(c.data(key), key, entry);
   if (bytes.empty()) return c.reply.integer(static_cast<int64_t>(value.size()));
   if (!check_length(c, static_cast<uint64_t>(*offset), bytes.size())) return;
   const size_t size = value.set_range(static_cast<size_t>(*offset), bytes);

@@ -28,7 +28,7 @@ void add(Context& c, int64_t increment) {
   if (__builtin_add_overflow(number, increment, &number)) {
     return c.reply.error("ERR increment or decrement would overflow");
   }
-  store::StringValue(c.data, key, entry).assign(number);
+  store::StringValue(c.data(key), key, entry).assign(number);
   if (entry == nullptr) c.created(key.bytes);
   c.changed(key.bytes, config::kNotifyString, "incrby");
   c.reply.integer(number);
@@ -77,7 +77,7 @@ void incrbyfloat(Context& c) {
   }
   LongDoubleText scratch;
   const std::string_view text = print_long_double(number, scratch);
-  store::StringValue(c.data, key, entry).assign(text);
+  store::StringValue(c.data(key), key, entry).assign(text);
   if (entry == nullptr) c.created(key.bytes);
   c.changed(key.bytes, config::kNotifyString, "incrbyfloat");
   c.replicate_as({"SET", key.bytes, text, "KEEPTTL"});

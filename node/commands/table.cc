@@ -7,6 +7,7 @@
 
 #include "node/commands/command.h"
 #include "node/commands/records/records.h"
+#include "node/commands/scope.h"
 #include "node/commands/text.h"
 
 namespace guccho::commands {
@@ -98,6 +99,7 @@ class Table {
       spec.full_name = full_names_.emplace_back(std::string(parent->name) + "|" + std::string(spec.name));
     }
     set_key_range(spec);
+    spec.scope = scope_of(spec).value_or(Scope::kRefused);
     spec.one_key = spec.keys.size() == 1 && spec.keys[0].begin == KeySpec::Begin::kIndex && spec.keys[0].index == 1 &&
                    spec.keys[0].find == KeySpec::Find::kRange && spec.keys[0].last == 0;
     spec.plain = spec.one_key && spec.where == Where::kOwner && (spec.keys[0].flags & kKeyNotKey) == 0 &&

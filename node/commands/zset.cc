@@ -113,7 +113,7 @@ void remove_range(Context& c, ZsetRange::By by, std::string_view event) {
   const KeyRef key = c.key(1);
   Entry* entry = c.find_for_write(key);
   if (!is_zset_or_missing(c, entry)) return;
-  ZsetValue zset(c.data, key, entry);
+  ZsetValue zset(c.data(key), key, entry);
   const RankRange ranks = range->ranks(zset);
   if (ranks.count() > 0) {
     zset.erase_ranks(ranks.first, ranks.count());
@@ -135,7 +135,7 @@ void zrem(Context& c) {
   const KeyRef key = c.key(1);
   Entry* entry = c.find_for_write(key);
   if (!is_zset_or_missing(c, entry)) return;
-  ZsetValue zset(c.data, key, entry);
+  ZsetValue zset(c.data(key), key, entry);
   int64_t removed = 0;
   for (size_t i = 2; i < c.argc() && zset.size() > 0; ++i) removed += zset.erase(c.arg(i)) ? 1 : 0;
   if (removed > 0) announce_removal(c, key, zset, "zrem");

@@ -56,7 +56,7 @@ void reply_popped(Context& c, const PopRequest& request, std::string_view key, c
 // From the first of the keys that is there. False when none is; an error reply counts as success.
 bool pop(Context& c, const PopRequest& request) {
   for (const std::string_view name : request.keys) {
-    const KeyRef key(c.slot, name);
+    const KeyRef key = c.key_named(name);
     Entry* entry = c.find_for_write(key);
     if (entry == nullptr) continue;
     if (!is_zset_or_missing(c, entry)) return true;
@@ -64,7 +64,7 @@ bool pop(Context& c, const PopRequest& request) {
       c.reply.array(0);
       return true;
     }
-    ZsetValue zset(c.data, key, entry);
+    ZsetValue zset(c.data(key), key, entry);
     const size_t size = zset.size();
     const size_t count = std::min(size, static_cast<size_t>(request.count.value_or(1)));
     const bool from_top = request.end == End::kMax;

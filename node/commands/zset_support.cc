@@ -23,7 +23,7 @@ bool add_members(Context& c, const AddRequest& request) {
   const KeyRef key = c.key(1);
   Entry* entry = c.find_for_write(key);
   if (!is_zset_or_missing(c, entry)) return false;
-  ZsetValue zset(c.data, key, entry);
+  ZsetValue zset(c.data(key), key, entry);
   int64_t added = 0;
   int64_t updated = 0;
   ZsetValue::Added last{kSkipped, 0};
@@ -54,7 +54,7 @@ bool add_members(Context& c, const AddRequest& request) {
 
 void announce_removal(Context& c, const KeyRef& key, const ZsetView& zset, std::string_view event) {
   const bool empty = zset.size() == 0;
-  if (empty) c.data.erase(key);
+  if (empty) c.data(key).erase(key);
   c.changed(key.bytes, config::kNotifyZset, event);
   if (empty) c.changed(key.bytes, config::kNotifyGeneric, "del");
 }
@@ -94,7 +94,7 @@ void store_members(Context& c, const KeyRef& key, std::span<const ScoredMember> 
   const Entry* old = c.find_for_write(key);
   if (members.empty()) {
     if (old != nullptr) {
-      c.data.erase(key);
+      c.data(key).erase(key);
       c.changed(key.bytes, config::kNotifyGeneric, "del");
     }
     return c.reply.integer(0);
@@ -112,9 +112,9 @@ void store_members(Context& c, const KeyRef& key, std::span<const ScoredMember> 
       copies.push_back({each.score, std::string_view(bytes).substr(bytes.size() - each.member.size())});
     }
     members = copies;
-    c.data.erase(key);
+    c.data(key).erase(key);
   }
-  store::make_zset(c.data, key, members);
+  store::make_zset(c.data(key), key, members);
   if (old == nullptr) c.created(key.bytes);
   c.changed(key.bytes, config::kNotifyZset, event);
   c.reply.integer(static_cast<int64_t>(members.size()));

@@ -4,6 +4,7 @@
 // here.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdint>
@@ -35,6 +36,10 @@ enum class TlsAuthClients : uint8_t { kNo, kYes, kOptional };
 
 // What CLUSTER SLOTS, CLUSTER SHARDS and redirections name as a node's address.
 enum class EndpointType : uint8_t { kIp, kHostname, kUnknown };
+enum class RouterUncertain : uint8_t { kReply, kClose };
+enum class ReadFrom : uint8_t { kPrimary, kReplica, kNearest };
+
+inline constexpr uint32_t kMaxDatabases = 4096;
 
 // Who may use what a directive guards: nobody, everybody, or clients of this machine.
 enum class AclPubsubDefault : uint8_t { kAllChannels, kResetChannels };
@@ -113,6 +118,8 @@ struct Config {
   uint16_t router_port = 0;                       // RESP for clients that know nothing of clusters
   bool router_tls = false;                        // the router port speaks TLS
   Millis router_max_wait{5000};                   // how long a forwarded command waits for a shard without a primary
+  RouterUncertain router_uncertain = RouterUncertain::kReply;
+  ReadFrom router_read_from = ReadFrom::kPrimary;
   std::string unixsocket;                         // empty: none
   uint32_t unixsocketperm = 0;                    // file mode; 0: what the umask leaves
   uint32_t tcp_backlog = 511;                     // listen(2)
@@ -194,6 +201,9 @@ struct Config {
   uint16_t cluster_announce_client_port = 0;
   uint16_t cluster_announce_client_tls_port = 0;
   EndpointType cluster_preferred_endpoint_type = EndpointType::kIp;
+  bool cluster_enabled = false;
+  uint32_t databases = 16;
+  bool daemonize = false;
   uint32_t cluster_migration_barrier = 1;
   bool cluster_allow_replica_migration = true;
   uint32_t cluster_replica_validity_factor = 10;
@@ -284,6 +294,7 @@ struct Config {
   // where it differs from the default of the table.
   std::map<std::string, std::string, std::less<>> ineffective;
 
+  uint32_t database_count() const { return std::min(databases, kMaxDatabases); }
   // Whether writes depend on how many good replicas there are; without a greatest lag every one is good enough.
   bool counts_good_replicas() const { return min_replicas_to_write != 0 && min_replicas_max_lag != Seconds(0); }
 

@@ -77,10 +77,6 @@ constexpr Directive only(std::string_view name, std::string_view value, std::str
   const uint8_t all = kReplaceable | flags;
   return {name, "", Kind::kString, all, 0, 0, "", fields::read_only_value, fields::print_only_value, value, why};
 }
-// Any number may be written, and CONFIG GET says `value`, which is what there is.
-constexpr Directive fixed_number(std::string_view name, std::string_view value, std::string_view why, uint8_t flags) {
-  return {name, "", Kind::kInteger, flags, 1, kInt, "", fields::read_ineffective, fields::print_only_value, value, why};
-}
 
 constexpr std::string_view kNoFork = "nothing here forks";
 constexpr std::string_view kAlwaysInSteps = "large files always go to the disk in steps";
@@ -99,6 +95,10 @@ constexpr Directive kDirectives[] = {
     yes_no<&Config::router_tls>("router-tls", kImmutable, "the router port speaks TLS"),
     number<&Config::router_max_wait>("router-max-wait", kPlain, 0, 600'000,
                                      "milliseconds that a command on the router port waits for a shard's new primary"),
+    one_of<&Config::router_uncertain>("router-uncertain", kPlain, "reply, close",
+                                      "when the outcome of a write is lost: answer UNCERTAIN, or close the connection"),
+    one_of<&Config::router_read_from>("router-read-from", kPlain, "primary, replica, nearest",
+                                      "where the router port reads; nearest: here if this node has the slot"),
     text<&Config::unixsocket>("unixsocket", kImmutable, "path of a Unix socket to listen on, relative to dir"),
     special("unixsocketperm", Kind::kOctal, kImmutable, fields::read_file_mode, fields::print_file_mode,
             "file mode of the Unix socket; 0: as the umask says", 0, 0777),
@@ -168,8 +168,9 @@ constexpr Directive kDirectives[] = {
     one_of<&Config::enable_protected_configs>("enable-protected-configs", kImmutable, "no, yes, local",
                                               "who may set protected directives"),
     one_of<&Config::enable_debug_command>("enable-debug-command", kImmutable, "no, yes, local", "who may use DEBUG"),
-    only("daemonize", "no", "start it in the foreground, under a service manager or with '&'", kImmutable),
-    fixed_number("databases", "1", "a cluster has one database, number 0, and CONFIG GET says so", kImmutable),
+    yes_no<&Config::daemonize>("daemonize", kImmutable,
+                               "go to the background once the ports are open, unless supervised"),
+    number<&Config::databases>("databases", kImmutable, 1, kInt, "how many databases SELECT offers, up to 4096"),
     only("syslog-enabled", "no", "write to standard output and let the service manager collect it", kImmutable),
     unused("syslog-ident", Kind::kString, "redis", "there is no logging to syslog", "", kImmutable),
     unused("syslog-facility", Kind::kString, "local0", "there is no logging to syslog", "", kImmutable),
@@ -201,7 +202,8 @@ constexpr Directive kDirectives[] = {
     unused("locale-collate", Kind::kString, "", "SORT compares by LC_COLLATE of the environment"),
 
     // Cluster.
-    only("cluster-enabled", "yes", "a node is always a cluster node", kImmutable),
+    yes_no<&Config::cluster_enabled>("cluster-enabled", kImmutable,
+                                     "yes: wait for slots; no: serve all keys alone until a cluster is joined"),
     text<&Config::cluster_config_file>("cluster-config-file", kImmutable,
                                        "what the node knows of the cluster; written by the node"),
     number<&Config::cluster_node_timeout>("cluster-node-timeout", kPlain, 100, kDayMillis,

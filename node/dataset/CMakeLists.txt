@@ -1,3 +1,3 @@
 guccho_library(guccho_dataset
-  SOURCES batch.cc dealer.cc load.cc loader.cc pieces.cc snapshot.cc stream_applier.cc
+  SOURCES batch.cc databases.cc dealer.cc load.cc loader.cc pieces.cc snapshot.cc stream_applier.cc
   DEPS guccho_base guccho_commands guccho_rdb guccho_resp guccho_slots guccho_store)

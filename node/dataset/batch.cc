@@ -2,6 +2,7 @@
 #include "node/dataset/batch.h"
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 
 #include "node/rdb/load.h"
@@ -34,31 +35,40 @@ void Batch::add(Item item, std::span<const std::string_view> strings) {
   }
 }
 
-void Batch::add_command(uint64_t position, Slot slot, const commands::CommandSpec& spec,
+void Batch::add_command(uint64_t position, Place place, const commands::CommandSpec& spec,
                         std::span<const std::string_view> args, size_t key) {
-  add({.position = position, .spec = &spec, .key = static_cast<uint32_t>(key), .slot = slot}, args);
+  add({.position = position, .spec = &spec, .key = static_cast<uint32_t>(key), .place = place}, args);
 }
 
-void Batch::add_string(uint64_t position, Slot slot, std::string_view key, std::string_view value,
+void Batch::add_string(uint64_t position, Place place, std::string_view key, std::string_view value,
                        std::optional<UnixMillis> expiry) {
   const std::string_view strings[] = {key, value};
   const Kind kind = expiry ? Kind::kExpiringString : Kind::kString;
-  add({.position = position, .expiry = expiry.value_or(UnixMillis()), .slot = slot, .kind = kind}, strings);
+  add({.position = position, .expiry = expiry.value_or(UnixMillis()), .place = place, .kind = kind}, strings);
 }
 
-void Batch::add_record(uint64_t position, Slot slot, rdb::Record&& record, size_t size) {
+void Batch::add_record(uint64_t position, Place place, rdb::Record&& record, size_t size) {
   const auto* value = std::get_if<std::string>(&record.value);
   if (value != nullptr && value->size() < kMovedFrom && !record.idle_seconds && !record.frequency) {
-    return add_string(position, slot, record.key, *value, record.expiry);
+    return add_string(position, place, record.key, *value, record.expiry);
   }
   const std::string_view key[] = {record.key};
-  add({.position = position, .slot = slot, .kind = Kind::kRecord}, key);
+  add({.position = position, .place = place, .kind = Kind::kRecord}, key);
   record_bytes_ += sizeof record + (value != nullptr ? value->size() : size);
   records_.push_back(std::move(record));
 }
 
 void Batch::apply(Worker& worker) {
-  store::Keyspace& keyspace = worker.keyspace();
+  apply_all([&](Slot) -> Worker& { return worker; });
+}
+
+void Batch::apply(Host& node) {
+  apply_all([&](Slot slot) -> Worker& { return node.worker(node.owner_of(slot)); });
+}
+
+template <class WorkerOf>
+void Batch::apply_all(WorkerOf worker_of) {
+  std::array<const store::Keyspace*, kFetchedTogether> keyspaces{};
   std::vector<std::string_view> strings;
   std::vector<store::KeyRef> keys;
   const char* next = strings_.data();
@@ -67,19 +77,21 @@ void Batch::apply(Worker& worker) {
     strings.clear();
     keys.clear();
     for (const Item& item : group) {
+      const store::Keyspace& keyspace = worker_of(item.place.slot).databases()[item.place.db];
+      keyspaces[keys.size()] = &keyspace;
       for (uint32_t i = 0; i < item.strings; ++i) {
         uint32_t length = 0;
         std::memcpy(&length, next, sizeof length);
         strings.emplace_back(next + sizeof length, length);
         next += sizeof length + length;
-        if (i == item.key) keyspace.prefetch_table(keys.emplace_back(item.slot, strings.back()));
+        if (i == item.key) keyspace.prefetch_table(keys.emplace_back(item.place.slot, strings.back()));
       }
     }
-    for (const store::KeyRef& key : keys) keyspace.prefetch_bucket(key);
-    for (const store::KeyRef& key : keys) keyspace.prefetch_entry(key);
+    for (size_t i = 0; i < keys.size(); ++i) keyspaces[i]->prefetch_bucket(keys[i]);
+    for (size_t i = 0; i < keys.size(); ++i) keyspaces[i]->prefetch_entry(keys[i]);
     std::span<const std::string_view> rest = strings;
     for (size_t i = 0; i < group.size(); ++i) {
-      apply(worker, group[i], keys[i], rest.first(group[i].strings));
+      apply(worker_of(keys[i].slot), group[i], keys[i], rest.first(group[i].strings));
       rest = rest.subspan(group[i].strings);
     }
   }
@@ -88,11 +100,11 @@ void Batch::apply(Worker& worker) {
 void Batch::apply(Worker& worker, const Item& item, const store::KeyRef& key,
                   std::span<const std::string_view> strings) {
   if (item.kind == Kind::kCommand) {
-    const std::string_view error = worker.apply(feedback_.source, *item.spec, strings, item.slot);
+    const std::string_view error = worker.apply(feedback_.source, *item.spec, strings, item.place);
     if (!error.empty()) feedback_.failed(item.position, item.spec->full_name, error);
     return;
   }
-  store::Keyspace& keyspace = worker.keyspace();
+  store::Keyspace& keyspace = worker.databases()[item.place.db];
   if (item.kind == Kind::kRecord) {
     const Status loaded = load_new_key(keyspace, std::move(records_.front()));
     records_.pop_front();

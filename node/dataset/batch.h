@@ -30,12 +30,12 @@ class Batch {
   explicit Batch(const Feedback& feedback) : feedback_(feedback) {}
 
   // `key` is the index of the first key in `args`.
-  void add_command(uint64_t position, Slot slot, const commands::CommandSpec& spec,
+  void add_command(uint64_t position, Place place, const commands::CommandSpec& spec,
                    std::span<const std::string_view> args, size_t key);
-  void add_string(uint64_t position, Slot slot, std::string_view key, std::string_view value,
+  void add_string(uint64_t position, Place place, std::string_view key, std::string_view value,
                   std::optional<UnixMillis> expiry);
   // `size` is about what the record takes in memory.
-  void add_record(uint64_t position, Slot slot, rdb::Record&& record, size_t size);
+  void add_record(uint64_t position, Place place, rdb::Record&& record, size_t size);
 
   size_t size() const { return items_.size(); }
   size_t bytes() const { return items_.size() * sizeof(Item) + strings_.size() + record_bytes_; }
@@ -43,6 +43,8 @@ class Batch {
 
   // On the worker's thread.
   void apply(Worker& worker);
+  // Inside the exclusive section: the items may be of any workers.
+  void apply(Host& node);
 
  private:
   enum class Kind : uint8_t { kCommand, kString, kExpiringString, kRecord };
@@ -52,11 +54,13 @@ class Batch {
     UnixMillis expiry{};
     uint32_t strings = 0;  // how many of strings_ are its own
     uint32_t key = 0;      // which of them is the key
-    Slot slot;
+    Place place;
     Kind kind = Kind::kCommand;
   };
 
   void add(Item item, std::span<const std::string_view> strings);
+  template <class WorkerOf>
+  void apply_all(WorkerOf worker_of);
   void apply(Worker& worker, const Item& item, const store::KeyRef& key, std::span<const std::string_view> strings);
 
   const Feedback& feedback_;

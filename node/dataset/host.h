@@ -9,6 +9,8 @@
 
 #include "node/base/result.h"
 #include "node/commands/command.h"
+#include "node/commands/session.h"
+#include "node/dataset/databases.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::dataset {
@@ -20,6 +22,13 @@ enum class SnapshotStep : uint8_t { kMore, kWait, kDone };
 
 // Where a stream of commands comes from. Those of a file count in no statistics.
 enum class Source : uint8_t { kPrimary, kFile };
+
+// Where the keys of a command or a record lie.
+struct Place {
+  Database db;
+  Slot slot;  // of the first key
+  commands::Reach reach = commands::Reach::kSlot;
+};
 
 class Worker {
  public:
@@ -35,10 +44,10 @@ class Worker {
 
   // ---- the worker's thread, or anybody inside the exclusive section ----
 
-  virtual store::Keyspace& keyspace() = 0;
+  virtual Databases& databases() = 0;
   // Runs a command as a replica does. Returns its error, which is valid until the next call, or an empty text.
   virtual std::string_view apply(Source source, const commands::CommandSpec& spec,
-                                 std::span<const std::string_view> args, Slot slot) = 0;
+                                 std::span<const std::string_view> args, Place place) = 0;
   // The next turns call `step` until it is done.
   virtual void set_snapshot(std::function<SnapshotStep()> step) = 0;
 };
@@ -53,7 +62,10 @@ class Host {
   virtual uint16_t owner_of(Slot slot) const = 0;
   virtual Worker& worker(uint16_t index) = 0;
   // Outside of the exclusive section for their counters only.
-  virtual std::span<store::Keyspace* const> keyspaces() = 0;
+  virtual std::vector<store::Keyspace*> keyspaces() const = 0;
+  virtual uint32_t database_count() const = 0;
+  // The primary's stream says that a blocked command took an element (runtime/worker/receipts.h).
+  virtual void note_receipt(std::string_view text) = 0;
   virtual uint64_t key_count() const = 0;
   // The function libraries as RDB records.
   virtual std::string function_records() = 0;

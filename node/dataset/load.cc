@@ -46,6 +46,12 @@ class FileReader : public rdb::RecordSink {
   rdb::Reader reader_{*this};
 };
 
+struct CheckingReader final : FileReader {
+  Status select(uint64_t database) override { return select_database(db, database, databases); }
+  uint32_t databases = 0;
+  Database db;
+};
+
 struct AuxReader final : FileReader {
   Status aux(std::string_view name, std::string_view value) override {
     fields.emplace_back(name, value);
@@ -66,6 +72,7 @@ class TargetReader final : public FileReader {
     target_.string_record(offset(), key, value, expiry);
     return {};
   }
+  Status select(uint64_t database) override { return target_.select(database); }
   Status function(std::string_view code) override { return target_.library(code); }
 
  private:
@@ -77,13 +84,15 @@ class SectionReader final : public FileReader {
  public:
   explicit SectionReader(Host& node) : node_(node) {}
   Status record(rdb::Record&& record) override {
-    store::Keyspace& keyspace = *node_.keyspaces()[node_.owner_of(key_slot(record.key))];
+    store::Keyspace& keyspace = node_.worker(node_.owner_of(key_slot(record.key))).databases()[db_];
     return load_new_key(keyspace, std::move(record));
   }
+  Status select(uint64_t database) override { return select_database(db_, database, node_.database_count()); }
   Status function(std::string_view code) override { return node_.load_library(code); }
 
  private:
   Host& node_;
+  Database db_;
 };
 
 OnProgress calling(const std::function<void()>& between) {
@@ -95,8 +104,9 @@ OnProgress calling(const std::function<void()>& between) {
 
 }  // namespace
 
-Status check_rdb(int fd, const std::function<void()>& between) {
-  FileReader reader;
+Status check_rdb(int fd, uint32_t databases, const std::function<void()>& between) {
+  CheckingReader reader;
+  reader.databases = databases;
   if (Status s = reader.read(fd, calling(between)); !s) return s;
   char more = 0;
   if (pread(fd, &more, 1, static_cast<off_t>(reader.offset())) == 0) return {};

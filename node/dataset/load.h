@@ -15,7 +15,7 @@ using OnProgress = std::function<Status(size_t bytes)>;
 
 // Reads a whole file and checks that it is complete: structure and checksum. Nothing is changed. O(size); `between` is
 // called after each chunk.
-Status check_rdb(int fd, const std::function<void()>& between);
+Status check_rdb(int fd, uint32_t databases, const std::function<void()>& between);
 
 // The auxiliary fields at the head of the file, as far as they can be read.
 rdb::AuxFields read_aux_fields(int fd);

@@ -13,13 +13,17 @@ Loader::Loader(Host& node, Wakeup& wakeup, std::function<void()> while_waiting)
 // Keys that have expired are loaded too: the primary decides on expiry, and writes a DEL when it does.
 void Loader::record(uint64_t position, rdb::Record&& record, size_t size) {
   const Slot slot = key_slot(record.key);
-  dealer_.batch_for(slot).add_record(position, slot, std::move(record), size);
+  dealer_.batch_for(slot).add_record(position, {db_, slot}, std::move(record), size);
 }
 
 void Loader::string_record(uint64_t position, std::string_view key, std::string_view value,
                            std::optional<UnixMillis> expiry) {
   const Slot slot = key_slot(key);
-  dealer_.batch_for(slot).add_string(position, slot, key, value, expiry);
+  dealer_.batch_for(slot).add_string(position, {db_, slot}, key, value, expiry);
+}
+
+Status Loader::select(uint64_t database) {
+  return select_database(db_, database, node_.database_count());
 }
 
 Status Loader::library(std::string_view code) {
@@ -35,6 +39,7 @@ Status Loader::pace() {
 }
 
 Status Loader::finish_file() {
+  db_ = Database();
   applier_.drop_transaction();
   applier_.settle();
   return outcome();

@@ -22,6 +22,8 @@ class LoadTarget {
                              std::optional<UnixMillis> expiry) {
     record(position, {.key = std::string(key), .expiry = expiry, .value = std::string(value)}, value.size());
   }
+  // The records that follow are of this database. Each file begins with database 0.
+  virtual Status select(uint64_t database) = 0;
   virtual Status library(std::string_view code) = 0;
   virtual void command(uint64_t position, std::span<const std::string_view> args) = 0;
   // After each part of a file. May wait. Fails when something earlier could not be applied, and names its offset.
@@ -41,6 +43,7 @@ class Loader final : public LoadTarget {
   void record(uint64_t position, rdb::Record&& record, size_t size) override;
   void string_record(uint64_t position, std::string_view key, std::string_view value,
                      std::optional<UnixMillis> expiry) override;
+  Status select(uint64_t database) override;
   Status library(std::string_view code) override;
   void command(uint64_t position, std::span<const std::string_view> args) override { applier_.take(args, position); }
   Status pace() override;
@@ -53,6 +56,7 @@ class Loader final : public LoadTarget {
   Host& node_;
   Dealer dealer_;
   StreamApplier applier_;
+  Database db_;  // of records
   std::mutex mutex_;
   Status outcome_;
   uint64_t failed_at_ = UINT64_MAX;

@@ -22,7 +22,7 @@ class Pieces {
   };
   explicit Pieces(const Limits& limits) : limits_(limits) {}
 
-  // ---- workers, by their index ----
+  // ---- workers, by an index of their walk: a worker has one walk for each database ----
 
   // Before anything else: how many there are.
   void begin(size_t workers) { workers_left_ = workers; }

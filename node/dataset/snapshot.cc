@@ -44,29 +44,48 @@ rdb::AuxFields replication_fields(const std::string& id, int64_t offset) {
 
 void write_keys_at_once(Host& node, rdb::StreamWriter& writer, const rdb::WriteOptions& options) {
   std::string records;
-  for (uint16_t number = 0; number < kSlotCount; ++number) {
-    const Slot slot(number);
-    node.keyspaces()[node.owner_of(slot)]->for_each_in_slot(slot, [&](const store::Entry& entry) {
-      rdb::append_entry(records, entry, options);
-      if (records.size() >= kPieceBytes) writer.entries(std::exchange(records, {}));
+  for (uint16_t i = 0; i < node.worker_count(); ++i) {
+    node.worker(i).databases().for_each([&](Database db, store::Keyspace& keyspace) {
+      if (keyspace.keys() == 0) return;
+      records += rdb::select_record(db);
+      for (Slot slot; slot.value < kSlotCount; ++slot.value) {
+        if (!keyspace.owns(slot)) continue;
+        keyspace.for_each_in_slot(slot, [&](const store::Entry& entry) {
+          rdb::append_entry(records, entry, options);
+          if (records.size() >= kPieceBytes) writer.entries(std::exchange(records, {}));
+        });
+      }
     });
   }
   writer.entries(records);
   writer.finish();
 }
 
-// One worker's part: a sink that serialises entries into pieces.
+// One keyspace's part: a sink that serialises entries into pieces. Between pieces the stream is in database 0.
 class Snapshot::Walk final : public rdb::SnapshotWriter {
  public:
-  Walk(std::shared_ptr<Snapshot> snapshot, store::Keyspace& keyspace)
+  Walk(std::shared_ptr<Snapshot> snapshot, store::Keyspace& keyspace, Database db, size_t index)
       : SnapshotWriter(snapshot->options_),
         snapshot_(std::move(snapshot)),
         pieces_(snapshot_->pieces_),
-        keyspace_(keyspace) {}
+        keyspace_(keyspace),
+        db_(db),
+        index_(index) {}
+
+  // Steps the first walk that can go on. Any of them may have the open value, for which the others wait.
+  static SnapshotStep step_one(std::vector<std::shared_ptr<Walk>>& walks) {
+    for (auto walk = walks.begin(); walk != walks.end(); ++walk) {
+      const SnapshotStep outcome = (*walk)->step();
+      if (outcome == SnapshotStep::kWait) continue;
+      if (outcome == SnapshotStep::kDone) walks.erase(walk);
+      return walks.empty() ? SnapshotStep::kDone : SnapshotStep::kMore;
+    }
+    return SnapshotStep::kWait;
+  }
 
   // One turn's work.
   SnapshotStep step() {
-    switch (pieces_.state(keyspace_.worker())) {
+    switch (pieces_.state(index_)) {
       case Pieces::State::kGo:
         break;
       case Pieces::State::kWait:
@@ -100,24 +119,32 @@ class Snapshot::Walk final : public rdb::SnapshotWriter {
     if (std::exchange(unfinished_before_, unfinished_bytes()) > kAbortBytes) pieces_.give_up();
   }
 
+  rdb::Chunks in_database(rdb::Chunks chunks, bool first, bool last) const {
+    if (db_ == Database()) return chunks;
+    if (first) chunks.insert(chunks.begin(), rdb::select_record(db_));
+    if (last) chunks.push_back(rdb::select_record(Database()));
+    return chunks;
+  }
+
   void pass_records() {
-    pieces_.add(take_records());
+    pieces_.add(in_database(take_records(), true, true));
     snapshot_->keys_done_.fetch_add(std::exchange(keys_, 0), std::memory_order_relaxed);
     snapshot_->news_.notify();
   }
 
   // Lets a value that is large leave before it is whole. False: it is another worker's turn.
   bool pass_part() {
-    if (!open_) {
+    const bool first = !open_;
+    if (first) {
       if (oldest_bytes() < kOpenBytes) return true;
-      open_ = pieces_.open(keyspace_.worker());
+      open_ = pieces_.open(index_);
       if (!open_) return false;
     } else if (oldest_bytes() < kPieceBytes && !last_part_is_there()) {
       return true;
     }
     Part part = take_part();
     open_ = !part.last;
-    pieces_.add_part(std::move(part.chunks), part.last);
+    pieces_.add_part(in_database(std::move(part.chunks), first, part.last), part.last);
     snapshot_->news_.notify();
     return true;
   }
@@ -125,6 +152,8 @@ class Snapshot::Walk final : public rdb::SnapshotWriter {
   const std::shared_ptr<Snapshot> snapshot_;
   Pieces& pieces_;
   store::Keyspace& keyspace_;
+  const Database db_;
+  const size_t index_;
   bool open_ = false;  // our oldest value leaves in parts
   size_t unfinished_before_ = 0;
   uint64_t keys_ = 0;  // since the last pass_records()
@@ -140,13 +169,16 @@ void Snapshot::cut(Host& node, const std::shared_ptr<Snapshot>& snapshot) {
   const std::lock_guard lock(snapshot->cut_mutex_);
   if (snapshot->cancelled_.load()) return;
   const SlotSet all = SlotSet::where([](Slot) { return true; });
-  snapshot->pieces_.begin(node.worker_count());
+  size_t count = 0;
   for (uint16_t i = 0; i < node.worker_count(); ++i) {
-    Worker& worker = node.worker(i);
-    auto walk = std::make_shared<Walk>(snapshot, worker.keyspace());
-    worker.keyspace().begin_snapshot(all, *walk);
-    worker.set_snapshot([walk] { return walk->step(); });
+    std::vector<std::shared_ptr<Walk>> walks;
+    node.worker(i).databases().for_each([&](Database db, store::Keyspace& keyspace) {
+      if (db != Database() && keyspace.keys() == 0) return;
+      keyspace.begin_snapshot(all, *walks.emplace_back(std::make_shared<Walk>(snapshot, keyspace, db, count++)));
+    });
+    node.worker(i).set_snapshot([walks]() mutable { return Walk::step_one(walks); });
   }
+  snapshot->pieces_.begin(count);
   snapshot->summary_ = Summary::of(node);
   snapshot->at_cut_(snapshot->summary_);
   snapshot->is_cut_.store(true, std::memory_order_release);

@@ -4,9 +4,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/commands/numbers.h"
 #include "node/commands/text.h"
 
 namespace guccho::dataset {
+
+namespace {
+
+constexpr std::string_view kOnlyDatabase0 = "only database 0 is replicated from a primary that is not Guccho";
+
+}  // namespace
 
 void StreamApplier::take(std::span<const std::string_view> args, uint64_t position) {
   if (commands::same_word(args[0], "multi")) {
@@ -15,97 +22,151 @@ void StreamApplier::take(std::span<const std::string_view> args, uint64_t positi
   }
   if (commands::same_word(args[0], "exec")) {
     in_transaction_ = false;
-    return apply_transaction();
+    if (db_ == Database() || dealer_.feedback().source == Source::kFile) return apply_transaction();
+    refuse(position, "SELECT", kOnlyDatabase0);
+    return drop_transaction();
   }
   Command command{.position = position, .spec = commands::resolve(args)};
   if (!in_transaction_) last_command_ = command.spec;
   if (!is_to_be_applied(command, args)) return;
-  if (command.slot && !in_transaction_) {
-    Batch& batch = dealer_.batch_for(*command.slot);
-    batch.add_command(position, *command.slot, *command.spec, args, command.key);
-    // A worker applies a batch in one turn, while the replica's clients wait.
-    constexpr size_t kMostCommands = 256;
-    if (batch.size() >= kMostCommands && dealer_.feedback().source == Source::kPrimary) dealer_.deliver(read_offset_);
-    return;
+  find_place(command, args);
+  if (!in_transaction_) {
+    Batch& batch = batch_for(command, !command.worker);
+    batch.add_command(position, command.place, *command.spec, args, command.key);
+    return pass_on_if_full(batch);
   }
-  transaction_.push_back({command, {args.begin(), args.end()}});
-  if (!in_transaction_) apply_transaction();
+  transaction_.push_back({command, args.size()});
+  for (const std::string_view arg : args) {
+    queued_bytes_.append(arg);
+    queued_sizes_.push_back(arg.size());
+  }
 }
 
-// Also finds the slot.
+bool StreamApplier::refuse(uint64_t position, std::string_view command, std::string_view why) {
+  dealer_.feedback().failed(position, command, why);
+  return false;
+}
+
+void StreamApplier::select(uint64_t position, std::string_view number) {
+  const auto wanted = static_cast<uint64_t>(commands::parse_integer(number).value_or(-1));
+  if (wanted != 0 && !in_transaction_ && dealer_.feedback().source == Source::kPrimary) {
+    refuse(position, "SELECT", kOnlyDatabase0);
+  } else if (const Status s = select_database(db_, wanted, node_.database_count()); !s) {
+    refuse(position, "SELECT", s.error().text);
+  }
+}
+
 bool StreamApplier::is_to_be_applied(Command& command, std::span<const std::string_view> args) {
-  const auto refuse = [&](std::string_view why) {
-    dealer_.feedback().failed(command.position, args[0], why);
-    return false;
-  };
+  const auto refuse = [&](std::string_view why) { return this->refuse(command.position, args[0], why); };
   const commands::CommandSpec* spec = command.spec;
   if (spec == nullptr || spec->handler == nullptr) return refuse("the command is not known here");
   if (!commands::arity_fits(*spec, args.size())) return refuse("wrong number of arguments");
-  if (spec->name == "select") return args[1] != "0" && refuse("there is only database 0 here");
+  if (spec->name == "select") {
+    select(command.position, args[1]);
+    return false;
+  }
   if (spec->name == "replconf") {
     acknowledgement_requested_ |= args.size() > 1 && commands::same_word(args[1], "getack");
     return false;
   }
-  if (spec->name == "ping") return false;
+  if (spec->name == "ping") {
+    if (args.size() == 2) node_.note_receipt(args[1]);
+    return false;
+  }
   // The others may need a connection. Redis 6 also replicates SCRIPT LOAD.
   const bool about_data = spec->where == commands::Where::kOwner || spec->group == "scripting" ||
                           spec->has(commands::kMayReplicate) ||
                           (spec->has(commands::kWrite) && spec->name != "migrate");
-  if (!about_data) return refuse("no server replicates this command");
+  return about_data || refuse("no server replicates this command");
+}
 
-  if (spec->one_key) {
-    command.key = 1;
-    command.slot = key_slot(args[1]);
-    return true;
+void StreamApplier::find_place(Command& command, std::span<const std::string_view> args) {
+  const commands::CommandSpec& spec = *command.spec;
+  command.place.db = db_;
+  if (!spec.one_key && (spec.keys.empty() || !commands::find_keys(spec, args, keys_) || keys_.empty())) return;
+  command.key = spec.one_key ? 1 : keys_.front().index;
+  command.place.slot = key_slot(args[command.key]);
+  command.worker = node_.owner_of(command.place.slot);
+  if (spec.one_key) return;
+  for (const commands::KeyPosition& k : std::span(keys_).subspan(1)) {
+    const Slot slot = key_slot(args[k.index]);
+    if (slot == command.place.slot) continue;
+    command.place.reach = commands::Reach::kKeys;
+    if (command.worker != node_.owner_of(slot)) command.worker.reset();
   }
-  if (spec->keys.empty() || !commands::find_keys(*spec, args, keys_) || keys_.empty()) return true;
-  command.key = keys_.front().index;
-  command.slot = key_slot(args[command.key]);
-  const auto in_slot = [&](const commands::KeyPosition& k) { return key_slot(args[k.index]) == command.slot; };
-  return std::all_of(keys_.begin() + 1, keys_.end(), in_slot) ||
-         refuse("its keys are in several slots (run BGREWRITEAOF first on the server that wrote it)");
+  if (!commands::has_patterns_beyond_slot(spec, args)) return;
+  command.place.reach = commands::Reach::kAll;
+  command.worker.reset();
+}
+
+Batch& StreamApplier::batch_for(const Command& command, bool needs_section) {
+  if (needs_section && !for_section_) for_section_ = std::make_unique<Batch>(dealer_.feedback());
+  return for_section_ ? *for_section_ : dealer_.batch_for(command.place.slot);
+}
+
+// A batch is applied at once, while the replica's clients wait.
+void StreamApplier::pass_on_if_full(const Batch& batch) {
+  constexpr size_t kMostCommands = 256;
+  constexpr size_t kMostInSection = 1024;
+  constexpr size_t kMostBytesInSection = size_t{4} << 20;
+  if (for_section_) {
+    if (batch.size() >= kMostInSection || batch.bytes() >= kMostBytesInSection) apply_in_section();
+  } else if (batch.size() >= kMostCommands && dealer_.feedback().source == Source::kPrimary) {
+    dealer_.deliver(read_offset_);
+  }
+}
+
+void StreamApplier::clear_transaction() {
+  constexpr size_t kKeptBytes = size_t{1} << 20;
+  transaction_.clear();
+  queued_sizes_.clear();
+  queued_bytes_.clear();
+  queued_bytes_.shrink(kKeptBytes);
 }
 
 void StreamApplier::drop_transaction() {
   in_transaction_ = false;
-  transaction_.clear();
+  db_ = Database();
+  clear_transaction();
 }
 
 void StreamApplier::apply_transaction() {
-  const std::vector<Queued> queue = std::exchange(transaction_, {});
   // No client reads while a file is loaded, so there the workers need not keep step.
   const bool watched = dealer_.feedback().source == Source::kPrimary;
-  const bool can_be_dealt = std::ranges::all_of(queue, [&](const Queued& q) {
-    return q.command.slot &&
-           (!watched || node_.owner_of(*q.command.slot) == node_.owner_of(*queue.front().command.slot));
+  const bool needs_section = std::ranges::any_of(transaction_, [&](const Queued& q) {
+    return !q.command.worker || (watched && q.command.worker != transaction_.front().command.worker);
   });
-  if (!can_be_dealt) return apply_everywhere(queue);
-  for (const auto& [command, words] : queue) {
-    const std::vector<std::string_view> args(words.begin(), words.end());
-    dealer_.batch_for(*command.slot).add_command(command.position, *command.slot, *command.spec, args, command.key);
+  const char* next = queued_bytes_.data();
+  auto size = queued_sizes_.begin();
+  Batch* batch = nullptr;
+  for (const auto& [command, argc] : transaction_) {
+    for (args_.clear(); args_.size() < argc; next += *size++) args_.emplace_back(next, *size);
+    batch = &batch_for(command, needs_section);
+    batch->add_command(command.position, command.place, *command.spec, args_, command.key);
   }
+  clear_transaction();
+  if (batch != nullptr) pass_on_if_full(*batch);
 }
 
-void StreamApplier::apply_everywhere(std::span<const Queued> queue) {
-  settle();
-  const Feedback& feedback = dealer_.feedback();
+void StreamApplier::apply_in_section() {
+  if (!for_section_) return;
+  const std::unique_ptr<Batch> batch = std::move(for_section_);
+  dealer_.deliver(read_offset_);
+  dealer_.wait_until_applied();
   node_.run_exclusively([&] {
-    for (const auto& [command, words] : queue) {
-      const std::vector<std::string_view> args(words.begin(), words.end());
-      const Slot slot = command.slot.value_or(Slot());
-      Worker& owner = node_.worker(node_.owner_of(slot));
-      const std::string_view error = owner.apply(feedback.source, *command.spec, args, slot);
-      if (!error.empty()) feedback.failed(command.position, command.spec->full_name, error);
-      owner.wake();  // for what follows from it: keyspace events, clients that wait for the key
-    }
+    batch->apply(node_);
+    // For what follows from it: keyspace events, clients that wait for the keys.
+    for (uint16_t i = 0; i < node_.worker_count(); ++i) node_.worker(i).wake();
   });
 }
 
 void StreamApplier::advance(int64_t bytes) {
+  apply_in_section();
   dealer_.deliver(std::exchange(read_offset_, read_offset_ + bytes));
 }
 
 void StreamApplier::settle() {
+  apply_in_section();
   dealer_.deliver(read_offset_);
   dealer_.wait_until_applied();
 }

@@ -1,6 +1,9 @@
 // Applying a stream of commands, the primary's or an AOF's: they are dealt out to the workers by slot. A transaction of
 // one worker is one stretch of its batch, which nothing interrupts; what is not of one worker takes the exclusive
-// section, after everything before it was applied.
+// section, after everything before it was applied. The commands behind it share that section.
+//
+// A primary's stream may leave database 0 only inside a transaction. So it is in database 0 wherever it can be cut: by
+// a lost link, a promotion, or a new file.
 #pragma once
 
 #include <optional>
@@ -23,7 +26,7 @@ class StreamApplier {
   void take(std::span<const std::string_view> args, uint64_t position = 0);
   // Between MULTI and EXEC nothing of the transaction is applied yet.
   bool in_transaction() const { return in_transaction_; }
-  // Forgets a transaction whose end has not come: the stream was lost.
+  // The stream was lost: forgets a transaction whose end has not come, and goes back to database 0.
   void drop_transaction();
 
   // What was taken reaches to this many bytes more: hands the batches over.
@@ -49,23 +52,35 @@ class StreamApplier {
   struct Command {
     uint64_t position = 0;
     const commands::CommandSpec* spec = nullptr;
-    std::optional<Slot> slot;  // nothing: it has no keys
-    size_t key = 0;            // index of the first one
+    Place place = {};
+    std::optional<uint16_t> worker = {};  // that has all its keys
+    size_t key = 0;                       // index of the first one
   };
   struct Queued {
     Command command;
-    std::vector<std::string> args;
+    size_t argc = 0;
   };
 
   bool is_to_be_applied(Command& command, std::span<const std::string_view> args);
   void apply_transaction();
-  void apply_everywhere(std::span<const Queued> queue);
+  bool refuse(uint64_t position, std::string_view command, std::string_view why);
+  void select(uint64_t position, std::string_view number);
+  void find_place(Command& command, std::span<const std::string_view> args);
+  Batch& batch_for(const Command& command, bool needs_section);
+  void pass_on_if_full(const Batch& batch);
+  void apply_in_section();
+  void clear_transaction();
 
   Host& node_;
   Dealer& dealer_;
   int64_t read_offset_;
   bool in_transaction_ = false;
   std::vector<Queued> transaction_;
+  resp::Buffer queued_bytes_;  // its arguments, one behind the other
+  std::vector<size_t> queued_sizes_;
+  Database db_;
+  std::unique_ptr<Batch> for_section_;
+  std::vector<std::string_view> args_;       // scratch
   std::vector<commands::KeyPosition> keys_;  // scratch
   bool acknowledgement_requested_ = false;
   const commands::CommandSpec* last_command_ = nullptr;

@@ -32,6 +32,14 @@ Value node_info(const Snapshot& s) {
       {{{"node_id", s.cluster.node_id}, {"shard_id", s.cluster.shard_id}, {"version", s.server.version}}, 1}};
 }
 
+Value cross_slot_commands(const Snapshot& s) {
+  std::vector<Sample> samples;
+  for (const CommandTotals& c : s.commands) {
+    if (c.cross_slot != 0) samples.push_back({{{"command", c.name}}, static_cast<double>(c.cross_slot)});
+  }
+  return samples;
+}
+
 constexpr Metric kTable[] = {
     family("guccho_node_info", Type::kGauge, "Who the node is in its cluster, in labels", node_info),
     gauge(kGuccho, "worker_threads", "guccho_worker_threads", "Worker threads", GUCCHO_READ(s.server.worker_threads)),
@@ -60,6 +68,9 @@ constexpr Metric kTable[] = {
             GUCCHO_READ(s.workers.router_timeouts)),
     counter(kGuccho, "router_uncertain", "guccho_router_uncertain_total",
             "Writes whose outcome was lost with their primary", GUCCHO_READ(s.workers.router_uncertain)),
+    family("guccho_cross_slot_commands_total", Type::kCounter,
+           "Commands of plain clients that needed keys of several slots at once, served or refused",
+           cross_slot_commands),
     counter(kGuccho, "protocol_errors", "guccho_protocol_errors_total", "Connections closed for malformed input",
             GUCCHO_READ(s.workers.protocol_errors)),
     counter(kGuccho, "tls_handshake_failures", "guccho_tls_handshake_failures_total", "TLS handshakes that failed",

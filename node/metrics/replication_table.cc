@@ -20,9 +20,6 @@ bool link_is_down(const Snapshot& s) {
 bool counts_good_replicas(const Snapshot& s) {
   return s.replication.min_replicas_to_write != 0;
 }
-bool has_keys(const Snapshot& s) {
-  return s.workers.keys != 0;
-}
 
 Value replica_lines(const Snapshot& s) {
   Lines lines;
@@ -76,14 +73,23 @@ Value message_lines(const Snapshot& s, std::string_view suffix, uint64_t BusMess
 }
 
 Value keyspace_lines(const Snapshot& s) {
-  std::string line = fmt::format("keys={},expires={},avg_ttl={}", s.workers.keys, s.workers.keys_with_expiry,
-                                 s.workers.average_ttl_millis);
-  // Redis 7.4's field for hashes whose fields expire. Only where there are some: else the line is 7.2's.
-  if (s.workers.timed_hashes != 0) line += fmt::format(",subexpiry={}", s.workers.timed_hashes);
-  return Lines{{"db0", std::move(line)}};
+  Lines lines;
+  for (const auto& [number, db] : s.databases) {
+    if (db.keys == 0) continue;
+    std::string line = fmt::format("keys={},expires={},avg_ttl={}", db.keys, db.expiring, db.average_ttl_millis);
+    // Redis 7.4's field for hashes whose fields expire. Only where there are some: else the line is 7.2's.
+    if (db.timed_hashes != 0) line += fmt::format(",subexpiry={}", db.timed_hashes);
+    lines.emplace_back(fmt::format("db{}", number), std::move(line));
+  }
+  return lines;
 }
-Value of_db0(double value) {
-  return std::vector<Sample>{{{{"db", "db0"}}, value}};
+
+Value by_database(const Snapshot& s, uint64_t DatabasePart::*field, double unit = 1) {
+  std::vector<Sample> samples;
+  for (const auto& [number, db] : s.databases) {
+    samples.push_back({{{"db", fmt::format("db{}", number)}}, static_cast<double>(db.*field) / unit});
+  }
+  return samples;
 }
 
 constexpr Metric kTable[] = {
@@ -147,14 +153,15 @@ constexpr Metric kTable[] = {
            GUCCHO_READ(of_master(s, static_cast<double>(s.replication.replica_offset))), is_replica),
     family("redis_slave_info", Type::kGauge, "What the replica is, in labels", slave_info, is_replica),
 
-    gauge(kCluster, "cluster_enabled", "redis_cluster_enabled", "Always 1", GUCCHO_READ(uint64_t{1})),
+    gauge(kCluster, "cluster_enabled", "redis_cluster_enabled", "1, but 0 in INFO on the router port",
+          GUCCHO_READ(uint64_t{!s.standalone})),
 
-    info_only(kKeyspace, "db0", keyspace_lines, Format::kPlain, has_keys),
-    family("redis_db_keys", Type::kGauge, "Keys", GUCCHO_READ(of_db0(static_cast<double>(s.workers.keys)))),
+    info_only(kKeyspace, "db0", keyspace_lines),
+    family("redis_db_keys", Type::kGauge, "Keys", GUCCHO_READ(by_database(s, &DatabasePart::keys))),
     family("redis_db_keys_expiring", Type::kGauge, "Keys with a time to live",
-           GUCCHO_READ(of_db0(static_cast<double>(s.workers.keys_with_expiry)))),
+           GUCCHO_READ(by_database(s, &DatabasePart::expiring))),
     family("redis_db_avg_ttl_seconds", Type::kGauge, "Average time to live of those",
-           GUCCHO_READ(of_db0(static_cast<double>(s.workers.average_ttl_millis) / 1000))),
+           GUCCHO_READ(by_database(s, &DatabasePart::average_ttl_millis, 1000))),
 
     info_only(kClusterInfo, "cluster_state", GUCCHO_READ(s.cluster.state_ok ? "ok" : "fail")),
     family("redis_cluster_state", Type::kGauge, "1: the cluster serves, in this node's view",

@@ -20,6 +20,7 @@ void add_commands(Snapshot& snapshot, const WorkerStats& stats, const std::vecto
     to.nanos += from.nanos.value();
     to.rejected += from.rejected.value();
     to.failed += from.failed.value();
+    to.cross_slot += from.cross_slot.value();
     if (const Histogram* h = from.latency.load(std::memory_order_acquire)) to.latency.add(*h);
   }
 }
@@ -33,14 +34,20 @@ void add_errors(WorkerTotals& to, const ErrorStats& from) {
 
 }  // namespace
 
+void DatabasePart::add(const DatabasePart& more) {
+  // The average is weighted by how many keys each part has with a time to live.
+  if (const uint64_t all = expiring + more.expiring) {
+    const double share = static_cast<double>(more.expiring) / static_cast<double>(all);
+    average_ttl_millis = static_cast<uint64_t>(static_cast<double>(average_ttl_millis) * (1 - share) +
+                                               static_cast<double>(more.average_ttl_millis) * share);
+  }
+  keys += more.keys;
+  expiring += more.expiring;
+  timed_hashes += more.timed_hashes;
+}
+
 void add_worker(Snapshot& snapshot, const WorkerStats& stats, const std::vector<std::string>& command_names) {
   WorkerTotals& t = snapshot.workers;
-  // An average over keys is weighted by how many keys each worker has with a time to live.
-  const uint64_t expiring = stats.keys_with_expiry.value();
-  if (const uint64_t all = t.keys_with_expiry + expiring) {
-    t.average_ttl_millis =
-        (t.average_ttl_millis * t.keys_with_expiry + stats.average_ttl_millis.value() * expiring) / all;
-  }
   for (const WorkerField& field : kWorkerFields) {
     const uint64_t value = (stats.*field.from).value();
     uint64_t& total = t.*field.to;

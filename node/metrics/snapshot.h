@@ -197,12 +197,22 @@ struct RatesPart {
   uint64_t loop_turns = 0;
 };
 
+struct DatabasePart {
+  uint64_t keys = 0;
+  uint64_t expiring = 0;
+  uint64_t timed_hashes = 0;  // with fields that expire
+  uint64_t average_ttl_millis = 0;
+
+  void add(const DatabasePart& more);
+};
+
 struct CommandTotals {
   std::string name;  // "get", "config|set"
   uint64_t calls = 0;
   uint64_t nanos = 0;
   uint64_t rejected = 0;
   uint64_t failed = 0;
+  uint64_t cross_slot = 0;
   HistogramTotals latency;
 };
 
@@ -235,7 +245,7 @@ struct WorkerTotals {
   uint64_t blocking_keys = 0, blocking_keys_when_gone = 0;
   uint64_t watched_keys = 0, max_input_buffer = 0, max_output_buffer = 0;
   uint64_t client_buffer_bytes = 0;
-  uint64_t keys = 0, keys_with_expiry = 0, timed_hashes = 0, average_ttl_millis = 0;
+  uint64_t keys = 0;
   uint64_t store_bytes = 0, store_payload_bytes = 0, lazyfree_pending = 0, lazyfreed_objects = 0;
 };
 
@@ -271,6 +281,8 @@ struct Snapshot {
   ClusterPart cluster;
   RatesPart rates;
   WorkerTotals workers;
+  std::map<uint64_t, DatabasePart> databases = {{0, {}}};  // by number
+  bool standalone = false;                                 // see standalone.h
   std::vector<CommandTotals> commands;  // by command index; those never called are not printed
   std::vector<double> latency_percentiles = {50, 99, 99.9};
   bool latency_tracking = true;

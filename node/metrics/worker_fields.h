@@ -79,8 +79,6 @@ inline constexpr auto kWorkerFields = std::to_array<WorkerField>({
     GUCCHO_FIELD(watched_keys, Combine::kSumLevel),
     GUCCHO_FIELD(client_buffer_bytes, Combine::kSumLevel),
     GUCCHO_FIELD(keys, Combine::kSumLevel),
-    GUCCHO_FIELD(keys_with_expiry, Combine::kSumLevel),
-    GUCCHO_FIELD(timed_hashes, Combine::kSumLevel),
     GUCCHO_FIELD(store_bytes, Combine::kSumLevel),
     GUCCHO_FIELD(store_payload_bytes, Combine::kSumLevel),
     GUCCHO_FIELD(lazyfree_pending, Combine::kSumLevel),

@@ -40,7 +40,8 @@ void WorkerStats::reset() {
   errors.reset();
   slots.clear();
   for (CommandStats& command : commands) {
-    for (Counter* c : {&command.calls, &command.nanos, &command.rejected, &command.failed}) c->set(0);
+    for (Counter* c : {&command.calls, &command.nanos, &command.rejected, &command.failed, &command.cross_slot})
+      c->set(0);
     if (Histogram* h = command.latency.load(std::memory_order_relaxed)) h->reset();
   }
 }

@@ -23,6 +23,7 @@ struct CommandStats {
   Counter nanos;
   Counter rejected;  // refused before execution: arity, permission, OOM, MOVED, ...
   Counter failed;    // executed, answered with an error
+  Counter cross_slot;  // needed keys of several slots at once, whether served or refused
   // Made at the first call; null before.
   std::atomic<Histogram*> latency{nullptr};
 
@@ -141,9 +142,6 @@ struct alignas(kCacheLine) WorkerStats {
   Counter max_output_buffer;
   Counter client_buffer_bytes;
   Counter keys;
-  Counter keys_with_expiry;
-  Counter timed_hashes;  // with fields that expire
-  Counter average_ttl_millis;
   Counter store_bytes;          // tables, entries and their slack
   Counter store_payload_bytes;  // key and value bytes alone
   Counter defrag_effort;        // percent of the time

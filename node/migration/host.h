@@ -10,6 +10,7 @@
 #include "node/cluster/view.h"
 #include "node/commands/context.h"
 #include "node/config/config.h"
+#include "node/dataset/databases.h"
 #include "node/files/data_dir.h"
 #include "node/migration/leaving_keys.h"
 #include "node/net/tls.h"
@@ -28,12 +29,12 @@ class Worker : public commands::EffectSink {
   virtual const cluster::View& view() const = 0;
   virtual void refresh_routes() = 0;
 
-  virtual store::Keyspace& keyspace() = 0;
+  virtual dataset::Databases& databases() = 0;
   virtual LeavingKeys& leaving() = 0;
   // Sets `changed` when the key changes.
-  virtual void watch_key(std::string_view key, const commands::WatchFlag& changed) = 0;
+  virtual void watch_key(Database db, std::string_view key, const commands::WatchFlag& changed) = 0;
   // Tells replicas, watchers and client-side caches that a key of another node's slot is about to be erased.
-  virtual void announce_drop(std::string_view key) = 0;
+  virtual void announce_drop(Database db, std::string_view key) = 0;
   // Serves the clients that wait for what was changed.
   virtual void finish_unit() = 0;
   virtual int64_t append_log_batch() = 0;
@@ -64,8 +65,8 @@ class Host {
   virtual uint16_t worker_count() const = 0;
   virtual uint16_t owner_of(Slot slot) const = 0;
   virtual Worker& worker(uint16_t index) = 0;
-  // For its counters only.
-  virtual store::Keyspace& keyspace_of(Slot slot) = 0;
+  // Of all databases.
+  virtual uint64_t bytes_in_slot(Slot slot) const = 0;
   virtual uint64_t keys_in_slot(Slot slot) const = 0;
   virtual void log_grew() = 0;
   // Waits until the AOF, if there is one, has all that was written.

@@ -56,7 +56,11 @@ std::string MigrationRun::run() {
 MigrationRun::Visit MigrationRun::at_owner(const std::function<Visit(Worker&)>& work) {
   for (;;) {
     std::promise<Visit> outcome;
-    owner_.post([&] { outcome.set_value(owner_.serves_busy() ? Visit::kLater : work(owner_)); });
+    owner_.post([&] {
+      if (owner_.serves_busy()) return outcome.set_value(Visit::kLater);
+      owner_.use_database(migration_.from);
+      outcome.set_value(work(owner_));
+    });
     const Visit visit = outcome.get_future().get();
     if (visit != Visit::kLater) return visit;
     pollfd stop{.fd = stop_.fd(), .events = POLLIN, .revents = 0};
@@ -77,7 +81,7 @@ void MigrationRun::describe(Worker& owner, const store::Entry& entry, Item& item
   item.state = Item::State::kToSend;
   if (migration_.copy) return;
   item.changed = std::make_shared<std::atomic<bool>>(false);
-  owner.watch_key(item.key, item.changed);
+  owner.watch_key(migration_.from, item.key, item.changed);
   owner.leaving().add(item.key);
 }
 
@@ -87,7 +91,7 @@ MigrationRun::Visit MigrationRun::take_batch(Worker& owner) {
   size_t bytes = 0;
   while (next_ < migration_.keys.size() && batch_.size() < kBatchKeys && bytes < kBatchBytes) {
     const std::string& key = migration_.keys[next_++];
-    const store::Entry* entry = owner.keyspace().find_live({migration_.slot, key}, owner.now());
+    const store::Entry* entry = owner.databases()[migration_.from].find_live({migration_.slot, key}, owner.now());
     if (entry == nullptr) {
       owner.count_miss();
       owner.key_missed(migration_.slot, key);
@@ -135,11 +139,11 @@ MigrationRun::Visit MigrationRun::settle(Worker& owner) {
     if (item.state == Item::State::kRefused && !item.there) set_state(item, Item::State::kRefused, owner);
     if (item.state != Item::State::kAccepted) continue;
     const store::KeyRef key{migration_.slot, item.key};
-    const store::Entry* entry = owner.keyspace().find_live(key, owner.now(), store::Touch::kNo);
+    const store::Entry* entry = owner.databases()[migration_.from].find_live(key, owner.now(), store::Touch::kNo);
     if (entry == nullptr) {
       item.state = Item::State::kGone;
     } else if (is_unchanged(*entry, item)) {
-      owner.keyspace().erase(key);
+      owner.databases()[migration_.from].erase(key);
       owner.key_changed(migration_.slot, item.key, config::kNotifyGeneric, "del");
       deleted.push_back(item.key);
       set_state(item, Item::State::kDone, owner);

@@ -33,8 +33,9 @@ std::optional<std::vector<std::string>> some_keys(Host& node, Slot slot, const W
   using Keys = std::vector<std::string>;
   return visit<Keys>(node.worker(node.owner_of(slot)), stop, [slot](Worker& worker) -> std::optional<Keys> {
     Keys keys;
-    worker.keyspace().scan_slot(slot, 0, kKeysAtOnce,
-                                [&](const store::Entry& entry) { keys.emplace_back(entry.key()); });
+    // SETSLOT opens no slot that has keys in other databases.
+    worker.databases()[Database()].scan_slot(slot, 0, kKeysAtOnce,
+                                             [&](const store::Entry& entry) { keys.emplace_back(entry.key()); });
     return keys;
   });
 }

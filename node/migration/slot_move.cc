@@ -140,6 +140,7 @@ Result<std::string> SlotMove::ask_import(const char* step, const SlotSet& slots)
 // What is written is answered while the next chunk is made.
 Status SlotMove::send(Chunk& chunk) {
   if (!node_.view()->self().is_primary()) return fail("this node is a replica now");
+  chunk.select(Database());
   const size_t bytes = chunk.requests.size();
   if (!there_->write(chunk.requests.view())) return fail("the target is lost: " + there_->reason());
   if (Status s = read_replies(); !s) return s;
@@ -186,6 +187,14 @@ Status SlotMove::wait_for_replicas(Millis limit) {
 
 // ---- at the workers ----
 
+void SlotMove::Chunk::select(Database wanted) {
+  if (std::exchange(db, wanted) == wanted) return;
+  const std::string number = std::to_string(wanted.value);
+  const std::string_view request[] = {"SELECT", number};
+  resp::append_request(requests, request);
+  ++replies;
+}
+
 void SlotMove::append_entry(Chunk& chunk, const store::Entry& entry) const {
   const std::string payload = rdb::dump(entry);
   const std::string expiry = std::to_string(entry.expiry() ? entry.expiry()->time_since_epoch().count() : 0);
@@ -212,11 +221,20 @@ size_t SlotMove::chunk_bytes() const {
 
 // The next keys that are not copied yet; none are left when the chunk stays empty.
 Status SlotMove::fill(Part& part, Chunk& chunk) {
+  const uint32_t databases = node_.config()->database_count();
   const auto work = [&](Worker& worker) -> std::optional<bool> {
-    while (part.next < part.slots.size() && chunk.requests.size() < chunk_bytes() && chunk.keys < kChunkKeys) {
+    while (part.db.value < databases && chunk.requests.size() < chunk_bytes() && chunk.keys < kChunkKeys) {
+      store::Keyspace* keyspace = worker.databases().find(part.db);
+      if (keyspace == nullptr || part.next == part.slots.size()) {
+        ++part.db.value;
+        part.next = 0;
+        continue;
+      }
       const Slot slot = part.slots[part.next];
-      const auto position = worker.keyspace().scan_slot(slot, part.position, kScanStep, [&](const store::Entry& entry) {
-        if (!entry.expired(worker.now())) append_entry(chunk, entry);
+      const auto position = keyspace->scan_slot(slot, part.position, kScanStep, [&](const store::Entry& entry) {
+        if (entry.expired(worker.now())) return;
+        chunk.select(part.db);
+        append_entry(chunk, entry);
       });
       if (!position) ++part.next;
       part.position = position.value_or(0);
@@ -231,9 +249,11 @@ Status SlotMove::fill(Part& part, Chunk& chunk) {
 Status SlotMove::fill_changed(Part& part, Chunk& chunk) {
   const auto work = [&](Worker& worker) -> std::optional<bool> {
     while (!part.changed.empty() && chunk.requests.size() < chunk_bytes() && chunk.keys < kChunkKeys) {
-      const std::string key = std::move(part.changed.back());
+      const auto [db, key] = std::move(part.changed.back());
+      chunk.select(db);
       part.changed.pop_back();
-      const store::Entry* entry = worker.keyspace().find_live({key_slot(key), key}, worker.now(), store::Touch::kNo);
+      const store::Entry* entry =
+          worker.databases()[db].find_live({key_slot(key), key}, worker.now(), store::Touch::kNo);
       if (entry != nullptr) {
         append_entry(chunk, *entry);
       } else {
@@ -256,7 +276,7 @@ void SlotMove::choose_group() {
   left_.for_each([&](Slot s) {
     if (full) return;
     keys += node_.keys_in_slot(s);
-    bytes += node_.keyspace_of(s).slot_bytes(s);
+    bytes += node_.bytes_in_slot(s);
     full = !group_.empty() && (keys > kGroupKeys || bytes > kGroupBytes);
     if (!full) group_.insert(s);
   });
@@ -370,7 +390,7 @@ Status SlotMove::move_group() {
 Status SlotMove::copy_group() {
   for (const Part& part : parts_) {
     const auto note = [&](Worker& worker) -> std::optional<bool> {
-      worker.keyspace().note_changes(part.set);
+      worker.databases().note_changes(part.set);
       return true;
     };
     if (!visit<bool>(node_.worker(part.worker), stop_, note)) return stopped();
@@ -400,9 +420,11 @@ Status SlotMove::send_changes(size_t& sent) {
   sent = 0;
   for (Part& part : parts_) {
     const auto take = [&](Worker& worker) -> std::optional<bool> {
-      auto changes = worker.keyspace().take_changes();
-      part.changed = std::move(changes.keys);
-      part.flushed = changes.flushed;
+      worker.databases().for_each([&](Database db, store::Keyspace& keyspace) {
+        auto changes = keyspace.take_changes();
+        for (std::string& key : changes.keys) part.changed.emplace_back(db, std::move(key));
+        part.flushed |= changes.flushed;
+      });
       return true;
     };
     if (!visit<bool>(node_.worker(part.worker), stop_, take)) return stopped();
@@ -500,7 +522,7 @@ void SlotMove::release() {
       // It must know by now who owns the slots: in the middle of a turn it may still go by what was.
       worker.refresh_routes();
       worker.leaving().put_off({}, LeavingKeys::Held::kWrites);
-      worker.keyspace().note_changes(SlotSet());
+      worker.databases().note_changes(SlotSet());
       return true;
     };
     visit<bool>(node_.worker(part.worker), stop_, end);

@@ -60,9 +60,10 @@ class SlotMove {
     uint16_t worker = 0;
     SlotSet set;
     std::vector<Slot> slots;
+    Database db;
     size_t next = 0;
     uint64_t position = 0;
-    std::vector<std::string> changed;  // keys to be sent again
+    std::vector<std::pair<Database, std::string>> changed;  // keys to be sent again
     bool flushed = false;
   };
   // Requests for the target, as they are sent.
@@ -70,6 +71,9 @@ class SlotMove {
     resp::Buffer requests;
     size_t replies = 0;
     size_t keys = 0;
+    Database db;  // that the target has selected behind them; 0 between chunks
+
+    void select(Database wanted);
   };
 
   Status connect();

@@ -26,12 +26,14 @@ std::optional<bool> purge_some(const Host& node, Worker& worker, Slot slot) {
   if (!is_foreign(worker, slot)) return false;
   if (node.paused(worker.now(), true) || node.fenced()) return std::nullopt;
   std::vector<std::string> keys;
-  worker.keyspace().scan_slot(slot, 0, kKeysPerVisit,
-                              [&](const store::Entry& entry) { keys.emplace_back(entry.key()); });
-  for (const std::string& key : keys) {
-    worker.announce_drop(key);
-    worker.keyspace().erase({slot, key});
-  }
+  worker.databases().for_each([&](Database db, store::Keyspace& keyspace) {
+    if (!keys.empty()) return;
+    keyspace.scan_slot(slot, 0, kKeysPerVisit, [&](const store::Entry& entry) { keys.emplace_back(entry.key()); });
+    for (const std::string& key : keys) {
+      worker.announce_drop(db, key);
+      keyspace.erase({slot, key});
+    }
+  });
   return !keys.empty();
 }
 

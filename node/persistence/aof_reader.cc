@@ -127,7 +127,10 @@ class Replay {
 
   Status pass_command() {
     result_.end_mark.reset();
-    result_.selects |= is_word(args_[0], "select");
+    if (is_word(args_[0], "select")) {
+      const bool was_in_0 = std::exchange(in_database_0_, args_.back() == "0");
+      result_.selects |= !in_transaction_ || (was_in_0 && in_database_0_);
+    }
     if (is_word(args_[0], "multi") && std::exchange(in_transaction_, true)) return bad("MULTI inside MULTI");
     if (is_word(args_[0], "exec") && !std::exchange(in_transaction_, false)) return bad("EXEC without MULTI");
     target_.command(position_, args_);
@@ -151,6 +154,7 @@ class Replay {
   uint64_t position_;  // of input_ in the file
   std::vector<std::string_view> args_;
   bool in_transaction_ = false;
+  bool in_database_0_ = true;
   int64_t command_bytes_ = 0;
   Replayed result_;
 };
@@ -176,6 +180,7 @@ Result<Replayed> replay(const files::Readable& file, uint64_t begin, dataset::Lo
 
 Result<int64_t> count_command_bytes(const files::Readable& file) {
   struct Nobody final : dataset::LoadTarget {
+    Status select(uint64_t) override { return {}; }
     void record(uint64_t, rdb::Record&&, size_t) override {}
     Status library(std::string_view) override { return {}; }
     void command(uint64_t, std::span<const std::string_view>) override {}

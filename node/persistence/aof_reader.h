@@ -14,7 +14,7 @@ struct Replayed {
   uint64_t whole_size = 0;
   int64_t command_bytes = 0;
   std::optional<int64_t> end_mark;  // the offset in its last line
-  bool selects = false;             // it has a SELECT, with which redis-server begins to append
+  bool selects = false;             // it has a SELECT such as redis-server begins to append with
 };
 
 // The mark in the first line.

@@ -90,7 +90,7 @@ class Restorer {
     if (!replayed) return fail(replayed.error().text);
     restored.last_part_size = replayed->whole_size;
     const int64_t end = (mark ? mark->offset : restored.offset) + replayed->command_bytes;
-    // A primary of ours writes no SELECT: redis-server has appended to its file.
+    // A primary of ours writes no such SELECT: redis-server has appended to its file.
     const bool ours = mark && !(replayed->selects && mark->origin.generation != 0);
     const bool unedited = ours && replayed->end_mark.value_or(end) == end;
     // More replicas know the older ID, which holds as long as nothing was written under the newer one.

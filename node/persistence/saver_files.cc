@@ -95,7 +95,7 @@ Status Saver::reload() {
     if (!saved) return saved;
     const auto file = files::open_for_reading(locked_dump_);
     if (!file) return fail(file.error().text);
-    if (Status s = dataset::check_rdb(file->descriptor.get(), [] {}); !s) return s;
+    if (Status s = dataset::check_rdb(file->descriptor.get(), node_.database_count(), [] {}); !s) return s;
     const Status loaded = dataset::replace_data_at_once(node_, file->descriptor.get());
     if (loaded) return {};
     log::warning("DEBUG RELOAD: '{}': {}. The node must not serve half of its data.", file->path, loaded.error().text);

@@ -161,8 +161,7 @@ Status Reader::read_special(Input& in, Opcode opcode) {
     }
     case Opcode::kSelectDb: {
       const uint64_t database = in.length();
-      if (in.whole() && database != 0) return fail(fmt::format("database {}: only database 0 exists here", database));
-      return {};
+      return in.whole() ? sink_.select(database) : Status{};
     }
     case Opcode::kResizeDb:
       in.length();

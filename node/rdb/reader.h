@@ -26,6 +26,11 @@ class RecordSink {
   virtual Status string_record(std::string_view key, std::string_view value, std::optional<UnixMillis> expiry) {
     return record({.key = std::string(key), .expiry = expiry, .value = std::string(value)});
   }
+  // The records that follow are of this database.
+  virtual Status select(uint64_t database) {
+    if (database == 0) return {};
+    return fail("database " + std::to_string(database) + ": only database 0 exists here");
+  }
   virtual Status aux(std::string_view name, std::string_view value) = 0;
   // The source of a function library (FUNCTION2).
   virtual Status function(std::string_view code) = 0;

@@ -348,6 +348,13 @@ void StreamWriter::write(std::string_view bytes) {
   sink_.write(bytes);
 }
 
+std::string select_record(Database database) {
+  std::string out;
+  append_opcode(out, Opcode::kSelectDb);
+  append_length(out, database.value);
+  return out;
+}
+
 void StreamWriter::begin(const AuxFields& aux, std::string_view functions, uint64_t keys, uint64_t expires,
                          bool timed_fields) {
   static_assert(kWrittenVersion == 10 && kTimedFieldsVersion == 12);
@@ -358,8 +365,7 @@ void StreamWriter::begin(const AuxFields& aux, std::string_view functions, uint6
     append_string(out, value, false);
   }
   out += functions;
-  append_opcode(out, Opcode::kSelectDb);
-  append_length(out, 0);
+  out += select_record(Database());
   append_opcode(out, Opcode::kResizeDb);
   append_length(out, keys);
   append_length(out, expires);

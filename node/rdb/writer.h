@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/slots/slots.h"
 #include "node/store/entry.h"
 #include "node/store/list_blocks.h"
 #include "node/store/stream_id.h"
@@ -24,6 +25,9 @@ struct WriteOptions {
 
 // Appends key, expiry and value of one entry.
 void append_entry(std::string& out, const store::Entry& entry, const WriteOptions& options);
+
+// What makes the following records those of a database. A stream may change between databases any number of times.
+std::string select_record(Database database);
 
 // The same in steps, for a value that comes in parts (store::SnapshotSink): everything up to the number of elements or
 // blocks, then these, then the tail. append_head() returns what is needed later and may not be the value's own any more

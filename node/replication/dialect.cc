@@ -8,6 +8,19 @@
 
 namespace guccho::replication {
 
+namespace {
+
+bool is_at(const cluster::NodeView& n, std::string_view ip, uint16_t port) {
+  return n.ip == ip && port != 0 && (n.tcp_port == port || n.tls_port == port);
+}
+
+}  // namespace
+
+bool is_older_member(const ReplicaHello& hello, std::string_view ip, const cluster::View& view) {
+  return std::ranges::any_of(view.nodes,
+                             [&](const auto& n) { return n.is_older && is_at(n, ip, hello.listening_port); });
+}
+
 bool knows_field_expiry(const ReplicaHello& hello, std::string_view ip, const cluster::View& view,
                         const config::Config& config) {
   constexpr int kFirstValkey = 9;
@@ -16,10 +29,8 @@ bool knows_field_expiry(const ReplicaHello& hello, std::string_view ip, const cl
   if (hello.major_version != 0) return hello.major_version >= kFirstValkey;
   if (config.repl_assume_field_expiry) return true;
   // Earlier versions of ours tell nothing on this link.
-  return std::ranges::any_of(view.nodes, [&](const cluster::NodeView& n) {
-    const uint16_t port = hello.listening_port;
-    return n.is_guccho && n.ip == ip && port != 0 && (n.tcp_port == port || n.tls_port == port);
-  });
+  return std::ranges::any_of(
+      view.nodes, [&](const cluster::NodeView& n) { return n.is_guccho && is_at(n, ip, hello.listening_port); });
 }
 
 bool LogDialect::is_newer(std::span<const std::string_view> request) {

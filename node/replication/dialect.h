@@ -21,6 +21,12 @@ inline constexpr std::string_view kFieldExpiryRefusal =
     "Redis "
     "7.4, set repl-assume-field-expiry)";
 
+inline constexpr std::string_view kDatabasesRefusal =
+    "DatabasesUnknown: other databases than 0 hold keys, and the replica is not Guccho or is an earlier version";
+
+// Whether the replica at `ip` is a member of the cluster that is cluster::NodeView::is_older.
+bool is_older_member(const ReplicaHello& hello, std::string_view ip, const cluster::View& view);
+
 // By what the replica at `ip` told; one that told nothing is taken for Redis 7.0.
 bool knows_field_expiry(const ReplicaHello& hello, std::string_view ip, const cluster::View& view,
                         const config::Config& config);

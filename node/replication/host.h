@@ -27,6 +27,8 @@ class Host : public virtual dataset::Host {
   // The writer index of the replication thread.
   virtual size_t replication_writer() const = 0;
   virtual LogDialect& log_dialect() = 0;
+  // Whether other databases than 0 hold keys.
+  virtual bool uses_other_databases() const = 0;
 
   virtual std::shared_ptr<const cluster::View> view() const = 0;
   virtual void tell_core(cluster::Event event) = 0;

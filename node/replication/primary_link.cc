@@ -398,7 +398,7 @@ void PrimaryLink::finish_transfer() {
   Host& node = replication_.node_;
   log::notice("Transfer complete ({} bytes): checking and loading", transfer_read_);
   const auto between = [this] { say_alive(); };
-  if (Status s = dataset::check_rdb(transfer_->fd(), between); !s) {
+  if (Status s = dataset::check_rdb(transfer_->fd(), node.database_count(), between); !s) {
     return back_off("the transfer is damaged: " + s.error().text);
   }
   dealer_.wait_until_applied();

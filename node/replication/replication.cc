@@ -173,6 +173,10 @@ void Replication::serve(ReplicaFeed& feed, const SyncRequest& request) {
   feed.knows_field_expiry = knows_field_expiry(feed.hello, feed.ip, *node_.view(), *node_.config());
   const auto timed = [](const store::Keyspace* k) { return k->timed_hashes() != 0; };
   if (!feed.knows_field_expiry && std::ranges::any_of(node_.keyspaces(), timed)) return refuse_for_field_expiry(feed);
+  if (node_.uses_other_databases() && is_older_member(feed.hello, feed.ip, *node_.view())) {
+    feed.send("-NOMASTERLINK " + std::string(kDatabasesRefusal) + "\r\n");
+    return feed.fail(std::string(kDatabasesRefusal));
+  }
   if (can_continue(request) && (feed.knows_field_expiry || node_.log_dialect().is_oldest_from(request.offset - 1))) {
     ++partial_ok_;
     log::notice("Partial resynchronization request from {}:{} accepted, from offset {}", feed.ip,
@@ -618,6 +622,7 @@ commands::ReplicationStatus Replication::status() const {
   commands::ReplicationStatus s = published_.status;
   s.in_file = ReplOffset(in_file_.load());
   if (s.is_primary) s.offset = ReplOffset(node_.replication_log().head());
+  s.applied = ReplOffset(offset());
   return s;
 }
 

@@ -59,7 +59,9 @@ class ReplyWriter {
 
 // A request (array of bulk strings), as the replication log, the router and test clients send it.
 void append_request(Buffer& out, std::span<const std::string_view> args);
-// How many bytes that would append.
+inline constexpr std::string_view kMultiRequest = "*1\r\n$5\r\nMULTI\r\n";
+inline constexpr std::string_view kExecRequest = "*1\r\n$4\r\nEXEC\r\n";
+// How many bytes append_request() would append.
 size_t request_bytes(std::span<const std::string_view> args);
 
 // How redis-server prints a double in a reply: 17 significant digits at most, "inf", "-inf", "nan". Returns the length.

@@ -57,7 +57,7 @@ commands::CommandLatency Node::command_latency(const commands::CommandSpec& spec
 commands::MemoryStatus Node::memory_status() const {
   const metrics::Snapshot s = measure();
   uint64_t dataset = 0;
-  for (const store::Keyspace* k : keyspaces_) dataset += k->used_bytes();
+  for (const store::Keyspace* k : keyspaces()) dataset += k->used_bytes();
   const uint64_t used = s.used_memory();
   return {.used = used,
           .held = s.memory.allocator_active,
@@ -74,9 +74,9 @@ commands::MemoryStatus Node::memory_status() const {
 
 std::string Node::allocator_report() const {
   std::string out = "worker  in use  held (bytes)\n";
-  for (size_t i = 0; i < keyspaces_.size(); ++i) {
-    out += std::to_string(i) + "  " + std::to_string(keyspaces_[i]->used_bytes()) + "  " +
-           std::to_string(keyspaces_[i]->held_bytes()) + "\n";
+  for (size_t i = 0; i < workers_.size(); ++i) {
+    out += std::to_string(i) + "  " + std::to_string(workers_[i]->databases().sum(&store::Keyspace::used_bytes)) +
+           "  " + std::to_string(workers_[i]->databases().sum(&store::Keyspace::held_bytes)) + "\n";
   }
   const struct mallinfo2 m = mallinfo2();
   return out + "malloc: " + std::to_string(m.uordblks) + " in use, " + std::to_string(m.arena + m.hblkhd) + " held\n";

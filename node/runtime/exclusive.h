@@ -7,8 +7,10 @@
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <mutex>
+#include <optional>
 #include <vector>
 
 namespace guccho::runtime {
@@ -35,13 +37,16 @@ class ExclusiveSection {
   void park(const std::function<void()>& serve);
   // From within the section only. false returns when no worker serves any more.
   void set_serving(bool serving);
-  // Whether works run now. For those who are inside.
+  // Whether works run now, or a worker has seized the section. For those who are inside.
   bool inside() const { return inside_.load(std::memory_order_relaxed); }
 
   // A worker in the middle of its turn (a script that needs another worker's data) takes the section: returns when all
   // others are parked. False: another worker is doing the same, and waits for this one to park. The data of this worker
   // is as far as its turn has come; its part of the log must be appended before release().
   bool seize();
+  // The same for a worker that can do without for now. It gives way to seize(), to suspend(), and to workers that were
+  // refused before it. After false it must call again in its next turn, since others may wait behind it.
+  bool seize_in_turn(size_t worker);
   void release();
 
   // A worker will not park for long: the section is put off, and those who wait for it go on. In pairs.
@@ -57,6 +62,8 @@ class ExclusiveSection {
   void update_requested();
   void resume_parked();
   void wake_all();
+  void ask_others_to_park(std::unique_lock<std::mutex>& lock, std::optional<size_t> but);
+  void end_seizure();
 
   const size_t workers_;
   const std::function<void(size_t)> wake_;
@@ -68,9 +75,12 @@ class ExclusiveSection {
   std::condition_variable arrived_;  // for seize() and set_serving()
   std::vector<Work> works_;
   uint64_t requested_at_ = 0;
+  uint64_t seized_at_ = 0;
   size_t running_ = 0;  // workers whose loops run
   size_t parked_ = 0;
   bool seized_ = false;
+  std::optional<size_t> yielding_;  // who waits in seize_in_turn()
+  std::deque<size_t> refused_;      // by seize_in_turn(), the earliest first
   size_t suspended_ = 0;
   bool serving_ = false;
   size_t servers_ = 0;  // parked workers that are in `serve`

@@ -6,11 +6,13 @@
 #include "node/base/encoding.h"
 #include "node/base/log.h"
 #include "node/base/random.h"
+#include "node/commands/numbers.h"
 #include "node/commands/permission.h"
 #include "node/config/directives.h"
 #include "node/config/edit.h"
 #include "node/machine/machine.h"
 #include "node/metrics/info.h"
+#include "node/metrics/standalone.h"
 #include "node/migration/migration.h"
 #include "node/migration/slot_moves.h"
 #include "node/replication/full_sync.h"
@@ -19,7 +21,6 @@
 #include "node/runtime/control/control.h"
 #include "node/runtime/exec_requests.h"
 #include "node/runtime/node.h"
-#include "node/runtime/router/router.h"
 #include "node/runtime/worker/script_run.h"
 
 namespace guccho::runtime {
@@ -129,6 +130,12 @@ void Node::put_in_force(std::shared_ptr<const config::Config> config) {
   if (fresh != cluster_config_of(*old, bus_port_)) control_->post(cluster::ConfigChanged{std::move(fresh)});
 }
 
+config::Config Node::shown_config() const {
+  config::Config shown = *config();
+  shown.cluster_enabled |= !routes().first->is_alone;
+  return shown;
+}
+
 Status Node::config_rewrite() {
   if (options_.config_file.empty()) return fail("ERR The server is running without a config file");
   Result<std::string> old = data_dir_.read(options_.config_file);
@@ -141,7 +148,7 @@ Status Node::config_rewrite() {
   const auto config = config_.load();
   // With an aclfile users are saved there.
   const std::vector<std::string> users = config->aclfile.empty() ? user_lines() : std::vector<std::string>();
-  const std::string text = config::rewrite(old ? *old : std::string(), *config, options_.defaults, users);
+  const std::string text = config::rewrite(old ? *old : std::string(), shown_config(), options_.defaults, users);
   if (Status s = data_dir_.replace(options_.config_file, text); !s) {
     log::warning("CONFIG REWRITE failed: {}", s.error().text);
     return fail("ERR Rewriting config file: " + s.error().text);
@@ -151,7 +158,7 @@ Status Node::config_rewrite() {
 }
 
 std::vector<std::pair<std::string, std::string>> Node::config_get(std::span<const std::string_view> patterns) {
-  return config::get(*config_.load(), patterns);
+  return config::get(shown_config(), patterns);
 }
 
 void Node::reset_statistics() {
@@ -188,7 +195,7 @@ void Node::forget_slow_commands() {
 void Node::for_each_session(const std::function<void(Session&)>& visit) {
   for (auto& w : workers_) {
     for (auto& [id, c] : w->connections()) {
-      if (c->closing()) continue;
+      if (c->closing() || c->internal) continue;
       c->update_usage();
       c->blocked = c->held() == Hold::kDeferred || c->held() == Hold::kPaused || w->router().blocks(id) ||
                    (c->blocked_at != Connection::kNowhere && worker(c->blocked_at).blocked().of_client(id));
@@ -247,14 +254,8 @@ void Node::stop_monitor(Session& session) {
 
 // ---- data and statistics ----
 
-uint64_t Node::key_count() const {
-  uint64_t sum = 0;
-  for (const store::Keyspace* k : keyspaces_) sum += k->keys();
-  return sum;
-}
-
-uint64_t Node::keys_in_slot(Slot slot) const {
-  return keyspaces_[owner_of(slot)]->slot_keys(slot);
+void Node::note_receipt(std::string_view text) {
+  if (const auto number = commands::parse_integer(text)) receipts_.add(static_cast<uint32_t>(*number), monotonic_now());
 }
 
 commands::SlotUsage Node::slot_usage(Slot slot) const {
@@ -268,8 +269,10 @@ commands::SlotUsage Node::slot_usage(Slot slot) const {
   return {Micros(static_cast<int64_t>(sum.nanos / 1000)), sum.bytes_in, sum.bytes_out};
 }
 
-std::string Node::info(std::span<const std::string_view> sections) {
-  return metrics::info(measure(), sections);
+std::string Node::info(std::span<const std::string_view> sections, bool standalone) {
+  metrics::Snapshot snapshot = measure();
+  if (standalone) metrics::show_as_standalone(snapshot);
+  return metrics::info(snapshot, sections);
 }
 
 uint64_t Node::next_random() {
@@ -289,7 +292,9 @@ void Node::wait_for_replicas(commands::Acknowledged what, int64_t replicas, Mill
   home.append_finished_units();
   Connection& c = *home.find_connection(reply_to.client_id);
   const int64_t head = log_.head();
+  c.wrote |= c.of_router;  // its client wrote on another connection
   c.note_logged(head);
+  c.routed.wrote_here = false;
   // A replica without an append-only file is at 0 there. A full sync may have set the log back.
   const int64_t least = what == commands::Acknowledged::kApplied ? 0 : 1;
   if (what == commands::Acknowledged::kInFileHereToo) persistence_.aof().request_sync();

@@ -157,17 +157,19 @@ metrics::Snapshot Node::measure() const {
   s.memory.total_system = static_cast<uint64_t>(sysconf(_SC_PHYS_PAGES)) * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
   s.memory.allocator = "guccho-slab";
   uint64_t held = 0;
-  for (const store::Keyspace* k : keyspaces_) held += k->held_bytes();
+  for (const store::Keyspace* k : keyspaces()) held += k->held_bytes();
   s.memory.allocator_allocated = used_memory();
   s.memory.allocator_active = held;
   s.memory.allocator_resident = held;
   // The workers' own figures are of their last timer.
   s.workers.keys = key_count();
-  s.workers.keys_with_expiry = 0;
-  s.workers.timed_hashes = 0;
-  for (const store::Keyspace* k : keyspaces_) {
-    s.workers.keys_with_expiry += k->keys_with_expiry();
-    s.workers.timed_hashes += k->timed_hashes();
+  for (const auto& w : workers_) {
+    w->databases().for_each([&](Database db, const store::Keyspace& k) {
+      s.databases[db.value].add({.keys = k.keys(),
+                                 .expiring = k.keys_with_expiry(),
+                                 .timed_hashes = k.timed_hashes(),
+                                 .average_ttl_millis = static_cast<uint64_t>(k.average_ttl().count())});
+    });
   }
   s.memory.peak = peak_memory();
   s.persistence = persistence_.measure();
@@ -199,7 +201,7 @@ metrics::Snapshot Node::measure() const {
            .sys_main_thread = micros(thread.ru_stime),
            .user_main_thread = micros(thread.ru_utime)};
 
-  measure_cluster(*view_.load(), s.cluster);
+  measure_cluster(*view(), s.cluster);
   s.cluster.state_not_saved = control_->disk_failed();
   s.cluster.failovers = failovers_.load();
   s.cluster.elections_started = control_->counter("guccho_cluster_elections_started_total");

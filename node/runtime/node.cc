@@ -20,33 +20,6 @@
 #include "node/runtime/router/router.h"
 
 namespace guccho::runtime {
-namespace {
-
-std::shared_ptr<const RouteTable> make_routes(std::shared_ptr<const cluster::View> view, const RouteTable* old) {
-  auto routes = std::make_shared<RouteTable>();
-  routes->is_primary = view->self().is_primary();
-  const auto& owner = view->slots->owner;
-  const bool same_owners = old != nullptr && old->view->slots->owner == owner;
-  routes->owned = same_owners ? old->owned : SlotSet::where([&](Slot s) { return owner[s.value] == 0; });
-  if (routes->is_primary && view->cluster_ok) {
-    routes->served = routes->owned;
-    for (const auto& moving : view->slots->migrating) routes->served.erase(moving.slot);
-    for (const auto& moving : view->slots->importing) routes->served.erase(moving.slot);
-  }
-  routes->view = std::move(view);
-  return routes;
-}
-
-// What was ours to serve and is not. A slot that begins to move is still ours.
-bool takes_away(const RouteTable& before, const RouteTable& after) {
-  if (!before.is_primary) return false;
-  if (!after.is_primary || (before.view->cluster_ok && !after.view->cluster_ok)) return true;
-  SlotSet lost = before.owned;
-  lost -= after.owned;
-  return !lost.empty();
-}
-
-}  // namespace
 
 Node::Node(NodeOptions options)
     : options_(std::move(options)),
@@ -68,7 +41,6 @@ Node::Node(NodeOptions options)
     workers_.push_back(std::make_unique<Worker>(*this, i, count));
     workers_.back()->set_router(std::make_unique<Router>(*workers_.back()));
     workers_.back()->set_config(config);
-    keyspaces_.push_back(&workers_.back()->keyspace());
   }
   exclusive_ = std::make_unique<ExclusiveSection>(
       count, [this](size_t i) { workers_[i]->wake(); },
@@ -244,8 +216,10 @@ void Node::stop_threads() {
 
 // ---- views ----
 
+// To tools a lone node with keys shows the slots that it will take: `redis-cli --cluster add-node` wants all covered.
 std::shared_ptr<const cluster::View> Node::view() const {
-  return view_.load();
+  std::shared_ptr<const cluster::View> view = view_.load();
+  return view && view->lone && key_count() != 0 ? routes().first->view : view;
 }
 
 std::pair<std::shared_ptr<const RouteTable>, uint64_t> Node::routes() const {
@@ -255,7 +229,7 @@ std::pair<std::shared_ptr<const RouteTable>, uint64_t> Node::routes() const {
 
 Node::ViewChange Node::change_view(std::shared_ptr<const cluster::View> view) {
   const std::shared_ptr<const RouteTable> old = routes().first;
-  std::shared_ptr<const RouteTable> fresh = make_routes(view, old.get());
+  std::shared_ptr<const RouteTable> fresh = std::make_shared<const RouteTable>(routing::make_routes(view, old.get()));
   const auto swap = [this, view, fresh] {
     log::set_role(fresh->is_primary ? 'M' : 'S');
     {
@@ -299,44 +273,6 @@ void Node::run_exclusively(const std::function<void()>& work) {
   done.get_future().wait();
 }
 
-SlotSet Node::non_empty_slots() const {
-  SlotSet out;
-  for (uint16_t s = 0; s < kSlotCount; ++s) {
-    if (keys_in_slot(Slot(s)) > 0) out.insert(Slot(s));
-  }
-  return out;
-}
-
-void Node::flush_everything() {
-  all_keys_go();
-  for (store::Keyspace* k : keyspaces_) k->flush_all();
-}
-
-void Node::drop_keys(const SlotSet& slots) {
-  if (is_restoring()) return;  // more of them may come: settle_foreign_keys()
-  for (const SlotRange& range : slots.ranges()) {
-    for (uint32_t s = range.first.value; s <= range.last.value; ++s) {
-      const Slot slot(static_cast<uint16_t>(s));
-      Worker& w = worker(owner_of(slot));
-      w.keyspace().for_each_in_slot(slot, [&](const store::Entry& e) { w.announce_drop(e.key()); });
-      w.keyspace().flush_slot(slot);
-    }
-  }
-  for (auto& w : workers_) {
-    w->append_log_batch();
-    w->wake();  // who read the keys is told
-  }
-}
-
-void Node::break_all_watches() {
-  for (auto& w : workers_) {
-    w->watches().touch_existing([&](std::string_view key) {
-      const Slot slot = key_slot(key);
-      return keyspace_of(slot).find({slot, key}) != nullptr;
-    });
-  }
-}
-
 // ---- what workers ask for ----
 
 bool Node::link_to_primary_up() const {
@@ -354,12 +290,6 @@ bool Node::client_joined() {
   if (clients_.fetch_add(1) < config_.load()->maxclients) return true;
   clients_.fetch_sub(1);
   return false;
-}
-
-uint64_t Node::used_memory() const {
-  uint64_t sum = 0;
-  for (const store::Keyspace* k : keyspaces_) sum += k->used_bytes();
-  return sum;
 }
 
 void Node::feed_monitors(const std::string& line) {

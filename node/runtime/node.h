@@ -33,6 +33,7 @@
 #include "node/runtime/exclusive.h"
 #include "node/runtime/huge_pages.h"
 #include "node/runtime/single_job.h"
+#include "node/runtime/worker/receipts.h"
 #include "node/runtime/worker/worker.h"
 #include "node/scripting/catalog.h"
 #include "node/scripting/running.h"
@@ -51,14 +52,6 @@ namespace guccho::runtime {
 
 class Control;
 class Listener;
-
-// What workers need of the view for each command. Immutable; replaced as a whole.
-struct RouteTable {
-  std::shared_ptr<const cluster::View> view;
-  SlotSet owned;
-  SlotSet served;  // served without a further look: ours, not moving, the cluster is up
-  bool is_primary = true;
-};
 
 struct NodeOptions {
   config::Config config;
@@ -107,6 +100,8 @@ class Node final : public commands::Host, public migration::Host, public replica
   replication::Replication& replication() { return *replication_; }
   migration::SlotMoves& slot_moves() { return *slot_moves_; }
   SubscriptionDirectory& directory() { return directory_; }
+  // What other nodes' routers subscribed to. They are not counted as subscribers.
+  SubscriptionDirectory& relay_directory() { return relay_directory_; }
   Worker& worker(uint16_t i) override { return *workers_[i]; }
   uint16_t worker_count() const override { return static_cast<uint16_t>(workers_.size()); }
   uint16_t owner_of(Slot slot) const override { return static_cast<uint16_t>(slot.value % worker_count_); }
@@ -178,8 +173,9 @@ class Node final : public commands::Host, public migration::Host, public replica
   void sample_statistics();
   void log_grew() override;
   // Inside the exclusive section, before all keys are removed.
-  void break_all_watches();
   void all_keys_go();
+  // Likewise for EffectSink::replacing_databases().
+  void databases_change(Database a, Database b);
 
   // ---- views ----
   // How the control thread puts a view in force.
@@ -226,6 +222,10 @@ class Node final : public commands::Host, public migration::Host, public replica
   std::string function_records() override;
   Status load_library(std::string_view code) override;
   void clear_data() override;
+  uint32_t database_count() const override { return options_.config.database_count(); }
+  bool uses_other_databases() const override;
+  uint64_t bytes_in_slot(Slot slot) const override;
+  void note_receipt(std::string_view text) override;
   uint64_t write_count() const override;
   void aof_advanced() override;
   void wake_aof() override { persistence_.aof().log_grew(); }
@@ -250,7 +250,7 @@ class Node final : public commands::Host, public migration::Host, public replica
   Status config_rewrite() override;
   std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) override;
   void reset_statistics() override;
-  std::string info(std::span<const std::string_view> sections) override;
+  std::string info(std::span<const std::string_view> sections, bool standalone) override;
   std::vector<commands::SlowCommand> slow_commands(size_t count) const override;
   size_t slow_command_count() const override;
   void forget_slow_commands() override;
@@ -264,8 +264,14 @@ class Node final : public commands::Host, public migration::Host, public replica
   scripting::ScriptCache& scripts() override { return scripts_; }
   scripting::Catalog& functions() override { return functions_; }
   scripting::BusyScripts& busy_scripts() override { return busy_scripts_; }
-  std::span<store::Keyspace* const> keyspaces() override { return keyspaces_; }
-  store::Keyspace& keyspace_of(Slot slot) override { return *keyspaces_[owner_of(slot)]; }
+  std::vector<store::Keyspace*> keyspaces() const override;
+  std::vector<store::Keyspace*> keyspaces(Database db) const override;
+  store::Keyspace& keyspace_of(Slot slot, Database db) override { return workers_[owner_of(slot)]->databases()[db]; }
+  void swap_databases(Database a, Database b) override;
+  bool may_have_taken(uint32_t receipt, Millis within) const override {
+    return receipts_.may_have(receipt, monotonic_now() - within);
+  }
+  uint64_t keys_in_slot(Slot slot, Database db) const override;
   uint64_t key_count() const override;
   uint64_t keys_in_slot(Slot slot) const override;
   commands::SlotUsage slot_usage(Slot slot) const override;
@@ -279,6 +285,8 @@ class Node final : public commands::Host, public migration::Host, public replica
   std::vector<std::string> channels(bool sharded) override;
   uint64_t subscribers(bool sharded, std::string_view channel) override;
   uint64_t patterns() override;
+  std::vector<std::string> pattern_names() override;
+  uint64_t receivers(std::string_view channel) override;
   void start_tracking(commands::Session& session) override;
   void stop_tracking(commands::Session& session) override;
   void start_monitor(commands::Session& session) override;
@@ -323,6 +331,9 @@ class Node final : public commands::Host, public migration::Host, public replica
   void update_sessions(commands::Session* asking, const acl::Users* closes_changed_since);
   void rebind_blocked(const commands::Session& session);
   Result<std::string> hand_over_role(Instant deadline, const std::function<bool()>& go_on);
+  void many_keys_change();
+  // The configuration as CONFIG GET and CONFIG REWRITE show it.
+  config::Config shown_config() const;
   // data.cc
   void mark_origin(const cluster::View& view);
   void settle_foreign_keys(const persistence::Restored& restored);
@@ -349,6 +360,8 @@ class Node final : public commands::Host, public migration::Host, public replica
   UnixMillis started_{};
 
   SubscriptionDirectory directory_;
+  SubscriptionDirectory relay_directory_{worker_count_};
+  Receipts receipts_;
   oplog::ReplicationLog log_;
   replication::LogDialect log_dialect_;
   scripting::ScriptCache scripts_;
@@ -358,7 +371,6 @@ class Node final : public commands::Host, public migration::Host, public replica
   HugePages huge_pages_;
   dataset::SnapshotQueue snapshots_{*this};  // outlives the workers, whose walks end their turn in it
   std::vector<std::unique_ptr<Worker>> workers_;
-  std::vector<store::Keyspace*> keyspaces_;
   std::unique_ptr<ExclusiveSection> exclusive_;
   persistence::Persistence persistence_{*this};
   std::unique_ptr<Control> control_;

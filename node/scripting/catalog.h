@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "node/base/result.h"
+#include "node/scripting/habits.h"
 #include "node/scripting/shebang.h"
 
 namespace guccho::scripting {
@@ -29,8 +30,7 @@ struct Library {
   std::string code;  // as it was loaded, with its first line
   size_t code_at = 0;
   std::vector<FunctionInfo> functions;
-  // One of them was seen to touch keys of several workers.
-  std::shared_ptr<std::atomic<bool>> reaches_far = std::make_shared<std::atomic<bool>>(false);
+  std::shared_ptr<Habits> habits = std::make_shared<Habits>();
 };
 using LibraryPtr = std::shared_ptr<const Library>;
 

@@ -24,6 +24,13 @@ ScriptCache::Entry ScriptCache::add(Script script) {
   return entry;
 }
 
+std::vector<std::string> ScriptCache::names() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<std::string> out;
+  for (const auto& [name, script] : scripts_) out.push_back(name);
+  return out;
+}
+
 void ScriptCache::flush() {
   const std::lock_guard lock(mutex_);
   scripts_.clear();

@@ -8,7 +8,9 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
+#include "node/scripting/habits.h"
 #include "node/scripting/sha1.h"
 #include "node/scripting/shebang.h"
 
@@ -18,8 +20,7 @@ struct Script {
   Sha1 sha;
   std::string body;
   ScriptHead head;
-  // It was seen to touch keys of several workers.
-  std::shared_ptr<std::atomic<bool>> reaches_far = std::make_shared<std::atomic<bool>>(false);
+  std::shared_ptr<Habits> habits = std::make_shared<Habits>();
 };
 
 // Any thread.
@@ -30,6 +31,7 @@ class ScriptCache {
   Entry find(std::string_view sha) const;
   // Keeps the one that is there already.
   Entry add(Script script);
+  std::vector<std::string> names() const;
   void flush();
   // Changes with each flush: what an interpreter compiled before is forgotten.
   uint64_t generation() const { return generation_.load(std::memory_order_acquire); }

@@ -24,6 +24,15 @@ struct Slot {
   friend constexpr auto operator<=>(const Slot&, const Slot&) = default;
 };
 
+// The number that SELECT takes. Each database has all slots, and a slot has one owner for all databases.
+struct Database {
+  uint16_t value = 0;
+
+  constexpr Database() = default;
+  constexpr explicit Database(uint16_t v) : value(v) {}
+  friend constexpr auto operator<=>(const Database&, const Database&) = default;
+};
+
 // CRC16 of the key mod 16384; of the part between the first '{' and the next '}' when that part is not empty.
 Slot key_slot(std::string_view key);
 

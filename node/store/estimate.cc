@@ -24,7 +24,7 @@ void Keyspace::estimate_step(UnixMillis now) {
   table_bytes_ = std::exchange(estimate_table_bytes_, 0);
   estimate_index_ = 0;
   if (total_.expires.get() == 0) {
-    average_ttl_ = Millis(0);
+    average_ttl_.set(0);
     return;
   }
   const std::vector<Entry*> sample = sample_volatile(kKeysAtOnce);
@@ -32,8 +32,8 @@ void Keyspace::estimate_step(UnixMillis now) {
   int64_t sum = 0;
   for (const Entry* entry : sample) sum += std::max<int64_t>(0, (*entry->expiry() - now).count());
   const int64_t mean = sum / static_cast<int64_t>(sample.size());
-  const int64_t before = average_ttl_.count();
-  average_ttl_ = Millis(before == 0 ? mean : before + (mean - before) / kWeight);
+  const int64_t before = average_ttl_.get();
+  average_ttl_.set(before == 0 ? mean : before + (mean - before) / kWeight);
 }
 
 }  // namespace guccho::store

@@ -306,29 +306,48 @@ bool Keyspace::erase(const KeyRef& key) {
 // ---- names ----
 
 Entry* Keyspace::rename(const KeyRef& from, const KeyRef& to) {
-  assert(from.slot == to.slot);
   Entry* entry = find(from);
   if (!entry || from.bytes == to.bytes) return entry;
+  // The walk through a big value belongs to the value's slot.
+  if (snapshot_ && from.slot != to.slot) return move_by_copy(*this, from, to);
   before_change(from);
   erase(to);
   before_change(to);
-  Charge charge(*this, from.slot);
-  Entry* moved = create(to, entry->type(), entry->repr(), entry->payload().size(), entry->expiry());
+  Entry* moved = nullptr;
+  {
+    Charge charge(*this, to.slot);
+    moved = create(to, entry->type(), entry->repr(), entry->payload().size(), entry->expiry());
+  }
   std::ranges::copy(entry->payload(), moved->payload_data());
   moved->set_access(entry->access());
   note_fields(to, *moved);
+  const size_t value_bytes = memory_usage(*entry) - SlabAllocator::footprint(entry->allocation_size());
+  counters(to.slot).bytes.add(value_bytes);
+  counters(from.slot).bytes.subtract(value_bytes);
+  Charge charge(*this, from.slot);
   detach(from, entry);
   alloc_.free(entry, entry->allocation_size());
   return moved;
 }
 
-Entry* Keyspace::copy(const KeyRef& from, const KeyRef& to) {
-  assert(from.slot == to.slot);
-  const Entry* entry = find(from);
-  if (!entry || from.bytes == to.bytes) return nullptr;
+Entry* Keyspace::move_from(Keyspace& source, const KeyRef& from, const KeyRef& to) {
+  return &source == this ? rename(from, to) : move_by_copy(source, from, to);
+}
+
+Entry* Keyspace::move_by_copy(Keyspace& source, const KeyRef& from, const KeyRef& to) {
+  Entry* moved = copy_from(source, from, to);
+  if (moved == nullptr) return nullptr;
+  moved->set_access(source.find(from)->access());
+  source.erase(from);
+  return moved;
+}
+
+Entry* Keyspace::copy_from(Keyspace& source, const KeyRef& from, const KeyRef& to) {
+  const Entry* entry = source.find(from);
+  if (!entry || (&source == this && from.bytes == to.bytes)) return nullptr;
   erase(to);
   before_change(to);
-  Charge charge(*this, from.slot);
+  Charge charge(*this, to.slot);
   Entry* made = create(to, entry->type(), entry->repr(), entry->payload().size(), entry->expiry());
   if (!entry->is_external()) {
     std::ranges::copy(entry->payload(), made->payload_data());

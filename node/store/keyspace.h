@@ -1,5 +1,5 @@
-// The data of one worker: a table per owned slot, the allocator behind them, expiry, scanning, eviction candidates and
-// snapshots.
+// One database of one worker: a table per owned slot, the allocator behind them, expiry, scanning, eviction candidates
+// and snapshots.
 //
 // Single-threaded: only the owning worker calls it (or whoever holds the exclusive section). The counters marked "any
 // thread" are relaxed atomics. Time is passed in. Nothing here replicates, announces or deletes by policy: an expired
@@ -86,6 +86,14 @@ struct ScanCursor {
   uint64_t position = 0;  // 48 bits: the next hash prefix to visit in the slot
   uint64_t encode() const { return (position << 14) | slot.value; }
   static ScanCursor decode(uint64_t text) { return {Slot(text & (kSlotCount - 1)), (text >> 14) & ((1ULL << 48) - 1)}; }
+
+  // Below 2^53, for clients that keep it in a double. No table is deep enough to use the bits that are left out.
+  static constexpr int kUnusedBits = 9;
+  uint64_t encode_short() const { return ScanCursor{slot, position >> kUnusedBits}.encode(); }
+  static ScanCursor decode_short(uint64_t text) {
+    const ScanCursor read = decode(text & ((1ULL << 53) - 1));
+    return {read.slot, read.position << kUnusedBits};
+  }
 };
 
 struct EntryTraits {
@@ -132,11 +140,14 @@ class Keyspace {
   // The entry, which may have moved.
   Entry* set_expiry(const KeyRef& key, Entry* entry, UnixMillis when);
   Entry* persist(const KeyRef& key, Entry* entry);
-  // Moves value and expiry of an existing key to another name of the same slot, replacing what is there. The same name
-  // twice changes nothing.
+  // Moves value and expiry of an existing key to another name, replacing what is there. The same name twice changes
+  // nothing. Linear in the value only when the slots differ and a snapshot runs.
   Entry* rename(const KeyRef& from, const KeyRef& to);
-  // Copies value and expiry to another name of the same slot, replacing what is there. Linear in the value.
-  Entry* copy(const KeyRef& from, const KeyRef& to);
+  // The same from any keyspace. Linear in the value when that is another one.
+  Entry* move_from(Keyspace& source, const KeyRef& from, const KeyRef& to);
+  // Copies value and expiry to another name, replacing what is there. Linear in the value.
+  Entry* copy(const KeyRef& from, const KeyRef& to) { return copy_from(*this, from, to); }
+  Entry* copy_from(Keyspace& source, const KeyRef& from, const KeyRef& to);
 
   // Forgets all keys now, frees their memory in later free_step() calls. A running snapshot still delivers them.
   void flush_slot(Slot slot);
@@ -243,8 +254,8 @@ class Keyspace {
   void estimate_step(UnixMillis now);
   // Of used_bytes(), buckets and directories of the slots' tables, as of the last round through all of them.
   size_t table_bytes() const { return table_bytes_; }
-  // Of the keys that expire.
-  Millis average_ttl() const { return average_ttl_; }
+  // Of the keys that expire. Any thread.
+  Millis average_ttl() const { return Millis(average_ttl_.get()); }
   // Slots, entries and big values that free_step() freed since the last call.
   size_t take_freed() { return std::exchange(freed_, 0); }
   // Bytes the allocator holds from the system (close to this keyspace's share of the resident size).
@@ -320,6 +331,7 @@ class Keyspace {
   const Counters& counters(Slot slot) const { return counters_[index_of(slot)]; }
 
   void before_change_slow(const KeyRef& key);
+  Entry* move_by_copy(Keyspace& source, const KeyRef& from, const KeyRef& to);
   Entry* allocate_entry(const KeyRef& key, Type type, uint8_t repr, size_t payload_size,
                         std::optional<UnixMillis> expiry);
   void count_key(Slot slot, size_t delta);
@@ -381,7 +393,7 @@ class Keyspace {
   size_t estimate_index_ = 0;  // where estimate_step goes on
   size_t estimate_table_bytes_ = 0;
   size_t table_bytes_ = 0;
-  Millis average_ttl_{0};
+  Relaxed<int64_t> average_ttl_;
 
   size_t freed_ = 0;
   std::vector<DetachedSlot> detached_slots_;

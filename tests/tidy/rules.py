@@ -25,7 +25,7 @@ ALLOWED = {
                          "node/slots", "node/store", "node/rdb", "node/cluster", "node/commands", "node/metrics"],
     # With node/files, since it keeps the record of its last order on disk.
     "node/migration": ["node/base", "node/net", "node/files", "node/config", "node/resp", "node/slots", "node/store",
-                       "node/rdb", "node/cluster", "node/commands"],
+                       "node/rdb", "node/cluster", "node/commands", "node/dataset"],
     "node/persistence": ["node/base", "node/dataset", "node/oplog", "node/files", "node/config", "node/resp", "node/slots",
                          "node/rdb", "node/metrics"],
     "node/runtime": ["node/base", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing",

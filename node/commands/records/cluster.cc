@@ -286,6 +286,18 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .arguments = "hard_soft/oneof?{hard/pure-token=HARD soft/pure-token=SOFT}",
     },
     {
+        .name = "router",
+        .handler = handlers::cluster_router,
+        .arity = -3,
+        .flags = kNoScript | kLoading | kStale | kSkipMonitor | kNoMulti | kAllowBusy,
+        .where = Where::kHome,
+        .since = "7.2.0",
+        .group = "cluster",
+        .summary = "An internal command for the router port of another node",
+        .complexity = "O(N) where N is the number of slots, patterns or scripts",
+        .arguments = "question/string argument/string?*",
+    },
+    {
         .name = "saveconfig",
         .handler = handlers::cluster_saveconfig,
         .arity = 2,

@@ -225,6 +225,19 @@ constexpr CommandSpec kScriptSubcommands[] = {
         .complexity = "O(N) with N being the length in bytes of the script body.",
         .arguments = "script/string",
     },
+    {
+        .name = "show",
+        .handler = handlers::script_show,
+        .arity = 3,
+        .flags = kNoScript | kStale,
+        .categories = kCatScripting,
+        .where = Where::kHome,
+        .since = "8.0.0",
+        .group = "scripting",
+        .summary = "Return the text of a script in the script cache.",
+        .complexity = "O(N) where N is the length of the script",
+        .arguments = "sha1/string",
+    },
 };
 
 constexpr CommandSpec kRecords[] = {

@@ -23,6 +23,11 @@ constexpr Millis kTickPeriod(100);
 // While writes are paused for a manual failover, the replica must learn the final offset soon.
 constexpr Millis kFailoverPeriod(2);
 
+bool is_from_outside(const cluster::Event& event) {
+  return std::holds_alternative<cluster::MessageReceived>(event) ||
+         std::holds_alternative<cluster::ClientRequest>(event);
+}
+
 // The slot of a SETSLOT. Tools send thousands of them, one after the other.
 std::optional<Slot> only_slot_of(const cluster::Request& request) {
   const auto slot_of = [](const auto& r) -> std::optional<Slot> {
@@ -151,7 +156,7 @@ void Control::take_posted() {
     } else {
       reported_non_empty_ = node_.non_empty_slots();
     }
-    step(cluster::DatasetStatus{reported_non_empty_});
+    step(cluster::DatasetStatus{reported_non_empty_, reported_databases_ = node_.uses_other_databases()});
     if (std::holds_alternative<cluster::request::Failover>(r.request)) {
       watch_until_ = monotonic_now() + member_.config().manual_failover_timeout;
     }
@@ -172,9 +177,11 @@ bool Control::refuse_role(const Request& r) const {
 
 void Control::report_node_state() {
   const SlotSet non_empty = node_.non_empty_slots();
-  if (non_empty != reported_non_empty_) {
+  const bool databases = node_.uses_other_databases();
+  if (non_empty != reported_non_empty_ || databases != reported_databases_) {
     reported_non_empty_ = non_empty;
-    step(cluster::DatasetStatus{non_empty});
+    reported_databases_ = databases;
+    step(cluster::DatasetStatus{non_empty, databases});
   }
   cluster::ReplicationStatus status = node_.replication().status_event();
   status.writes_stopped = writes_stopped_;
@@ -188,12 +195,29 @@ void Control::step(cluster::Event event) {
   if (!stepping_) run_due();
 }
 
+// What a lone node does with a stranger depends on whether it has keys. So no write is acknowledged between this look
+// and the core's decision.
+void Control::count_keys_exactly() {
+  node_.set_loss_pending(true);
+  node_.run_exclusively([this] {
+    reported_non_empty_ = node_.non_empty_slots();
+    reported_databases_ = node_.uses_other_databases();
+  });
+  counting_keys_ = true;
+  carry_out(
+      member_.step(monotonic_now(), wall_now(), cluster::DatasetStatus{reported_non_empty_, reported_databases_}));
+  counting_keys_ = false;
+}
+
 void Control::run_due() {
   stepping_ = true;
   while (!due_.empty() && claim_saved_) {
     const cluster::Event next = std::move(due_.front());
     due_.pop_front();
+    const bool may_end_loneness = member_.view()->lone && is_from_outside(next);
+    if (may_end_loneness) count_keys_exactly();
     carry_out(member_.step(monotonic_now(), wall_now(), next));
+    if (may_end_loneness) update_loss();
   }
   stepping_ = false;
 }

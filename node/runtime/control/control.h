@@ -77,6 +77,7 @@ class Control {
   void run();
   void step(cluster::Event event);
   void run_due();
+  void count_keys_exactly();
   void carry_out(cluster::Effects effects);
   void carry_out(const std::vector<cluster::Effect>& effects);
   void carry_out(const cluster::Effect& effect);
@@ -124,6 +125,8 @@ class Control {
   uint64_t next_inbound_ = 1;
   Instant last_tick_{};
   std::optional<Instant> wake_at_;
+  bool reported_databases_ = false;
+  bool counting_keys_ = false;
   SlotSet reported_non_empty_;
   std::deque<cluster::Event> due_;
   bool stepping_ = false;

@@ -95,6 +95,7 @@ bool Control::takes_away(const std::shared_ptr<const cluster::View>& view) const
 
 // Whether this node is to lose something and its workers do not know.
 void Control::update_loss() {
+  if (counting_keys_) return;
   bool pending = std::ranges::any_of(put_off_, [this](const cluster::Effect& e) {
     const auto* publish = std::get_if<cluster::PublishView>(&e);
     return publish != nullptr && takes_away(publish->view);

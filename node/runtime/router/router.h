@@ -1,148 +1,111 @@
-// The router port of one worker: commands on slots that are not served here go to the node that serves them, so that a
-// plain client sees one server. (Commands on slots that are served here never come to the router.)
+// The router port of one worker: it makes the cluster look like one server. By the command's scope (commands/scope.h)
+// and its keys it chooses one of three ways: this node serves it as on the cluster port, it goes into a lane (lanes.h),
+// or it becomes a job (job.h).
 //
-// Promises. Replies come in the order sent. A connection's commands to one slot take effect in the order sent: while
-// one of them waits, later ones wait behind it; where a node refused one and already executed a later one, the refused
-// one is answered with an error instead of being executed late. (ASK is the exception, as for any Redis Cluster client:
-// keys of a slot that is being moved may be at two nodes, and the order holds for each key.) A command that was not
-// executed waits up to router-max-wait for a node that serves it. A write that was sent and whose reply was lost with
-// the connection is answered UNCERTAIN; a read is sent again, and may then see a later write of the same pipeline that
-// was answered UNCERTAIN.
-//
-// A script may return any error, MOVED and TRYAGAIN too. It goes to another node as a transaction of its own: there its
-// result is an element of EXEC's reply, and only what is not is the node's refusal.
+// Replies come in the order sent. A command that was not executed waits up to router-max-wait for a node that serves
+// it. A write that was sent and whose reply was lost with the connection is answered UNCERTAIN. A read is sent again,
+// and may then see a later write of the same pipeline that was answered UNCERTAIN.
 //
 // Rights are those that the client has at this node when its command leaves or runs. What checks rights while it runs
 // takes them along (proxy_exec.h).
-//
-// Blocking commands are a barrier of their connection and go through connections of their own (router_blocking.h).
-//
-// Limits. Requests in custody: kMaxHeldBytes a worker; replies that wait for their turn: kMaxUnsentReplies a
-// connection; above either a connection has at most one command under way. Commands a connection:
-// Connection::kMaxOutstanding. Redirections followed at once: kMaxHops, then one each tick.
 #pragma once
 
-#include <cstdint>
-#include <deque>
-#include <map>
-#include <memory>
-#include <span>
-#include <string_view>
-#include <unordered_map>
-#include <utility>
-#include <vector>
-
-#include "node/base/time.h"
-#include "node/cluster/view.h"
-#include "node/commands/command.h"
-#include "node/runtime/router/router_blocking.h"
-#include "node/runtime/router/router_reply.h"
-#include "node/runtime/router/router_upstream.h"
-#include "node/runtime/worker/connection.h"
+#include "node/base/random.h"
+#include "node/runtime/router/job.h"
+#include "node/runtime/router/lanes.h"
+#include "node/runtime/router/relay.h"
+#include "node/runtime/router/replica_reads.h"
 #include "node/runtime/worker/forwarder.h"
-#include "node/runtime/worker/parcels.h"
-#include "node/slots/slots.h"
 
 namespace guccho::runtime {
 
-class Worker;
+// A client's WATCH at another node.
+struct RemoteWatch {
+  std::unique_ptr<Lease> lease;  // null: it is lost
+  uint64_t generation = 0;       // of the socket that has it
+  Database db = {};              // selected there
+  bool asking = false;
+};
 
-class Router final : public Forwarder, public UpstreamUser {
+class Router final : public Forwarder {
  public:
-  static constexpr size_t kMaxHeldBytes = 64 * 1024 * 1024;
-  static constexpr size_t kMaxUnsentReplies = 16 * 1024 * 1024;
-  static constexpr uint8_t kMaxHops = 5;
+  explicit Router(Worker& worker) : worker_(worker) {}
 
-  explicit Router(Worker& worker);
-  ~Router() override;
-
-  std::string_view refusal(const commands::CommandSpec& spec) const override { return router_refusal(spec); }
-  bool busy(Slot slot) const override;
-  bool full(const Connection& c) const override {
-    return held_bytes_ >= kMaxHeldBytes || c.output_bytes() >= kMaxUnsentReplies;
-  }
+  // ---- Forwarder ----
+  Way choose(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args, Target& target,
+             bool queueing) override;
   void take(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
-            Slot slot) override;
-  void take_exec(Connection& c, const commands::CommandSpec& spec, std::unique_ptr<ExecJob> job, Slot slot,
-                 bool writes) override;
+            const Target& target) override;
+  void take_exec(Connection& c, std::unique_ptr<ExecJob> job, const Target& target, bool watches_elsewhere) override;
+  Way take_plain(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                 Slot slot) override;
   void take_back(uint64_t client, uint64_t sequence, std::string_view request) override;
-  bool take_local_reply(uint64_t client, uint64_t sequence, std::string_view reply, bool refused) override;
-  bool unblock(uint64_t client, bool with_error) override { return blocking_.unblock(client, with_error); }
-  bool blocks(uint64_t client) const override { return blocking_.contains(client); }
-  size_t blocked_count() const override { return blocking_.size(); }
-  void client_gone(uint64_t client) override { blocking_.client_gone(client); }
-  void rights_changed(const Connection& c) override { blocking_.rights_changed(c); }
-  void send_away(uint64_t client) override { blocking_.send_away(client); }
+  void subscription_changed(commands::SubscriptionKind kind, std::string_view name, bool added) override {
+    relay_.subscription_changed(kind, name, added);
+  }
+  uint64_t receivers_elsewhere(uint64_t client, std::string_view channel) const override;
+  bool unblock(uint64_t client, bool with_error) override;
+  bool blocks(uint64_t client) const override;
+  size_t blocked_count() const override { return jobs_.blocked_count(); }
+  void client_gone(uint64_t client) override;
+  void rights_changed(const Connection& c) override;
+  void send_away(uint64_t client) override;
   void flush() override;
-  bool active() const override { return held_ > 0 || blocking_.rests(); }
+  bool active() const override { return !lanes_.empty() || jobs_.has_sleepers(); }
   void step() override;
 
-  // ---- for Upstream ----
-  void flush_later(Upstream& upstream) override { dirty_.push_back(&upstream); }
-  void replied(Forward forward, std::string_view reply, const NodeId& from) override;
-  void lost(Forward forward, bool sent) override;
+  // ---- for procedures ----
+  Upstreams& upstreams() { return upstreams_; }
+  Jobs& jobs() { return jobs_; }
+  Relay& relay() { return relay_; }
+  ReplicaReads& replica_reads() { return replica_reads_; }
+  Rng& random() { return random_; }
+  RemoteWatch take_watch(const Connection& c);
+  void keep_watch(const Connection& c, RemoteWatch watch) { watches_[c.id] = std::move(watch); }
+  // Ends a job that came before its command: the connection dispatches the command now.
+  void proceed(Job& job);
+  // The count holds for all PUBLISH to the channel that the connection can run now.
+  void proceed_to_publish(Job& job, uint64_t receivers);
+  void end_copying(bool done);
 
  private:
-  friend class BlockingForwards;
-  // The commands of one slot that wait, in order. It exists while some wait, or while the first is being tried.
-  struct Lane {
-    std::deque<Forward> waiting;
-    bool probing = false;
-  };
-  // How many commands of a slot are under way, all at one node.
-  struct Load {
-    uint32_t count = 0;
-    uint32_t at = 0;
-  };
-  static constexpr uint32_t kThisNode = 0;
-
-  enum class Where : uint8_t { kHere, kHereIfKeys, kThere, kNowhere };
-  struct Place {
-    Where where;
-    const cluster::NodeView* node = nullptr;  // kThere
-    std::string_view why = {};                // kNowhere
-  };
-
-  const cluster::View& view() const;
-  Place place_of(const Forward& forward) const;
-  Upstream& upstream_to(const NodeId& node, resp::Version version);
-  void describe(Forward& forward, std::span<const std::string_view> args);
-  void take_exec_back(Connection& c, Forward forward, std::unique_ptr<ExecJob> job);
-  void submit(Forward forward);
-  std::string denial(const Connection& c, const Forward& forward);
-  bool judge(Forward& forward);
-  bool try_send(Forward& forward);
-  void run_here(Forward forward, bool if_keys);
-  std::string refusal_here(const Forward& forward);
-  void executed(Forward forward, std::string_view reply);
-  void refused(Forward forward, std::string_view reply, const NodeId& from);
-  void refused_here(Forward forward, const std::string& error);
-  void park(Forward forward);
-  void advance(Slot slot, bool new_tick);
-  void open_lane(Slot slot);
-  void expire(Slot slot, Instant now);
-  void fail_overtaken(const Forward& executed);
-  void release_load(Slot slot);
-  void answer(const Forward& forward, std::string_view reply);
-  void answer_error(const Forward& forward, std::string_view text);
-  void forget(const Forward& forward);
-  void drop_forgotten_nodes();
+  Procedure preparation(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                        bool queueing);
+  Way prepare(Connection& c, Procedure procedure, const commands::CommandSpec& spec,
+              std::span<const std::string_view> args, Slot slot);
+  bool leaves(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
+              const Target& target) const;
+  std::optional<Way> choose_replica(Connection& c, const commands::CommandSpec& spec,
+                                    std::span<const std::string_view> args, Target& target);
+  Way enter_lane(Connection& c);
+  void forward(Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
+               std::span<const std::string_view> args, const Target& target);
+  void start(Procedure procedure, Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
+             std::span<const std::string_view> args, Slot slot);
+  void start_exec(Procedure procedure, Connection& c, uint64_t sequence, std::unique_ptr<ExecJob> exec,
+                  const Target& target);
 
   Worker& worker_;
-  uint64_t next_order_ = 0;
-  size_t held_ = 0;  // commands in custody
-  size_t held_bytes_ = 0;
-  std::vector<Load> loads_;  // by slot; empty until the first command
-  std::unordered_map<uint16_t, Lane> lanes_;
-  std::map<std::pair<NodeId, resp::Version>, std::unique_ptr<Upstream>> upstreams_;
-  std::unordered_map<NodeId, uint32_t> numbers_;
-  uint32_t last_number_ = kThisNode;
-  std::vector<Upstream*> dirty_;
-  // Commands that another worker of this node runs if it has the keys, by client and place in its reply order.
-  std::map<std::pair<uint64_t, uint64_t>, Forward> local_;
-  BlockingForwards blocking_;
+  Rng random_{random_seed()};
+  Upstreams upstreams_{worker_};
+  ReplicaReads replica_reads_{worker_, upstreams_};
+  Lanes lanes_{worker_, upstreams_, replica_reads_};
+  RemoteTracking tracking_{worker_};
+  Relay relay_{worker_, upstreams_, tracking_, [this] { jobs_.wake_sleepers(); }};
+  std::unordered_map<uint64_t, RemoteWatch> watches_;  // by client
+  Jobs jobs_{*this, worker_, upstreams_};
+  uint64_t prepared_client_ = 0;  // whose next command has had its job
+  struct Receivers {
+    uint64_t client = 0;
+    std::string_view channel;
+    uint64_t count = 0;
+  };
+  Receivers receivers_;
+  Upstream* chosen_replica_ = nullptr;  // by choose(), for take()
   uint64_t seen_view_ = 0;
   Instant next_tick_{};
+  Instant next_copying_{};  // of procedures::copy_scripts
+  Millis copying_pause_{100};
 };
 
 }  // namespace guccho::runtime

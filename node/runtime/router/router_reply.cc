@@ -1,4 +1,4 @@
-// Reading MOVED, ASK and their like; commands that one node cannot answer for all.
+// Reading MOVED, ASK and their like.
 #include "node/runtime/router/router_reply.h"
 
 #include <algorithm>
@@ -10,9 +10,6 @@ namespace {
 
 constexpr std::array<std::string_view, 5> kNotNowCodes = {"CLUSTERDOWN", "LOADING", "MASTERDOWN", "READONLY",
                                                           "TRYAGAIN"};
-constexpr std::array<std::string_view, 14> kNodeWide = {
-    "dbsize",  "flushall",  "flushdb", "function|delete", "function|flush", "function|load", "function|restore", "keys",
-    "migrate", "randomkey", "scan",    "swapdb",          "wait",           "waitaof"};
 
 bool at_address(const cluster::NodeView& node, std::string_view host, uint16_t port) {
   const bool by_client_port = (node.client.port != 0 && port == node.client.port) ||
@@ -30,6 +27,8 @@ RefusalReply read_refusal(std::string_view reply) {
   const std::string_view text = reply.substr(1, reply.size() - 3);
   const std::string_view code = text.substr(0, text.find(' '));
   if (std::ranges::find(kNotNowCodes, code) != kNotNowCodes.end()) return {.kind = Refusal::kNotNow};
+  // A node's answer to those who waited when it stopped being a primary; CLIENT UNBLOCK has other words.
+  if (text.starts_with("UNBLOCKED force unblock")) return {.kind = Refusal::kNotNow};
   const bool moved = code == "MOVED";
   if (!moved && code != "ASK") return {};
   // "MOVED 3999 127.0.0.1:6381"; an IPv6 address has colons of its own.
@@ -75,12 +74,6 @@ uint64_t client_id_in(std::string_view hello_reply) {
   const char* const from = hello_reply.data() + at + kField.size();
   std::from_chars(from, hello_reply.data() + hello_reply.size(), id);
   return id;
-}
-
-std::string_view router_refusal(const commands::CommandSpec& spec) {
-  if (std::ranges::find(kNodeWide, spec.full_name) == kNodeWide.end()) return {};
-  return "ERR This command is about the data of one node and is not served on the router port; send it to the cluster "
-         "port of each node";
 }
 
 }  // namespace guccho::runtime

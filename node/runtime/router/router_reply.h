@@ -1,5 +1,4 @@
-// What another node's error reply means for a command that the router port forwarded, and which commands the router
-// port refuses. Pure.
+// What another node's error reply means for a command that the router port forwarded. Pure.
 #pragma once
 
 #include <cstdint>
@@ -7,7 +6,6 @@
 #include <string_view>
 
 #include "node/cluster/view.h"
-#include "node/commands/command.h"
 
 namespace guccho::runtime {
 
@@ -38,9 +36,5 @@ const cluster::NodeView* named_node(const cluster::View& view, const RefusalRepl
 
 // The client id in a reply to HELLO; 0 when there is none.
 uint64_t client_id_in(std::string_view hello_reply);
-
-// Commands about the data of the whole node, of which a client that takes the cluster for one server must not get one
-// node's part: the error, or nothing for all other commands.
-std::string_view router_refusal(const commands::CommandSpec& spec);
 
 }  // namespace guccho::runtime

@@ -9,14 +9,17 @@
 #include "node/base/clock.h"
 #include "node/base/log.h"
 #include "node/net/sockets.h"
+#include "node/resp/reply_reader.h"
 #include "node/runtime/node.h"
 #include "node/runtime/router/router_reply.h"
+#include "node/runtime/router/upstreams.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 namespace {
 
 constexpr size_t kReadChunk = 16 * 1024;
+constexpr size_t kKeptRoom = 128 * 1024;
 // A node of the same cluster that takes longer is not there.
 constexpr Millis kConnectTimeout{1000};
 // Between attempts while commands wait: a refused connection costs little, and each try may be the end of the wait.
@@ -26,78 +29,111 @@ constexpr Millis kGreetingPause{1000};
 
 }  // namespace
 
-Upstream::Upstream(Worker& worker, UpstreamUser& user, NodeId node, uint32_t number, resp::Version version)
+Upstream::Upstream(Worker& worker, Upstreams& pool, const NodeId& node, uint32_t number, UpstreamKind kind)
     : worker_(worker),
-      user_(user),
+      pool_(pool),
       node_(node),
       number_(number),
-      version_(version),
+      kind_(kind),
       framer_({.max_bulk = static_cast<int64_t>(worker.config().proto_max_bulk_len)}) {}
 
 Upstream::~Upstream() {
   if (stream_.is_open()) worker_.poller().remove(stream_.fd());
 }
 
-bool Upstream::ready(Instant now, const cluster::NodeView& node) {
+bool Upstream::ready(const cluster::NodeView& node) {
   if (state_ != State::kClosed) return true;
-  if (now < not_before_ || node.ip.empty()) return false;
+  const Instant now = pool_.now();
+  if (now < not_before_) return false;
+  not_before_ = now + kRetryPause;
+  const bool is_self = node.id == worker_.view().self().id;
+  if (!(is_self ? connect_to_self() : connect_to(node))) return false;
+  state_ = State::kConnecting;
+  connect_deadline_ = now + kConnectTimeout;
+  watching_writes_ = true;
+  worker_.poller().add(stream_.fd(), EPOLLIN | EPOLLOUT, *this);
+  marked_ = false;
+  greet(node, is_self);
+  return true;
+}
+
+bool Upstream::connect_to_self() {
+  int ends[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends) != 0) return false;
+  stream_ = net::Stream::plain(ends[0]);
+  worker_.adopt_internal(net::Stream::plain(ends[1]));
+  return true;
+}
+
+bool Upstream::connect_to(const cluster::NodeView& node) {
   const config::Config& config = worker_.config();
   const bool tls = node.tls_port != 0 && (config.tls_cluster || config.tls_replication || node.tcp_port == 0);
   const std::shared_ptr<const net::TlsContexts> contexts = tls ? worker_.node().tls() : nullptr;
-  if (tls && !contexts) return false;
-  not_before_ = now + kRetryPause;
+  if (node.ip.empty() || (tls && !contexts)) return false;
   Result<int> fd = net::connect_tcp(node.ip, tls ? node.tls_port : node.tcp_port, config.bind_source_addr);
   if (!fd) return false;
   net::set_no_delay(*fd);
   stream_ = tls ? net::Stream::tls_client(*fd, *contexts) : net::Stream::plain(*fd);
-  state_ = State::kConnecting;
-  connect_deadline_ = now + kConnectTimeout;
-  watching_writes_ = true;
-  worker_.poller().add(*fd, EPOLLIN | EPOLLOUT, *this);
-  greet();
   return true;
 }
 
-// Introduces us, and asks who is there: password, protocol version, ID. A node that does not want us (password,
-// maxclients) says so here, before it was given any command, and so does another cluster's node that has the address by
-// now, and the same password.
-void Upstream::greet() {
+// Introduces us, and asks who is there. A node that does not want us (password, maxclients, database) says so here,
+// before it was given any command, and so does another cluster's node that has the address by now, and the same
+// password.
+void Upstream::greet(const cluster::NodeView& node, bool is_self) {
+  const auto say = [this](Greeting step, std::initializer_list<std::string_view> words) {
+    resp::append_request(greeting_, std::span(words.begin(), words.size()));
+    greeting_steps_.push_back(step);
+  };
   const config::Config& config = worker_.config();
   const std::string& password = config.masterauth.empty() ? config.requirepass : config.masterauth;
-  if (!password.empty()) {
-    std::vector<std::string_view> auth = {"AUTH"};
-    if (!config.masterauth.empty() && !config.masteruser.empty()) auth.push_back(config.masteruser);
-    auth.push_back(password);
-    resp::append_request(greeting_, auth);
-    ++greeting_replies_;
+  if (!is_self && !config.masterauth.empty() && !config.masteruser.empty()) {
+    say(Greeting::kRequired, {"AUTH", config.masteruser, password});
+  } else if (!is_self && !password.empty()) {
+    say(Greeting::kRequired, {"AUTH", password});
   }
-  const std::string_view hello[] = {"HELLO", version_ == resp::Version::kResp3 ? "3" : "2"};
-  resp::append_request(greeting_, hello);
-  const std::string_view who[] = {"CLUSTER", "MYID"};
-  resp::append_request(greeting_, who);
-  greeting_replies_ += 2;
+  say(Greeting::kHello, {"HELLO", kind_.version == resp::Version::kResp3 ? "3" : "2"});
+  if (!node.is_older) say(Greeting::kMark, {"CLUSTER", "ROUTER", "HELLO"});
+  say(Greeting::kId, {"CLUSTER", "MYID"});
+  if (kind_.db != Database()) say(Greeting::kRequired, {"SELECT", std::to_string(kind_.db.value)});
+  if (kind_.purpose == Purpose::kReplicaReads) say(Greeting::kRequired, {"READONLY"});
 }
 
-void Upstream::send(Forward forward) {
-  const size_t before = out_.size();
-  forward.replies_before = forward.exec ? 1 + forward.exec->queue.size() : forward.wrapped() ? 2 : 0;
-  forward.queueing_error.clear();
-  if (forward.ask) {
-    out_.append("*1\r\n$6\r\nASKING\r\n");
-    ++forward.replies_before;
+// Ahead of the message, and not after a NOSCRIPT, so that later commands of a pipeline do not overtake it. Returns the
+// number of requests.
+size_t Upstream::give_scripts(const Message& message) {
+  const uint64_t generation = worker_.node().scripts().generation();
+  if (std::exchange(scripts_generation_, generation) != generation) given_scripts_.clear();
+  // The node may have been told to forget them, and a transaction cannot be sent again after a NOSCRIPT inside it.
+  if (message.transaction) {
+    for (const auto& script : message.scripts) given_scripts_.erase(script->sha);
   }
-  constexpr std::string_view kExec = "*1\r\n$4\r\nEXEC\r\n";
-  std::string_view request = forward.request;
-  if (forward.exec) request.remove_suffix(kExec.size());
-  if (forward.wrapped()) out_.append("*1\r\n$5\r\nMULTI\r\n");
+  size_t given = 0;
+  for (const auto& script : message.scripts) {
+    if (!given_scripts_.insert(script->sha).second) continue;
+    const std::string_view request[] = {"SCRIPT", "LOAD", script->body};
+    resp::append_request(out_, request);
+    ++given;
+  }
+  return given;
+}
+
+void Upstream::send(const Message& message, bool asking, Instant deadline, Sender& sender, uint64_t ticket) {
+  const bool names_scripts = !message.scripts.empty();
+  const size_t loads = names_scripts ? give_scripts(message) : 0;
+  const size_t replies_before = loads + message.write_to(out_, asking);
+  under_way_.push_back({&sender, ticket, sent_ + out_.size(), deadline, replies_before, names_scripts});
+  flush_later();
+}
+
+void Upstream::tell(std::string_view request) {
   out_.append(request);
-  if (forward.exec || forward.wrapped()) out_.append(forward.proxy_exec.empty() ? kExec : forward.proxy_exec);
-  queued_ += out_.size() - before;
-  under_way_.push_back({.forward = std::move(forward), .end = queued_});
-  if (!in_dirty_list_) {
-    in_dirty_list_ = true;
-    user_.flush_later(*this);
-  }
+  if (!listener_) under_way_.emplace_back();
+  flush_later();
+}
+
+void Upstream::flush_later() {
+  if (!std::exchange(in_dirty_list_, true)) pool_.flush_later(*this);
 }
 
 void Upstream::hang_up() const {
@@ -109,9 +145,9 @@ void Upstream::flush() {
   if (state_ != State::kOpen) return;
   uint64_t ignored = 0;
   if (!write_from(greeting_, ignored)) return;
-  if (greeting_replies_ == 0 && !write_from(out_, sent_)) return;
+  if (greeting_steps_.empty() && !write_from(out_, sent_)) return;
   // TLS says by itself which direction it waits for.
-  const bool unsent = !greeting_.empty() || (greeting_replies_ == 0 && !out_.empty());
+  const bool unsent = !greeting_.empty() || (greeting_steps_.empty() && !out_.empty());
   watch(stream_.is_tls() ? stream_.wants_write() : unsent);
 }
 
@@ -159,7 +195,7 @@ void Upstream::read() {
     take_replies();
     if (state_ != State::kOpen) return;
   } while (stream_.has_buffered_input());
-  in_.shrink(kReadChunk);
+  in_.shrink(kKeptRoom);
   if (stream_.wants_write()) watch(true);
 }
 
@@ -178,55 +214,57 @@ void Upstream::take_replies() {
     const resp::FrameStatus status = framer_.next(in_.view());
     if (status == resp::FrameStatus::kNeedMore) return;
     if (status == resp::FrameStatus::kError) return lose(kGreetingPause);
-    if (!framer_.is_push()) take_reply(in_.view().substr(0, framer_.size()));
+    if (!framer_.is_push() || listener_) take_reply(in_.view().substr(0, framer_.size()));
     if (state_ != State::kOpen) return;
     in_.consume(framer_.size());
   }
 }
 
 void Upstream::take_reply(std::string_view reply) {
-  if (greeting_replies_ > 0) return take_greeting(reply);
+  if (!greeting_steps_.empty()) return take_greeting(reply);
+  if (listener_) return listener_(reply);
   if (under_way_.empty()) return lose(kGreetingPause);
-  Forward& first = under_way_.front().forward;
-  if (first.replies_before > 0) {
-    --first.replies_before;
-    if (reply.front() == '-' && first.queueing_error.empty()) first.queueing_error = reply;
+  if (size_t& before = under_way_.front().replies_before; before > 0) {
+    --before;
+    if (reply.front() == '-' && first_error_.empty()) first_error_ = reply;
     return;
   }
-  Forward forward = std::move(first);
+  const UnderWay first = under_way_.front();
   under_way_.pop_front();
-  user_.replied(std::move(forward), reply, node_);
+  if (first.names_scripts && (!first_error_.empty() || reply.contains(kNoScriptReply))) given_scripts_.clear();
+  if (first.sender != nullptr) first.sender->replied(first.ticket, reply, first_error_, *this);
+  first_error_.clear();
 }
 
 void Upstream::take_greeting(std::string_view reply) {
-  const bool is_id = --greeting_replies_ == 0;
-  // The text of an error, or of a bulk string.
-  const size_t from = reply.front() == '$' ? reply.find('\n') + 1 : 1;
-  const std::string_view text = reply.substr(from, reply.size() - from - 2);
-  const bool may_not_ask = is_id && reply.starts_with("-NOPERM");
-  if (reply.front() == '-' && !may_not_ask) {
+  const Greeting step = greeting_steps_.front();
+  greeting_steps_.pop_front();
+  const std::string_view text = resp::text_of(reply);
+  if (step == Greeting::kHello) remote_client_ = client_id_in(reply);
+  if (step == Greeting::kMark) {
+    marked_ = text == node_.view();
+  } else if (step == Greeting::kId && reply.starts_with("-NOPERM")) {
+    if (!marked_)
+      log::warning("The router may not ask node {} for its ID (grant its user +cluster|myid): {}", node_.view(), text);
+  } else if (reply.starts_with('-') && !(step == Greeting::kId && marked_)) {
     log::warning("Node {} refuses the router's connection: {}", node_.view(), text);
-    return lose(is_id ? kRetryPause : kGreetingPause);  // BUSY and LOADING end by themselves
-  }
-  if (greeting_replies_ == 1) remote_client_ = client_id_in(reply);
-  if (!is_id) return;
-  if (may_not_ask) {
-    log::warning("The router may not ask node {} for its ID (grant its user +cluster|myid): {}", node_.view(), text);
-  } else if (text != node_.view()) {
+    return lose(step == Greeting::kId ? kRetryPause : kGreetingPause);  // BUSY and LOADING end by themselves
+  } else if (step == Greeting::kId && !marked_ && text != node_.view()) {
     log::warning("The router means node {}, and another one answers there: {}", node_.view(), text);
     return lose(kGreetingPause);
   }
-  user_.flush_later(*this);
+  if (greeting_steps_.empty()) flush_later();
 }
 
 void Upstream::check(Instant now, const cluster::NodeView* node) {
   if (state_ == State::kClosed) return;
-  const bool introduced = state_ == State::kOpen && greeting_replies_ == 0;
+  const bool introduced = state_ == State::kOpen && greeting_steps_.empty();
   if (!introduced && now >= connect_deadline_) return lose(kRetryPause);
-  if (under_way_.empty()) return;
   if (node == nullptr || node->has(bus::kFlagFail)) return lose(Millis(0));
+  out_.shrink(kKeptRoom);
+  if (under_way_.empty()) return;
   const bool suspected = node->has(bus::kFlagPfail) || !node->link_up;
-  if (suspected && now >= under_way_.front().forward.deadline) lose(kRetryPause);
+  if (suspected && now >= under_way_.front().deadline) lose(kRetryPause);
 }
 
 void Upstream::lose(Millis pause) {
@@ -239,13 +277,15 @@ void Upstream::lose(Millis pause) {
   out_.clear();
   in_.clear();
   framer_.reset();
-  greeting_replies_ = 0;
+  greeting_steps_.clear();
+  ++generation_;
+  given_scripts_.clear();
+  first_error_.clear();
   remote_client_ = 0;
-  queued_ = 0;
   const uint64_t sent = std::exchange(sent_, 0);
   for (UnderWay& u : std::exchange(under_way_, {})) {
     // A request of which the last byte never left cannot have been executed.
-    user_.lost(std::move(u.forward), u.end <= sent);
+    if (u.sender != nullptr) u.sender->lost(u.ticket, u.end <= sent);
   }
 }
 

@@ -26,18 +26,20 @@ void Worker::take_applies() {
 }
 
 std::string_view Worker::apply(dataset::Source source, const commands::CommandSpec& spec,
-                               std::span<const std::string_view> args, Slot slot) {
-  commands::Caller caller;
+                               std::span<const std::string_view> args, dataset::Place place) {
+  commands::Caller caller{.db = place.db, .reach = place.reach, .any_keys = true};
   caller.from_primary = true;
   caller.may_block = false;
   apply_reply_.clear();
   if (source == dataset::Source::kPrimary) {
-    execute(spec, args, slot, caller, nullptr, apply_reply_);
+    if (node_.exclusive().inside()) command_start_ = nanos_now();  // this worker's turn is over
+    execute(spec, args, place.slot, caller, nullptr, apply_reply_);
   } else {
     // As a replica, whatever the role: a key that has expired by now was alive when the command first ran.
     resp::ReplyWriter writer(apply_reply_, caller.resp);
-    commands::Context context(args, spec, writer, keyspace_, slot, now_, *config_, caller, nullptr, node_, *this,
-                              false);
+    const InDatabase selected(*this, place.db);
+    commands::Context context(args, spec, writer, databases_[place.db], place.slot, now_, *config_, caller, nullptr,
+                              node_, *this, false);
     spec.handler(context);
   }
   if (!apply_reply_.view().starts_with('-')) return {};

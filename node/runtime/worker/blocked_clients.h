@@ -46,6 +46,10 @@ struct BlockedCommand {
   store::Type type{};
   bool null_array = true;
   bool when_gone = false;
+  // Its keys are of several workers. It waits at its connection's worker, and a stand-in without arguments and deadline
+  // waits at each of the others.
+  bool needs_section = false;
+  bool is_stand_in = false;
   uint64_t since = 0;     // nanoseconds of the monotonic clock
   uint64_t deadline = 0;  // likewise; 0: for ever
 };
@@ -56,7 +60,8 @@ class BlockedClients {
   using Ticket = uint64_t;
 
   bool empty() const { return waiting_.empty(); }
-  size_t size() const { return waiting_.size(); }
+  // Without stand-ins.
+  size_t size() const { return waiting_.size() - stand_ins_; }
   size_t keys() const { return keys_.size(); }
   // Of these, keys whose end also interests somebody.
   size_t keys_when_gone() const { return keys_when_gone_; }
@@ -108,6 +113,7 @@ class BlockedClients {
   };
 
   Ticket last_ = 0;
+  size_t stand_ins_ = 0;
   size_t keys_when_gone_ = 0;
   std::map<Ticket, BlockedCommand> waiting_;
   std::unordered_map<uint64_t, Ticket> clients_;

@@ -47,9 +47,65 @@ bool Blocking::execute(const CommandSpec& spec, std::span<const std::string_view
                        const commands::Caller& caller, commands::Session* session, const ReplyPlace& place,
                        resp::Buffer& out) {
   place_ = &place;
-  const bool answered = worker_.execute(spec, args, slot, caller, session, out);
+  const bool answered = execute_with_receipt(spec, args, slot, caller, session, out);
   place_ = nullptr;
   return answered;
+}
+
+// See receipts.h.
+bool Blocking::execute_with_receipt(const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
+                                    const commands::Caller& caller, commands::Session* session, resp::Buffer& out) {
+  if (caller.receipt == 0) return worker_.execute(spec, args, slot, caller, session, out);
+  LogBatch& log = worker_.log_batch();
+  const size_t before = log.size();
+  log.begin_unit(LogBatch::Wrap::kIfSeveral);
+  const bool answered = worker_.execute(spec, args, slot, caller, session, out);
+  if (answered && log.size() != before) {
+    const std::string number = std::to_string(caller.receipt);
+    const std::string_view request[] = {"PING", number};
+    log.add(caller.db, request);
+  }
+  log.end_unit();
+  return answered;
+}
+
+// The section is held. The command keeps the keys of this worker.
+void Blocking::place_stand_ins(BlockedCommand& command) {
+  Node& node = worker_.node();
+  std::vector<std::vector<std::string>> keys(node.worker_count());
+  for (std::string& key : command.keys) keys[node.owner_of(key_slot(key))].push_back(std::move(key));
+  command.keys = std::exchange(keys[worker_.index()], {});
+  for (uint16_t i = 0; i < node.worker_count(); ++i) {
+    if (keys[i].empty()) continue;
+    node.worker(i).blocked().add({.place = command.place,
+                                  .caller = {.db = command.caller.db},
+                                  .keys = std::move(keys[i]),
+                                  .type = command.type,
+                                  .when_gone = command.when_gone,
+                                  .needs_section = true,
+                                  .is_stand_in = true});
+  }
+}
+
+std::optional<BlockedClients::Ticket> Blocking::ticket_of(const ReplyPlace& place) const {
+  const auto ticket = blocked_.of_client(place.client);
+  return ticket && blocked_.find(*ticket)->place.sequence == place.sequence ? ticket : std::nullopt;
+}
+
+// A stand-in that outlives its command serves nobody.
+BlockedCommand Blocking::remove(BlockedClients::Ticket ticket) {
+  BlockedCommand command = blocked_.remove(ticket);
+  worker_.count_blocked();
+  if (!command.needs_section || command.is_stand_in) return command;
+  Node& node = worker_.node();
+  for (uint16_t i = 0; i < node.worker_count(); ++i) {
+    if (i == worker_.index()) continue;
+    const auto forget = [&other = node.worker(i).blocking(), place = command.place] {
+      if (const auto stand_in = other.ticket_of(place)) other.remove(*stand_in);
+    };
+    node.exclusive().inside() && !worker_.serves_busy() ? forget() : node.worker(i).post(forget);
+  }
+  return command;
 }
 
 void Blocking::block(const commands::Context& context, const commands::Block& block) {
@@ -76,6 +132,9 @@ void Blocking::block(const commands::Context& context, const commands::Block& bl
   const auto timeout = static_cast<uint64_t>(block.timeout.count());
   const uint64_t room = (std::numeric_limits<uint64_t>::max() - command.since) / kNanosPerMilli;
   if (timeout != 0 && timeout < room) command.deadline = command.since + timeout * kNanosPerMilli;
+  command.needs_section = context.caller.reach != commands::Reach::kSlot &&
+                          worker_.find_target(context.caller, context.spec, context.args).several_workers;
+  if (command.needs_section) place_stand_ins(command);
   blocked_.add(std::move(command));
   worker_.count_blocked();
 }
@@ -85,18 +144,37 @@ void Blocking::block(const commands::Context& context, const commands::Block& bl
 // Serving changes keys too (BLMOVE), for which others may wait.
 void Blocking::serve_ready() {
   if (serving_ || worker_.serves_busy()) return;  // the latter: the script is not over
-  while (blocked_.has_ready()) {
-    const std::string key = blocked_.take_ready();
-    const Slot slot = key_slot(key);
-    BlockedClients::Ticket last = 0;
-    while (const auto ticket = blocked_.next(key, last)) {
-      last = *ticket;
-      const store::Entry* entry = worker_.keyspace().find_live({slot, key}, worker_.now(), store::Touch::kNo);
-      // However many wait for it, the first who finds it gone is the last who looks.
-      if (entry == nullptr && !blocked_.wanted_when_gone(key)) break;
-      const BlockedCommand& command = *blocked_.find(*ticket);
-      if (command.when_gone || (entry != nullptr && entry->type() == command.type)) serve(*ticket);
+  while (blocked_.has_ready()) serve_waiters_of(blocked_.take_ready());
+}
+
+void Blocking::serve_waiters_of(const std::string& key) {
+  const store::KeyRef name(key_slot(key), key);
+  dataset::Databases& databases = worker_.databases();
+  BlockedClients::Ticket last = 0;
+  while (const auto ticket = blocked_.next(key, last)) {
+    last = *ticket;
+    const BlockedCommand& command = *blocked_.find(*ticket);
+    const store::Entry* entry = databases[command.caller.db].find_live(name, worker_.now(), store::Touch::kNo);
+    // However many wait for it, the first who finds it gone is the last who looks.
+    const auto has_it = [&](store::Keyspace& data) { return data.find(name) != nullptr; };
+    if (entry == nullptr && !blocked_.wanted_when_gone(key) && databases.sum(has_it) == 0) return;
+    if (!command.when_gone && (entry == nullptr || entry->type() != command.type)) continue;
+    if (command.needs_section && !worker_.take_section()) {
+      put_off_.insert(key);
+      return;
     }
+    command.is_stand_in ? serve_at_home(command.place) : serve(*ticket);
+  }
+}
+
+void Blocking::retry_put_off() {
+  for (const std::string& key : std::exchange(put_off_, {})) blocked_.touch(key);
+}
+
+void Blocking::serve_at_home(ReplyPlace place) {
+  Worker& home = worker_.node().worker(place.worker);
+  if (const auto ticket = home.blocking().ticket_of(place)) {
+    worker_.act_for(home, [&] { home.blocking().serve(*ticket); });
   }
 }
 
@@ -106,8 +184,8 @@ void Blocking::serve(BlockedClients::Ticket ticket) {
   const bool ours = command.place.worker == worker_.index();
   const Connection* c = ours ? worker_.find_connection(command.place.client) : nullptr;
   if (ours && (c == nullptr || c->closing())) {
-    blocked_.remove(ticket);
-    return worker_.count_blocked();
+    remove(ticket);
+    return;
   }
   const CommandSpec& spec = *command.spec;
   const std::vector<std::string_view> args(command.args.begin(), command.args.end());
@@ -115,8 +193,11 @@ void Blocking::serve(BlockedClients::Ticket ticket) {
   std::string refusal = worker_.denial(command.caller, spec, args, acl::LogContext::kTopLevel);
   if (!refusal.empty()) refusal.insert(0, "NOPERM ");
   if (refusal.empty()) refusal = worker_.node_refusal(spec.flags);
-  if (refusal.empty() && !worker_.routes().served.contains(command.slot)) {
-    refusal = worker_.route_by_keys(command.slot, command.caller, spec, args);
+  const bool is_served =
+      command.caller.reach == commands::Reach::kSlot && worker_.routes().served.contains(command.slot);
+  if (refusal.empty() && !is_served) {
+    refusal = worker_.why_no_longer(spec, args, command.caller);
+    if (!refusal.empty() && command.caller.router) return send_elsewhere(ticket);
   }
   if (!refusal.empty()) {
     worker_.stats().commands[spec.id].rejected.add();
@@ -125,7 +206,7 @@ void Blocking::serve(BlockedClients::Ticket ticket) {
   }
   served_reply_.clear();
   serving_ = true;
-  const bool answered = worker_.execute(spec, args, command.slot, command.caller, nullptr, served_reply_);
+  const bool answered = execute_with_receipt(spec, args, command.slot, command.caller, nullptr, served_reply_);
   serving_ = false;
   if (answered) end_block(ticket, served_reply_.view());
 }
@@ -133,8 +214,7 @@ void Blocking::serve(BlockedClients::Ticket ticket) {
 // ---- the end of waiting ----
 
 void Blocking::end_block(BlockedClients::Ticket ticket, std::string_view reply, ReplyBatch::Kind kind) {
-  const BlockedCommand command = blocked_.remove(ticket);
-  worker_.count_blocked();
+  const BlockedCommand command = remove(ticket);
   ReplyBatch& replies = worker_.replies_to(command.place.worker);
   replies.bytes.append(reply);
   replies.headers.push_back({command.place.client, command.place.sequence, reply.size(), kind});
@@ -152,15 +232,20 @@ void Blocking::time_out() {
 
 bool Blocking::unblock(uint64_t client, bool with_error) {
   const auto ticket = blocked_.of_client(client);
-  if (!ticket) return false;
+  if (!ticket || blocked_.find(*ticket)->is_stand_in) return false;
   end_block(*ticket, with_error ? error_reply(kByRequest) : timeout_reply(*blocked_.find(*ticket)));
   worker_.wake();  // the reply waits for the next turn
   return true;
 }
 
 void Blocking::end_client(uint64_t client) {
+  forget_client(client);
   blocked_.end(client);
-  worker_.count_blocked();
+}
+
+void Blocking::forget_client(uint64_t client) {
+  if (const auto ticket = blocked_.of_client(client)) remove(*ticket);
+  blocked_.forget(client);
 }
 
 // The role of this node or the owner of a slot has changed.
@@ -168,6 +253,7 @@ void Blocking::recheck(bool was_primary) {
   const bool lost_role = was_primary && !worker_.routes().is_primary;
   for (const BlockedClients::Ticket ticket : blocked_.all()) {
     const BlockedCommand& command = *blocked_.find(ticket);
+    if (command.is_stand_in) continue;
     const std::string error = lost_role ? std::string(kUnblockedByRole) : why_not_here(command);
     if (error.empty()) continue;
     worker_.stats().errors.record(error.substr(0, error.find(' ')));
@@ -191,6 +277,10 @@ void Blocking::send_elsewhere(BlockedClients::Ticket ticket) {
 
 // The error for a command whose keys cannot come to be here any more; empty while they may.
 std::string Blocking::why_not_here(const BlockedCommand& command) const {
+  if (command.caller.reach != commands::Reach::kSlot) {
+    const std::vector<std::string_view> args(command.args.begin(), command.args.end());
+    return worker_.find_target(command.caller, *command.spec, args).error;
+  }
   const cluster::View& view = *worker_.routes().view;
   const auto is_slot = [&](const auto& moving) { return moving.slot == command.slot; };
   const bool importing = std::any_of(view.slots->importing.begin(), view.slots->importing.end(), is_slot);

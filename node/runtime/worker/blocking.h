@@ -29,14 +29,27 @@ class Blocking {
   bool take_blocked_now() { return std::exchange(blocked_now_, false); }
 
   void serve_ready();
+  // Keys are ready whose waiters need the exclusive section, which was refused.
+  bool has_put_off() const { return !put_off_.empty(); }
+  void retry_put_off();
   void time_out();
   void recheck(bool was_primary);
   // CLIENT UNBLOCK; false when the client does not wait here.
   bool unblock(uint64_t client, bool with_error);
   // The client's connection ends: nothing is taken for it any more.
   void end_client(uint64_t client);
+  // ... and no command of it will come any more.
+  void forget_client(uint64_t client);
 
  private:
+  bool execute_with_receipt(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
+                            const commands::Caller& caller, commands::Session* session, resp::Buffer& out);
+  void place_stand_ins(BlockedCommand& command);
+  // The client's entry here, if it is of this very command.
+  std::optional<BlockedClients::Ticket> ticket_of(const ReplyPlace& place) const;
+  BlockedCommand remove(BlockedClients::Ticket ticket);
+  void serve_waiters_of(const std::string& key);
+  void serve_at_home(ReplyPlace place);
   void serve(BlockedClients::Ticket ticket);
   void end_block(BlockedClients::Ticket ticket, std::string_view reply,
                  ReplyBatch::Kind kind = ReplyBatch::Kind::kReply);
@@ -45,6 +58,7 @@ class Blocking {
 
   Worker& worker_;
   BlockedClients blocked_;
+  std::set<std::string> put_off_;
   const ReplyPlace* place_ = nullptr;  // of the command that runs and may wait
   bool blocked_now_ = false;
   bool serving_ = false;  // a waiting command runs again

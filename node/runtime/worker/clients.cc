@@ -51,7 +51,7 @@ bool Worker::over_output_limit(Connection& c) const {
 }
 
 void Worker::close_if_over_limit(Connection& c) {
-  if (c.closing() || !over_output_limit(c)) return;
+  if (c.closing() || c.internal || !over_output_limit(c)) return;
   log::warning("Client id={} addr={} closed for overcoming of output buffer limits.", c.id, c.address);
   stats_.output_limit_disconnections.add();
   c.close_soon();
@@ -129,7 +129,7 @@ void Worker::look_after_clients() {
     // CLUSTER commands, answered when they are on disk, do not wait for anything in redis-server.
     if (c->held() == Hold::kDeferred && c->last_command->group != "cluster") ++deferred_;
     if (c->kind == commands::SessionKind::kPubsub) ++subscribers;
-    if (c->transaction.watch_broken) ++watching;
+    if (!c->transaction.watched_keys.empty() && !c->internal) ++watching;
     // With the room that they grew to, as redis-server: they are mostly empty when one looks.
     input = std::max(input, c->query_buffer_used + c->query_buffer_free);
     output = std::max(output, c->output_room());
@@ -138,7 +138,7 @@ void Worker::look_after_clients() {
     if (!once_a_second) continue;
     c->shrink_buffers();
     close_if_over_limit(*c);
-    const bool idle_limit = config_->timeout.count() != 0 && c->kind == commands::SessionKind::kNormal;
+    const bool idle_limit = config_->timeout.count() != 0 && c->kind == commands::SessionKind::kNormal && !c->of_router;
     if (idle_limit && c->held() == Hold::kNone && now_ - c->last_interaction > config_->timeout) c->close_soon();
   }
   for (const uint64_t id : leaving) router_->send_away(id);
@@ -159,15 +159,14 @@ void Worker::forget_blocked(uint64_t client) {
     return held.task.client_id == client && held.task.spec->has(commands::kBlocking);
   });
   held_clients_.erase(client);  // nothing more comes from it
-  blocked().forget(client);
-  count_blocked();
+  blocking_.forget_client(client);
 }
 
 // The connection is about to be forgotten: so is its command, wherever it waits.
 void Worker::leave_blocked(const Connection& c) {
   if (c.held() == Hold::kDeferred) node_.replication().forget_waiter(c.id);
+  if (c.router) router_->client_gone(c.id);
   if (c.blocked_at == Connection::kNowhere) return;
-  router_->client_gone(c.id);
   if (c.blocked_at == index_) return forget_blocked(c.id);
   outgoing_[c.blocked_at].gone.push_back(c.id);
   wake();
@@ -201,10 +200,14 @@ void Worker::reap_connections() {
     leave_blocked(*it->second);
     node_.slot_moves().connection_closed(id);
     count_memory(*it->second);
+    if (it->second->internal) {
+      --internal_connections_;
+    } else {
+      node_.client_left();
+    }
     connections_.erase(it);
-    node_.client_left();
   }
-  if (!dead_.empty()) stats_.connected_clients.set(connections_.size());
+  if (!dead_.empty()) stats_.connected_clients.set(connections_.size() - internal_connections_);
   dead_.clear();
   dead_told_ = 0;
 }

@@ -30,7 +30,7 @@ void Connection::on_events(uint32_t events) {
   }
   if ((events & EPOLLIN) != 0) {
     // Held: leave the bytes to the kernel, whose window then holds the client back.
-    if (hold_ != Hold::kNone && query_.size() > kReadChunk) return update_interest();
+    if (!reads()) return update_interest();
     read_input();
   }
 }
@@ -94,15 +94,15 @@ void Connection::process() {
 void Connection::dispatch_all(Ahead& ahead) {
   resp::ParserLimits limits = this->limits();
   while (hold_ == Hold::kNone && !closing_ && !close_after_reply && stream_.is_open()) {
-    if (pending_.size() >= kMaxOutstanding) {
-      hold_ = Hold::kDrain;
+    if (pending_.size() >= window || (router && output_bytes() >= kMostRouted)) {
+      hold_ = pending_.empty() ? Hold::kOutput : Hold::kDrain;
       break;
     }
     limits.authenticated = authenticated;
     if (ahead.next == ahead.commands.size() && !parser_.inside_command()) {
       ahead.next = 0;
       ahead.commands.parse(query_.view(), limits);
-      home_.read_ahead().prefetch(ahead);
+      home_.read_ahead().prefetch(ahead, db);
     }
     if (ahead.next < ahead.commands.size()) {
       const size_t i = ahead.next++;
@@ -127,6 +127,11 @@ void Connection::dispatch_all(Ahead& ahead) {
 }
 
 void Connection::fill_reply(uint64_t sequence, std::string_view bytes) {
+  if (router && window * bytes.size() > kMostRouted) {
+    window = static_cast<uint32_t>(std::max<size_t>(1, kMostRouted / bytes.size()));
+  } else if (window < kMaxOutstanding && hold_ == Hold::kDrain) {
+    ++window;
+  }
   if (!pending_.fill(sequence, bytes, out_)) return;
   if (pending_.empty() && hold_ == Hold::kDrain) release();
   home_.schedule_flush(*this);
@@ -156,6 +161,11 @@ void Connection::push_message(std::string_view bytes) {
   home_.schedule_flush(*this);
 }
 
+void Connection::push_behind_replies(std::string_view bytes) {
+  if (pending_.empty() || (processing_ && home_.serves_busy())) return push_message(bytes);
+  pending_.behind().append(bytes);
+}
+
 void Connection::release() {
   hold_ = Hold::kNone;
   // That of the one command without a reply, if it was held, is over with it.
@@ -167,7 +177,7 @@ void Connection::release() {
 void Connection::update_interest() {
   if (!stream_.is_open()) return;
   uint32_t want = 0;
-  if (hold_ == Hold::kNone || query_.size() <= kReadChunk) want |= EPOLLIN;
+  if (reads()) want |= EPOLLIN;
   const bool may_send = durability.waiting == 0 ? !out_.empty() : durability.cleared != 0;
   if (may_send || stream_.wants_write()) want |= EPOLLOUT;
   if (want == interest_) return;
@@ -186,6 +196,10 @@ bool Connection::flush(size_t most) {
     most -= r.bytes;
     durability.cleared -= std::min(durability.cleared, r.bytes);
   }
+  if (hold_ == Hold::kOutput && out_.size() < kMostRouted / 2) {
+    hold_ = Hold::kExclusive;
+    home_.release_later(id);
+  }
   if (out_.empty() && close_after_reply && pending_.empty()) return false;
   update_interest();
   return true;
@@ -200,7 +214,7 @@ void Connection::close_soon() {
 bool Connection::at_rest() const {
   if (closing_ || processing_ || hold_ != Hold::kNone || !pending_.empty() || !out_.empty() || !query_.empty())
     return false;
-  if (parser_.inside_command() || transaction.active || transaction.watch_broken) return false;
+  if (internal || parser_.inside_command() || transaction.active || !transaction.watched_keys.empty()) return false;
   return !stream_.has_buffered_input() && !net::has_unread_input(stream_.fd());
 }
 

@@ -36,8 +36,9 @@ enum class Hold : uint8_t {
   kNone,
   kDrain,      // a barrier, or too many commands under way: until all outstanding replies are there
   kDeferred,   // a command's reply comes later (WAIT, CLUSTER ..., SHUTDOWN)
-  kExclusive,  // waits for the exclusive section
+  kExclusive,  // waits for the exclusive section, or for Worker::release_later()
   kPaused,     // CLIENT PAUSE or a manual failover
+  kOutput,     // on the router port: until the client reads. Its input is still read, since it may write first
 };
 
 // Commands that were parsed together and are dispatched one by one.
@@ -45,6 +46,7 @@ struct Ahead {
   struct Command {
     const commands::CommandSpec* spec = nullptr;  // null: there is none of that name
     std::optional<store::KeyRef> key;             // the first argument, which most often is one
+    const store::Keyspace* data = nullptr;        // to fetch it from
     bool here = false;                            // the slot of that is this worker's
     // What is being fetched for it (read_ahead.h).
     std::string_view element;
@@ -60,6 +62,10 @@ class Connection final : public EventHandler, public commands::Session {
  public:
   // Commands of one connection that may be under way on other workers; above it the connection is not read.
   static constexpr size_t kMaxOutstanding = 4096;
+  // On the router port, where replies come from the memory of other nodes: no command runs while so much is unsent,
+  // and so few are under way that replies of the recent size would take no more either.
+  static constexpr size_t kMostRouted = 32 * 1024 * 1024;
+  static constexpr uint32_t kFirstWindow = 32;
   static constexpr size_t kReadChunk = 16 * 1024;
   // A larger argument is read straight to its full size.
   static constexpr size_t kBigArgument = 32 * 1024;
@@ -78,7 +84,7 @@ class Connection final : public EventHandler, public commands::Session {
   // Nothing that was said before matters for the next command.
   bool is_plain() const {
     return authenticated && !transaction.active && kind == commands::SessionKind::kNormal &&
-           reply_mode == commands::ReplyMode::kOn && !asking && !no_touch && !router && tracking == nullptr;
+           reply_mode == commands::ReplyMode::kOn && !asking && !no_touch && tracking == nullptr;
   }
   // A command of this connection runs: its buffers must be left alone.
   bool processing() const { return processing_; }
@@ -115,6 +121,9 @@ class Connection final : public EventHandler, public commands::Session {
   // within the turn of a script that takes long it may wait for the end of its command.
   void push_message(std::string_view bytes);
 
+  // The same, but behind the replies that are outstanding.
+  void push_behind_replies(std::string_view bytes);
+
   // ---- holding ----
   void hold(Hold reason) { hold_ = reason; }
   Hold held() const { return hold_; }
@@ -146,6 +155,7 @@ class Connection final : public EventHandler, public commands::Session {
   // All that this connection wrote is before `head`.
   void note_logged(int64_t head) {
     if (wrote) written_until = head;
+    routed.wrote_here |= wrote;
     wrote = false;
   }
 
@@ -159,6 +169,19 @@ class Connection final : public EventHandler, public commands::Session {
   };
   Durability durability;
   size_t ready_bytes() const { return out_.size(); }
+
+  // Bookkeeping of the router.
+  struct Routed {
+    std::vector<uint32_t> wrote_at;  // for WAIT: Upstream::number() of the nodes
+    uint32_t in_lanes = 0;           // commands
+    bool read_replica = false;       // since it last had nothing outstanding
+    bool wrote_here = false;
+    bool lost_writes = false;  // the last WAIT found one of those nodes replaced
+  };
+  Routed routed;
+  uint32_t window = kMaxOutstanding;  // how many commands may be under way
+  // The other end is this worker's own router. It is no client: nobody lists, counts or closes it.
+  bool internal = false;
 
   // Bookkeeping of the worker.
   bool in_flush_list = false;
@@ -176,6 +199,7 @@ class Connection final : public EventHandler, public commands::Session {
 
  private:
   void read_input();
+  bool reads() const { return hold_ == Hold::kNone || hold_ == Hold::kOutput || query_.size() <= kReadChunk; }
   // What was found already, then the rest of the buffer.
   void dispatch_all(Ahead& ahead);
   void update_interest();

@@ -25,20 +25,22 @@ void Defragmenter::watch_fragmentation() {
                                        .threshold_upper = worker_.config().active_defrag_threshold_upper,
                                        .cycle_min = worker_.config().active_defrag_cycle_min,
                                        .cycle_max = worker_.config().active_defrag_cycle_max};
-  const unsigned effort = store::defragment_effort(policy, keyspace_.used_bytes(), keyspace_.held_bytes());
+  const auto keyspaces = worker_.databases().all();
   const bool resting = nanos_now() < rest_until_;
-  if (!resting && effort != 0 && effort_ == 0) held_before_walk_ = keyspace_.held_bytes();
+  if (effort_ == 0 && !resting) keyspace_ = keyspaces[looks_++ % keyspaces.size()].get();
+  const unsigned effort = store::defragment_effort(policy, keyspace_->used_bytes(), keyspace_->held_bytes());
+  if (!resting && effort != 0 && effort_ == 0) held_before_walk_ = keyspace_->held_bytes();
   effort_ = resting ? 0 : effort;
   worker_.stats().defrag_effort.set(effort_);
 }
 
 void Defragmenter::step() {
-  const store::DefragmentCounts before = keyspace_.defragmented();
+  const store::DefragmentCounts before = keyspace_->defragmented();
   const uint64_t begin = nanos_now();
-  const bool walk_goes_on = keyspace_.defragment_step(kBudget, worker_.config().active_defrag_max_scan_fields);
+  const bool walk_goes_on = keyspace_->defragment_step(kBudget, worker_.config().active_defrag_max_scan_fields);
   const uint64_t end = nanos_now();
   next_step_ = end + (end - begin) * (100 - effort_) / effort_;
-  const store::DefragmentCounts& now = keyspace_.defragmented();
+  const store::DefragmentCounts& now = keyspace_->defragmented();
   worker_.stats().defrag_hits.add(now.hits - before.hits);
   worker_.stats().defrag_misses.add(now.misses - before.misses);
   worker_.stats().defrag_key_hits.add(now.key_hits - before.key_hits);
@@ -46,7 +48,7 @@ void Defragmenter::step() {
   worker_.stats().defrag_nanos.add(end - begin);
   worker_.note_if_slow("active-defrag-cycle", end - begin);
   if (walk_goes_on) return;
-  const size_t held = keyspace_.held_bytes();
+  const size_t held = keyspace_->held_bytes();
   if (held + held_before_walk_ / kWorthwhilePart > held_before_walk_) {
     rest_until_ = end + kRestNanos;
     effort_ = 0;

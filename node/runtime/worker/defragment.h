@@ -9,8 +9,7 @@ class Worker;
 
 class Defragmenter {
  public:
-  Defragmenter(Worker& worker, store::Keyspace& keyspace, uint16_t workers)
-      : worker_(worker), keyspace_(keyspace), workers_(workers) {}
+  Defragmenter(Worker& worker, uint16_t workers) : worker_(worker), workers_(workers) {}
 
   void watch_fragmentation();
   bool is_active() const { return effort_ != 0; }
@@ -20,7 +19,8 @@ class Defragmenter {
 
  private:
   Worker& worker_;
-  store::Keyspace& keyspace_;
+  store::Keyspace* keyspace_ = nullptr;  // the one that is compacted
+  size_t looks_ = 0;
   const uint16_t workers_;
   unsigned effort_ = 0;  // percent of the thread's time
   uint64_t next_step_ = 0;

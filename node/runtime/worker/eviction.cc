@@ -66,7 +66,7 @@ size_t Eviction::evictable_keys() const {
   using Policy = config::MaxmemoryPolicy;
   const Policy policy = worker_.config().maxmemory_policy;
   const bool all = policy == Policy::kAllkeysLru || policy == Policy::kAllkeysLfu || policy == Policy::kAllkeysRandom;
-  return all ? keyspace_.keys() : keyspace_.keys_with_expiry();
+  return databases_.sum(all ? &store::Keyspace::keys : &store::Keyspace::keys_with_expiry);
 }
 
 uint64_t Eviction::memory_limit_with_slack() const {
@@ -91,7 +91,7 @@ bool Eviction::ask_all_to_evict() {
   bool possible = false;
   for (uint16_t i = 0; i < count_; ++i) {
     Eviction& w = node_.worker(i).eviction();
-    if (w.evictable_keys() == 0 && w.keyspace_.pending_frees() == 0) continue;
+    if (w.evictable_keys() == 0 && w.databases_.sum(&store::Keyspace::pending_frees) == 0) continue;
     possible = true;
     w.ask_to_evict();
   }
@@ -126,16 +126,15 @@ void Eviction::evict_here(store::EvictionPolicy policy) {
 void Eviction::evict_until(store::EvictionPolicy policy, uint64_t end) {
   for (;;) {
     if (node_.used_memory() <= worker_.config().maxmemory) return;
-    if (keyspace_.pending_frees() > 0) {
-      keyspace_.free_step(kFreedAtOnce);
-    } else {
+    if (!databases_.free_step(kFreedAtOnce)) {
       const auto victim = sample_victim(policy);
       if (!victim) return;
       if (count_ > 1) {
         if (Eviction* other = better_place_to_evict(policy, victim->score)) return other->ask_to_evict();
       }
       const std::string_view request[] = {worker_.config().lazyfree_lazy_eviction ? "UNLINK" : "DEL", victim->key};
-      keyspace_.erase({victim->slot, victim->key});
+      const Worker::InDatabase selected(worker_, victim->db);
+      databases_[victim->db].erase({victim->slot, victim->key});
       worker_.replicate(request);
       worker_.key_changed(victim->slot, victim->key, config::kNotifyEvicted, "evicted");
       worker_.stats().evicted_keys.add();
@@ -144,8 +143,12 @@ void Eviction::evict_until(store::EvictionPolicy policy, uint64_t end) {
   }
 }
 
-std::optional<store::EvictionCandidate> Eviction::sample_victim(store::EvictionPolicy policy) {
-  auto victim = keyspace_.evict_candidate(policy, worker_.config().maxmemory_samples);
+std::optional<Eviction::Victim> Eviction::sample_victim(store::EvictionPolicy policy) {
+  std::optional<Victim> victim;
+  databases_.for_each([&](Database db, store::Keyspace& keyspace) {
+    auto candidate = keyspace.evict_candidate(policy, worker_.config().maxmemory_samples);
+    if (candidate && (!victim || candidate->score > victim->score)) victim = Victim{std::move(*candidate), db};
+  });
   score_.store(victim ? victim->score + kNoVictim + 1 : kNoVictim, std::memory_order_relaxed);
   return victim;
 }

@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
+#include "node/dataset/databases.h"
 #include "node/metrics/worker_stats.h"
-#include "node/store/keyspace.h"
 
 namespace guccho::runtime {
 
@@ -22,8 +22,8 @@ class Eviction {
     kNone   // nothing can be freed
   };
 
-  Eviction(Node& node, Worker& worker, store::Keyspace& keyspace, uint16_t workers)
-      : node_(node), worker_(worker), keyspace_(keyspace), count_(workers) {}
+  Eviction(Node& node, Worker& worker, dataset::Databases& databases, uint16_t workers)
+      : node_(node), worker_(worker), databases_(databases), count_(workers) {}
 
   // Before a command that needs memory.
   Memory ensure_memory();
@@ -52,14 +52,17 @@ class Eviction {
   void ask_to_evict();
   bool ask_all_to_evict();
   Eviction* better_place_to_evict(store::EvictionPolicy policy, uint64_t own_score);
-  std::optional<store::EvictionCandidate> sample_victim(store::EvictionPolicy policy);
+  struct Victim : store::EvictionCandidate {
+    Database db;
+  };
+  std::optional<Victim> sample_victim(store::EvictionPolicy policy);
   size_t evictable_keys() const;
   uint64_t memory_limit_with_slack() const;
   uint64_t bytes_under_way() const;
 
   Node& node_;
   Worker& worker_;
-  store::Keyspace& keyspace_;
+  dataset::Databases& databases_;
   const uint16_t count_;  // of workers
   std::vector<uint64_t> waiters_;
   std::atomic<bool> asked_{false};

@@ -8,26 +8,20 @@
 #include "node/runtime/worker/parcels.h"
 
 namespace guccho::runtime {
-namespace {
-
-constexpr std::string_view kMulti = "*1\r\n$5\r\nMULTI\r\n";
-constexpr std::string_view kExec = "*1\r\n$4\r\nEXEC\r\n";
-
-}  // namespace
 
 std::string request_of(const ExecJob& job) {
   resp::Buffer out;
-  out.append(kMulti);
+  out.append(resp::kMultiRequest);
   for (const commands::QueuedCommand& q : job.queue) resp::append_request(out, views_of(q));
-  out.append(kExec);
+  out.append(resp::kExecRequest);
   return std::string(out.view());
 }
 
 std::unique_ptr<ExecJob> exec_job_of(std::string_view request) {
-  if (!request.starts_with(kMulti)) return nullptr;
-  request.remove_prefix(kMulti.size());
+  if (!request.starts_with(resp::kMultiRequest)) return nullptr;
+  request.remove_prefix(resp::kMultiRequest.size());
   auto job = std::make_unique<ExecJob>();
-  while (request != kExec) {
+  while (request != resp::kExecRequest) {
     resp::CommandParser parser;
     parser.next(request, {.max_bulk_length = std::numeric_limits<size_t>::max() / 2});
     const std::span<const std::string_view> args = parser.args();

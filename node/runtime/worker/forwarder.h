@@ -2,12 +2,10 @@
 // implements it.
 #pragma once
 
-#include <memory>
-#include <span>
-#include <string_view>
-
+#include "node/commands/host.h"
 #include "node/runtime/worker/connection.h"
 #include "node/runtime/worker/parcels.h"
+#include "node/runtime/worker/target.h"
 
 namespace guccho::runtime {
 
@@ -16,25 +14,32 @@ class Forwarder {
   // How often waiting commands look for a node; a change of the view comes before.
   static constexpr Millis kTick{20};
 
+  enum class Way : uint8_t {
+    kHere,   // as on the cluster port
+    kAway,   // take() or take_exec(), unless it is only being queued
+    kLater,  // dispatch it again when the connection has nothing outstanding
+  };
+
   virtual ~Forwarder() = default;
 
-  // The error for a command that the router port does not offer; empty for the others.
-  virtual std::string_view refusal(const commands::CommandSpec& spec) const = 0;
-  // Whether commands of the slot are in custody, so that later ones must come here too.
-  virtual bool busy(Slot slot) const = 0;
-  // A limit is reached: the connection may have only one command under way.
-  virtual bool full(const Connection& c) const = 0;
-
+  // For a command of the router port. `target` is that of the queue for EXEC. With kHere its error is the refusal.
+  virtual Way choose(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                     Target& target, bool queueing) = 0;
   // Takes a command over and reserves its place in the reply order.
   virtual void take(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
-                    Slot slot) = 0;
-  virtual void take_exec(Connection& c, const commands::CommandSpec& spec, std::unique_ptr<ExecJob> job, Slot slot,
-                         bool writes) = 0;
-  // A command that was to run, or waited, at another worker and cannot do so any longer: the request, a transaction's
-  // from MULTI to EXEC, to be sent elsewhere.
+                    const Target& target) = 0;
+  virtual void take_exec(Connection& c, std::unique_ptr<ExecJob> job, const Target& target, bool watches_elsewhere) = 0;
+  // choose() and take() at once, for a CommandSpec::plain.
+  virtual Way take_plain(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                         Slot slot) = 0;
+  // A command that was to run, or waited, at this node and cannot do so any longer: the request, a transaction's from
+  // MULTI to EXEC, to be sent elsewhere.
   virtual void take_back(uint64_t client, uint64_t sequence, std::string_view request) = 0;
-  // A reply of another worker of this node; true when it belonged to the router. `refused`: nothing was executed.
-  virtual bool take_local_reply(uint64_t client, uint64_t sequence, std::string_view reply, bool refused) = 0;
+
+  // A client of the router port has subscribed or unsubscribed.
+  virtual void subscription_changed(commands::SubscriptionKind kind, std::string_view name, bool added) = 0;
+  // How many subscribers of other nodes get what this client publishes now.
+  virtual uint64_t receivers_elsewhere(uint64_t client, std::string_view channel) const = 0;
 
   // CLIENT UNBLOCK; false when the client does not wait at another node.
   virtual bool unblock(uint64_t client, bool with_error) = 0;

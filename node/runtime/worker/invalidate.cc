@@ -22,6 +22,17 @@ void write_keys(resp::ReplyWriter& reply, const std::vector<std::string>& keys) 
   for (const std::string& key : keys) reply.bulk(key);
 }
 
+// Breaks the watches in one database on the keys that `holder` has.
+void break_watches(Worker& worker, Database watched, Database holder) {
+  store::Keyspace* data = worker.databases().find(holder);
+  if (data == nullptr) return;
+  worker.watches().touch_existing(
+      [&](std::string_view key) {
+        return data->find({key_slot(key), key}) != nullptr;
+      },
+      watched);
+}
+
 void write_push(resp::Buffer& out, const std::vector<std::string>& keys) {
   resp::ReplyWriter reply(out, resp::Version::kResp3);
   reply.push(2);
@@ -72,19 +83,21 @@ void Worker::leave_tracking(Connection& c) {
 
 // ---- what is read and what changes ----
 
-void Worker::remember_keys(const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
+void Worker::remember_keys(const CommandSpec& spec, std::span<const std::string_view> args,
                            const commands::Caller& caller) {
   // Of a script only what it reads counts, not what it declares.
   if (spec.keys.empty() || commands::is_script_call(spec)) return;
   if (!commands::find_keys(spec, args, key_scratch_)) return;
-  Worker& owner = data_owner(slot);
-  TrackingTable& table = owner.tracking_.table;
-  for (const commands::KeyPosition& k : key_scratch_) table.add(args[k.index], {caller.client_id, caller.worker});
   // Every worker has its share of the limit.
   const uint64_t limit = config_->tracking_table_max_keys;
   const uint64_t share = (limit + count_ - 1) / count_;
-  while (limit != 0 && table.size() > share) owner.invalidate_readers(table.any_key(), 0);
-  owner.tracking_.count();
+  for (const commands::KeyPosition& k : key_scratch_) {
+    Worker& owner = data_owner(key_slot(args[k.index]));
+    TrackingTable& table = owner.tracking_.table;
+    table.add(args[k.index], {caller.client_id, caller.worker});
+    while (limit != 0 && table.size() > share) owner.invalidate_readers(table.any_key(), 0);
+    owner.tracking_.count();
+  }
 }
 
 void Worker::invalidate_readers(std::string_view key, uint64_t origin) {
@@ -108,8 +121,21 @@ void Worker::touch_tracked(std::string_view key, uint64_t origin) {
 
 // FLUSHALL and their like, in the exclusive section.
 void Node::all_keys_go() {
+  for (auto& w : workers_) w->databases().for_each([&](Database db, store::Keyspace&) { break_watches(*w, db, db); });
+  many_keys_change();
+}
+
+void Node::databases_change(Database a, Database b) {
+  for (auto& w : workers_) {
+    for (const Database watched : {a, b}) {
+      for (const Database holder : {a, b}) break_watches(*w, watched, holder);
+    }
+  }
+  many_keys_change();
+}
+
+void Node::many_keys_change() {
   if (slot_moves_) slot_moves_->keys_removed();
-  break_all_watches();
   for (auto& w : workers_) {
     if (!w->blocked().empty()) w->blocked().touch_all();
     TrackingState& t = w->tracking();
@@ -175,7 +201,9 @@ void Worker::send_invalidation(Connection& c, const std::vector<std::string>& ke
     if (c.resp != resp::Version::kResp3) return;  // there is no way to tell it
     resp::Buffer out;
     write_push(out, keys);
-    return c.push_message(out.view());
+    // A reply that is on its way from another node may hold the old value.
+    const bool may_overtake = !c.router || c.last_command->has(commands::kBlocking);
+    return may_overtake ? c.push_message(out.view()) : c.push_behind_replies(out.view());
   }
   if (t.redirect_worker == index_) return deliver_redirected(t.redirect, c.id, index_, keys);
   Worker& w = node_.worker(t.redirect_worker);

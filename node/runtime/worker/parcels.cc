@@ -113,19 +113,15 @@ void Worker::run_task(uint16_t from, const Task& task, std::span<const std::stri
   const size_t mark = replies.bytes.size();
   bool answered = true;
   std::string refusal;
-  if (look_again) [[unlikely]]
+  if (look_again || task.route_here) [[unlikely]]
     refusal = why_no_longer_here(task, args);
-  if (refusal.empty() && task.route_here) {
-    refusal = task.exec ? route_exec(*task.exec, task.slot, task.caller)
-                        : route_by_keys(task.slot, task.caller, *task.spec, args);
-  }
   auto kind = ReplyBatch::Kind::kReply;
   if (!refusal.empty()) {
     kind = refuse_task(task, args, refusal, replies);
   } else if (task.exec) {
     execute_exec(*task.exec, task.caller, nullptr, replies.bytes);
   } else if (task.watch) {
-    execute_watch(*task.watch, args);
+    execute_watch(*task.watch, task.caller.db, args);
     resp::ReplyWriter(replies.bytes, task.caller.resp).ok();
   } else if (task.spec->has(commands::kBlocking)) {
     const ReplyPlace place{.worker = from, .client = task.client_id, .sequence = task.sequence};
@@ -137,17 +133,16 @@ void Worker::run_task(uint16_t from, const Task& task, std::span<const std::stri
   finish_unit();
 }
 
-// A client of the router port does not learn of it: its command goes back, to be sent elsewhere. What the router itself
-// sent here to try (Task::route_here) it has kept.
+// A client of the router port does not learn of it: its command goes back, to be sent elsewhere.
 ReplyBatch::Kind Worker::refuse_task(const Task& task, std::span<const std::string_view> args, std::string_view refusal,
                                      ReplyBatch& replies) {
   resp::ReplyWriter reply(replies.bytes, task.caller.resp);
-  if (!task.caller.router || task.route_here) {
+  if (!task.caller.router) {
     reply.error(refusal);
-    return ReplyBatch::Kind::kRefused;
+    return ReplyBatch::Kind::kReply;
   }
   if (task.exec && task.exec->watch) {
-    reply.error(kWatchElsewhere);
+    reply.null_array();  // nobody watched where the keys are now
     return ReplyBatch::Kind::kReply;
   }
   if (task.exec) {
@@ -162,7 +157,7 @@ ReplyBatch::Kind Worker::refuse_task(const Task& task, std::span<const std::stri
 std::string Worker::why_no_longer_here(const Task& task, std::span<const std::string_view> args) {
   if (task.watch) return {};  // its EXEC is routed by itself
   const std::string error =
-      task.exec ? route_exec(*task.exec, task.slot, task.caller) : why_no_longer(*task.spec, args, task.caller);
+      task.exec ? why_no_longer(*task.exec, task.caller) : why_no_longer(*task.spec, args, task.caller);
   if (error.starts_with("MOVED ")) stats_.redirects_moved.add();
   return error;
 }
@@ -207,8 +202,6 @@ void Worker::deliver_replies(ReplyBatch& batch) {
 void Worker::deliver_reply(const ReplyBatch::Header& h, std::string_view reply, Connection* c) {
   using Kind = ReplyBatch::Kind;
   if (h.kind == Kind::kRequest) return router_->take_back(h.client_id, h.sequence, reply);
-  const bool refused = h.kind == Kind::kRefused;
-  if (h.kind != Kind::kMessage && router_->take_local_reply(h.client_id, h.sequence, reply, refused)) return;
   if (c == nullptr) return;
   if (h.kind == Kind::kMessage) return c->push_message(reply);
   c->close_after_reply |= h.kind == Kind::kLastReply;

@@ -27,7 +27,7 @@ inline std::vector<std::string_view> views_of(const commands::QueuedCommand& com
 struct ExecJob {
   std::vector<commands::QueuedCommand> queue;
   std::shared_ptr<Watch> watch;  // null: nothing was watched
-  bool effect = false;           // ExecNeeds::effect: a pause of writes holds it back
+  bool effect = false;           // has_effect() of any: a pause of writes holds it back
   // For a run away from the connection: the error of each command that its user may no longer run, empty for the
   // others; no elements when it may run all.
   std::vector<std::string> denials = {};
@@ -115,7 +115,6 @@ struct ReplyBatch {
   enum class Kind : uint8_t {
     kReply,
     kLastReply,  // the connection is closed after it
-    kRefused,    // an error: nothing was executed, the keys of the moving slot are elsewhere (Task::route_here)
     kRequest,    // no reply but the command itself: it cannot run or wait here, the router port sends it elsewhere
     kMessage,    // no reply but a message, which goes ahead of those that are outstanding
   };
@@ -162,6 +161,13 @@ class SpareBatches {
 
 // A message of PUBLISH or SPUBLISH on its way to a worker's subscribers; shared by all workers that get it.
 struct PublishedMessage {
+  // Subscribers on router ports get events and shard messages from the node where they arise, so each comes once.
+  enum class Origin : uint8_t {
+    kBroadcast,  // PUBLISH, which the bus brings to every node: not for other nodes' routers
+    kHere,       // SPUBLISH at this node, or an event of a primary: for all
+    kCopy,       // a shard message from the bus, or an event of a replica: for the cluster port only
+  };
+  Origin origin = Origin::kBroadcast;
   bool sharded = false;
   std::string channel;
   std::string message;

@@ -33,8 +33,14 @@ class Frames {
   resp::Buffer resp3_;
 };
 
-void send(const LocalSubscriptions::Receivers& receivers, Frames frames) {
-  for (Connection* c : receivers) c->push_message(frames.as(c->resp));
+using Origin = PublishedMessage::Origin;
+
+void send(const LocalSubscriptions::Receivers& receivers, Origin origin, Frames frames) {
+  for (Connection* c : receivers) {
+    if (c->of_router ? origin == Origin::kHere : !c->router || origin != Origin::kCopy) {
+      c->push_message(frames.as(c->resp));
+    }
+  }
 }
 
 StringMap<LocalSubscriptions::Receivers>& of_kind(LocalSubscriptions& s, SubscriptionKind kind) {
@@ -70,8 +76,10 @@ void Node::subscribed(Session& session, SubscriptionKind kind, std::string_view 
   if (c.kind == SessionKind::kNormal) c.kind = SessionKind::kPubsub;
   Worker& w = c.home();
   of_kind(w.subscriptions(), kind)[std::string(name)].insert(&c);
-  if (kind == SubscriptionKind::kPattern) return directory_.add_pattern(w.index(), name);
-  directory_.add(kind == SubscriptionKind::kShard, w.index(), name);
+  if (c.router) w.router().subscription_changed(kind, name, true);
+  SubscriptionDirectory& directory = c.of_router ? relay_directory_ : directory_;
+  if (kind == SubscriptionKind::kPattern) return directory.add_pattern(w.index(), name);
+  directory.add(kind == SubscriptionKind::kShard, w.index(), name);
 }
 
 void Node::unsubscribed(Session& session, SubscriptionKind kind, std::string_view name) {
@@ -79,8 +87,10 @@ void Node::unsubscribed(Session& session, SubscriptionKind kind, std::string_vie
   if (c.kind == SessionKind::kPubsub && c.subscriptions->empty()) c.kind = SessionKind::kNormal;
   Worker& w = c.home();
   remove_from(of_kind(w.subscriptions(), kind), name, c);
-  if (kind == SubscriptionKind::kPattern) return directory_.remove_pattern(w.index(), name);
-  directory_.remove(kind == SubscriptionKind::kShard, w.index(), name);
+  if (c.router) w.router().subscription_changed(kind, name, false);
+  SubscriptionDirectory& directory = c.of_router ? relay_directory_ : directory_;
+  if (kind == SubscriptionKind::kPattern) return directory.remove_pattern(w.index(), name);
+  directory.remove(kind == SubscriptionKind::kShard, w.index(), name);
 }
 
 std::vector<std::string> Node::channels(bool sharded) {
@@ -91,6 +101,18 @@ uint64_t Node::subscribers(bool sharded, std::string_view channel) {
 }
 uint64_t Node::patterns() {
   return directory_.patterns().first->size();
+}
+
+std::vector<std::string> Node::pattern_names() {
+  const auto patterns = directory_.patterns().first;
+  std::vector<std::string> names;
+  for (const auto& pattern : *patterns) names.push_back(pattern->text);
+  return names;
+}
+
+uint64_t Node::receivers(std::string_view channel) {
+  std::vector<uint16_t> workers;
+  return DirectoryReader(directory_).receivers(false, channel, workers);
 }
 
 // The connection is about to be forgotten.
@@ -112,6 +134,7 @@ void Worker::drop_foreign_shard_channels() {
   for (const std::string& channel : lost) {
     const LocalSubscriptions::Receivers receivers = subscriptions_.shard_channels[channel];
     for (Connection* c : receivers) {
+      if (c->router || c->of_router) continue;  // these get the messages of any shard
       c->subscriptions->shard_channels.erase(channel);
       node_.unsubscribed(*c, SubscriptionKind::kShard, channel);
       resp::Buffer out;
@@ -129,27 +152,21 @@ void Worker::drop_foreign_shard_channels() {
 // ---- publishing ----
 
 uint64_t Worker::publish(bool sharded, std::string_view channel, std::string_view message) {
-  const uint64_t receivers = publish_here(sharded, channel, message);
+  const uint64_t receivers = publish_here(sharded ? Origin::kHere : Origin::kBroadcast, sharded, channel, message);
   node_.publish_to_cluster(*routes_->view, sharded, channel, message);
-  return receivers;
+  return receivers + (sharded ? 0 : router_->receivers_elsewhere(running_client_, channel));
 }
 
-uint64_t Worker::publish_here(bool sharded, std::string_view channel, std::string_view message) {
+uint64_t Worker::publish_here(Origin origin, bool sharded, std::string_view channel, std::string_view message) {
   receivers_.clear();
-  const SubscriptionDirectory& directory = node_.directory();
-  uint64_t count = directory.receivers(sharded, channel, receivers_);
-  if (!sharded) {
-    if (directory.patterns_version() != patterns_version_) {
-      std::tie(patterns_, patterns_version_) = directory.patterns();
-    }
-    if (!patterns_->empty()) count += SubscriptionDirectory::matching(*patterns_, channel, receivers_);
-  }
+  const uint64_t count = subscribers_.receivers(sharded, channel, receivers_);
+  if (origin == Origin::kHere) relays_.receivers(sharded, channel, receivers_);
   if (receivers_.empty()) return count;
   std::ranges::sort(receivers_);
   const auto repeated = std::ranges::unique(receivers_);
   receivers_.erase(repeated.begin(), repeated.end());
   const auto shared = std::make_shared<const PublishedMessage>(
-      PublishedMessage{.sharded = sharded, .channel = std::string(channel), .message = std::string(message)});
+      PublishedMessage{origin, sharded, std::string(channel), std::string(message)});
   for (const uint16_t w : receivers_) (w == index_ ? own_messages_ : outgoing_[w].messages).push_back(shared);
   return count;
 }
@@ -167,15 +184,28 @@ void Worker::deliver(const PublishedMessage& m) {
       const size_t bytes = frames.as(resp::Version::kResp2).size() * it->second.size();
       stats_.slots.add(key_slot(m.channel).value, {.nanos = 0, .bytes_in = 0, .bytes_out = bytes});
     }
-    send(it->second, std::move(frames));
+    send(it->second, m.origin, std::move(frames));
   }
   if (m.sharded) return;
   for (const auto& [pattern, receivers] : subscriptions_.patterns) {
-    if (glob_match(pattern, m.channel)) send(receivers, Frames({"pmessage", pattern, m.channel, m.message}));
+    if (glob_match(pattern, m.channel)) send(receivers, m.origin, Frames({"pmessage", pattern, m.channel, m.message}));
   }
 }
 
 // ---- the cluster ----
+
+void Worker::deliver_relayed(SubscriptionKind kind, std::string_view name, std::string_view channel,
+                             std::string_view message) {
+  const auto& subscribed = of_kind(subscriptions_, kind);
+  const auto it = subscribed.find(name);
+  if (it == subscribed.end()) return;
+  Frames frames = kind == SubscriptionKind::kPattern
+                      ? Frames({"pmessage", name, channel, message})
+                      : Frames({kind == SubscriptionKind::kShard ? "smessage" : "message", channel, message});
+  for (Connection* c : it->second) {
+    if (c->router) c->push_message(frames.as(c->resp));
+  }
+}
 
 void Node::publish_to_cluster(const cluster::View& view, bool sharded, std::string_view channel,
                               std::string_view message) {
@@ -192,14 +222,13 @@ void Node::publish_to_cluster(const cluster::View& view, bool sharded, std::stri
 
 void Node::deliver_from_cluster(bool sharded, std::string channel, std::string message) {
   std::vector<uint16_t> receivers;
-  directory_.receivers(sharded, channel, receivers);
-  if (!sharded) SubscriptionDirectory::matching(*directory_.patterns().first, channel, receivers);
+  DirectoryReader(directory_).receivers(sharded, channel, receivers);
   if (receivers.empty()) return;
   std::ranges::sort(receivers);
   const auto repeated = std::ranges::unique(receivers);
   receivers.erase(repeated.begin(), repeated.end());
   const auto shared = std::make_shared<const PublishedMessage>(
-      PublishedMessage{.sharded = sharded, .channel = std::move(channel), .message = std::move(message)});
+      PublishedMessage{sharded ? Origin::kCopy : Origin::kBroadcast, sharded, std::move(channel), std::move(message)});
   for (const uint16_t w : receivers) {
     Worker& to = worker(w);
     to.post([&to, shared] { to.deliver(*shared); });
@@ -211,14 +240,15 @@ void Node::deliver_from_cluster(bool sharded, std::string channel, std::string m
 void Worker::notify_key_event(uint32_t event_class, std::string_view event, std::string_view key) {
   const uint32_t wanted = config_->notify_keyspace_events;
   if ((wanted & event_class) == 0) return;
+  const Origin origin = routes_->is_primary ? Origin::kHere : Origin::kCopy;
   std::string channel;
   if ((wanted & config::kNotifyKeyspace) != 0) {
-    channel.assign("__keyspace@0__:").append(key);
-    publish_here(false, channel, event);
+    channel.assign("__keyspace@").append(std::to_string(db_.value)).append("__:").append(key);
+    publish_here(origin, false, channel, event);
   }
   if ((wanted & config::kNotifyKeyevent) != 0) {
-    channel.assign("__keyevent@0__:").append(event);
-    publish_here(false, channel, key);
+    channel.assign("__keyevent@").append(std::to_string(db_.value)).append("__:").append(event);
+    publish_here(origin, false, channel, key);
   }
 }
 

@@ -89,4 +89,23 @@ class SubscriptionDirectory {
   std::atomic<uint64_t> patterns_version_{1};
 };
 
+// One thread's way into a directory. It keeps the patterns until they change.
+class DirectoryReader {
+ public:
+  explicit DirectoryReader(const SubscriptionDirectory& directory) : directory_(directory) {}
+
+  // How many get a message, by channel or by pattern. Adds their workers, some perhaps twice.
+  uint64_t receivers(bool sharded, std::string_view channel, std::vector<uint16_t>& workers) {
+    const uint64_t count = directory_.receivers(sharded, channel, workers);
+    if (sharded) return count;
+    if (directory_.patterns_version() != version_) std::tie(patterns_, version_) = directory_.patterns();
+    return count + SubscriptionDirectory::matching(*patterns_, channel, workers);
+  }
+
+ private:
+  const SubscriptionDirectory& directory_;
+  std::shared_ptr<const SubscriptionDirectory::Patterns> patterns_;
+  uint64_t version_ = 0;
+};
+
 }  // namespace guccho::runtime

@@ -17,18 +17,19 @@
 
 namespace guccho::runtime {
 
-void ReadAhead::expect(Ahead::Command& command, std::span<const std::string_view> args, Slot slot) {
+void ReadAhead::expect(Ahead::Command& command, std::span<const std::string_view> args, Slot slot, Database db) {
   command.key.emplace(slot, args[1]);
   command.here = slot.value % workers_ == worker_;
-  if (!command.here) return;
+  command.data = databases_.find(db);
+  if (!command.here || command.data == nullptr) return;
   const int element = command.spec == nullptr ? 0 : command.spec->element;
   const size_t at = element < 0 ? args.size() - static_cast<size_t>(-element) : static_cast<size_t>(element);
   command.element = element != 0 && at < args.size() ? args[at] : std::string_view();
-  keyspace_.prefetch_table(*command.key);
+  command.data->prefetch_table(*command.key);
   expected_.push_back(&command);
 }
 
-void ReadAhead::expect(Ahead& ahead) {
+void ReadAhead::expect(Ahead& ahead, Database db) {
   std::string_view name;
   const commands::CommandSpec* named = nullptr;
   for (size_t i = 0; i < ahead.commands.size(); ++i) {
@@ -43,22 +44,22 @@ void ReadAhead::expect(Ahead& ahead) {
     if (named != nullptr && (named->parent != nullptr || !named->subcommands.empty())) named = nullptr;
     command.key.reset();
     command.here = false;
-    if (args.size() >= 2) expect(command, args, key_slot(args[1]));
+    if (args.size() >= 2) expect(command, args, key_slot(args[1]), db);
   }
 }
 
 void ReadAhead::fetch_expected() {
   if (expected_.size() > 1) {
-    for (const Ahead::Command* c : expected_) keyspace_.prefetch_bucket(*c->key);
+    for (const Ahead::Command* c : expected_) c->data->prefetch_bucket(*c->key);
     displaced_.clear();
     for (Ahead::Command* c : expected_) {
-      if (keyspace_.prefetch_entry(*c->key)) displaced_.push_back(c);
+      if (c->data->prefetch_entry(*c->key)) displaced_.push_back(c);
     }
     // One in six is not in its home bucket, nearly all of these in the next one.
-    for (const Ahead::Command* c : displaced_) keyspace_.prefetch_entry(*c->key, 1);
+    for (const Ahead::Command* c : displaced_) c->data->prefetch_entry(*c->key, 1);
     // Only those that are about an element stay.
     std::erase_if(expected_, [this](Ahead::Command* c) {
-      c->elements = c->element.empty() ? nullptr : keyspace_.element_table(*c->key);
+      c->elements = c->element.empty() ? nullptr : c->data->element_table(*c->key);
       if (c->elements == nullptr) return true;
       guccho::prefetch(c->elements);
       c->element_hash = store::hash_bytes(c->element);
@@ -70,8 +71,8 @@ void ReadAhead::fetch_expected() {
   expected_.clear();
 }
 
-void ReadAhead::prefetch(Ahead& ahead) {
-  expect(ahead);
+void ReadAhead::prefetch(Ahead& ahead, Database db) {
+  expect(ahead, db);
   fetch_expected();
 }
 
@@ -81,7 +82,7 @@ void ReadAhead::prefetch(ArgumentReader& reader, std::span<const Task> tasks) {
   for (size_t i = 0; i < count; ++i) {
     const auto args = reader.next(tasks[i]);
     commands[i].spec = tasks[i].spec;
-    if (args.size() >= 2) expect(commands[i], args, tasks[i].slot);
+    if (args.size() >= 2) expect(commands[i], args, tasks[i].slot, tasks[i].caller.db);
   }
   fetch_expected();
 }
@@ -95,7 +96,7 @@ bool ReadAhead::gather(Connection& connection) {
   Gathered& g = gathered_[gathered_count_];
   if (!connection.look_ahead(g.ahead)) return false;
   g.connection = &connection;
-  expect(g.ahead);
+  expect(g.ahead, connection.db);
   ++gathered_count_;
   return true;
 }

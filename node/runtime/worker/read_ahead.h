@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "node/dataset/databases.h"
 #include "node/runtime/worker/connection.h"
 #include "node/runtime/worker/parcels.h"
-#include "node/store/keyspace.h"
 
 namespace guccho::runtime {
 
@@ -18,11 +18,11 @@ class ReadAhead {
   // next one is read. No more have their turn at once, so that replies leave soon and turns stay short.
   static constexpr size_t kGathered = 16;
 
-  ReadAhead(store::Keyspace& keyspace, uint16_t worker, uint16_t workers)
-      : keyspace_(keyspace), worker_(worker), workers_(workers) {}
+  ReadAhead(const dataset::Databases& databases, uint16_t worker, uint16_t workers)
+      : databases_(databases), worker_(worker), workers_(workers) {}
 
   // Before the commands are dispatched: fetches the memory that they will need, and notes their first arguments.
-  void prefetch(Ahead& ahead);
+  void prefetch(Ahead& ahead, Database db);
   void prefetch(ArgumentReader& reader, std::span<const Task> tasks);
 
   void set_gathering(bool gathering) { gathering_ = gathering; }
@@ -43,11 +43,11 @@ class ReadAhead {
     Ahead ahead;
   };
 
-  void expect(Ahead& ahead);
-  void expect(Ahead::Command& command, std::span<const std::string_view> args, Slot slot);
+  void expect(Ahead& ahead, Database db);
+  void expect(Ahead::Command& command, std::span<const std::string_view> args, Slot slot, Database db);
   void fetch_expected();
 
-  store::Keyspace& keyspace_;
+  const dataset::Databases& databases_;
   const uint16_t worker_;
   const uint16_t workers_;
   bool gathering_ = false;

@@ -4,7 +4,9 @@
 // another worker takes the exclusive section in the middle of its turn: nothing has to be undone or run again, and
 // scripts that keep to themselves pay nothing. Only when two do so at the same moment must one give way (TRYAGAIN while
 // it has written nothing); since a script is remembered once it was seen doing so, and runs in the section from its
-// start from then on, that is rare.
+// start from then on, that is rare. Scripts that were written for one server often use keys that they do not
+// declare. So where one primary has all slots, a new script of such a client runs in the section until it has shown
+// that it does not.
 #include <mutex>
 #include <shared_mutex>
 
@@ -25,13 +27,11 @@ thread_local Worker* current_worker = nullptr;
 
 namespace {
 
-constexpr std::string_view kMulti = "*1\r\n$5\r\nMULTI\r\n";
 constexpr std::string_view kAnotherReaches =
     "TRYAGAIN Another script is using the keys of several workers at the moment";
 // Clients run a script again by themselves when they read TRYAGAIN.
 constexpr std::string_view kAnotherReachesLate =
     "ERR Another script is using the keys of several workers at the moment; what this one wrote before stays";
-constexpr std::string_view kExec = "*1\r\n$4\r\nEXEC\r\n";
 
 void put_error(resp::Buffer& reply, resp::Version version, std::string_view text) {
   resp::ReplyWriter(reply, version).error(text);
@@ -58,10 +58,6 @@ bool is_by_sha(const CommandSpec& spec) {
 
 // ---- before it runs ----
 
-Worker& Worker::data_owner(Slot slot) {
-  return script_ == nullptr ? *this : node_.worker(node_.owner_of(slot));
-}
-
 uint32_t Worker::effective_flags(const CommandSpec& spec, std::span<const std::string_view> args) {
   if (!spec.has(commands::kSkipMonitor) || !commands::is_script_call(spec)) return spec.flags;
   if (is_function(spec)) {
@@ -78,16 +74,21 @@ uint32_t Worker::effective_flags(const CommandSpec& spec, std::span<const std::s
   return head ? command_flags(spec.flags, head->flags) : spec.flags;
 }
 
-bool Worker::reaches_far(const CommandSpec& spec, std::span<const std::string_view> args) {
-  if (!node_.has_far_scripts() || !commands::is_script_call(spec) || node_.worker_count() == 1) return false;
+bool Worker::reaches_far(const commands::Caller& caller, commands::Reach reach, const CommandSpec& spec,
+                         std::span<const std::string_view> args) {
+  if (count_ == 1 || !commands::is_script_call(spec)) return false;
+  if (reach != commands::Reach::kSlot) return true;
+  const bool doubts_new = caller.any_keys && routes_->has_one_primary;
+  if (!node_.has_far_scripts() && !doubts_new) return false;
+  const auto may = [&](const scripting::Habits& h) { return h.uses_undeclared_slots() || (doubts_new && h.is_new()); };
   if (is_function(spec)) {
     const scripting::LibrariesPtr libraries = node_.functions().current();
     const auto it = libraries->functions.find(args[1]);
-    return it != libraries->functions.end() && it->second.library->reaches_far->load(std::memory_order_relaxed);
+    return it != libraries->functions.end() && may(*it->second.library->habits);
   }
   const scripting::Evaluator::Compiled* script =
       is_by_sha(spec) ? evaluator().by_sha(args[1]) : evaluator().by_body(args[1]).value_or(nullptr);
-  return script != nullptr && script->script->reaches_far->load(std::memory_order_relaxed);
+  return script != nullptr && may(*script->script->habits);
 }
 
 scripting::Evaluator& Worker::evaluator() {
@@ -96,8 +97,8 @@ scripting::Evaluator& Worker::evaluator() {
 }
 
 void Worker::run_script(commands::Context& c, const ScriptCall& call) {
-  const auto run = [&](uint32_t flags, std::atomic<bool>& far, const auto& start) {
-    ScriptRun script(*this, c, call, flags, far);
+  const auto run = [&](uint32_t flags, scripting::Habits& habits, const auto& start) {
+    ScriptRun script(*this, c, call, flags, habits);
     if (const std::string_view error = script.refusal(); !error.empty()) return c.reply.error(error);
     script_reply_.clear();
     resp::ReplyWriter reply(script_reply_, c.reply.version());
@@ -112,7 +113,7 @@ void Worker::run_script(commands::Context& c, const ScriptCall& call) {
     const Result<const scripting::Functions::Ready*> function = functions_->find(call.what);
     if (!function) return c.reply.error("ERR " + function.error().text);
     if (*function == nullptr) return c.reply.error("ERR Function not found");
-    return run((*function)->place.info().flags, *(*function)->place.library->reaches_far,
+    return run((*function)->place.info().flags, *(*function)->place.library->habits,
                [&](ScriptRun& script, resp::ReplyWriter& reply) {
                  functions_->run(**function, call.keys, call.args, script, reply);
                });
@@ -126,48 +127,22 @@ void Worker::run_script(commands::Context& c, const ScriptCall& call) {
     if (!found) return c.reply.error("ERR " + found.error().text);
     compiled = *found;
   }
-  run(compiled->script->head.flags, *compiled->script->reaches_far, [&](ScriptRun& script, resp::ReplyWriter& reply) {
+  run(compiled->script->head.flags, *compiled->script->habits, [&](ScriptRun& script, resp::ReplyWriter& reply) {
     evaluator_->run(*compiled, call.keys, call.args, script, reply);
   });
-}
-
-void Worker::append_finished_units() {
-  const size_t batch = log_batch_.size();
-  const size_t finished = exec_open_ ? exec_mark_ : script_ != nullptr ? script_->mark_ : batch;
-  if (finished == 0) return;
-  node_.replication_log().append(index_, log_batch_.view().substr(0, finished));
-  log_batch_.consume(finished);
-  if (exec_open_) {
-    exec_mark_ = 0;
-  } else if (script_ != nullptr) {
-    script_->mark_ = 0;
-  }
-  node_.log_grew();
-}
-
-// The end of a unit (a script, a transaction) in which a script took the section: what it wrote to others' keys must be
-// in the log before they go on.
-void Worker::release_seized() {
-  if (!seized_) return;
-  append_log_batch();
-  node_.log_grew();
-  for (uint16_t i = 0; i < node_.worker_count(); ++i) {
-    if (i != index_) node_.worker(i).finish_unit();  // whom the script's writes concern there
-  }
-  seized_ = false;
-  node_.exclusive().release();
 }
 
 // ---- a run ----
 
 ScriptRun::ScriptRun(Worker& worker, commands::Context& context, const ScriptCall& call, uint32_t flags,
-                     std::atomic<bool>& far)
+                     scripting::Habits& habits)
     : worker_(worker),
       node_(worker.node_),
       context_(context),
       call_(call),
       flags_(flags),
-      far_(far),
+      habits_(habits),
+      db_(context.caller.db),
       compatible_((flags & scripting::kCompatible) != 0),
       read_only_(call.read_only || (!compatible_ && (flags & scripting::kNoWrites) != 0)),
       from_primary_(context.caller.from_primary),
@@ -175,8 +150,9 @@ ScriptRun::ScriptRun(Worker& worker, commands::Context& context, const ScriptCal
                      worker.eviction().ensure_memory() == Eviction::Memory::kNone),
       started_(nanos_now()),
       command_start_(worker.command_start_),
-      now_(worker.now_),
-      mark_(worker.log_batch_.size()) {
+      now_(worker.now_) {
+  habits_.note_run();
+  worker_.log_batch_.begin_unit(LogBatch::Wrap::kIfSeveral);
   if (!call.keys.empty()) slot_ = context.slot;
   worker_.script_ = this;
 }
@@ -194,7 +170,9 @@ std::string_view ScriptRun::refusal() const {
     if (!is_stale()) return {};
     return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
   }
-  if ((flags_ & scripting::kNoCluster) != 0) return "ERR Can not run script on cluster, 'no-cluster' flag is set.";
+  if ((flags_ & scripting::kNoCluster) != 0 && !has_all_slots()) {
+    return "ERR Can not run script on cluster, 'no-cluster' flag is set.";
+  }
   if (out_of_memory_ && (flags_ & (scripting::kAllowOom | scripting::kNoWrites)) == 0) {
     return "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'";
   }
@@ -222,19 +200,16 @@ void ScriptRun::finish() {
   worker_.script_ = nullptr;
   worker_.now_ = now_;
   worker_.command_start_ = command_start_;  // the script's time is that of what it called, too
-  if (worker_.exec_open_) return;
-  if (effects_ > 1) {
-    char* gap = worker_.log_batch_.open_gap(mark_, kMulti.size());
-    std::memcpy(gap, kMulti.data(), kMulti.size());
-    worker_.log_batch_.append(kExec);
-  }
-  worker_.release_seized();
+  worker_.log_batch_.end_unit();
 }
 
-bool ScriptRun::note_effect() {
-  if ((targets_ & scripting::kReplicateToReplicas) == 0) return false;
-  ++effects_;
-  return true;
+// For a command of the script, before it runs.
+void ScriptRun::note_undeclared(const Target& target) {
+  if (!context_.caller.any_keys || context_.caller.reach != commands::Reach::kSlot || !target.slot) return;
+  if (!call_.keys.empty() && target.slot == context_.slot && target.reach == commands::Reach::kSlot) return;
+  habits_.note_undeclared_slot();
+  node_.note_far_script();
+  if (!std::exchange(counted_cross_slot_, true)) worker_.stats_.commands[context_.spec.id].cross_slot.add();
 }
 
 void ScriptRun::log(int level, std::string_view text) {
@@ -293,16 +268,18 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
   caller.in_exec = true;  // nothing may be answered later
   caller.may_block = false;
 
-  store::Keyspace* data = &worker_.keyspace_;
+  caller.db = db_;
   Slot slot;
   if (!spec->keys.empty()) {
-    const Worker::Target target = worker_.find_target(caller, *spec, args);
-    Worker& owner = target.slot ? node_.worker(node_.owner_of(*target.slot)) : worker_;
+    const Target target = worker_.find_target(caller, *spec, args);
+    caller.reach = target.reach;
+    note_undeclared(target);
+    const bool far = target.several_workers || (target.slot && node_.owner_of(*target.slot) != worker_.index_);
     std::string error = from_primary_ ? std::string() : target.error;
-    if (error.empty() && &owner != &worker_ && !reach()) return put_error(reply, version, another_reaches());
+    if (error.empty() && far && !reach()) return put_error(reply, version, another_reaches());
     if (holds_section_ && !alone.owns_lock()) alone.lock();
     if (error.empty() && target.route_at_owner && !from_primary_) {
-      error = owner.route_by_keys(*target.slot, caller, *spec, args);
+      error = worker_.route_by_keys(caller, *spec, args);
     }
     if (error.starts_with("CLUSTERDOWN The cluster is down and only")) {
       return put_error(reply, version,
@@ -316,12 +293,11 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
     }
     if (target.slot) {
       slot = *target.slot;
-      const bool any_slot = compatible_ || (flags_ & scripting::kAllowCrossSlotKeys) != 0;
+      const bool any_slot = compatible_ || caller.any_keys || (flags_ & scripting::kAllowCrossSlotKeys) != 0;
       if (!any_slot && slot_ && *slot_ != slot) {
         return put_error(reply, version, "ERR Script attempted to access keys that do not hash to the same slot");
       }
       if (!slot_) slot_ = slot;
-      data = &owner.keyspace_;
     }
   }
   if (spec->where == Where::kExclusive && !reach()) return put_error(reply, version, another_reaches());
@@ -331,18 +307,20 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
     written_ = true;
   }
   if (node_.has_monitors() && (spec->flags & (commands::kSkipMonitor | commands::kAdmin)) == 0)
-    worker_.feed_monitors("lua", args, *spec);
+    worker_.feed_monitors("lua", db_, args, *spec);
   commands::Session* session = nullptr;
   if (spec->where != Where::kOwner) {
     if (!worker_.script_session_) worker_.script_session_ = std::make_unique<commands::Session>();
     session = worker_.script_session_.get();
     session->worker = worker_.index_;
+    session->db = db_;
     caller.client_id = 0;
   }
-  if (!worker_.execute_on(*data, *spec, args, slot, caller, session, reply)) {
+  if (!worker_.execute(*spec, args, slot, caller, session, reply)) {
     reply.clear();
     put_error(reply, version, "ERR This Redis command is not allowed from script");
   }
+  if (session != nullptr) db_ = session->db;
 }
 
 std::string_view ScriptRun::another_reaches() const {
@@ -350,11 +328,11 @@ std::string_view ScriptRun::another_reaches() const {
 }
 
 bool ScriptRun::reach() {
-  if (worker_.seized_ || node_.exclusive().inside()) return true;
-  far_.store(true, std::memory_order_relaxed);
+  if (node_.exclusive().inside()) return true;
+  habits_.note_undeclared_slot();
   node_.note_far_script();
   if (!node_.exclusive().seize()) return false;
-  worker_.seized_ = true;
+  worker_.note_seized();
   if (busy_ && !holds_section_) {
     // The others, parked now, must answer their clients.
     node_.exclusive().resume();

@@ -16,9 +16,7 @@ namespace guccho::runtime {
 std::string_view ScriptRun::interrupt() {
   if (node_.ending()) {
     // Nothing of it is kept: what was not replicated as a whole is not replicated.
-    const size_t begin = worker_.exec_open_ ? worker_.exec_mark_ : mark_;
-    worker_.log_batch_.truncate(begin);
-    effects_ = 0;
+    worker_.log_batch_.empty_unit();
     return "The server is shutting down";
   }
   if (!busy_) {
@@ -48,7 +46,7 @@ void ScriptRun::enter_busy() {
   node_.busy_scripts().add(busy_);
   // Replies of earlier commands of this turn may leave once the log has what those commands wrote.
   worker_.append_finished_units();
-  holds_section_ = worker_.seized_ || node_.exclusive().inside();
+  holds_section_ = node_.exclusive().inside();
   if (holds_section_) {
     node_.exclusive().set_serving(true);
   } else {

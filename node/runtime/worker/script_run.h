@@ -22,17 +22,16 @@ extern thread_local Worker* current_worker;
 
 class ScriptRun final : public scripting::ScriptHost {
  public:
-  // `far` is the script's own mark.
   ScriptRun(Worker& worker, commands::Context& context, const commands::ScriptCall& call, uint32_t flags,
-            std::atomic<bool>& far);
+            scripting::Habits& habits);
   ~ScriptRun() override;
 
   // Why it may not run at all; empty when it may.
   std::string_view refusal() const;
   // Ends what a long run began, and closes the unit of what it replicated. Call before the reply is handed out.
   void finish();
-  // Something is about to be replicated: whether the script wants that.
-  bool note_effect();
+  // Whether the script wants its writes replicated now.
+  bool replicates() const { return (targets_ & scripting::kReplicateToReplicas) != 0; }
 
   // ---- ScriptHost ----
   void call(std::span<const std::string_view> args, resp::Version version, resp::Buffer& reply) override;
@@ -45,6 +44,9 @@ class ScriptRun final : public scripting::ScriptHost {
   friend class Worker;
   std::string why_not(const commands::CommandSpec* spec, std::span<const std::string_view> args) const;
   bool is_stale() const;
+  // Whether its caller takes this node for a server without slots.
+  bool has_all_slots() const { return context_.caller.any_keys && worker_.routes().has_one_primary; }
+  void note_undeclared(const Target& target);
   // Takes the node for itself. False: another script is doing so.
   bool reach();
   // The error when that fails.
@@ -56,7 +58,8 @@ class ScriptRun final : public scripting::ScriptHost {
   commands::Context& context_;
   const commands::ScriptCall& call_;
   const uint32_t flags_;
-  std::atomic<bool>& far_;
+  scripting::Habits& habits_;
+  Database db_;  // SELECT lasts until the script ends
   const bool compatible_;
   const bool read_only_;
   const bool from_primary_;
@@ -69,9 +72,7 @@ class ScriptRun final : public scripting::ScriptHost {
   const UnixMillis now_;
   bool finished_ = false;
 
-  // Where its effects begin in the worker's batch, and how many there are.
-  size_t mark_;
-  size_t effects_ = 0;
+  bool counted_cross_slot_ = false;
 
   scripting::BusyScriptPtr busy_;
   bool holds_section_ = false;  // busy, and all others are parked

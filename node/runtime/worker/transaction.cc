@@ -1,14 +1,14 @@
 // MULTI, EXEC, DISCARD, WATCH, UNWATCH: queueing, and choosing where a transaction runs.
 //
-// A transaction runs as one unit on the worker that owns its slot. When it needs more than that worker (node-wide
-// commands, or a WATCH on a key of another worker) it runs in the exclusive section.
+// A transaction runs as one unit on the worker that owns its keys. When it needs more than one worker, that of its
+// connection seizes the exclusive section (section.cc). One with node-wide commands waits for a section of its own.
 #include <algorithm>
 #include <set>
 
 #include "node/base/clock.h"
 #include "node/commands/permission.h"
+#include "node/commands/scope.h"
 #include "node/commands/scripting.h"
-#include "node/routing/routing.h"
 #include "node/runtime/exec_requests.h"
 #include "node/runtime/node.h"
 #include "node/runtime/worker/proxy_exec.h"
@@ -21,26 +21,6 @@ using commands::QueuedCommand;
 using commands::Where;
 
 namespace {
-
-ExecNeeds needs_of(const commands::Transaction& transaction) {
-  ExecNeeds needs;
-  std::vector<commands::KeyPosition> positions;
-  for (const QueuedCommand& q : transaction.queue) {
-    needs.writes |= q.spec->has(commands::kWrite);
-    // PUBLISH is a barrier of its connection and needs nothing of it.
-    needs.session |= q.spec->where == Where::kHome && !q.spec->has(commands::kMayReplicate);
-    needs.exclusive |= q.spec->where == Where::kExclusive;
-    const std::vector<std::string_view> args = views_of(q);
-    if (q.spec->keys.empty() || !commands::find_keys(*q.spec, args, positions)) continue;
-    for (const commands::KeyPosition& k : positions) {
-      const Slot slot = key_slot(args[k.index]);
-      needs.multiple_keys |= needs.slot.has_value();
-      needs.crosses_slots |= needs.slot && *needs.slot != slot;
-      needs.slot = slot;
-    }
-  }
-  return needs;
-}
 
 // The error of a queued command that the user may not run (any more), noted for ACL LOG; empty when it may.
 std::string exec_denial(Node& node, commands::Session& session, const acl::User& user, const CommandSpec& spec,
@@ -80,14 +60,17 @@ std::shared_ptr<Watch> watch_of(const commands::Transaction& transaction) {
 }
 
 // Adds the keys to those that are watched, which are in order; returns those that were not.
-std::vector<std::string_view> note_watched(std::vector<std::string>& watched, std::span<const std::string_view> keys) {
+std::vector<std::string_view> note_watched(std::vector<commands::WatchedKey>& watched, Database db,
+                                           std::span<const std::string_view> keys) {
   std::vector<std::string_view> fresh(keys.begin(), keys.end());
   std::ranges::sort(fresh);
   const auto repeated = std::ranges::unique(fresh);
   fresh.erase(repeated.begin(), repeated.end());
-  std::erase_if(fresh, [&](std::string_view key) { return std::ranges::binary_search(watched, key, std::less<>()); });
+  std::erase_if(fresh, [&](std::string_view key) {
+    return std::ranges::binary_search(watched, commands::WatchedKey{db, std::string(key)});
+  });
   const auto old = static_cast<std::ptrdiff_t>(watched.size());
-  watched.insert(watched.end(), fresh.begin(), fresh.end());
+  for (const std::string_view key : fresh) watched.push_back({db, std::string(key)});
   std::inplace_merge(watched.begin(), watched.begin() + old, watched.end());
   return fresh;
 }
@@ -109,8 +92,9 @@ bool Worker::queue_command(Connection& c, const CommandSpec& spec, std::span<con
   return true;
 }
 
-bool Worker::run_transaction_command(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
-                                     const ExecPlan* plan) {
+bool Worker::run_transaction_command(Connection& c, const Dispatch& d) {
+  const CommandSpec& spec = d.spec;
+  const std::span<const std::string_view> args = d.args;
   resp::ReplyWriter reply(c.reply_target(), c.resp);
   stats_.commands_processed.add();
   stats_.commands[spec.id].record(0);
@@ -130,88 +114,69 @@ bool Worker::run_transaction_command(Connection& c, const CommandSpec& spec, std
     reply.ok();
   } else if (spec.name == "unwatch") {
     if (c.transaction.active) return queue_command(c, spec, args, spec.flags);
-    c.transaction.watch_broken = nullptr;
-    c.transaction.watched_keys.clear();
+    end_transaction(c);
     reply.ok();
   } else if (spec.name == "watch") {
     if (c.transaction.active) {
       reply.error("ERR WATCH inside MULTI is not allowed");
       return true;
     }
-    return run_watch(c, args);
-  } else if (plan == nullptr) {
+    run_watch(c, d);
+  } else if (!d.runs_queue) {
     reply.error("ERR EXEC without MULTI");
   } else {
-    return run_exec(c, args, *plan);
+    return run_exec(c, args, d.plan);
   }
   return true;
 }
 
-bool Worker::run_watch(Connection& c, std::span<const std::string_view> args) {
-  const CommandSpec& spec = *commands::find_command("watch");
-  const Target target = find_target(caller_of(c), spec, args);
-  if (c.router && target.elsewhere) {
-    return refuse(c, &spec,
-                  "ERR WATCH of a key of another node is not served on the router port; use the cluster port");
-  }
-  if (!target.error.empty()) return refuse(c, &spec, target.error);
+void Worker::run_watch(Connection& c, const Dispatch& d) {
+  const Target& target = d.plan.target;
+  const std::vector<std::string_view> fresh = note_watched(c.transaction.watched_keys, c.db, d.args.subspan(1));
+  if (d.plan.forward) return router_->take(c, d.spec, d.args, target);
   if (!c.transaction.watch_broken) c.transaction.watch_broken = std::make_shared<Watch>();
-  const std::vector<std::string_view> fresh = note_watched(c.transaction.watched_keys, args.subspan(1));
   const uint16_t owner = node_.owner_of(*target.slot);
   WatchJob job{watch_of(c.transaction)};
-  if (owner == index_ || fresh.empty()) {
-    execute_watch(job, fresh);
-    resp::ReplyWriter(c.reply_target(), c.resp).ok();
-    return true;
+  if (owner == index_ || target.several_workers || fresh.empty()) {
+    execute_watch(job, c.db, fresh);
+    return resp::ReplyWriter(c.reply_target(), c.resp).ok();
   }
-  Task task;
-  task.sequence = c.reserve_reply();
-  task.spec = &spec;
-  task.slot = *target.slot;
-  task.caller = caller_of(c);
+  Task task{.sequence = c.reserve_reply(), .spec = &d.spec, .slot = *target.slot, .caller = caller_of(c)};
   task.watch = std::make_unique<WatchJob>(std::move(job));
   send_task(owner, c, std::move(task), fresh);
-  return true;
 }
 
-void Worker::execute_watch(const WatchJob& job, std::span<const std::string_view> keys) {
+void Worker::execute_watch(const WatchJob& job, Database db, std::span<const std::string_view> keys) {
   for (const std::string_view key : keys) {
-    const store::Entry* entry = keyspace_.find({key_slot(key), key});
+    const Slot slot = key_slot(key);
+    Worker& owner = data_owner(slot);
+    const store::Entry* entry = owner.databases_[db].find({slot, key});
     const auto expiry = entry == nullptr ? std::nullopt : entry->expiry();
     const bool stale = expiry && now_ > *expiry;
     if (expiry && !stale) job.watch->note_expiry(*expiry);
-    watches_.add(key, job.watch, stale);
+    owner.watches_.add(key, job.watch, stale, db);
   }
 }
 
 ExecPlan Worker::plan_exec(const Connection& c) {
-  ExecPlan plan{.needs = needs_of(c.transaction), .error = {}};
-  ExecNeeds& needs = plan.needs;
-  needs.effect = has_effect(c.transaction.flags_of_any);
-  for (const QueuedCommand& q : c.transaction.queue) {
-    if (!commands::is_script_call(*q.spec)) continue;
-    const std::vector<std::string_view> args = views_of(q);
-    needs.writes |= (effective_flags(*q.spec, args) & commands::kWrite) != 0;
-    needs.exclusive |= reaches_far(*q.spec, args);
-  }
-  if (!needs.slot) return plan;
-  if (needs.crosses_slots || !routes_->served.contains(*needs.slot)) {
-    routing::Query query{.slot = needs.slot,
-                         .crosses_slots = needs.crosses_slots,
-                         .multiple_keys = needs.multiple_keys,
-                         .writes = needs.writes,
-                         .asking = c.asking,
-                         .readonly_connection = c.readonly};
-    plan.route_at_owner = !needs.crosses_slots && routing::must_look_up_keys(*routes_->view, query);
-    const routing::Decision decision = routing::route(*routes_->view, query);
-    if (!plan.route_at_owner && !std::holds_alternative<routing::Serve>(decision)) {
-      plan.forward = c.router && !needs.crosses_slots;
-      if (!plan.forward) plan.error = routing::error_text(*routes_->view, decision, {.tls = c.tls, .ipv6 = c.ipv6});
+  const commands::Transaction& transaction = c.transaction;
+  const commands::Caller caller = caller_of(c);
+  ExecPlan plan{.target = find_target(caller, transaction.queue, transaction.watched_keys)};
+  Target& target = plan.target;
+  std::optional<uint16_t> worker;
+  const auto needs = [&](uint16_t one) { target.several_workers |= std::exchange(worker, one).value_or(one) != one; };
+  if (target.slot) needs(node_.owner_of(*target.slot));
+  for (const commands::WatchedKey& key : transaction.watched_keys) needs(node_.owner_of(key_slot(key.name)));
+  for (const QueuedCommand& q : transaction.queue) {
+    // PUBLISH is a barrier of its connection and needs nothing of it.
+    plan.session |= q.spec->where == Where::kHome && !q.spec->has(commands::kMayReplicate);
+    plan.exclusive |= q.spec->where == Where::kExclusive;
+    if (target.error.empty() && commands::is_script_call(*q.spec)) {
+      target.several_workers |= reaches_far(caller, target.reach, *q.spec, views_of(q));
     }
   }
-  // While the slot moves, it goes where its keys are, if it can go anywhere.
-  const bool follows = plan.route_at_owner && portable(needs) && c.transaction.watch_broken == nullptr;
-  plan.forward |= c.router && plan.error.empty() && (follows || router_->busy(*needs.slot));
+  if (plan.session) needs(index_);
+  plan.worker = target.several_workers ? index_ : worker.value_or(index_);
   return plan;
 }
 
@@ -224,12 +189,11 @@ uint32_t Worker::exec_flags(const CommandSpec& exec, const commands::Transaction
 bool Worker::run_exec(Connection& c, std::span<const std::string_view> args, const ExecPlan& plan) {
   const CommandSpec& spec = *commands::find_command("exec");
   resp::ReplyWriter reply(c.reply_target(), c.resp);
-  const ExecNeeds& needs = plan.needs;
-  const bool route_at_owner = plan.route_at_owner;
+  const Target& target = plan.target;
   // After the slots of what was queued, as in Redis.
   if (c.transaction.poisoned) {
     end_transaction(c);
-    if (node_.has_monitors()) feed_monitors(monitored_name(c), args, spec);
+    if (node_.has_monitors()) feed_monitors(monitored_name(c), c.db, args, spec);
     reply.error("EXECABORT Transaction discarded because of previous errors.");
     return true;
   }
@@ -238,102 +202,72 @@ bool Worker::run_exec(Connection& c, std::span<const std::string_view> args, con
   if (!on_behalf_of) {
     return refuse(c, &spec, "EXECABORT Transaction discarded because of: NOPERM " + on_behalf_of.error().text);
   }
-  if (plan.forward) return forward_exec(c, args, needs);
-  // Where the watched keys live: 0 workers, one, or several.
-  std::set<uint16_t> places;
-  for (const std::string& key : c.transaction.watched_keys) places.insert(node_.owner_of(key_slot(key)));
-  if (needs.slot) places.insert(node_.owner_of(*needs.slot));
-  if (needs.session) places.insert(index_);
   auto job = std::make_unique<ExecJob>();
   job->queue = std::move(c.transaction.queue);
   job->watch = watch_of(c.transaction);
-  job->effect = needs.effect;
+  job->effect = has_effect(c.transaction.flags_of_any);
+  if (plan.forward) return forward_exec(c, args[0], std::move(job), target);
   job->on_behalf_of = std::move(*on_behalf_of);
-  if (node_.has_monitors()) job->shown = ExecJob::Shown{.client = monitored_name(c), .word = std::string(args[0])};
+  if (node_.has_monitors() && !c.internal) {
+    job->shown = ExecJob::Shown{.client = monitored_name(c), .word = std::string(args[0])};
+  }
   end_transaction(c);
-  const commands::Caller caller = caller_of(c);
+  commands::Caller caller = caller_of(c);
+  caller.reach = target.reach;
 
-  const uint16_t place = places.empty() ? index_ : *places.begin();
-  if (needs.exclusive || places.size() > 1 || route_at_owner) {
-    if (const scripting::BusyScriptPtr busy = node_.busy_scripts().any() ? node_.busy_scripts().one() : nullptr) {
-      return refuse(c, &spec, "EXECABORT Transaction discarded because of: " + std::string(busy->refusal()));
-    }
-    c.hold(Hold::kExclusive);
-    const uint16_t owner = needs.slot ? node_.owner_of(*needs.slot) : index_;
-    const bool moving = route_at_owner && needs.slot;
-    request_section({.client_id = c.id,
-                     .writes = needs.effect,
-                     .run = [this, caller, owner, moving, needs, version = routes_version_, &spec,
-                             job = std::shared_ptr<ExecJob>(std::move(job))](Connection& connection) {
-                       Worker& runner = node_.worker(owner);
-                       runner.now_ = wall_now();
-                       std::string error;
-                       bool deferred = false;
-                       if (needs.slot && (moving || version != routes_version_)) {
-                         error = runner.route_exec(*job, *needs.slot, caller);
-                         if (!error.empty() && connection.router) {
-                           if (portable(needs) && !job->watch) return forward_later(connection.id, request_of(*job));
-                           error = "TRYAGAIN The slot is changing hands";
-                         }
-                       } else if (!needs.slot && needs.writes && !routes_->is_primary) {
-                         error = "EXECABORT Transaction discarded because of: " + std::string(kReadonlyError);
-                       }
-                       if (!error.empty()) {
-                         refuse(connection, &spec, error);
-                       } else {
-                         deferred = execute_whole(runner, *job, caller, connection, needs.session);
-                       }
-                       runner.finish_unit();
-                       runner.wake();  // replies to those who waited may lie there
-                       runner.append_log_batch();
-                       node_.log_grew();
-                       deferred ? connection.hold(Hold::kDeferred) : release_later(connection.id);
-                     }});
-  } else if (place == index_) {
-    if (execute_whole(*this, *job, caller, c, needs.session)) c.hold(Hold::kDeferred);
-  } else {
+  if (plan.exclusive) {
+    run_exec_in_section(c, std::move(job), caller, plan);
+  } else if (plan.worker != index_) {
     job->denials = exec_denials(c, job->queue);
-    Task task;
-    task.sequence = c.reserve_reply();
-    task.spec = &spec;
-    task.slot = needs.slot.value_or(Slot());
-    task.caller = caller;
+    Task task{.sequence = c.reserve_reply(), .spec = &spec, .slot = target.slot.value_or(Slot()), .caller = caller};
+    task.route_here = target.route_at_owner;
     task.exec = std::move(job);
-    send_task(place, c, std::move(task), {});
+    send_task(plan.worker, c, std::move(task), {});
+    if (c.router) c.hold(Hold::kDrain);  // it may come back for the router
+  } else if (const std::string error = target.route_at_owner ? why_no_longer(*job, caller) : ""; !error.empty()) {
+    // The router has left it here only because of its watch, which nobody kept where the keys are now.
+    if (!c.router) return refuse(c, &spec, error);
+    reply.null_array();
+  } else if (execute_whole(*this, *job, caller, c, plan.session)) {
+    c.hold(Hold::kDeferred);
   }
   return true;
 }
 
-// A transaction of the router port on a slot that another node serves: all of it goes there as one unit.
-bool Worker::forward_exec(Connection& c, std::span<const std::string_view> args, const ExecNeeds& needs) {
+void Worker::run_exec_in_section(Connection& c, const std::shared_ptr<ExecJob>& job, const commands::Caller& caller,
+                                 const ExecPlan& plan) {
+  const auto run = [this, job, caller, session = plan.session](Connection& connection) {
+    bool deferred = false;
+    if (const std::string error = why_no_longer(*job, caller); error.empty()) {
+      deferred = execute_whole(*this, *job, caller, connection, session);
+    } else if (!connection.router) {
+      refuse(connection, commands::find_command("exec"), error);
+    } else if (job->watch) {
+      resp::ReplyWriter(connection.reply_target(), connection.resp).null_array();
+    } else {
+      return forward_later(connection.id, request_of(*job));
+    }
+    deferred ? connection.hold(Hold::kDeferred) : release_later(connection.id);
+  };
+  c.hold(Hold::kExclusive);
+  request_section({.client_id = c.id, .writes = job->effect, .run = run});
+}
+
+// The other node knows nothing of the user, nor our monitors of that node.
+bool Worker::forward_exec(Connection& c, std::string_view word, std::unique_ptr<ExecJob> job, const Target& target) {
   const CommandSpec& spec = *commands::find_command("exec");
-  const bool watches = c.transaction.watch_broken != nullptr;
-  auto job = std::make_unique<ExecJob>();
-  job->queue = std::move(c.transaction.queue);
+  const bool watches_elsewhere = c.transaction.watches_elsewhere;
   end_transaction(c);
-  if (watches) {
-    return refuse(c, &spec, kWatchElsewhere);
-  }
-  if (!portable(needs)) {
-    return refuse(c, &spec,
-                  "EXECABORT On the router port a transaction on keys of another node may hold only commands "
-                  "on keys");
-  }
-  if (const std::string error = check_forwarded_exec(c, *job, args[0]); !error.empty()) return refuse(c, &spec, error);
-  router_->take_exec(c, spec, std::move(job), *needs.slot, needs.effect);
-  return true;
-}
-
-std::string Worker::check_forwarded_exec(Connection& c, const ExecJob& job, std::string_view word) {
-  for (const std::string& denial : exec_denials(c, job.queue)) {
-    if (!denial.empty()) return "EXECABORT Transaction discarded because of: " + denial;
+  for (const std::string& denial : exec_denials(c, job->queue)) {
+    if (!denial.empty()) return refuse(c, &spec, "EXECABORT Transaction discarded because of: " + denial);
   }
   if (node_.has_monitors()) {
     const std::string who = monitored_name(c);
-    for (const QueuedCommand& q : job.queue) feed_monitors(who, views_of(q), *q.spec);
-    feed_monitors(who, std::array{word}, *commands::find_command("exec"));
+    for (const QueuedCommand& q : job->queue) feed_monitors(who, c.db, views_of(q), *q.spec);
+    feed_monitors(who, c.db, std::array{word}, spec);
   }
-  return {};
+  router_->take_exec(c, std::move(job), target, watches_elsewhere);
+  return true;
 }
 
 std::vector<std::string> Worker::exec_denials(Connection& c, std::span<const QueuedCommand> queue) {
@@ -343,34 +277,11 @@ std::vector<std::string> Worker::exec_denials(Connection& c, std::span<const Que
   return denials;
 }
 
-std::string Worker::route_exec(const ExecJob& job, Slot slot, const commands::Caller& caller) {
-  routing::Query query{.slot = slot, .asking = caller.asking, .readonly_connection = caller.readonly};
-  if (leaving_.puts_off(slot, job.effect)) return std::string(migration::kLeavingError);
-  std::set<std::string_view> seen;
-  for (const QueuedCommand& q : job.queue) {
-    query.writes |= q.spec->has(commands::kWrite);
-    const std::vector<std::string_view> args = views_of(q);
-    if (q.spec->keys.empty() || !commands::find_keys(*q.spec, args, key_scratch_)) continue;
-    for (const commands::KeyPosition& k : key_scratch_) {
-      // The arguments' bytes are the queue's.
-      if (!seen.insert(args[k.index]).second) continue;
-      const bool here = keyspace_.find_live({slot, args[k.index]}, now_, store::Touch::kNo) != nullptr;
-      ++(here ? query.keys_present : query.keys_missing);
-      if (leaving_.holds_back(args[k.index], here, true)) return std::string(migration::kLeavingError);
-    }
-  }
-  if (seen.empty()) return {};
-  query.multiple_keys = seen.size() > 1;
-  const routing::Decision decision = routing::route(*routes_->view, query);
-  if (std::holds_alternative<routing::Serve>(decision)) return {};
-  return routing::error_text(*routes_->view, decision, {.tls = caller.tls, .ipv6 = caller.ipv6});
-}
-
 void Worker::execute_exec(const ExecJob& job, commands::Caller caller, commands::Session* session, resp::Buffer& out) {
   resp::ReplyWriter reply(out, caller.resp);
   // To monitors EXEC comes last, as in redis-server, which shows a command after it ran.
   const auto show = [&](std::span<const std::string_view> args, const CommandSpec& spec) {
-    if (job.shown) feed_monitors(job.shown->client, args, spec);
+    if (job.shown) feed_monitors(job.shown->client, caller.db, args, spec);
   };
   const std::string_view request[] = {job.shown ? std::string_view(job.shown->word) : std::string_view()};
   const CommandSpec& exec = *commands::find_command("exec");
@@ -380,9 +291,7 @@ void Worker::execute_exec(const ExecJob& job, commands::Caller caller, commands:
   }
   caller.in_exec = true;
   caller.may_block = false;
-  exec_open_ = true;
-  exec_replicated_ = false;
-  exec_mark_ = log_batch_.size();
+  log_batch_.begin_unit(LogBatch::Wrap::kAlways);
   reply.array(job.queue.size());
   for (size_t i = 0; i < job.queue.size(); ++i) {
     const QueuedCommand& q = job.queue[i];
@@ -392,6 +301,7 @@ void Worker::execute_exec(const ExecJob& job, commands::Caller caller, commands:
     if (session != nullptr && !session->user->unrestricted()) {
       denial = exec_denial(node_, *session, *session->user, *q.spec, args);
     }
+    if (caller.router && q.spec->scope == commands::Scope::kRefused) denial = commands::kNoClusterSupport;
     if (!denial.empty()) {
       stats_.commands[q.spec->id].rejected.add();
       stats_.errors.record(denial.substr(0, denial.find(' ')));
@@ -406,11 +316,10 @@ void Worker::execute_exec(const ExecJob& job, commands::Caller caller, commands:
     if (job.on_behalf_of) caller.user = job.on_behalf_of;
     show(args, *q.spec);
     execute(*q.spec, args, slot, caller, session, out);
+    if (session != nullptr) caller.db = session->db;
   }
   show(request, exec);
-  if (exec_replicated_) log_batch_.append("*1\r\n$4\r\nEXEC\r\n");
-  exec_open_ = false;
-  release_seized();
+  log_batch_.end_unit();
 }
 
 }  // namespace guccho::runtime

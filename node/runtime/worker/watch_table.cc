@@ -18,15 +18,16 @@ void Watch::note_expiry(UnixMillis when) {
   }
 }
 
-void WatchTable::add(std::string_view key, const commands::WatchFlag& flag, bool stale) {
+void WatchTable::add(std::string_view key, const commands::WatchFlag& flag, bool stale, Database db) {
   sweep(kSweptForEach);
   auto it = keys_.find(key);
   if (it == keys_.end()) it = keys_.emplace(std::string(key), std::vector<Watcher>()).first;
-  it->second.push_back({flag, stale});
+  it->second.push_back({flag, stale, db});
 }
 
-void WatchTable::touch(Keys::iterator it, bool gone) {
-  std::erase_if(it->second, [gone](Watcher& w) {
+void WatchTable::touch(Keys::iterator it, bool gone, Database db) {
+  std::erase_if(it->second, [gone, db](Watcher& w) {
+    if (w.db != db) return false;
     if (w.stale && gone) {
       w.stale = false;
       return false;
@@ -37,10 +38,10 @@ void WatchTable::touch(Keys::iterator it, bool gone) {
   if (it->second.empty()) keys_.erase(it);
 }
 
-void WatchTable::touch_existing(const std::function<bool(std::string_view key)>& exists) {
+void WatchTable::touch_existing(const std::function<bool(std::string_view key)>& exists, Database db) {
   for (auto it = keys_.begin(); it != keys_.end();) {
     const auto next = std::next(it);
-    if (exists(it->first)) touch(it, true);
+    if (exists(it->first)) touch(it, true, db);
     it = next;
   }
 }

@@ -42,15 +42,17 @@ class WatchTable {
   size_t size() const { return keys_.size(); }
 
   // `stale`: the key is there, but its time is over. That it is deleted then is no change.
-  void add(std::string_view key, const commands::WatchFlag& flag, bool stale);
+  void add(std::string_view key, const commands::WatchFlag& flag, bool stale, Database db = {});
   // The key changed. `gone` says whether by its end, and is asked only when a watcher knew it as stale.
   template <class Gone>
-  void touch(std::string_view key, const Gone& gone) {
+  void touch(std::string_view key, const Gone& gone, Database db = {}) {
     const auto it = keys_.find(key);
-    if (it != keys_.end()) touch(it, std::ranges::any_of(it->second, &Watcher::stale) && gone());
+    if (it != keys_.end()) {
+      touch(it, std::ranges::any_of(it->second, &Watcher::stale) && gone(), db);
+    }
   }
-  // All keys are about to go (FLUSHALL): breaks the watches on those that exist, as `exists` tells.
-  void touch_existing(const std::function<bool(std::string_view key)>& exists);
+  // All keys of a database are about to go (FLUSHALL): breaks the watches on those that exist, as `exists` tells.
+  void touch_existing(const std::function<bool(std::string_view key)>& exists, Database db = {});
   // Forgets watchers that are gone, going on where the last call ended; `budget` is in watchers looked at. add() does
   // it, too, so that what is left is bounded at any rate; this is for when nobody adds.
   void sweep(int64_t budget);
@@ -59,6 +61,7 @@ class WatchTable {
   struct Watcher {
     std::weak_ptr<std::atomic<bool>> flag;
     bool stale = false;
+    Database db;
   };
   struct Hash {
     using is_transparent = void;
@@ -66,7 +69,7 @@ class WatchTable {
   };
   using Keys = std::unordered_map<std::string, std::vector<Watcher>, Hash, std::equal_to<>>;
 
-  void touch(Keys::iterator it, bool gone);
+  void touch(Keys::iterator it, bool gone, Database db);
   void sweep_bucket();
 
   Keys keys_;

@@ -6,6 +6,7 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
+#include "node/commands/permission.h"
 #include "node/net/sockets.h"
 #include "node/runtime/node.h"
 #include "node/runtime/worker/client_memory.h"
@@ -39,8 +40,10 @@ Worker::Worker(Node& node, uint16_t index, uint16_t count)
       index_(index),
       count_(count),
       stats_(commands::command_id_count()),
-      keyspace_(index, count),
+      databases_(index, count, node.config()->database_count()),
       aof_wait_(*this, node.persistence().aof().gate()),
+      subscribers_(node.directory()),
+      relays_(node.relay_directory()),
       outgoing_(count),
       overflow_(count) {
   for (uint16_t i = 0; i < count; ++i) inbox_.push_back(std::make_unique<SpscQueue<Parcel, kQueueCapacity>>());
@@ -77,21 +80,21 @@ bool Worker::push_batch(std::unique_ptr<dataset::Batch>& batch) {
 void Worker::set_config(std::shared_ptr<const config::Config> config) {
   config_ = std::move(config);
   eviction_.forget_sample();  // it may be of another policy
-  keyspace_.packed_limits() = {.hash_max_listpack_entries = config_->hash_max_listpack_entries,
-                               .hash_max_listpack_value = config_->hash_max_listpack_value,
-                               .zset_max_listpack_entries = config_->zset_max_listpack_entries,
-                               .zset_max_listpack_value = config_->zset_max_listpack_value,
-                               .set_max_intset_entries = config_->set_max_intset_entries,
-                               .set_max_listpack_entries = config_->set_max_listpack_entries,
-                               .set_max_listpack_value = config_->set_max_listpack_value,
-                               .list_max_listpack_size = config_->list_max_listpack_size,
-                               .stream_node_max_bytes = config_->stream_node_max_bytes,
-                               .stream_node_max_entries = config_->stream_node_max_entries};
+  const store::PackedLimits limits = {.hash_max_listpack_entries = config_->hash_max_listpack_entries,
+                                      .hash_max_listpack_value = config_->hash_max_listpack_value,
+                                      .zset_max_listpack_entries = config_->zset_max_listpack_entries,
+                                      .zset_max_listpack_value = config_->zset_max_listpack_value,
+                                      .set_max_intset_entries = config_->set_max_intset_entries,
+                                      .set_max_listpack_entries = config_->set_max_listpack_entries,
+                                      .set_max_listpack_value = config_->set_max_listpack_value,
+                                      .list_max_listpack_size = config_->list_max_listpack_size,
+                                      .stream_node_max_bytes = config_->stream_node_max_bytes,
+                                      .stream_node_max_entries = config_->stream_node_max_entries};
   using Policy = config::MaxmemoryPolicy;
   const bool lfu =
       config_->maxmemory_policy == Policy::kAllkeysLfu || config_->maxmemory_policy == Policy::kVolatileLfu;
-  keyspace_.set_access_policy(
-      {.lfu = lfu, .lfu_log_factor = config_->lfu_log_factor, .lfu_decay_minutes = config_->lfu_decay_time});
+  databases_.configure(
+      limits, {.lfu = lfu, .lfu_log_factor = config_->lfu_log_factor, .lfu_decay_minutes = config_->lfu_decay_time});
 }
 
 void Worker::refresh_routes() {
@@ -125,6 +128,7 @@ void Worker::adopt(net::Stream stream, const net::Accepted& peer, bool router) {
   connection->id = node_.next_client_id();
   connection->worker = index_;
   connection->router = router;
+  if (router) connection->window = Connection::kFirstWindow;
   connection->ipv6 = peer.local_ip.contains(':');
   connection->created = connection->last_interaction = now_;
   const std::shared_ptr<const acl::Users> users = node_.users();
@@ -139,7 +143,19 @@ void Worker::adopt(net::Stream stream, const net::Accepted& peer, bool router) {
   }
   stats_.connections_received.add();
   connections_.emplace(connection->id, std::move(connection));
-  stats_.connected_clients.set(connections_.size());
+  stats_.connected_clients.set(connections_.size() - internal_connections_);
+}
+
+void Worker::adopt_internal(net::Stream stream) {
+  auto connection = std::make_unique<Connection>(*this, std::move(stream));
+  connection->id = node_.next_client_id();
+  connection->worker = index_;
+  connection->internal = connection->authenticated = connection->no_evict = true;
+  connection->user = acl::Users(commands::acl_rules(*config_)).default_user();  // the router has judged its clients
+  connection->address = "router";
+  connection->created = connection->last_interaction = now_;
+  connections_.emplace(connection->id, std::move(connection));
+  ++internal_connections_;
 }
 
 void Worker::close_later(Connection& connection) {
@@ -174,21 +190,24 @@ void Worker::run() {
 }
 
 void Worker::turn() {
-  if (node_.exclusive().requested()) {
+  const bool parks = node_.exclusive().requested();
+  if (parks) {
     node_.exclusive().park([this] { serve_while_busy(kBusyPause); });
     // What a script or a transaction of another worker changed here meanwhile.
     now_ = wall_now();
+    command_start_ = nanos_now();
     finish_unit();
   }
   refresh_routes();
   const uint64_t before = nanos_now();
   Millis timeout(0);
   const bool snapshot_runs = snapshot_step_ && !snapshot_waits_ && snapshot_not_before_ < before + kShortestSleepNanos;
-  const bool busy = has_input() || snapshot_runs || keyspace_.pending_frees() > 0 || eviction_.is_asked();
+  const bool busy = parks || has_input() || snapshot_runs || databases_.sum(&store::Keyspace::pending_frees) > 0 ||
+                    eviction_.is_asked() || (waits_for_section() && !node_.busy_scripts().any());
   if (!busy) {
     timeout = millis_until(next_periodic_, before);
     if (!flush_list_.empty()) timeout = std::min(timeout, kFlushDelay);
-    if (expire_more_ || snapshot_step_ || aof_congested_ || eviction_.has_waiters())
+    if (expire_more_ || snapshot_step_ || aof_congested_ || eviction_.has_waiters() || waits_for_section())
       timeout = std::min(timeout, Millis(1));
     if (router_->active()) timeout = std::min(timeout, Forwarder::kTick);
     if (defragmenter_.is_active()) timeout = std::min(timeout, millis_until(defragmenter_.next_step(), before));
@@ -201,7 +220,7 @@ void Worker::turn() {
   uint64_t start = 0;
   const int events = poller_.wait_then(timeout, [this, &start] {
     now_ = wall_now();
-    keyspace_.set_access_clock(now_);
+    databases_.set_access_clock(now_);
     start = command_start_ =
         nanos_now();  // each command moves command_start_ on, also those that run inside wait_then()
     node_.notice_absence();
@@ -211,16 +230,14 @@ void Worker::turn() {
   });
   read_ahead_.run_gathered();
   if (fenced_ && !node_.fenced()) end_absence();
+  if (waits_for_section()) retry_section();
   take_mail();
   take_parcels();
   take_applies();
   if (eviction_.is_asked()) eviction_.evict_when_asked();
   if (eviction_.has_waiters()) eviction_.release_waiters();
   if (router_->active()) router_->step();
-  if (keyspace_.pending_frees() > 0) {
-    keyspace_.free_step(kFreeBudget);
-    stats_.lazyfree_pending.set(keyspace_.pending_frees());
-  }
+  if (databases_.free_step(kFreeBudget)) stats_.lazyfree_pending.set(databases_.sum(&store::Keyspace::pending_frees));
   if (defragmenter_.is_active() && nanos_now() >= defragmenter_.next_step()) defragmenter_.step();
   if (nanos_now() >= next_periodic_) periodic();
   if (expire_more_) expire_some();
@@ -230,7 +247,9 @@ void Worker::turn() {
   if (!tracking_.changed.empty()) send_broadcasts();
   commit_turn();
   if (snapshot_step_) step_snapshot(start, events == 0);
-  if (keyspace_.has_filled_parts()) node_.huge_pages().add(keyspace_.take_filled_parts());
+  for (const auto& keyspace : databases_.all()) {
+    if (keyspace->has_filled_parts()) node_.huge_pages().add(keyspace->take_filled_parts());
+  }
   const uint64_t end = nanos_now();
   last_turn_.store(end, std::memory_order_relaxed);
   stats_.loop_turns.add();
@@ -268,18 +287,21 @@ void Worker::take_mail() {
 // ---- the end of a turn ----
 
 int64_t Worker::append_log_batch() {
-  const int64_t end = node_.replication_log().append(index_, log_batch_.view());
-  log_batch_.clear();
-  log_batch_.shrink(1 << 20);
+  const int64_t end = node_.replication_log().append(index_, log_batch_.finished());
+  log_batch_.consume_finished();
   return end;
+}
+
+void Worker::append_finished_units() {
+  if (log_batch_.finished().empty()) return;
+  append_log_batch();
+  node_.log_grew();
 }
 
 void Worker::commit_turn() {
   router_->flush();
-  if (!log_batch_.empty()) {
-    append_log_batch();
-    node_.log_grew();
-  }
+  if (seized_) release_section();
+  append_finished_units();
   send_parcels();
   flush_connections();
   evict_clients();
@@ -339,17 +361,20 @@ void Worker::periodic() {
   release_paused();
   look_after_clients();
   stats_.watched_keys.set(watches_.size());
-  stats_.keys.set(keyspace_.keys());
-  stats_.keys_with_expiry.set(keyspace_.keys_with_expiry());
-  stats_.timed_hashes.set(keyspace_.timed_hashes());
-  keyspace_.estimate_step(now_);
-  stats_.store_bytes.set(keyspace_.used_bytes());
-  stats_.store_payload_bytes.set(keyspace_.used_bytes() - std::min(keyspace_.used_bytes(), keyspace_.table_bytes()));
-  stats_.average_ttl_millis.set(static_cast<uint64_t>(keyspace_.average_ttl().count()));
-  stats_.lazyfreed_objects.add(keyspace_.take_freed());
+  count_data();
   stats_.eval_memory.set(evaluator_ ? evaluator_->memory() : 0);
   stats_.function_memory.set(functions_ ? functions_->memory() : 0);
-  stats_.lazyfree_pending.set(keyspace_.pending_frees());
+}
+
+void Worker::count_data() {
+  using store::Keyspace;
+  for (const auto& keyspace : databases_.all()) keyspace->estimate_step(now_);
+  const size_t used = databases_.sum(&Keyspace::used_bytes);
+  stats_.keys.set(databases_.sum(&Keyspace::keys));
+  stats_.store_bytes.set(used);
+  stats_.store_payload_bytes.set(used - std::min(used, databases_.sum(&Keyspace::table_bytes)));
+  stats_.lazyfreed_objects.add(databases_.sum(&Keyspace::take_freed));
+  stats_.lazyfree_pending.set(databases_.sum(&Keyspace::pending_frees));
 }
 
 void Worker::release_paused() {
@@ -369,6 +394,18 @@ void Worker::expire_some() {
     expire_more_ = false;
     return;
   }
+  expire_more_ = false;
+  databases_.for_each([this](Database db, store::Keyspace& keyspace) { expire_more_ |= expire_in(db, keyspace); });
+  if (expire_more_) stats_.expire_time_cap_reached.add();
+  const uint64_t took = nanos_now() - start;
+  stats_.expire_cycle_nanos.add(took);
+  expire_not_before_ = start + 4 * took;
+  note_if_slow("expire-cycle", took);
+}
+
+// True: due keys are left.
+bool Worker::expire_in(Database db, store::Keyspace& keyspace) {
+  const InDatabase selected(*this, db);
   const std::string_view verb = config_->lazyfree_lazy_expire ? "UNLINK" : "DEL";
   const auto on_key = [&](Slot slot, const store::Entry& entry) {
     const std::string_view request[] = {verb, entry.key()};
@@ -385,13 +422,7 @@ void Worker::expire_some() {
     key_changed(slot, key, config::kNotifyHash, "hexpired");
     if (last) key_changed(slot, key, config::kNotifyGeneric, "del");
   };
-  const auto progress = keyspace_.expire_cycle(now_, kExpireBudget, on_key, on_fields);
-  expire_more_ = progress.more;
-  if (progress.more) stats_.expire_time_cap_reached.add();
-  const uint64_t took = nanos_now() - start;
-  stats_.expire_cycle_nanos.add(took);
-  expire_not_before_ = start + 4 * took;
-  note_if_slow("expire-cycle", took);
+  return keyspace.expire_cycle(now_, kExpireBudget, on_key, on_fields).more;
 }
 
 void Worker::note_if_slow(std::string_view event, uint64_t nanos) {
@@ -431,22 +462,19 @@ void Worker::step_snapshot(uint64_t turn_start, bool idle) {
 
 void Worker::replicate(std::span<const std::string_view> args) {
   if (!node_.replication_log().active() || !routes_->is_primary) return;
-  if (script_ != nullptr && !script_->note_effect()) return;
-  if (exec_open_ && !exec_replicated_) {
-    log_batch_.append("*1\r\n$5\r\nMULTI\r\n");
-    exec_replicated_ = true;
-  }
+  if (script_ != nullptr && !script_->replicates()) return;
   node_.log_dialect().note(args);
-  resp::append_request(log_batch_, args);
+  log_batch_.add(db_, args);
 }
 
 void Worker::key_changed(Slot slot, std::string_view key, uint32_t event_class, std::string_view event) {
   Worker& owner = data_owner(slot);
   if (!owner.watches_.empty()) {
     // The cycle tells of a key before it goes.
-    owner.watches_.touch(key, [&] {
-      return event_class == config::kNotifyExpired || owner.keyspace_.find({slot, key}) == nullptr;
-    });
+    const auto is_gone = [&] {
+      return event_class == config::kNotifyExpired || owner.databases_[db_].find({slot, key}) == nullptr;
+    };
+    owner.watches_.touch(key, is_gone, db_);
   }
   if (!owner.blocked().empty()) owner.blocked().touch(key);
   if (owner.tracking_.wanted) owner.touch_tracked(key, running_client_);
@@ -454,10 +482,12 @@ void Worker::key_changed(Slot slot, std::string_view key, uint32_t event_class, 
     notify_key_event(event_class, event, key);
 }
 
-void Worker::announce_drop(std::string_view key) {
+void Worker::announce_drop(Database db, std::string_view key) {
+  const InDatabase selected(*this, db);
   const std::string_view request[] = {"UNLINK", key};
   replicate(request);
-  watches_.touch(key, [] { return true; });
+  watches_.touch(
+      key, [] { return true; }, db);
   if (tracking_.wanted) touch_tracked(key, 0);
 }
 
@@ -468,6 +498,10 @@ void Worker::key_missed(Slot, std::string_view key) {
 
 bool Worker::keeps_expired() const {
   return node_.paused(now_, true);
+}
+
+void Worker::replacing_databases(Database a, Database b) {
+  node_.databases_change(a, b);
 }
 
 void Worker::removing_all_keys() {

@@ -36,6 +36,7 @@
 #include "node/runtime/worker/eviction.h"
 #include "node/runtime/worker/exec_plan.h"
 #include "node/runtime/worker/forwarder.h"
+#include "node/runtime/worker/log_batch.h"
 #include "node/runtime/worker/parcels.h"
 #include "node/runtime/worker/pubsub.h"
 #include "node/runtime/worker/read_ahead.h"
@@ -51,7 +52,6 @@ namespace guccho::runtime {
 
 class Node;
 class ScriptRun;
-struct RouteTable;
 
 class Worker final : public migration::Worker, public dataset::Worker {
  public:
@@ -73,7 +73,7 @@ class Worker final : public migration::Worker, public dataset::Worker {
   metrics::WorkerStats& stats() { return stats_; }
 
   // ---- this worker's thread, or anybody inside the exclusive section ----
-  store::Keyspace& keyspace() override { return keyspace_; }
+  dataset::Databases& databases() override { return databases_; }
   WatchTable& watches() { return watches_; }
   migration::LeavingKeys& leaving() override { return leaving_; }
   // This is a turn within the turn of a script, here or on another worker: mail must leave the data alone.
@@ -82,6 +82,7 @@ class Worker final : public migration::Worker, public dataset::Worker {
   UnixMillis now() const override { return now_; }
   const config::Config& config() const { return *config_; }
   const RouteTable& routes() const { return *routes_; }
+  uint64_t routes_version() const { return routes_version_; }
   void set_config(std::shared_ptr<const config::Config> config);
   // Takes over the newest routes if they changed.
   void refresh_routes() override;
@@ -90,10 +91,10 @@ class Worker final : public migration::Worker, public dataset::Worker {
   bool has_client(uint64_t id) override { return connections_.contains(id); }
   void close_client(uint64_t id) override;
   const cluster::View& view() const override;
-  void watch_key(std::string_view key, const commands::WatchFlag& changed) override {
-    watches_.add(key, changed, false);
+  void watch_key(Database db, std::string_view key, const commands::WatchFlag& changed) override {
+    watches_.add(key, changed, false, db);
   }
-  void announce_drop(std::string_view key) override;
+  void announce_drop(Database db, std::string_view key) override;
   // An event of LATENCY, when it took latency-monitor-threshold or more.
   void note_if_slow(std::string_view event, uint64_t nanos);
 
@@ -105,6 +106,10 @@ class Worker final : public migration::Worker, public dataset::Worker {
   Forwarder& router() { return *router_; }
 
   void adopt(net::Stream stream, const net::Accepted& peer, bool router);
+  // The other end of the stream is this worker's router.
+  void adopt_internal(net::Stream stream);
+  // The connection goes on in the next turn.
+  void release_later(uint64_t client_id);
   void close_later(Connection& connection);
   void schedule_flush(Connection& connection);
   net::Poller& poller() { return poller_; }
@@ -115,21 +120,34 @@ class Worker final : public migration::Worker, public dataset::Worker {
 
   // Runs a handler here; its reply goes to `out`. Returns false when the reply was deferred.
   bool execute(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
-               const commands::Caller& caller, commands::Session* session, resp::Buffer& out) {
-    return execute_on(keyspace_, spec, args, slot, caller, session, out);
-  }
-  // ... on the data of another worker, which is parked.
-  bool execute_on(store::Keyspace& data, const commands::CommandSpec& spec, std::span<const std::string_view> args,
-                  Slot slot, const commands::Caller& caller, commands::Session* session, resp::Buffer& out);
-  // The error of a command whose slot is moving, by the keys that are here; empty when it is to be served.
-  std::string route_by_keys(Slot slot, const commands::Caller& caller, const commands::CommandSpec& spec,
-                            std::span<const std::string_view> args);
-  // As route_by_keys() for all keys of a transaction together.
-  std::string route_exec(const ExecJob& job, Slot slot, const commands::Caller& caller);
-  // Before a transaction goes to another node, which knows nothing of its user, nor our monitors of that node: the
-  // error when there is something in it that the user may not do, else what monitors see of it. `word`: EXEC, as it was
-  // sent.
-  std::string check_forwarded_exec(Connection& c, const ExecJob& job, std::string_view word);
+               const commands::Caller& caller, commands::Session* session, resp::Buffer& out);
+
+  // ---- where a command runs (locate.cc) ----
+  Target find_target(const commands::Caller& caller, const commands::CommandSpec& spec,
+                     std::span<const std::string_view> args, std::optional<Slot> first_slot = {});
+  Target find_target(const commands::Caller& caller, std::span<const commands::QueuedCommand> queue,
+                     std::span<const commands::WatchedKey> watched);
+  // Why a command or a transaction may not run now, which was let through earlier or by other routes. Empty: it runs.
+  // Its keys must be this worker's, unless the section is held.
+  std::string why_no_longer(const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                            const commands::Caller& caller);
+  std::string why_no_longer(const ExecJob& job, const commands::Caller& caller);
+  void collect_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                    std::vector<std::string_view>& keys);
+  // A command or transaction of a connection, to be run in the exclusive section.
+  struct SectionJob {
+    uint64_t client_id = 0;
+    bool writes = false;  // a pause of writes holds it back
+    std::function<void(Connection&)> run;
+  };
+  void request_section(SectionJob job);
+
+  // ---- keys of several workers (section.cc) ----
+  // True: the data of all workers may be used until the unit ends. False: the next turn tries again.
+  bool take_section();
+  // While the section is held: runs `work`, in which `other` executes commands.
+  void act_for(Worker& other, const std::function<void()>& work);
+
   // The record's flags, for a script with those that its head adds or takes away.
   uint32_t effective_flags(const commands::CommandSpec& spec, std::span<const std::string_view> args);
   // Why the caller's user may not do this, without the code NOPERM; noted for ACL LOG. Empty when it may.
@@ -149,12 +167,8 @@ class Worker final : public migration::Worker, public dataset::Worker {
   // After each command, transaction or script as a whole: serves those who wait for what it changed, and sends the
   // messages that it caused.
   void finish_unit() override {
-    if (blocked().has_ready()) [[unlikely]]
-      blocking_.serve_ready();
-    if (!own_messages_.empty()) [[unlikely]]
-      deliver_own_messages();
-    if (tracking_.pending) [[unlikely]]
-      deliver_own_invalidations();
+    if (seized_ || has_unfinished()) [[unlikely]]
+      finish_unit_slowly();
   }
 
   // ---- client-side caching (invalidate.cc) ----
@@ -163,6 +177,8 @@ class Worker final : public migration::Worker, public dataset::Worker {
   void touch_tracked(std::string_view key, uint64_t origin);
   // The connection is gone or switched it off; other workers forget its prefixes in their next turn.
   void leave_tracking(Connection& c);
+  // To a connection of this worker. No keys: all of them.
+  void send_invalidation(Connection& c, const std::vector<std::string>& keys);
   // An invalidation of a connection on worker `of_worker` for one that lives here; no keys: all of them.
   void deliver_redirected(uint64_t to, uint64_t of, uint16_t of_worker, const std::vector<std::string>& keys);
 
@@ -170,8 +186,12 @@ class Worker final : public migration::Worker, public dataset::Worker {
   LocalSubscriptions& subscriptions() { return subscriptions_; }
   // To this worker's subscribers.
   void deliver(const PublishedMessage& message);
+  // A message of another node, to the subscribers of `name` on the router port.
+  void deliver_relayed(commands::SubscriptionKind kind, std::string_view name, std::string_view channel,
+                       std::string_view message);
   // To the subscribers of this node only; returns how many.
-  uint64_t publish_here(bool sharded, std::string_view channel, std::string_view message);
+  uint64_t publish_here(PublishedMessage::Origin origin, bool sharded, std::string_view channel,
+                        std::string_view message);
 
   // ---- turns within the turn of a script (script_busy.cc) ----
   // For a connection in the middle of a command: it is sent after that.
@@ -193,22 +213,39 @@ class Worker final : public migration::Worker, public dataset::Worker {
     for (const uint64_t client : clients) forget_blocked(client);
   }
 
-  // Registers a client's watch on keys of this worker.
-  void execute_watch(const WatchJob& job, std::span<const std::string_view> keys);
+  // Registers a client's watch on keys of this worker, or of any while the section is held.
+  void execute_watch(const WatchJob& job, Database db, std::span<const std::string_view> keys);
 
   void set_snapshot(std::function<dataset::SnapshotStep()> step) override { snapshot_step_ = std::move(step); }
   std::string_view apply(dataset::Source source, const commands::CommandSpec& spec,
-                         std::span<const std::string_view> args, Slot slot) override;
+                         std::span<const std::string_view> args, dataset::Place place) override;
 
-  // Appends the writes collected so far to the log; returns the log's position after them.
+  LogBatch& log_batch() { return log_batch_; }
+  // Appends the writes collected so far to the log, but for those of the script or transaction that runs. Returns the
+  // log's position after them.
   int64_t append_log_batch() override;
-  // ... but for those of the command, script or transaction that runs: what earlier ones wrote counts from now on.
+  // ... and tells the log's readers.
   void append_finished_units();
 
   // Sends a command to the worker that owns its slot.
   void send_task(uint16_t to, Connection& connection, Task task, std::span<const std::string_view> args);
 
+  // While it lives, what is replicated and announced is about this database.
+  class InDatabase {
+   public:
+    InDatabase(Worker& worker, Database db) : worker_(worker), before_(std::exchange(worker.db_, db)) {}
+    ~InDatabase() { worker_.db_ = before_; }
+    InDatabase(const InDatabase&) = delete;
+    InDatabase& operator=(const InDatabase&) = delete;
+
+   private:
+    Worker& worker_;
+    const Database before_;
+  };
+
   // ---- EffectSink ----
+  void use_database(Database db) override { db_ = db; }
+  void replacing_databases(Database a, Database b) override;
   void replicate(std::span<const std::string_view> args) override;
   void key_changed(Slot slot, std::string_view key, uint32_t event_class, std::string_view event) override;
   void key_missed(Slot slot, std::string_view key) override;
@@ -247,7 +284,7 @@ class Worker final : public migration::Worker, public dataset::Worker {
   bool must_wait(const Task& task, std::span<const std::string_view> args);
   void run_held_tasks();
   void deliver_replies(ReplyBatch& batch);
-  // To the router or to the client's connection, null when it is gone.
+  // To the client's connection, null when it is gone.
   void deliver_reply(const ReplyBatch::Header& header, std::string_view reply, Connection* c);
   void deliver_news(const Parcel& parcel);
   void take_applies();
@@ -271,19 +308,20 @@ class Worker final : public migration::Worker, public dataset::Worker {
   void periodic();
   void release_paused();
   void expire_some();
+  bool expire_in(Database db, store::Keyspace& keyspace);
+  void count_data();
   bool has_input() const;
   void step_snapshot(uint64_t turn_start, bool idle);
   void look_at_files();
 
   // invalidate.cc
-  void remember_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
+  void remember_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args,
                      const commands::Caller& caller);
   void invalidate_readers(std::string_view key, uint64_t origin);
   void deliver_own_invalidations();
   void deliver_invalidation(const Invalidation& invalidation);
   void deliver_broadcast(const BroadcastKeys& broadcast);
   void send_broadcasts();
-  void send_invalidation(Connection& c, const std::vector<std::string>& keys);
   void redirection_broke(uint64_t client, uint64_t to);
 
   // publish.cc
@@ -298,46 +336,63 @@ class Worker final : public migration::Worker, public dataset::Worker {
   bool dispatch_once(Connection& connection, std::span<const std::string_view> args, const Ahead::Command& known);
   bool is_permitted(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
   bool refuse(Connection& c, const commands::CommandSpec* spec, std::string_view error);
-  // Where a command with keys runs: nothing when it has no keys.
-  struct Target {
-    std::optional<Slot> slot;
-    bool route_at_owner = false;  // the slot is moving: the owner must look whether the keys are there
-    bool elsewhere = false;       // not served here (now)
-    std::string error;            // not empty: refuse with this
+  bool dispatch_plain(Connection& c, std::span<const std::string_view> args, const Ahead::Command& known);
+  // What dispatch_once() finds out about a command.
+  struct Dispatch {
+    const commands::CommandSpec& spec;
+    std::span<const std::string_view> args;
+    uint32_t flags = 0;
+    bool queueing = false;
+    bool runs_queue = false;
+    bool about_transaction = false;
+    ExecPlan plan = {};  // of any command: its target, and whether it is forwarded
   };
-  Target find_target(const commands::Caller& caller, const commands::CommandSpec& spec,
-                     std::span<const std::string_view> args, std::optional<Slot> first_slot = {});
+  // Each of these returns nothing when the command goes on, else what dispatch() returns.
+  std::optional<bool> check_client(Connection& c, const commands::CommandSpec* spec,
+                                   std::span<const std::string_view> args);
+  std::optional<bool> find_way(Connection& c, Dispatch& d, std::optional<Slot> first_slot);
+  std::optional<bool> check_node(Connection& c, const Dispatch& d);
+  bool run_dispatched(Connection& c, const Dispatch& d);
+  bool takes_any_keys(const Connection& c) const {
+    return c.router || c.of_router || (routes_->is_alone && routes_->serves_all && !config_->cluster_enabled);
+  }
   bool run_at_home(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
   bool run_exclusive(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
-  // A command or transaction of a connection, to be run in the exclusive section.
-  struct SectionJob {
-    uint64_t client_id = 0;
-    bool writes = false;  // a pause of writes holds it back
-    std::function<void(Connection&)> run;
-  };
-  void request_section(SectionJob job);
-  // The connection goes on in the next turn, outside of the section.
-  void release_later(uint64_t client_id);
-  // Likewise, while its command, a client's of the router port, goes to the node that serves the slot now.
+  // As release_later(), while its command, a client's of the router port, goes to the node that serves it now.
   void forward_later(uint64_t client_id, std::string request);
   bool may_write(const commands::CommandSpec& spec, std::span<const std::string_view> args);
-  std::string why_no_longer(const commands::CommandSpec& spec, std::span<const std::string_view> args,
-                            const commands::Caller& caller);
-  bool run_far_script(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
   bool run_on_owner(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                     const Target& target);
-  bool is_for_router(const Connection& c, const Target& target) const;
+  // locate.cc
+  // The error of a command whose slot is moving, by the keys that are here; empty when it is to be served.
+  std::string route_by_keys(const commands::Caller& caller, const commands::CommandSpec& spec,
+                            std::span<const std::string_view> args);
+  std::string route_keys(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags);
+  std::string route_in_slot(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags);
+  // section.cc
+  // False: the connection is held, and dispatched again in a later turn.
+  bool take_section_for(Connection& c);
+  bool waits_for_section() const;
+  void note_seized();
+  void retry_section();
+  void release_section();
+  bool has_unfinished() { return blocked().has_ready() || !own_messages_.empty() || tracking_.pending; }
+  void finish_own_unit();
+  void finish_unit_slowly();
+  // execute.cc
+  // Whose data a command of this slot is about: within the section it may be another worker's.
+  Worker& data_owner(Slot slot);
   void count_slot_usage(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                         uint64_t nanos, size_t reply_bytes, size_t log_mark);
   std::string monitored_name(const Connection& c) const;
   // Nothing when monitors do not see such commands.
-  void feed_monitors(std::string_view who, std::span<const std::string_view> args, const commands::CommandSpec& spec);
+  void feed_monitors(std::string_view who, Database db, std::span<const std::string_view> args,
+                     const commands::CommandSpec& spec);
 
   // script.cc
-  // Whose data a command of this slot is about: a script's may be another worker's, within the section.
-  Worker& data_owner(Slot slot);
-  bool reaches_far(const commands::CommandSpec& spec, std::span<const std::string_view> args);
-  void release_seized();
+  // Whether it is a script that may touch keys of other workers than that of its first key.
+  bool reaches_far(const commands::Caller& caller, commands::Reach reach, const commands::CommandSpec& spec,
+                   std::span<const std::string_view> args);
 
   // script_busy.cc: while a script takes too long
   void serve_while_busy(Millis timeout);
@@ -348,8 +403,7 @@ class Worker final : public migration::Worker, public dataset::Worker {
   void tell_of_dead();
 
   // transaction.cc
-  bool run_transaction_command(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
-                               const ExecPlan* plan);
+  bool run_transaction_command(Connection& c, const Dispatch& d);
   bool queue_command(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                      uint32_t flags);
   ExecPlan plan_exec(const Connection& c);
@@ -358,8 +412,10 @@ class Worker final : public migration::Worker, public dataset::Worker {
   bool run_exec(Connection& c, std::span<const std::string_view> args, const ExecPlan& plan);
   // What the connection's user may no longer do of what was queued: the error for each command, empty for the others.
   std::vector<std::string> exec_denials(Connection& c, std::span<const commands::QueuedCommand> queue);
-  bool forward_exec(Connection& c, std::span<const std::string_view> args, const ExecNeeds& needs);
-  bool run_watch(Connection& c, std::span<const std::string_view> args);
+  bool forward_exec(Connection& c, std::string_view word, std::unique_ptr<ExecJob> job, const Target& target);
+  void run_exec_in_section(Connection& c, const std::shared_ptr<ExecJob>& job, const commands::Caller& caller,
+                           const ExecPlan& plan);
+  void run_watch(Connection& c, const Dispatch& d);
 
   Node& node_;
   const uint16_t index_;
@@ -368,7 +424,8 @@ class Worker final : public migration::Worker, public dataset::Worker {
   net::Poller poller_{ReadAhead::kGathered};
   Wakeup wakeup_;
   metrics::WorkerStats stats_;
-  store::Keyspace keyspace_;
+  dataset::Databases databases_;
+  Database db_;  // of what runs now
   WatchTable watches_;
   migration::LeavingKeys leaving_;
   AofWait aof_wait_;
@@ -376,14 +433,14 @@ class Worker final : public migration::Worker, public dataset::Worker {
   std::string disk_refusal_;
   bool aof_congested_ = false;
   Blocking blocking_{*this};
-  Eviction eviction_{node_, *this, keyspace_, count_};
-  Defragmenter defragmenter_{*this, keyspace_, count_};
+  Eviction eviction_{node_, *this, databases_, count_};
+  Defragmenter defragmenter_{*this, count_};
   TrackingState tracking_;
   uint64_t running_client_ = 0;  // whose command runs
   LocalSubscriptions subscriptions_;
   std::vector<std::shared_ptr<const PublishedMessage>> own_messages_;  // of the running unit, to our own subscribers
-  std::shared_ptr<const SubscriptionDirectory::Patterns> patterns_;    // as of patterns_version_
-  uint64_t patterns_version_ = 0;
+  DirectoryReader subscribers_;
+  DirectoryReader relays_;
   std::vector<uint16_t> receivers_;  // scratch
   size_t deferred_ = 0;              // connections that wait for WAIT and the like, when last counted
   std::shared_ptr<const config::Config> config_;
@@ -397,6 +454,7 @@ class Worker final : public migration::Worker, public dataset::Worker {
   std::atomic<uint64_t> last_turn_{0};
 
   std::unordered_map<uint64_t, std::unique_ptr<Connection>> connections_;
+  size_t internal_connections_ = 0;
   std::vector<Connection*> flush_list_;
   std::vector<uint64_t> dead_;
   std::atomic<uint64_t> client_memory_{0};  // of the connections, as last counted
@@ -427,15 +485,12 @@ class Worker final : public migration::Worker, public dataset::Worker {
   std::vector<uint64_t> withheld_;
   std::shared_ptr<const RouteTable> withheld_routes_;
   bool fenced_ = false;  // at the last look
-  ReadAhead read_ahead_{keyspace_, index_, count_};
+  ReadAhead read_ahead_{databases_, index_, count_};
   bool expire_more_ = false;  // due keys are left
   uint64_t expire_not_before_ = 0;
 
-  resp::Buffer log_batch_;
-  resp::Buffer apply_reply_;      // of commands of the primary's stream, looked at and forgotten
-  bool exec_open_ = false;        // inside EXEC: wrap what is replicated
-  bool exec_replicated_ = false;  // MULTI was written for it
-  size_t exec_mark_ = 0;          // where what it replicates begins in the batch
+  LogBatch log_batch_;
+  resp::Buffer apply_reply_;  // of commands of the primary's stream, looked at and forgotten
 
   std::unique_ptr<scripting::Evaluator> evaluator_;  // made for the first script
   std::unique_ptr<scripting::Functions> functions_;
@@ -443,7 +498,10 @@ class Worker final : public migration::Worker, public dataset::Worker {
   resp::Buffer script_reply_;
   ScriptRun* script_ = nullptr;            // the script that runs here
   scripting::BusyScriptPtr serving_busy_;  // this is a turn within the turn of that script: all others are refused
-  bool seized_ = false;                    // a script here holds the exclusive section
+  bool seized_ = false;                    // this worker holds the exclusive section
+  bool wants_section_ = false;             // it was refused
+  uint64_t seized_at_ = 0;
+  std::vector<uint64_t> section_waiters_;  // connections
   struct LateReply {
     ReplyBatch::Header header;
     std::string bytes;

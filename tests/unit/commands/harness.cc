@@ -139,6 +139,7 @@ void FakeHost::shutdown(const ShutdownOptions& o, Deferred) {
 }
 
 Node::Node() {
+  config.databases = 1;  // as the host has
   session.id = 3;
   host.script_cache = &effects.script_cache;
   session.authenticated = true;

@@ -51,6 +51,8 @@ struct Recorder : EffectSink {
     return receivers;
   }
   void removing_all_keys() override { ++all_removed; }
+  void use_database(Database) override {}
+  void replacing_databases(Database, Database) override { ++all_removed; }
   void block(const Context& context, const Block& block) override;
   void run_script(Context& context, const ScriptCall& call) override;
   scripting::Evaluator& evaluator() override { return scripts; }
@@ -65,7 +67,7 @@ struct FakeHost : Host {
   FakeHost();
   store::Keyspace even{0, 2};
   store::Keyspace odd{1, 2};
-  store::Keyspace* all[2] = {&even, &odd};
+  std::vector<store::Keyspace*> all = {&even, &odd};
   std::vector<std::unique_ptr<Session>> sessions;
   std::shared_ptr<cluster::View> cluster_view = std::make_shared<cluster::View>();
   std::vector<cluster::Request> cluster_requests;
@@ -109,10 +111,14 @@ struct FakeHost : Host {
   scripting::ScriptCache& scripts() override { return *script_cache; }
   scripting::Catalog& functions() override { return catalog; }
   scripting::BusyScripts& busy_scripts() override { return busy; }
-  std::string info(std::span<const std::string_view> sections) override { return "info: " + joined(sections); }
+  std::string info(std::span<const std::string_view> sections, bool) override { return "info: " + joined(sections); }
   ReplicationStatus replication_status() const override { return replication; }
-  std::span<store::Keyspace* const> keyspaces() override { return all; }
-  store::Keyspace& keyspace_of(Slot slot) override { return *all[slot.value % 2]; }
+  std::vector<store::Keyspace*> keyspaces() const override { return all; }
+  std::vector<store::Keyspace*> keyspaces(Database) const override { return all; }
+  void swap_databases(Database, Database) override { calls.push_back("swap"); }
+  bool may_have_taken(uint32_t, Millis) const override { return true; }
+  uint64_t keys_in_slot(Slot slot, Database) const override { return keys_in_slot(slot); }
+  store::Keyspace& keyspace_of(Slot slot, Database = {}) override { return *all[slot.value % 2]; }
   uint64_t key_count() const override { return even.keys() + odd.keys(); }
   uint64_t keys_in_slot(Slot slot) const override { return all[slot.value % 2]->slot_keys(slot); }
   SlotUsage slot_usage(Slot slot) const override {
@@ -132,6 +138,8 @@ struct FakeHost : Host {
   std::vector<std::string> channels(bool sharded) override { return sharded ? shard_channels : plain_channels; }
   uint64_t subscribers(bool, std::string_view channel) override { return channel.size(); }
   uint64_t patterns() override { return 3; }
+  std::vector<std::string> pattern_names() override { return {"a*", "b*", "c*"}; }
+  uint64_t receivers(std::string_view channel) override { return channel.size(); }
   void start_tracking(Session& session) override { calls.push_back("start tracking " + std::to_string(session.id)); }
   void stop_tracking(Session& session) override {
     calls.push_back("stop tracking " + std::to_string(session.id));

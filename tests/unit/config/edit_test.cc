@@ -29,9 +29,8 @@ TEST(ConfigGet, NamesAndPatterns) {
   EXPECT_THAT(get_all({"aof-disable-auto-gc"}), ElementsAre(Pair("aof-disable-auto-gc", "no")));
 }
 
-TEST(ConfigGet, OneDatabaseWhateverIsConfigured) {
-  EXPECT_THAT(get_all({"databases"}, Config{.ineffective = {{"databases", "16"}}}),
-              ElementsAre(Pair("databases", "1")));
+TEST(ConfigGet, SixteenDatabasesByDefault) {
+  EXPECT_THAT(get_all({"databases"}, Config{}), ElementsAre(Pair("databases", "16")));
 }
 
 TEST(ConfigGet, ValuesAsRedisShowsThem) {

@@ -158,15 +158,14 @@ TEST(Load, WhatFollowsTheDirectoryIsRelativeToIt) {
 }
 
 // What Debian's unit file of redis-server does: the file asks for a daemon, and the command line for none.
-TEST(Load, ARefusedValueMayBeReplaced) {
+TEST(Load, TheCommandLineReplacesTheFilesValues) {
   const Texts files = {{"f", "daemonize yes\nsave 900 1\nsave 300 10\nappendonly yes\ncluster-enabled no\n"}};
   const Result<Loaded> r =
       load_args({"f", "--daemonize", "no", "--save", "", "--appendonly", "no", "--cluster-enabled", "yes"}, files);
   ASSERT_TRUE(r) << error_of(r);
   EXPECT_TRUE(r->config.save.empty());
-  EXPECT_THAT(error_of(load_args({"f", "--daemonize", "no"}, files)), HasSubstr("f:5: cluster-enabled"));
-  EXPECT_THAT(error_of(load_args({"f", "--save", "", "--save", "60 1"}, files)), HasSubstr("f:1: daemonize"));
-  EXPECT_THAT(error_of(load_args({"--daemonize", "no", "--daemonize", "yes"})), HasSubstr("daemonize: only 'no'"));
+  EXPECT_FALSE(r->config.daemonize);
+  EXPECT_TRUE(r->config.cluster_enabled);
 }
 
 TEST(Load, NodesThatShareADirectory) {
@@ -223,13 +222,10 @@ TEST(Load, RefusedLines) {
            {"maxmemory \"1gb", "redis.conf:1: unbalanced quotes"},
            {"save 60", "redis.conf:1: save: Invalid save parameters"},
            {"dbfilename a/b", "redis.conf:1: dbfilename: dbfilename can't be a path, just a filename"},
-           {"cluster-enabled no",
-            "redis.conf:1: cluster-enabled: only 'yes' is accepted: a node is always a cluster node"},
+           {"router-uncertain maybe",
+            "redis.conf:1: router-uncertain: argument(s) must be one of the following: reply, close"},
            {"databases 0", "redis.conf:1: databases: argument must be between 1 and 2147483647 inclusive"},
            {"list-max-ziplist-value", "redis.conf:1: list-max-ziplist-value: wrong number of arguments"},
-           {"daemonize yes",
-            "redis.conf:1: daemonize: only 'no' is accepted: start it in the foreground, under a service manager or "
-            "with '&'"},
            {"replicaof a 1", "redis.conf:1: replicaof: not allowed in cluster mode; use CLUSTER REPLICATE"},
            {"loadmodule x.so", "redis.conf:1: loadmodule: there are no modules"},
            {"cluster-announce-hostname a_b",
@@ -275,13 +271,9 @@ TEST(Load, HarmlessDirectivesWarnOnlyWhenTheyAskForSomething) {
             "redis.conf:1: rdbcompression: argument must be 'yes' or 'no'");
 }
 
-TEST(Load, FilesHaveMoreDatabasesThanACluster) {
-  const Result<Loaded> r = load_text("databases 16\n");
-  ASSERT_TRUE(r) << error_of(r);
-  EXPECT_THAT(r->warnings,
-              ElementsAre("redis.conf:1: databases has no effect here: a cluster has one database, number 0, "
-                          "and CONFIG GET says so"));
-  EXPECT_TRUE(load_text("databases 1")->warnings.empty());
+TEST(Load, AnyNumberOfDatabasesMayBeWritten) {
+  EXPECT_EQ(load_text("databases 32")->config.database_count(), 32u);
+  EXPECT_EQ(load_text("databases 1000000")->config.database_count(), kMaxDatabases);
 }
 
 // Redis reads these from older files, and does nothing about them.
@@ -378,11 +370,9 @@ TEST(Load, TheFileOfADistribution) {
   expected.logfile = "/var/log/redis/redis-server.log";
   expected.dir = "/var/lib/redis";
   expected.supervised = Supervised::kSystemd;
-  expected.ineffective = {{"databases", "16"}};
   EXPECT_EQ(r->config, expected);
-  EXPECT_EQ(r->warnings.size(), 1u);
-  // Without its unit file only the daemon is in the way.
-  EXPECT_THAT(error_of(load_args({"redis.conf"}, files)), HasSubstr("redis.conf:8: daemonize: only 'no' is accepted"));
+  EXPECT_TRUE(r->warnings.empty());
+  EXPECT_TRUE(load_args({"redis.conf"}, files)->config.daemonize);
 }
 
 // What the file of Redis 3.2 has and that of 7.0 has no more.
@@ -419,7 +409,7 @@ TEST(Load, HelpNamesEveryEffectiveDirective) {
   EXPECT_THAT(help, Not(HasSubstr("--list-compress-depth")));
   EXPECT_THAT(help, HasSubstr("--io-threads (7)"));  // what this machine gives, not what the table says
   EXPECT_THAT(help, HasSubstr("--maxmemory (3145728)"));
-  for (const char* word : {"-h | --help", "-v | --version", "--include FILE", "--user NAME", "--databases (1)"}) {
+  for (const char* word : {"-h | --help", "-v | --version", "--include FILE", "--user NAME", "--databases (16)"}) {
     EXPECT_THAT(help, HasSubstr(word));
   }
   EXPECT_THAT(help, Not(HasSubstr("jemalloc-bg-thread")));

@@ -19,7 +19,7 @@ class CheckRdb : public ::testing::Test {
     EXPECT_EQ(ftruncate(fd_, 0), 0);
     EXPECT_EQ(pwrite(fd_, bytes.data(), bytes.size(), 0), static_cast<ssize_t>(bytes.size()));
     calls_ = 0;
-    return check_rdb(fd_, [this] { ++calls_; });
+    return check_rdb(fd_, 1, [this] { ++calls_; });
   }
 
   // Version 10 with strings of 60 bytes, without a checksum.

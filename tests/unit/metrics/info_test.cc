@@ -177,10 +177,11 @@ TEST(Info, CommandsErrorsLatencies) {
 TEST(Info, Keyspace) {
   Snapshot s;
   EXPECT_EQ(info_of(s, {"keyspace"}), "# Keyspace\r\n");
-  s.workers.keys = 2;
-  s.workers.keys_with_expiry = 1;
-  s.workers.average_ttl_millis = 99;
-  EXPECT_EQ(info_of(s, {"keyspace"}), "# Keyspace\r\ndb0:keys=2,expires=1,avg_ttl=99\r\n");
+  s.databases[0] = {.keys = 2, .expiring = 1, .average_ttl_millis = 99};
+  s.databases[7] = {.keys = 1, .expiring = 1, .average_ttl_millis = 1000};
+  s.databases[7].add({.keys = 5, .expiring = 3, .average_ttl_millis = 2000});
+  EXPECT_EQ(info_of(s, {"keyspace"}),
+            "# Keyspace\r\ndb0:keys=2,expires=1,avg_ttl=99\r\ndb7:keys=6,expires=4,avg_ttl=1750\r\n");
 }
 
 TEST(Info, ClusterInfo) {

@@ -25,10 +25,6 @@ TEST(WorkerStats, SumsAndMaxima) {
   b.max_input_buffer.set(70);
   a.connected_clients.set(2);
   b.connected_clients.set(5);
-  a.keys_with_expiry.set(1);
-  a.average_ttl_millis.set(1000);
-  b.keys_with_expiry.set(3);
-  b.average_ttl_millis.set(2000);
   a.commands[0].record(1000);
   b.commands[0].record(3000);
   b.commands[1].rejected.add();
@@ -41,7 +37,6 @@ TEST(WorkerStats, SumsAndMaxima) {
   EXPECT_EQ(s.workers.commands_processed, 7u);
   EXPECT_EQ(s.workers.max_input_buffer, 100u);
   EXPECT_EQ(s.workers.connected_clients, 7u);
-  EXPECT_EQ(s.workers.average_ttl_millis, 1750u);
   EXPECT_EQ(s.workers.errors, 3u);
   EXPECT_THAT(s.workers.errors_by_prefix, UnorderedElementsAre(Pair("ERR", 2), Pair("WRONGTYPE", 1)));
   ASSERT_EQ(s.commands.size(), 3u);

@@ -22,6 +22,7 @@ using Fate = RecordedDisk::Fate;
 struct Text final : dataset::LoadTarget {
   void record(uint64_t, rdb::Record&& record, size_t) override { text = std::get<std::string>(record.value); }
   Status library(std::string_view) override { return {}; }
+  Status select(uint64_t) override { return {}; }
   void command(uint64_t, std::span<const std::string_view> args) override {
     if (args[0] == "APPEND") queued += args[2];
     if (args[0] == "EXEC") text += std::exchange(queued, {});

@@ -1,4 +1,4 @@
-// What the router reads out of error replies, which node a redirection names, and what the router port refuses.
+// What the router reads out of error replies, and which node a redirection names.
 #include "node/runtime/router/router_reply.h"
 
 #include <gtest/gtest.h>
@@ -97,17 +97,6 @@ TEST(RouterReply, FindsTheNamedNodeByAnyOfItsAddresses) {
   EXPECT_EQ(named("", 6380, &view.nodes[0]), 1);
   EXPECT_EQ(named("?", 6379, &view.nodes[2]), 2);
   EXPECT_EQ(named("", 6380), -1);
-}
-
-TEST(RouterReply, RefusesWhatOneNodeCannotAnswerForAll) {
-  for (const char* name : {"dbsize", "flushall", "flushdb", "keys", "randomkey", "scan", "wait"}) {
-    const commands::CommandSpec* spec = commands::find_command(name);
-    ASSERT_NE(spec, nullptr) << name;
-    EXPECT_TRUE(router_refusal(*spec).starts_with("ERR ")) << name;
-  }
-  for (const char* name : {"get", "mset", "hscan", "ping", "info", "multi", "exec"}) {
-    EXPECT_TRUE(router_refusal(*commands::find_command(name)).empty()) << name;
-  }
 }
 
 }  // namespace

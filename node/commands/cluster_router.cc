@@ -1,0 +1,77 @@
+// CLUSTER ROUTER: what the router of a member asks beyond the commands of its clients.
+//
+//   HELLO              marks the connection as a router's (Session::of_router); answers this node's ID
+//   OFFSET             the replication ID, and the offset up to which this node has applied it
+//   PATTERNS           the patterns that have subscribers here
+//   RECEIVERS channel  how many would get a message here
+//   RECEIPT number     names the connection's next blocking command
+//   TAKEN number ms    whether that command, sent so long ago, may have taken an element
+//   SCRIPTS            the SHA-1 of each script
+//   SIZE               how many slots this node owns, and how many keys of the selected database it answers for
+#include "node/cluster/view.h"
+#include "node/commands/handlers.h"
+#include "node/commands/host.h"
+#include "node/commands/numbers.h"
+#include "node/commands/text.h"
+#include "node/scripting/script_cache.h"
+
+namespace guccho::commands {
+
+namespace {
+
+void reply_names(Context& c, const std::vector<std::string>& names) {
+  c.reply.array(names.size());
+  for (const std::string& name : names) c.reply.bulk(name);
+}
+
+void reply_offset(Context& c) {
+  const ReplicationStatus status = c.host.replication_status();
+  c.reply.array(2);
+  c.reply.bulk(status.replication_id);
+  c.reply.integer(status.is_primary ? status.offset.value : status.applied.value);
+}
+
+// Copies of a slot that arrives as a whole are still their source's, and so are those that a move left behind.
+void reply_size(Context& c) {
+  const auto view = c.host.view();
+  uint64_t keys = 0;
+  for (Slot slot; slot.value < kSlotCount; ++slot.value) {
+    if (view->owns(slot)) keys += c.host.keys_in_slot(slot, c.caller.db);
+  }
+  for (const cluster::SlotTable::Moving& arriving : view->slots->importing) {
+    if (!arriving.whole && !view->owns(arriving.slot)) keys += c.host.keys_in_slot(arriving.slot, c.caller.db);
+  }
+  if (!view->cluster_ok || c.host.view()->slots != view->slots) return c.reply.error("TRYAGAIN The slots are changing");
+  c.reply.array(2);
+  c.reply.integer(view->self().slot_count);
+  c.reply.integer(static_cast<int64_t>(keys));
+}
+
+}  // namespace
+
+void handlers::cluster_router(Context& c) {
+  const auto is = [&](std::string_view word, size_t values) {
+    return c.argc() == 3 + values && equals_ignore_case(word, c.arg(2));
+  };
+  const auto number = [&](size_t i) { return static_cast<uint32_t>(parse_integer(c.arg(i)).value_or(0)); };
+  if (is("hello", 0) && !c.session->subscriptions) {
+    c.session->of_router = true;
+    return c.reply.bulk(c.host.my_id().view());
+  }
+  if (is("receipt", 1)) {
+    c.session->receipt = number(3);
+    return c.reply.ok();
+  }
+  if (is("offset", 0)) return reply_offset(c);
+  if (is("patterns", 0)) return reply_names(c, c.host.pattern_names());
+  if (is("receivers", 1)) return c.reply.integer(static_cast<int64_t>(c.host.receivers(c.arg(3))));
+  if (is("taken", 2)) {
+    if (!c.is_primary) return c.reply.error("TRYAGAIN This node is a replica");
+    return c.reply.integer(c.host.may_have_taken(number(3), Millis(number(4))) ? 1 : 0);
+  }
+  if (is("scripts", 0)) return reply_names(c, c.host.scripts().names());
+  if (is("size", 0)) return reply_size(c);
+  c.syntax_error();
+}
+
+}  // namespace guccho::commands

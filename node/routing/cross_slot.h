@@ -1,0 +1,21 @@
+// CROSSSLOT for clients that know nothing of slots: Redis' words, and then what to do about it.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace guccho::routing {
+
+inline constexpr std::string_view kNeedsOnePrimary =
+    "CROSSSLOT This needs all keys at once, and the cluster has several primaries. Use a cluster of one primary, or "
+    "send "
+    "the command outside of MULTI if it is about all keys";
+
+enum class Apart : uint8_t {
+  kPrimaries,
+  kSlotsOfOlderShard,  // one primary has both, and RouteTable::needs_one_slot
+};
+
+std::string cross_slot_advice(std::string_view key, std::string_view other, Apart how);
+
+}  // namespace guccho::routing

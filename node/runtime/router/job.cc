@@ -1,0 +1,307 @@
+// A job's calls, and when jobs go on.
+#include "node/runtime/router/job.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "node/resp/reply_reader.h"
+#include "node/runtime/node.h"
+#include "node/runtime/router/client.h"
+
+namespace guccho::runtime {
+
+namespace {
+
+constexpr std::string_view kUnblockedReply = "-UNBLOCKED client unblocked via CLIENT UNBLOCK\r\n";
+
+}  // namespace
+
+Job::Job(Jobs& jobs, Router& its_router, Worker& its_worker, uint64_t id)
+    : router(its_router), worker(its_worker), jobs_(jobs), id_(id) {
+  renew_deadline();
+}
+
+Call Job::call_of_command(Slot at) const {
+  Call call{.message = {.request = request}, .route = Route(at)};
+  call.message.describe(worker, *spec, args);
+  return call;
+}
+
+std::string Job::run_here(const commands::CommandSpec& command, std::span<const std::string_view> words) {
+  commands::Caller caller = worker.caller_of(*client);
+  caller.in_exec = true;  // nothing may be answered later
+  caller.may_block = false;
+  resp::Buffer out;
+  worker.execute(command, words, Slot(), caller, client, out);
+  return std::string(out.view());
+}
+
+// ---- asking ----
+
+void Job::send(Call& call, const cluster::NodeView& node) {
+  Upstreams& upstreams = jobs_.upstreams_;
+  UpstreamKind kind{.purpose = call.purpose};
+  if (client != nullptr && call.purpose != Purpose::kQuestions) kind = {call.purpose, client->resp, client->db};
+  if (call.alone && (!call.lease || call.lease->upstream().node() != node.id))
+    call.lease = upstreams.lease(node.id, kind);
+  Upstream& upstream = call.alone ? call.lease->upstream() : upstreams.shared(node, kind);
+  call.node = node.id;
+  if (!upstream.ready(node)) return;
+  set_counted(blocks && &node != &view().self());  // this node counts who waits at it
+  if (client != nullptr) attach_rights(call.message, *client);
+  if (missing_++ == 0) tickets_.clear();
+  const uint64_t ticket = tickets_.emplace_back(++jobs_.last_id_);
+  jobs_.sent_[ticket] = {this, &call};
+  call.state = Call::State::kUnderWay;
+  if (!call.preface.empty()) upstream.tell(call.preface);
+  upstream.send(call.message, call.asking || call.route.asks(), blocks ? Instant::max() : deadline_, jobs_, ticket);
+}
+
+// Makes a call kNotDone that is to be sent again. False: not before the next tick.
+bool Job::prepare_retry(Call& call) {
+  if (call.state == Call::State::kUnknown && !call.message.writes) call.state = Call::State::kNotDone;
+  if (call.state != Call::State::kRefused) return call.state != Call::State::kNotDone;
+  const bool at_once = call.route.follow(view(), call.reply, call.node);
+  if (!call.stops_at.empty() && call.reply.starts_with(call.stops_at)) return true;
+  // The node closes the connection after these words: a command sent on it now would be lost with it.
+  if (call.lease && call.reply.starts_with("-UNBLOCKED")) std::exchange(call.lease, nullptr)->spoil();
+  call.state = Call::State::kNotDone;
+  return at_once;
+}
+
+Steps Job::at_owners(std::span<Call> calls) {
+  std::vector<Call*> open;
+  for (Call& call : calls) {
+    if (call.state == Call::State::kNotDone) open.push_back(&call);
+  }
+  while (interruption.empty()) {
+    const Instant began = jobs_.upstreams_.now();
+    for (Call* call : open) {
+      const cluster::NodeView* node = call->route.next_node(view());
+      const bool paused_here = node == &view().self() && worker.node().paused(worker.now(), call->message.writes);
+      if (node != nullptr && !paused_here) send(*call, *node);
+    }
+    Suspension replies{*this};
+    co_await replies;
+    // The time in which a blocking command had its place does not count.
+    if (blocks && calls.front().state != Call::State::kNotDone) deadline_ += jobs_.upstreams_.now() - began;
+    bool at_once = true;
+    for (Call* call : open) {
+      if (prepare_retry(*call)) continue;
+      at_once = false;
+      call->route.forget_redirections();
+    }
+    std::erase_if(open, [](const Call* call) { return call->state != Call::State::kNotDone; });
+    if (open.empty()) break;
+    if (!at_once) {
+      if (!std::exchange(waited_, true)) worker.stats().router_waits.add();
+      if (is_overdue()) {
+        worker.stats().router_timeouts.add();
+        break;
+      }
+      co_await sleep();
+    }
+    judge_again();
+  }
+}
+
+Steps Job::at_nodes(std::span<Call> calls, std::optional<Millis> patience) {
+  for (Call& call : calls) {
+    call.state = Call::State::kNotDone;
+    const cluster::NodeView* node = view().find(call.node);
+    if (node != nullptr && is_reachable(*node)) send(call, *node);
+  }
+  if (patience) patient_until_ = jobs_.upstreams_.now() + *patience;
+  Suspension replies{*this};
+  co_await replies;
+  patient_until_ = Instant::max();
+}
+
+Job::Suspension Job::sleep() {
+  sleeps_ = true;
+  jobs_.sleepers_.push_back(id_);
+  return {*this};
+}
+
+bool Job::is_overdue() const {
+  return jobs_.upstreams_.now() >= deadline_;
+}
+
+void Job::renew_deadline() {
+  deadline_ = jobs_.upstreams_.now() + worker.config().router_max_wait;
+}
+
+// ---- the end ----
+
+Connection* Job::take_client() {
+  jobs_.by_client_.erase(client->id);
+  Connection* c = std::exchange(client, nullptr);
+  return c->closing() ? nullptr : c;
+}
+
+void Job::answer(std::string_view reply) {
+  Connection* c = take_client();
+  if (c == nullptr) return;
+  // Clients connect again after a closed connection, and take an error for the end.
+  if (blocks && reply == kUnblockedReply && worker.node().sends_clients_away()) return c->close_soon();
+  c->fill_reply(sequence, reply);
+}
+
+void Job::answer_integer(int64_t number) {
+  answer(fmt::format(":{}\r\n", number));
+}
+
+void Job::fail(std::string_view error) {
+  if (Connection* c = take_client()) answer_error(*c, sequence, error);
+}
+
+void Job::answer(const Call& call) {
+  if (call.state == Call::State::kDone) return answer(call.reply);
+  const bool is_uncertain = call.state == Call::State::kUnknown && !blocks;
+  interruption.empty() || is_uncertain ? fail(failure(call)) : answer(interruption);
+}
+
+std::string Job::failure(const Call& call) const {
+  if (call.state == Call::State::kDone || call.state == Call::State::kRefused)
+    return std::string(resp::text_of(call.reply));
+  if (call.state == Call::State::kUnknown && call.message.writes) return std::string(kUncertainWrite);
+  return interruption.empty() ? call.route.failure(view()) : std::string(resp::text_of(interruption));
+}
+
+// ---- from outside ----
+
+void Job::judge_again() {
+  if (client == nullptr || client->user->unrestricted() || !interruption.empty()) return;
+  const std::string denial = worker.late_denial(worker.caller_of(*client), *spec, args, exec.get());
+  if (!denial.empty()) interruption = "-" + denial + "\r\n";
+}
+
+std::vector<Lease*> Job::waiting_leases() const {
+  std::vector<Lease*> leases;
+  for (const uint64_t ticket : tickets_) {
+    const auto sent = jobs_.sent_.find(ticket);
+    if (sent != jobs_.sent_.end() && sent->second.call->lease) leases.push_back(sent->second.call->lease.get());
+  }
+  return leases;
+}
+
+void Job::rights_changed() {
+  if (!blocks) return;
+  judge_again();
+  if (interruption.empty()) return;
+  for (Lease* lease : waiting_leases()) {
+    lease->spoil();
+    lease->upstream().hang_up();
+  }
+}
+
+bool Job::unblock(bool with_error) {
+  if (!blocks) return false;
+  worker.wake();
+  if (sleeps_ && spec->has(commands::kBlocking) && !spec->keys.empty()) {
+    const std::string_view at_timeout = client->resp == resp::Version::kResp3 ? "_\r\n" : "*-1\r\n";
+    interruption = with_error ? kUnblockedReply : at_timeout;
+    return true;
+  }
+  bool asked = false;
+  for (const Lease* lease : waiting_leases()) {
+    const uint64_t id = lease->upstream().remote_client();
+    const cluster::NodeView* node = view().find(lease->upstream().node());
+    if (id == 0 || node == nullptr) continue;  // it does not wait yet
+    Upstream& other = jobs_.upstreams_.shared(*node, {.purpose = Purpose::kQuestions});
+    if (!other.ready(*node)) continue;
+    other.tell(encode({"CLIENT", "UNBLOCK", std::to_string(id), with_error ? "ERROR" : "TIMEOUT"}));
+    asked = true;
+  }
+  return asked;
+}
+
+// ---- all jobs ----
+
+Job& Jobs::start(Procedure procedure, Connection* client, uint64_t sequence) {
+  const uint64_t id = ++last_id_;
+  Job& job = *jobs_.emplace(id, std::make_unique<Job>(*this, router_, worker_, id)).first->second;
+  job.client = client;
+  job.sequence = sequence;
+  job.resume_at_ = job.steps_.emplace(procedure(job)).handle();
+  if (client != nullptr) by_client_[client->id] = &job;
+  ready_.push_back(id);
+  return job;
+}
+
+Job* Jobs::of_client(uint64_t client) const {
+  const auto found = by_client_.find(client);
+  return found == by_client_.end() ? nullptr : found->second;
+}
+
+void Jobs::count_as_blocked(Job& job) {
+  job.blocks = true;
+  job.set_counted(true);
+}
+
+void Job::set_counted(bool counted) {
+  if (std::exchange(counted_, counted) != counted) counted ? ++jobs_.blocked_ : --jobs_.blocked_;
+}
+
+void Jobs::client_gone(uint64_t client) {
+  if (const Job* job = of_client(client)) remove(job->id_);
+}
+
+void Jobs::remove(uint64_t id) {
+  const auto job = std::move(jobs_.extract(id).mapped());
+  if (job->client != nullptr) by_client_.erase(job->client->id);
+  for (const uint64_t ticket : job->tickets_) sent_.erase(ticket);
+  job->set_counted(false);
+}
+
+bool Jobs::run() {
+  if (ready_.empty()) return false;
+  for (const uint64_t id : std::exchange(ready_, {})) {
+    const auto found = jobs_.find(id);
+    if (found == jobs_.end()) continue;
+    Job& job = *found->second;
+    job.sleeps_ = false;
+    job.resume_at_.resume();
+    if (job.steps_->handle().done()) remove(id);
+  }
+  return true;
+}
+
+void Jobs::wake_sleepers() {
+  ready_.insert(ready_.end(), sleepers_.begin(), sleepers_.end());
+  sleepers_.clear();
+}
+
+void Jobs::step() {
+  wake_sleepers();
+  for (const auto& [id, job] : jobs_) {
+    if (upstreams_.now() < job->patient_until_) continue;
+    for (const uint64_t ticket : job->tickets_) lost(ticket, true);
+  }
+}
+
+Jobs::Sent Jobs::end_call(uint64_t ticket) {
+  const auto found = sent_.extract(ticket);
+  if (!found) return {};
+  Job& job = *found.mapped().job;
+  if (--job.missing_ == 0) ready_.push_back(job.id_);
+  return found.mapped();
+}
+
+void Jobs::replied(uint64_t ticket, std::string_view reply, std::string_view first_error, const Upstream& from) {
+  const auto [job, call] = end_call(ticket);
+  if (call == nullptr) return;
+  const Outcome outcome(call->message, reply, first_error);
+  call->state = outcome.refused() ? Call::State::kRefused : Call::State::kDone;
+  call->reply = outcome.reply();
+  call->marked = from.is_marked();
+  call->generation = from.generation();
+  if (!outcome.refused() && call->message.writes && job->client != nullptr) note_write(*job->client, from.number());
+}
+
+void Jobs::lost(uint64_t ticket, bool sent) {
+  if (Call* call = end_call(ticket).call) call->state = sent ? Call::State::kUnknown : Call::State::kNotDone;
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,178 @@
+// A command of the router port that is more than one message to the owner of one slot: it asks several nodes, asks in
+// rounds, or waits. It is a coroutine (procedures.h) and a barrier of its connection, so it need not keep an order with
+// anything. When the client goes, the job ends where it is.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <unordered_map>
+
+#include "node/runtime/router/route.h"
+#include "node/runtime/router/steps.h"
+#include "node/runtime/router/upstreams.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+
+class Jobs;
+class Router;
+
+// One message of a job, and what became of it. It must stay where it is while it is under way.
+struct Call {
+  enum class State : uint8_t {
+    kNotDone,
+    kUnderWay,
+    kDone,     // `reply` is the node's, which may be an error
+    kRefused,  // `reply` says why
+    kUnknown,  // it was sent, and no reply came
+  };
+
+  Message message;
+  Route route;
+  Purpose purpose = Purpose::kCommands;
+  std::string preface;  // a command that goes first, and whose reply does not count
+  bool asking = false;
+  bool alone = false;              // on a connection of its own, where it may wait
+  std::string_view stops_at = {};  // Job::at_owners() leaves a refusal that begins so to the procedure
+
+  State state = State::kNotDone;
+  std::string reply;
+  NodeId node;  // that was asked last
+  // Of the Upstream, when the reply came.
+  bool marked = false;
+  uint64_t generation = 0;
+  std::unique_ptr<Lease> lease;
+
+  bool ok() const { return state == State::kDone && !reply.starts_with('-'); }
+};
+
+class Job {
+ public:
+  Job(Jobs& jobs, Router& router, Worker& worker, uint64_t id);
+
+  // ---- what it is about ----
+  Router& router;
+  Worker& worker;
+  Connection* client = nullptr;  // null: the node's own job, or answered already
+  uint64_t sequence = 0;         // place in the client's reply order
+  const commands::CommandSpec* spec = nullptr;
+  std::string request;
+  std::vector<std::string_view> args;  // into `request`
+  Slot slot;                           // of its first key
+  std::unique_ptr<ExecJob> exec;
+
+  // Not to be kept over a co_await.
+  const cluster::View& view() const { return worker.view(); }
+  // The client's command as it came.
+  Call call_of_command(Slot at) const;
+  // Runs a command of Where::kHome at this node, and returns its reply.
+  std::string run_here(const commands::CommandSpec& command, std::span<const std::string_view> words);
+
+  // ---- asking ----
+  // Each call goes to the owner of its slot, again and again until router-max-wait is over. One that is done, and a
+  // write that may be, are never sent again.
+  Steps at_owners(std::span<Call> calls);
+  Steps at_owner(Call& call) { return at_owners({&call, 1}); }
+  // Each call goes once to its `node`, unless that is suspected.
+  Steps at_nodes(std::span<Call> calls, std::optional<Millis> patience);
+  Steps at_node(Call& call, std::optional<Millis> patience) { return at_nodes({&call, 1}, patience); }
+
+  struct Suspension {
+    Job& job;
+    bool await_ready() const { return job.missing_ == 0 && !job.sleeps_; }
+    void await_suspend(std::coroutine_handle<> handle) const { job.resume_at_ = handle; }
+    void await_resume() const {}
+  };
+  // Until the next tick, or Jobs::wake_sleepers().
+  Suspension sleep();
+  bool is_overdue() const;
+  void renew_deadline();
+
+  // ---- the end. The client's next commands run inside these ----
+  void answer(std::string_view reply);
+  void answer_integer(int64_t number);
+  void fail(std::string_view error);
+  // With its reply, or with why there is none.
+  void answer(const Call& call);
+  // The error of a call that is not ok().
+  std::string failure(const Call& call) const;
+
+  // ---- from outside ----
+  bool blocks = false;   // it waits as a blocking command does
+  bool endless = false;  // ... without a timeout
+  // Its reply, unless a node's is on its way: CLIENT UNBLOCK came, or its user lost a right.
+  std::string interruption;
+  bool unblock(bool with_error);
+  void rights_changed();
+
+ private:
+  friend class Jobs;
+
+  void send(Call& call, const cluster::NodeView& node);
+  bool prepare_retry(Call& call);
+  void judge_again();
+  std::vector<Lease*> waiting_leases() const;
+  Connection* take_client();
+  void set_counted(bool counted);
+
+  Jobs& jobs_;
+  const uint64_t id_;
+  Instant deadline_;
+  Instant patient_until_ = Instant::max();
+  bool waited_ = false;
+  bool counted_ = false;  // in Jobs::blocked_count()
+  bool sleeps_ = false;
+  std::vector<uint64_t> tickets_;  // of the calls that it awaits now
+  size_t missing_ = 0;             // of their replies
+  std::coroutine_handle<> resume_at_;
+  std::optional<Steps> steps_;  // last, so that it ends first
+};
+
+using Procedure = Steps (*)(Job&);
+
+// The jobs of one worker. They run at the end of a turn only.
+class Jobs final : public Sender {
+ public:
+  Jobs(Router& router, Worker& worker, Upstreams& upstreams)
+      : router_(router), worker_(worker), upstreams_(upstreams) {}
+
+  // The caller fills in what it is about. `client` may be null.
+  Job& start(Procedure procedure, Connection* client, uint64_t sequence);
+  // Null: it has none.
+  Job* of_client(uint64_t client) const;
+  void client_gone(uint64_t client);
+  size_t blocked_count() const { return blocked_; }
+  void count_as_blocked(Job& job);
+
+  // False: none could go on.
+  bool run();
+  bool has_sleepers() const { return !sleepers_.empty(); }
+  void wake_sleepers();
+  void step();
+
+  void replied(uint64_t ticket, std::string_view reply, std::string_view first_error, const Upstream& from) override;
+  void lost(uint64_t ticket, bool sent) override;
+
+ private:
+  friend class Job;
+
+  struct Sent {
+    Job* job = nullptr;
+    Call* call = nullptr;
+  };
+  Sent end_call(uint64_t ticket);
+  void remove(uint64_t id);
+
+  Router& router_;
+  Worker& worker_;
+  Upstreams& upstreams_;
+  uint64_t last_id_ = 0;  // of jobs and tickets
+  std::unordered_map<uint64_t, std::unique_ptr<Job>> jobs_;
+  std::unordered_map<uint64_t, Job*> by_client_;
+  std::unordered_map<uint64_t, Sent> sent_;  // by ticket
+  std::vector<uint64_t> ready_;
+  std::vector<uint64_t> sleepers_;
+  size_t blocked_ = 0;
+};
+
+}  // namespace guccho::runtime

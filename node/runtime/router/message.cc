@@ -1,0 +1,65 @@
+// Wrapping requests, and unwrapping replies.
+#include "node/runtime/router/message.h"
+
+#include "node/commands/permission.h"
+#include "node/commands/scripting.h"
+#include "node/resp/reply_reader.h"
+#include "node/runtime/router/router_reply.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+
+void Message::describe(Worker& worker, const commands::CommandSpec& spec, std::span<const std::string_view> args) {
+  writes |= has_effect(spec.plain ? spec.flags : worker.effective_flags(spec, args));
+  if (spec.plain) return;
+  script |= commands::is_script_call(spec);
+  checks_rights |= commands::checks_rights_itself(spec, args);
+  if (!spec.name.starts_with("evalsha")) return;
+  if (const auto* known = worker.evaluator().by_sha(args[1])) scripts.push_back(known->script);
+}
+
+size_t Message::write_to(resp::Buffer& out, bool asking) const {
+  if (asking) out.append("*1\r\n$6\r\nASKING\r\n");
+  const bool in_multi = transaction || wrapped();
+  if (in_multi) out.append(resp::kMultiRequest);
+  out.append(request);
+  if (in_multi) out.append(proxy_exec.empty() ? resp::kExecRequest : proxy_exec);
+  return (asking ? 1 : 0) + (in_multi ? commands + 1 : commands - 1);
+}
+
+std::string encode(std::span<const std::string_view> words) {
+  resp::Buffer out;
+  resp::append_request(out, words);
+  return std::string(out.view());
+}
+
+std::vector<std::string_view> decode(std::string_view request) {
+  resp::Elements elements(request);
+  std::vector<std::string_view> words(elements.left());
+  for (std::string_view& word : words) word = resp::text_of(elements.next());
+  return words;
+}
+
+Outcome::Outcome(const Message& message, std::string_view reply, std::string_view first_error) : reply_(reply) {
+  constexpr std::string_view kArrayOfOne = "*1\r\n";
+  if (message.wrapped() && reply.starts_with(kArrayOfOne)) {
+    reply_.remove_prefix(kArrayOfOne.size());
+    // The node has forgotten a script that it was given.
+    refused_ = !message.scripts.empty() && first_error.empty() && reply_ == kNoScriptReply;
+    return;
+  }
+  if (!reply.starts_with('-')) return;
+  if (message.wrapped() || message.transaction) reworded_ = abort_reason(reply, first_error);
+  if (reworded_.contains("wrong number of arguments for 'exec'")) {
+    reworded_ =
+        "-NOPERM The node of this key is of a version that cannot apply your user's rules to a forwarded script or "
+        "SORT; "
+        "use the cluster port\r\n";
+  }
+  refused_ = read_refusal(this->reply()).kind != Refusal::kNone;
+  if (!refused_ && message.transaction && !reworded_.empty()) {
+    reworded_.insert(1, "EXECABORT Transaction discarded because of: ");
+  }
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,64 @@
+// What the router sends to a node, and how it reads the reply.
+//
+// A script may return any error, MOVED and TRYAGAIN too. So it goes as a transaction of its own: there its result is an
+// element of EXEC's reply, and only what is not is the node's refusal.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "node/commands/command.h"
+#include "node/resp/buffer.h"
+#include "node/scripting/script_cache.h"
+
+namespace guccho::runtime {
+
+class Worker;
+
+// A command, or a whole transaction.
+struct Message {
+  std::string request;  // of a transaction: what stands between MULTI and EXEC
+  size_t commands = 1;  // in `request`
+  bool transaction = false;
+  bool writes = false;
+  bool script = false;
+  bool checks_rights = false;                          // commands::checks_rights_itself, of it or of a command in it
+  std::string proxy_exec;                              // ends its transaction (proxy_exec.h); empty: EXEC does
+  std::vector<scripting::ScriptCache::Entry> scripts;  // that it names by SHA-1: the node is given them first
+
+  // A command that goes as a transaction of its own.
+  bool wrapped() const { return !transaction && (script || !proxy_exec.empty()); }
+  // Notes what a client's command in it needs.
+  void describe(Worker& worker, const commands::CommandSpec& spec, std::span<const std::string_view> args);
+  // Returns how many replies come before the one that counts.
+  size_t write_to(resp::Buffer& out, bool asking) const;
+};
+
+std::string encode(std::span<const std::string_view> words);
+inline std::string encode(std::initializer_list<std::string_view> words) {
+  return encode(std::span(words.begin(), words.size()));
+}
+// The words of the first command, as views into `request`.
+std::vector<std::string_view> decode(std::string_view request);
+
+// Valid while the bytes are from which it was made.
+class Outcome {
+ public:
+  // `first_error`: of the replies before `reply`; empty: none.
+  Outcome(const Message& message, std::string_view reply, std::string_view first_error);
+
+  // Nothing was executed, and another node or a later attempt may do it.
+  bool refused() const { return refused_; }
+  // The refusal, or else the client's reply.
+  std::string_view reply() const { return reworded_.empty() ? reply_ : reworded_; }
+
+ private:
+  std::string_view reply_;
+  std::string reworded_;
+  bool refused_ = false;
+};
+
+inline constexpr std::string_view kNoScriptReply = "-NOSCRIPT No matching script. Please use EVAL.\r\n";
+
+}  // namespace guccho::runtime

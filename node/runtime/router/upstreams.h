@@ -1,0 +1,72 @@
+// All connections of one worker's router. Most commands share one for each node and kind. What waits, or leaves state
+// at the node (WATCH), leases one of its own.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+#include "node/runtime/router/router_upstream.h"
+
+namespace guccho::runtime {
+
+// When it ends, the connection serves the next one. It is closed instead if it waits for a reply or was spoiled.
+class Lease {
+ public:
+  Lease(Upstreams& pool, Upstream& upstream) : pool_(pool), upstream_(upstream) {}
+  ~Lease();
+  Lease(const Lease&) = delete;
+  Lease& operator=(const Lease&) = delete;
+
+  Upstream& upstream() const { return upstream_; }
+  // It is no longer what its kind says.
+  void spoil() { spoiled_ = true; }
+
+ private:
+  Upstreams& pool_;
+  Upstream& upstream_;
+  bool spoiled_ = false;
+};
+
+class Upstreams {
+ public:
+  // Connections that are kept for the next leases.
+  static constexpr size_t kMaxIdle = 64;
+
+  explicit Upstreams(Worker& worker) : worker_(worker) {}
+
+  // `node` is an element of the worker's view.
+  Upstream& shared(const cluster::NodeView& node, UpstreamKind kind);
+  std::unique_ptr<Lease> lease(const NodeId& node, UpstreamKind kind);
+  // See Upstream::number().
+  const NodeId& node_of(uint32_t number) const { return nodes_[number]; }
+
+  // Read once in a turn.
+  Instant now();
+  void flush_later(Upstream& upstream) { dirty_.push_back(&upstream); }
+  // False: nothing was to be sent.
+  bool flush();
+  // Outside of the connections' own calls, and after flush().
+  void end_turn();
+  void check();
+
+ private:
+  friend class Lease;
+
+  Upstream& make(const NodeId& node, UpstreamKind kind);
+  void give_back(Upstream& upstream, bool reusable);
+
+  Worker& worker_;
+  std::optional<Instant> now_;
+  std::vector<NodeId> nodes_;
+  std::unordered_map<Upstream*, std::unique_ptr<Upstream>> all_;
+  std::map<std::pair<NodeId, UpstreamKind>, Upstream*> shared_;
+  std::vector<Upstream*> recent_;  // of shared_, by the node's index in the view
+  std::vector<Upstream*> idle_;
+  std::vector<Upstream*> dirty_;
+  std::vector<Upstream*> dead_;
+};
+
+}  // namespace guccho::runtime

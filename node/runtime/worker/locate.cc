@@ -1,0 +1,118 @@
+// Whether this node serves a command: by its slots, and while a slot moves by the keys that are here.
+#include <algorithm>
+
+#include "node/commands/scripting.h"
+#include "node/runtime/node.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+
+namespace {
+
+// As "{prefix}name" does, and JSON does not.
+bool begins_with_hash_tag(std::string_view word) {
+  const size_t end = word.starts_with('{') ? word.find_first_of("}\"") : 0;
+  return end > 1 && end < word.size() && word[end] == '}';
+}
+
+}  // namespace
+
+Target Worker::find_target(const commands::Caller& caller, const commands::CommandSpec& spec,
+                           std::span<const std::string_view> args, std::optional<Slot> first_slot) {
+  if (spec.keys.empty()) return {};
+  if (spec.one_key && first_slot && routes_->served.contains(*first_slot)) return {.slot = first_slot};
+  KeySurvey survey(*routes_, count_, caller);
+  survey.add_command(spec, args, key_scratch_);
+  if (caller.router && commands::is_script_call(spec)) {
+    survey.add_any_slot();
+    // Some frameworks declare no keys and pass them as arguments.
+    const auto passed = args.subspan(args[2] == "0" && !routes_->has_one_primary ? 3 : args.size());
+    if (const auto key = std::ranges::find_if(passed, begins_with_hash_tag); key != passed.end()) survey.add_key(*key);
+  }
+  return survey.target(!survey.is_all_served() && (effective_flags(spec, args) & commands::kWrite) != 0);
+}
+
+Target Worker::find_target(const commands::Caller& caller, std::span<const commands::QueuedCommand> queue,
+                           std::span<const commands::WatchedKey> watched) {
+  using commands::Scope;
+  KeySurvey survey(*routes_, count_, caller);
+  bool writes = false;
+  for (const commands::QueuedCommand& q : queue) {
+    const std::vector<std::string_view> args = views_of(q);
+    survey.add_command(*q.spec, args, key_scratch_);
+    writes |= (effective_flags(*q.spec, args) & commands::kWrite) != 0;
+    if (!caller.any_keys) continue;
+    if (q.spec->scope == Scope::kAllShards || q.spec->scope == Scope::kOnePrimary) survey.add_all_slots();
+    if (q.spec->scope == Scope::kAnyShard || commands::is_script_call(*q.spec)) survey.add_any_slot();
+  }
+  if (caller.any_keys) {
+    for (const commands::WatchedKey& key : watched) survey.add_watched(key.name);
+  }
+  return survey.target(writes);
+}
+
+// The keys are of one slot.
+std::string Worker::route_in_slot(const commands::Caller& caller, std::span<const std::string_view> keys,
+                                  uint32_t flags) {
+  const Slot slot = key_slot(keys.front());
+  if (routes_->served.contains(slot)) return {};
+  Worker& owner = data_owner(slot);
+  if (owner.leaving_.puts_off(slot, has_effect(flags))) return std::string(migration::kLeavingError);
+  routing::Query query{.slot = slot,
+                       .writes = (flags & commands::kWrite) != 0,
+                       .asking = caller.asking || (flags & commands::kAsking) != 0,
+                       .readonly_connection = caller.readonly};
+  for (const std::string_view key : keys) {
+    const bool here = owner.databases_[caller.db].find_live({slot, key}, now_, store::Touch::kNo) != nullptr;
+    ++(here ? query.keys_present : query.keys_missing);
+    query.multiple_keys |= key != keys.front();
+    if (owner.leaving_.holds_back(key, here, has_effect(flags))) return std::string(migration::kLeavingError);
+  }
+  const routing::Decision decision = routing::route(*routes_->view, query);
+  if (std::holds_alternative<routing::Serve>(decision)) return {};
+  if (std::holds_alternative<routing::Ask>(decision)) stats_.redirects_ask.add();
+  return routing::error_text(*routes_->view, decision, {.tls = caller.tls, .ipv6 = caller.ipv6});
+}
+
+std::string Worker::route_keys(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags) {
+  if (keys.empty()) return {};
+  if (caller.reach == commands::Reach::kSlot) return route_in_slot(caller, keys, flags);
+  const auto is_served = [&](const std::string_view& key) { return route_in_slot(caller, {&key, 1}, flags).empty(); };
+  return std::ranges::all_of(keys, is_served) ? "" : routing::error_text(*routes_->view, routing::TryAgain{}, {});
+}
+
+void Worker::collect_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                          std::vector<std::string_view>& keys) {
+  if (spec.keys.empty() || !commands::find_keys(spec, args, key_scratch_)) return;
+  for (const commands::KeyPosition& k : key_scratch_) keys.push_back(args[k.index]);
+}
+
+std::string Worker::route_by_keys(const commands::Caller& caller, const commands::CommandSpec& spec,
+                                  std::span<const std::string_view> args) {
+  std::vector<std::string_view> keys;
+  collect_keys(spec, args, keys);
+  return route_keys(caller, keys, effective_flags(spec, args));
+}
+
+std::string Worker::why_no_longer(const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                                  const commands::Caller& caller) {
+  if (spec.keys.empty()) return !routes_->is_primary && spec.has(commands::kWrite) ? std::string(kReadonlyError) : "";
+  const Target target = find_target(caller, spec, args);
+  return target.route_at_owner ? route_by_keys(caller, spec, args) : target.error;
+}
+
+std::string Worker::why_no_longer(const ExecJob& job, const commands::Caller& caller) {
+  const Target target = find_target(caller, job.queue, {});
+  if (!target.error.empty()) return target.error;
+  std::vector<std::string_view> keys;
+  uint32_t flags = job.effect ? uint32_t{commands::kMayReplicate} : 0;
+  for (const commands::QueuedCommand& q : job.queue) {
+    collect_keys(*q.spec, views_of(q), keys);
+    flags |= q.spec->flags & commands::kWrite;
+  }
+  if (target.route_at_owner) return route_keys(caller, keys, flags);
+  if (target.slot || (flags & commands::kWrite) == 0 || routes_->is_primary) return {};
+  return "EXECABORT Transaction discarded because of: " + std::string(kReadonlyError);
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,48 @@
+// What a worker has written since it last appended to the replication log.
+//
+// A *unit* (a transaction, a script) becomes one transaction of the log. So do requests for other databases than 0,
+// which stand between SELECT n and SELECT 0. Wherever a reader may stop, the log is in database 0.
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "node/resp/buffer.h"
+#include "node/slots/slots.h"
+
+namespace guccho::runtime {
+
+class LogBatch {
+ public:
+  enum class Wrap : uint8_t { kAlways, kIfSeveral };
+
+  void add(Database db, std::span<const std::string_view> request);
+
+  // Units may be nested; the outermost counts.
+  void begin_unit(Wrap wrap);
+  void end_unit();
+  // Forgets what the open unit has so far.
+  void empty_unit();
+
+  size_t size() const { return bytes_.size(); }
+  bool empty() const { return bytes_.empty(); }
+  // All but the open unit.
+  std::string_view finished() const { return bytes_.view().substr(0, depth_ == 0 ? size() : unit_begin_); }
+  void consume_finished();
+
+ private:
+  void select(Database db);
+  void add_alone(Database db, std::span<const std::string_view> request);
+
+  resp::Buffer bytes_;
+  Database db_;
+  size_t depth_ = 0;
+  size_t unit_begin_ = 0;
+  size_t unit_requests_ = 0;
+  Wrap wrap_ = Wrap::kAlways;
+  // The transaction that add_alone() made last: the next request of its database joins it, if nothing came between.
+  Database last_db_;
+  size_t last_end_ = 0;
+};
+
+}  // namespace guccho::runtime
