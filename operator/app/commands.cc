@@ -53,8 +53,14 @@ void say_if_no_operator(const local::StateDir& state) {
   if (!state.has_leader()) print("  no operator runs: changes and repairs wait until `guccho up` starts one\n");
 }
 
+void warn_of_cross_slot_use(const Plan& next, const RedisCluster& cluster) {
+  const Condition* use = next.status.condition("CrossSlotCommands");
+  if (use != nullptr && cluster.spec.primaries > 1) print(fmt::format("warning: {}\n", use->message));
+}
+
 int print_plan(const Observed& observed, const RedisCluster& cluster) {
   const Plan next = plan(observed, cluster, wall_clock());
+  warn_of_cross_slot_use(next, cluster);
   for (const Step& step : next.steps) print(describe(step) + "\n");
   for (const Hold& hold : next.holds) print(fmt::format("held back: {}: {}\n", hold.name, hold.message));
   if (next.steps.empty() && next.holds.empty()) print("nothing is to be done\n");
@@ -139,8 +145,9 @@ int run(const Scale& command) {
   if (!valid) return complain(valid.error().text, kBadUsage);
   if (auto ok = local::admissible(valid->spec); !ok) return complain(ok.error().text);
   if (command.primaries) {
-    const std::string refused = refusal_of(plan(seen->observed, wanted, wall_clock()));
-    if (!refused.empty()) return complain(refused);
+    const Plan next = plan(seen->observed, wanted, wall_clock());
+    if (const std::string refused = refusal_of(next); !refused.empty()) return complain(refused);
+    warn_of_cross_slot_use(next, wanted);
   }
   const auto applied = local::apply(seen->state, *valid);
   if (!applied) return complain(applied.error().text);

@@ -76,4 +76,7 @@ std::optional<std::string> not_formed(const Picture& picture);
 // The first node that cannot write its data files.
 std::optional<Hold> failing_files(const Picture& picture);
 
+// What clients send that only a cluster of one primary is sure to serve.
+std::optional<Hold> cross_slot_use(const Picture& picture);
+
 }  // namespace guccho::ops

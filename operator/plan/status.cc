@@ -65,6 +65,7 @@ class StatusMaker {
     put_paused();
     put_troubles();
     if (const auto failing = failing_files(picture_)) put("PersistenceFailing", true, *failing);
+    if (const auto use = cross_slot_use(picture_)) put("CrossSlotCommands", true, *use);
     put_moves(picture_, draft_, now_, out_);
     out_.phase = phase(formed, bool(unready), bool(degraded), bool(progress));
     return std::move(out_);
@@ -377,6 +378,19 @@ std::optional<std::string> not_formed(const Picture& picture) {
   }
   if (!picture.views_agree) return "the nodes do not agree yet who owns each slot";
   return std::nullopt;
+}
+
+std::optional<Hold> cross_slot_use(const Picture& picture) {
+  std::set<std::string_view> names;
+  for (const Member& member : picture.members) {
+    if (member.answers())
+      names.insert(member.status->cross_slot_commands.begin(), member.status->cross_slot_commands.end());
+  }
+  if (names.empty()) return std::nullopt;
+  return Hold{"NeedOnePrimary",
+              fmt::format("clients send {} with keys of several slots; with more than one primary these can "
+                          "fail with CROSSSLOT (see guccho_cross_slot_commands_total)",
+                          fmt::join(names, ", "))};
 }
 
 std::optional<Hold> failing_files(const Picture& picture) {

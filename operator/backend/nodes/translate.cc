@@ -132,6 +132,7 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message) {
   for (const wire::Peer& peer : message.peers()) out.peers.push_back(peer_of(peer, read));
   out.draining = message.draining();
   out.persistence_error = message.persistence_error();
+  out.cross_slot_commands.assign(message.cross_slot_commands().begin(), message.cross_slot_commands().end());
   out.fencing_term = message.fencing_term();
   out.migrating = read.slots(message.migrating(), "migrating");
   out.importing = read.slots(message.importing(), "importing");
