@@ -28,28 +28,34 @@ def prepare():
 
 def run(kind, exclusions, only=None):
     """Runs the files (all by default) against a cluster of that kind of servers: {test: (outcome, text)}."""
-    folder, python = prepare()
-    files = only or [path for topic in TOPICS for path in (f"tests/test_{topic}.py", f"tests/test_asyncio/test_{topic}.py")
-                     if os.path.exists(os.path.join(folder, path))]
     cluster = Cluster(3, 1, [kind] * 6, enable_debug_command="yes")
     try:
-        cluster.start().form()
-        with tempfile.NamedTemporaryFile("r", suffix=".jsonl") as results:
-            # Allocations are not traced: that makes the tests ten times as slow (pytest_plugin says how).
-            command = [python, "-m", "pytest", "-p", "pytest_plugin", *files, "-m", "not onlynoncluster and not redismod",
-                       f"--redis-url=redis://localhost:{cluster.servers[0].port}", f"--timeout={TEST_SECONDS}", "-q",
-                       "-W", "ignore"]
-            done = subprocess.run(
-                command, cwd=folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                errors="replace", env=dict(os.environ, PYTHONPATH=HERE, GUCCHO_NOT_RUN="\n".join(exclusions.not_run),
-                                           GUCCHO_RESULTS=results.name))
-            found = read(results)
-            if done.returncode not in (0, 1):  # 1: some tests failed
-                print(f"pytest ended with {done.returncode}:\n{done.stdout[-4000:]}")
-                found["the run as a whole"] = (FAILED, "it ended early")
-            return found
+        return run_files(cluster.start().form().servers[0].port, only or files_of(TOPICS), "onlynoncluster", exclusions)
     finally:
         cluster.remove()
+
+
+def files_of(topics):
+    folder, _ = prepare()
+    return [path for topic in topics for path in (f"tests/test_{topic}.py", f"tests/test_asyncio/test_{topic}.py")
+            if os.path.exists(os.path.join(folder, path))]
+
+
+def run_files(port, files, but_marked, exclusions):
+    folder, python = prepare()
+    with tempfile.NamedTemporaryFile("r", suffix=".jsonl") as results:
+        # Allocations are not traced: that makes the tests ten times as slow (pytest_plugin says how).
+        command = [python, "-m", "pytest", "-p", "pytest_plugin", *files, "-m", f"not {but_marked} and not redismod",
+                   f"--redis-url=redis://localhost:{port}", f"--timeout={TEST_SECONDS}", "-q", "-W", "ignore"]
+        done = subprocess.run(
+            command, cwd=folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+            errors="replace", env=dict(os.environ, PYTHONPATH=HERE, GUCCHO_NOT_RUN="\n".join(exclusions.not_run),
+                                       GUCCHO_RESULTS=results.name))
+        found = read(results)
+        if done.returncode not in (0, 1):  # 1: some tests failed
+            print(f"pytest ended with {done.returncode}:\n{done.stdout[-4000:]}")
+            found["the run as a whole"] = (FAILED, "it ended early")
+        return found
 
 
 def read(lines):

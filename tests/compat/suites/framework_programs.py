@@ -1,0 +1,68 @@
+"""Installs the frameworks of ../frameworks into build/suites. Each function returns the command of a program."""
+
+import functools
+import os
+import shutil
+import sys
+from pathlib import Path
+
+from . import fetch
+
+SOURCES = Path(__file__).resolve().parent.parent / "frameworks"
+NODE = os.environ.get("GUCCHO_NODE", "node")  # ./dev chooses one that is new enough
+
+
+def once(name, sources, install):
+    """A folder with copies of the sources, in which install(folder) has run since they changed."""
+    folder = Path(fetch.SUITES, f"frameworks-{name}")
+    wanted = "".join((SOURCES / source).read_text() for source in sources)
+    mark = folder / "installed"
+    if not mark.exists() or mark.read_text() != wanted:
+        shutil.rmtree(folder, ignore_errors=True)
+        folder.mkdir(parents=True)
+        for source in sources:
+            shutil.copy(SOURCES / source, folder)
+        install(folder)
+        mark.write_text(wanted)
+    return folder
+
+
+def python(requirements):
+    def install(folder):
+        fetch.run(sys.executable, "-m", "venv", str(folder))
+        fetch.run(f"{folder}/bin/pip", "install", "-q", "--no-compile", "-r", f"{folder}/{requirements}.txt")
+    folder = once(requirements, [f"python/{requirements}.txt"], install)
+    return [folder / "bin/python", "-X", f"pycache_prefix={folder}/cache", SOURCES / "python/jobs.py"]
+
+
+def node():
+    def install(folder):
+        program = Path(shutil.which(NODE))
+        fetch.run("npm", "install", "--silent", "--no-audit", "--no-fund", "--ignore-scripts", cwd=folder,
+                  env=dict(os.environ, PATH=f"{program.parent}:{os.environ['PATH']}"))
+        (folder / "node").symlink_to(program)
+    folder = once("node", ["node/package.json", "node/jobs.mjs"], install)
+    return [folder / "node", folder / "jobs.mjs"]
+
+
+def go():
+    def install(folder):
+        fetch.run(fetch.GO, "build", "-buildvcs=false", "-o", "jobs", cwd=folder, env=dict(os.environ, GOTOOLCHAIN="local"))
+    return [once("go", ["go/go.mod", "go/go.sum", "go/main.go"], install) / "jobs"]
+
+
+def java():
+    def install(folder):
+        fetch.run("mvn", "-q", "-B", "dependency:copy-dependencies", "-DoutputDirectory=.", cwd=folder)
+        fetch.run("javac", "-cp", "*", "Jobs.java", cwd=folder)
+    folder = once("java", ["java/pom.xml", "java/Jobs.java"], install)
+    return ["java", "-XX:TieredStopAtLevel=1", "-cp", f"{folder}:{folder}/*", "Jobs"]
+
+
+PROGRAMS = {
+    **{name: functools.partial(python, name) for name in ("celery-and-django", "arq", "others")},
+    "node": node, "go": go, "java": java,
+    # Debian has these.
+    "ruby": lambda: ["ruby", SOURCES / "ruby/jobs.rb"],
+    "php": lambda: ["php", SOURCES / "php/jobs.php"],
+}

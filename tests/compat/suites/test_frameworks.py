@@ -1,0 +1,13 @@
+"""Celery, Sidekiq, BullMQ and Django on a router port; the other frameworks by ./dev suites."""
+
+import unittest
+
+from compat.suites import frameworks
+from compat.suites.report import Exclusions, Report
+
+
+class Frameworks(unittest.TestCase):
+    def test_they_work_while_a_primary_dies(self):
+        report = Report(frameworks.run(None, None, frameworks.QUICK), Exclusions("frameworks"))
+        report.print()
+        self.assertEqual((len(report.passed), report.failed), (7, []))
