@@ -21,7 +21,8 @@ NEWER = {
                      "httl"], "7.4"),
     **dict.fromkeys(["hgetdel", "hgetex", "hsetex"], "8.0"),
     "cluster|importslots": "none: one node tells another that slots are on their way",
-    "cluster|slot-stats": "Valkey 8.0", "delifeq": "Valkey 9.0",
+    "cluster|router": "none: what the router of a member asks",
+    "cluster|slot-stats": "Valkey 8.0", "script|show": "Valkey 8.0", "delifeq": "Valkey 9.0",
 }
 
 

@@ -231,7 +231,7 @@ class Commands(Case):
                     self.assertEqual(admin.call("GET", "k"), b"v2")
                     source.call("SET", "k", "v3")
                     if cluster:
-                        self.assertIn("Target instance replied with error: ERR ", str(migrate("AUTH", "secret", database=3)))
+                        self.assertIn("Target instance replied with error: ERR ", str(migrate("AUTH", "secret", database=16)))
                         self.assertEqual(source.call("GET", "k"), b"v3")
                     else:
                         self.assertEqual(migrate("AUTH", "secret", database=3), "OK")

@@ -201,6 +201,7 @@ class Figures(Case):
     def failures(self, cluster):
         observer, frozen, restarted, _, successor, replica = cluster.servers
         routed = self.client(observer.directives["router-port"])
+        routed.pipeline([("RENAME", "a", "b"), ("SUNION", "a", "b"), ("SUNION", "a", "b")])
         routed.call("SET", "c", 1)
         successor.call("CONFIG", "SET", "cluster-replica-no-failover", "yes")
         frozen.freeze()
@@ -259,5 +260,5 @@ class Reference(Case):
     def test_the_pages_are_made_from_the_tables(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())
         subprocess.run([f"{ROOT}/deploy/package/reference.py", BINARIES, folder], check=True)
-        for page in ("directives.md", "metrics.md"):
+        for page in ("commands.md", "directives.md", "metrics.md"):
             self.assertEqual(Path(ROOT, "docs", page).read_text(), Path(folder, page).read_text(), "run ./dev docs")

@@ -48,7 +48,7 @@ class Loader(FilesCase):
         for tail, why in ((b"junk\r\n", "no command"), (bytes(100), "no command"), (SET[:-2] + b"xx", "no command"),
                           (SET.replace(b"$5", b"$500"), "over other commands"), (encode("JSON.SET", "k", 1), "not known"),
                           (encode("SET", "k"), "number of arguments"), (encode("LPUSH", "k", 1), "WRONGTYPE"),
-                          (encode("SELECT", 1), "database"), (encode("MSET", "a", 1, "b", 2), "BGREWRITEAOF"),
+                          (encode("SELECT", 16), "database"), (encode("RENAME", "a", "b"), "no such key"),
                           (encode("SUBSCRIBE", "x"), "no server replicates"), (encode("EXEC"), "without MULTI")):
             self.expect_refusal(self.killed(tail + SET), self.last, f"offset {self.size}", why)
 
@@ -69,7 +69,7 @@ class Loader(FilesCase):
                              (b"REDIS0010" + b"\0\1k\1v" * 2 + END, '"k": duplicate key'),
                              (b"REDIS0010\0\1k\1v\2\1k\1\1m" + END, "duplicate key"),
                              (b"REDIS0013" + END, "version 13"), (b"VALKEY080" + END, "VALKEY080"),
-                             (b"REDIS0010\xf7" + END, "module"), (b"REDIS0010\xfe\1" + END, "database 1")):
+                             (b"REDIS0010\xf7" + END, "module"), (b"REDIS0010\xfe\x10" + END, "database 16")):
             for server, path in ((with_aof, self.base), (with_dump, Path(with_dump.directory, "dump.rdb"))):
                 path.write_bytes(content)
                 self.expect_refusal(server, path, "offset", why)

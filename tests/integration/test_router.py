@@ -106,13 +106,6 @@ class Forwarding(RouterCase):
             self.assertEqual(str(connection.ask("INCR", key)), "ERR value is not an integer or out of range")
             self.assertIn("WRONGTYPE", str(connection.ask("HGET", key, "f")))
 
-    def test_what_one_node_cannot_answer_is_refused(self):
-        connection = self.raw(self.routed(3, 0).servers[0])
-        for command in (("DBSIZE",), ("FLUSHALL",), ("KEYS", "*"), ("SCAN", "0"), ("RANDOMKEY",), ("WAIT", "1", "1")):
-            self.assertIn("not served on the router port", str(connection.ask(*command)), command)
-        self.assertIn("CROSSSLOT", str(connection.ask("MGET", key_in(0, 5000), key_in(11000, 16000))))
-        self.assertEqual(connection.call("PING"), "PONG")
-
     def test_reply_off_and_skip(self):
         cluster = self.routed(3, 0)
         connection = self.raw(cluster.servers[0])
@@ -238,10 +231,9 @@ class Transactions(RouterCase):
         connection = self.raw(cluster.servers[0])
         replies = connection.pipeline([("MULTI",), ("SET", low, "1"), ("SET", high, "1"), ("EXEC",)])
         self.assertIn("CROSSSLOT", str(replies[3]))
-        self.assertIn("not served on the router port", str(connection.ask("WATCH", high)))
         self.assertEqual(connection.ask("WATCH", low), "OK")
         replies = connection.pipeline([("MULTI",), ("SET", high, "1"), ("EXEC",)])
-        self.assertIn("EXECABORT", str(replies[2]))
+        self.assertIn("CROSSSLOT", str(replies[2]))
         self.assertEqual(connection.call("MGET", high), [None])
 
 

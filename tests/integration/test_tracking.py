@@ -267,19 +267,7 @@ class Tracking(Case):
                     value = reader.read()
                 self.assertEqual(value, b"%d" % turn)
                 writer.call("SET", key, turn)
-                self.assertEqual(reader.read(), [b"invalidate", [key.encode()]])
-
-    def test_not_over_the_router_port(self):
-        from integration.lib import ports, resp
-        port = ports.take()[0]
-        self.addCleanup(ports.give_back, port, 1)
-        self.node(router_port=port)
-        with resp.Connection(port, protocol=3) as c:
-            self.assertIn("not served on the router port", str(c.ask("CLIENT", "TRACKING", "ON")))
-            self.assertEqual(c.ask("CLIENT", "TRACKING", "OFF"), "OK")
-
-
-class TrackingWithOneWorker(Tracking):
+                self.assertEqual(reader.read(), [b"invalidate", [key.encode()]])class TrackingWithOneWorker(Tracking):
     threads = 1
 
 

@@ -48,7 +48,7 @@ class Package(unittest.TestCase):
         self.type(install, network=True)
         # A reader sees that the cluster is ready before the next line.
         use = [f"{line}\n{READY}" if line.endswith("&") else line for line in use]
-        self.assertRegex(self.type(*use), r"(?m)^OK\n(.*\n)*hello$")
+        self.assertRegex(self.type(*use), r"(?m)^OK\nhello\nworld\n2\nhello$")
 
         unit = (self.root / "lib/systemd/system/guccho-operator@.service").read_text()
         operator = re.search(r"^ExecStart=(.*)", unit, re.MULTILINE)[1].replace("%i", "demo").replace("%S", "/var/lib")

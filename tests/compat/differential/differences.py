@@ -2,7 +2,7 @@
 
 # (title of the case, the step as written, why). redis-server is 7.0; we report 7.2 and have its texts.
 DELIBERATE = [
-    ("CONFIG GET", "CONFIG GET databases", "there is one database, and nothing else is pretended"),
+    ("CONFIG GET", "CONFIG GET databases", "redis-server says 16 in a cluster, where it has one"),
     ("CONFIG SET of numbers", "CONFIG SET cluster-node-timeout 0", "a timeout of 0 would fail every node at once"),
     ("CONFIG SET of memory sizes", 'CONFIG SET maxmemory ""', "an empty value is more likely a mistake than a 0"),
     ("CONFIG SET of booleans and enumerations", "CONFIG SET loglevel unknown", "the levels of 7.2, with 'nothing'"),
@@ -47,4 +47,5 @@ DELIBERATE = [
     ("MODULE", "MODULE LOADEX /nosuch.so FOO", "likewise"),
     ("MODULE", "MODULE UNLOAD x", "likewise"),
     ("COMMAND LIST and DOCS", "sorted COMMAND LIST FILTERBY PATTERN hget*", "HGETEX and HGETDEL came with 8.0"),
+    ("SCRIPTCASE", "sorted COMMAND LIST FILTERBY PATTERN script*", "SCRIPT SHOW came with Valkey 8.0"),
 ]

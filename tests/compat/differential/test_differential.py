@@ -32,7 +32,7 @@ class Differential(Case):
         cls.reference = one_node_cluster(REDIS)
         cls.addClassCleanup(cls.reference.remove)
         # One worker and three: what a client sees must not depend on it.
-        cls.subjects = [one_node_cluster(SUBJECT, io_threads=threads) for threads in (1, 3)]
+        cls.subjects = [one_node_cluster(SUBJECT, io_threads=threads, databases=1) for threads in (1, 3)]
         for subject in cls.subjects:
             cls.addClassCleanup(subject.remove)
 

@@ -28,6 +28,10 @@ class Background:
         if self._broken:
             raise self._broken[0]
 
+    def is_short_of(self, rounds):
+        """For a loop beside the clients, which must end when one of them breaks."""
+        return self.rounds < rounds and not self._broken
+
     def _run(self, client):
         try:
             with self._server.connect() as connection:

@@ -2,12 +2,13 @@
 
 import redis
 
-from . import ports, resp
+from . import admin, ports, resp
 from .background import Background
 from .case import Case
-from .cluster import Cluster
-from .server import REDIS
+from .cluster import Cluster, covers
+from .server import REDIS, Server
 from .slots import slot_of
+from .wait import until
 
 
 def key_in(low, high, prefix="key"):
@@ -15,18 +16,44 @@ def key_in(low, high, prefix="key"):
     return next(key for key in (f"{prefix}:{number}" for number in range(100000)) if low <= slot_of(key) <= high)
 
 
+def with_router_port(server):
+    """Before its start: gives it server.router_port."""
+    server.router_port = server.directives["router-port"] = ports.take()[0]
+    return server
+
+
+def routed_cluster(primaries, replicas, **directives):
+    """A cluster, not yet started, of which every node of ours has a router port."""
+    cluster = Cluster(primaries, replicas, **directives)
+    for server in cluster.servers:
+        if server.kind is not REDIS:
+            with_router_port(server)
+    return cluster
+
+
 class RouterCase(Case):
     def routed(self, primaries=3, replicas=0, **directives):
-        """A formed cluster of which every node of ours has a router port (server.router_port)."""
-        cluster = Cluster(primaries, replicas, **directives)
+        """A formed routed_cluster()."""
+        cluster = routed_cluster(primaries, replicas, **directives)
         self._started.append(cluster)
-        ours = [server for server in cluster.servers if server.kind is not REDIS]
-        for server in ours:
-            server.router_port = ports.take()[0]
-            server.directives["router-port"] = server.router_port
-            self.addCleanup(ports.give_back, server.router_port, 1)
+        for server in cluster.servers:
+            if server.kind is not REDIS:
+                self.addCleanup(ports.give_back, server.router_port, 1)
         self.addCleanup(cluster.remove)
         return cluster.start().form()
+
+    def spare_port(self):
+        port = ports.take()[0]
+        self.addCleanup(ports.give_back, port, 1)
+        return port
+
+    def join(self, cluster, **directives):
+        """A new primary without slots."""
+        server = with_router_port(Server(**directives))
+        cluster.servers.append(server)
+        server.start().call("CLUSTER", "MEET", "127.0.0.1", cluster.servers[0].port)
+        cluster.wait_healthy()
+        return server
 
     def raw(self, server, **options):
         connection = resp.Connection(server.router_port, **options)
@@ -37,6 +64,33 @@ class RouterCase(Case):
         client = redis.Redis(port=server.router_port, socket_timeout=20, **options)
         self.addCleanup(client.close)
         return client
+
+
+def move_slots(source, target, slots, name="move"):
+    """As the operator does it, which also orders a move again that a FLUSHALL has rolled back."""
+    for attempt in range(100):
+        admin.migrate(source, target.node_id(), [(slot, slot) for slot in sorted(slots)], f"{name}-{attempt}")
+        progress = admin.finished(source, f"{name}-{attempt}")
+        if progress["state"] != "STATE_ROLLED_BACK":
+            break
+    until(lambda: all(covers(myself(target).slots, slot) for slot in slots), 10, f"{target} has the slots: {progress}")
+
+
+def myself(server):
+    return next(node for node in server.cluster_nodes() if "myself" in node.flags)
+
+
+class SlotShuttle(Background):
+    """Moves slots to another primary and back, again and again."""
+
+    def __init__(self, owner, other, slots):
+        self.owner, self.other, self.slots = owner, other, slots
+        other.call("CONFIG", "SET", "cluster-allow-replica-migration", "no")  # it stays a primary without slots
+        super().__init__(owner, 1)
+
+    def work(self, connection, client, turn):
+        move_slots(self.owner, self.other, self.slots, f"there-{turn}")
+        move_slots(self.other, self.owner, self.slots, f"back-{turn}")
 
 
 class Units(Background):

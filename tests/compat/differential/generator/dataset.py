@@ -30,7 +30,7 @@ def view(kind, key):
         yield words[:2] + [key] + words[2:] if words[0] == b"XINFO" else [words[0], key] + words[1:]
 
 
-def compare_data(players, differs):
+def compare_data(players, differs, encodings=True):
     """Compares all keys; `differs(key, command, a, b)` says whether a difference is a deliberate one. Returns the first
     that is not as (key, command, a, b), or None."""
     names = [sorted(strings(player.ask(b"KEYS", b"*"))) for player in players]
@@ -50,9 +50,9 @@ def compare_data(players, differs):
         if at != at2 and not compare.near(compare.CLOCK_MS)(at, at2):
             return key, requests[4 * i + 1], at, at2
         kind, form, form2 = kind[1:-2], tree(form)[1], tree(form2)[1]
-        if form != form2 and ((kind, form, form2) not in OTHER_ENCODING or kind == b"zset" and NEVER_SORTED in key):
+        if encodings and form != form2 and ((kind, form, form2) not in OTHER_ENCODING or kind == b"zset" and NEVER_SORTED in key):
             return key, requests[4 * i + 2], form, form2
-        if form == form2 and form in SAME_DUMP:
+        if encodings and form == form2 and form in SAME_DUMP:
             if dump != dump2:
                 # What differs is easier seen in the view.
                 views += [(key, words) for words in view(kind, key)]

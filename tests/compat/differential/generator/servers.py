@@ -17,8 +17,8 @@ def one_node_cluster(kind, **directives):
 
 
 def both_servers(workers=1):
-    """A blocked client of Redis waits for the next tick, so its clock ticks fast."""
-    return one_node_cluster(REDIS, hz=500), one_node_cluster(SUBJECT, io_threads=workers)
+    """A blocked client of Redis waits for the next tick, so its clock ticks fast. In a cluster it has one database."""
+    return one_node_cluster(REDIS, hz=500), one_node_cluster(SUBJECT, io_threads=workers, databases=1)
 
 
 def targets(redis, ours):

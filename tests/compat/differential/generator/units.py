@@ -17,7 +17,7 @@ IN_SCRIPTS = 0.02   # of the single commands run in a script
 
 
 class Generator:
-    def __init__(self, seed, payloads, protocol):
+    def __init__(self, seed, payloads, protocol, more_units=()):
         self.rng, self.protocol = random.Random(seed), protocol
         self.state = State(payloads)
         pools = pool_table()
@@ -35,7 +35,7 @@ class Generator:
             total = sum(weight for weight, _ in lines)
             for weight, entry in lines:
                 self._lines += [entry] * max(1, round(count * weight / total))
-        self._units = [maker for weight, maker in UNITS + SERVER_UNITS for _ in range(weight)]
+        self._units = [maker for weight, maker in [*UNITS, *SERVER_UNITS, *more_units] for _ in range(weight)]
 
     def next(self):
         rng = self.rng

@@ -1,0 +1,177 @@
+#!/usr/bin/python3
+"""What the router port costs beside the cluster port, in one run. tests/bench/README.md says what each row measures."""
+
+import argparse
+import contextlib
+import itertools
+import os
+import socket
+import statistics
+import sys
+import threading
+import time
+
+sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+
+from bench.lib.load import benchmark, load
+from integration.lib import resp
+from integration.lib.cluster import offset
+from integration.lib.router import routed_cluster
+from integration.lib.slots import slot_of
+
+KEYS = 1_000_000
+VALUE = "x" * 16
+
+
+@contextlib.contextmanager
+def servers_of(primaries, replicas, workers=1):
+    cluster = routed_cluster(primaries, replicas, io_threads=workers, cluster_node_timeout=30000)
+    try:
+        yield cluster.start().form().servers
+    finally:
+        cluster.remove()
+
+
+def fill(server, count):
+    script = "for i = ARGV[1], ARGV[2] do redis.pcall('SET', string.format('key:%012d', i), ARGV[3]) end"
+    load(server.port, (("EVAL", script, 0, first, min(first + 10000, count) - 1, VALUE) for first in range(0, count, 10000)))
+
+
+def cpu_of(servers, work):
+    before = sum(server.cpu_seconds() for server in servers)
+    work()
+    return sum(server.cpu_seconds() for server in servers) - before
+
+
+def seconds_of(work):
+    began = time.monotonic()
+    work()
+    return time.monotonic() - began
+
+
+def report(name, target, unit, rounds, base, ours):
+    """Measures both in turn, and prints the medians."""
+    first, second = map(statistics.median, zip(*((base(), ours()) for _ in range(rounds)), strict=True))
+    print(f"{name:16} {second / first:5.2f}x (at most {target}x)  {second:.3f} against {first:.3f} {unit}", flush=True)
+
+
+def get_micros(servers, port, pipeline, keys_each=1):
+    """CPU time for a key."""
+    count = 3_000_000
+    command = ["GET" if keys_each == 1 else "MGET", *["key:__rand_int__"] * keys_each]
+    return cpu_of(servers, lambda: benchmark(port, command, pipeline=pipeline, operations=count // keys_each,
+                                             keys=KEYS)) / count * 1e6
+
+
+def get(options):
+    with servers_of(1, 1) as servers:
+        fill(servers[0], KEYS)
+        for name, target, server in (("get_here", 1.1, servers[0]), ("get_elsewhere", 2, servers[1])):
+            report(name, target, "us", options.rounds, lambda: get_micros(servers, servers[0].port, 16),
+                   lambda port=server.router_port: get_micros(servers, port, 16))
+
+
+def mget(options):
+    with servers_of(3, 0) as servers:
+        for server in servers:
+            fill(server, KEYS)
+        port = servers[0].router_port
+        report("mget", 0.5, "us a key", options.rounds, lambda: get_micros(servers, port, 100),
+               lambda: get_micros(servers, port, 1, 100))
+
+
+def walk(ports, expected):
+    found = 0
+    for port in ports:
+        with resp.Connection(port) as client:
+            cursor = None
+            while cursor != b"0":
+                cursor, keys = client.call("SCAN", cursor or 0, "COUNT", 1000)
+                found += len(keys)
+    assert found == expected, found
+
+
+def scan(options):
+    count = int(10_000_000 * options.scale)
+    with servers_of(3, 0) as servers:
+        for server in servers:
+            fill(server, count)
+        for name, measure in (("scan_time", seconds_of), ("scan_cpu", lambda work: cpu_of(servers, work))):
+            report(name, 1.1, "s", 1, lambda m=measure: m(lambda: walk([server.port for server in servers], count)),
+                   lambda m=measure: m(lambda: walk([servers[0].router_port], count)))
+
+
+def transactions(port, tags, more, pause=0.0):
+    """Twenty connections with one transaction each under way, while more() says so."""
+    requests = [b"".join(resp.encode(*command) for command in (
+        ("MULTI",), *(("SET", f"{{{tag}}}{client}:{n}", VALUE) for n, tag in enumerate(tags(client))), ("EXEC",)))
+        for client in range(20)]
+    reply = b"+OK\r\n" + b"+QUEUED\r\n" * 4 + b"*4\r\n" + b"+OK\r\n" * 4
+    with contextlib.ExitStack() as stack:
+        clients = [stack.enter_context(socket.create_connection(("127.0.0.1", port))) for _ in requests]
+        while more():
+            for client, request in zip(clients, requests, strict=True):
+                client.sendall(request)
+            for client in clients:
+                assert client.recv(len(reply), socket.MSG_WAITALL) == reply
+            time.sleep(pause)
+
+
+def multi(options):
+    four = "abcd"
+    assert {slot_of(tag) % 2 for tag in four} == {0, 1}
+    one_slot, four_slots = (lambda client: four[client // 2 % 4] * 4), (lambda _: four)
+    with servers_of(1, 2, workers=2) as servers:
+        port, catching_up = servers[0].router_port, []
+
+        def micros(tags):
+            turns = itertools.count()
+            cpu = cpu_of(servers, lambda: transactions(port, tags, lambda: next(turns) < 2500))
+            with servers[0].connect() as client:
+                catching_up.append(seconds_of(lambda: client.pipeline([("SET", "end", offset(servers[0])), ("WAIT", 2, 0)])))
+            return cpu / 50_000 * 1e6
+
+        def p99(tags):
+            done = threading.Event()
+            beside = threading.Thread(target=transactions, args=(port, tags, lambda: not done.is_set(), 0.002))
+            beside.start()
+            try:
+                return benchmark(port, ["GET", "key:__rand_int__"], pipeline=1, operations=50_000, keys=KEYS, clients=4).p99
+            finally:
+                done.set()
+                beside.join()
+
+        report("multi", 2, "us", options.rounds, lambda: micros(one_slot), lambda: micros(four_slots))
+        print(f"multi_replicas   both have all {max(catching_up) * 1e3:.1f} ms after the load at the latest")
+        first, second = (statistics.median(p99(tags) for _ in range(options.rounds)) for tags in (one_slot, four_slots))
+        print(f"multi_p99        {second - first:+.2f} ms (at most +0.5)  {second:.2f} against {first:.2f} ms")
+
+
+def memory(_):
+    with servers_of(1, 1) as (primary, replica), contextlib.ExitStack() as stack:
+        def connect(count):
+            for _ in range(count):
+                stack.enter_context(resp.Connection(replica.router_port)).call("GET", "a")
+            time.sleep(5)  # an idle connection gives its buffers back
+            return replica.resident_bytes()
+
+        before = connect(100)
+        print(f"idle_connection  {(connect(800) - before) / 800:.0f} bytes")
+        before = int(primary.info("memory")["used_memory_dataset"])
+        fill(primary, KEYS)
+        print(f"key              {(int(primary.info('memory')['used_memory_dataset']) - before) / KEYS:.1f} bytes")
+
+
+def main():
+    parts = {part.__name__: part for part in (get, mget, scan, multi, memory)}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--rows", nargs="+", choices=parts, default=list(parts))
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--scale", type=float, default=1.0, help="of the keys that SCAN walks")
+    options = parser.parse_args()
+    for name in options.rows:
+        parts[name](options)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,91 @@
+"""Random pipelines get the same replies from a router port as from one redis-server, and leave the same data."""
+
+import contextlib
+import os
+from unittest import mock
+
+from compat.differential.generator import campaign, routed, servers, values
+from integration.lib.router import RouterCase, SlotShuttle
+from integration.lib.server import REDIS
+from integration.lib.slots import slot_of
+
+BATCHES = int(os.environ.get("GUCCHO_TEST_BATCHES", "150"))
+SEED = int(os.environ.get("GUCCHO_TEST_SEED", "300"))
+SLOTS = [slot_of(tag) for tag in values.TAGS]
+
+# Beside these, compare.py leaves out the order of KEYS, cursors and the text of INFO, as it does for the cluster port.
+UNEQUAL = {
+    "wait": "the cluster has replicas",
+    **dict.fromkeys(["asking", "readwrite"], "the router port has always accepted it"),
+    "client|kill": "it counts the connections of replicas and of other routers too",
+}
+UNDER_FAULTS = {
+    "object|encoding": "a value that was moved or replicated is packed anew, as after a restart of redis-server",
+    "dump": "it follows the encoding",
+    "watch": "it is lost when its slot moves, and EXEC answers as if the key had changed",
+    "script|flush": "it names the dead node",
+}
+# What a cluster of several primaries refuses. This list may only shrink.
+REFUSALS = {
+    rb"^-CROSSSLOT .* are on different primaries": "a command, transaction or script needs keys of two primaries at once",
+    rb"^-CROSSSLOT .*one primary": "SWAPDB, SORT with a pattern, and commands about all data inside MULTI",
+    rb"Script attempted to access a non local key": "a script touches an undeclared key of another primary",
+}
+
+
+class RouterPort(RouterCase):
+    def setUp(self):
+        super().setUp()
+        self.enterContext(mock.patch.object(values, "OTHER_SLOT", 0.3))
+        self.redis = self.server(REDIS, cluster=False, hz=500, **campaign.SETTINGS)
+
+    def ours(self, primaries):
+        return self.routed(primaries, 1, io_threads=3, cluster_node_timeout=1000, router_max_wait=20000, **campaign.SETTINGS)
+
+    @contextlib.contextmanager
+    def game(self, server, number, refusals, unequal):
+        game = routed.Game(self.redis.port, server.router_port, SEED + number, servers.payloads(self.redis), refusals, unequal)
+        try:
+            yield game
+        except campaign.Difference as difference:
+            self.fail(f"seed {SEED + number}: {campaign.explain(game, difference, shrinking=False)}")
+        finally:
+            game.close()
+        print(f"{game.coverage.commands} commands, {game.refused.total()} refused")
+
+    def test_one_primary_refuses_nothing(self):
+        for number, server in enumerate(self.ours(1).servers):
+            with self.game(server, number, {}, UNEQUAL) as game:
+                game.play(BATCHES)
+
+    def test_three_primaries_refuse_what_is_listed(self):
+        seen = set()
+        for number, server in enumerate(self.ours(3).servers[2:4], 2):
+            with self.game(server, number, REFUSALS, UNEQUAL) as game:
+                game.play(BATCHES)
+            seen |= game.refused.keys()
+        self.assertEqual(seen, REFUSALS.keys(), "what is no longer refused leaves the list")
+
+    def test_one_primary_lends_slots_and_dies(self):
+        cluster = self.ours(1)
+        primary, replica = cluster.servers
+        with self.game(replica, 4, REFUSALS, UNEQUAL | UNDER_FAULTS) as game:
+            with SlotShuttle(primary, self.join(cluster, **campaign.SETTINGS), SLOTS[:2]) as shuttle:
+                while shuttle.is_short_of(5):
+                    game.play(BATCHES // 2)
+            cluster.wait_healthy()
+            cluster.wait_replicated()
+            game.refusals = {}
+            primary.kill()
+            game.play(BATCHES // 2)
+
+    def test_three_primaries_move_slots_and_one_dies(self):
+        cluster = self.ours(3)
+        first, second, victim = cluster.servers[:3]
+        with self.game(second, 5, REFUSALS, UNEQUAL | UNDER_FAULTS) as game:
+            with SlotShuttle(first, second, [slot for slot in SLOTS if cluster.owner_of(slot) is first]) as shuttle:
+                while shuttle.is_short_of(5):
+                    game.play(BATCHES // 2)
+            cluster.wait_replicated()
+            victim.kill()
+            game.play(BATCHES // 2)

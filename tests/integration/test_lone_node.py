@@ -1,0 +1,97 @@
+"""A node that is started in place of redis-server, and how it comes into a cluster."""
+
+import os
+import signal
+import subprocess
+from pathlib import Path
+
+from integration.lib.local import running
+from integration.lib.router import RouterCase
+from integration.lib.server import GUCCHO, REDIS, Server
+from integration.lib.wait import until
+
+
+def cluster_tool(*arguments):
+    words = [f"127.0.0.1:{each.port}" if isinstance(each, Server) else each for each in arguments]
+    subprocess.run(["redis-cli", "--cluster", *words, "--cluster-yes"], check=True, capture_output=True, timeout=60)
+
+
+class LoneNode(RouterCase):
+    def lone(self, **directives):
+        return self.server(cluster=False, io_threads=2, **directives)
+
+    def test_it_serves_any_keys_at_once_and_after_a_restart(self):
+        server = self.lone(appendonly="yes", appendfsync="always")
+        self.assertEqual([server.call("MSET", "a", 1, "b", 2), server.call("RENAME", "a", "c")], ["OK", "OK"])
+        for end in (server.kill, server.terminate):
+            end()
+            self.assertEqual(server.restart().call("MGET", "a", "b", "c"), [None, b"2", b"1"])
+
+    def test_it_opens_the_files_of_a_plain_redis_server(self):
+        for files in ({"appendonly": "yes"}, {"save": "3600 1"}):
+            old = self.server(REDIS, cluster=False, **files)
+            with old.connect() as client:
+                client.pipeline([("MSET", "a", 1, "b", 2), ("SELECT", 3), ("SET", "a", 3), ("RENAME", "a", "c")])
+            old.terminate()
+            new = self.lone(directory=old.directory, **files)
+            for count in (1, 2):
+                with new.connect() as client:
+                    self.assertEqual(client.pipeline([("INCR", "n"), ("MGET", "a", "b"), ("SELECT", 3), ("MGET", "a", "c")]),
+                                     [count, [b"1", b"2"], "OK", [None, b"3"]])
+                new.terminate()
+                new.restart()
+
+    def test_daemonize_returns_when_it_serves_or_says_why_not(self):
+        server = Server(cluster=False)
+        self.addCleanup(server.remove)
+        folder = Path(server.directory)
+        (folder / "redis.conf").write_text(f"bind 127.0.0.1 -::1\nport {server.port}\ndaemonize yes\npidfile {folder}/pid\n"
+                                           f"logfile {server.log_path}\ndatabases 16\nsave 900 1\nsave 300 10\ndir {folder}\n")
+        command = [GUCCHO.executable, folder / "redis.conf"]
+        subprocess.run(command, check=True, capture_output=True, timeout=20)
+        pid = int((folder / "pid").read_text())
+        try:
+            self.assertEqual(server.call("SET", "a", 1), "OK")
+            second = subprocess.run(command, check=False, capture_output=True, text=True, timeout=20)
+            self.assertEqual(second.returncode, 1)
+            self.assertTrue(second.stderr)
+        finally:
+            os.kill(pid, signal.SIGTERM)
+        until(lambda: not running(pid), 20, "it ends")
+        self.assertTrue((folder / "dump.rdb").exists())
+
+    def test_empty_ones_form_a_cluster_and_a_member_without_its_files_stops_serving(self):
+        servers = [self.lone() for _ in range(3)]
+        cluster_tool("create", *servers)
+        until(lambda: str(servers[0].ask("GET", "a")).startswith("MOVED"), 10, "it is a member")
+        self.assertIn("set 'cluster-enabled yes'", servers[0].log())
+        servers[0].call("CONFIG", "REWRITE")
+        self.assertIn("cluster-enabled yes", Path(servers[0].directory, "redis.conf").read_text())
+        servers[2].kill()
+        empty = self.lone(port=servers[2].port)
+        until(lambda: str(empty.ask("GET", "a")).startswith("CLUSTERDOWN"), 10, "the cluster has called it")
+        self.assertIn("CalledByCluster", empty.log())
+        empty.kill()
+        self.assertRegex(str(empty.restart().ask("GET", "a")), "^CLUSTERDOWN")
+
+    def test_with_cluster_enabled_it_waits_for_slots(self):
+        self.assertRegex(str(self.server().ask("SET", "a", 1)), "^CLUSTERDOWN")
+
+    def test_one_with_keys_becomes_the_first_node(self):
+        first, second = self.lone(), self.lone()
+        first.call("MSET", "a", 1, "b", 2)
+        cluster_tool("add-node", second, first, "--cluster-slave")
+        until(lambda: second.call("DBSIZE") == 2, 20, "the replica has the keys")
+        self.assertEqual((first.call("GET", "a"), first.cluster_info()["cluster_slots_ok"]), (b"1", "16384"))
+
+    def test_two_that_hold_data_refuse_each_other(self):
+        for other in (self.lone(), self.cluster(1, 0).servers[0], self.cluster(1, 0, kinds=[REDIS]).servers[0]):
+            other.call("SET", "a", "theirs")
+            for is_caller in (True, False):
+                ours = self.lone()
+                ours.call("SET", "a", "ours")
+                caller, called = (ours, other) if is_caller else (other, ours)
+                caller.call("CLUSTER", "MEET", "127.0.0.1", called.port)
+                until(lambda a=ours, b=other: "BothHoldData" in a.log() or f"{a.node_id()} refused" in b.log(), 10, "the refusal")
+                self.assertEqual([ours.call("GET", "a"), other.call("GET", "a")], [b"ours", b"theirs"])
+                self.assertEqual(ours.call("MSET", "b", 1, "c", 1), "OK")

@@ -1,0 +1,58 @@
+"""The table of docs/commands.md against the truth: at which nodes does a command of the router port arrive?"""
+
+import subprocess
+from pathlib import Path
+
+from integration.lib import resp
+from integration.lib.router import RouterCase
+from integration.lib.server import BINARIES
+
+SHA = "0" * 40
+# Where the arity and the first key do not make a request that is of use. "a" is a key of the third primary.
+ARGUMENTS = {
+    **dict.fromkeys(["del", "exists", "mget", "touch", "unlink"], "a c"), "mset": "a 1 c 1",
+    **dict.fromkeys(["eval", "eval_ro", "fcall", "fcall_ro"], "return 1 a"),
+    **dict.fromkeys(["evalsha", "evalsha_ro"], "63143b6f8007b98c53ca2149822777b3566f9241 1 a"),
+    **dict.fromkeys(["lmpop", "zmpop", "sintercard", "zdiff", "zinter", "zintercard", "zunion"], "1 a x"),
+    **dict.fromkeys(["zdiffstore", "zinterstore", "zunionstore", "blmpop", "bzmpop"], "a 1 a x"),
+    **dict.fromkeys(["subscribe", "psubscribe"], "__keyevent@0__:set"),
+    "xread": "STREAMS a 0", "xreadgroup": "GROUP g c STREAMS a 0", "scan": "0 COUNT 100000", "wait": "0 1", "waitaof": "0 0 1",
+    "config|set": "maxmemory-policy noeviction", "script|load": "return", "script|exists": SHA, "script|show": SHA,
+    "swapdb": "0 1", "shutdown": "ABORT",
+}
+NOT_SENT = {"sync": "its reply is no RESP", "psync": "likewise", "exec": "it goes where the queued keys are",
+            "info": "it is what this test asks the nodes with"}
+# The client is at node 3, a replica of node 0. Nodes 0 to 2 are the primaries.
+REACHED = {
+    "Within a slot or one primary": {2}, "Over the cluster: key by key": {1, 2}, "Over the cluster: all primaries": {0, 1, 2},
+    "Over the cluster: any primary": {0}, "Over the cluster: all nodes": {0, 1, 2, 4, 5}, "Only with one primary": set(),
+    "About the connection": set(), "About the node": set(), "Refused": set(),
+}
+BACKGROUND = ("cmdstat_info", "cmdstat_replconf", "cmdstat_ping", "cmdstat_unsub", "cmdstat_punsub", "cmdstat_sunsub")
+
+
+class Scopes(RouterCase):
+    def test_every_command_goes_where_the_table_says(self):
+        rows = [line.split("\t") for line in subprocess.check_output(Path(BINARIES, "scope_table"), text=True).splitlines()]
+        scopes = {name: row[0] for row in rows for name in row[2].split()}
+        servers = self.routed(3, 1, cluster_node_timeout=15000).servers
+        arities = {each[0].decode(): each[1] for command in servers[0].call("COMMAND") for each in command[9] or [command]}
+        self.assertEqual(arities.keys() - scopes.keys(), set())
+        watchers = {number: self.enterContext(servers[number].connect()) for number in (0, 1, 2, 4, 5)}
+
+        def statistics():
+            return {number: [line for line in watcher.call("INFO", "commandstats").decode().split()
+                             if not line.startswith(BACKGROUND)] for number, watcher in watchers.items()}
+
+        for name in sorted(arities.keys() - NOT_SENT.keys(), key=lambda name: (name == "script|flush", name)):
+            words = name.split("|")
+            words += ARGUMENTS[name].split() if name in ARGUMENTS else ["a"] * (abs(arities[name]) - len(words))
+            with self.subTest(name), resp.Connection(servers[3].router_port) as client:
+                client.pipeline([("SCRIPT", "LOAD", "return"), ("DEL", "a"), ("WAIT", 1, 0)])
+                before = statistics()
+                reply = client.ask(*words)
+                reached = {number for number, lines in statistics().items() if lines != before[number]}
+                wanted = REACHED[scopes[name]]
+                self.assertEqual(reached if 4 in wanted else reached - {4, 5}, wanted, reply)
+                if scopes[name] in ("Refused", "Only with one primary"):
+                    self.assertIsInstance(reply, resp.ReplyError)
