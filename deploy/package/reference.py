@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Makes docs/directives.md and docs/metrics.md from the node's own tables.
+"""Makes docs/commands.md, docs/directives.md and docs/metrics.md from the node's own tables.
 
   reference.py BUILT_PROGRAMS OUT
 """
@@ -18,6 +18,13 @@ as `--name value`, or in `spec.config` of a resource. The node refuses an unknow
 redis.conf that have no meaning here, and warns when they differ from their default.
 
 | directive | default | meaning |
+|---|---|---|
+"""
+COMMANDS = """# Commands on the router port
+
+`./dev docs` makes this page from the node's table. [The router port](router.md) has the details.
+
+| scope | meaning | commands |
 |---|---|---|
 """
 METRICS = """# Metrics
@@ -52,6 +59,13 @@ def metrics(built: Path) -> str:
     return page
 
 
+def commands(built: Path) -> str:
+    table = [line.split("\t") for line in subprocess.check_output(built / "scope_table", text=True).splitlines()]
+    return COMMANDS + "".join(row(title, meaning, names.upper().replace(" ", ", ").replace("|", " "))
+                              for title, meaning, names in table)
+
+
 if __name__ == "__main__":
+    Path(sys.argv[2], "commands.md").write_text(commands(Path(sys.argv[1])))
     Path(sys.argv[2], "directives.md").write_text(directives(Path(sys.argv[1])))
     Path(sys.argv[2], "metrics.md").write_text(metrics(Path(sys.argv[1])))
