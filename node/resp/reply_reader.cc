@@ -16,6 +16,11 @@ struct ReplyHead {
 };
 
 ReplyHead head_of(std::string_view reply) {
+  // Most lengths have one digit or two.
+  if (reply.size() >= 5 && reply[1] != '-') {
+    if (reply[2] == '\r') return {reply[1] - '0', 4};
+    if (reply[3] == '\r') return {10 * (reply[1] - '0') + reply[2] - '0', 5};
+  }
   ReplyHead head;
   const char* end = std::from_chars(reply.begin() + 1, reply.end(), head.number).ptr;
   head.size = std::min(reply.size(), static_cast<size_t>(end - reply.begin()) + 2);

@@ -267,7 +267,10 @@ class Tracking(Case):
                     value = reader.read()
                 self.assertEqual(value, b"%d" % turn)
                 writer.call("SET", key, turn)
-                self.assertEqual(reader.read(), [b"invalidate", [key.encode()]])class TrackingWithOneWorker(Tracking):
+                self.assertEqual(reader.read(), [b"invalidate", [key.encode()]])
+
+
+class TrackingWithOneWorker(Tracking):
     threads = 1
 
 

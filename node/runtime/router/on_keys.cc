@@ -21,6 +21,8 @@ class Split {
       : job_(job), step_(static_cast<size_t>(job.spec->key_step)), part_of_((job.args.size() - 1) / step_) {
     // An older shard takes one slot at a time.
     const RouteTable& routes = job.worker.routes();
+    calls_.reserve(routes.shard_slots.size());
+    parts_.reserve(routes.shard_slots.size());
     std::vector<std::optional<uint32_t>> of_node(routes.view->nodes.size());
     std::map<Slot, std::optional<uint32_t>> of_slot;
     for (size_t i = 0; i < part_of_.size(); ++i) {

@@ -246,7 +246,8 @@ std::optional<bool> Worker::find_way(Connection& c, Dispatch& d, std::optional<S
   if (d.runs_queue) {
     d.plan = plan_exec(c);
   } else if (!spec.keys.empty() && !(d.about_transaction && c.transaction.active)) {
-    const commands::Caller caller = caller_of(c);
+    commands::Caller caller = caller_of(c);
+    caller.in_exec = d.queueing;
     target = find_target(caller, spec, d.args, first_slot);
     if (!d.queueing && target.error.empty()) target.several_workers |= reaches_far(caller, target.reach, spec, d.args);
   }

@@ -23,6 +23,10 @@ Target Worker::find_target(const commands::Caller& caller, const commands::Comma
   if (spec.one_key && first_slot && routes_->served.contains(*first_slot)) return {.slot = first_slot};
   KeySurvey survey(*routes_, count_, caller);
   survey.add_command(spec, args, key_scratch_);
+  // The router splits it, so nobody would read the error.
+  if (caller.router && !caller.in_exec && spec.scope == commands::Scope::kEachKey && survey.spans_primaries()) {
+    return {.slot = key_slot(args[1]), .reach = commands::Reach::kKeys, .nowhere_whole = true, .error = "CROSSSLOT"};
+  }
   if (caller.router && commands::is_script_call(spec)) {
     survey.add_any_slot();
     // Some frameworks declare no keys and pass them as arguments.

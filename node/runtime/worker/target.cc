@@ -38,7 +38,9 @@ void KeySurvey::add_command(const commands::CommandSpec& spec, std::span<const s
   if (spec.one_key) return add_key(args[1]);
   if (!commands::find_keys(spec, args, positions)) return;
   query_.migrate_command = !query_.slot && spec.name == "migrate";
-  for (const commands::KeyPosition& k : positions) add_key(args[k.index]);
+  for (const commands::KeyPosition& k : positions) {
+    if (!of_other_primary_) add_key(args[k.index]);
+  }
   if (caller_.any_keys && commands::has_patterns_beyond_slot(spec, args)) add_all_slots();
 }
 

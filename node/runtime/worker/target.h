@@ -45,6 +45,7 @@ class KeySurvey {
   // It needs a primary even if it has no keys.
   void add_any_slot() { any_slot_ = true; }
 
+  bool spans_primaries() const { return of_other_primary_.has_value(); }
   // Whether target() does without `writes`.
   bool is_all_served() const { return all_served_; }
   Target target(bool writes) const;

@@ -47,5 +47,5 @@ DELIBERATE = [
     ("MODULE", "MODULE LOADEX /nosuch.so FOO", "likewise"),
     ("MODULE", "MODULE UNLOAD x", "likewise"),
     ("COMMAND LIST and DOCS", "sorted COMMAND LIST FILTERBY PATTERN hget*", "HGETEX and HGETDEL came with 8.0"),
-    ("SCRIPTCASE", "sorted COMMAND LIST FILTERBY PATTERN script*", "SCRIPT SHOW came with Valkey 8.0"),
+    ("COMMAND about functions", "sorted COMMAND LIST FILTERBY PATTERN script*", "SCRIPT SHOW came with Valkey 8.0"),
 ]
