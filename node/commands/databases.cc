@@ -5,6 +5,7 @@
 #include "node/commands/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
+#include "node/commands/ranges.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
 
