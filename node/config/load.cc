@@ -81,6 +81,11 @@ class Loader {
     if (!refused_.empty()) return fail(refused_.front().why);
     loaded_.defaults.admin_socket = loaded_.config.default_admin_socket();
     if (!given_.contains(find_directive("admin-socket"))) loaded_.config.admin_socket = loaded_.defaults.admin_socket;
+    // The file that redis-server ships names the snapshot file and relies on these points.
+    if (!loaded_.config.cluster_enabled && given_.contains(find_directive("dbfilename")) &&
+        !given_.contains(find_directive("save"))) {
+      loaded_.config.save = {{Seconds(3600), 1}, {Seconds(300), 100}, {Seconds(60), 10000}};
+    }
     if (Status s = check_consistency(loaded_.config); !s) return fail(s.error().text);
     return std::move(loaded_);
   }

@@ -91,8 +91,12 @@ std::string rewrite(std::string_view old_text, const Config& config, const Confi
       for (const std::string& text : lines_of(*d, line.name, config)) out += text + "\n";
     }
   }
+  // Without a line for it, such a file would be loaded with redis-server's save points.
+  const bool needs_save = !config.cluster_enabled &&
+                          (written.contains(find_directive("dbfilename")) || config.dbfilename != defaults.dbfilename);
   for (const Directive& d : directives()) {
-    if (written.contains(&d) || d.print(d, config) == d.print(d, defaults)) continue;
+    const bool needed = d.print(d, config) != d.print(d, defaults) || (needs_save && d.name == "save");
+    if (written.contains(&d) || !needed) continue;
     if (!marked) out.append(kMarker).append("\n");
     marked = true;
     for (const std::string& text : lines_of(d, d.name, config)) out += text + "\n";

@@ -60,6 +60,15 @@ class LoneNode(RouterCase):
         until(lambda: not running(pid), 20, "it ends")
         self.assertTrue((folder / "dump.rdb").exists())
 
+    def test_a_file_that_relies_on_the_save_points_of_redis_server(self):
+        server = self.lone(dbfilename="dump.rdb")
+        server.call("SET", "a", 1)
+        server.terminate()
+        self.assertEqual(server.restart().call("GET", "a"), b"1")
+        server.call("CONFIG", "SET", "save", "")
+        server.call("CONFIG", "REWRITE")
+        self.assertIn('save ""', Path(server.directory, "redis.conf").read_text())
+
     def test_empty_ones_form_a_cluster_and_a_member_without_its_files_stops_serving(self):
         servers = [self.lone() for _ in range(3)]
         cluster_tool("create", *servers)

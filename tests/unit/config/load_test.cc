@@ -370,6 +370,7 @@ TEST(Load, TheFileOfADistribution) {
   expected.logfile = "/var/log/redis/redis-server.log";
   expected.dir = "/var/lib/redis";
   expected.supervised = Supervised::kSystemd;
+  expected.save = {{Seconds(3600), 1}, {Seconds(300), 100}, {Seconds(60), 10000}};
   EXPECT_EQ(r->config, expected);
   EXPECT_TRUE(r->warnings.empty());
   EXPECT_TRUE(load_args({"redis.conf"}, files)->config.daemonize);
