@@ -4,7 +4,7 @@ import os
 
 from integration.lib import resp
 from integration.lib.background import Background
-from integration.lib.router import RouterCase
+from integration.lib.router import RouterCase, Units
 from integration.lib.slots import slot_of
 from integration.lib.wait import until
 
@@ -83,3 +83,13 @@ class Kills(RouterCase):
         self.assertEqual(writer.read_to_end(), b"")
         self.raw(entry).call("RPUSH", "b", "job")
         self.assertEqual(waiter.read(), [b"b", b"job"])
+
+    def test_a_hand_over_sends_the_waiting_writes_on_at_once(self):
+        cluster = self.routed(1, 2, hz=1, cluster_node_timeout=15000)
+        primary, replica, _ = cluster.servers
+        with Units(replica.router_port, 2) as units:
+            replica.call("CLUSTER", "FAILOVER")
+            cluster.wait_failover(0, primary)
+            cluster.wait_healthy()
+            primary.terminate()
+        self.assertEqual(units.problems, [])

@@ -318,6 +318,7 @@ struct Control::Performer {
   }
   void operator()(const cluster::ResumeWrites&) {
     c.node_.pause_for_failover(UnixMillis());
+    for (uint16_t i = 0; i < c.node_.worker_count(); ++i) c.node_.worker(i).wake();
     c.writes_stopped_ = false;
     c.watch_until_ = Instant();
   }

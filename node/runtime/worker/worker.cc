@@ -236,6 +236,9 @@ void Worker::turn() {
   take_applies();
   if (eviction_.is_asked()) eviction_.evict_when_asked();
   if (eviction_.has_waiters()) eviction_.release_waiters();
+  // Those who waited for a hand-over are sent on at once: this node may be stopped next.
+  if (!paused_.empty() && !routes_->is_primary && !fenced_ && !aof_congested_ && !node_.paused(now_, true))
+    release_paused();
   if (router_->active()) router_->step();
   if (databases_.free_step(kFreeBudget)) stats_.lazyfree_pending.set(databases_.sum(&store::Keyspace::pending_frees));
   if (defragmenter_.is_active() && nanos_now() >= defragmenter_.next_step()) defragmenter_.step();
