@@ -3,6 +3,7 @@ what it refuses for a listed reason, redis-server must not do either."""
 
 import collections
 import re
+from contextlib import closing
 
 from . import campaign, differences
 from .coverage import Coverage
@@ -52,7 +53,7 @@ class Game:
     def __init__(self, redis_port, router_port, seed, payloads, refusals, unequal):
         self.players = [Player(port, 2 + seed % 2) for port in (redis_port, router_port)]
         self.generator = Generator(seed, payloads, 2 + seed % 2, [(8, databases), (2, sort_by_other_keys)])
-        self.refusals, self.unequal = refusals, unequal
+        self.redis_port, self.refusals, self.unequal = redis_port, refusals, unequal
         self.refused = collections.Counter()
         self.coverage, self.history = Coverage(), []
 
@@ -67,7 +68,12 @@ class Game:
             if alone:
                 campaign.walk(self, alone, self.coverage, self.history)
             if number % DATA_EVERY == 0 or number == batches:
-                self._compare_data()
+                self._compare_data(self.players)
+
+    def compare_copy(self, port):
+        with closing(Player(self.redis_port, 2)) as redis, closing(Player(port, 2)) as copy:
+            copy.ask(b"READONLY")
+            self._compare_data([redis, copy])
 
     def _play_batch(self, batch):
         steps = [step for unit in batch for step in unit.steps]
@@ -110,11 +116,11 @@ class Game:
             if a != b:
                 campaign.judge(step, a, b, self.history)
 
-    def _compare_data(self):
+    def _compare_data(self, players):
         for number in reversed(range(DATABASES)):
-            for player in self.players:
+            for player in players:
                 player.ask(b"SELECT", b"%d" % number)
-            found = compare_data(self.players, lambda _, *what: differences.reason("data", *what),
+            found = compare_data(players, lambda _, *what: differences.reason("data", *what),
                                  encodings="object|encoding" not in self.unequal)
             if found:
                 raise campaign.Difference(self.history, Step("data", found[1]), *found[2:], f"database {number}")
