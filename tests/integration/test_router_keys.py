@@ -1,11 +1,14 @@
 """Commands on keys of several primaries, and commands about all data, on the router port."""
 
 import collections
+import os
+import threading
 
 from integration.lib import pages, resp
 from integration.lib.router import RouterCase, SlotShuttle, move_slots
 from integration.lib.server import GUCCHO, REDIS
 from integration.lib.slots import slot_of
+from integration.lib.wait import until
 
 KEYS = [b"key:%d" % number for number in range(3000)]
 
@@ -68,6 +71,26 @@ class SeveralKeys(RouterCase):
         self.assertRegex(str(self.raw(server).ask("RENAME", "a", "b")), r'^CROSSSLOT .*"a" and "b".*"\{tag\}a"')
         self.assertIn("global_keyprefix", str(self.raw(server).ask("BRPOP", "celery", "a", "b", 1)))
         self.assertEqual(pages.metrics(server)['guccho_cross_slot_commands_total{command="rename"}'], 1)
+
+
+class StaleRoutes(RouterCase):
+    SPIN = "local function now() local t = redis.call('TIME') return t[1] + t[2] / 1e6 end " \
+           "local over = now() + ARGV[1] repeat until now() >= over"
+
+    def test_no_write_goes_to_a_slot_that_another_worker_has_given_away(self):
+        """The slot of "a" leaves during one long turn of the worker of "d"."""
+        cluster = self.routed(1, 0, io_threads=2, cluster_node_timeout=15000)
+        primary, other, slot = cluster.servers[0], self.join(cluster, cluster_allow_replica_migration="no"), slot_of("a")
+        for number, client in enumerate([self.enterContext(primary.connect()) for _ in range(2)]):  # one at each worker
+            client.call("CLUSTER", "ROUTER", "HELLO")  # as the router of another node, for two of its clients
+            client.pipeline([("SET", "{a}ballast", os.urandom(5000)), *[("EVAL", self.SPIN, 1, "d", 0)] * 200])
+            move = threading.Thread(target=move_slots, args=(primary, other, [slot], f"there-{number}", 10000))
+            move.start()
+            until(lambda: other.call("CLUSTER", "COUNTKEYSINSLOT", slot), 10, "the move has begun")
+            _, reply = client.pipeline([("EVAL", self.SPIN, 1, "d", 1.2), ("MSET", "d", number, "a", number)])
+            move.join()
+            self.assertEqual(other.call("GET", "a") == b"%d" % number, reply == "OK", reply)
+            move_slots(other, primary, [slot], f"back-{number}")
 
 
 class AllData(RouterCase):

@@ -59,8 +59,9 @@ Target Worker::find_target(const commands::Caller& caller, std::span<const comma
 std::string Worker::route_in_slot(const commands::Caller& caller, std::span<const std::string_view> keys,
                                   uint32_t flags) {
   const Slot slot = key_slot(keys.front());
-  if (routes_->served.contains(slot)) return {};
   Worker& owner = data_owner(slot);
+  const RouteTable& routes = owner.routes_version_ > routes_version_ ? *owner.routes_ : *routes_;
+  if (routes.served.contains(slot)) return {};
   if (owner.leaving_.puts_off(slot, has_effect(flags))) return std::string(migration::kLeavingError);
   routing::Query query{.slot = slot,
                        .writes = (flags & commands::kWrite) != 0,
@@ -72,10 +73,10 @@ std::string Worker::route_in_slot(const commands::Caller& caller, std::span<cons
     query.multiple_keys |= key != keys.front();
     if (owner.leaving_.holds_back(key, here, has_effect(flags))) return std::string(migration::kLeavingError);
   }
-  const routing::Decision decision = routing::route(*routes_->view, query);
+  const routing::Decision decision = routing::route(*routes.view, query);
   if (std::holds_alternative<routing::Serve>(decision)) return {};
   if (std::holds_alternative<routing::Ask>(decision)) stats_.redirects_ask.add();
-  return routing::error_text(*routes_->view, decision, {.tls = caller.tls, .ipv6 = caller.ipv6});
+  return routing::error_text(*routes.view, decision, {.tls = caller.tls, .ipv6 = caller.ipv6});
 }
 
 std::string Worker::route_keys(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags) {

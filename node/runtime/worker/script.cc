@@ -278,7 +278,8 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
     std::string error = from_primary_ ? std::string() : target.error;
     if (error.empty() && far && !reach()) return put_error(reply, version, another_reaches());
     if (holds_section_ && !alone.owns_lock()) alone.lock();
-    if (error.empty() && target.route_at_owner && !from_primary_) {
+    const bool owner_may_know_more = far && node_.routes_version() != worker_.routes_version_;
+    if (error.empty() && (target.route_at_owner || owner_may_know_more) && !from_primary_) {
       error = worker_.route_by_keys(caller, *spec, args);
     }
     if (error.starts_with("CLUSTERDOWN The cluster is down and only")) {

@@ -21,6 +21,11 @@ bool Worker::take_section() {
   if (count_ == 1 || node_.exclusive().inside()) return true;
   wants_section_ = !node_.exclusive().seize_in_turn(index_);
   if (!wants_section_) note_seized();
+  // Another worker may have given keys away by routes that this one takes over only at its next turn.
+  if (seized_ && node_.routes_version() != routes_version_) {
+    release_section();
+    wants_section_ = true;
+  }
   return seized_;
 }
 

@@ -66,10 +66,18 @@ class RouterCase(Case):
         return client
 
 
-def move_slots(source, target, slots, name="move"):
-    """As the operator does it, which also orders a move again that a FLUSHALL has rolled back."""
+def move_slots(source, target, slots, name="move", bytes_per_second=0):
+    """As the operator does it: it repeats an order that came before the last move was cleared away, or was rolled back."""
+    def ordered(move):
+        try:
+            admin.migrate(source, target.node_id(), [(slot, slot) for slot in sorted(slots)], move, bytes_per_second)
+        except admin.Refused as refusal:
+            assert refusal.code == refusal.FAILED_PRECONDITION, refusal
+            return False
+        return True
+
     for attempt in range(100):
-        admin.migrate(source, target.node_id(), [(slot, slot) for slot in sorted(slots)], f"{name}-{attempt}")
+        until(lambda move=f"{name}-{attempt}": ordered(move), 10, f"{source} takes the order")
         progress = admin.finished(source, f"{name}-{attempt}")
         if progress["state"] != "STATE_ROLLED_BACK":
             break

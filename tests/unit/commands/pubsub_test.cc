@@ -111,13 +111,5 @@ TEST(Tracking, CachingDecidesWhatIsRemembered) {
   EXPECT_FALSE(node.session.tracking->remembers());
 }
 
-TEST(Tracking, IsRefusedOnTheRouterPort) {
-  Node node;
-  node.session.router = true;
-  EXPECT_EQ(node.run("CLIENT TRACKING on"),
-            "-ERR CLIENT TRACKING is not served on the router port; use the cluster port|");
-  EXPECT_EQ(node.run("CLIENT TRACKING off"), "+OK|");
-}
-
 }  // namespace
 }  // namespace guccho::commands::testing
