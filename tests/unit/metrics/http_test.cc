@@ -73,7 +73,7 @@ Snapshot busy_snapshot() {
   w.errors.record("WRONGTYPE");
   w.loop_latency.record(20'000);
   w.loop_latency.record(2'000'000'000);
-  w.keys.set(7);
+  s.databases[0].keys = 7;
   add_worker(s, w, {"get", "config|get"});
   s.replication.replicas = {{.ip = "127.0.0.1", .port = 7001, .state = "online", .offset = 14, .lag_seconds = 1}};
   s.cluster.state_ok = true;
