@@ -90,8 +90,9 @@ class Figures(Case):
         with files.fault(server, "hang sync *"):
             server.call("BGREWRITEAOF")
             time.sleep(1.5)
-            self.client(server.port, ("SET", "k", 2))
-            self.moves(server, "aof_buffer_length")
+            # The first write may only be what makes the file's thread sync, and hang.
+            self.moves(server, "aof_buffer_length", meanwhile=lambda: self.client(server.port, ("SET", "k", 2)))
+            time.sleep(2.5)  # so long a sync counts as delayed
         self.moves(server, "aof_delayed_fsync")
         for call in ("write", "sync"):
             until(lambda: not files.figure(server, "persistence_error"), 20, "the disk works")
