@@ -117,6 +117,7 @@ class Restarts(FilesCase):
 
     def test_only_what_a_move_left_in_foreign_slots_is_deleted(self):
         target, source, _ = self.cluster(3, 0, **ALWAYS).servers
+        target.call("CLUSTER", "SAVECONFIG")  # news of other nodes reach the disk a moment later
         source.call("SET", "c", 1)
         with target.connect() as link:
             link.call("CLUSTER", "IMPORTSLOTS", "BEGIN", source.node_id(), "token", 7365, 7365)
