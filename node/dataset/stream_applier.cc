@@ -33,7 +33,8 @@ void StreamApplier::take(std::span<const std::string_view> args, uint64_t positi
   if (!in_transaction_) {
     Batch& batch = batch_for(command, !command.worker);
     batch.add_command(position, command.place, *command.spec, args, command.key);
-    return pass_on_if_full(batch);
+    // A script may take any time, and nobody is answered during a section.
+    return for_section_ && command.spec->group == "scripting" ? apply_in_section() : pass_on_if_full(batch);
   }
   transaction_.push_back({command, args.size()});
   for (const std::string_view arg : args) {
