@@ -54,6 +54,13 @@ bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
   return h.primary && sender.is_primary() && h.current_epoch.value < sender.config_epoch.value;
 }
 
+// A primary that was replaced may be heard before its successor. Its header then has the successor's epoch and slots,
+// and counts as an UPDATE. Otherwise the slots would have no owner in between, and clients would get CLUSTERDOWN.
+void learn_successor(Core& c, const Node& sender, const bus::Header& h) {
+  if (!h.primary || !sender.owns_slots() || h.slots == nullptr || h.config_epoch <= sender.config_epoch) return;
+  on_update(c, {.config_epoch = h.config_epoch, .node = *h.primary, .slots = h.slots});
+}
+
 void measure_round_trip(Core& c, const Node& n) {
   if (!n.ping_sent || *n.ping_sent != n.last_ping) return;  // of a repeated PING we cannot tell which was answered
   const Micros sample = c.now - *n.ping_sent;
@@ -115,6 +122,7 @@ void on_heartbeat(Core& c, const MessageReceived& e) {
   if (sender != nullptr && (sender->in_handshake() || sender == c.self)) sender = nullptr;
   if (sender != nullptr) {
     const bool outdated = is_from_before_its_election(*sender, h);
+    if (!outdated) learn_successor(c, *sender, h);
     learn_from_header(c, *sender, h);
     if (h.type == MessageType::kPing) {
       // An earlier PING may be of its side of the handshake, which it may still give up.

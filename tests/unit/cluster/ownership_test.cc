@@ -87,6 +87,22 @@ TEST(Ownership, NothingIsReleasedWhileAPrimaryIsSilent) {
   EXPECT_EQ(f.owner(2, kSlot.value), 0u) << "the silent one may claim it";
 }
 
+TEST(Ownership, SlotsStayServedWhenTheFormerPrimaryIsHeardFirst) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  constexpr size_t kObserver = 5;
+  f.partition({kObserver});
+  ASSERT_EQ(f.request(3, request::Failover{}), "OK");
+  ASSERT_TRUE(f.run_until([&] { return !f.view(0).self().is_primary(); }));
+  ASSERT_EQ(f.owner(kObserver, kSlot.value), 0u);
+  const auto word = std::ranges::find_if(f.peers[0].sent, [](const auto& m) { return m.header.primary.has_value(); });
+  ASSERT_NE(word, f.peers[0].sent.end());
+  f.step(kObserver,
+         MessageReceived{.link = LinkId{LinkId::kInbound}, .message = std::make_shared<bus::Message>(*word)});
+  EXPECT_EQ(f.owner(kObserver, kSlot.value), 3u);
+  EXPECT_TRUE(f.view(kObserver).cluster_ok);
+}
+
 // Its name will be another when the handshake has ended.
 TEST(Ownership, ANodeInHandshakeCannotBeNamed) {
   Fabric f;
