@@ -44,7 +44,7 @@ class ExclusiveSection {
   // others are parked. False: another worker is doing the same, and waits for this one to park. The data of this worker
   // is as far as its turn has come; its part of the log must be appended before release().
   bool seize();
-  // The same for a worker that can do without for now. It gives way to seize(), to suspend(), and to workers that were
+  // The same for a worker that can try again later. It gives way to seize(), to suspend(), and to workers that were
   // refused before it. After false it must call again in its next turn, since others may wait behind it.
   bool seize_in_turn(size_t worker);
   void release();

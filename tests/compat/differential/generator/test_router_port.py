@@ -24,7 +24,7 @@ UNDER_FAULTS = {
     "object|encoding": "a value that was moved or replicated is packed anew, as after a restart of redis-server",
     "dump": "it follows the encoding",
     "watch": "it is lost when its slot moves, and EXEC answers as if the key had changed",
-    "script|flush": "it names the dead node",
+    **dict.fromkeys(["script|flush", "config|set"], "it names the dead node"),
 }
 # What a cluster of several primaries refuses. This list may only shrink.
 REFUSALS = {
