@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Makes docs/commands.md, docs/directives.md and docs/metrics.md from the node's own tables.
+"""Makes the pages commands, compatibility, directives and metrics of docs/ from the node's own tables.
 
   reference.py BUILT_PROGRAMS OUT
 """
@@ -7,6 +7,7 @@
 import itertools
 import subprocess
 import sys
+import tomllib
 from pathlib import Path
 
 from generate import read_help
@@ -26,6 +27,11 @@ COMMANDS = """# Commands on the router port
 
 | scope | meaning | commands |
 |---|---|---|
+"""
+COMPATIBILITY = """# Compatibility
+
+Guccho has the commands of Redis 7.0, within its [limits](limits.md). This page lists what Redis and Valkey added since, with the
+version from which each has all of a row. `./dev docs` makes it from `node/compatibility.toml`.
 """
 METRICS = """# Metrics
 
@@ -65,7 +71,37 @@ def commands(built: Path) -> str:
                               for title, meaning, names in table)
 
 
+def subject(entry: dict[str, str]) -> str:
+    def upper(key: str) -> str:
+        return ", ".join(entry[key].upper().split()).replace("|", " ")
+
+    if "commands" in entry:
+        return upper("commands")
+    if "options" in entry:
+        return f"{upper('of')} with {upper('options')}"
+    for key, title in (("directives", "Directives"), ("fields", "INFO")):
+        if key in entry:
+            note = f", {entry['note']}" if "note" in entry else ""
+            return f"{title}{note}: " + ", ".join(map(code, entry[key].split()))
+    return " ".join(entry["words"].split())
+
+
+def compatibility() -> str:
+    table = tomllib.loads((Path(__file__).resolve().parents[2] / "node" / "compatibility.toml").read_text())
+    there = "\n## What is there\n\n| what | Redis | Valkey |\n|---|---|---|\n"
+    left_out = "\n## What is left out\n\n| what | Redis | Valkey | why |\n|---|---|---|---|\n"
+    for entry in table["row"]:
+        cells = subject(entry), entry.get("redis", ""), entry.get("valkey", "")
+        if "left_out" in entry:
+            left_out += row(*cells, entry["left_out"])
+        else:
+            there += row(*cells)
+    differences = "".join(f"- {line}\n" for line in table["differences"])
+    return f"{COMPATIBILITY}{there}{left_out}\n## Where replies differ from Valkey's\n\n{differences}"
+
+
 if __name__ == "__main__":
+    Path(sys.argv[2], "compatibility.md").write_text(compatibility())
     Path(sys.argv[2], "commands.md").write_text(commands(Path(sys.argv[1])))
     Path(sys.argv[2], "directives.md").write_text(directives(Path(sys.argv[1])))
     Path(sys.argv[2], "metrics.md").write_text(metrics(Path(sys.argv[1])))

@@ -49,6 +49,10 @@ Status Selector::apply(const Catalog& catalog, std::string_view rule) {
     set_everything(catalog, is("allcommands", "+@all"));
     return {};
   }
+  if (same_ignoring_case(rule, "alldbs")) return {};
+  if (same_ignoring_case(rule, "resetdbs") || same_ignoring_case(rule.substr(0, 3), "db=")) {
+    return error("Rights by database are not supported: a user's rules hold in all databases");
+  }
   if (rule.empty()) return error(kSyntax);
   switch (rule.front()) {
     case '~':

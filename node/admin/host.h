@@ -56,6 +56,7 @@ struct StatusFacts {
   std::vector<NodeId> in_sync_replicas;  // of a primary
   bool draining = false;
   std::string persistence_error;
+  std::string sync_error;
   std::vector<std::string_view> cross_slot_commands;
   MigrationFacts migration;  // the one that runs, or the last one
 };

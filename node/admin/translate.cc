@@ -152,6 +152,7 @@ void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* o
   for (const NodeId& id : facts.in_sync_replicas) out->add_in_sync_replicas(id.str());
   out->set_draining(facts.draining);
   out->set_persistence_error(facts.persistence_error);
+  out->set_sync_error(facts.sync_error);
   for (const std::string_view name : facts.cross_slot_commands) out->add_cross_slot_commands(std::string(name));
   out->set_fencing_term(fencing_term);
   if (facts.migration.state != MigrationFacts::State::kUnknown) {

@@ -128,6 +128,8 @@ int main(int argc, char** argv) {
   Result<Descriptor> parent = daemonizes ? app::fork_daemon() : Descriptor();
   if (!parent) return refuse(parent.error().text);
   const auto level = static_cast<log::Level>(std::min<int>(static_cast<int>(options.config.loglevel), 3));
+  log::set_format(static_cast<log::Format>(options.config.log_format),
+                  static_cast<log::TimeFormat>(options.config.log_timestamp_format));
   if (!log::configure(level, options.config.logfile)) {
     return refuse("logfile: cannot write '" + options.config.logfile + "' (make its directory, or name another file)");
   }

@@ -49,6 +49,7 @@ class AdminBridge final : public admin::AdminHost {
     if (replication.is_primary) facts.in_sync_replicas = node_.synced_replicas();
     facts.migration = facts_of(node_.slot_moves().progress());
     facts.persistence_error = node_.persistence().measure().error;
+    facts.sync_error = replication.sync_error;
     facts.cross_slot_commands = cross_slot_commands(node_);
     facts.draining = node_.stop_requested();
     return facts;

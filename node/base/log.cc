@@ -19,6 +19,8 @@ namespace {
 
 std::atomic<int> g_level{static_cast<int>(Level::kNotice)};
 std::atomic<char> g_role{'M'};
+std::atomic<Format> g_format{Format::kLegacy};
+std::atomic<TimeFormat> g_time_format{TimeFormat::kLegacy};
 
 // The character that Redis prints for each level.
 constexpr char kMarks[] = {'.', '-', '*', '#'};
@@ -51,10 +53,49 @@ class FileSink final : public spdlog::sinks::base_sink<std::mutex> {
 
 std::shared_ptr<spdlog::logger> make_logger(spdlog::sink_ptr sink) {
   auto logger = std::make_shared<spdlog::logger>("guccho", std::move(sink));
-  logger->set_pattern("%P:%v", spdlog::pattern_time_type::local);
+  logger->set_pattern("%v", spdlog::pattern_time_type::local);
   logger->set_level(spdlog::level::trace);
   logger->flush_on(spdlog::level::trace);
   return logger;
+}
+
+std::string timestamp(TimeFormat format) {
+  const auto now = std::chrono::system_clock::now();
+  const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch()).count();
+  if (format == TimeFormat::kMilliseconds) return std::to_string(ms);
+  const std::time_t seconds = std::chrono::system_clock::to_time_t(now);
+  std::tm local{};
+  localtime_r(&seconds, &local);
+  char date[64];
+  std::strftime(date, sizeof date, format == TimeFormat::kLegacy ? "%d %b %Y %H:%M:%S" : "%Y-%m-%dT%H:%M:%S", &local);
+  if (format == TimeFormat::kLegacy) return fmt::format("{}.{:03}", date, ms % 1000);
+  const long minutes = std::abs(local.tm_gmtoff) / 60;
+  return fmt::format("{}.{:03}{}{:02}:{:02}", date, ms % 1000, local.tm_gmtoff < 0 ? '-' : '+', minutes / 60,
+                     minutes % 60);
+}
+
+// For between the quotes of JSON and logfmt. A text may hold the name of a key, which need not be UTF-8.
+std::string escaped(std::string_view text) {
+  std::string out;
+  for (const char ch : text) {
+    if (ch == '"' || ch == '\\') out += '\\';
+    out += ch >= ' ' && ch <= '~' ? std::string(1, ch) : fmt::format("\\u{:04x}", static_cast<unsigned char>(ch));
+  }
+  return out;
+}
+
+std::string line_of(Level level, std::string_view text) {
+  constexpr std::string_view kLevels[] = {"debug", "verbose", "notice", "warning"};
+  const std::string time = timestamp(g_time_format.load());
+  const char role = g_role.load(std::memory_order_relaxed);
+  const Format format = g_format.load();
+  if (format == Format::kLegacy)
+    return fmt::format("{}:{} {} {} {}", getpid(), role, time, kMarks[static_cast<int>(level)], text);
+  const char* form = format == Format::kJson
+                         ? R"({{"pid":{},"role":"{}","timestamp":"{}","level":"{}","message":"{}"}})"
+                         : R"(pid={} role={} timestamp="{}" level={} message="{}")";
+  return fmt::format(fmt::runtime(form), getpid(), role == 'S' ? "replica" : "primary", time,
+                     kLevels[static_cast<int>(level)], escaped(text));
 }
 
 std::mutex g_mutex;
@@ -91,20 +132,17 @@ bool enabled(Level level) { return static_cast<int>(level) >= g_level.load(std::
 void set_role(char role) { g_role.store(role, std::memory_order_relaxed); }
 
 void write(Level level, std::string_view text) {
-  const auto now = std::chrono::system_clock::now();
-  const std::time_t seconds = std::chrono::system_clock::to_time_t(now);
-  const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch()).count() % 1000;
-  std::tm local{};
-  localtime_r(&seconds, &local);
-  char date[64];
-  std::strftime(date, sizeof date, "%d %b %Y %H:%M:%S", &local);
   std::shared_ptr<spdlog::logger> out;
   {
     std::lock_guard lock(g_mutex);
     out = logger();
   }
-  out->info("{} {}.{:03} {} {}", g_role.load(std::memory_order_relaxed), date, ms, kMarks[static_cast<int>(level)],
-            text);
+  out->info("{}", line_of(level, text));
+}
+
+void set_format(Format format, TimeFormat time_format) {
+  g_format.store(format);
+  g_time_format.store(time_format);
 }
 
 }  // namespace guccho::log

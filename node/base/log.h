@@ -14,6 +14,11 @@ enum class Level { kDebug, kVerbose, kNotice, kWarning };
 // Returns false when the file cannot be opened (the old destination stays).
 bool configure(Level level, const std::string& path);
 void set_level(Level level);
+
+// Valkey's log-format and log-timestamp-format.
+enum class Format { kLegacy, kLogfmt, kJson };
+enum class TimeFormat { kLegacy, kIso8601, kMilliseconds };
+void set_format(Format format, TimeFormat time_format);
 bool enabled(Level level);
 // 'M' primary, 'S' replica, 'C' child tool, 'O' operator; shown in each line.
 void set_role(char role);

@@ -1,23 +1,51 @@
 // Printing and reading of doubles, independent of the locale.
 #include "node/base/real.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <cstdint>
 
 namespace guccho {
 
+namespace {
+
+bool prints_as_integer(double value) {
+  constexpr double kTwoTo62 = 4611686018427387904.0;
+  return std::fabs(value) <= kTwoTo62 && value == std::trunc(value);
+}
+
+// Redis writes up to seven zeros behind the digits, and up to six places behind the point. It writes more places
+// for numbers from 0.001 to 9999. All others get an exponent.
+std::string_view print_shortest(double value, RealText& scratch) {
+  char* const begin = scratch.data();
+  char* end = std::to_chars(begin, scratch.end(), value, std::chars_format::scientific).ptr;
+  char* const e = std::find(begin, end, 'e');
+  int exponent = 0;
+  std::from_chars(e + (e[1] == '+' ? 2 : 1), end, exponent);
+  const auto digits = static_cast<int>(std::count_if(begin, e, [](char ch) { return ch >= '0'; }));
+  const int zeros = exponent + 1 - digits;
+  if (zeros >= 0 && zeros <= 7) return {begin, std::fill_n(std::remove(begin, e, '.'), zeros, '0')};
+  if (zeros < 0 && (zeros >= -6 || std::abs(exponent) <= 3)) {
+    return {begin, std::to_chars(begin, scratch.end(), value, std::chars_format::fixed).ptr};
+  }
+  return {begin, std::to_chars(e + 2, scratch.end(), std::abs(exponent)).ptr};
+}
+
+}  // namespace
+
 std::string_view print_real(double value, RealText& scratch) {
   if (std::isnan(value)) return "nan";
   if (std::isinf(value)) return value > 0 ? "inf" : "-inf";
   if (value == 0) return std::signbit(value) ? "-0" : "0";
-  char* const begin = scratch.data();
-  char* const end = begin + scratch.size();
-  // Below 2^52 whole numbers have the same text as integers, which are printed much faster.
-  const bool whole = value > -4503599627370496.0 && value < 4503599627370496.0 && value == std::trunc(value);
-  const auto printed = whole ? std::to_chars(begin, end, static_cast<int64_t>(value))
-                             : std::to_chars(begin, end, value, std::chars_format::general, 17);
-  return {begin, static_cast<size_t>(printed.ptr - begin)};
+  if (!prints_as_integer(value)) return print_shortest(value, scratch);
+  return {scratch.data(), std::to_chars(scratch.data(), scratch.end(), static_cast<int64_t>(value)).ptr};
+}
+
+std::string_view print_stored_real(double value, RealText& scratch) {
+  if (value == 0) return "0";
+  if (!std::isfinite(value) || prints_as_integer(value)) return print_real(value, scratch);
+  return {scratch.data(), std::to_chars(scratch.data(), scratch.end(), value, std::chars_format::general, 17).ptr};
 }
 
 std::optional<double> parse_real(std::string_view text) {

@@ -6,5 +6,10 @@
 namespace guccho {
 
 inline constexpr std::string_view kRedisVersion = "7.2.4";
+inline constexpr int kRedisVersionNumber = 0x070204;
+// The version of Valkey whose commands and formats it knows besides.
+inline constexpr std::string_view kValkeyVersion = "9.1.0";
+inline constexpr int kValkeyVersionNumber = 0x090100;
+inline constexpr std::string_view kServerName = "guccho";
 
 }  // namespace guccho

@@ -170,6 +170,20 @@ void decode_extension(uint16_t type, std::string_view data, Extensions& out) {
   }
 }
 
+void decode_valkey_extension(uint16_t type, std::string_view data, Extensions& out) {
+  if (type == wire::kExtZone) out.zone = decode_human_name(data);
+  if (type < wire::kExtClientIpv4 || type > wire::kExtClientTlsPort) return;
+  ClientAddress& address = out.valkey_client_address ? *out.valkey_client_address : out.valkey_client_address.emplace();
+  if (type == wire::kExtClientIpv4 || type == wire::kExtClientIpv6) {
+    char field[wire::kIpLength] = {};
+    data.copy(field, sizeof field);
+    (type == wire::kExtClientIpv4 ? address.ipv4 : address.ipv6) = get_ip(field);
+  } else {
+    (type == wire::kExtClientPort ? address.port : address.tls_port) =
+        Reader(data).pod<wire::Be16>(Reject::kBadExtension).get();
+  }
+}
+
 PingBody decode_ping(const wire::Header& header, Reader& in) {
   PingBody body;
   const size_t count = header.count.get();
@@ -178,11 +192,15 @@ PingBody decode_ping(const wire::Header& header, Reader& in) {
   for (size_t i = 0; i < count; ++i) body.gossip.push_back(decode_gossip(in.pod<wire::Gossip>(Reject::kBadCount)));
   // Without the flag the field is not meant, as in Redis.
   const size_t extensions = (header.message_flags[0] & kMessageExtensions) != 0 ? header.extensions.get() : 0;
+  const bool as_valkey = (header.flags.get() & kFlagValkey) != 0 ||
+                         std::memcmp(header.own_mark, wire::kOwnMark, sizeof(header.own_mark)) == 0;
   for (size_t i = 0; i < extensions; ++i) {
     const auto head = in.pod<wire::Extension>(Reject::kBadCount);
     const size_t length = head.length.get();
     if (length < sizeof(head) || length % 8 != 0) refuse(Reject::kBadExtension);
-    decode_extension(head.type.get(), in.take(length - sizeof(head), Reject::kBadExtension), body.extensions);
+    const std::string_view data = in.take(length - sizeof(head), Reject::kBadExtension);
+    decode_extension(head.type.get(), data, body.extensions);
+    if (as_valkey) decode_valkey_extension(head.type.get(), data, body.extensions);
   }
   return body;
 }

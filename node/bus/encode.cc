@@ -51,6 +51,8 @@ class ExtensionWriter {
     out_.append(padded - data.size(), '\0');
     ++count_;
   }
+  // With its terminating zero, which Redis reads up to.
+  void add_text(wire::ExtensionType type, const std::string& text) { add(type, {text.c_str(), text.size() + 1}); }
   uint16_t count() const { return count_; }
 
  private:
@@ -96,11 +98,24 @@ wire::ClientAddress encode_client(const ClientAddress& a) {
   return w;
 }
 
+// Valkey keeps the addresses in its nodes.conf, so it gets no host name in the place of one.
+void add_valkey_address(ExtensionWriter& writer, const ClientAddress& a) {
+  if (!a.ipv4.empty() && a.ipv4.find_first_not_of("0123456789.") == std::string::npos)
+    writer.add_text(wire::kExtClientIpv4, a.ipv4);
+  if (a.ipv6.contains(':')) writer.add_text(wire::kExtClientIpv6, a.ipv6);
+  for (const auto& [type, port] : {std::pair{wire::kExtClientPort, a.port}, {wire::kExtClientTlsPort, a.tls_port}}) {
+    wire::Be16 number{};
+    number.set(port);
+    if (port != 0) writer.add(type, bytes_of(number));
+  }
+}
+
 uint16_t append_extensions(std::string& out, const Extensions& e) {
   ExtensionWriter writer(out);
-  // With its terminating zero, which Redis reads up to.
-  if (e.hostname) writer.add(wire::kExtHostname, std::string_view(e.hostname->c_str(), e.hostname->size() + 1));
-  if (e.human_name) writer.add(wire::kExtHumanName, std::string_view(e.human_name->c_str(), e.human_name->size() + 1));
+  if (e.hostname) writer.add_text(wire::kExtHostname, *e.hostname);
+  if (e.human_name) writer.add_text(wire::kExtHumanName, *e.human_name);
+  if (e.valkey_client_address) add_valkey_address(writer, *e.valkey_client_address);
+  if (e.zone) writer.add_text(wire::kExtZone, *e.zone);
   for (const ForgottenNode& f : e.forgotten) {
     wire::Forgotten w{};
     put_name(w.name, f.id);

@@ -43,6 +43,7 @@ enum NodeFlag : uint16_t {
   kFlagMigrateTo = 1 << 8,
   kFlagNoFailover = 1 << 9,
   kFlagExtensions = 1 << 10,
+  kFlagValkey = 1 << 11,  // Valkey's "takes light headers", which it sets from 8.0 on, and no Redis does
 };
 
 // mflags[0]
@@ -150,12 +151,16 @@ struct Extensions {
   std::optional<std::string> human_name;  // 7.2 and Valkey; read, never sent
   std::vector<ForgottenNode> forgotten;
   std::optional<NodeId> shard_id;
+  // Valkey's. Redis 8 has other meanings for their numbers.
+  std::optional<ClientAddress> valkey_client_address;
+  std::optional<std::string> zone;
   // Ours, sent only to Guccho peers.
   std::optional<GenerationInfo> generation;
   std::optional<ClientAddress> client_address;
   std::optional<VoterList> voters;
   bool empty() const {
-    return !hostname && !human_name && forgotten.empty() && !shard_id && !generation && !client_address && !voters;
+    return !hostname && !human_name && forgotten.empty() && !shard_id && !generation && !client_address && !voters &&
+           !valkey_client_address && !zone;
   }
 };
 

@@ -146,6 +146,12 @@ enum ExtensionType : uint16_t {
   kExtHumanName = 1,
   kExtForgotten = 2,
   kExtShardId = 3,
+  // Valkey's: text that ends with a zero, or a port of two bytes.
+  kExtClientIpv4 = 4,
+  kExtClientIpv6 = 5,
+  kExtClientPort = 6,
+  kExtClientTlsPort = 7,
+  kExtZone = 8,
   kExtGeneration = 0x4701,
   kExtClientAddress = 0x4702,
   kExtVoters = 0x4703,

@@ -23,6 +23,7 @@ struct Announce {
   std::string client_ipv6;
   uint16_t client_port = 0;
   uint16_t client_tls_port = 0;
+  std::string zone;  // availability-zone
   friend bool operator==(const Announce&, const Announce&) = default;
 };
 

@@ -111,6 +111,7 @@ struct ShardMoves {
   std::map<uint16_t, NodeId> migrating;
   std::map<uint16_t, NodeId> importing;
   SlotSet useless;  // what is here of them is a copy or a remainder
+  std::map<std::string, SlotSet> imports;  // of a Valkey primary, by name: what is here of them is a copy
 };
 
 // An answer that waits until our replicas know which slots are ours now (whole_slots.cc).

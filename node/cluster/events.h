@@ -97,7 +97,7 @@ struct SetSlotNode {
 struct Replicate {  // needs an empty data set and no slots when we are a primary
   NodeId primary;
 };
-// CLUSTER REPLICATE NO ONE is not Redis 7; the admin service uses Reset.
+struct Detach {};  // REPLICATE NO ONE: a replica becomes an empty primary, and stays a member
 struct Failover {
   enum class Mode { kDefault, kForce, kTakeover };
   Mode mode = Mode::kDefault;
@@ -161,7 +161,7 @@ using Request =
                  request::Replicate, request::Failover, request::Reset, request::SetConfigEpoch, request::BumpEpoch,
                  request::SaveConfig, request::CountFailureReports, request::TakeoverOnProof, request::ForgetOnProof,
                  request::AcceptLoss, request::LeaveSlots, request::ReceiveSlots, request::ClaimReceived,
-                 request::GiveSlots, request::KeepSlots>;
+                 request::GiveSlots, request::KeepSlots, request::Detach>;
 
 struct ClientRequest {
   RequestId id;
@@ -223,6 +223,25 @@ struct SyncedFrom {
   NodeId primary;
 };
 
+// What a Valkey primary said on the replication link. Ours say such things on the bus (shard_moves.cc).
+struct PrimaryOrder {
+  enum class Kind : uint8_t {
+    kImporting,    // `slot` arrives from `node`
+    kMigrating,    // `slot` leaves for `node`
+    kAssigned,     // `slot` belongs to `node`
+    kStable,       // `slot` does not move
+    kImportBegun,  // copies of the keys of `slots` arrive, by the `import` of that name
+    kImportEnded,  // they are the primary's now, or it has deleted them
+    kSyncedAnew,   // what was said before is void
+    kTakeOver,     // the primary `node` has stopped, and chose this replica
+  };
+  Kind kind = Kind::kStable;
+  Slot slot = {};
+  NodeId node = {};
+  std::string import = {};
+  SlotSet slots = {};
+};
+
 // The process did not run for so long that it may have been replaced: answered by PresenceConfirmed with the same
 // number. A later one takes the place of an earlier one.
 struct WasAbsent {
@@ -239,6 +258,6 @@ struct PublishToCluster {
 
 using Event = std::variant<Tick, LinkEstablished, LinkFailed, LinkLost, LinkAccepted, MessageReceived, ClientRequest,
                            ConfigChanged, DatasetLoaded, FilesEnded, DatasetStatus, ReplicationStatus, SyncedFrom,
-                           WasAbsent, PublishToCluster, DiskStatus>;
+                           WasAbsent, PublishToCluster, DiskStatus, PrimaryOrder>;
 
 }  // namespace guccho::cluster

@@ -99,8 +99,10 @@ void on_extensions(Core& c, Node& sender, const bus::Extensions& x) {
       c.save_own = true;
     }
   }
-  if (const auto client = x.client_address.value_or(bus::ClientAddress()); client != sender.client) {
+  const auto client = (x.client_address ? x.client_address : x.valkey_client_address).value_or(bus::ClientAddress());
+  if (const std::string zone = x.zone.value_or(""); client != sender.client || zone != sender.zone) {
     sender.client = client;
+    sender.zone = zone;
     c.changed(Urgency::kTick);
   }
   if (x.generation) {

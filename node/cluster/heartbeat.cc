@@ -81,12 +81,14 @@ bus::Extensions extensions_for(Core& c, const Node* to) {
       x.forgotten.push_back({.id = id, .ttl_s = static_cast<uint64_t>(left.count())});
     }
   }
+  if (!to->is_guccho && !to->is_valkey) return x;
+  if (!c.config.announce.zone.empty()) x.zone = c.config.announce.zone;
+  if (const auto client = own_client_address(c.config.announce); client != bus::ClientAddress()) {
+    (to->is_guccho ? x.client_address : x.valkey_client_address) = client;
+  }
   if (!to->is_guccho) return x;
   // Before loading ended we cannot say what we hold.
   if (c.loaded) x.generation = own_generation_info(c);
-  if (const auto client = own_client_address(c.config.announce); client != bus::ClientAddress()) {
-    x.client_address = client;
-  }
   if (c.own.electorate.list.version != 0) x.voters = c.own.electorate.list;
   return x;
 }

@@ -40,6 +40,8 @@ struct Node {
 
   std::string hostname;
   bus::ClientAddress client;
+  std::string zone;
+  bool is_valkey = false;  // 8.0 or later
   NodeId shard_id;
 
   Node* primary = nullptr;      // of a replica; null: none or not known yet

@@ -27,6 +27,7 @@ void learn_from_header(Core& c, Node& sender, const bus::Header& h) {
     sender.is_guccho = h.own.has_value();
     c.changed(Urgency::kTick);
   }
+  sender.is_valkey = (h.flags & bus::kFlagValkey) != 0;
   const bool older = !h.own || h.own->version < bus::OwnHeader::kOneServerVersion;
   if (std::exchange(sender.is_older, older) != older) c.changed(Urgency::kTick);
   // After its restart a node may not know yet that we would understand it: what it said before holds.

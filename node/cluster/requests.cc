@@ -189,6 +189,23 @@ Answer handle(Core& c, const request::Replicate& r) {
   return ok(c);
 }
 
+Answer handle(Core& c, const request::Detach&) {
+  if (c.self->is_primary()) return "OK";
+  c.make_primary(*c.self);
+  cancel_election(c);
+  end_manual_failover(c);
+  c.shard_moves = {};
+  c.self->shard_id = c.own.shard_id = c.rng.node_id();
+  c.own.held = {.source = c.self->id, .generation = c.own.generation};
+  c.held_partial = false;
+  c.save_own = true;
+  c.must_save();
+  c.emit(FlushData{});
+  c.emit(PromoteSelf{.reason = "CLUSTER REPLICATE NO ONE"});
+  broadcast_pong(c);
+  return "OK";
+}
+
 Answer handle(Core& c, const request::Failover& r) {
   return request_failover(c, r.mode);
 }

@@ -200,6 +200,7 @@ void tell_moves(Core& c);
 void shard_moves_tick(Core& c);
 void on_module(Core& c, const Node& sender, const bus::ModuleBody& body);
 void inherit_moves(Core& c);
+void on_event(Core& c, const PrimaryOrder& e);
 // A node took another one's place, and with it the slots that move to or from it.
 void replace_in_moves(Core& c, const NodeId& old, const NodeId& successor);
 

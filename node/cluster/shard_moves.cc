@@ -70,6 +70,7 @@ void tell_moves(Core& c) {
 }
 
 void shard_moves_tick(Core& c) {
+  std::erase_if(c.shard_moves.importing, [&c](const auto& move) { return c.owner[move.first] == c.self->primary; });
   const bool any = c.moves_to_tell || !c.migrating.empty() || !c.importing.empty() || !c.receiving.slots.empty();
   if (any && c.now - c.moves_told >= kRepeat) tell_moves(c);
 }
@@ -79,6 +80,41 @@ void on_module(Core& c, const Node& sender, const bus::ModuleBody& body) {
   if (auto moves = parse_moves(body.payload)) c.shard_moves = std::move(*moves);
 }
 
+void on_event(Core& c, const PrimaryOrder& e) {
+  using enum PrimaryOrder::Kind;
+  const Node* primary = c.self->primary;
+  if (primary == nullptr || primary->is_guccho) return;
+  ShardMoves& moves = c.shard_moves;
+  switch (e.kind) {
+    case kImporting:
+      moves.importing[e.slot.value] = e.node;
+      break;
+    case kMigrating:
+      moves.migrating[e.slot.value] = e.node;
+      break;
+    case kAssigned:
+    case kStable:
+      // The primary may die before it claims what it was assigned: the slot counts as arriving until then.
+      if (e.node != primary->id) moves.importing.erase(e.slot.value);
+      moves.migrating.erase(e.slot.value);
+      break;
+    case kImportBegun:
+      moves.imports[e.import] = e.slots;
+      break;
+    case kImportEnded:
+      moves.imports.erase(e.import);
+      break;
+    case kSyncedAnew:
+      moves = {};
+      break;
+    case kTakeOver:
+      if (e.node != primary->id || c.config.replica_no_failover || !c.can_save()) break;
+      c.notice("The primary has shut down and chose this replica to take over.");
+      (void)request_failover(c, request::Failover::Mode::kForce);
+      break;
+  }
+}
+
 // This replica has just taken its primary's place, and its slots.
 void inherit_moves(Core& c) {
   const ShardMoves moves = std::exchange(c.shard_moves, {});
@@ -86,6 +122,12 @@ void inherit_moves(Core& c) {
     if (c.owner[slot] == c.self && c.find(peer) != nullptr) c.migrating[slot] = peer;
   }
   SlotSet useless = moves.useless;
+  for (const auto& [name, slots] : moves.imports) {
+    // A source that no longer claims a slot may have deleted its keys.
+    slots.for_each([&](Slot s) {
+      if (!c.unclaimed.contains(s.value)) useless.insert(s);
+    });
+  }
   for (const auto& [slot, peer] : moves.importing) {
     if (c.owner[slot] != c.self && c.find(peer) != nullptr) c.importing[slot] = peer;
     useless.erase(Slot(slot));

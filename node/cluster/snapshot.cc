@@ -19,6 +19,7 @@ NodeView node_view(Core& c, const Node& n) {
              .bus_port = n.bus_port,
              .hostname = n.hostname,
              .client = n.client,
+             .zone = n.zone,
              .flags = n.flags,
              .config_epoch = n.config_epoch,
              .link_up = &n == c.self || n.link_open,

@@ -183,6 +183,18 @@ std::vector<std::pair<std::string, std::string>> print_info(const View& view, ui
       {"cluster_size", std::to_string(view.size)},
       {"cluster_current_epoch", std::to_string(view.current_epoch.value)},
       {"cluster_my_epoch", std::to_string(shown_epoch(view, view.self()))}};
+  for (const auto& [flag, name] : {std::pair{bus::kFlagPfail, "pfail"}, {bus::kFlagFail, "fail"}}) {
+    size_t all = 0;
+    size_t voting = 0;
+    for (const NodeView& n : view.nodes) {
+      if (!n.has(flag)) continue;
+      ++all;
+      voting +=
+          view.electorate.primaries ? n.slot_count > 0 : std::ranges::count(view.electorate.voters.voters, n.id) > 0;
+    }
+    out.emplace_back(fmt::format("cluster_nodes_{}", name), std::to_string(all));
+    out.emplace_back(fmt::format("cluster_voting_nodes_{}", name), std::to_string(voting));
+  }
   const auto messages = [&out](const auto& counts, const std::string& direction) {
     uint64_t total = 0;
     for (size_t t = 0; t < counts.size(); ++t) {

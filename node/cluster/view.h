@@ -30,6 +30,7 @@ struct NodeView {
   uint16_t bus_port = 0;
   std::string hostname;         // empty: not announced
   bus::ClientAddress client;    // where clients reach it when announced apart from the bus
+  std::string zone = {};
   uint16_t flags = 0;           // bus::NodeFlag
   NodeIndex primary = kNoNode;  // of a replica
   NodeId primary_id;            // null: none

@@ -7,6 +7,7 @@
 #include "node/commands/bits.h"
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
+#include "node/commands/replicated.h"
 #include "node/commands/text.h"
 #include "node/config/directives.h"
 #include "node/store/keyspace.h"
@@ -107,36 +108,62 @@ bool read_position(Context& c, std::string_view text, int64_t& position) {
   return true;
 }
 
-enum class Operation { kAnd, kOr, kXor, kNot };
+// Redis 8.2 added those from kOne on. Those from kDiff on compare the first source with all others.
+enum class Operation { kAnd, kOr, kXor, kNot, kOne, kDiff, kDiff1, kAndOr };
+constexpr std::string_view kOperationNames[] = {"AND", "OR", "XOR", "NOT", "ONE", "DIFF", "DIFF1", "ANDOR"};
 
 std::optional<Operation> operation_by_name(std::string_view name) {
-  if (equals_ignore_case("and", name)) return Operation::kAnd;
-  if (equals_ignore_case("or", name)) return Operation::kOr;
-  if (equals_ignore_case("xor", name)) return Operation::kXor;
-  if (equals_ignore_case("not", name)) return Operation::kNot;
+  for (size_t i = 0; i < std::size(kOperationNames); ++i) {
+    if (same_word(kOperationNames[i], name)) return static_cast<Operation>(i);
+  }
   return std::nullopt;
 }
 
 // Shorter sources count as padded with zeros.
-std::string combine(Operation operation, const std::vector<std::string>& sources) {
-  size_t size = 0;
-  for (const std::string& s : sources) size = std::max(size, s.size());
-  std::string out = sources[0];
-  out.resize(size, '\0');
-  if (operation == Operation::kNot) {
-    for (char& byte : out) byte = static_cast<char>(~byte);
-    return out;
-  }
-  for (size_t k = 1; k < sources.size(); ++k) {
-    const std::string& s = sources[k];
-    for (size_t i = 0; i < size; ++i) {
-      const char other = i < s.size() ? s[i] : '\0';
-      if (operation == Operation::kAnd) out[i] &= other;
-      if (operation == Operation::kOr) out[i] |= other;
-      if (operation == Operation::kXor) out[i] ^= other;
-    }
+template <class Merge>
+std::string fold_bytes(std::string out, std::span<const std::string> sources, Merge merge) {
+  for (const std::string& s : sources) {
+    const std::span<char> bytes(out);
+    const std::string_view other(s);
+    for (size_t i = 0; i < other.size(); ++i) bytes[i] = static_cast<char>(merge(bytes[i], other[i]));
+    for (char& byte : bytes.subspan(other.size())) byte = static_cast<char>(merge(byte, '\0'));
   }
   return out;
+}
+
+std::string combine(Operation operation, std::span<const std::string> sources) {
+  size_t size = 0;
+  for (const std::string& s : sources) size = std::max(size, s.size());
+  const auto zeros = [size] { return std::string(size, '\0'); };
+  const auto any_other = [&] { return fold_bytes(zeros(), sources.subspan(1), std::bit_or()); };
+  const auto without = [](char a, char b) { return a & ~b; };
+  switch (operation) {
+    case Operation::kAnd:
+      return fold_bytes(std::string(size, '\xff'), sources, std::bit_and());
+    case Operation::kOr:
+      return fold_bytes(zeros(), sources, std::bit_or());
+    case Operation::kXor:
+      return fold_bytes(zeros(), sources, std::bit_xor());
+    case Operation::kNot:
+      return fold_bytes(std::string(size, '\xff'), sources, without);
+    case Operation::kDiff:
+      return fold_bytes(any_other(), sources.first(1), [](char others, char first) { return first & ~others; });
+    case Operation::kDiff1:
+      return fold_bytes(any_other(), sources.first(1), without);
+    case Operation::kAndOr:
+      return fold_bytes(any_other(), sources.first(1), std::bit_and());
+    case Operation::kOne:
+      break;
+  }
+  std::string once = zeros();
+  std::string twice = zeros();
+  for (const std::string& s : sources) {
+    for (size_t i = 0; i < s.size(); ++i) {
+      twice[i] |= static_cast<char>(once[i] & s[i]);
+      once[i] |= s[i];
+    }
+  }
+  return fold_bytes(std::move(once), {&twice, 1}, without);
 }
 
 }  // namespace
@@ -180,7 +207,8 @@ void bitcount(Context& c) {
   if (entry == nullptr) return c.reply.integer(0);
   if (entry->type() != store::Type::kString) return c.wrong_type();
   Range range;
-  if (c.argc() == 3 || c.argc() > 5) return c.syntax_error();
+  if (c.argc() > 5) return c.syntax_error();
+  if (c.argc() == 3 && !read_position(c, c.arg(2), range.first)) return;
   if (c.argc() >= 4) {
     if (!read_position(c, c.arg(2), range.first) || !read_position(c, c.arg(3), range.last)) return;
     if (range.first < 0 && range.last < 0 && range.first > range.last) return c.reply.integer(0);
@@ -223,6 +251,10 @@ void bitop(Context& c) {
   if (*operation == Operation::kNot && c.argc() != 4) {
     return c.reply.error("ERR BITOP NOT must be called with a single source key.");
   }
+  if (*operation >= Operation::kDiff && c.argc() < 5) {
+    return c.reply.error("ERR BITOP " + std::string(kOperationNames[static_cast<size_t>(*operation)]) +
+                         " must be called with at least two source keys.");
+  }
   std::vector<std::string> sources;
   for (size_t i = 3; i < c.argc(); ++i) {
     const Entry* entry = c.find_for_read(c.key(i));
@@ -242,6 +274,7 @@ void bitop(Context& c) {
     c.data(target).erase(target);
     c.changed(target.bytes, config::kNotifyGeneric, "del");
   }
+  if (*operation >= Operation::kOne) replicate_stored(c, target);
   c.reply.integer(static_cast<int64_t>(result.size()));
 }
 

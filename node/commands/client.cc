@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "node/commands/client_filter.h"
 #include "node/commands/client_text.h"
 #include "node/commands/handlers.h"
 #include "node/commands/help.h"
@@ -13,9 +14,7 @@
 #include "node/commands/times.h"
 
 namespace guccho::commands {
-namespace {
 
-// The letters of CLIENT LIST's flags.
 std::string client_flags(const Session& s) {
   std::string flags;
   if (s.kind == SessionKind::kMonitor) flags += 'O';
@@ -38,83 +37,16 @@ std::string client_flags(const Session& s) {
   return flags.empty() ? "N" : flags;
 }
 
+namespace {
+
 int64_t seconds_between(UnixMillis from, UnixMillis to) {
   return std::chrono::duration_cast<std::chrono::seconds>(to - from).count();
 }
 
-// The kinds that CLIENT KILL and LIST take as TYPE. A monitor counts as a normal client there, as in redis-server.
-std::optional<SessionKind> kind_by_name(std::string_view name) {
-  if (equals_ignore_case("normal", name)) return SessionKind::kNormal;
-  if (equals_ignore_case("slave", name) || equals_ignore_case("replica", name)) return SessionKind::kReplica;
-  if (equals_ignore_case("pubsub", name)) return SessionKind::kPubsub;
-  if (equals_ignore_case("master", name)) return SessionKind::kPrimary;
-  return std::nullopt;
-}
-
-bool is_of_kind(const Session& s, SessionKind kind) {
-  return s.kind == kind || (s.kind == SessionKind::kMonitor && kind == SessionKind::kNormal);
-}
-
-void unknown_kind(Context& c, std::string_view name) {
-  c.reply.error("ERR Unknown client type '" + std::string(name) + "'");
-}
-
-// Which connections CLIENT KILL means.
-struct KillFilter {
-  std::optional<uint64_t> id;
-  std::optional<SessionKind> kind;
-  std::optional<std::string_view> address;
-  std::optional<std::string_view> local_address;
-  std::optional<std::string_view> user;
-  bool skip_me = true;
-
-  bool matches(const Session& s) const {
-    return (!id || s.id == *id) && (!kind || is_of_kind(s, *kind)) && (!address || s.address == *address) &&
-           (!local_address || s.local_address == *local_address) &&
-           (!user || (s.user != nullptr && s.user->name() == *user));
-  }
-};
-
-// One option and its value; false after an error reply.
-bool take_kill_option(Context& c, KillFilter& f, std::string_view option, std::string_view value) {
-  if (equals_ignore_case("id", option)) {
-    const auto id = parse_integer(value);
-    if (!id || *id < 1) {
-      c.reply.error("ERR client-id should be greater than 0");
-      return false;
-    }
-    f.id = static_cast<uint64_t>(*id);
-  } else if (equals_ignore_case("type", option)) {
-    f.kind = kind_by_name(value);
-    if (!f.kind) {
-      unknown_kind(c, value);
-      return false;
-    }
-  } else if (equals_ignore_case("addr", option)) {
-    f.address = value;
-  } else if (equals_ignore_case("laddr", option)) {
-    f.local_address = value;
-  } else if (equals_ignore_case("user", option)) {
-    if (c.host.users()->find(value) == nullptr) {
-      c.reply.error("ERR No such user '" + std::string(value) + "'");
-      return false;
-    }
-    f.user = value;
-  } else if (equals_ignore_case("skipme", option) && equals_ignore_case("yes", value)) {
-    f.skip_me = true;
-  } else if (equals_ignore_case("skipme", option) && equals_ignore_case("no", value)) {
-    f.skip_me = false;
-  } else {
-    c.syntax_error();
-    return false;
-  }
-  return true;
-}
-
-int64_t kill(Context& c, const KillFilter& filter) {
+int64_t kill(Context& c, const ClientFilter::Test& filter) {
   std::vector<Session*> victims;
   c.host.for_each_session([&](Session& s) {
-    if (filter.matches(s) && !(filter.skip_me && s.id == c.caller.client_id)) victims.push_back(&s);
+    if (filter(s)) victims.push_back(&s);
   });
   for (Session* s : victims) c.host.close_session(*s, s->id == c.caller.client_id);
   return static_cast<int64_t>(victims.size());
@@ -176,23 +108,21 @@ void client_info(Context& c) {
 }
 
 void client_list(Context& c) {
-  std::optional<SessionKind> kind;
   std::vector<uint64_t> ids;
-  if (c.argc() == 4 && equals_ignore_case("type", c.arg(2))) {
-    kind = kind_by_name(c.arg(3));
-    if (!kind) return unknown_kind(c, c.arg(3));
-  } else if (c.argc() > 3 && equals_ignore_case("id", c.arg(2))) {
+  if (c.argc() > 3 && equals_ignore_case("id", c.arg(2))) {
     for (const std::string_view text : c.args.subspan(3)) {
       const auto id = parse_integer(text);
-      if (!id) return c.reply.error("ERR Invalid client ID");
+      if (!id) break;
       ids.push_back(static_cast<uint64_t>(*id));
     }
-  } else if (c.argc() != 2) {
-    return c.syntax_error();
+    // What follows them is too short for another filter.
+    if (ids.empty() || ids.size() + 4 == c.argc()) return c.reply.error("ERR Invalid client ID");
   }
+  const auto filter = !ids.empty() && ids.size() + 3 == c.argc() ? ClientFilter() : ClientFilter::read(c, false);
+  if (!filter) return;
   std::map<uint64_t, const Session*> sessions;
   c.host.for_each_session([&](Session& s) {
-    if (!kind || is_of_kind(s, *kind)) sessions.emplace(s.id, &s);
+    if ((*filter)(s)) sessions.emplace(s.id, &s);
   });
   std::string text;
   const auto add = [&](const Session& s) { text += describe_client(s, c.now) + "\n"; };
@@ -207,18 +137,23 @@ void client_list(Context& c) {
 }
 
 void client_kill(Context& c) {
-  KillFilter filter;
   if (c.argc() == 3) {  // the older form: one address, oneself not spared
-    filter.address = c.arg(2);
-    filter.skip_me = false;
-    if (kill(c, filter) == 0) return c.reply.error("ERR No such client");
+    if (kill(c, [&](const Session& s) { return s.address == c.arg(2); }) == 0)
+      return c.reply.error("ERR No such client");
     return c.reply.ok();
   }
-  for (size_t i = 2; i < c.argc(); i += 2) {
-    if (i + 1 == c.argc()) return c.syntax_error();
-    if (!take_kill_option(c, filter, c.arg(i), c.arg(i + 1))) return;
-  }
-  c.reply.integer(kill(c, filter));
+  if (const auto filter = ClientFilter::read(c, true)) c.reply.integer(kill(c, *filter));
+}
+
+void client_capa(Context& c) {
+  for (const std::string_view name : c.args.subspan(2))
+    c.session->takes_redirects |= equals_ignore_case("redirect", name);
+  c.reply.ok();
+}
+
+// import-mode is always no.
+void client_import_source(Context& c) {
+  if (const auto on = read_switch(c, c.arg(2))) *on ? c.reply.error("ERR Server is not in import mode") : c.reply.ok();
 }
 
 void client_getname(Context& c) {
@@ -325,10 +260,12 @@ void client_help(Context& c) {
                  "      Kill connections authenticated by <username>.",
                  "    * SKIPME (YES|NO)",
                  "      Skip killing current connection (default: yes).",
+                 "    * ID, NAME, IP, DB, FLAGS, CAPA, LIB-NAME, LIB-VER, MAXAGE, IDLE",
+                 "      Kill connections by these. NOT- before an option selects the others.",
                  "LIST [options ...]",
-                 "    Return information about client connections. Options:",
-                 "    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)",
-                 "      Return clients of specified type.",
+                 "    Return information about client connections. Options are those of KILL.",
+                 "CAPA <capability> [<capability> ...]",
+                 "    Say what the client can do.",
                  "UNPAUSE",
                  "    Stop the current client pause, resuming traffic.",
                  "PAUSE <timeout> [WRITE|ALL]",

@@ -21,4 +21,7 @@ std::string describe_client(const Session& session, UnixMillis now);
 // Bytes that it takes, as "tot-mem" in that line: buffers, what waits for EXEC, and the connection itself.
 size_t memory_of(const Session& session);
 
+// The letters of CLIENT LIST's flags.
+std::string client_flags(const Session& s);
+
 }  // namespace guccho::commands

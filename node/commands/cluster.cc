@@ -58,6 +58,9 @@ void cluster_forget(Context& c) {
 }
 
 void cluster_replicate(Context& c) {
+  if (c.argc() == 4 && equals_ignore_case("no", c.arg(2)) && equals_ignore_case("one", c.arg(3)))
+    return ask_core(c, request::Detach{});
+  if (c.argc() != 3) return c.wrong_arity();
   if (const auto id = read_node_id(c, c.arg(2))) ask_core(c, request::Replicate{*id});
 }
 
@@ -138,6 +141,8 @@ void cluster_help(Context& c) {
                  "    Remove a node from the cluster.",
                  "GETKEYSINSLOT <slot> <count>",
                  "    Return key names stored by current node in a slot.",
+                 "FLUSHSLOT <slot> [ASYNC|SYNC]",
+                 "    Delete the keys of a slot, in all databases.",
                  "FLUSHSLOTS",
                  "    Delete current node own slots information.",
                  "INFO",
@@ -155,6 +160,8 @@ void cluster_help(Context& c) {
                  "    <id> <ip:port> <flags> <master> <pings> <pongs> <epoch> <link> <slot> ...",
                  "REPLICATE <node-id>",
                  "    Configure current node as replica to <node-id>.",
+                 "REPLICATE NO ONE",
+                 "    Make this replica an empty primary.",
                  "RESET [HARD|SOFT]",
                  "    Reset current node (default: soft).",
                  "SET-CONFIG-EPOCH <epoch>",

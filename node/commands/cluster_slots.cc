@@ -5,6 +5,7 @@
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
+#include "node/commands/times.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::commands {
@@ -140,7 +141,34 @@ void cluster_flushslots(Context& c) {
   ask_core(c, request::FlushSlots{});
 }
 
+// Replicated key by key, since only Valkey 9 knows the command.
+void cluster_flushslot(Context& c) {
+  const auto slot = read_slot(c, c.arg(2));
+  if (!slot) return;
+  const bool has_mode =
+      c.argc() == 4 && (equals_ignore_case("sync", c.arg(3)) || equals_ignore_case("async", c.arg(3)));
+  if (c.argc() > 3 && !has_mode) return c.syntax_error();
+  c.slot = *slot;
+  for (Database db; db.value < c.config.database_count(); ++db.value) {
+    if (c.host.keys_in_slot(*slot, db) == 0) continue;
+    c.use_database(db);
+    std::vector<std::string> names;
+    c.data().for_each_in_slot(*slot, [&](const store::Entry& entry) { names.emplace_back(entry.key()); });
+    for (const std::string& name : names) {
+      c.data().erase({*slot, name});
+      c.changed(name, config::kNotifyGeneric, "del");
+      c.replicate_as({"UNLINK", name});
+    }
+  }
+  c.reply.ok();
+}
+
 void cluster_setslot(Context& c) {
+  // Valkey waits so long for its replicas to learn of it. Ours are told on the bus.
+  if (c.argc() > 5 && equals_ignore_case("timeout", c.arg(c.argc() - 2))) {
+    if (!read_timeout(c, c.args.back())) return;
+    c.args = c.args.first(c.argc() - 2);
+  }
   const auto slot = read_slot(c, c.arg(2));
   if (!slot) return;
   if (c.argc() == 4 && equals_ignore_case("stable", c.arg(3))) return ask_core(c, request::SetSlotStable{*slot});

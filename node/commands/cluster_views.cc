@@ -72,9 +72,10 @@ void reply_endpoint(Context& c, const View& view, const routing::Endpoint& endpo
 void reply_other_names(Context& c, const View& view, const NodeView& node) {
   const bool with_ip = view.preferred_endpoint != EndpointType::kIp;
   const bool with_hostname = view.preferred_endpoint != EndpointType::kHostname && !node.hostname.empty();
-  c.reply.map(static_cast<size_t>(with_ip) + with_hostname);
+  c.reply.map(static_cast<size_t>(with_ip) + with_hostname + !node.zone.empty());
   if (with_ip) reply_field(c.reply, "ip", node.ip);
   if (with_hostname) reply_field(c.reply, "hostname", node.hostname);
+  if (!node.zone.empty()) reply_field(c.reply, "availability-zone", node.zone);
 }
 
 // A node in CLUSTER SLOTS.
@@ -126,6 +127,10 @@ void reply_shards_node(Context& c, const View& view, NodeIndex index) {
               node.has(bus::kFlagFail)           ? "fail"
               : node.is_replica() && offset == 0 ? "loading"
                                                  : "online");
+  if (!node.zone.empty()) {
+    reply_field(c.reply, "availability-zone", node.zone);
+    ++fields;
+  }
   c.reply.end_map(mark, fields);
 }
 

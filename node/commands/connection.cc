@@ -78,7 +78,8 @@ bool parse_hello(Context& c, HelloOptions& o) {
 // In the protocol that was just chosen.
 void reply_hello(Context& c) {
   resp::ReplyWriter reply(c.reply.buffer(), c.session->resp);
-  reply.map(7);
+  const std::string& zone = c.config.availability_zone;
+  reply.map(zone.empty() ? 7 : 8);
   reply.bulk("server");
   reply.bulk("redis");
   reply.bulk("version");
@@ -93,6 +94,9 @@ void reply_hello(Context& c) {
   reply.bulk(c.is_primary || c.session->router ? "master" : "replica");
   reply.bulk("modules");
   reply.array(0);
+  if (zone.empty()) return;
+  reply.bulk("availability_zone");
+  reply.bulk(zone);
 }
 
 }  // namespace

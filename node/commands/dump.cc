@@ -1,7 +1,10 @@
 // DUMP and RESTORE: one value as bytes.
 #include "node/rdb/dump.h"
 
+#include <map>
+
 #include "node/commands/handlers.h"
+#include "node/commands/hash_fields.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
@@ -78,6 +81,23 @@ std::optional<Expiry> read_ttl(Context& c, bool absolute) {
   return Expiry{UnixMillis(Millis(when))};
 }
 
+// Redis and Valkey each have a form of their own for such a hash, and one log serves both.
+void replicate_timed_hash(Context& c, std::span<std::string_view> request, const store::Entry& entry) {
+  rdb::TimedFieldList fields;
+  store::for_each_timed_field(entry, [&](std::string_view field, std::string_view value, int64_t expiry) {
+    fields.push_back({std::string(field), std::string(value), expiry});
+  });
+  const std::string payload = rdb::dump_without_expiries(fields);
+  request[3] = payload;
+  c.replicate_as(request);
+  std::map<int64_t, std::vector<std::string_view>> by_expiry;
+  for (const rdb::TimedField& each : fields) {
+    if (each.expiry != store::HashValue::kNoExpiry) by_expiry[each.expiry].push_back(each.field);
+  }
+  for (const auto& [expiry, names] : by_expiry)
+    replicate_fields(c, {"HPEXPIREAT", c.arg(1), std::to_string(expiry)}, names);
+}
+
 // As it was sent, but for the time, which becomes absolute, and for the payload of a newer server.
 void replicate_restore(Context& c, const RestoreOptions& o, std::optional<UnixMillis> when) {
   std::vector<std::string_view> request(c.args.begin(), c.args.end());
@@ -90,6 +110,7 @@ void replicate_restore(Context& c, const RestoreOptions& o, std::optional<UnixMi
   if (rdb::is_newer(c.arg(3)) && !c.caller.from_primary) {
     const store::Entry* entry = c.data().find(c.key(1));
     if (entry == nullptr) return c.replicate_as({"DEL", c.arg(1)});
+    if (entry->has_timed_fields()) return replicate_timed_hash(c, request, *entry);
     request[3] = payload = rdb::dump(*entry);
   }
   c.replicate_as(request);

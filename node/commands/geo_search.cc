@@ -7,6 +7,7 @@
 #include "node/commands/geo_arguments.h"
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
+#include "node/commands/replicated.h"
 #include "node/commands/text.h"
 #include "node/commands/zset_support.h"
 #include "node/store/keyspace.h"
@@ -42,6 +43,7 @@ struct SearchRequest {
   std::optional<size_t> store_at;  // the argument with the key to store in
   bool store_distance = false;
 
+  bool by_polygon() const { return !shape.corners.empty(); }
   bool search() const { return form == Form::kSearch || form == Form::kSearchStore; }
 };
 
@@ -87,6 +89,23 @@ bool read_box(Context& c, SearchRequest& request, size_t at) {
   return true;
 }
 
+// A count at argument `at`, and as many corners; false after an error reply.
+bool read_polygon(Context& c, SearchRequest& request, size_t at) {
+  const auto count = parse_integer(c.arg(at));
+  if (!count || *count < 3 || static_cast<size_t>(*count) > (c.argc() - at - 1) / 2) {
+    c.reply.error(count ? "ERR GEOSEARCH BYPOLYGON must have at least 3 vertices" : "ERR invalid number of vertices");
+    return false;
+  }
+  std::vector<GeoPoint> corners;
+  while (std::ssize(corners) < *count) {
+    const auto corner = read_point(c, at + 1 + 2 * corners.size());
+    if (!corner) return false;
+    corners.push_back(*corner);
+  }
+  request.shape = GeoShape::polygon(std::move(corners));
+  return true;
+}
+
 // The centre is a member's position; false after an error reply.
 bool read_member(Context& c, SearchRequest& request, const ZsetView& zset, std::string_view member) {
   const auto score = zset.score(member);
@@ -119,6 +138,11 @@ std::optional<size_t> read_fixed_part(Context& c, SearchRequest& request, const 
 std::optional<size_t> read_search_option(Context& c, SearchRequest& request, const Entry* entry, size_t i) {
   const std::string_view option = c.arg(i);
   const size_t left = c.argc() - i - 1;
+  if (request.form == Form::kSearchStore && equals_ignore_case("storedist", option)) {
+    request.store_distance = true;
+    return 1;
+  }
+  if (request.by_polygon()) return 0;
   if (left >= 1 && !request.from_point && equals_ignore_case("frommember", option)) {
     request.from_member = true;
     if (entry != nullptr && !read_member(c, request, ZsetView(entry), c.arg(i + 1))) return std::nullopt;
@@ -141,9 +165,10 @@ std::optional<size_t> read_search_option(Context& c, SearchRequest& request, con
     request.by_box = true;
     return 4;
   }
-  if (request.form == Form::kSearchStore && equals_ignore_case("storedist", option)) {
-    request.store_distance = true;
-    return 1;
+  const bool has_area = request.from_member || request.from_point || request.by_radius || request.by_box;
+  if (left >= 2 && !has_area && equals_ignore_case("bypolygon", option)) {
+    if (!read_polygon(c, request, i + 1)) return std::nullopt;
+    return 2 + 2 * request.shape.corners.size();
   }
   return 0;
 }
@@ -221,9 +246,9 @@ bool check_options(Context& c, const SearchRequest& request) {
   if (request.store_at && (request.with_distance || request.with_hash || request.with_coordinates)) {
     c.reply.error((request.form == Form::kSearchStore ? "ERR GEOSEARCHSTORE" : "ERR STORE option in GEORADIUS") +
                   std::string(" is not compatible with WITHDIST, WITHHASH and WITHCOORD options"));
-  } else if (request.search() && !request.from_member && !request.from_point) {
+  } else if (request.search() && !request.by_polygon() && !request.from_member && !request.from_point) {
     c.reply.error("ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for " + name);
-  } else if (request.search() && !request.by_radius && !request.by_box) {
+  } else if (request.search() && !request.by_polygon() && !request.by_radius && !request.by_box) {
     c.reply.error("ERR exactly one of BYRADIUS and BYBOX can be specified for " + name);
   } else if (request.any && request.count == 0) {
     c.reply.error("ERR the ANY argument requires COUNT argument");
@@ -293,6 +318,7 @@ void store_hits(Context& c, const SearchRequest& request, std::span<const Hit> h
   const auto repeated = std::ranges::unique(members, {}, &store::ScoredMember::member);
   members.erase(repeated.begin(), repeated.end());
   store_members(c, c.key(*request.store_at), members, request.search() ? "geosearchstore" : "georadiusstore");
+  if (request.by_polygon()) replicate_stored(c, c.key(*request.store_at));
 }
 
 void search(Context& c, SearchRequest request) {

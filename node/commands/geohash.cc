@@ -115,7 +115,26 @@ struct Bounds {
   Range latitudes;
 };
 
+// By the number of edges that lie east of the point.
+bool is_in_polygon(const std::vector<GeoPoint>& corners, const GeoPoint& point) {
+  bool inside = false;
+  GeoPoint from = corners.back();
+  for (const GeoPoint& to : corners) {
+    if ((from.latitude > point.latitude) != (to.latitude > point.latitude)) {
+      const double rise = (from.longitude - to.longitude) * (point.latitude - to.latitude);
+      inside ^= point.longitude < to.longitude + rise / (from.latitude - to.latitude);
+    }
+    from = to;
+  }
+  return inside;
+}
+
 Bounds bounds_of(const GeoShape& shape) {
+  if (!shape.corners.empty()) {
+    const auto [west, east] = std::ranges::minmax(shape.corners, {}, &GeoPoint::longitude);
+    const auto [south, north] = std::ranges::minmax(shape.corners, {}, &GeoPoint::latitude);
+    return {{west.longitude, east.longitude}, {south.latitude, north.latitude}};
+  }
   const auto [longitude, latitude] = shape.centre;
   const double height = shape.box ? shape.height / 2 : shape.radius;
   const double width = shape.box ? shape.width / 2 : shape.radius;
@@ -182,7 +201,26 @@ double geo_distance(const GeoPoint& a, const GeoPoint& b) {
   return 2.0 * kEarthRadius * std::asin(std::sqrt(u * u + std::cos(from) * std::cos(to) * v * v));
 }
 
+GeoShape GeoShape::polygon(std::vector<GeoPoint> corners) {
+  double x = 0, y = 0, z = 0;
+  for (const auto& [longitude, latitude] : corners) {
+    x += std::cos(radians(latitude)) * std::cos(radians(longitude));
+    y += std::cos(radians(latitude)) * std::sin(radians(longitude));
+    z += std::sin(radians(latitude));
+  }
+  GeoShape shape{.centre = {degrees(std::atan2(y, x)), degrees(std::atan2(z, std::sqrt(x * x + y * y)))},
+                 .corners = std::move(corners)};
+  const auto [longitudes, latitudes] = bounds_of(shape);
+  for (const double longitude : {longitudes.min, longitudes.max}) {
+    for (const double latitude : {latitudes.min, latitudes.max})
+      shape.radius = std::max(shape.radius, geo_distance(shape.centre, {longitude, latitude}));
+  }
+  return shape;
+}
+
 std::optional<double> GeoShape::distance_to(const GeoPoint& point) const {
+  if (!corners.empty())
+    return is_in_polygon(corners, point) ? std::optional(geo_distance(centre, point)) : std::nullopt;
   if (!box) {
     const double distance = geo_distance(centre, point);
     if (distance > radius) return std::nullopt;
@@ -200,8 +238,10 @@ GeoCover geo_cover(const GeoShape& shape) {
                            ? std::sqrt((shape.width / 2) * (shape.width / 2) + (shape.height / 2) * (shape.height / 2))
                            : shape.radius;
   int step = steps_for(reach, shape.centre.latitude);
-  Cell middle = cell_of(shape.centre, step);
-  if (step > 1 && !neighbours_suffice(middle, bounds)) middle = cell_of(shape.centre, --step);
+  // The centre of a polygon around a pole is not on the map.
+  const GeoPoint centre{shape.centre.longitude, std::clamp(shape.centre.latitude, -kMaxLatitude, kMaxLatitude)};
+  Cell middle = cell_of(centre, step);
+  if (step > 1 && !neighbours_suffice(middle, bounds)) middle = cell_of(centre, --step);
 
   // Directions in which the middle cell itself reaches beyond the bounds need no neighbour.
   const bool skip = step >= 2;

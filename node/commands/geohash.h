@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 namespace guccho::commands {
 
@@ -46,6 +47,10 @@ struct GeoShape {
   double radius = 0;
   double width = 0;  // of a box, sides along the meridians and parallels
   double height = 0;
+  std::vector<GeoPoint> corners = {};  // of a polygon, whose edges are straight on a map of degrees
+
+  // Its centre is the mean of the corners in space.
+  static GeoShape polygon(std::vector<GeoPoint> corners);
 
   // The distance from the centre, if the point is inside.
   std::optional<double> distance_to(const GeoPoint& point) const;

@@ -25,10 +25,12 @@ void acl_whoami(Context& c);
 // connection.cc, client.cc
 void auth(Context& c);
 void client_caching(Context& c);
+void client_capa(Context& c);
 void client_getname(Context& c);
 void client_getredir(Context& c);
 void client_help(Context& c);
 void client_id(Context& c);
+void client_import_source(Context& c);
 void client_info(Context& c);
 void client_kill(Context& c);
 void client_list(Context& c);
@@ -82,7 +84,6 @@ void memory_usage(Context& c);
 void append(Context& c);
 void decr(Context& c);
 void decrby(Context& c);
-void delifeq(Context& c);
 void get(Context& c);
 void getdel(Context& c);
 void getex(Context& c);
@@ -94,6 +95,7 @@ void incrbyfloat(Context& c);
 void lcs(Context& c);
 void mget(Context& c);
 void mset(Context& c);
+void msetex(Context& c);
 void msetnx(Context& c);
 void psetex(Context& c);
 void set(Context& c);
@@ -274,7 +276,7 @@ void discard(Context& c);
 void multi(Context& c);
 void unwatch(Context& c);
 
-// introspection.cc (COMMAND), server.cc, debug.cc, slow_log.cc
+// introspection.cc (COMMAND), server.cc, debug.cc, command_log.cc
 void command(Context& c);
 void command_count(Context& c);
 void command_docs(Context& c);
@@ -288,6 +290,7 @@ void config_help(Context& c);
 void config_resetstat(Context& c);
 void config_rewrite(Context& c);
 void config_set(Context& c);
+void clusterscan(Context& c);
 void dbsize(Context& c);
 void debug(Context& c);
 void failover(Context& c);
@@ -302,6 +305,10 @@ void replicaof(Context& c);
 void role(Context& c);
 void shutdown(Context& c);
 void slaveof(Context& c);
+void commandlog_get(Context& c);
+void commandlog_help(Context& c);
+void commandlog_len(Context& c);
+void commandlog_reset(Context& c);
 void slowlog_get(Context& c);
 void slowlog_help(Context& c);
 void slowlog_len(Context& c);
@@ -320,6 +327,7 @@ void cluster_countkeysinslot(Context& c);
 void cluster_delslots(Context& c);
 void cluster_delslotsrange(Context& c);
 void cluster_failover(Context& c);
+void cluster_flushslot(Context& c);
 void cluster_flushslots(Context& c);
 void cluster_forget(Context& c);
 void cluster_getkeysinslot(Context& c);
@@ -423,5 +431,14 @@ void pubsub_numpat(Context& c);
 void pubsub_numsub(Context& c);
 void pubsub_shardchannels(Context& c);
 void pubsub_shardnumsub(Context& c);
+
+// stream_references.cc
+void xackdel(Context& c);
+void xdelex(Context& c);
+
+// string_condition.cc
+void delex(Context& c);
+void delifeq(Context& c);
+void digest(Context& c);
 
 }  // namespace guccho::commands::handlers

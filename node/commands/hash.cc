@@ -249,7 +249,7 @@ void hscan(Context& c) {
   }
   if (!is_hash_or_missing(c, entry)) return;
   ScanOptions options;
-  if (!parse_scan_options(c, 3, false, options)) return;
+  if (!parse_scan_options(c, 3, Scanned::kHash, options)) return;
 
   resp::Buffer fields;
   resp::ReplyWriter writer(fields, c.reply.version());
@@ -258,12 +258,12 @@ void hscan(Context& c) {
       open_hash(c, key, entry).scan(*cursor, options.count, [&](std::string_view field, std::string_view value) {
         if (!options.matches(field)) return;
         writer.bulk(field);
-        writer.bulk(value);
+        if (!options.names_only) writer.bulk(value);
         ++found;
       });
   c.reply.array(2);
   reply_cursor(c.reply, next);
-  c.reply.array(found * 2);
+  c.reply.array(options.names_only ? found : found * 2);
   c.reply.raw(fields.view());
 }
 

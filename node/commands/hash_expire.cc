@@ -63,7 +63,14 @@ void expire_fields_at(Context& c, TimeUnit unit, bool absolute) {
   const auto when = read_field_expiry(c, {.text = c.arg(2), .unit = unit, .absolute = absolute});
   if (!when) return;
   const Condition condition = condition_of(c.arg(3));
-  const auto fields = read_fields(c, condition == Condition::kNone ? 3 : 4, kExpireErrors);
+  // As with EXPIRE, Valkey takes XX together with GT or LT.
+  Condition second = condition_of(c.arg(4));
+  if (std::min(condition, second) != Condition::kXx) second = Condition::kNone;
+  const auto fields = read_fields(c,
+                                  condition == Condition::kNone ? 3
+                                  : second == Condition::kNone  ? 4
+                                                                : 5,
+                                  kExpireErrors);
   if (!fields) return;
   if (entry == nullptr) return reply_no_fields(c, fields->size());
 
@@ -75,7 +82,8 @@ void expire_fields_at(Context& c, TimeUnit unit, bool absolute) {
     const auto current = hash.expiry(field);
     if (!current) {
       c.reply.integer(kNoField);
-    } else if (!holds(condition, *current, when->time_since_epoch().count())) {
+    } else if (const int64_t at = when->time_since_epoch().count();
+               !holds(condition, *current, at) || !holds(second, *current, at)) {
       c.reply.integer(kConditionFailed);
     } else {
       over ? void(hash.erase(field)) : hash.set_expiry(field, *when);

@@ -1,6 +1,8 @@
 // Expired fields, and the arguments that name fields.
 #include "node/commands/hash_fields.h"
 
+#include <algorithm>
+
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
@@ -95,8 +97,7 @@ std::optional<std::span<const std::string_view>> read_fields(Context& c, size_t 
 }
 
 std::optional<UnixMillis> read_field_expiry(Context& c, const ExpiryArgument& argument) {
-  // Two bits of the 48 that the formats have for it are kept free, as in Redis.
-  constexpr int64_t kMax = HashValue::kMaxExpiry >> 2;
+  constexpr int64_t kMax = HashValue::kMaxGivenExpiry;
   const auto number = parse_integer(argument.text);
   if (!number) {
     c.not_an_integer();
@@ -109,6 +110,7 @@ std::optional<UnixMillis> read_field_expiry(Context& c, const ExpiryArgument& ar
   const int64_t scale = argument.unit == TimeUnit::kSeconds ? 1000 : 1;
   const int64_t base = argument.absolute ? 0 : c.now.time_since_epoch().count();
   if (*number > kMax / scale || *number * scale > kMax - base) {
+    if (c.caller.from_primary) return UnixMillis(Millis(kMax));
     c.invalid_expire_time();
     return std::nullopt;
   }

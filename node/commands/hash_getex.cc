@@ -41,6 +41,7 @@ void reply_nulls(Context& c, size_t count) {
 struct SetOptions {
   enum class Exists : uint8_t { kAny, kNone, kAll };
   Exists exists = Exists::kAny;
+  std::optional<bool> key_exists;  // XX, NX
   bool keep_ttl = false;
   std::optional<UnixMillis> when;
   std::span<const std::string_view> pairs;  // fields and values in turn
@@ -79,6 +80,11 @@ bool read_set_options(Context& c, SetOptions& o) {
       }
       o.exists = equals_ignore_case("fxx", word) ? SetOptions::Exists::kAll : SetOptions::Exists::kNone;
       continue;
+    }
+    if (const bool xx = equals_ignore_case("xx", word); xx || equals_ignore_case("nx", word)) {
+      if (std::exchange(o.key_exists, xx) != !xx) continue;
+      c.syntax_error();
+      return false;
     }
     auto expiry = expiry_option(word);
     o.keep_ttl = o.keep_ttl || equals_ignore_case("keepttl", word);
@@ -152,7 +158,7 @@ void hsetex(Context& c) {
   if (!is_hash_or_missing(c, entry)) return;
   HashValue hash = open_hash(c, key, entry);
   ExpiredFields expired(c, key, hash);
-  if (!exist_as_wanted(hash, o, expired)) return c.reply.integer(0);
+  if (o.key_exists == (entry == nullptr) || !exist_as_wanted(hash, o, expired)) return c.reply.integer(0);
 
   const bool was_timed = hash.timed();
   for (size_t i = 0; i < o.pairs.size(); i += 2) {

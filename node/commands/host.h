@@ -17,10 +17,10 @@
 #include "node/base/result.h"
 #include "node/base/types.h"
 #include "node/cluster/events.h"
+#include "node/commands/command_log.h"
 #include "node/commands/context.h"
 #include "node/commands/latency.h"
 #include "node/commands/session.h"
-#include "node/commands/slow_log.h"
 
 namespace guccho::cluster {
 struct View;
@@ -38,11 +38,13 @@ class BusyScripts;
 
 namespace guccho::commands {
 
-struct ShutdownOptions {
+struct alignas(uint64_t) ShutdownOptions {  // kept in an atomic
   bool save = false;
   bool nosave = false;
   bool now = false;    // do not wait for lagging replicas
   bool force = false;  // ignore errors of saving
+  bool safe = false;   // go on serving if no replica takes the slots over
+  bool failover = false;  // hand over also with `now` or `force`
 };
 
 // What ROLE, INFO replication and WAIT are made from.
@@ -104,6 +106,7 @@ struct ReplicationStatus {
   std::string_view link_state = "connect";  // ROLE's words: none, connect, connecting, handshake, sync, connected
   Millis link_idle{};
   ReplOffset read_offset{};
+  std::string sync_error = {};
 };
 
 // What MEMORY is made from; bytes.
@@ -163,10 +166,7 @@ class Host {
   // kExclusive only.
   virtual void reset_statistics() = 0;
 
-  // SLOWLOG: the newest slow commands first. Any thread.
-  virtual std::vector<SlowCommand> slow_commands(size_t count) const = 0;
-  virtual size_t slow_command_count() const = 0;
-  virtual void forget_slow_commands() = 0;
+  virtual CommandLogs& command_logs() = 0;
 
   // LATENCY. Any thread.
   virtual std::map<std::string, LatencyEvent, std::less<>> latency_events() const = 0;
@@ -245,6 +245,8 @@ class Host {
   // SAVE, and DEBUG RELOAD with `reload`: completes when the file is on disk.
   virtual void save(bool reload, Deferred reply_to) = 0;
   virtual FileOrder save_in_background() = 0;
+  // False: no save in the background is under way.
+  virtual bool cancel_save() = 0;
   virtual FileOrder rewrite_aof() = 0;
   // Seconds since 1970; before the first save the start, as in redis-server.
   virtual int64_t last_save() const = 0;

@@ -1,6 +1,7 @@
 // Finding the keys of a command in its arguments by the key specifications of its record.
 #include "node/commands/command.h"
 #include "node/commands/numbers.h"
+#include "node/commands/string_condition.h"
 #include "node/commands/text.h"
 
 namespace guccho::commands {
@@ -106,11 +107,11 @@ void collect_sort_store(const KeySpec& spec, Args args, std::vector<KeyPosition>
   if (stored > 0) out.push_back({static_cast<uint32_t>(stored), spec.flags});
 }
 
-// SET reads the old value only with GET and IFEQ, BITFIELD changes something only with SET or INCRBY.
+// SET reads the old value only with GET or a condition on it, BITFIELD changes something only with SET or INCRBY.
 uint16_t actual_flags(const CommandSpec& spec, Args args) {
   if (spec.name == "set") {
     for (size_t i = 3; i < args.size(); ++i) {
-      if (equals_ignore_case("get", args[i]) || equals_ignore_case("ifeq", args[i])) {
+      if (equals_ignore_case("get", args[i]) || StringCondition::named(args[i], {})) {
         return kKeyRW | kKeyAccess | kKeyUpdate;
       }
     }

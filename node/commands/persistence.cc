@@ -26,6 +26,10 @@ void bgrewriteaof(Context& c) {
 
 // During a rewrite it is scheduled also without SCHEDULE.
 void bgsave(Context& c) {
+  if (c.argc() == 2 && equals_ignore_case("cancel", c.arg(1))) {
+    if (c.host.cancel_save()) return c.reply.simple("Background saving cancelled");
+    return c.reply.error("ERR Background saving is currently not in progress or scheduled");
+  }
   if (c.argc() > 2 || (c.argc() == 2 && !equals_ignore_case("schedule", c.arg(1)))) return c.syntax_error();
   const FileOrder order = c.host.save_in_background();
   if (order == FileOrder::kAlreadyRuns) return c.reply.error("ERR Background save already in progress");

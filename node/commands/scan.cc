@@ -1,9 +1,12 @@
 // Commands about all keys of the node: SCAN, KEYS, RANDOMKEY, DBSIZE, FLUSHALL. They run while all workers stand still.
+#include <fmt/core.h>
+
 #include <charconv>
 #include <limits>
 
 #include "node/base/glob.h"
 #include "node/cluster/view.h"
+#include "node/commands/cluster_request.h"
 #include "node/commands/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
@@ -18,7 +21,8 @@ bool ScanOptions::matches(std::string_view name) const {
   return !pattern || glob_match(*pattern, name);
 }
 
-bool parse_scan_options(Context& c, size_t first, bool with_type, ScanOptions& out) {
+bool parse_scan_options(Context& c, size_t first, Scanned what, ScanOptions& out) {
+  const bool with_type = what == Scanned::kKeys || what == Scanned::kCluster;
   for (size_t i = first; i < c.argc(); i += 2) {
     const bool has_value = i + 1 < c.argc();
     if (has_value && equals_ignore_case("count", c.arg(i))) {
@@ -37,6 +41,13 @@ bool parse_scan_options(Context& c, size_t first, bool with_type, ScanOptions& o
       if (*out.pattern == "*") out.pattern.reset();
     } else if (has_value && with_type && equals_ignore_case("type", c.arg(i))) {
       out.type = c.arg(i + 1);
+    } else if (has_value && what == Scanned::kCluster && !out.slot && equals_ignore_case("slot", c.arg(i))) {
+      out.slot = read_slot(c, c.arg(i + 1));
+      if (!out.slot) return false;
+    } else if ((what == Scanned::kHash && equals_ignore_case("novalues", c.arg(i))) ||
+               (what == Scanned::kZset && equals_ignore_case("noscores", c.arg(i)))) {
+      out.names_only = true;
+      --i;
     } else {
       c.syntax_error();
       return false;
@@ -103,6 +114,57 @@ std::optional<ScanCursor> walk_for_router(Context& c, ScanCursor from, size_t co
   return std::nullopt;
 }
 
+// The keys that a scan answers.
+class FoundKeys {
+ public:
+  FoundKeys(Context& c, const ScanOptions& options) : c_(c), options_(options) {}
+  void operator()(const Entry& entry) {
+    if (entry.expired(c_.now) || !options_.matches(entry.key())) return;
+    if (options_.type && !equals_ignore_case(store::type_name(entry.type()), *options_.type)) return;
+    writer_.bulk(entry.key());
+    ++count_;
+  }
+  void reply(std::string_view cursor) const {
+    c_.reply.array(2);
+    c_.reply.bulk(cursor);
+    c_.reply.array(count_);
+    c_.reply.raw(keys_.view());
+  }
+
+ private:
+  Context& c_;
+  const ScanOptions& options_;
+  resp::Buffer keys_;
+  resp::ReplyWriter writer_{keys_, c_.reply.version()};
+  size_t count_ = 0;
+};
+
+// CLUSTERSCAN's cursor is MARK-{TAG}-POSITION. Clients route it by the tag. The mark says whose tables the position is
+// about: a node of another kind begins the slot again.
+constexpr std::string_view kCursorMark = "guccho";
+
+std::string print_cluster_cursor(ScanCursor at) {
+  return fmt::format("{}-{{{}}}-{}", at.position == 0 ? "0" : kCursorMark, name_in_slot(at.slot),
+                     at.position == 0 ? 0 : at.encode());
+}
+
+std::optional<ScanCursor> parse_cluster_cursor(std::string_view text) {
+  const size_t open = text.find("-{");
+  const size_t close = text.find("}-", open);
+  const auto number = close == std::string_view::npos ? std::nullopt : parse_cursor(text.substr(close + 2));
+  if (!number) return std::nullopt;
+  return ScanCursor{key_slot(text), text.substr(0, open) == kCursorMark ? ScanCursor::decode(*number).position : 0};
+}
+
+// The slot of all names that match, if the pattern has a hash tag before its first wildcard.
+std::optional<Slot> slot_of_matches(std::string_view pattern) {
+  const std::string_view fixed = pattern.substr(0, pattern.find_first_of("*?[\\"));
+  const size_t open = fixed.find('{');
+  const size_t close = fixed.find('}', open);
+  if (close == std::string_view::npos || close == open + 1) return std::nullopt;
+  return key_slot(fixed);
+}
+
 uint64_t keys_of(std::span<store::Keyspace* const> keyspaces) {
   uint64_t total = 0;
   for (const store::Keyspace* k : keyspaces) total += k->keys();
@@ -142,26 +204,37 @@ void scan(Context& c) {
   const auto cursor = read_cursor(c, c.arg(1));
   if (!cursor) return;
   ScanOptions options;
-  if (!parse_scan_options(c, 2, true, options)) return;
-
-  resp::Buffer keys;
-  resp::ReplyWriter writer(keys, c.reply.version());
-  size_t found = 0;
-  const auto collect = [&](const Entry& entry) {
-    if (entry.expired(c.now) || !options.matches(entry.key())) return;
-    if (options.type && !equals_ignore_case(store::type_name(entry.type()), *options.type)) return;
-    writer.bulk(entry.key());
-    ++found;
-  };
+  if (!parse_scan_options(c, 2, Scanned::kKeys, options)) return;
+  FoundKeys found(c, options);
+  const auto collect = std::ref(found);
   const ScanCursor from = c.caller.any_keys ? ScanCursor::decode_short(*cursor) : ScanCursor::decode(*cursor);
   const bool of_router = c.session != nullptr && c.session->of_router && !c.caller.in_exec;
   const auto next =
       of_router ? walk_for_router(c, from, options.count, collect) : walk(c, from, options.count, any_slot, collect);
-  if (!next) return;
-  c.reply.array(2);
-  reply_cursor(c.reply, c.caller.any_keys ? next->encode_short() : next->encode());
-  c.reply.array(found);
-  c.reply.raw(keys.view());
+  if (next) found.reply(std::to_string(c.caller.any_keys ? next->encode_short() : next->encode()));
+}
+
+void clusterscan(Context& c) {
+  ScanOptions options;
+  if (!parse_scan_options(c, 2, Scanned::kCluster, options)) return;
+  FoundKeys found(c, options);
+  const std::optional<Slot> only = options.slot ? options.slot : slot_of_matches(options.pattern.value_or(""));
+  if (c.arg(1) == "0") return found.reply(print_cluster_cursor({only.value_or(Slot())}));
+  const auto from = parse_cluster_cursor(c.arg(1));
+  if (!from) return c.reply.error("ERR Invalid cursor");
+  if (options.slot && options.slot != from->slot) return c.reply.error("ERR Cursor slot mismatch with SLOT argument");
+  if (only && only != from->slot) return found.reply(*only > from->slot ? print_cluster_cursor({*only}) : "0");
+
+  const auto view = c.host.view();
+  const auto decide = [&](Slot s) {
+    return routing::route(*view, {.slot = s, .readonly_connection = c.caller.readonly, .keys_present = 1});
+  };
+  const auto takes = [&](Slot s) { return s == only.value_or(s) && std::holds_alternative<routing::Serve>(decide(s)); };
+  if (!takes(from->slot)) {
+    return c.reply.error(routing::error_text(*view, decide(from->slot), {.tls = c.caller.tls, .ipv6 = c.caller.ipv6}));
+  }
+  const ScanCursor next = walk(c, *from, options.count, takes, std::ref(found));
+  found.reply(next.encode() == 0 || (only && only != next.slot) ? "0" : print_cluster_cursor(next));
 }
 
 void keys(Context& c) {

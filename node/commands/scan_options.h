@@ -12,13 +12,17 @@ namespace guccho::commands {
 struct ScanOptions {
   size_t count = 10;
   std::optional<std::string_view> pattern;
-  std::optional<std::string_view> type;  // SCAN only
+  std::optional<std::string_view> type;  // of keys
+  std::optional<Slot> slot;              // CLUSTERSCAN
+  bool names_only = false;               // NOVALUES, NOSCORES
 
   bool matches(std::string_view name) const;
 };
 
+enum class Scanned : uint8_t { kKeys, kCluster, kSet, kHash, kZset };
+
 // Options from argument `first` on; false after an error reply.
-bool parse_scan_options(Context& c, size_t first, bool with_type, ScanOptions& out);
+bool parse_scan_options(Context& c, size_t first, Scanned what, ScanOptions& out);
 
 // SCAN's cursor argument; nothing after an error reply.
 std::optional<uint64_t> read_cursor(Context& c, std::string_view text);

@@ -25,14 +25,16 @@ constexpr ScopeRow kScopes[] = {
      "script|show spublish ssubscribe subscribe"},
     {Scope::kOnePrimary, "Only with one primary", "A cluster of several primaries answers CROSSSLOT.", "swapdb"},
     {Scope::kConnection, "About the connection", "The node that the client is connected to answers.",
-     "asking auth client|caching client|getname client|getredir client|id client|info client|no-evict client|no-touch "
+     "asking auth client|caching client|capa client|import-source client|getname client|getredir client|id client|info "
+     "client|no-evict client|no-touch "
      "client|reply client|setinfo client|setname client|tracking client|trackinginfo discard echo hello multi ping "
      "punsubscribe quit readonly readwrite reset select sunsubscribe unsubscribe unwatch"},
     {Scope::kNode, "About the node", "The node that the client is connected to answers for itself.",
-     "acl bgrewriteaof bgsave client command config debug failover function lastsave latency lolwut memory module "
+     "acl bgrewriteaof bgsave client command commandlog config debug failover function lastsave latency lolwut memory "
+     "module "
      "monitor object pfselftest psync pubsub|help replconf replicaof role save script shutdown slaveof slowlog sync "
      "time xgroup xinfo"},
-    {Scope::kRefused, "Refused", "Use the cluster port.", "cluster migrate"},
+    {Scope::kRefused, "Refused", "Use the cluster port.", "cluster clusterscan migrate"},
 };
 
 std::optional<Scope> listed_scope(std::string_view name) {

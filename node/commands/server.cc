@@ -49,13 +49,17 @@ bool parse_shutdown(Context& c, ShutdownOptions& o, bool& abort) {
       o.now = true;
     } else if (equals_ignore_case("force", word)) {
       o.force = true;
+    } else if (equals_ignore_case("safe", word)) {
+      o.safe = true;
+    } else if (equals_ignore_case("failover", word)) {
+      o.failover = true;
     } else if (equals_ignore_case("abort", word)) {
       abort = true;
     } else {
       return false;
     }
   }
-  const bool any = o.save || o.nosave || o.now || o.force;
+  const bool any = o.save || o.nosave || o.now || o.force || o.safe || o.failover;
   return !(abort && any) && !(o.save && o.nosave);
 }
 

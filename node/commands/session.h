@@ -123,6 +123,7 @@ struct Session {
   bool readonly = false;
   bool asking = false;  // for the next command only
   bool no_evict = false;
+  bool takes_redirects = false;  // CLIENT CAPA redirect; only CLIENT LIST and KILL look at it
   bool no_touch = false;
   bool tls = false;
   bool ipv6 = false;

@@ -103,7 +103,7 @@ void sscan(Context& c) {
   }
   if (!is_set_or_missing(c, entry)) return;
   ScanOptions options;
-  if (!parse_scan_options(c, 3, false, options)) return;
+  if (!parse_scan_options(c, 3, Scanned::kSet, options)) return;
 
   resp::Buffer members;
   resp::ReplyWriter writer(members, c.reply.version());

@@ -19,8 +19,8 @@
 #include "node/commands/numbers.h"
 #include "node/commands/permission.h"
 #include "node/commands/ranges.h"
+#include "node/commands/replicated.h"
 #include "node/commands/text.h"
-#include "node/rdb/dump.h"
 #include "node/store/hash_value.h"
 #include "node/store/list_value.h"
 #include "node/store/set_value.h"
@@ -315,7 +315,9 @@ void Sorter::store(const KeyRef& key) {
       if (!look_up(pattern, item.text, texts.emplace_back())) texts.back().clear();
     }
   }
-  const bool patterns = !options_.get.empty() || checks_rights_itself(c_.spec, c_.args);
+  // Redis 7.0 refuses patterns in a cluster, also from its primary.
+  const bool as_result = !options_.get.empty() || checks_rights_itself(c_.spec, c_.args) ||
+                         (!options_.alpha && std::ranges::any_of(items_, may_be_unusual_number, &Item::text));
   const bool replaces = c_.find_for_write(key) != nullptr;
   c_.data(key).erase(key);
   if (!texts.empty()) {
@@ -324,12 +326,10 @@ void Sorter::store(const KeyRef& key) {
     list.finish();
     if (!replaces) c_.created(key.bytes);
     c_.changed(key.bytes, config::kNotifyList, "sortstore");
-    // Redis 7.0 refuses these options in a cluster, also from its primary.
-    if (patterns) c_.replicate_as({"RESTORE", key.bytes, "0", rdb::dump(*c_.data(key).find(key)), "REPLACE"});
   } else if (replaces) {
     c_.changed(key.bytes, config::kNotifyGeneric, "del");
-    if (patterns) c_.replicate_as({"DEL", key.bytes});
   }
+  if (as_result) replicate_stored(c_, key);
   c_.reply.integer(static_cast<int64_t>(texts.size()));
 }
 

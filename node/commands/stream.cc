@@ -50,6 +50,13 @@ void replicate_add(Context& c, const StreamAddOptions& options, const StreamId& 
   c.replicate_as(request.args());
 }
 
+void replicate_entry_alone(Context& c, const StreamId& id, std::span<const std::string_view> texts) {
+  StreamIdText id_text;
+  std::vector<std::string_view> request = {"XADD", c.arg(1), print_stream_id(id, id_text)};
+  request.insert(request.end(), texts.begin(), texts.end());
+  c.replicate_as(request);
+}
+
 void reply_range(Context& c, StreamWalk::Direction direction) {
   const bool forward = direction == StreamWalk::Direction::kForward;
   StreamId start, end;
@@ -102,11 +109,16 @@ void xadd(Context& c) {
   }
   const uint64_t removed = stream.change([&](Stream& s, SlabAllocator& alloc) {
     s.append(*id, texts, c.data().packed_limits(), alloc);
-    return s.trim(options.trim, alloc);
+    return options.references ? 0 : s.trim(options.trim, alloc);
   });
   c.changed(key.bytes, config::kNotifyStream, "xadd");
   if (removed > 0) c.changed(key.bytes, config::kNotifyStream, "xtrim");
-  replicate_add(c, options, *id, *stream);
+  if (options.references) {
+    replicate_entry_alone(c, *id, texts);
+    trim_with_references(c, stream, options.trim, *options.references);
+  } else {
+    replicate_add(c, options, *id, *stream);
+  }
   reply_stream_id(c.reply, *id);
 }
 
@@ -118,6 +130,8 @@ void xtrim(Context& c) {
   if (entry == nullptr) return c.reply.integer(0);
   if (!is_stream_or_missing(c, entry)) return;
   StreamValue stream(c.data(key), key, entry);
+  if (options.references)
+    return c.reply.integer(static_cast<int64_t>(trim_with_references(c, stream, options.trim, *options.references)));
   const uint64_t removed = stream.change([&](Stream& s, SlabAllocator& alloc) { return s.trim(options.trim, alloc); });
   if (removed > 0) {
     c.changed(key.bytes, config::kNotifyStream, "xtrim");

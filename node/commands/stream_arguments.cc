@@ -210,6 +210,8 @@ bool read_add_options(Context& c, bool add, StreamAddOptions& options) {
       }
     } else if (add && equals_ignore_case("nomkstream", option)) {
       options.create = false;
+    } else if (const auto references = references_named(option); references && !options.references) {
+      options.references = references;
     } else if (add) {
       options.id = parse_id(option, 0, &options.seq_given);
       if (!options.id) return invalid_id(c).has_value();

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "node/commands/context.h"
+#include "node/commands/stream_references.h"
 #include "node/store/stream_value.h"
 
 namespace guccho::commands {
@@ -35,6 +36,7 @@ std::optional<int64_t> read_integer(Context& c, std::string_view text, std::stri
 struct StreamAddOptions {
   store::StreamTrim trim;
   size_t trim_at = 0;  // argument with the threshold
+  std::optional<References> references;
   bool create = true;
   size_t id_at = 0;  // argument with the id
   std::optional<store::StreamId> id;

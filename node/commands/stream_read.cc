@@ -107,6 +107,12 @@ std::optional<StreamId> read_position(Context& c, std::string_view text, bool gr
         "set.");
     return std::nullopt;
   }
+  if (text == "+" && !grouped) {
+    if (!stream || stream->length == 0) return StreamId::min();
+    StreamId before_last = stream->last_entry_id();
+    before_last.decrement();
+    return before_last;
+  }
   if (text == ">") {
     if (grouped) return kUndelivered;
     c.reply.error(

@@ -5,6 +5,7 @@
 
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
+#include "node/commands/string_condition.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
 #include "node/config/directives.h"
@@ -55,10 +56,10 @@ struct StringOptions {
   bool get = false;
   bool keep_ttl = false;
   bool persist = false;
-  std::optional<std::string_view> equals;  // IFEQ: only if the value is this
+  std::optional<StringCondition> on_value;
   std::optional<ExpiryArgument> expiry;
 
-  bool has_condition() const { return nx || xx || equals; }
+  bool has_condition() const { return nx || xx || on_value; }
 };
 
 struct ExpiryWord {
@@ -85,8 +86,8 @@ bool take_expiry(StringOptions& o, std::string_view word, std::string_view time)
 }
 
 bool take_set_word(StringOptions& o, std::string_view word) {
-  if (equals_ignore_case("nx", word) && !o.xx && !o.equals) return o.nx = true;
-  if (equals_ignore_case("xx", word) && !o.nx && !o.equals) return o.xx = true;
+  if (equals_ignore_case("nx", word) && !o.xx && !o.on_value) return o.nx = true;
+  if (equals_ignore_case("xx", word) && !o.nx && !o.on_value) return o.xx = true;
   if (equals_ignore_case("get", word)) return o.get = true;
   if (equals_ignore_case("keepttl", word) && !o.expiry) return o.keep_ttl = true;
   return false;
@@ -96,8 +97,9 @@ bool take_set_word(StringOptions& o, std::string_view word) {
 bool parse_options(Context& c, size_t first, bool is_set, StringOptions& o) {
   for (size_t i = first; i < c.argc(); ++i) {
     if (is_set && take_set_word(o, c.arg(i))) continue;
-    if (is_set && equals_ignore_case("ifeq", c.arg(i)) && !o.has_condition() && i + 1 < c.argc()) {
-      o.equals = c.arg(++i);
+    if (is_set && !o.has_condition() && i + 1 < c.argc() &&
+        (o.on_value = StringCondition::named(c.arg(i), c.arg(i + 1)))) {
+      ++i;
       continue;
     }
     if (!is_set && equals_ignore_case("persist", c.arg(i)) && !o.expiry) {
@@ -119,15 +121,10 @@ void replicate_without_get(Context& c) {
   c.replicate_as(request);
 }
 
-// SET with IFEQ is replicated as what it did: no replica has to know the option.
-void replicate_without_condition(Context& c, const StringOptions& o) {
-  if (o.keep_ttl) return c.replicate_as({"SET", c.arg(1), c.arg(2), "KEEPTTL"});
-  c.replicate_as({"SET", c.arg(1), c.arg(2)});
-}
-
-bool is_value(const Entry& entry, std::string_view bytes) {
-  IntText scratch;
-  return store::string_bytes(entry, scratch) == bytes;
+// SET with a condition on the value is replicated as what it did: no replica has to know the option.
+void replicate_without_condition(Context& c, std::string_view key, std::string_view value, const StringOptions& o) {
+  if (o.keep_ttl) return c.replicate_as({"SET", key, value, "KEEPTTL"});
+  c.replicate_as({"SET", key, value});
 }
 
 enum class SetOutcome { kDone, kNotDone, kReplied };
@@ -136,15 +133,17 @@ enum class SetOutcome { kDone, kNotDone, kReplied };
 SetOutcome set_value(Context& c, const KeyRef& key, std::string_view value, const StringOptions& o) {
   std::optional<UnixMillis> when;
   if (o.expiry && !(when = read_expiry(c, *o.expiry))) return SetOutcome::kReplied;
-  if (o.get && !reply_value(c, key)) return SetOutcome::kReplied;
+
   const Entry* old = c.find_for_write(key);
   const bool found = old != nullptr;
-  if (o.equals && found && !is_string(old)) {
+  if (o.on_value && found && !is_string(old)) {
     c.wrong_type();
     return SetOutcome::kReplied;
   }
-  const bool differs = o.equals && (!found || !is_value(*old, *o.equals));
-  if ((o.nx && found) || (o.xx && !found) || differs) return o.get ? SetOutcome::kReplied : SetOutcome::kNotDone;
+  const std::optional<bool> holds = o.on_value ? o.on_value->holds(c, old) : true;
+  if (!holds) return SetOutcome::kReplied;
+  if (o.get && !reply_value(c, key)) return SetOutcome::kReplied;
+  if ((o.nx && found) || (o.xx && !found) || !*holds) return o.get ? SetOutcome::kReplied : SetOutcome::kNotDone;
 
   c.data(key).set_string(key, value, when ? Ttl::at(*when) : o.keep_ttl ? Ttl::keep() : Ttl::clear());
   if (!found) c.created(key.bytes);
@@ -152,11 +151,11 @@ SetOutcome set_value(Context& c, const KeyRef& key, std::string_view value, cons
   if (when) {
     c.changed(key.bytes, config::kNotifyGeneric, "expire");
     const bool as_sent =
-        c.spec.name == "set" && !o.equals && o.expiry->absolute && o.expiry->unit == TimeUnit::kMilliseconds;
+        c.spec.name == "set" && !o.on_value && o.expiry->absolute && o.expiry->unit == TimeUnit::kMilliseconds;
     IntText scratch;
     if (!as_sent) c.replicate_as({"SET", key.bytes, value, "PXAT", print_millis(*when, scratch)});
-  } else if (o.equals) {
-    replicate_without_condition(c, o);
+  } else if (o.on_value) {
+    replicate_without_condition(c, key.bytes, value, o);
   } else if (o.get) {
     replicate_without_get(c);
   }
@@ -233,17 +232,6 @@ void getdel(Context& c) {
   c.replicate_as({"DEL", key.bytes});
 }
 
-void delifeq(Context& c) {
-  const KeyRef key = c.key(1);
-  const Entry* entry = c.find_for_write(key);
-  if (entry != nullptr && !is_string(entry)) return c.wrong_type();
-  if (entry == nullptr || !is_value(*entry, c.arg(2))) return c.reply.integer(0);
-  c.data(key).erase(key);
-  c.changed(key.bytes, config::kNotifyGeneric, "del");
-  c.replicate_as({"DEL", key.bytes});
-  c.reply.integer(1);
-}
-
 void getex(Context& c) {
   StringOptions o;
   if (!parse_options(c, 2, false, o)) return c.syntax_error();
@@ -303,6 +291,25 @@ void msetnx(Context& c) {
     if (c.find_for_write(c.key(i)) != nullptr) return c.reply.integer(0);
   }
   set_all(c);
+  c.reply.integer(1);
+}
+
+// MSETEX count key value ... [NX | XX] [EX | PX | EXAT | PXAT time | KEEPTTL], replicated as one SET for each key.
+void msetex(Context& c) {
+  const auto count = parse_integer(c.arg(1));
+  if (!count || *count < 1 || *count > INT32_MAX) return c.reply.error("ERR invalid numkeys value or out of range");
+  const size_t end = 2 + 2 * static_cast<size_t>(*count);
+  StringOptions o;
+  if (end > c.argc() || !parse_options(c, end, true, o) || o.get || o.on_value) return c.syntax_error();
+  if (o.expiry && !read_expiry(c, *o.expiry)) return;
+  for (size_t i = 2; i < end && o.has_condition(); i += 2) {
+    if ((c.find_for_write(c.key(i)) != nullptr) != o.xx) return c.reply.integer(0);
+  }
+  o.nx = o.xx = false;
+  for (size_t i = 2; i < end; i += 2) {
+    set_value(c, c.key(i), c.arg(i + 1), o);
+    if (!o.expiry) replicate_without_condition(c, c.arg(i), c.arg(i + 1), o);
+  }
   c.reply.integer(1);
 }
 

@@ -6,6 +6,7 @@
 #include "node/base/real.h"
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
+#include "node/commands/replicated.h"
 #include "node/commands/scan_options.h"
 #include "node/commands/text.h"
 #include "node/commands/zset_bounds.h"
@@ -75,7 +76,7 @@ void add(Context& c, bool increment) {
   }
   request.scores = scores;
   request.first_member = first + 1;
-  add_members(c, request);
+  if (add_members(c, request)) replicate_in_decimals(c, first, 2);
 }
 
 // ZRANK and ZREVRANK.
@@ -118,6 +119,7 @@ void remove_range(Context& c, ZsetRange::By by, std::string_view event) {
   if (ranks.count() > 0) {
     zset.erase_ranks(ranks.first, ranks.count());
     announce_removal(c, key, zset, event);
+    if (by == ZsetRange::By::kScore) replicate_in_decimals(c, 2, 1);
   }
   c.reply.integer(static_cast<int64_t>(ranks.count()));
 }
@@ -201,9 +203,8 @@ void zscan(Context& c) {
   }
   if (!is_zset_or_missing(c, entry)) return;
   ScanOptions options;
-  if (!parse_scan_options(c, 3, false, options)) return;
+  if (!parse_scan_options(c, 3, Scanned::kZset, options)) return;
 
-  const bool packed = entry->encoding() == store::Encoding::kListpack;
   resp::Buffer members;
   resp::ReplyWriter writer(members, c.reply.version());
   size_t found = 0;
@@ -211,12 +212,12 @@ void zscan(Context& c) {
     if (!options.matches(each.member)) return;
     RealText scratch;
     writer.bulk(each.member);
-    writer.bulk(packed ? store::print_packed_score(each.score, scratch) : print_real(each.score, scratch));
+    if (!options.names_only) writer.bulk(print_real(each.score, scratch));
     ++found;
   });
   c.reply.array(2);
   reply_cursor(c.reply, next);
-  c.reply.array(found * 2);
+  c.reply.array(options.names_only ? found : found * 2);
   c.reply.raw(members.view());
 }
 

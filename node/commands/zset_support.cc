@@ -1,6 +1,9 @@
 // The shared parts of the sorted set commands.
 #include "node/commands/zset_support.h"
 
+#include <algorithm>
+
+#include "node/commands/replicated.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::commands {
@@ -91,12 +94,14 @@ void reply_members(Context& c, std::span<const ScoredMember> members, bool with_
 }
 
 void store_members(Context& c, const KeyRef& key, std::span<const ScoredMember> members, std::string_view event) {
+  const bool as_result = std::ranges::any_of(c.args, may_be_unusual_number);
   const Entry* old = c.find_for_write(key);
   if (members.empty()) {
     if (old != nullptr) {
       c.data(key).erase(key);
       c.changed(key.bytes, config::kNotifyGeneric, "del");
     }
+    if (as_result) replicate_stored(c, key);
     return c.reply.integer(0);
   }
   // The members may be those of the key that goes.
@@ -117,6 +122,7 @@ void store_members(Context& c, const KeyRef& key, std::span<const ScoredMember> 
   store::make_zset(c.data(key), key, members);
   if (old == nullptr) c.created(key.bytes);
   c.changed(key.bytes, config::kNotifyZset, event);
+  if (as_result) replicate_stored(c, key);
   c.reply.integer(static_cast<int64_t>(members.size()));
 }
 

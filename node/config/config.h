@@ -20,6 +20,8 @@ namespace guccho::config {
 using Seconds = std::chrono::seconds;
 
 enum class LogLevel : uint8_t { kDebug, kVerbose, kNotice, kWarning, kNothing };
+enum class LogFormat : uint8_t { kLegacy, kLogfmt, kJson };
+enum class LogTimestampFormat : uint8_t { kLegacy, kIso8601, kMilliseconds };
 
 enum class MaxmemoryPolicy : uint8_t {
   kVolatileLru,
@@ -122,6 +124,7 @@ struct Config {
   ReadFrom router_read_from = ReadFrom::kPrimary;
   std::string unixsocket;                         // empty: none
   uint32_t unixsocketperm = 0;                    // file mode; 0: what the umask leaves
+  std::string unixsocketgroup;
   uint32_t tcp_backlog = 511;                     // listen(2)
   Seconds tcp_keepalive{300};                     // 0: off
   Seconds timeout{0};                             // idle clients are closed after it; 0: never
@@ -165,6 +168,8 @@ struct Config {
   std::string dir = ".";  // the data directory; relative to where the process was started, until it has entered it
   std::string logfile;    // empty: standard output
   LogLevel loglevel = LogLevel::kNotice;
+  LogFormat log_format = LogFormat::kLegacy;
+  LogTimestampFormat log_timestamp_format = LogTimestampFormat::kLegacy;
   std::string pidfile;
   Supervised supervised = Supervised::kNo;
   Seconds shutdown_timeout{10};  // how long a stopping primary waits for its replicas
@@ -193,6 +198,8 @@ struct Config {
   std::string cluster_announce_ip;
   std::string cluster_announce_hostname;
   std::string cluster_announce_human_nodename;
+  std::string availability_zone;
+  Millis cluster_manual_failover_timeout{5000};
   uint16_t cluster_announce_port = 0;
   uint16_t cluster_announce_tls_port = 0;
   uint16_t cluster_announce_bus_port = 0;
@@ -275,6 +282,10 @@ struct Config {
   uint32_t active_expire_effort = 1;
   int64_t slowlog_log_slower_than = 10000;  // microseconds; 0 logs all, negative none
   uint64_t slowlog_max_len = 128;
+  int64_t commandlog_request_larger_than = 1 << 20;  // bytes; -1: none
+  int64_t commandlog_reply_larger_than = 1 << 20;
+  uint64_t commandlog_large_request_max_len = 128;
+  uint64_t commandlog_large_reply_max_len = 128;
   Millis latency_monitor_threshold{0};  // 0: off
   bool latency_tracking = true;
   std::vector<double> latency_tracking_info_percentiles = {50, 99, 99.9};

@@ -78,6 +78,14 @@ constexpr Directive only(std::string_view name, std::string_view value, std::str
   return {name, "", Kind::kString, all, 0, 0, "", fields::read_only_value, fields::print_only_value, value, why};
 }
 
+constexpr Directive also_named(std::string_view alias, Directive directive) {
+  directive.alias = alias;
+  return directive;
+}
+
+constexpr std::string_view kNoRdma = "there is no RDMA";
+constexpr std::string_view kOwnMoves = "slots move by the operator or by MIGRATE";
+constexpr std::string_view kOwnPace = "the node chooses how much it does at once";
 constexpr std::string_view kNoFork = "nothing here forks";
 constexpr std::string_view kAlwaysInSteps = "large files always go to the disk in steps";
 constexpr std::string_view kOwnTables = "the tables have an allocator and a growth of their own";
@@ -102,6 +110,17 @@ constexpr Directive kDirectives[] = {
     text<&Config::unixsocket>("unixsocket", kImmutable, "path of a Unix socket to listen on, relative to dir"),
     special("unixsocketperm", Kind::kOctal, kImmutable, fields::read_file_mode, fields::print_file_mode,
             "file mode of the Unix socket; 0: as the umask says", 0, 0777),
+    text<&Config::unixsocketgroup>("unixsocketgroup", kImmutable, "group that owns the Unix socket"),
+    unused("max-new-connections-per-cycle", Kind::kInteger, "10", kOwnPace),
+    unused("max-new-tls-connections-per-cycle", Kind::kInteger, "1", kOwnPace),
+    unused("prefetch-batch-max-size", Kind::kInteger, "16", kOwnPace),
+    unused("lookahead", Kind::kInteger, "16", kOwnPace),
+    unused("mptcp", Kind::kBool, "no", "connections use plain TCP", "", kImmutable),
+    unused("repl-mptcp", Kind::kBool, "no", "connections use plain TCP", "", kImmutable),
+    only("rdma-port", "0", kNoRdma, kPlain),
+    unused("rdma-bind", Kind::kString, "", kNoRdma, "", kManyArguments),
+    unused("rdma-completion-vector", Kind::kInteger, "-1", kNoRdma),
+    unused("rdma-rx-size", Kind::kInteger, "1048576", kNoRdma),
     number<&Config::tcp_backlog>("tcp-backlog", kImmutable, 0, kInt, "length of the accept queue"),
     number<&Config::tcp_keepalive>("tcp-keepalive", kPlain, 0, kInt, "seconds between TCP keep-alives; 0: none"),
     number<&Config::timeout>("timeout", kPlain, 0, kInt, "seconds after which idle clients are closed; 0: never"),
@@ -152,6 +171,8 @@ constexpr Directive kDirectives[] = {
     number<&Config::tls_session_cache_size>("tls-session-cache-size", kPlain, 0, kInt, "sessions kept"),
     number<&Config::tls_session_cache_timeout>("tls-session-cache-timeout", kPlain, 0, kInt,
                                                "seconds that a session is kept"),
+    only("tls-auth-clients-user", "off", "clients log in by AUTH, not by their certificate", kPlain),
+    only("tls-auto-reload-interval", "0", "CONFIG SET of any tls- directive reads the certificates again", kPlain),
     unused("tls-dh-params-file", Kind::kString, "", "elliptic curves are used"),
 
     // Process and files.
@@ -159,6 +180,12 @@ constexpr Directive kDirectives[] = {
             "the data directory; the node enters it, and relative paths mean what is in it"),
     text<&Config::logfile>("logfile", kImmutable, "relative to dir; empty: standard output"),
     one_of<&Config::loglevel>("loglevel", kPlain, "debug, verbose, notice, warning, nothing", "what is logged"),
+    one_of<&Config::log_format>("log-format", kPlain, "legacy, logfmt, json", "form of the log's lines"),
+    one_of<&Config::log_timestamp_format>("log-timestamp-format", kPlain, "legacy, iso8601, milliseconds",
+                                          "form of the log's times"),
+    unused("hide-user-data-from-log", Kind::kBool, "no", "a warning about a key names the key"),
+    unused("extended-redis-compatibility", Kind::kBool, "no", "replies always have the words of Redis"),
+    unused("hash-seed", Kind::kString, "", "all nodes hash names alike", "", kImmutable),
     text<&Config::pidfile>("pidfile", kImmutable, "file with the process id, relative to dir; empty: none"),
     number<&Config::shutdown_timeout>("shutdown-timeout", kPlain, 0, kInt,
                                       "seconds that a stopping primary waits for its replicas"),
@@ -189,10 +216,10 @@ constexpr Directive kDirectives[] = {
     unused("disable-thp", Kind::kBool, "yes", kNoFork, "", kImmutable),
     unused("ignore-warnings", Kind::kString, "", "no system check needs it"),
     unused("io-threads-do-reads", Kind::kBool, "no", "workers always read", "", kImmutable),
-    unused("server_cpulist", Kind::kString, "", kNoPinning, "", kImmutable),
-    unused("bio_cpulist", Kind::kString, "", kNoPinning, "", kImmutable),
-    unused("aof_rewrite_cpulist", Kind::kString, "", kNoPinning, "", kImmutable),
-    unused("bgsave_cpulist", Kind::kString, "", kNoPinning, "", kImmutable),
+    also_named("server-cpulist", unused("server_cpulist", Kind::kString, "", kNoPinning, "", kImmutable)),
+    also_named("bio-cpulist", unused("bio_cpulist", Kind::kString, "", kNoPinning, "", kImmutable)),
+    also_named("aof-rewrite-cpulist", unused("aof_rewrite_cpulist", Kind::kString, "", kNoPinning, "", kImmutable)),
+    also_named("bgsave-cpulist", unused("bgsave_cpulist", Kind::kString, "", kNoPinning, "", kImmutable)),
     unused("socket-mark-id", Kind::kInteger, "0", "sockets are not marked", "", kImmutable),
     unused("shutdown-on-sigint", Kind::kString, "default", "SIGINT hands the primary role over and stops", "",
            kManyArguments),
@@ -214,6 +241,20 @@ constexpr Directive kDirectives[] = {
             fields::print_string<&Config::cluster_announce_hostname>, "host name told to clients"),
     special("cluster-announce-human-nodename", Kind::kString, kIneffective, fields::read_human_nodename,
             fields::print_string<&Config::cluster_announce_human_nodename>, "other nodes are not told of it"),
+    special("availability-zone", Kind::kString, kPlain, fields::read_zone,
+            fields::print_string<&Config::availability_zone>,
+            "zone told to clients, which may prefer to read in their own"),
+    number<&Config::cluster_manual_failover_timeout>("cluster-manual-failover-timeout", kPlain, 1, kDayMillis,
+                                                     "milliseconds after which CLUSTER FAILOVER gives up"),
+    unused("cluster-databases", Kind::kInteger, "1", "the directive databases also holds in a cluster", "", kImmutable),
+    unused("cluster-blacklist-ttl", Kind::kInteger, "60", "a forgotten node stays out for 60 seconds"),
+    unused("cluster-config-save-behavior", Kind::kEnum, "sync", "a node that cannot save serves, and does not vote",
+           "sync, best-effort"),
+    unused("cluster-compatibility-sample-ratio", Kind::kInteger, "0", "guccho_cross_slot_commands_total counts all"),
+    unused("cluster-slot-migration-log-max-len", Kind::kInteger, "1000", kOwnMoves),
+    unused("cluster-slot-migration-handoff-max-lag-bytes", Kind::kString, "1048576", kOwnMoves),
+    unused("cluster-slot-migration-write-pause-timeout", Kind::kInteger, "10000", kOwnMoves),
+    unused("slot-migration-max-failover-repl-bytes", Kind::kString, "0", kOwnMoves),
     number<&Config::cluster_announce_port>("cluster-announce-port", kPlain, 0, kPort, "cluster port told to others"),
     number<&Config::cluster_announce_tls_port>("cluster-announce-tls-port", kPlain, 0, kPort,
                                                "TLS cluster port told to others"),
@@ -249,8 +290,8 @@ constexpr Directive kDirectives[] = {
                                                 "unsent bytes at which a bus connection is closed; 0: no limit"),
 
     // Replication.
-    text<&Config::masteruser>("masteruser", kSensitive, "user name that a replica shows to its primary"),
-    text<&Config::masterauth>("masterauth", kSensitive, "password that a replica shows to its primary"),
+    text<&Config::masteruser>("masteruser", kSensitive, "user name that a replica shows to its primary", "primaryuser"),
+    text<&Config::masterauth>("masterauth", kSensitive, "password that a replica shows to its primary", "primaryauth"),
     yes_no<&Config::replica_serve_stale_data>("replica-serve-stale-data", kPlain,
                                               "a replica without its primary answers", "slave-serve-stale-data"),
     yes_no<&Config::replica_read_only>("replica-read-only", kPlain,
@@ -293,6 +334,10 @@ constexpr Directive kDirectives[] = {
     unused("replica-ignore-disk-write-errors", Kind::kBool, "no", "a replica with a failing disk always goes on"),
     unused("propagation-error-behavior", Kind::kEnum, "ignore", "a replica that fails to apply a write syncs anew",
            "ignore, panic, panic-on-replicas"),
+    unused("dual-channel-replication-enabled", Kind::kBool, "no", "a full sync uses one connection"),
+    unused("replica-full-sync-buffer-limit", Kind::kString, "0", "a full sync uses one connection"),
+    unused("rdb-version-check", Kind::kEnum, "strict", "an unknown version is always refused", "strict, relaxed"),
+    only("import-mode", "no", "a primary always expires its keys", kPlain),
     unused("rdb-del-sync-files", Kind::kBool, "no", "a full sync leaves no files"),
     unused("sanitize-dump-payload", Kind::kEnum, "no", "what is received is always checked", "no, yes, clients"),
 
@@ -331,6 +376,7 @@ constexpr Directive kDirectives[] = {
                                                    "percent of holes at which compaction starts"),
     number<&Config::active_defrag_threshold_upper>("active-defrag-threshold-upper", kPlain, 0, 1000,
                                                    "percent of holes at which compaction works hardest"),
+    unused("active-defrag-cycle-us", Kind::kInteger, "500", kOwnPace),
     unused("activerehashing", Kind::kBool, "yes", kOwnTables),
     unused("jemalloc-bg-thread", Kind::kBool, "yes", kOwnTables),
 
@@ -364,8 +410,18 @@ constexpr Directive kDirectives[] = {
     number<&Config::active_expire_effort>("active-expire-effort", kIneffective, 1, 10,
                                           "the cycle finds what is due, and takes up to a quarter of the time"),
     number<&Config::slowlog_log_slower_than>("slowlog-log-slower-than", kPlain, -1, kAny,
-                                             "microseconds from which a command is logged as slow; -1: none"),
-    number<&Config::slowlog_max_len>("slowlog-max-len", kPlain, 0, kAny, "slow commands kept"),
+                                             "microseconds from which a command is logged as slow; -1: none",
+                                             "commandlog-execution-slower-than"),
+    number<&Config::slowlog_max_len>("slowlog-max-len", kPlain, 0, kAny, "slow commands kept",
+                                     "commandlog-slow-execution-max-len"),
+    number<&Config::commandlog_request_larger_than>("commandlog-request-larger-than", kPlain, -1, kAny,
+                                                    "bytes from which COMMANDLOG keeps a request; -1: none"),
+    number<&Config::commandlog_large_request_max_len>("commandlog-large-request-max-len", kPlain, 0, kAny,
+                                                      "large requests kept"),
+    number<&Config::commandlog_reply_larger_than>("commandlog-reply-larger-than", kPlain, -1, kAny,
+                                                  "bytes of a reply from which COMMANDLOG keeps its request; -1: none"),
+    number<&Config::commandlog_large_reply_max_len>("commandlog-large-reply-max-len", kPlain, 0, kAny,
+                                                    "requests with large replies kept"),
     number<&Config::latency_monitor_threshold>("latency-monitor-threshold", kPlain, 0, kInt,
                                                "milliseconds from which LATENCY records an event; 0: off"),
     yes_no<&Config::latency_tracking>("latency-tracking", kPlain, "latency percentiles for each command"),
@@ -396,6 +452,7 @@ constexpr Directive kDirectives[] = {
     memory<&Config::auto_aof_rewrite_min_size>("auto-aof-rewrite-min-size", kPlain, 0, kAny,
                                                "a smaller AOF is not rewritten for its growth"),
     yes_no<&Config::aof_load_truncated>("aof-load-truncated", kPlain, "load an AOF whose last command is torn"),
+    unused("aof-load-corrupt-tail-max-size", Kind::kInteger, "0", "a damaged AOF is never cut at the start"),
     unused("aof-use-rdb-preamble", Kind::kBool, "yes", "the base is always written as an RDB"),
     unused("aof-timestamp-enabled", Kind::kBool, "no", "the AOF holds the replication log as it is"),
     unused("aof-rewrite-incremental-fsync", Kind::kBool, "yes", kAlwaysInSteps),

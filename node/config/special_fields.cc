@@ -1,6 +1,7 @@
 // Reading and printing the directives with a form of their own: addresses, buffer limits, event classes, percentiles.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <cmath>
 #include <cstdlib>
 
@@ -128,6 +129,16 @@ Status read_hostname(const Directive&, Arguments args, Config& c) {
     }
   }
   c.cluster_announce_hostname = args[0];
+  return {};
+}
+
+Status read_zone(const Directive&, Arguments args, Config& c) {
+  constexpr size_t kMaxLength = 255;
+  const auto fits = [](char ch) { return is_alnum(ch) || ch == '-' || ch == '.' || ch == '_'; };
+  if (args[0].size() > kMaxLength || !std::ranges::all_of(args[0], fits)) {
+    return fail("a zone has up to 255 letters, digits, hyphens, dots and underscores");
+  }
+  c.availability_zone = args[0];
   return {};
 }
 

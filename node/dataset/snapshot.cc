@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/base/clock.h"
+#include "node/base/version.h"
 
 namespace guccho::dataset {
 namespace {
@@ -30,7 +31,7 @@ Summary Summary::of(Host& node) {
 }
 
 void Summary::write(rdb::StreamWriter& writer, const rdb::AuxFields& more) const {
-  rdb::AuxFields fields = {{"redis-ver", "7.2.0"},
+  rdb::AuxFields fields = {{"redis-ver", std::string(kRedisVersion)},
                            {"redis-bits", "64"},
                            {"ctime", std::to_string(wall_now().time_since_epoch().count() / 1000)},
                            {"used-mem", std::to_string(used_memory)}};

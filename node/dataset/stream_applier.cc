@@ -60,6 +60,7 @@ void StreamApplier::select(uint64_t position, std::string_view number) {
 bool StreamApplier::is_to_be_applied(Command& command, std::span<const std::string_view> args) {
   const auto refuse = [&](std::string_view why) { return this->refuse(command.position, args[0], why); };
   const commands::CommandSpec* spec = command.spec;
+  if (is_cluster_order(args)) return false;
   if (spec == nullptr || spec->handler == nullptr) return refuse("the command is not known here");
   if (!commands::arity_fits(*spec, args.size())) return refuse("wrong number of arguments");
   if (spec->name == "select") {

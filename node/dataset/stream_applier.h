@@ -13,9 +13,16 @@
 #include <vector>
 
 #include "node/commands/command.h"
+#include "node/commands/text.h"
 #include "node/dataset/dealer.h"
 
 namespace guccho::dataset {
+
+// Valkey's stream has these among its writes. They change no data.
+inline bool is_cluster_order(std::span<const std::string_view> request) {
+  const auto is = [&](size_t i, std::string_view word) { return commands::equals_ignore_case(word, request[i]); };
+  return is(0, "cluster") && request.size() > 2 && (is(1, "setslot") || is(1, "syncslots") || is(1, "failover"));
+}
 
 class StreamApplier {
  public:

@@ -16,14 +16,16 @@ constexpr Reason kReasons[] = {
     {"it describes the program or the machine",
      "redis_up redis_version server_name guccho_version redis_git_sha1 redis_git_dirty redis_build_id redis_mode os "
      "arch_bits monotonic_clock multiplexing_api atomicvar_api gcc_version executable total_system_memory "
-     "total_system_memory_human mem_allocator cluster_enabled"},
+     "total_system_memory_human mem_allocator cluster_enabled valkey_version valkey_release_stage server_mode"},
     {"nothing here forks",
      "current_cow_peak current_cow_size current_cow_size_age current_fork_perc rdb_last_cow_size aof_last_cow_size "
      "module_fork_in_progress module_fork_last_cow_size latest_fork_usec total_forks used_cpu_sys_children "
      "used_cpu_user_children"},
     {"a key that has expired is loaded, and then deleted as any other", "rdb_last_load_keys_expired"},
     {"a replica serves nothing while it loads", "async_loading"},
-    {"the allocator counts all that it holds as resident", "allocator_rss_bytes"},
+    {"the allocator counts all that it holds as resident", "allocator_rss_bytes allocator_muzzy"},
+    {"a table grows by segments, and is never there twice", "mem_overhead_db_hashtable_rehashing"},
+    {"scripts stay until SCRIPT FLUSH", "evicted_scripts"},
     {"the command FAILOVER is not for clusters", "master_failover_state"},
     {"expiry reads what is due and takes no samples", "expired_stale_perc"},
     {"a replica takes no writes of its own", "slave_expires_tracked_keys"},

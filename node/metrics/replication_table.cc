@@ -77,8 +77,9 @@ Value keyspace_lines(const Snapshot& s) {
   for (const auto& [number, db] : s.databases) {
     if (db.keys == 0) continue;
     std::string line = fmt::format("keys={},expires={},avg_ttl={}", db.keys, db.expiring, db.average_ttl_millis);
-    // Redis 7.4's field for hashes whose fields expire. Only where there are some: else the line is 7.2's.
-    if (db.timed_hashes != 0) line += fmt::format(",subexpiry={}", db.timed_hashes);
+    // Redis 7.4's and Valkey's fields for hashes whose fields expire. Only where there are some: else the line
+    // is 7.2's.
+    if (db.timed_hashes != 0) line += fmt::format(",subexpiry={0},keys_with_volatile_items={0}", db.timed_hashes);
     lines.emplace_back(fmt::format("db{}", number), std::move(line));
   }
   return lines;

@@ -24,6 +24,7 @@ struct ServerPart {
   std::string executable;
   std::string config_file;
   std::string supervised = "no";
+  std::string zone;
   std::vector<std::string> listeners;  // "name=tcp,bind=*,port=6379", printed as listener0, listener1, ...
   uint64_t process_id = 0;
   uint64_t tcp_port = 0;
@@ -43,6 +44,12 @@ struct Certificate {
 struct TlsPart {
   std::vector<Certificate> certificates;
   uint64_t handshake_failures = 0;
+};
+
+struct PausePart {
+  std::string_view reason = "none";
+  std::string_view actions = "none";  // or write, all
+  int64_t millis_left = 0;
 };
 
 struct MemoryPart {
@@ -132,6 +139,7 @@ struct ReplicationPart {
   uint64_t backlog_length = 0;
   bool diverged = false;
   uint64_t divergences = 0;
+  std::string sync_error;
   uint64_t full_syncs = 0;
   uint64_t partial_syncs_ok = 0;
   uint64_t partial_syncs_refused = 0;
@@ -270,6 +278,7 @@ struct TrackingPart {
 struct Snapshot {
   ServerPart server;
   TlsPart tls;
+  PausePart pause;
   ScriptsPart scripts;
   PubsubPart pubsub;
   TrackingPart tracking;

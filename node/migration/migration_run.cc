@@ -10,6 +10,7 @@
 #include "node/base/log.h"
 #include "node/cluster/view.h"
 #include "node/migration/host.h"
+#include "node/migration/target_flavor.h"
 #include "node/rdb/dump.h"
 #include "node/resp/writer.h"
 #include "node/store/keyspace.h"
@@ -46,7 +47,7 @@ std::string MigrationRun::run() {
     if (batch_.empty()) continue;
     any_ = true;
     carry_batch();
-    if (not_ours_ || there_.failure() != net::Dialogue::Failure::kNone || !unsure_.empty()) break;
+    if (not_ours_ || there_.failure() != net::Dialogue::Failure::kNone || !unsure_.empty() || !unfit_.empty()) break;
   }
   return reply();
 }
@@ -211,7 +212,7 @@ bool MigrationRun::has(Item::State state) const {
 void MigrationRun::carry_batch() {
   const bool opened = open();
   if (!opened) next_ = migration_.keys.size();
-  while (opened && has(Item::State::kToSend) && round_ < kRounds) {
+  while (opened && has(Item::State::kToSend) && round_ < kRounds && fit_payloads()) {
     send_and_read();
     if (migration_.copy) return;
     if (at_owner([this](Worker& w) { return settle(w); }) == Visit::kNotOurs) {
@@ -229,6 +230,20 @@ void MigrationRun::carry_batch() {
     for (Item& item : batch_) w.leaving().remove(item.key);
     return Visit::kDone;
   });
+}
+
+bool MigrationRun::fit_payloads() {
+  for (Item& item : batch_) {
+    if (item.state != Item::State::kToSend || !rdb::is_newer(item.payload)) continue;
+    const Result<rdb::Flavor> flavor = flavor_ ? *flavor_ : ask_flavor(there_);
+    if (!flavor) {
+      unfit_ = "ERR FieldExpiryUnknown: '" + item.key + "' has fields that expire, and " + flavor.error().text;
+      return false;
+    }
+    flavor_ = *flavor;
+    if (flavor_ == rdb::Flavor::kValkey) item.payload = payload_for_valkey(item.payload);
+  }
+  return true;
 }
 
 void MigrationRun::send_and_read() {
@@ -308,6 +323,7 @@ std::string MigrationRun::failure_text() const {
 std::string MigrationRun::reply() const {
   std::string error = failure_text();
   if (!refusal_.empty()) error = "ERR Target instance replied with error: " + refusal_;
+  if (!unfit_.empty()) error = unfit_;
   if (not_ours_) {
     error = "ERR This node stopped serving the slot during MIGRATE: keys that arrived at the target may be here, too";
   } else if (!restless_.empty() && error.empty()) {

@@ -12,6 +12,7 @@
 #include "node/commands/host.h"
 #include "node/commands/session.h"
 #include "node/net/dialogue.h"
+#include "node/rdb/format.h"
 #include "node/store/entry.h"
 
 namespace guccho::migration {
@@ -58,6 +59,7 @@ class MigrationRun {
   bool may_delete(const Worker& owner) const;
 
   void carry_batch();
+  bool fit_payloads();
   void send_and_read();
   void undo_over_there();
   bool has(Item::State state) const;
@@ -75,6 +77,8 @@ class MigrationRun {
   bool any_ = false;
   bool not_ours_ = false;
   bool to_itself_ = false;
+  std::optional<rdb::Flavor> flavor_;  // asked for at the first hash with fields that expire
+  std::string unfit_;                  // the error about such a hash that the other server cannot hold
   std::string refusal_;   // the first error of the other server
   std::string restless_;  // a key that changed too often
   std::string unsure_;    // a key of which the other server may hold what is no longer true

@@ -3,6 +3,7 @@
 
 #include <arpa/inet.h>
 #include <fcntl.h>
+#include <grp.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -132,6 +133,15 @@ Result<int> listen_unix(const config::Config& config) {
     const int error = errno;
     close(fd);
     return fail("unixsocket: cannot listen on '" + path + "': " + std::strerror(error));
+  }
+  if (!config.unixsocketgroup.empty()) {
+    const group* owner = getgrnam(config.unixsocketgroup.c_str());
+    if (owner == nullptr || chown(path.c_str(), static_cast<uid_t>(-1), owner->gr_gid) != 0) {
+      const std::string why = owner == nullptr ? "no such group" : std::strerror(errno);
+      close(fd);
+      unlink(path.c_str());
+      return fail("unixsocketgroup: cannot give '" + path + "' to '" + config.unixsocketgroup + "': " + why);
+    }
   }
   if (config.unixsocketperm != 0) chmod(path.c_str(), config.unixsocketperm);
   return fd;

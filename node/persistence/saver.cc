@@ -32,6 +32,16 @@ bool Saver::save(Reason reason, Done done) {
   return true;
 }
 
+bool Saver::cancel_save() {
+  const std::lock_guard lock(mutex_);
+  if (!saves_.wanted || reason_ > Reason::kCommand || !waiting_.empty()) return false;
+  saves_.wanted = false;
+  reason_ = Reason::kOwn;
+  if (saves_.running_since) interrupted_.store(true);
+  wakeup_.notify();
+  return true;
+}
+
 bool Saver::rewrite() {
   const std::lock_guard lock(mutex_);
   wakeup_.notify();
@@ -117,7 +127,7 @@ void Saver::run_save() {
 
   lock.lock();
   end_job(saves_, saved);
-  if (saves_.wanted) return;
+  if (interrupted_.load()) return;
   reason_ = Reason::kOwn;
   save_failed_.store(!saved);
   if (saved) {

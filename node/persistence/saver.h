@@ -36,6 +36,8 @@ class Saver {
 
   // A save that is under way begins again. False: `reason` is a command, and one that a command ordered is under way.
   bool save(Reason reason, Done done = {});
+  // BGSAVE CANCEL. False: no save is under way, or somebody waits for it.
+  bool cancel_save();
   // False: one is under way.
   bool rewrite();
 

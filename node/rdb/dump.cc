@@ -59,6 +59,27 @@ bool repeats_itself(const Record& record) {
   return false;
 }
 
+void append_footer(std::string& payload, int version) {
+  append_little_endian(payload, static_cast<uint64_t>(version), kVersionBytes);
+  append_little_endian(payload, crc64(0, payload), 8);
+}
+
+uint64_t version_of(std::string_view payload) {
+  return little_endian(payload.substr(payload.size() - kFooterBytes, kVersionBytes));
+}
+
+std::string dump_fields(const TimedFieldList& fields, ValueType type, int version) {
+  std::string payload(1, static_cast<char>(type));
+  append_length(payload, fields.size());
+  for (const auto& [field, value, expiry] : fields) {
+    append_string(payload, field, true);
+    append_string(payload, value, true);
+    if (type == ValueType::kHashTimedValkey) append_valkey_expiry(payload, expiry);
+  }
+  append_footer(payload, version);
+  return payload;
+}
+
 }  // namespace
 
 // The record of the stream without expiry and key.
@@ -69,28 +90,34 @@ std::string dump(const store::Entry& entry) {
   std::string key;
   append_string(key, entry.key(), true);
   payload.erase(1, key.size());
-  append_little_endian(payload, entry.has_timed_fields() ? kTimedFieldsVersion : kWrittenVersion, kVersionBytes);
-  append_little_endian(payload, crc64(0, payload), 8);
+  append_footer(payload, entry.has_timed_fields() ? kTimedFieldsVersion : kWrittenVersion);
   return payload;
 }
 
+std::string dump_for_valkey(const TimedFieldList& fields) {
+  return dump_fields(fields, ValueType::kHashTimedValkey, kValkeyFormatVersion);
+}
+
+std::string dump_without_expiries(const TimedFieldList& fields) {
+  return dump_fields(fields, ValueType::kHash, kWrittenVersion);
+}
+
 bool is_newer(std::string_view payload) {
-  return payload.size() >= kFooterBytes &&
-         little_endian(payload.substr(payload.size() - kFooterBytes, kVersionBytes)) > kWrittenVersion;
+  return payload.size() >= kFooterBytes && version_of(payload) > kWrittenVersion;
 }
 
 bool is_dump(std::string_view payload) {
   if (payload.size() < kFooterBytes) return false;
   const std::string_view checked = payload.substr(0, payload.size() - 8);
-  const uint64_t version = little_endian(checked.substr(checked.size() - kVersionBytes));
-  return version <= static_cast<uint64_t>(kNewestReadVersion) &&
-         little_endian(payload.substr(checked.size())) == crc64(0, checked);
+  return can_read_version(version_of(payload)) && little_endian(payload.substr(checked.size())) == crc64(0, checked);
 }
 
 Result<Record> restore(std::string_view payload) {
   OneRecord sink;
   Reader reader(sink);
-  if (Status s = reader.read_value(payload.substr(0, payload.size() - kFooterBytes)); !s) {
+  if (Status s =
+          reader.read_value(payload.substr(0, payload.size() - kFooterBytes), static_cast<int>(version_of(payload)));
+      !s) {
     return std::unexpected(s.error());
   }
   if (!sink.get()) return fail("rdb: an empty collection");

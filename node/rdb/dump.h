@@ -12,6 +12,9 @@
 namespace guccho::rdb {
 
 std::string dump(const store::Entry& entry);
+// A hash with fields that expire, as Valkey 9 reads it, and as a plain hash that every server reads.
+std::string dump_for_valkey(const TimedFieldList& fields);
+std::string dump_without_expiries(const TimedFieldList& fields);
 
 // Whether version and checksum are fine: what is checked before the value is looked at.
 bool is_dump(std::string_view payload);

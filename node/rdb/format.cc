@@ -36,9 +36,14 @@ constexpr std::array kTypes = {
     TypeInfo{25, "hash with field expiry as listpack", Shape::kTimedString},
 };
 
+constexpr TypeInfo kValkeyHash{22, "hash with field expiry", Shape::kTriples};
+
 }  // namespace
 
-const TypeInfo* type_info(uint8_t type) {
+const TypeInfo* type_info(uint8_t type, int version) {
+  if (version == kValkeyFormatVersion && type >= kValkeyHash.type) {
+    return type == kValkeyHash.type ? &kValkeyHash : nullptr;
+  }
   for (const TypeInfo& info : kTypes) {
     if (info.type == type) return &info;
   }

@@ -11,6 +11,10 @@
 // Hashes with fields that expire (types 24 and 25; times in milliseconds since 1970) begin with their earliest expiry
 // as u64 little-endian. In type 24 each pair has a length in front: 0 without expiry, else 1 + its distance from the
 // earliest. In type 25 the listpack has triples of field, value and expiry (0: none), the earliest first, none last.
+//
+// Valkey 9 has version 80 ("VALKEY080"), which is version 11 and two more records. Type 22 is such a hash: a count,
+// then field, value and expiry (i64 little-endian, -1: none). Opcode 243 is an import of slots that is under way: its
+// name, a count, and the first and last slot of as many ranges.
 #pragma once
 
 #include <cstdint>
@@ -22,8 +26,20 @@ inline constexpr int kWrittenVersion = 10;
 // Written when hashes with fields that expire are among the data, which redis-server reads from 7.4 (version 12) on.
 inline constexpr int kTimedFieldsVersion = 12;
 inline constexpr int kNewestReadVersion = 12;
+inline constexpr int kValkeyFormatVersion = 80;
+
+constexpr bool can_read_version(uint64_t version) {
+  return version <= kNewestReadVersion || version == kValkeyFormatVersion;
+}
+
+// In whose form hashes with fields that expire are written. Neither server reads the other's.
+enum class Flavor : uint8_t { kRedis, kValkey };
+
+// The reader passes opcode 243 on as an auxiliary field of this name: "NAME FIRST LAST FIRST LAST ...".
+inline constexpr std::string_view kSlotImportField = "slot-import";
 
 enum class Opcode : uint8_t {
+  kSlotImport = 243,
   kSlotInfo = 244,
   kFunction2 = 245,
   kFunctionPreGa = 246,
@@ -58,6 +74,7 @@ enum class ValueType : uint8_t {
   kStream2 = 19,
   kSetListpack = 20,
   kStream3 = 21,
+  kHashTimedValkey = 22,
   kHashTimed = 24,
   kHashTimedListpack = 25,
 };
@@ -71,6 +88,7 @@ enum class Shape : uint8_t {
   kScored,       // a count, then as many strings, each followed by a score
   kTimedPairs,   // the earliest expiry (u64), a count, then as many of: a length, a string, a string
   kTimedString,  // the earliest expiry (u64), then one string
+  kTriples,      // a count, then as many of: a string, a string, an expiry (i64)
   kNodes,        // a count, then as many pairs of a container (a length) and a string
   kStream,       // see stream_reader.h
 };
@@ -84,8 +102,8 @@ struct TypeInfo {
 // What a node of a list (type 18) holds.
 enum class Container : uint8_t { kPlain = 1, kPacked = 2 };
 
-// All value types up to version 12; nothing for other numbers.
-const TypeInfo* type_info(uint8_t type);
+// What the number means in data of that version; nothing for an unknown one.
+const TypeInfo* type_info(uint8_t type, int version);
 
 enum class StringEncoding : uint8_t { kInt8 = 0, kInt16 = 1, kInt32 = 2, kLzf = 3 };
 

@@ -3,6 +3,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "node/base/crc.h"
 #include "node/store/hash_value.h"
 
@@ -39,7 +41,8 @@ Result<size_t> Reader::feed(std::string_view bytes) {
   return bytes.size();
 }
 
-Status Reader::read_value(std::string_view type_and_value) {
+Status Reader::read_value(std::string_view type_and_value, int version) {
+  version_ = version;
   if (type_and_value.empty()) return fail("rdb: an empty payload");
   if (Status s = start_value(static_cast<uint8_t>(type_and_value.front())); !s) return s;
   buffer_.assign(1, '\0');  // the length of an empty key
@@ -82,6 +85,9 @@ Result<bool> Reader::step() {
     case State::kTimed:
       status = read_timed(in);
       break;
+    case State::kTriple:
+      status = read_triple(in);
+      break;
     case State::kStream:
       status = read_stream(in);
       break;
@@ -107,14 +113,15 @@ Result<bool> Reader::step() {
 Status Reader::read_header(Input& in) {
   const std::string_view header = in.take(9);
   if (in.short_of_bytes()) return {};
-  if (header.starts_with("VALKEY")) return fail(fmt::format("{:?}, the format of Valkey 9, cannot be read", header));
-  if (!header.starts_with("REDIS")) return fail("not an RDB: no \"REDIS\" at its start");
+  const bool valkey = header.starts_with("VALKEY");
+  if (!valkey && !header.starts_with("REDIS")) return fail("not an RDB: no \"REDIS\" at its start");
   int version = 0;
-  for (const char digit : header.substr(5)) {
+  for (const char digit : header.substr(valkey ? 6 : 5)) {
     if (digit < '0' || digit > '9') return fail("not an RDB: its version is not a number");
     version = version * 10 + (digit - '0');
   }
-  if (version < 1 || version > kNewestReadVersion) {
+  if (valkey && version != kValkeyFormatVersion) return fail(fmt::format("{} cannot be read, only VALKEY080", header));
+  if (!valkey && (version < 1 || version > kNewestReadVersion)) {
     return fail(fmt::format("RDB version {} cannot be read, only 1 to {}", version, kNewestReadVersion));
   }
   version_ = version;
@@ -133,8 +140,16 @@ Status Reader::read_opcode(Input& in) {
       return sink_.string_record(*key, *value, std::exchange(record_.expiry, std::nullopt));
     }
   }
-  return byte >= static_cast<uint8_t>(Opcode::kSlotInfo) ? read_special(in, static_cast<Opcode>(byte))
-                                                         : start_value(byte);
+  const Opcode least = version_ == kValkeyFormatVersion ? Opcode::kSlotImport : Opcode::kSlotInfo;
+  return byte >= static_cast<uint8_t>(least) ? read_special(in, static_cast<Opcode>(byte)) : start_value(byte);
+}
+
+Status Reader::read_slot_import(Input& in) {
+  std::string text = in.string();
+  const uint64_t ranges = in.length();
+  if (in.whole() && ranges > kSlotCount) return fail("an import of more ranges than there are slots");
+  for (uint64_t i = 0; i < 2 * ranges && in.whole(); ++i) text += fmt::format(" {}", in.length());
+  return in.whole() ? sink_.aux(kSlotImportField, text) : Status{};
 }
 
 Status Reader::read_special(Input& in, Opcode opcode) {
@@ -172,6 +187,8 @@ Status Reader::read_special(Input& in, Opcode opcode) {
       in.length();
       in.length();
       return {};
+    case Opcode::kSlotImport:
+      return read_slot_import(in);
     case Opcode::kAux: {
       const std::string name = in.string();
       const std::string value = in.string();
@@ -194,7 +211,7 @@ Status Reader::read_special(Input& in, Opcode opcode) {
 }
 
 Status Reader::start_value(uint8_t type) {
-  type_ = type_info(type);
+  type_ = type_info(type, version_);
   if (!type_) return fail(fmt::format("unknown value type {}", type));
   if (type_->shape == Shape::kUnsupported) {
     return fail(fmt::format("type {} ({}) is not supported by this version", type, type_->name));
@@ -229,6 +246,7 @@ Status Reader::read_count(Input& in) {
   strings_left_ = type_->shape == Shape::kPairs ? 2 * count : count;
   state_ = type_->shape == Shape::kScored       ? State::kScored
            : type_->shape == Shape::kTimedPairs ? State::kTimed
+           : type_->shape == Shape::kTriples    ? State::kTriple
                                                 : State::kString;
   return count == 0 ? finish_value() : Status{};
 }
@@ -276,6 +294,16 @@ Status Reader::read_timed(Input& in) {
     }
     field.expiry = earliest_ + static_cast<int64_t>(distance - 1);
   }
+  parts_.timed.push_back(std::move(field));
+  return --strings_left_ == 0 ? finish_value() : Status{};
+}
+
+Status Reader::read_triple(Input& in) {
+  TimedField field{.field = in.string(), .value = in.string()};
+  const auto expiry = static_cast<int64_t>(in.little_endian(8));
+  if (!in.whole()) return {};
+  if (expiry < -1) return fail("a hash with an expiry that cannot be right");
+  if (expiry != -1) field.expiry = std::clamp<int64_t>(expiry, 1, store::HashValue::kMaxGivenExpiry);
   parts_.timed.push_back(std::move(field));
   return --strings_left_ == 0 ? finish_value() : Status{};
 }

@@ -51,7 +51,7 @@ class Reader {
   Status end_of_input() const;
   // One value as it follows its key in a stream, all of it: type byte and value (DUMP). For a fresh reader, which is of
   // no further use. An empty collection reaches no sink.
-  Status read_value(std::string_view type_and_value);
+  Status read_value(std::string_view type_and_value, int version);
 
   // Keys left out because their collection was empty, as Redis leaves them out.
   uint64_t empty_keys() const { return empty_keys_; }
@@ -65,6 +65,7 @@ class Reader {
     kCount,
     kString,
     kTimed,
+    kTriple,
     kScored,
     kStream,
     kChecksum,
@@ -83,6 +84,8 @@ class Reader {
   Status read_scored(Input& in);
   Status read_earliest(Input& in);
   Status read_timed(Input& in);
+  Status read_triple(Input& in);
+  Status read_slot_import(Input& in);
   Status read_stream(Input& in);
   Status read_checksum(Input& in);
   Status start_value(uint8_t type);

@@ -195,6 +195,7 @@ Result<Value> value_of(const TypeInfo& type, ValueParts& parts) {
     case ValueType::kHashListpack:
       return hash_of(type, parts);
     case ValueType::kHashTimed:
+    case ValueType::kHashTimedValkey:
       return std::move(parts.timed);
     case ValueType::kHashTimedListpack:
       return timed_hash_of(parts.strings[0]);

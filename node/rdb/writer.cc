@@ -85,29 +85,36 @@ void append_head(std::string& out, ValueType type, const store::Entry& entry, bo
 }
 
 void append_timed_pair(std::string& out, std::string_view field, std::string_view value, int64_t expiry,
-                       int64_t earliest, bool compress) {
-  append_length(out, expiry == store::HashValue::kNoExpiry ? 0 : static_cast<uint64_t>(expiry - earliest) + 1);
-  append_string(out, field, compress);
-  append_string(out, value, compress);
+                       int64_t earliest, const WriteOptions& options) {
+  if (options.flavor == Flavor::kRedis) {
+    append_length(out, expiry == store::HashValue::kNoExpiry ? 0 : static_cast<uint64_t>(expiry - earliest) + 1);
+  }
+  append_string(out, field, options.compress);
+  append_string(out, value, options.compress);
+  if (options.flavor == Flavor::kValkey) append_valkey_expiry(out, expiry);
 }
 
-void append_timed_hash(std::string& out, const store::Entry& entry, bool compress) {
-  const int64_t earliest = store::field_expiry_bound(entry);
-  if (const auto listpack = store::timed_hash_bytes(entry)) {
-    append_head(out, ValueType::kHashTimedListpack, entry, compress);
-    append_little_endian(out, earliest);
-    return append_string(out, *listpack, compress);
-  }
-  append_head(out, ValueType::kHashTimed, entry, compress);
+void append_timed_head(std::string& out, const store::Entry& entry, int64_t earliest, const WriteOptions& options) {
+  if (options.flavor == Flavor::kValkey) return append_head(out, ValueType::kHashTimedValkey, entry, options.compress);
+  append_head(out, ValueType::kHashTimed, entry, options.compress);
   append_little_endian(out, earliest);
+}
+
+void append_timed_hash(std::string& out, const store::Entry& entry, const WriteOptions& options) {
+  const int64_t earliest = store::field_expiry_bound(entry);
+  if (const auto listpack = store::timed_hash_bytes(entry); listpack && options.flavor == Flavor::kRedis) {
+    append_head(out, ValueType::kHashTimedListpack, entry, options.compress);
+    append_little_endian(out, earliest);
+    return append_string(out, *listpack, options.compress);
+  }
+  append_timed_head(out, entry, earliest, options);
   append_length(out, store::hash_size(entry));
   store::for_each_timed_field(entry, [&](std::string_view field, std::string_view value, int64_t expiry) {
-    append_timed_pair(out, field, value, expiry, earliest, compress);
+    append_timed_pair(out, field, value, expiry, earliest, options);
   });
 }
 
 void append_hash(std::string& out, const store::Entry& entry, bool compress) {
-  if (entry.has_timed_fields()) return append_timed_hash(out, entry, compress);
   if (const auto listpack = store::packed_hash_bytes(entry)) {
     append_head(out, ValueType::kHashListpack, entry, compress);
     return append_string(out, *listpack, compress);
@@ -241,6 +248,10 @@ void append_string(std::string& out, std::string_view bytes, bool compress) {
   out.append(bytes);
 }
 
+void append_valkey_expiry(std::string& out, int64_t field_expiry) {
+  append_little_endian<int64_t>(out, field_expiry == store::HashValue::kNoExpiry ? -1 : field_expiry);
+}
+
 void append_expiry(std::string& out, const store::Entry& entry) {
   if (const auto expiry = entry.expiry()) {
     append_opcode(out, Opcode::kExpireMillis);
@@ -273,8 +284,7 @@ ValueForm append_head(std::string& out, const store::Entry& entry, const WriteOp
     default:
       if (entry.has_timed_fields()) {
         form.earliest_expiry = store::field_expiry_bound(entry);
-        append_head(out, ValueType::kHashTimed, entry, compress);
-        append_little_endian(out, *form.earliest_expiry);
+        append_timed_head(out, entry, *form.earliest_expiry, options);
       } else {
         append_head(out, ValueType::kHash, entry, compress);
       }
@@ -311,7 +321,7 @@ void append_elements(std::string& out, const ValueForm& form, std::span<void* co
     } else {
       const auto& pair = *static_cast<const store::FieldPair*>(item);
       if (form.earliest_expiry) {
-        append_timed_pair(out, pair.field(), pair.value(), pair.expiry(), *form.earliest_expiry, compress);
+        append_timed_pair(out, pair.field(), pair.value(), pair.expiry(), *form.earliest_expiry, options);
       } else {
         append_string(out, pair.field(), compress);
         append_string(out, pair.value(), compress);
@@ -330,7 +340,7 @@ void append_entry(std::string& out, const store::Entry& entry, const WriteOption
       return append_string(out, store::string_bytes(entry, scratch), compress);
     }
     case store::Type::kHash:
-      return append_hash(out, entry, compress);
+      return entry.has_timed_fields() ? append_timed_hash(out, entry, options) : append_hash(out, entry, compress);
     case store::Type::kList:
       return append_list(out, entry, options);
     case store::Type::kSet:
@@ -357,8 +367,8 @@ std::string select_record(Database database) {
 
 void StreamWriter::begin(const AuxFields& aux, std::string_view functions, uint64_t keys, uint64_t expires,
                          bool timed_fields) {
-  static_assert(kWrittenVersion == 10 && kTimedFieldsVersion == 12);
-  std::string out = timed_fields ? "REDIS0012" : "REDIS0010";
+  static_assert(kWrittenVersion == 10 && kTimedFieldsVersion == 12 && kValkeyFormatVersion == 80);
+  std::string out = !timed_fields ? "REDIS0010" : flavor_ == Flavor::kValkey ? "VALKEY080" : "REDIS0012";
   for (const auto& [name, value] : aux) {
     append_opcode(out, Opcode::kAux);
     append_string(out, name, false);

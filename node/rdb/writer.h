@@ -1,4 +1,4 @@
-// Writing RDB version 10, which redis-server 7.0 and later read; 12 where fields of hashes expire.
+// Writing RDB version 10, which redis-server 7.0 and later read; 12 or 80 where fields of hashes expire.
 //
 // Entries are serialised where they are (a worker, as a snapshot's sink), the file is put together where the stream
 // leaves: append_entry() makes the bytes of one key, StreamWriter frames chunks of them and keeps the checksum.
@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/rdb/format.h"
 #include "node/slots/slots.h"
 #include "node/store/entry.h"
 #include "node/store/list_blocks.h"
@@ -21,6 +22,7 @@ namespace guccho::rdb {
 
 struct WriteOptions {
   bool compress = true;  // rdbcompression: strings of 21 bytes to 1 MiB by LZF where that makes them smaller
+  Flavor flavor = Flavor::kRedis;
 };
 
 // Appends key, expiry and value of one entry.
@@ -61,7 +63,8 @@ using AuxFields = std::vector<std::pair<std::string, std::string>>;
 class StreamWriter {
  public:
   // Without a checksum (rdbchecksum no) the trailer is eight zero bytes, as Redis writes it.
-  explicit StreamWriter(ByteSink& sink, bool checksum = true) : sink_(sink), checksum_(checksum) {}
+  explicit StreamWriter(ByteSink& sink, bool checksum = true, Flavor flavor = Flavor::kRedis)
+      : sink_(sink), checksum_(checksum), flavor_(flavor) {}
 
   // Header, auxiliary fields, function libraries as append_function made them, database 0. `keys` and `expires` are
   // hints of size (RESIZEDB). `timed_fields`: there are hashes with fields that expire, so older servers must refuse
@@ -78,12 +81,14 @@ class StreamWriter {
 
   ByteSink& sink_;
   const bool checksum_;
+  const Flavor flavor_;
   uint64_t crc_ = 0;
   uint64_t size_ = 0;
 };
 
 // Building blocks, for those who frame their own payloads (DUMP).
 void append_length(std::string& out, uint64_t length);
+void append_valkey_expiry(std::string& out, int64_t field_expiry);
 void append_string(std::string& out, std::string_view bytes, bool compress);
 
 }  // namespace guccho::rdb

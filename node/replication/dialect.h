@@ -10,6 +10,7 @@
 
 #include "node/cluster/view.h"
 #include "node/config/config.h"
+#include "node/rdb/format.h"
 #include "node/replication/replica_hello.h"
 
 namespace guccho::replication {
@@ -30,6 +31,11 @@ bool is_older_member(const ReplicaHello& hello, std::string_view ip, const clust
 // By what the replica at `ip` told; one that told nothing is taken for Redis 7.0.
 bool knows_field_expiry(const ReplicaHello& hello, std::string_view ip, const cluster::View& view,
                         const config::Config& config);
+
+// Our own replicas tell Valkey's version too, and the capability besides.
+inline rdb::Flavor flavor_of(const ReplicaHello& hello) {
+  return hello.major_version != 0 && !hello.can_field_expiry ? rdb::Flavor::kValkey : rdb::Flavor::kRedis;
+}
 
 // Which part of the replication log Redis 7.0 understands.
 class LogDialect {

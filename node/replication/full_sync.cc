@@ -6,6 +6,7 @@
 
 #include "node/base/log.h"
 #include "node/base/random.h"
+#include "node/base/version.h"
 #include "node/replication/host.h"
 #include "node/replication/replica_feed.h"
 
@@ -23,7 +24,7 @@ std::string transfer_of_functions(Host& node) {
     std::string bytes;
   } file;
   rdb::StreamWriter writer(file);
-  writer.begin({{"redis-ver", "7.2.0"}}, node.function_records(), 0, 0, false);
+  writer.begin({{"redis-ver", std::string(kRedisVersion)}}, node.function_records(), 0, 0, false);
   writer.finish();
   return "$" + std::to_string(file.bytes.size()) + "\r\n" + file.bytes;
 }
@@ -44,13 +45,13 @@ class FullSync::Fanout final : public rdb::ByteSink {
   FullSync& sync_;
 };
 
-FullSync::FullSync(Host& node, Wakeup& news) : node_(node) {
+FullSync::FullSync(Host& node, Wakeup& news, rdb::Flavor flavor) : node_(node), flavor_(flavor) {
   const auto at_cut = [this](const dataset::Summary& summary) {
     const int64_t head = node_.replication_log().head();
     if (!summary.timed_fields) node_.log_dialect().note_plain_data(head);
     offset_.store(head, std::memory_order_release);
   };
-  snapshot_ = std::make_shared<dataset::Snapshot>(rdb::WriteOptions{}, at_cut, news);
+  snapshot_ = std::make_shared<dataset::Snapshot>(rdb::WriteOptions{.flavor = flavor}, at_cut, news);
   node_.snapshots().add(snapshot_);
 }
 
@@ -79,7 +80,7 @@ void FullSync::begin(std::vector<ReplicaFeed*> feeds, const std::string& replica
     }
   }
   fanout_ = std::make_unique<Fanout>(*this);
-  writer_ = std::make_unique<rdb::StreamWriter>(*fanout_);
+  writer_ = std::make_unique<rdb::StreamWriter>(*fanout_, true, flavor_);
   snapshot_->summary().write(*writer_, dataset::replication_fields(replication_id, offset()));
 }
 

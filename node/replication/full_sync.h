@@ -25,7 +25,7 @@ class FullSync {
   static constexpr size_t kFeedBytes = size_t{4} << 20;
 
   // Asks for a snapshot. `news` tells of its cut and of its pieces.
-  FullSync(Host& node, Wakeup& news);
+  FullSync(Host& node, Wakeup& news, rdb::Flavor flavor);
   ~FullSync();
 
   // Replication thread: the position of the log that the snapshot corresponds to; -1 before the cut.
@@ -34,6 +34,8 @@ class FullSync {
   void begin(std::vector<ReplicaFeed*> feeds, const std::string& replication_id);
   // After the cut: hashes have fields that expire.
   bool has_timed_fields() const { return snapshot_->summary().timed_fields; }
+  // After the cut: whether a replica that reads this form can load the snapshot.
+  bool suits(rdb::Flavor flavor) const { return flavor == flavor_ || !has_timed_fields(); }
   bool begun() const { return begun_; }
 
   enum class Progress : uint8_t { kMore, kDone, kFailed };
@@ -49,6 +51,7 @@ class FullSync {
   class Fanout;
 
   Host& node_;
+  const rdb::Flavor flavor_;
   std::shared_ptr<dataset::Snapshot> snapshot_;
   std::atomic<int64_t> offset_{-1};
   std::vector<ReplicaFeed*> feeds_;

@@ -5,10 +5,12 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
+#include "node/base/version.h"
 #include "node/cluster/generation.h"
 #include "node/dataset/load.h"
 #include "node/net/sockets.h"
 #include "node/replication/host.h"
+#include "node/replication/primary_orders.h"
 #include "node/replication/psync_reply.h"
 #include "node/replication/replication.h"
 #include "node/resp/writer.h"
@@ -104,8 +106,14 @@ void PrimaryLink::disconnect(const std::string& why) {
     applier_.advance(0);
     down_since_ = monotonic_now();
     replication_.link_up_.store(false);
+    // Only now, since a stream that goes on may repeat what a former primary ordered.
+    if (std::exchange(named_successor_, false) && !replication_.diverged_.load()) {
+      replication_.node_.tell_core(
+          cluster::PrimaryOrder{.kind = cluster::PrimaryOrder::Kind::kTakeOver, .node = primary_});
+    }
   } else if (state_ == State::kTransfer || state_ == State::kHandshake) {
     log::warning("Synchronisation with the primary {} failed: {}", net::join_address(ip_, port_), why);
+    note_sync_error(why);
   }
   if (stream_.is_open()) replication_.poller_.remove(stream_.fd());
   stream_.close();
@@ -122,6 +130,13 @@ void PrimaryLink::disconnect(const std::string& why) {
   replication_.publish_status();
 }
 
+void PrimaryLink::note_sync_error(std::string_view why) {
+  constexpr size_t kMostBytes = 400;
+  sync_error_ = why.substr(0, kMostBytes);
+  std::ranges::replace_if(
+      sync_error_, [](char ch) { return ch < ' ' || ch > '~'; }, '?');
+}
+
 // Each full sync costs the primary a walk over its data, and the next one may end as this one did. The pause doubles
 // until there was no such failure for a while.
 void PrimaryLink::back_off(const std::string& why) {
@@ -129,6 +144,7 @@ void PrimaryLink::back_off(const std::string& why) {
   const bool again = now - backed_off_ < 4 * kLongestPause;
   pause_ = again ? std::clamp(2 * pause_, kRetryPeriod, kLongestPause) : kRetryPeriod;
   backed_off_ = now;
+  note_sync_error(why);
   disconnect(why + "; next attempt in " + std::to_string(pause_.count()) + " ms");
   next_attempt_ = now + pause_;
 }
@@ -224,6 +240,14 @@ void PrimaryLink::send_handshake() {
   }
   request({"REPLCONF", "capa", "eof", "capa", "psync2", "capa", kFieldExpiryCapability});
   answers_.push_back(Answer::kOther);
+  // Valkey sends hash fields that expire only after the first, and hands over at its shutdown only after the second.
+  // Redis answers both with an error, which does no harm.
+  const auto view = replication_.node_.view();
+  if (const cluster::NodeView* n = view->find(primary_); n != nullptr && !n->is_guccho) {
+    request({"REPLCONF", "version", kValkeyVersion});
+    request({"REPLCONF", "set-cluster-node-id", view->self().id.view()});
+    answers_.insert(answers_.end(), 2, Answer::kOther);
+  }
   connected_at_ = wall_now();
   send(b.view());
 }
@@ -259,7 +283,8 @@ bool PrimaryLink::read_some() {
   const net::IoResult r = stream_.read(into, in_.spare());
   if (r.status == net::IoStatus::kWouldBlock) return false;
   if (r.status != net::IoStatus::kDone) {
-    disconnect(r.status == net::IoStatus::kClosed ? "closed by the primary" : stream_.reason());
+    const std::string why = r.status == net::IoStatus::kClosed ? "closed by the primary" : stream_.reason();
+    state_ == State::kTransfer ? back_off(why) : disconnect(why);
     return false;
   }
   in_.commit(r.bytes);
@@ -361,6 +386,7 @@ void PrimaryLink::take_psync_reply(std::string_view line) {
     state_ = State::kOnline;
     if (client_id_ == 0) begin_client();
     down_since_.reset();
+    sync_error_.clear();
     replication_.link_up_.store(true);
     replication_.node_.tell_core(cluster::SyncedFrom{primary_});
     replication_.publish_status();
@@ -443,8 +469,11 @@ void PrimaryLink::finish_transfer() {
   last_io_ = monotonic_now();  // nobody listened meanwhile: it is not the primary that was silent
   begin_client();
   down_since_.reset();
+  sync_error_.clear();
   replication_.link_up_.store(true);
   node.tell_core(cluster::SyncedFrom{primary_});
+  for (cluster::PrimaryOrder& order : orders_in_snapshot(dataset::read_aux_fields(payload->fd())))
+    node.tell_core(std::move(order));
   replication_.drop_feeds("our data set was replaced");
   replication_.publish_status();
   log::notice("Synchronisation with the primary {} finished", net::join_address(ip_, port_));
@@ -481,6 +510,13 @@ void PrimaryLink::end_session(uint64_t client_id) {
 
 // ---- stream ----
 
+void PrimaryLink::take_order(std::span<const std::string_view> request) {
+  std::optional<cluster::PrimaryOrder> order = parse_order(request);
+  if (!order) return;
+  if (order->kind != cluster::PrimaryOrder::Kind::kTakeOver) return replication_.node_.tell_core(std::move(*order));
+  named_successor_ = order->node == replication_.node_.view()->self().id;
+}
+
 void PrimaryLink::take_stream() {
   resp::ParserLimits limits;
   limits.max_bulk_length = UINT32_MAX;  // what a batch's lengths can say
@@ -489,7 +525,8 @@ void PrimaryLink::take_stream() {
   while ((status = parser_.next(in_.view().substr(scanned_), limits)) == resp::ParseStatus::kCommand) {
     if (!parser_.args().empty() && !replication_.diverged_.load(std::memory_order_relaxed)) {
       replication_.node_.log_dialect().note(parser_.args());
-      applier_.take(parser_.args());
+      named_successor_ = false;
+      dataset::is_cluster_order(parser_.args()) ? take_order(parser_.args()) : applier_.take(parser_.args());
     }
     // What follows may mean something else here: it may be of another database.
     if (replication_.diverged_.load(std::memory_order_relaxed)) break;
@@ -517,7 +554,7 @@ void PrimaryLink::finish() {
 void PrimaryLink::acknowledge(Instant now) {
   const int64_t applied = applier_.applied_offset();
   // After the offset was read: a worker tells of a failure before it tells of its progress.
-  if (replication_.diverged_.load()) return back_off("ReplicaDiverged");
+  if (replication_.diverged_.load()) return back_off(*replication_.divergence_.load());
   const bool requested = applier_.acknowledgement_requested();
   const int64_t in_file = std::min(replication_.in_file_.load(), applied);
   // A request may be that of a WAITAOF, which waits for the sync behind it.

@@ -64,6 +64,8 @@ class PrimaryLink final : public EventHandler {
   uint64_t transfer_read() const { return transfer_read_; }
   uint64_t transfer_announced() const { return transfer_ ? transfer_->announced_bytes() : 0; }
   std::string_view role_state() const;
+  // Why the last attempt to follow failed, in one line; empty from the next sync on.
+  const std::string& sync_error() const { return sync_error_; }
   // The link as CLIENT LIST shows it while it is online.
   commands::Session describe() const;
   // CLIENT KILL: when the link is this client, ends it; it is made again soon.
@@ -89,6 +91,8 @@ class PrimaryLink final : public EventHandler {
   void finish_transfer();
   void begin_client();
   void take_stream();
+  void take_order(std::span<const std::string_view> request);
+  void note_sync_error(std::string_view why);
   void acknowledge(Instant now);
   void send(std::string_view bytes);
   void flush();
@@ -139,6 +143,8 @@ class PrimaryLink final : public EventHandler {
   Instant next_attempt_{};
   Millis pause_{0};  // of the last back_off()
   Instant backed_off_{};
+  std::string sync_error_;
+  bool named_successor_ = false;  // by the last command of the stream
   std::optional<Instant> down_since_;
 };
 

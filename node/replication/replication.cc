@@ -206,7 +206,10 @@ void Replication::refuse_for_field_expiry(ReplicaFeed& feed) {
 
 // One at a time; replicas that ask meanwhile wait for the next one, or come along when the cut is not made yet.
 void Replication::begin_full_sync() {
-  if (!full_sync_) full_sync_ = std::make_unique<FullSync>(node_, wakeup_);
+  const auto first =
+      std::ranges::find_if(feeds_, [](const auto& f) { return !f->dead && f->state == ReplicaFeed::State::kWaiting; });
+  if (full_sync_ || first == feeds_.end()) return;
+  full_sync_ = std::make_unique<FullSync>(node_, wakeup_, flavor_of((*first)->hello));
 }
 
 void Replication::request_cut(std::function<void()> work) {
@@ -243,7 +246,11 @@ void Replication::begin_transfer() {
   std::vector<ReplicaFeed*> waiting;
   for (const auto& f : feeds_) {
     if (f->dead || f->state != ReplicaFeed::State::kWaiting) continue;
-    full_sync_->has_timed_fields() && !f->knows_field_expiry ? refuse_for_field_expiry(*f) : waiting.push_back(f.get());
+    if (full_sync_->has_timed_fields() && !f->knows_field_expiry) {
+      refuse_for_field_expiry(*f);
+    } else if (full_sync_->suits(flavor_of(f->hello))) {
+      waiting.push_back(f.get());
+    }
   }
   full_sync_->begin(std::move(waiting), replid_);
 }
@@ -280,9 +287,7 @@ void Replication::feed_all() {
   }
   full_sync_.reset();
   publish_status();
-  const bool more = std::any_of(feeds_.begin(), feeds_.end(),
-                                [](const auto& f) { return !f->dead && f->state == ReplicaFeed::State::kWaiting; });
-  if (more) begin_full_sync();
+  begin_full_sync();
 }
 
 void Replication::drop_feeds(const std::string& why) {
@@ -479,10 +484,13 @@ void Replication::follow(NodeId primary) {
 }
 
 void Replication::diverge(std::string_view command, std::string_view why) {
+  if (diverged_.load()) return;
+  const auto text = std::make_shared<const std::string>(
+      fmt::format("ReplicaDiverged: '{}' of the primary's stream cannot be applied: {}", command, why));
+  divergence_.store(text);
   if (diverged_.exchange(true)) return;
   divergences_.fetch_add(1);
-  log::warning("ReplicaDiverged: '{}' of the primary's stream cannot be applied: {}. This replica needs a full sync.",
-               command, why);
+  log::warning("{}. This replica needs a full sync.", *text);
   wakeup_.notify();
 }
 
@@ -589,6 +597,7 @@ void Replication::publish_status() {
     p.status.primary_port = link_->port();
     p.status.link_state = link_->role_state();
     p.status.link_idle = idle;
+    p.status.sync_error = p.part.sync_error = link_->sync_error();
     p.status.read_offset = ReplOffset(link_->read_offset());
     p.event.link_up = up;
     p.event.last_interaction = link_->last_io();

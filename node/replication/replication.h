@@ -174,6 +174,7 @@ class Replication {
   std::atomic<bool> link_up_{false};
   std::atomic<bool> diverged_{false};
   std::atomic<uint64_t> divergences_{0};
+  std::atomic<std::shared_ptr<const std::string>> divergence_;  // what could not be applied last, and why
   std::atomic<uint64_t> good_replicas_{0};
   std::atomic<size_t> replica_count_{0};
   std::atomic<int64_t> replica_offset_{0};

@@ -126,6 +126,8 @@ void Node::put_in_force(std::shared_ptr<const config::Config> config) {
     tell_core(cluster::FilesEnded{});
   }
   if (config->loglevel != old->loglevel) log::set_level(static_cast<log::Level>(config->loglevel));
+  log::set_format(static_cast<log::Format>(config->log_format),
+                  static_cast<log::TimeFormat>(config->log_timestamp_format));
   cluster::Config fresh = cluster_config_of(*config, bus_port_);
   if (fresh != cluster_config_of(*old, bus_port_)) control_->post(cluster::ConfigChanged{std::move(fresh)});
 }
@@ -165,29 +167,6 @@ void Node::reset_statistics() {
   writes_before_reset_.store(write_count());
   for (auto& w : workers_) w->stats().reset();
   replication_->reset_statistics();
-}
-
-// ---- slow commands ----
-
-void Node::note_slow_command(const commands::CommandSpec& spec, std::span<const std::string_view> args, UnixMillis when,
-                             Micros duration, uint64_t client_id, size_t limit) {
-  const std::lock_guard lock(slow_log_mutex_);
-  slow_log_.note(spec, args, when, duration, client_id, limit);
-}
-
-std::vector<commands::SlowCommand> Node::slow_commands(size_t count) const {
-  const std::lock_guard lock(slow_log_mutex_);
-  return slow_log_.newest(count);
-}
-
-size_t Node::slow_command_count() const {
-  const std::lock_guard lock(slow_log_mutex_);
-  return slow_log_.size();
-}
-
-void Node::forget_slow_commands() {
-  const std::lock_guard lock(slow_log_mutex_);
-  slow_log_.clear();
 }
 
 // ---- clients ----
@@ -349,7 +328,8 @@ bool read_hello(const commands::Context& c, replication::ReplicaHello& hello) {
         return false;
       }
       hello.rdb_only = value == "1";
-    } else if (!equals(option, "ack") && !equals(option, "fack") && !equals(option, "getack")) {
+    } else if (!equals(option, "ack") && !equals(option, "fack") && !equals(option, "getack") &&
+               !equals(option, "set-cluster-node-id")) {
       c.reply.error("ERR Unrecognized REPLCONF option: " + std::string(option));
       return false;
     }

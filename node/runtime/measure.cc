@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "node/base/clock.h"
+#include "node/base/version.h"
 #include "node/config/edit.h"
 #include "node/net/stream.h"
 #include "node/net/tls.h"
@@ -116,6 +117,17 @@ void Node::sample_statistics() {
   rates_.sample(monotonic_now(), totals);
 }
 
+metrics::PausePart Node::measure_pause(UnixMillis now) const {
+  const int64_t millis = now.time_since_epoch().count();
+  const metrics::PausePart pauses[] = {{"client_pause", "all", paused_all_until_.load() - millis},
+                                       {"client_pause", "write", paused_writes_until_.load() - millis},
+                                       {"failover_in_progress", "write", failover_pause_until_.load() - millis}};
+  for (const metrics::PausePart& pause : pauses) {
+    if (pause.millis_left > 0) return pause;
+  }
+  return writes_end_.load() ? metrics::PausePart{"shutdown_in_progress", "write", 0} : metrics::PausePart();
+}
+
 metrics::Snapshot Node::measure() const {
   metrics::Snapshot s;
   const auto config = config_.load();
@@ -123,7 +135,9 @@ metrics::Snapshot Node::measure() const {
   uname(&os);
   const UnixMillis now = wall_now();
   s.server.version = GUCCHO_VERSION;
-  s.server.redis_version = "7.2.0";
+  s.server.redis_version = kRedisVersion;
+  s.server.zone = config->availability_zone;
+  s.pause = measure_pause(now);
   s.server.build_id = "guccho-" GUCCHO_VERSION;
   s.server.os = std::string(os.sysname) + " " + os.release + " " + os.machine;
   s.server.gcc_version = __VERSION__;

@@ -198,10 +198,6 @@ class Node final : public commands::Host, public migration::Host, public replica
   // Inside the exclusive section: erases the keys of slots that another node owns now, and tells our replicas.
   void drop_keys(const SlotSet& slots);
 
-  // SLOWLOG takes note of a command that took at least slowlog-log-slower-than. Any worker.
-  void note_slow_command(const commands::CommandSpec& spec, std::span<const std::string_view> args, UnixMillis when,
-                         Micros duration, uint64_t client_id, size_t limit);
-
   // Tells the other nodes of a message (sharded: those of this shard).
   void publish_to_cluster(const cluster::View& view, bool sharded, std::string_view channel, std::string_view message);
   // A message of another node, to our subscribers. The control thread.
@@ -251,9 +247,8 @@ class Node final : public commands::Host, public migration::Host, public replica
   std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) override;
   void reset_statistics() override;
   std::string info(std::span<const std::string_view> sections, bool standalone) override;
-  std::vector<commands::SlowCommand> slow_commands(size_t count) const override;
-  size_t slow_command_count() const override;
-  void forget_slow_commands() override;
+  commands::CommandLogs& command_logs() override { return command_logs_; }
+  bool cancel_save() override { return persistence_.saver().cancel_save(); }
   std::map<std::string, commands::LatencyEvent, std::less<>> latency_events() const override;
   size_t reset_latency_events(std::span<const std::string_view> names) override;
   commands::CommandLatency command_latency(const commands::CommandSpec& spec) const override;
@@ -394,8 +389,8 @@ class Node final : public commands::Host, public migration::Host, public replica
   mutable std::mutex latency_mutex_;
   commands::LatencyMonitor latency_monitor_;
 
-  mutable std::mutex slow_log_mutex_;
-  commands::SlowLog slow_log_;
+  commands::CommandLogs command_logs_;
+  metrics::PausePart measure_pause(UnixMillis now) const;
 
   metrics::Rates rates_;
   uint64_t startup_memory_ = 0;  // of the first sample, before any thread runs

@@ -43,7 +43,8 @@ void Node::shutdown(const commands::ShutdownOptions& options, commands::Deferred
   }
   shutdown_options_.store(options);
   // With a script in the way that does not end, the primary role cannot be handed over.
-  begin_shutdown(!options.now && !options.force && !busy_scripts_.any(), !options.now);
+  begin_shutdown((options.failover || (!options.now && !options.force)) && !busy_scripts_.any(),
+                 options.failover || !options.now);
 }
 
 bool Node::abort_shutdown() {
@@ -66,6 +67,9 @@ void Node::run() {
     prepare_to_stop();
     if (!abortable_.exchange(false)) {
       log::notice("Shutdown was aborted (SHUTDOWN ABORT)");
+    } else if (const auto asked = shutdown_options_.load();
+               asked.safe && !asked.force && !view()->lone && view()->self().slot_count > 0) {
+      log::warning("The node does not stop, since no replica took its slots over (SHUTDOWN SAFE)");
     } else if (const Status closed = close_files(); closed || shutdown_options_.load().force) {
       break;
     } else {

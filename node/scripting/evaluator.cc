@@ -11,9 +11,11 @@ Evaluator::Evaluator(ScriptCache& cache) : cache_(cache), generation_(cache.gene
   lua_State* lua = engine_.lua();
   push_redis_table(lua, engine_.calls(), Api::kEval);
   protect(lua);
-  lua_setfield(lua, Engine::kGlobals, "redis");
-  lua_pushcfunction(lua, error_handler);
-  lua_setfield(lua, Engine::kGlobals, "__redis__err__handler");
+  set_redis_table(lua, Engine::kGlobals);
+  for (const char* name : {"__redis__err__handler", "__server__err__handler"}) {
+    lua_pushcfunction(lua, error_handler);
+    lua_setfield(lua, Engine::kGlobals, name);
+  }
 }
 
 void Evaluator::forget_flushed() {

@@ -48,7 +48,7 @@ FunctionEngine::FunctionEngine() {
   lua_State* lua = engine_.lua();
   push_redis_table(lua, engine_.calls(), Api::kFunction);
   protect(lua);
-  lua_setfield(lua, Engine::kGlobals, "redis");
+  set_redis_table(lua, Engine::kGlobals);
   lua_pushvalue(lua, Engine::kGlobals);
   run_globals_ = luaL_ref(lua, LUA_REGISTRYINDEX);
 
@@ -58,7 +58,7 @@ FunctionEngine::FunctionEngine() {
   lua_pushcclosure(lua, register_function, 1);
   lua_setfield(lua, -2, "register_function");
   protect(lua, true);
-  lua_setfield(lua, -2, "redis");
+  set_redis_table(lua, lua_gettop(lua) - 1);
   // A missing global is the same error as while running.
   lua_getmetatable(lua, Engine::kGlobals);
   lua_setmetatable(lua, -2);

@@ -1,6 +1,7 @@
 // The functions of the `redis` table.
 #include "node/scripting/redis_api.h"
 
+#include "node/base/version.h"
 #include "node/scripting/sha1.h"
 #include "node/scripting/values.h"
 
@@ -230,13 +231,23 @@ void add(lua_State* lua, const NamedNumber& named) {
 
 }  // namespace
 
+void set_redis_table(lua_State* lua, int globals) {
+  lua_pushvalue(lua, -1);
+  lua_setfield(lua, globals, "redis");
+  lua_setfield(lua, globals, "server");
+}
+
 void push_redis_table(lua_State* lua, Calls& calls, Api api) {
   lua_newtable(lua);
   add(lua, calls, {"log", redis_log});
   for (const NamedNumber& n : kLevels) add(lua, n);
-  push(lua, kVersion);
-  lua_setfield(lua, -2, "REDIS_VERSION");
-  add(lua, {"REDIS_VERSION_NUM", kVersionNumber});
+  for (const auto& [name, text] :
+       {std::pair{"REDIS_VERSION", kRedisVersion}, {"VALKEY_VERSION", kValkeyVersion}, {"SERVER_NAME", kServerName}}) {
+    push(lua, text);
+    lua_setfield(lua, -2, name);
+  }
+  add(lua, {"REDIS_VERSION_NUM", kRedisVersionNumber});
+  add(lua, {"VALKEY_VERSION_NUM", kValkeyVersionNumber});
   if (api == Api::kLoad) return;
   for (const Named& n : kCommon) add(lua, calls, n);
   for (const NamedNumber& n : kTargets) add(lua, n);

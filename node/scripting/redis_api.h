@@ -12,10 +12,6 @@
 
 namespace guccho::scripting {
 
-// redis.REDIS_VERSION: what INFO reports as redis_version.
-inline constexpr std::string_view kVersion = "7.2.0";
-inline constexpr int kVersionNumber = 0x00070200;
-
 // What the functions of the table reach from Lua: one per interpreter, set for each run.
 struct Calls {
   ScriptHost* host = nullptr;                     // null: no script runs
@@ -32,5 +28,7 @@ enum class Api : uint8_t {
 
 // Pushes a new `redis` table. `calls` must outlive the interpreter.
 void push_redis_table(lua_State* lua, Calls& calls, Api api);
+// Pops it into the table of globals at that index, as `redis` and as Valkey's `server`.
+void set_redis_table(lua_State* lua, int globals);
 
 }  // namespace guccho::scripting

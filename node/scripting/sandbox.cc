@@ -3,6 +3,7 @@
 
 #include <cmath>
 #include <cstdint>
+#include <ctime>
 
 #include "node/scripting/libraries.h"
 #include "node/scripting/settings.h"
@@ -306,6 +307,21 @@ void add_math(lua_State* lua) {
   publish(lua, "math");
 }
 
+// Seconds of CPU of this thread, since other workers run beside the script.
+int os_clock(lua_State* lua) {
+  timespec used{};
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+  lua_pushnumber(lua, static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) / 1e9);
+  return 1;
+}
+
+void add_os(lua_State* lua) {
+  lua_newtable(lua);
+  lua_pushcfunction(lua, os_clock);
+  lua_setfield(lua, -2, "clock");
+  publish(lua, "os");
+}
+
 void add_table(lua_State* lua) {
   open(lua, LUA_TABLIBNAME, luaopen_table);
   wrap(lua, "insert", changing);
@@ -335,6 +351,7 @@ lua_State* new_sandbox() {
   add_string(lua);
   add_table(lua);
   add_math(lua);
+  add_os(lua);
   open(lua, "cjson", luaopen_cjson);
   watch_json_settings(lua);
   publish(lua, "cjson");

@@ -7,6 +7,8 @@
 #include <cstring>
 #include <string>
 
+#include "node/base/real.h"
+
 namespace guccho::scripting {
 namespace {
 
@@ -348,65 +350,10 @@ void push_error(lua_State* lua, std::string_view text) {
 }
 
 size_t format_number(double value, char (&out)[40]) {
-  // Up to 2^62 or so a double holds integers exactly enough to be printed as such.
-  if (value >= -4611686018427387904.0 && value <= 4611686018427387904.0 && std::trunc(value) == value) {
-    return static_cast<size_t>(std::to_chars(out, out + sizeof out, static_cast<int64_t>(value)).ptr - out);
-  }
-  if (std::isnan(value) || std::isinf(value)) {
-    const std::string_view text = std::isnan(value) ? (std::signbit(value) ? "-nan" : "nan")
-                                  : value > 0       ? "inf"
-                                                    : "-inf";
-    std::memcpy(out, text.data(), text.size());
-    return text.size();
-  }
-  // Digits and exponent of the shortest form: [-]d[.ddd]e[+-]xx.
-  char scientific[40];
-  const char* end = std::to_chars(scientific, scientific + sizeof scientific, value, std::chars_format::scientific).ptr;
-  const char* p = scientific;
-  char* to = out;
-  if (*p == '-') *to++ = *p++;
-  char digits[24];
-  int count = 0;
-  for (; *p != 'e'; ++p) {
-    if (*p != '.') digits[count++] = *p;
-  }
-  ++p;
-  if (*p == '+') ++p;
-  int exponent = 0;
-  std::from_chars(p, end, exponent);
-  const int scale = exponent - count + 1;  // value = digits * 10^scale
-  const auto copy = [&to](const char* from, int n) {
-    std::memcpy(to, from, static_cast<size_t>(n));
-    to += n;
-  };
-  const auto zeros = [&to](int n) {
-    std::memset(to, '0', static_cast<size_t>(n));
-    to += n;
-  };
-  if (scale >= 0 && std::abs(exponent) < count + 7) {
-    copy(digits, count);
-    zeros(scale);
-  } else if (scale < 0 && (scale > -7 || std::abs(exponent) < 4)) {
-    if (exponent < 0) {
-      copy("0.", 2);
-      zeros(-exponent - 1);
-      copy(digits, count);
-    } else {
-      copy(digits, exponent + 1);
-      *to++ = '.';
-      copy(digits + exponent + 1, count - exponent - 1);
-    }
-  } else {
-    *to++ = digits[0];
-    if (count > 1) {
-      *to++ = '.';
-      copy(digits + 1, count - 1);
-    }
-    *to++ = 'e';
-    *to++ = exponent < 0 ? '-' : '+';
-    to = std::to_chars(to, out + sizeof out, std::abs(exponent)).ptr;
-  }
-  return static_cast<size_t>(to - out);
+  RealText scratch;
+  const bool negative_nan = std::isnan(value) && std::signbit(value);
+  const std::string_view text = value == 0 ? "0" : negative_nan ? "-nan" : print_real(value, scratch);
+  return text.copy(out, sizeof out);
 }
 
 }  // namespace guccho::scripting

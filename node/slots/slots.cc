@@ -2,6 +2,7 @@
 #include "node/slots/slots.h"
 
 #include <charconv>
+#include <vector>
 
 #include "node/base/crc.h"
 
@@ -13,6 +14,24 @@ Slot key_slot(std::string_view key) {
     if (close != std::string_view::npos && close != open + 1) key = key.substr(open + 1, close - open - 1);
   }
   return Slot(static_cast<uint16_t>(crc16(key) % kSlotCount));
+}
+
+std::string_view name_in_slot(Slot slot) {
+  static const std::vector<std::string> names = [] {
+    constexpr std::string_view kLetters = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+    std::vector<std::string> found(kSlotCount);
+    for (size_t number = 1, missing = kSlotCount; missing > 0; ++number) {
+      std::string name;
+      for (size_t rest = number; rest-- > 0; rest /= kLetters.size())
+        name.insert(name.begin(), kLetters[rest % kLetters.size()]);
+      if (std::string& place = found[key_slot(name).value]; place.empty()) {
+        place = name;
+        --missing;
+      }
+    }
+    return found;
+  }();
+  return names[slot.value];
 }
 
 Result<Slot> parse_slot(std::string_view text) {

@@ -35,6 +35,8 @@ struct Database {
 
 // CRC16 of the key mod 16384; of the part between the first '{' and the next '}' when that part is not empty.
 Slot key_slot(std::string_view key);
+// The first of the shortest names of letters and digits whose slot is this one.
+std::string_view name_in_slot(Slot slot);
 
 // Nothing unless the text is a decimal number from 0 to 16383.
 Result<Slot> parse_slot(std::string_view text);

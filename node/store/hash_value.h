@@ -31,6 +31,8 @@ class HashValue {
   static constexpr int64_t kNoExpiry = 0;
   // The latest expiry that a field can have, in milliseconds since 1970.
   static constexpr int64_t kMaxExpiry = (int64_t{1} << 48) - 1;
+  // The latest that a command gives, in the year 4199: two bits stay free, as in Redis. Valkey's later ones end here.
+  static constexpr int64_t kMaxGivenExpiry = kMaxExpiry >> 2;
 
   HashValue(Keyspace& keyspace, const KeyRef& key, Entry* entry) : keyspace_(keyspace), key_(key), entry_(entry) {}
 

@@ -84,6 +84,7 @@ struct NodeStatus {
   std::vector<PeerView> peers;  // without itself
   bool draining = false;
   std::string persistence_error;  // why it cannot write its data files
+  std::string sync_error;         // why this replica's last attempt to follow failed
   std::vector<std::string> cross_slot_commands;  // that needed keys of several slots at once
   uint64_t fencing_term = 0;
   std::vector<SlotRange> migrating;    // slots that are open towards another node, whether or not a migration runs

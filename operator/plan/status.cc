@@ -225,8 +225,9 @@ Reason StatusMaker::is_degraded(const std::optional<std::string>& unformed) cons
       return make("LonePrimary", fmt::format("{} follows nobody and owns no slots", member.str()));
     }
     if (!member.status->in_sync) {
-      return make("ReplicaNotInSync",
-                  fmt::format("{} is not in sync (link {})", member.str(), to_string(member.status->link)));
+      const std::string& why = member.status->sync_error;
+      return make("ReplicaNotInSync", fmt::format("{} is not in sync (link {}){}", member.str(),
+                                                  to_string(member.status->link), why.empty() ? "" : ": " + why));
     }
   }
   if (unformed) return make("ViewsDiffer", *unformed);

@@ -1,5 +1,6 @@
 """The names of all commands; COMMAND INFO and the ACL categories of every command that both redis-server and we have."""
 
+from compat.valkey import test_table
 from integration.lib import resp
 from integration.lib.case import Case
 from integration.lib.server import GUCCHO, REDIS
@@ -8,22 +9,16 @@ from integration.lib.server import GUCCHO, REDIS
 CHANGED = {
     **dict.fromkeys(["wait", "blmove", "blpop", "brpop", "brpoplpush", "bzpopmax", "bzpopmin"],
                     {"flags": "7.2 lets scripts call it"}),
+    "cluster|replicate": {"arity": "NO ONE came with Valkey 9.0"},
     "zrank": {"arity": "WITHSCORE came with 7.2"},
     "zrevrank": {"arity": "WITHSCORE came with 7.2"},
 }
 
 # What redis-server 7.0 has and we have not, and why.
 MISSING = {}
-# What we have beyond 7.0, and since which version redis-server or Valkey has it.
-NEWER = {
-    "client|no-touch": "7.2", "client|setinfo": "7.2", "cluster|myshardid": "7.2", "waitaof": "7.2",
-    **dict.fromkeys(["hexpire", "hexpireat", "hexpiretime", "hpersist", "hpexpire", "hpexpireat", "hpexpiretime", "hpttl",
-                     "httl"], "7.4"),
-    **dict.fromkeys(["hgetdel", "hgetex", "hsetex"], "8.0"),
-    "cluster|importslots": "none: one node tells another that slots are on their way",
-    "cluster|router": "none: what the router of a member asks",
-    "cluster|slot-stats": "Valkey 8.0", "script|show": "Valkey 8.0", "delifeq": "Valkey 9.0",
-}
+# What we have beyond 7.0. The first two are what our nodes ask of each other.
+NEWER = {"cluster|importslots", "cluster|router",
+         *(name for row in test_table.ROWS if "left_out" not in row for name in row.get("commands", "").split())}
 
 
 def canonical(value):

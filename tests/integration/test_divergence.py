@@ -32,10 +32,22 @@ class Divergence(Case):
             link = by_hand.accept(b"")
             self.assertEqual(link.asked, ("?", -1), commands)
             self.assertEqual(replica.info("guccho")["replica_diverged"], "1")
+            self.assertRegex(replica.info("guccho")["replica_sync_error"], "(?i)^ReplicaDiverged: '(newcommand|set|select)'")
             link.send(FULL_SYNC)
             until(lambda: replica.info("guccho")["replica_diverged"] == "0", 10, "the full sync cures it")
         self.assertEqual(re.findall(r"next attempt in (\d+)", replica.log()), ["250", "500", "1000", "2000", "4000"])
         self.assertGreater(time.monotonic() - begin, 3.9)
+
+    def test_full_syncs_that_fail_are_named_and_tried_after_growing_pauses(self):
+        primary, replica = self.cluster(1, 1).servers
+        by_hand = self.replace(primary)
+        for _ in range(2):
+            by_hand.accept(FULL_SYNC[:-5]).close()
+        by_hand.accept(FULL_SYNC.replace(b"REDIS0009", b"VALKEY081"))
+        until(lambda: "VALKEY081 cannot be read" in replica.info("guccho")["replica_sync_error"], 10, "INFO says why")
+        self.assertEqual(re.findall(r"next attempt in (\d+)", replica.log()), ["250", "500", "1000"])
+        by_hand.accept(FULL_SYNC)
+        until(lambda: replica.info("guccho")["replica_sync_failing"] == "0", 10, "the sync clears it")
 
     def test_it_neither_acknowledges_nor_stands_for_election(self):
         cluster = self.cluster(3, 1)

@@ -190,12 +190,16 @@ class Figures(Case):
     def settings(self, cluster):
         for server in (cluster.servers[2], cluster.servers[5]):
             server.call("CONFIG", "SET", "hz", 20, "replica-priority", 5, "replica-read-only", "no", "replica-announced", "no",
-                        "repl-backlog-size", "2mb", "min-replicas-to-write", 1)
+                        "repl-backlog-size", "2mb", "min-replicas-to-write", 1, "availability-zone", "a")
+        server.call("CLIENT", "PAUSE", 60000, "WRITE")
+        self.look(server)
+        server.call("CLIENT", "UNPAUSE")
         for server in cluster.servers[1:3]:
             certificates = Certificates(self.enterContext(tempfile.TemporaryDirectory()))
             port = ports.take()[0]
             server.call("CONFIG", "SET", "tls-port", port, "tls-cert-file", certificates.certificate, "tls-key-file",
-                        certificates.key, "tls-ca-cert-file", certificates.ca)
+                        certificates.key, "tls-ca-cert-file", certificates.ca, "tls-client-cert-file", certificates.certificate,
+                        "tls-client-key-file", certificates.key)
             self.client(port, ("PING",))
             time.sleep(1)  # the next certificate ends later
 
@@ -261,5 +265,5 @@ class Reference(Case):
     def test_the_pages_are_made_from_the_tables(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())
         subprocess.run([f"{ROOT}/deploy/package/reference.py", BINARIES, folder], check=True)
-        for page in ("commands.md", "directives.md", "metrics.md"):
+        for page in ("commands.md", "compatibility.md", "directives.md", "metrics.md"):
             self.assertEqual(Path(ROOT, "docs", page).read_text(), Path(folder, page).read_text(), "run ./dev docs")

@@ -112,7 +112,7 @@ spec:
                     pattern: '^[^\r\n]*$'
                   # What the operator decides, in whatever case it is written.
                   x-kubernetes-validations:
-                    - rule: self.all(k, !k.matches('(?i)^(requirepass|masterauth|masteruser|aclfile)$'))
+                    - rule: self.all(k, !k.matches('(?i)^(requirepass|(master|primary)(auth|user)|aclfile)$'))
                       message: spec.auth says who may enter, not requirepass, masterauth, masteruser or aclfile
                     - rule: self.all(k, !k.matches('(?i)^(appendonly|save)$'))
                       message: spec.persistence says what is kept on disk, not appendonly or save

@@ -25,7 +25,7 @@ constexpr CommandSpec kRecords[] = {
         .summary = "Count set bits in a string",
         .complexity = "O(N)",
         .history = "7.0.0 Added the `BYTE|BIT` option.",
-        .arguments = "key/key#0 index/block?{start/integer end/integer index_unit/oneof@7.0.0?{byte/pure-token=BYTE "
+        .arguments = "key/key#0 index/block?{start/integer end/integer? index_unit/oneof@7.0.0?{byte/pure-token=BYTE "
                      "bit/pure-token=BIT}}",
     },
     {
@@ -69,7 +69,9 @@ constexpr CommandSpec kRecords[] = {
         .group = "bitmap",
         .summary = "Perform bitwise operations between strings",
         .complexity = "O(N)",
-        .arguments = "operation/string destkey/key#0 key/key#1*",
+        .arguments = "operation/oneof{and/pure-token=AND or/pure-token=OR xor/pure-token=XOR not/pure-token=NOT "
+                     "diff/pure-token=DIFF@8.2.0 diff1/pure-token=DIFF1@8.2.0 andor/pure-token=ANDOR@8.2.0 "
+                     "one/pure-token=ONE@8.2.0} destkey/key#0 key/key#1*",
     },
     {
         .name = "bitpos",

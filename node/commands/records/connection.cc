@@ -7,6 +7,18 @@
 namespace guccho::commands::records {
 namespace {
 
+// What CLIENT KILL and CLIENT LIST both take. A macro, since KILL has it inside of a longer text.
+#define GUCCHO_CLIENT_FILTERS                                                                               \
+  "client-id/integer=ID?* client-type/oneof=TYPE?{normal/pure-token=NORMAL master/pure-token=MASTER "       \
+  "primary/pure-token=PRIMARY slave/pure-token=SLAVE replica/pure-token=REPLICA pubsub/pure-token=PUBSUB} " \
+  "skipme/oneof=SKIPME?{yes/pure-token=YES no/pure-token=NO} maxage/integer=MAXAGE? idle/integer=IDLE? "    \
+  "user/string=USER? addr/string=ADDR? laddr/string=LADDR? name/string=NAME? flags/string=FLAGS? "          \
+  "lib-name/string=LIB-NAME? lib-ver/string=LIB-VER? db/string=DB? capa/string=CAPA? ip/string=IP? "        \
+  "not-id/string=NOT-ID? not-type/string=NOT-TYPE? not-user/string=NOT-USER? not-addr/string=NOT-ADDR? "    \
+  "not-laddr/string=NOT-LADDR? not-name/string=NOT-NAME? not-flags/string=NOT-FLAGS? "                      \
+  "not-lib-name/string=NOT-LIB-NAME? not-lib-ver/string=NOT-LIB-VER? not-db/string=NOT-DB? "                \
+  "not-capa/string=NOT-CAPA? not-ip/string=NOT-IP?"
+
 constexpr CommandSpec kClientSubcommands[] = {
     {
         .name = "caching",
@@ -20,6 +32,19 @@ constexpr CommandSpec kClientSubcommands[] = {
         .summary = "Instruct the server about tracking or not keys in the next request",
         .complexity = "O(1)",
         .arguments = "mode/oneof{yes/pure-token=YES no/pure-token=NO}",
+    },
+    {
+        .name = "capa",
+        .handler = handlers::client_capa,
+        .arity = -3,
+        .flags = kNoScript | kLoading | kStale,
+        .categories = kCatConnection,
+        .where = Where::kHome,
+        .since = "8.0.0",
+        .group = "connection",
+        .summary = "Say what the client can do",
+        .complexity = "O(1)",
+        .arguments = "capability/string*",
     },
     {
         .name = "getname",
@@ -70,6 +95,19 @@ constexpr CommandSpec kClientSubcommands[] = {
         .complexity = "O(1)",
     },
     {
+        .name = "import-source",
+        .handler = handlers::client_import_source,
+        .arity = 3,
+        .flags = kNoScript | kLoading | kStale,
+        .categories = kCatConnection,
+        .where = Where::kHome,
+        .since = "8.1.0",
+        .group = "connection",
+        .summary = "Refuses ON, since there is no import mode",
+        .complexity = "O(1)",
+        .arguments = "enabled/oneof{on/pure-token=ON off/pure-token=OFF}",
+    },
+    {
         .name = "info",
         .handler = handlers::client_info,
         .arity = 2,
@@ -98,11 +136,7 @@ constexpr CommandSpec kClientSubcommands[] = {
                    "3.2.0 Added `master` type in for `TYPE` option.\n"
                    "5.0.0 Replaced `slave` `TYPE` with `replica`. `slave` still supported for backward compatibility.\n"
                    "6.2.0 `LADDR` option.",
-        .arguments =
-            "filter/oneof{ip:port/string!2.8.12 new-format/oneof*{client-id/integer=ID@2.8.12? "
-            "normal_master_slave_pubsub/oneof=TYPE@2.8.12?{normal/pure-token=NORMAL master/pure-token=MASTER@3.2.0 "
-            "slave/pure-token=SLAVE replica/pure-token=REPLICA@5.0.0 pubsub/pure-token=PUBSUB} username/string=USER? "
-            "ip:port/string=ADDR? ip:port/string=LADDR@6.2.0? yes/no/string=SKIPME?}}",
+        .arguments = "filter/oneof{ip:port/string!2.8.12 new-format/oneof*{" GUCCHO_CLIENT_FILTERS "}}",
     },
     {
         .name = "list",
@@ -122,8 +156,7 @@ constexpr CommandSpec kClientSubcommands[] = {
                    "6.2.0 Added `argv-mem`, `tot-mem`, `laddr` and `redir` fields and the optional `ID` filter.\n"
                    "7.0.0 Added `resp`, `multi-mem`, `rbs` and `rbp` fields.\n"
                    "7.0.3 Added `ssub` field.",
-        .arguments = "normal_master_replica_pubsub/oneof=TYPE@5.0.0?{normal/pure-token=NORMAL master/pure-token=MASTER "
-                     "replica/pure-token=REPLICA pubsub/pure-token=PUBSUB} id/block=ID@6.2.0?{client-id/integer*}",
+        .arguments = GUCCHO_CLIENT_FILTERS,
     },
     {
         .name = "no-evict",

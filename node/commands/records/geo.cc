@@ -175,12 +175,13 @@ constexpr CommandSpec kRecords[] = {
                       "shape provided as the filter and M is the number of items inside the shape",
         .history = "7.0.0 Added support for uppercase unit names.",
         .arguments =
-            "key/key#0 from/oneof{member/string=FROMMEMBER longitude_latitude/block=FROMLONLAT{longitude/double "
+            "key/key#0 from/oneof?{member/string=FROMMEMBER longitude_latitude/block=FROMLONLAT{longitude/double "
             "latitude/double}} by/oneof{circle/block{radius/double=BYRADIUS unit/oneof{m/pure-token=M km/pure-token=KM "
             "ft/pure-token=FT mi/pure-token=MI}} box/block{width/double=BYBOX height/double unit/oneof{m/pure-token=M "
-            "km/pure-token=KM ft/pure-token=FT mi/pure-token=MI}}} order/oneof?{asc/pure-token=ASC "
-            "desc/pure-token=DESC} count/block?{count/integer=COUNT any/pure-token=ANY?} "
-            "withcoord/pure-token=WITHCOORD? withdist/pure-token=WITHDIST? withhash/pure-token=WITHHASH?",
+            "km/pure-token=KM ft/pure-token=FT mi/pure-token=MI}} polygon/block=BYPOLYGON@9.0.0{count/integer "
+            "corner/block*{longitude/double latitude/double}}} order/oneof?{asc/pure-token=ASC desc/pure-token=DESC} "
+            "count/block?{count/integer=COUNT any/pure-token=ANY?} withcoord/pure-token=WITHCOORD? "
+            "withdist/pure-token=WITHDIST? withhash/pure-token=WITHHASH?",
     },
     {
         .name = "geosearchstore",
@@ -197,11 +198,12 @@ constexpr CommandSpec kRecords[] = {
                       "shape provided as the filter and M is the number of items inside the shape",
         .history = "7.0.0 Added support for uppercase unit names.",
         .arguments =
-            "destination/key#0 source/key#1 from/oneof{member/string=FROMMEMBER "
+            "destination/key#0 source/key#1 from/oneof?{member/string=FROMMEMBER "
             "longitude_latitude/block=FROMLONLAT{longitude/double latitude/double}} "
             "by/oneof{circle/block{radius/double=BYRADIUS unit/oneof{m/pure-token=M km/pure-token=KM ft/pure-token=FT "
             "mi/pure-token=MI}} box/block{width/double=BYBOX height/double unit/oneof{m/pure-token=M km/pure-token=KM "
-            "ft/pure-token=FT mi/pure-token=MI}}} order/oneof?{asc/pure-token=ASC desc/pure-token=DESC} "
+            "ft/pure-token=FT mi/pure-token=MI}} polygon/block=BYPOLYGON@9.0.0{count/integer "
+            "corner/block*{longitude/double latitude/double}}} order/oneof?{asc/pure-token=ASC desc/pure-token=DESC} "
             "count/block?{count/integer=COUNT any/pure-token=ANY?} storedist/pure-token=STOREDIST?",
     },
 };

@@ -330,7 +330,8 @@ constexpr CommandSpec kRecords[] = {
         .summary = "Incrementally iterate hash fields and associated values",
         .complexity = "O(1) for every call. O(N) for a complete iteration, including enough command calls for the "
                       "cursor to return back to 0. N is the number of elements inside the collection..",
-        .arguments = "key/key#0 cursor/integer pattern/pattern=MATCH? count/integer=COUNT?",
+        .arguments =
+            "key/key#0 cursor/integer pattern/pattern=MATCH? count/integer=COUNT? novalues/pure-token=NOVALUES@7.4.0?",
     },
     {
         .name = "hset",
@@ -359,11 +360,11 @@ constexpr CommandSpec kRecords[] = {
         .group = "hash",
         .summary = "Set the value of one or more fields of a given hash key, and optionally set their expiration.",
         .complexity = "O(N) where N is the number of fields being set.",
-        .arguments = "key/key#0 "
-                     "condition/oneof?{fnx/pure-token=FNX fxx/pure-token=FXX} "
-                     "expiration/oneof?{seconds/integer=EX milliseconds/integer=PX unix-time-seconds/unix-time=EXAT "
-                     "unix-time-milliseconds/unix-time=PXAT keepttl/pure-token=KEEPTTL} "
-                     "fields/block=FIELDS{numfields/integer data/block*{field/string value/string}}",
+        .arguments =
+            "key/key#0 key-condition/oneof@9.1.0?{nx/pure-token=NX xx/pure-token=XX} "
+            "condition/oneof?{fnx/pure-token=FNX fxx/pure-token=FXX} expiration/oneof?{seconds/integer=EX "
+            "milliseconds/integer=PX unix-time-seconds/unix-time=EXAT unix-time-milliseconds/unix-time=PXAT "
+            "keepttl/pure-token=KEEPTTL} fields/block=FIELDS{numfields/integer data/block*{field/string value/string}}",
     },
     {
         .name = "hsetnx",

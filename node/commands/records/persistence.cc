@@ -90,7 +90,7 @@ constexpr CommandSpec kRecords[] = {
         .summary = "Asynchronously save the dataset to disk",
         .complexity = "O(1)",
         .history = "3.2.2 Added the `SCHEDULE` option.",
-        .arguments = "schedule/pure-token=SCHEDULE@3.2.2?",
+        .arguments = "operation/oneof?{schedule/pure-token=SCHEDULE@3.2.2 cancel/pure-token=CANCEL@8.1.0}",
     },
     {
         .name = "lastsave",

@@ -70,6 +70,62 @@ constexpr CommandSpec kConfigSubcommands[] = {
     },
 };
 
+constexpr CommandSpec kCommandlogSubcommands[] = {
+    {
+        .name = "get",
+        .handler = handlers::commandlog_get,
+        .arity = 4,
+        .flags = kAdmin | kLoading | kStale,
+        .where = Where::kExclusive,
+        .tips = "request_policy:all_nodes nondeterministic_output",
+        .since = "8.1.0",
+        .group = "server",
+        .summary = "Get the newest entries of a log",
+        .complexity = "O(N) for N entries",
+        .arguments = "count/integer type/oneof{slow/pure-token=SLOW large-request/pure-token=LARGE-REQUEST "
+                     "large-reply/pure-token=LARGE-REPLY}",
+    },
+    {
+        .name = "help",
+        .handler = handlers::commandlog_help,
+        .arity = 2,
+        .flags = kLoading | kStale,
+        .where = Where::kHome,
+        .since = "8.1.0",
+        .group = "server",
+        .summary = "List the subcommands",
+        .complexity = "O(1)",
+    },
+    {
+        .name = "len",
+        .handler = handlers::commandlog_len,
+        .arity = 3,
+        .flags = kAdmin | kLoading | kStale,
+        .where = Where::kHome,
+        .tips = "request_policy:all_nodes response_policy:agg_sum nondeterministic_output",
+        .since = "8.1.0",
+        .group = "server",
+        .summary = "Count the entries of a log",
+        .complexity = "O(1)",
+        .arguments = "type/oneof{slow/pure-token=SLOW large-request/pure-token=LARGE-REQUEST "
+                     "large-reply/pure-token=LARGE-REPLY}",
+    },
+    {
+        .name = "reset",
+        .handler = handlers::commandlog_reset,
+        .arity = 3,
+        .flags = kAdmin | kLoading | kStale,
+        .where = Where::kHome,
+        .tips = "request_policy:all_nodes response_policy:all_succeeded",
+        .since = "8.1.0",
+        .group = "server",
+        .summary = "Empty a log",
+        .complexity = "O(N) for N entries",
+        .arguments = "type/oneof{slow/pure-token=SLOW large-request/pure-token=LARGE-REQUEST "
+                     "large-reply/pure-token=LARGE-REPLY}",
+    },
+};
+
 constexpr CommandSpec kSlowlogSubcommands[] = {
     {
         .name = "get",
@@ -123,6 +179,16 @@ constexpr CommandSpec kSlowlogSubcommands[] = {
 };
 
 constexpr CommandSpec kRecords[] = {
+    {
+        .name = "commandlog",
+        .arity = -2,
+        .where = Where::kHome,
+        .subcommands = kCommandlogSubcommands,
+        .since = "8.1.0",
+        .group = "server",
+        .summary = "The logs of slow commands, large requests and large replies",
+        .complexity = "Depends on subcommand.",
+    },
     {
         .name = "config",
         .arity = -2,
@@ -300,7 +366,8 @@ constexpr CommandSpec kRecords[] = {
             "O(N) when saving, where N is the total number of keys in all databases when saving data, otherwise O(1)",
         .history = "7.0.0 Added the `NOW`, `FORCE` and `ABORT` modifiers.",
         .arguments = "nosave_save/oneof?{nosave/pure-token=NOSAVE save/pure-token=SAVE} now/pure-token=NOW@7.0.0? "
-                     "force/pure-token=FORCE@7.0.0? abort/pure-token=ABORT@7.0.0?",
+                     "force/pure-token=FORCE@7.0.0? abort/pure-token=ABORT@7.0.0? safe/pure-token=SAFE@9.0.0? "
+                     "failover/pure-token=FAILOVER@9.0.0?",
     },
     {
         .name = "slaveof",

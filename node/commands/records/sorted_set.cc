@@ -510,7 +510,8 @@ constexpr CommandSpec kRecords[] = {
         .summary = "Incrementally iterate sorted sets elements and associated scores",
         .complexity = "O(1) for every call. O(N) for a complete iteration, including enough command calls for the "
                       "cursor to return back to 0. N is the number of elements inside the collection..",
-        .arguments = "key/key#0 cursor/integer pattern/pattern=MATCH? count/integer=COUNT?",
+        .arguments =
+            "key/key#0 cursor/integer pattern/pattern=MATCH? count/integer=COUNT? noscores/pure-token=NOSCORES@8.0.0?",
     },
     {
         .name = "zscore",

@@ -190,6 +190,20 @@ constexpr CommandSpec kRecords[] = {
         .arguments = "key/key#0 group/string id/string*",
     },
     {
+        .name = "xackdel",
+        .handler = handlers::xackdel,
+        .arity = -6,
+        .flags = kWrite | kFast,
+        .categories = kCatStream,
+        .keys = kDeleteKey,
+        .since = "8.2.0",
+        .group = "stream",
+        .summary = "Acknowledge entries and delete them",
+        .complexity = "O(1) for each ID and group",
+        .arguments = "key/key#0 group/string references/oneof@8.2.0?{keepref/pure-token=KEEPREF "
+                     "delref/pure-token=DELREF acked/pure-token=ACKED} ids/block=IDS{numids/integer id/string*}",
+    },
+    {
         .name = "xadd",
         .handler = handlers::xadd,
         .arity = -5,
@@ -203,11 +217,12 @@ constexpr CommandSpec kRecords[] = {
         .complexity = "O(1) when adding a new entry, O(N) when trimming where N being the number of entries evicted.",
         .history = "6.2.0 Added the `NOMKSTREAM` option, `MINID` trimming strategy and the `LIMIT` option.\n7.0.0 "
                    "Added support for the `<ms>-*` explicit ID form.",
-        .arguments = "key/key#0 nomkstream/pure-token=NOMKSTREAM@6.2.0? "
-                     "trim/block?{strategy/oneof{maxlen/pure-token=MAXLEN minid/pure-token=MINID@6.2.0} "
-                     "operator/oneof?{equal/pure-token== approximately/pure-token=~} threshold/string "
-                     "count/integer=LIMIT@6.2.0?} id_or_auto/oneof{auto_id/pure-token=* id/string} "
-                     "field_value/block*{field/string value/string}",
+        .arguments =
+            "key/key#0 nomkstream/pure-token=NOMKSTREAM@6.2.0? references/oneof@8.2.0?{keepref/pure-token=KEEPREF "
+            "delref/pure-token=DELREF acked/pure-token=ACKED} trim/block?{strategy/oneof{maxlen/pure-token=MAXLEN "
+            "minid/pure-token=MINID@6.2.0} operator/oneof?{equal/pure-token== approximately/pure-token=~} "
+            "threshold/string count/integer=LIMIT@6.2.0?} id_or_auto/oneof{auto_id/pure-token=* id/string} "
+            "field_value/block*{field/string value/string}",
     },
     {
         .name = "xautoclaim",
@@ -257,6 +272,20 @@ constexpr CommandSpec kRecords[] = {
                    "may be different from the number of IDs passed in case certain IDs do not exist.",
         .complexity = "O(1) for each single item to delete in the stream, regardless of the stream size.",
         .arguments = "key/key#0 id/string*",
+    },
+    {
+        .name = "xdelex",
+        .handler = handlers::xdelex,
+        .arity = -5,
+        .flags = kWrite | kFast,
+        .categories = kCatStream,
+        .keys = kDeleteKey,
+        .since = "8.2.0",
+        .group = "stream",
+        .summary = "Delete entries with regard to the groups that need them",
+        .complexity = "O(1) for each ID and group",
+        .arguments = "key/key#0 references/oneof@8.2.0?{keepref/pure-token=KEEPREF delref/pure-token=DELREF "
+                     "acked/pure-token=ACKED} ids/block=IDS{numids/integer id/string*}",
     },
     {
         .name = "xgroup",
@@ -408,7 +437,8 @@ constexpr CommandSpec kRecords[] = {
         .history = "6.2.0 Added the `MINID` trimming strategy and the `LIMIT` option.",
         .arguments = "key/key#0 trim/block{strategy/oneof{maxlen/pure-token=MAXLEN minid/pure-token=MINID@6.2.0} "
                      "operator/oneof?{equal/pure-token== approximately/pure-token=~} threshold/string "
-                     "count/integer=LIMIT@6.2.0?}",
+                     "count/integer=LIMIT@6.2.0?} references/oneof@8.2.0?{keepref/pure-token=KEEPREF "
+                     "delref/pure-token=DELREF acked/pure-token=ACKED}",
     },
 };
 static_assert(well_formed(kRecords));

@@ -10,6 +10,8 @@ constexpr KeySpec kGetexKeys[] = {
     {.flags = kKeyRW | kKeyAccess | kKeyUpdate, .index = 1, .notes = "RW and UPDATE because it changes the TTL"}};
 constexpr KeySpec kLcsKeys[] = {{.flags = kKeyRO | kKeyAccess, .index = 1, .last = 1}};
 constexpr KeySpec kMsetKeys[] = {{.flags = kKeyOW | kKeyUpdate, .index = 1, .last = -1, .step = 2}};
+constexpr KeySpec kMsetexKeys[] = {
+    {.flags = kKeyOW | kKeyUpdate, .index = 1, .find = KeySpec::Find::kKeynum, .step = 2, .first_key = 1}};
 constexpr KeySpec kMsetnxKeys[] = {{.flags = kKeyOW | kKeyInsert, .index = 1, .last = -1, .step = 2}};
 constexpr KeySpec kSetKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyUpdate | kKeyVariableFlags,
                                  .index = 1,
@@ -58,6 +60,20 @@ constexpr CommandSpec kRecords[] = {
         .arguments = "key/key#0 decrement/integer",
     },
     {
+        .name = "delex",
+        .handler = handlers::delex,
+        .arity = -2,
+        .flags = kWrite | kFast,
+        .categories = kCatString,
+        .keys = kTakeKey,
+        .since = "8.4.0",
+        .group = "string",
+        .summary = "Delete a key, if its value or digest is as given",
+        .complexity = "O(N) for a value of N bytes",
+        .arguments = "key/key#0 condition/oneof?{ifeq-value/string=IFEQ ifne-value/string=IFNE "
+                     "ifdeq-digest/string=IFDEQ ifdne-digest/string=IFDNE}",
+    },
+    {
         .name = "delifeq",
         .handler = handlers::delifeq,
         .arity = 3,
@@ -69,6 +85,19 @@ constexpr CommandSpec kRecords[] = {
         .summary = "Delete a key if its string value is the given one",
         .complexity = "O(1)",
         .arguments = "key/key#0 value/string",
+    },
+    {
+        .name = "digest",
+        .handler = handlers::digest,
+        .arity = 2,
+        .flags = kReadonly | kFast,
+        .categories = kCatString,
+        .keys = kReadKey,
+        .since = "8.4.0",
+        .group = "string",
+        .summary = "Get the XXH3 hash of a string",
+        .complexity = "O(N) for a value of N bytes",
+        .arguments = "key/key#0",
     },
     {
         .name = "get",
@@ -224,6 +253,23 @@ constexpr CommandSpec kRecords[] = {
         .arguments = "key_value/block*{key/key#0 value/string}",
     },
     {
+        .name = "msetex",
+        .handler = handlers::msetex,
+        .arity = -4,
+        .flags = kWrite | kDenyOom,
+        .categories = kCatString,
+        .keys = kMsetexKeys,
+        .tips = "request_policy:multi_shard response_policy:all_succeeded",
+        .since = "8.4.0",
+        .group = "string",
+        .summary = "Set several keys with one expiry",
+        .complexity = "O(N) for N keys",
+        .arguments =
+            "numkeys/integer data/block*{key/key#0 value/string} condition/oneof?{nx/pure-token=NX xx/pure-token=XX} "
+            "expiration/oneof?{seconds/integer=EX milliseconds/integer=PX unix-time-seconds/unix-time=EXAT "
+            "unix-time-milliseconds/unix-time=PXAT keepttl/pure-token=KEEPTTL}",
+    },
+    {
         .name = "msetnx",
         .handler = handlers::msetnx,
         .arity = -3,
@@ -266,11 +312,12 @@ constexpr CommandSpec kRecords[] = {
                    "6.2.0 Added the `GET`, `EXAT` and `PXAT` option.\n"
                    "7.0.0 Allowed the `NX` and `GET` options to be used together.\n"
                    "8.1.0 Added the `IFEQ` option.",
-        .arguments = "key/key#0 value/string condition/oneof@2.6.12?{nx/pure-token=NX xx/pure-token=XX "
-                     "comparison-value/string=IFEQ@8.1.0} "
-                     "get/pure-token=GET@6.2.0? expiration/oneof?{seconds/integer=EX@2.6.12 "
-                     "milliseconds/integer=PX@2.6.12 unix-time-seconds/unix-time=EXAT@6.2.0 "
-                     "unix-time-milliseconds/unix-time=PXAT@6.2.0 keepttl/pure-token=KEEPTTL@6.0.0}",
+        .arguments =
+            "key/key#0 value/string condition/oneof@2.6.12?{nx/pure-token=NX xx/pure-token=XX "
+            "comparison-value/string=IFEQ@8.1.0 ifne-value/string=IFNE@8.4.0 ifdeq-digest/string=IFDEQ@8.4.0 "
+            "ifdne-digest/string=IFDNE@8.4.0} get/pure-token=GET@6.2.0? expiration/oneof?{seconds/integer=EX@2.6.12 "
+            "milliseconds/integer=PX@2.6.12 unix-time-seconds/unix-time=EXAT@6.2.0 "
+            "unix-time-milliseconds/unix-time=PXAT@6.2.0 keepttl/pure-token=KEEPTTL@6.0.0}",
     },
     {
         .name = "setex",

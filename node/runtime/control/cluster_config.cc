@@ -35,6 +35,8 @@ cluster::Config cluster_config_of(const config::Config& c, uint16_t bus_port) {
   out.may_be_lone = !c.cluster_enabled;
   out.tls_cluster = c.tls_cluster;
   out.preferred_endpoint = endpoint_type(c.cluster_preferred_endpoint_type);
+  out.manual_failover_timeout = c.cluster_manual_failover_timeout;
+  out.announce.zone = c.availability_zone;
   out.announce.ip = c.cluster_announce_ip;
   out.announce.tcp_port = or_else(c.cluster_announce_port, c.port);
   out.announce.tls_port = or_else(c.cluster_announce_tls_port, c.tls_port);

@@ -49,9 +49,10 @@ bool Worker::execute(const CommandSpec& spec, std::span<const std::string_view> 
   command_stats.record(end - command_start_);
   stats_.loop_command_nanos.add(end - command_start_);
   const auto micros = static_cast<int64_t>((end - command_start_) / 1000);
-  if (config_->slowlog_log_slower_than >= 0 && micros >= config_->slowlog_log_slower_than) {
-    node_.note_slow_command(spec, args, now_, Micros(micros), caller.client_id, config_->slowlog_max_len);
-  }
+  const commands::CommandCost cost{.micros = static_cast<uint64_t>(micros),
+                                   .reply_bytes = out.size() - std::min(mark, out.size())};
+  if (commands::may_be_logged(*config_, args, cost)) [[unlikely]]
+    node_.command_logs().note(*config_, spec, args, cost, now_, caller.client_id);
   const int64_t latency_threshold = config_->latency_monitor_threshold.count();
   if (latency_threshold != 0 && micros >= latency_threshold * 1000) {
     node_.note_latency(spec.has(commands::kFast) ? "fast-command" : "command", now_, Micros(micros));

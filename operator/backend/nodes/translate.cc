@@ -131,6 +131,7 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message) {
   out.electorate.can_decide = message.electorate().can_decide();
   for (const wire::Peer& peer : message.peers()) out.peers.push_back(peer_of(peer, read));
   out.draining = message.draining();
+  out.sync_error = message.sync_error();
   out.persistence_error = message.persistence_error();
   out.cross_slot_commands.assign(message.cross_slot_commands().begin(), message.cross_slot_commands().end());
   out.fencing_term = message.fencing_term();

@@ -2,6 +2,7 @@
 
 import socket
 
+from compat.differential.scores import by_value, has_scores
 from integration.lib import resp
 from integration.lib.wait import until
 
@@ -51,7 +52,8 @@ class Player:
             if step.filter in ("scan", "scanpairs"):
                 return self._scan(connection, step)
             connection.send(resp.encode(*step.words))
-            return filtered(step.filter, connection.read_with_bytes()[1])
+            reply = connection.read_with_bytes()[1]
+            return filtered(step.filter, by_value(reply) if has_scores(step.words[0]) else reply)
         except (EOFError, ConnectionResetError, BrokenPipeError):
             self._connections.pop(step.connection).close()
             return b"(closed)"
@@ -85,7 +87,7 @@ class Player:
         else:
             return b"(the scan does not end)"
         if step.filter == "scanpairs":
-            found = list(zip(found[::2], found[1::2]))
+            found = list(zip(found[::2], map(float, found[1::2]) if has_scores(words[0]) else found[1::2]))
         # A scan may return an element more than once.
         return repr(sorted(set(found))).encode()
 

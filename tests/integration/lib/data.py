@@ -77,6 +77,8 @@ class Writer:
             for (key, kind), value in zip(reads, connection.pipeline([READ[kind](key) for key, kind in reads])):
                 if kind == "hash":
                     value = dict(zip(value[::2], value[1::2]))
+                if kind == "zset":  # Redis 7.0 prints more digits
+                    value[1::2] = map(float, value[1::2])
                 held[key] = set(value) if kind == "set" else value
         return held
 

@@ -39,6 +39,7 @@ class Kind:
 
 GUCCHO = Kind("guccho", os.path.join(BINARIES, "guccho-node"), {})
 REDIS = Kind("redis", shutil.which("redis-server") or "/usr/bin/redis-server", {"save": '""', "appendonly": "no"})
+VALKEY = Kind("valkey", os.path.join(ROOT, "build", "clients", "valkey-server"), {**REDIS.directives, "repl-diskless-sync-delay": 0})
 KINDS = {kind.name: kind for kind in (GUCCHO, REDIS)}
 
 # What the tests of our own node run against; "redis" proves the tests themselves on the reference server.

@@ -81,7 +81,7 @@ struct FakeHost : Host {
   bool shutting_down = false;
   ReplicationStatus replication;
   std::vector<ClusterLink> links;
-  SlowLog slow_log;
+  CommandLogs logs;
   LatencyMonitor latency;
   MemoryStatus memory;
   uint64_t random = 42;
@@ -97,9 +97,8 @@ struct FakeHost : Host {
   Status config_rewrite() override { return {}; }
   std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) override;
   void reset_statistics() override { calls.push_back("reset statistics"); }
-  std::vector<SlowCommand> slow_commands(size_t count) const override { return slow_log.newest(count); }
-  size_t slow_command_count() const override { return slow_log.size(); }
-  void forget_slow_commands() override { slow_log.clear(); }
+  CommandLogs& command_logs() override { return logs; }
+  bool cancel_save() override { return false; }
   std::map<std::string, LatencyEvent, std::less<>> latency_events() const override { return latency.events(); }
   size_t reset_latency_events(std::span<const std::string_view> names) override { return latency.reset(names); }
   CommandLatency command_latency(const CommandSpec& spec) const override {

@@ -12,6 +12,15 @@ using testing::Node;
 using testing::run_steps;
 using testing::Step;
 
+TEST(Newer, NumbersThatValkeyCannotReadAreReplicatedInDecimals) {
+  Node node;
+  run_steps(node, std::vector<Step>{
+      {"ZADD z 0x1F 0x1F 0.1 b", ":2|", "ZADD z 31 0x1F 0.1 b", "zadd z"},
+      {"ZSCORE z b", "$3|0.1|"},
+      {"ZREMRANGEBYSCORE z (0x10 inf", ":1|", "ZREMRANGEBYSCORE z (16 inf", "zremrangebyscore z"},
+  });
+}
+
 TEST(Newer, SetIfeq) {
   Node node;
   run_steps(node, std::vector<Step>{
@@ -38,6 +47,57 @@ TEST(Newer, SetIfeq) {
                       {"SET h v IFEQ x", "-WRONGTYPE Operation against a key holding the wrong kind of value|"},
                       {"SET h v IFEQ x GET", "-WRONGTYPE Operation against a key holding the wrong kind of value|"},
                   });
+}
+
+// From here to Delifeq: replies as redis-server 8.8 gave them.
+TEST(Newer, ConditionsOnValueAndDigest) {
+  Node node;
+  run_steps(node, std::vector<Step>{
+      {"SET k hello IFNE x", "+OK|", "SET k hello", "set k"},
+      {"DIGEST k", "$16|9555e8555c62dcfd|"},
+      {"DIGEST none", "$-1|"},
+      {"SET k x IFNE hello", "$-1|", "", ""},
+      {"SET k x IFDNE 9555E8555C62DCFD", "$-1|", "", ""},
+      {"SET k x IFDEQ 1 GET", "-ERR must be exactly 16 hexadecimal characters|", "", ""},
+      {"SET k x IFDEQ 9555e8555c62dcfd GET", "$5|hello|", "SET k x", "set k"},
+      {"DELEX k IFEQ y", ":0|", "", ""},
+      {"DELEX k IF y", "-ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE|", "", ""},
+      {"DELEX k IFNE y", ":1|", "DEL k", "del k"},
+      {"DELEX k IFNE y", ":0|", "", ""},
+      {"RPUSH k a", ":1|"},
+      {"DELEX k IFEQ a", "-ERR Key should be of string type if conditions are specified|", "", ""},
+      {"DELEX k", ":1|", "DEL k", "del k"},
+  });
+}
+
+TEST(Newer, BitOperations) {
+  Node node;
+  // All eight combinations of three bits.
+  run_steps(node, std::vector<Step>{{"BITFIELD {k}a SET u8 0 240", "*1|:0|"}, {"BITFIELD {k}b SET u8 0 204", "*1|:0|"}, {"BITFIELD {k}c SET u8 0 170", "*1|:0|"},
+      {"BITOP DIFF {k}d {k}a", "-ERR BITOP DIFF must be called with at least two source keys.|", "", ""}});
+  for (const auto& [name, bits] : {std::pair{"DIFF", 0b00010000}, {"DIFF1", 0b00001110}, {"ANDOR", 0b11100000}, {"ONE", 0b00010110}}) {
+    EXPECT_EQ(node.run(std::string("BITOP ") + name + " {k}d {k}a {k}b {k}c {k}none"), ":1|");
+    EXPECT_EQ(node.run("BITFIELD {k}d GET u8 0"), "*1|:" + std::to_string(bits) + "|") << name;
+  }
+}
+
+TEST(Newer, EntriesThatGroupsNeed) {
+  Node node;
+  for (int id = 1; id <= 8; ++id) node.run("XADD s " + std::to_string(id) + " f v");
+  node.run("XGROUP CREATE s g 0");
+  node.run("XREADGROUP GROUP g c COUNT 7 STREAMS s >");
+  run_steps(node, std::vector<Step>{
+      {"XDELEX s ACKED IDS 3 0-1 1 8", "*3|:-1|:2|:2|", "", ""},
+      {"XDELEX s IDS 2 1", "-ERR The `numids` parameter must match the number of arguments|", "", ""},
+      {"XDELEX s IDS 1 1", "*1|:1|", "XDEL s 1-0", "xdel s"},
+      {"XDELEX s IDS 1 1 DELREF", "*1|:-1|", "XACK s g 1-0", ""},
+      {"XACKDEL s none IDS 1 2", "*1|:-1|", "", ""},
+      {"XACKDEL s g ACKED IDS 2 2 8", "*2|:1|:-1|", "XACK s g 2-0; XDEL s 2-0", "xdel s"},
+      {"XACK s g 3 5", ":2|"},
+      {"XTRIM s MAXLEN 0 ACKED", ":2|", "XDEL s 5-0; XTRIM s MAXLEN 4", "xtrim s"},
+      {"XADD s DELREF MINID 6 9 f v", "$3|9-0|", "XADD s 9-0 f v; XACK s g 4-0; XTRIM s MAXLEN 4", "xadd s; xtrim s"},
+      {"XTRIM s MAXLEN 3 KEEPREF", ":1|", "XTRIM s MAXLEN 3", "xtrim s"},
+  });
 }
 
 TEST(Newer, Delifeq) {

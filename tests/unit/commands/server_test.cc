@@ -113,7 +113,10 @@ TEST(Server, SlowLog) {
   session->name = "five";
   node.host.sessions.push_back(std::move(session));
   const auto note = [&](const std::vector<std::string_view>& args, int64_t micros, uint64_t client) {
-    node.host.slow_log.note(*resolve(args), args, node.now, Micros(micros), client, 3);
+    config::Config config;
+    config.slowlog_log_slower_than = 0;
+    config.slowlog_max_len = 3;
+    node.host.logs.note(config, *resolve(args), args, {.micros = static_cast<uint64_t>(micros)}, node.now, client);
   };
   note({"GET", "dropped by the limit"}, 1, 5);
   note({"AUTH", "user", "secret"}, 20000, 5);

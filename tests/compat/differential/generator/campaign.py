@@ -2,6 +2,8 @@
 
 import time
 
+from integration.lib.server import REDIS
+
 from . import differences
 from .coverage import Coverage
 from .dataset import compare_data
@@ -49,7 +51,16 @@ def show(words):
 
 
 class Pair:
-    """The two servers, with a connection to each."""
+    """The two servers, with a connection to each. valkey.Pair has the same for Valkey."""
+
+    KIND = REDIS
+    reason = staticmethod(differences.reason)
+
+    def source(self, seed, payloads):
+        return Generator(seed, payloads, self.protocol).next
+
+    def first_difference(self):
+        return compare_data(self.players, lambda key, words, a, b: self.reason("data", words, a, b))
 
     def __init__(self, redis_port, our_port, protocol):
         self.ports, self.protocol = (redis_port, our_port), protocol
@@ -79,7 +90,7 @@ class Pair:
             player.ask(b"SCRIPT", b"FLUSH")
 
     def compare_data(self, units):
-        found = compare_data(self.players, lambda key, words, a, b: differences.reason("data", words, a, b))
+        found = self.first_difference()
         if found:
             key, words, a, b = found
             raise Difference(units, Step("data", words), a, b, f"the data set: {key!r}")
@@ -120,9 +131,9 @@ def finish(pair, batch, coverage, history):
                     other = ours[b:end]
                     b = end
                     if step.inner is None:
-                        judge(step, reply, other, history)
+                        judge(step, reply, other, history, pair.reason)
                 if step.inner is not None:
-                    inside(step, reply, other, coverage, history)
+                    inside(step, reply, other, coverage, history, pair.reason)
                 if collected:
                     collected[0].append(reply)
                     collected[1].append(other)
@@ -135,15 +146,15 @@ def finish(pair, batch, coverage, history):
         raise Difference(history, batch[-1].steps[-1], redis[a:], ours[b:], "more replies than requests")
 
 
-def judge(step, redis, ours, history):
+def judge(step, redis, ours, history, reason=differences.reason):
     if step.compare and step.compare(redis, ours):
         return
-    if differences.reason(step.name, step.words, redis, ours):
+    if reason(step.name, step.words, redis, ours):
         return
     raise Difference(history, step, redis, ours)
 
 
-def inside(exec_step, redis, ours, coverage, history):
+def inside(exec_step, redis, ours, coverage, history, reason):
     """The replies inside of EXEC's."""
     left, right = elements(redis), elements(ours)
     if left is None or right is None or len(left) != len(right):
@@ -152,7 +163,7 @@ def inside(exec_step, redis, ours, coverage, history):
         return
     for step, a, b in zip(exec_step.inner, left, right):
         if a != b:
-            judge(step, a, b, history)
+            judge(step, a, b, history, reason)
         coverage.add(step, is_error(a))
 
 
@@ -291,13 +302,13 @@ def shrink(pair, difference):
 def run_seed(pair, seed, commands, payloads, coverage, on_difference=None):
     """One seed's sequence. on_difference(difference) decides what to do about one: it returns True to go on with empty
     servers; without it the Difference is raised."""
-    generator = Generator(seed, payloads, pair.protocol)
+    source = pair.source(seed, payloads)
     limit = coverage.commands + commands
     pair.clear()
     while True:
         history = []
         try:
-            play_all(pair, generator.next, coverage, history, limit)
+            play_all(pair, source, coverage, history, limit)
             return
         except Difference as difference:
             if not on_difference or not on_difference(difference):

@@ -1,7 +1,7 @@
 """How the replies of two servers are compared where bytes need not be equal. A comparison is a function of (redis' bytes,
 our bytes) that says whether they agree; it is asked only when they differ. Each has its reason here."""
 
-from .replies import is_error, tree
+from .replies import elements, is_error, tree
 
 CLOCK_MS = 30_000  # how far the two may be apart in time: one was asked after the other
 
@@ -37,6 +37,14 @@ def near(tolerance):
             return False
         left, right = int(a[1:]), int(b[1:])
         return (left < 0) == (right < 0) and abs(left - right) <= tolerance
+    return compare
+
+
+def each_near(tolerance):
+    def compare(a, b):
+        left, right = elements(a), elements(b)
+        return bool(left and right) and len(left) == len(right) and all(
+            x == y or (b"-" not in x and near(tolerance)(x, y)) for x, y in zip(left, right))
     return compare
 
 
@@ -112,7 +120,7 @@ def _same_field(left, right):
 
 def stream_views(a, b):
     """Idle times and delivery times follow from the clock; the nodes of the tree are Redis' own; 7.2 has two more fields."""
-    return _both_values(a, b) and _close(tree(a), _without_newer(tree(b)))
+    return _both_values(a, b) and _close(_without_newer(tree(a)), _without_newer(tree(b)))
 
 
 def pending_entries(a, b):
@@ -168,7 +176,8 @@ ABOUT_THE_SERVER = ["info", "role", "lolwut", "command", "command|count", "comma
                     "memory|doctor", "memory|help", "memory|malloc-stats", "memory|stats", "memory|usage", "client|help",
                     "client|id", "client|info", "client|list", "command|help", "cluster|info", "cluster|help",
                     "cluster|nodes", "cluster|shards", "cluster|slots", "acl|cat", "acl|help", "acl|getuser", "acl|list", "pubsub|help",
-                    "script|help", "function|help", "object|help", "xgroup|help", "xinfo|help", "function|stats", "cluster|links"]
+                    "script|help", "function|help", "object|help", "xgroup|help", "xinfo|help", "function|stats", "cluster|links",
+                    "commandlog|get", "commandlog|len", "commandlog|help", "cluster|myshardid"]
 
 COMPARISONS = {
     **dict.fromkeys(ABOUT_THE_SERVER, same_kind),
@@ -178,6 +187,7 @@ COMPARISONS = {
     "hkeys": unordered, "hvals": unordered, "hgetall": unordered_pairs,
     "ttl": near(30), "pttl": near(CLOCK_MS), "expiretime": near(30), "pexpiretime": near(CLOCK_MS),
     "object|idletime": same_kind,  # meaningless in Redis for a key that was touched under another maxmemory-policy
+    "httl": each_near(30), "hpttl": each_near(CLOCK_MS), "hexpiretime": each_near(30), "hpexpiretime": each_near(CLOCK_MS),
     "dump": dumps,
     "xpending": pending_entries,
     "xinfo|stream": stream_views, "xinfo|groups": stream_views, "xinfo|consumers": stream_views,

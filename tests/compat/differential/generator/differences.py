@@ -1,6 +1,8 @@
 """Where we answer otherwise than redis-server 7.0 on purpose: (command, what of the two replies, why). The texts of the hand-
 written cases are in ../differences.py; these are the same differences, as random commands meet them."""
 
+from compat.differential.scores import by_value, has_scores
+
 
 def _encoding(a, b):
     return (a[4:-2], b[4:-2]) in {(b"quicklist", b"listpack"), (b"hashtable", b"listpack"), (b"skiplist", b"listpack"), (b"embstr", b"int")}
@@ -38,6 +40,10 @@ for _name, _test, _why in DELIBERATE:
 
 def reason(name, words, a, b):
     """Why these replies to a command may differ, or None."""
+    if has_scores(words[0] if name == "data" else name.encode()) and by_value(a) == by_value(b):
+        return "7.2 prints fewer digits"
+    if name == "bitcount" and words[-3].upper() == b"BITCOUNT" and a.startswith(b"-ERR syntax error"):
+        return "Valkey takes a start without an end"
     for test, why in BY_NAME.get(name, ()):
         if test(a, b):
             return why

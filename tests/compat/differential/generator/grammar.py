@@ -33,8 +33,8 @@ LINES = r"""
 1.7 bitpos {bit} {range:0..1} [80 {index} [ {index} [ ( BYTE | BIT ) ] ] ]
 1 bitfield {bit} ( ( GET {bftype} {bfoffset} | [ OVERFLOW ( WRAP | SAT | FAIL ) ] ( SET {bftype} {bfoffset} {int} | INCRBY {bftype} {bfoffset} {int} ) ) )*
 1 bitfield_ro {bit} ( GET {bftype} {bfoffset} )*
-1 bitop ( =AND | =OR | =XOR ) {bit} ( {bit} )*
-1 bitop =NOT {bit} {bit}
+1 bitop ( AND | OR | XOR ) {bit} ( {bit} )*
+1 bitop NOT {bit} {bit}
 1 getbit {bit} {range:0..2000}
 1 setbit {bit} {range:0..1000} {range:0..1}
 1 setbit {bit} {range:0..70000} {range:0..1}
@@ -332,5 +332,7 @@ NO_MUTATION = {"blpop", "brpop", "blmove", "brpoplpush", "blmpop", "bzpopmin", "
 # Those about the server are played as they are: their errors are in the hand-written cases.
 NO_MUTATION |= {line.split(" ")[1] for line in LINES[LINES.index("# the connection and the server"):].splitlines()
                 if line and line[0].isdigit()}
+NO_MUTATION |= {"waitaof", "client|capa", "client|import-source", "cluster|slot-stats"}
 # A small number in the place of a time to live would be over at a moment that is not the same on both.
-LIVES = {"set", "getex", "setex", "psetex", "expire", "pexpire", "expireat", "pexpireat", "restore", "restore-asking"}
+LIVES = {"set", "getex", "setex", "psetex", "expire", "pexpire", "expireat", "pexpireat", "restore", "restore-asking",
+         "msetex", "hsetex", "hgetex", "hexpire", "hpexpire", "hexpireat", "hpexpireat"}

@@ -17,7 +17,7 @@ import time
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path[0] = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
 
-from compat.differential.generator import campaign, servers  # noqa: E402
+from compat.differential.generator import campaign, servers, valkey  # noqa: E402
 from compat.differential.generator.coverage import Coverage, report  # noqa: E402
 
 
@@ -28,18 +28,20 @@ def main():
     parser.add_argument("--commands", type=int, default=100000, help="of each seed")
     parser.add_argument("--protocol", type=int, choices=[2, 3], help="default: both in turn")
     parser.add_argument("--workers", type=int, default=1)
+    parser.add_argument("--valkey", action="store_true", help="compare with Valkey 9.1; valkey.py has its words and differences")
     parser.add_argument("--keep-going", action="store_true")
     parser.add_argument("--no-shrink", action="store_true")
     parser.add_argument("--errors", action="store_true", help="print which commands were refused most")
     arguments = parser.parse_args()
 
-    redis, ours = servers.both_servers(arguments.workers)
+    pairs = valkey.Pair if arguments.valkey else campaign.Pair
+    redis, ours = servers.both_servers(arguments.workers, pairs.KIND)
     found, total, begin = {}, Coverage(), time.monotonic()
     try:
         targets, payloads = servers.targets(redis, ours), servers.payloads(redis)
         for seed in range(arguments.seed, arguments.seed + arguments.seeds):
             protocol = arguments.protocol or 2 + seed % 2
-            pair = campaign.Pair(redis.port, ours.port, protocol)
+            pair = pairs(redis.port, ours.port, protocol)
 
             def tell(difference, seed=seed, protocol=protocol, pair=pair):
                 new = difference.signature() not in found

@@ -3,7 +3,7 @@ command and option word; run.py plays more, and replays a seed."""
 
 import time
 
-from compat.differential.generator import campaign, servers
+from compat.differential.generator import campaign, servers, valkey
 from compat.differential.generator.coverage import Coverage, LONG_RUN, LEAST_OF_LONG_RUN, report
 from integration.lib.case import Case
 
@@ -14,10 +14,12 @@ MOST_ERRORS = 0.30
 
 
 class Random(Case):
+    PAIR = campaign.Pair
+
     def test_replies_and_data_are_the_same_and_everything_is_covered(self):
         coverage, begin, targets = Coverage(), time.monotonic(), None
         for workers in sorted(set(WORKERS.values())):
-            redis, ours = servers.both_servers(workers)
+            redis, ours = servers.both_servers(workers, self.PAIR.KIND)
             self._started += [redis, ours]
             for server in (redis, ours):
                 self.addCleanup(server.remove)
@@ -33,7 +35,7 @@ class Random(Case):
 
     def play(self, redis, ours, seed, payloads, coverage):
         protocol = 2 + seed % 2
-        pair = campaign.Pair(redis.port, ours.port, protocol)
+        pair = self.PAIR(redis.port, ours.port, protocol)
         try:
             campaign.run_seed(pair, seed, COMMANDS, payloads, coverage)
         except campaign.Difference as difference:
@@ -41,3 +43,7 @@ class Random(Case):
             self.fail(f"seed {seed}, RESP{protocol}, {ours.directives['io-threads']} workers: {text}")
         finally:
             pair.close()
+
+
+class BesideValkey(Random):
+    PAIR = valkey.Pair

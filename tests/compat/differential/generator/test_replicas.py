@@ -19,6 +19,11 @@ NEWER = ["SET {n}s? ? IFEQ ?", "SET {n}s? ? IFEQ ? GET KEEPTTL", "SET {n}s? ? IF
          "SORT {n}set? BY {n}s* DESC STORE {n}l?", "SORT {n}set? GET {n}h*->? GET # STORE {n}l?",
          "SORT {n}set? BY {n}s* BY nosort STORE {n}l?", "SORT {n}none GET # STORE {n}l?",
          "EVAL redis.call('BLMOVE',KEYS[1],KEYS[2],'LEFT','RIGHT',0) 2 {n}l? {n}l?",
+         "MSETEX 2 {n}s? ? {n}s? ? XX PX 9999999", "MSETEX 1 {n}s? ? KEEPTTL", "SET {n}s? ? IFNE ?", "DELEX {n}s? IFNE ?",
+         "HSETEX {n}h? NX FIELDS 1 ? ?", "BITOP DIFF {n}b? {n}s? {n}s?", "BITOP ONE {n}b? {n}s? {n}s? {n}b?",
+         "GEOADD {n}g ? ? p?", "GEOSEARCHSTORE {n}found {n}g BYPOLYGON 3 -1 -1 4 -1 ? 4", "CLUSTER FLUSHSLOT 118?",
+         "XADD {n}x ACKED MAXLEN 1? 1-* f v", "XADD {n}x KEEPREF MAXLEN ~ 2? 1-* f v", "XTRIM {n}x MAXLEN ? DELREF",
+         "XDELEX {n}x DELREF IDS 2 1-? 1-?", "XACKDEL {n}x g ACKED IDS 1 1-?",
          "SET {n}s? ?", "HSET {n}h? ? ? ? ?", "SADD {n}set? ? ?"]
 
 

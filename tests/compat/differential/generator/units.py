@@ -3,6 +3,8 @@ alone would not do (transactions, random members, whole scans). A unit leaves bo
 
 import random
 
+from compat.differential.scores import by_value
+
 from . import compare
 from .grammar import LINES, LIVES, NO_MUTATION
 from .language import Emission, compile_line
@@ -17,13 +19,14 @@ IN_SCRIPTS = 0.02   # of the single commands run in a script
 
 
 class Generator:
-    def __init__(self, seed, payloads, protocol, more_units=()):
+    def __init__(self, seed, payloads, protocol, more_units=(), more_lines=""):
         self.rng, self.protocol = random.Random(seed), protocol
         self.state = State(payloads)
+        self.spoilt = False  # a command of the last unit
         pools = pool_table()
         self._lines = []
         turns = {}
-        for line in LINES.strip().splitlines():
+        for line in (LINES + more_lines).strip().splitlines():
             if not line or line.startswith("#"):
                 continue
             weight, name, *rest = line.split(" ", 2)
@@ -38,7 +41,7 @@ class Generator:
         self._units = [maker for weight, maker in [*UNITS, *SERVER_UNITS, *more_units] for _ in range(weight)]
 
     def next(self):
-        rng = self.rng
+        rng, self.spoilt = self.rng, False
         if self._units and rng.random() < IN_UNITS:
             return self._units[int(rng.random() * len(self._units))](self)
         steps = self.single()
@@ -56,6 +59,7 @@ class Generator:
         of_equal_scores = name == "zadd" and b"lexset" in e.out[0]
         if rng.random() < SPOILT and name not in NO_MUTATION and not of_equal_scores:
             spoil(rng, e, name in LIVES)
+            self.spoilt = True
             if name == "xadd":
                 e.out = [b"1-1" if word == b"*" else word for word in e.out]  # the clock's: units of its own
         step = Step(name, head + e.out, e.words, compare.COMPARISONS.get(name))
@@ -274,7 +278,7 @@ def scan(name, head, options, pairs=False):
             if is_error(reply):
                 return reply
             at, values = elements(reply)
-            cursor, values = tree(at)[1], elements(values)
+            cursor, values = tree(at)[1], elements(by_value(values) if name == "zscan" else values)
             found += zip(values[::2], values[1::2]) if pairs else values
             if cursor == b"0":
                 return sorted(set(found))

@@ -38,10 +38,11 @@ class State:
     def __init__(self, payloads):
         self.payloads, self.functions = payloads
         self.entry = 1000   # of the next stream entry: above all that were made
+        self.tags = TAGS
         self._ttl = 0
 
     def pick_tag(self, rng):
-        return TAGS[int(rng.random() * len(TAGS))]
+        return self.tags[int(rng.random() * len(self.tags))]
 
     def seconds(self):
         """A time to live that no other command gets, so that GT and LT never compare two that are almost the same."""

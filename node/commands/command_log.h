@@ -1,0 +1,65 @@
+// COMMANDLOG and SLOWLOG: the newest commands that were slow, large, or had a large reply.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <deque>
+#include <mutex>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/base/time.h"
+#include "node/config/config.h"
+
+namespace guccho::commands {
+
+struct CommandSpec;
+
+enum class CommandLog : uint8_t { kSlow, kLargeRequest, kLargeReply };
+
+struct CommandCost {
+  uint64_t micros = 0;
+  uint64_t reply_bytes = 0;
+};
+
+struct LoggedCommand {
+  uint64_t id = 0;  // counts all that its log ever had
+  UnixMillis when{};
+  uint64_t amount = 0;            // microseconds or bytes
+  std::vector<std::string> args;  // shortened, passwords left out
+  uint64_t client_id = 0;
+};
+
+// Asked after every command, so it only bounds the request's size. A threshold of -1 is above all amounts.
+inline bool may_be_logged(const config::Config& config, std::span<const std::string_view> args, CommandCost cost) {
+  constexpr size_t kMostFraming = 32;
+  size_t request_bytes = kMostFraming * args.size();
+  for (const std::string_view arg : args) request_bytes += arg.size();
+  return cost.micros >= static_cast<uint64_t>(config.slowlog_log_slower_than) ||
+         request_bytes >= static_cast<uint64_t>(config.commandlog_request_larger_than) ||
+         cost.reply_bytes >= static_cast<uint64_t>(config.commandlog_reply_larger_than);
+}
+
+// Any thread. Only commands that reach a threshold take the lock.
+class CommandLogs {
+ public:
+  // Commands that the table excludes (EXEC, whose parts are noted) are not kept.
+  void note(const config::Config& config, const CommandSpec& spec, std::span<const std::string_view> args,
+            CommandCost cost, UnixMillis when, uint64_t client_id);
+  // The newest first, at most `count`.
+  std::vector<LoggedCommand> newest(CommandLog log, size_t count) const;
+  size_t size(CommandLog log) const;
+  void clear(CommandLog log);
+
+ private:
+  struct Log {
+    std::deque<LoggedCommand> entries;  // the newest in front
+    uint64_t next_id = 0;
+  };
+  mutable std::mutex mutex_;
+  std::array<Log, 3> logs_;
+};
+
+}  // namespace guccho::commands

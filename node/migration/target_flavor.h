@@ -1,0 +1,18 @@
+// Which form of hashes with fields that expire the target of a MIGRATE reads. MIGRATE has no hello that would tell.
+#pragma once
+
+#include <string>
+
+#include "node/base/result.h"
+#include "node/net/dialogue.h"
+#include "node/rdb/format.h"
+
+namespace guccho::migration {
+
+// Asks for INFO. Fails when the target says that it is too old for such hashes. One that does not say gets Redis' form.
+Result<rdb::Flavor> ask_flavor(net::Dialogue& target);
+
+// A payload of rdb::dump() for which rdb::is_newer() holds, as Valkey reads it.
+std::string payload_for_valkey(const std::string& payload);
+
+}  // namespace guccho::migration

@@ -1,0 +1,122 @@
+"""The comparison with Valkey 9.1, and where we answer otherwise on purpose."""
+
+import re
+from itertools import pairwise
+
+from compat.differential.scores import by_value
+from integration.lib.server import VALKEY
+
+from . import campaign, compare, valkey_grammar
+from .dataset import compare_data, together
+from .replies import is_error, strings, tree
+from .units import Generator
+from .values import TAGS
+
+UNUSUAL_NUMBERS = {b"0x10", b"0x1F", b"(0x1F", b" 1"}
+PACKED_ZSET = 17
+LAG = re.compile(rb"(\r\n(?:lag|entries-read)\r\n)[^\r]+\r\n")
+LONG_NUMBER = 14  # characters
+
+
+def has(step, *words):
+    return any(word.upper() in words for word in step.words)
+
+
+# What would leave the two with different data: (whether a step is such, why).
+NOT_PLAYED = [
+    (lambda step: step.name.startswith(("z", "geo")) and not UNUSUAL_NUMBERS.isdisjoint(step.words),
+     "Redis and we read hexadecimal numbers and a blank before a number"),
+    (lambda step: step.name in ("scan", "clusterscan") and (b"TYPE", b"nosuch") in pairwise(step.words),
+     "Valkey refuses an unknown type, and Redis finds no key"),
+    (lambda step: step.name.startswith("command|getkeys") and step.words[-1] in (b"GET", b"PING") and len(step.words) < 4,
+     "Valkey refuses it later, which shows in a transaction"),
+    (lambda step: step.name in ("waitaof", "cluster|flushslot", "cluster|saveconfig") and step.words[0] == b"EVAL",
+     "our scripts may not call it"),
+]
+
+
+def both_refuse(theirs, ours):
+    codes = {theirs.split()[0], ours.split()[0]}
+    return is_error(theirs) and (len(codes) == 1 or codes == {b"-ERR", b"-WRONGTYPE"})
+
+
+def same_dump(theirs, ours):
+    """A packed sorted set has its scores as text."""
+    return theirs[:-12] == ours[:-12] or tree(theirs)[1][0] == tree(ours)[1][0] == PACKED_ZSET
+
+
+def refused_before_the_key_is_missed(theirs, ours):
+    return theirs.startswith(b"-ERR") and ours in (b":0\r\n", b":-1\r\n", b"$-1\r\n", b"_\r\n")
+
+
+def same_but_for_the_lag(theirs, ours):
+    return compare.stream_views(*(LAG.sub(rb"\1:0\r\n", reply) for reply in (theirs, ours)))
+
+
+def same_long_numbers(theirs, ours):
+    return by_value(theirs, LONG_NUMBER) == by_value(ours, LONG_NUMBER)
+
+
+def neither_refuses(theirs, ours):
+    return not is_error(theirs) and not is_error(ours)
+
+
+# (a pattern of commands, whether two replies are such, why).
+DELIBERATE = [
+    (".*", both_refuse, "the texts of errors are those of Redis, and so is the choice between two mistakes"),
+    (r"dump|function\|dump", same_dump, "we write the oldest version that holds the value"),
+    ("bitcount|bitpos|getex", refused_before_the_key_is_missed, "Redis 7.2 looks for the key before it reads the arguments"),
+    ("hgetex", lambda _, ours: ours.startswith(b"-ERR Mandatory argument FIELDS"), "Valkey takes a key named FIELDS for the word"),
+    (r"xinfo\|.*|data", same_but_for_the_lag, "after deletions Valkey gives up a group's lag more often than Redis 7.2.0"),
+    ("xread", lambda theirs, ours: theirs in (b"*-1\r\n", b"_\r\n") and len(tree(ours)[1]) == 1,
+     "+ is the last entry that is there, as in Redis 8; Valkey finds none when the last ID has no entry"),
+    ("lcs", lambda theirs, ours: theirs[:1] == b"%" and compare.unordered(theirs, ours), "a script's map has no order"),
+    ("b?z.*|data", same_long_numbers, "now and then Valkey prints a digit more than is needed"),
+    (r"module\|(help|list)|memory\|malloc-stats|object\|encoding", neither_refuses, "each server's own"),
+]
+
+
+def reason(name, _words, theirs, ours):
+    """Why these replies to a command may differ, or None."""
+    return next((why for names, test, why in DELIBERATE if re.fullmatch(names, name) and test(theirs, ours)), None)
+
+
+def steps_of(unit):
+    return [each for step in unit.steps for each in (step, *(step.inner or ()))]
+
+
+def units(seed, payloads, protocol, tags=TAGS):
+    """Without end. Transactions, scripts and MSETEX stay in one slot. Valkey 9.1.2 does not always refuse their keys of two
+    slots, and after one such call of a script it refuses the calls of later scripts."""
+    generator = Generator(seed, payloads, protocol, valkey_grammar.UNITS, valkey_grammar.LINES)
+    while True:
+        generator.state.tags = [tag := generator.rng.choice(tags)]
+        unit = generator.next()
+        if any(step.words[0] in (b"MULTI", b"EVAL", b"MSETEX") for step in unit.steps):
+            named = {word.partition(b"}")[0] for step in unit.steps for word in step.words if word.startswith(b"{")}
+            if generator.spoilt or named - {b"{" + tag.encode()} or any(has(step, b"SPUBLISH") for step in unit.steps):
+                continue
+        yield unit
+
+
+class Pair(campaign.Pair):
+    KIND = VALKEY
+    reason = staticmethod(reason)
+
+    def source(self, seed, payloads):
+        return (unit for unit in units(seed, payloads, self.protocol)
+                if not any(test(step) for step in steps_of(unit) for test, _ in NOT_PLAYED)).__next__
+
+    def first_difference(self):
+        found = compare_data(self.players, lambda _, *what: reason("data", *what), encodings=False)
+        return found or self._first_other_field_expiry()
+
+    def _first_other_field_expiry(self):
+        keys = strings(self.players[0].ask(b"KEYS", b"*"))
+        names = together(self.players[:1], [[b"HKEYS", key] for key in keys])
+        fields = {key: strings(reply) for key, (reply,) in zip(keys, names, strict=True) if not is_error(reply)}
+        requests = [[b"HPEXPIRETIME", key, b"FIELDS", b"%d" % len(each), *each] for key, each in fields.items()]
+        for words, (theirs, ours) in zip(requests, together(self.players, requests), strict=True):
+            if not compare.COMPARISONS["hpexpiretime"](theirs, ours):
+                return words[1], words, theirs, ours
+        return None

@@ -1,0 +1,1 @@
+"""Valkey 9.1 as a peer."""
