@@ -114,7 +114,7 @@ spec:
                 x-kubernetes-validations:
                 - message: spec.auth says who may enter, not requirepass, masterauth,
                     masteruser or aclfile
-                  rule: self.all(k, !k.matches('(?i)^(requirepass|masterauth|masteruser|aclfile)$'))
+                  rule: self.all(k, !k.matches('(?i)^(requirepass|(master|primary)(auth|user)|aclfile)$'))
                 - message: spec.persistence says what is kept on disk, not appendonly
                     or save
                   rule: self.all(k, !k.matches('(?i)^(appendonly|save)$'))

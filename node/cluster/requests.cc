@@ -32,6 +32,8 @@ Answer handle(Core& c, const request::Meet& r) {
 
 Answer handle(Core& c, const request::Forget& r) {
   Node* n = c.find(r.node);
+  // Gossip may be faster than the tool that tells all nodes in turn.
+  if (const auto ban = c.banned.find(r.node); n == nullptr && ban != c.banned.end() && ban->second > c.now) return "OK";
   if (n == nullptr) return unknown_node(r.node);
   if (n == c.self) return fail("ERR I tried hard but I can't forget myself...");
   if (c.self->is_replica() && c.self->primary == n) return fail("ERR Can't forget my master!");

@@ -94,14 +94,14 @@ void reply_members(Context& c, std::span<const ScoredMember> members, bool with_
 }
 
 void store_members(Context& c, const KeyRef& key, std::span<const ScoredMember> members, std::string_view event) {
-  const bool as_result = std::ranges::any_of(c.args, may_be_unusual_number);
   const Entry* old = c.find_for_write(key);
   if (members.empty()) {
     if (old != nullptr) {
       c.data(key).erase(key);
       c.changed(key.bytes, config::kNotifyGeneric, "del");
     }
-    if (as_result) replicate_stored(c, key);
+    // Valkey 9.1 may find members where Redis finds none: it counts a negative offset of LIMIT from the end.
+    replicate_stored(c, key);
     return c.reply.integer(0);
   }
   // The members may be those of the key that goes.
@@ -122,7 +122,7 @@ void store_members(Context& c, const KeyRef& key, std::span<const ScoredMember> 
   store::make_zset(c.data(key), key, members);
   if (old == nullptr) c.created(key.bytes);
   c.changed(key.bytes, config::kNotifyZset, event);
-  if (as_result) replicate_stored(c, key);
+  if (std::ranges::any_of(c.args, may_be_unusual_number)) replicate_stored(c, key);
   c.reply.integer(static_cast<int64_t>(members.size()));
 }
 

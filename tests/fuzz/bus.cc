@@ -54,6 +54,8 @@ std::vector<std::string> bus_seeds() {
   ping.extensions.generation = bus::GenerationInfo{};
   ping.extensions.client_address = bus::ClientAddress{.ipv4 = "10.0.0.1", .port = 6379};
   ping.extensions.voters = voters;
+  ping.extensions.valkey_client_address = ping.extensions.client_address;
+  ping.extensions.zone = "zone-a";
 
   using enum bus::MessageType;
   const std::pair<bus::MessageType, bus::Body> messages[] = {

@@ -128,7 +128,9 @@ bool rdb_file(std::string_view input) {
 
 std::vector<std::string> rdb_file_seeds() {
   const std::string end = "\xff\0\0\0\0\0\0\0\0"s;
-  return {"REDIS0010"s + "\xfa\x09redis-ver\x05" + "7.0.0\xfe\0\xfb\x02\x01"s + "\xfc\0\0\0\0\0\x01\0\0"s + "\0\x01k\x01v"s + end,
+  return {"REDIS0010"s + "\xfa\x09redis-ver\x05" + "7.0.0\xfe\0\xfb\x02\x01"s + "\xfc\0\0\0\0\0\x01\0\0"s +
+              "\0\x01k\x01v"s + end,
+          "VALKEY080\xf3\x01n\x01\x05\x07\x16\x01h\x01\x01g\x01v\0\0\0\0\0\x02\0\0"s + end,
           "REDIS0003\xfe\0"s + "\x0d\x01h"s + static_cast<char>(ziplist().size()) + ziplist() + end,
           "REDIS0011\xf5\x20#!lua name=lib\nreturn 1 -- padding"s + "\xf8\x05\xf9\x07\x02\x01s\x01\x01m" + end,
           "REDIS0006\xfd\0\0\0\0\x0b\x01i\x0a\x02\0\0\0\x01\0\0\0\x05\0"s + end};

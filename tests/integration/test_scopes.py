@@ -13,7 +13,7 @@ ARGUMENTS = {
     **dict.fromkeys(["del", "exists", "mget", "touch", "unlink"], "a c"), "mset": "a 1 c 1",
     **dict.fromkeys(["eval", "eval_ro", "fcall", "fcall_ro"], "return 1 a"),
     **dict.fromkeys(["evalsha", "evalsha_ro"], "63143b6f8007b98c53ca2149822777b3566f9241 1 a"),
-    **dict.fromkeys(["lmpop", "zmpop", "sintercard", "zdiff", "zinter", "zintercard", "zunion"], "1 a x"),
+    **dict.fromkeys(["lmpop", "msetex", "zmpop", "sintercard", "zdiff", "zinter", "zintercard", "zunion"], "1 a x"),
     **dict.fromkeys(["zdiffstore", "zinterstore", "zunionstore", "blmpop", "bzmpop"], "a 1 a x"),
     **dict.fromkeys(["subscribe", "psubscribe"], "__keyevent@0__:set"),
     "xread": "STREAMS a 0", "xreadgroup": "GROUP g c STREAMS a 0", "scan": "0 COUNT 100000", "wait": "0 1", "waitaof": "0 0 1",

@@ -48,4 +48,7 @@ DELIBERATE = [
     ("MODULE", "MODULE UNLOAD x", "likewise"),
     ("COMMAND LIST and DOCS", "sorted COMMAND LIST FILTERBY PATTERN hget*", "HGETEX and HGETDEL came with 8.0"),
     ("COMMAND about functions", "sorted COMMAND LIST FILTERBY PATTERN script*", "SCRIPT SHOW came with Valkey 8.0"),
+    ("HSCAN", "HSCAN h 0 NOVALUES", "it came with 7.4"),
+    ("XREAD", "XREAD STREAMS s +", "it came with 7.4"),
+    ("EVAL: nothing can be changed", 'EVAL "return os" 0', "os.clock came with 7.4"),
 ]

@@ -1,5 +1,7 @@
 """All that a server holds, in a form in which Valkey's and ours can be compared."""
 
+from pathlib import Path
+
 from integration.lib.cluster import offset
 from integration.lib.data import Writer
 from integration.lib.wait import Timeout, until
@@ -20,10 +22,18 @@ def held_by(server):
 def comparable(connection, key, kind, value):
     if kind == "string" and value.startswith(b"HYLL"):
         return value[:8] + value[16:]  # without the cached count
+    if kind == "stream":  # Valkey does not replicate that a consumer has read a pending entry again
+        value[2] = [[entry[:2] for entry in pending] for pending in value[2]]
     if kind == "hash" and value:
         expiries = connection.call("HPEXPIRETIME", key, "FIELDS", len(value), *value)
         return dict(zip(value, zip(value.values(), expiries, strict=True), strict=True))
     return value
+
+
+def kill_without_data(server):
+    """A Valkey replica keeps the file of its last full sync, and would go on from it."""
+    server.kill()
+    Path(server.directory, "dump.rdb").unlink(missing_ok=True)
 
 
 def expect_same_data(primary, replica):

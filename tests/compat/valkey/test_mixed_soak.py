@@ -12,7 +12,7 @@ from contextlib import closing
 
 from compat.differential.generator import campaign, servers, valkey
 from compat.differential.generator.player import Player, encode
-from compat.valkey.held import expect_same_data
+from compat.valkey.held import expect_same_data, kill_without_data
 from integration.lib.case import Case
 from integration.lib.server import GUCCHO, VALKEY
 from integration.lib.slots import slot_of
@@ -25,25 +25,34 @@ BATCH = 600
 BATCHES_BETWEEN_FAULTS = 3  # on each shard
 # How each kind logs a write of its primary that it could not apply. A full sync would hide it from the comparison.
 NOT_APPLIED = re.compile(r".*(?:ReplicaDiverged|== CRITICAL ==).*")
-# The test breaks links itself, and does not wait for replicas.
+# The test breaks links itself, and CLIENT UNPAUSE would meddle with a hand-over.
 NOT_PLAYED = ("client|kill", "client|unpause", "client|pause")
-
-
-def is_played(unit):
-    return not unit.walk and not any(step.name in NOT_PLAYED for step in valkey.steps_of(unit))
+FLUSHES = ("flushall", "flushdb", "cluster|flushslot")
 
 
 class Shard:
     def __init__(self, primary, replica, tag, seed, payloads):
         self.primary, self.replica, self.tag = primary, replica, tag
-        self._units = filter(is_played, valkey.units(seed, payloads, 2, [tag]))
+        # Valkey takes some spoilt HSETEX commands, and replicates them such that no replica can.
+        self._units = valkey.units(seed, payloads, 2, [tag], spoilt=False)
         self._dice = random.Random(seed)
         self.commands = 0
+
+    def leaves_out(self, step):
+        if step.name in FLUSHES or (step.name == "unlink" and len(step.words) > 20):
+            return self._dice.random() < 0.9  # so that values grow, and differences last until they are looked for
+        if step.name in NOT_PLAYED:
+            return True
+        # Valkey does not replicate that BITFIELD with OVERFLOW FAIL made a string longer. docs/limits.md has the others.
+        return self.primary.kind is VALKEY and (valkey.has(step, b"FAIL") or valkey.has_negative_offset(step)
+                                                or valkey.has_wide_polygon(step))
 
     def play(self, meanwhile=lambda: None):
         requests = []
         while len(requests) < BATCH:
-            requests += [step.words for step in next(self._units).steps]
+            unit = next(self._units)
+            if not any(map(self.leaves_out, valkey.steps_of(unit))):
+                requests += [step.words for step in unit.steps]
             if self._dice.random() < 0.03:
                 key, field, millis = (self._dice.randrange(1, limit) for limit in (4, 16, 10))
                 requests.append(f"HSETEX {{{self.tag}}}hash{key} PX {millis} FIELDS 1 m{field} 1".encode().split())
@@ -91,7 +100,7 @@ class MixedSoak(Case):
         self.restart_replica(shard)
 
     def kill_replica(self, shard):
-        shard.replica.kill()
+        kill_without_data(shard.replica)
         self.restart_replica(shard)
 
     def change_roles(self, shard):

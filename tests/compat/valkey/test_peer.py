@@ -3,7 +3,7 @@
 import contextlib
 
 from compat.moving import Client
-from compat.valkey.held import expect_same_data, held_by
+from compat.valkey.held import expect_same_data, held_by, kill_without_data
 from integration.lib.case import Case
 from integration.lib.server import GUCCHO, REDIS, VALKEY, Kind
 from integration.lib.wait import until
@@ -26,7 +26,7 @@ class Formats(Case):
     def test_replicas_of_both_kinds_sync_at_once(self):
         primary, *replicas = self.cluster(1, 2, kinds=[GUCCHO, VALKEY, GUCCHO]).servers
         for replica in replicas:
-            replica.kill()
+            kill_without_data(replica)
         write_timed_hashes(primary)
         for replica in replicas:
             replica.restart(wait=False)

@@ -126,7 +126,7 @@ class Connection:
         return data
 
     def _value(self):
-        line = self._line()
+        line = self._line().lstrip(b"\n")  # a primary sends these while a replica waits for its full sync
         kind, rest = line[:1], line[1:]
         if kind == b"+":
             return rest.decode()

@@ -232,6 +232,18 @@ TEST(Codec, SkipsExtensionsItDoesNotKnow) {
   EXPECT_EQ(std::get<PingBody>(m->body).extensions.human_name, "n1");
 }
 
+// Redis 8 sends a secret under the number of Valkey's address.
+TEST(Codec, OnlyValkeysExtensionsAreReadAsAddresses) {
+  const ClientAddress address{.ipv4 = "10.0.0.1", .ipv6 = "::1", .port = 1, .tls_port = 258};
+  Message m = full_ping();
+  m.header.own.reset();
+  std::get<PingBody>(m.body).extensions.valkey_client_address = address;
+  const auto read = [&] { return std::get<PingBody>(decode(encode(m)).value().body).extensions.valkey_client_address; };
+  EXPECT_EQ(read(), std::nullopt);
+  m.header.flags |= kFlagValkey;
+  EXPECT_EQ(read(), address);
+}
+
 // Redis 7.2 and Valkey allow nearly any name for people; the rest of such a message counts.
 TEST(Codec, AnOddHumanNameIsLeftOut) {
   for (const char* name : {"rack 7/node 1", "a=b", "n\xc3\xa9", ""}) {

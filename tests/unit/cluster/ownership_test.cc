@@ -103,6 +103,17 @@ TEST(Ownership, SlotsStayServedWhenTheFormerPrimaryIsHeardFirst) {
   EXPECT_TRUE(f.view(kObserver).cluster_ok);
 }
 
+TEST(Ownership, ANodeThatGossipMadeUsForgetCanBeForgotten) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  f.run(Millis{3000});
+  const NodeId gone = f.id(5);
+  f.kill(5);
+  ASSERT_EQ(f.request(0, request::Forget{gone}), "OK");
+  ASSERT_TRUE(f.run_until([&] { return f.view(1).find(gone) == nullptr; }));
+  EXPECT_EQ(f.request(1, request::Forget{gone}), "OK");
+}
+
 // Its name will be another when the handshake has ended.
 TEST(Ownership, ANodeInHandshakeCannotBeNamed) {
   Fabric f;

@@ -12,12 +12,13 @@ using testing::Node;
 using testing::run_steps;
 using testing::Step;
 
-TEST(Newer, NumbersThatValkeyCannotReadAreReplicatedInDecimals) {
+TEST(Newer, WhatValkeyReadsOtherwiseIsReplicatedInOtherWords) {
   Node node;
   run_steps(node, std::vector<Step>{
       {"ZADD z 0x1F 0x1F 0.1 b", ":2|", "ZADD z 31 0x1F 0.1 b", "zadd z"},
       {"ZSCORE z b", "$3|0.1|"},
       {"ZREMRANGEBYSCORE z (0x10 inf", ":1|", "ZREMRANGEBYSCORE z (16 inf", "zremrangebyscore z"},
+      {"ZRANGESTORE z z -inf inf BYSCORE LIMIT -1 7", ":0|", "DEL z", "del z"},
   });
 }
 

@@ -88,6 +88,14 @@ TEST(Status, ANewcomerThatHasHeardOfNobodyTakesNothingAway) {
   EXPECT_EQ(condition(s.run(), "Degraded").status, ConditionStatus::kTrue);
 }
 
+TEST(Status, ItSaysWhyAReplicaIsNotInSync) {
+  Scene s(3, 1);
+  s.formed();
+  s.node({1, 1}).in_sync = false;
+  s.node({1, 1}).sync_error = "ReplicaDiverged: 'set'";
+  EXPECT_THAT(condition(s.run(), "Degraded").message, HasSubstr(": ReplicaDiverged: 'set'"));
+}
+
 TEST(Status, ALostReplicaDegradesButServes) {
   Scene s(3, 1);
   s.formed();

@@ -215,7 +215,7 @@ TEST(RdbTest, SortedSetsInEveryEncoding) {
   Loader loader;
   const Status status = read_all(kHead + binary + text + ziplist + kEnd, loader, 1);
   ASSERT_TRUE(status) << status.error().text;
-  EXPECT_EQ(dump(loader.keyspace)["b"], "listpack 7=-1;yy=1.1000000000000001;z=inf;");
+  EXPECT_EQ(dump(loader.keyspace)["b"], "listpack 7=-1;yy=1.1;z=inf;");
   EXPECT_EQ(dump(loader.keyspace)["t"], "listpack x=-inf;y=1.5;z=inf;");
   EXPECT_EQ(dump(loader.keyspace)["p"], "listpack a=1;b=2.5;");
 }

@@ -40,7 +40,8 @@ for _name, _test, _why in DELIBERATE:
 
 def reason(name, words, a, b):
     """Why these replies to a command may differ, or None."""
-    if has_scores(words[0] if name == "data" else name.encode()) and by_value(a) == by_value(b):
+    has_doubles = has_scores(words[0] if name == "data" else name.encode()) or (name.startswith("geo") and words[0] == b"EVAL")
+    if has_doubles and by_value(a) == by_value(b):
         return "7.2 prints fewer digits"
     if name == "bitcount" and words[-3].upper() == b"BITCOUNT" and a.startswith(b"-ERR syntax error"):
         return "Valkey takes a start without an end"

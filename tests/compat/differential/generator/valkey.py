@@ -22,15 +22,32 @@ def has(step, *words):
     return any(word.upper() in words for word in step.words)
 
 
+def has_negative_offset(step):
+    return step.name.startswith("z") and any(a.upper() == b"LIMIT" and b.startswith(b"-") for a, b in pairwise(step.words))
+
+
+def has_wide_polygon(step):
+    if not has(step, b"BYPOLYGON"):
+        return False
+    behind_count = step.words[[word.upper() for word in step.words].index(b"BYPOLYGON") + 2:]
+    longitudes = [float(word) for word in behind_count[:10:2] if re.fullmatch(rb"-?\d+(\.\d+)?", word)]
+    return bool(longitudes) and max(longitudes) - min(longitudes) > 150
+
+
 # What would leave the two with different data: (whether a step is such, why).
 NOT_PLAYED = [
-    (lambda step: step.name.startswith(("z", "geo")) and not UNUSUAL_NUMBERS.isdisjoint(step.words),
-     "Redis and we read hexadecimal numbers and a blank before a number"),
+    (lambda step: step.name.startswith("geosearch") and has_wide_polygon(step), "its centre may be at a pole, and Valkey then finds nothing"),
+    (has_negative_offset, "Redis finds nothing; Valkey 9.1 counts from the end, unless the sorted set is packed"),
+    (lambda step: not UNUSUAL_NUMBERS.isdisjoint(step.words),
+     "Redis and we read hexadecimal numbers and a blank before a number, also in what SORT sorts"),
+    (lambda step: step.name in ("lrem", "lset") and has(step, b"-9223372036854775808"), "Valkey cannot negate it"),
+    (lambda step: step.name == "xautoclaim" and any(a.upper() == b"COUNT" and 8 < len(b) < 19 for a, b in pairwise(step.words)),
+     "Valkey asks for memory for the whole COUNT"),
     (lambda step: step.name in ("scan", "clusterscan") and (b"TYPE", b"nosuch") in pairwise(step.words),
      "Valkey refuses an unknown type, and Redis finds no key"),
-    (lambda step: step.name.startswith("command|getkeys") and step.words[-1] in (b"GET", b"PING") and len(step.words) < 4,
+    (lambda step: len(step.words) == 3 and step.words[1] == b"GETKEYS",
      "Valkey refuses it later, which shows in a transaction"),
-    (lambda step: step.name in ("waitaof", "cluster|flushslot", "cluster|saveconfig") and step.words[0] == b"EVAL",
+    (lambda step: step.name in ("waitaof", "cluster|saveconfig") and step.words[0] == b"EVAL",
      "our scripts may not call it"),
 ]
 
@@ -53,8 +70,10 @@ def same_but_for_the_lag(theirs, ours):
     return compare.stream_views(*(LAG.sub(rb"\1:0\r\n", reply) for reply in (theirs, ours)))
 
 
-def same_long_numbers(theirs, ours):
-    return by_value(theirs, LONG_NUMBER) == by_value(ours, LONG_NUMBER)
+def same_numbers(theirs, ours):
+    left, right = (by_value(reply, LONG_NUMBER).replace(b"$2\r\n-0\r\n", b"$1\r\n0\r\n").replace(b",-0\r\n", b",0\r\n")
+                   for reply in (theirs, ours))
+    return left == right
 
 
 def neither_refuses(theirs, ours):
@@ -70,8 +89,10 @@ DELIBERATE = [
     (r"xinfo\|.*|data", same_but_for_the_lag, "after deletions Valkey gives up a group's lag more often than Redis 7.2.0"),
     ("xread", lambda theirs, ours: theirs in (b"*-1\r\n", b"_\r\n") and len(tree(ours)[1]) == 1,
      "+ is the last entry that is there, as in Redis 8; Valkey finds none when the last ID has no entry"),
-    ("lcs", lambda theirs, ours: theirs[:1] == b"%" and compare.unordered(theirs, ours), "a script's map has no order"),
-    ("b?z.*|data", same_long_numbers, "now and then Valkey prints a digit more than is needed"),
+    ("hsetex", lambda theirs, ours: theirs == b":0\r\n" and ours.startswith(b"-ERR"), "Valkey looks at the key before the time"),
+    ("lcs", compare.unordered_pairs, "a script's map has no order"),
+    ("b?z.*|geo.*|data", same_numbers,
+     "now and then Valkey prints a digit more than is needed; a zero keeps its sign only where the sorted set is not packed"),
     (r"module\|(help|list)|memory\|malloc-stats|object\|encoding", neither_refuses, "each server's own"),
 ]
 
@@ -85,18 +106,19 @@ def steps_of(unit):
     return [each for step in unit.steps for each in (step, *(step.inner or ()))]
 
 
-def units(seed, payloads, protocol, tags=TAGS):
+def units(seed, payloads, protocol, tags=TAGS, spoilt=True):
     """Without end. Transactions, scripts and MSETEX stay in one slot. Valkey 9.1.2 does not always refuse their keys of two
-    slots, and after one such call of a script it refuses the calls of later scripts."""
+    slots, and after one such call of a script it refuses the calls of later scripts. Its FLUSHSLOT misses keys there."""
     generator = Generator(seed, payloads, protocol, valkey_grammar.UNITS, valkey_grammar.LINES)
     while True:
         generator.state.tags = [tag := generator.rng.choice(tags)]
         unit = generator.next()
         if any(step.words[0] in (b"MULTI", b"EVAL", b"MSETEX") for step in unit.steps):
             named = {word.partition(b"}")[0] for step in unit.steps for word in step.words if word.startswith(b"{")}
-            if generator.spoilt or named - {b"{" + tag.encode()} or any(has(step, b"SPUBLISH") for step in unit.steps):
+            if generator.spoilt or named - {b"{" + tag.encode()} or any(has(step, b"SPUBLISH", b"FLUSHSLOT") for step in unit.steps):
                 continue
-        yield unit
+        if spoilt or not generator.spoilt:
+            yield unit
 
 
 class Pair(campaign.Pair):

@@ -54,7 +54,8 @@ LINES = f"""
 0.3 waitaof =0 =0 =0
 """
 SCRIPTS = [b"return server.call('SET', KEYS[1], ARGV[1] / 10)", b"return server == redis", b"return type(os.clock())",
-           b"return server.pcall('ZADD', KEYS[1], ARGV[1] / 7, ARGV[1] * 1e7)", b"return 1"]
+           b"return server.pcall('ZADD', KEYS[1], ARGV[1] / 7, ARGV[1] * 1e7)",
+           *(b"local r = {} for k in pairs(%b) do r[#r + 1] = k end table.sort(r) return r" % name for name in (b"_G", b"server", b"os"))]
 
 
 def scan_names(g):
