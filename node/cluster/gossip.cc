@@ -87,7 +87,8 @@ void on_extensions(Core& c, Node& sender, const bus::Extensions& x) {
     c.changed(Urgency::kTick);
   }
   if (x.shard_id) {
-    sender.takes_shard_id = true;
+    // Until Valkey knows our shard it puts our replicas into others, and would mistake a failover among them.
+    if (!std::exchange(sender.takes_shard_id, true) && sender.is_valkey) send_ping(c, sender);
     sender.shard_id = *x.shard_id;
     // A primary may have taken another one (its own file was lost): a replica is of its primary's shard. Until that
     // primary has heard a replica it does not say which one it took: data that an earlier primary of the shard left

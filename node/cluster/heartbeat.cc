@@ -73,7 +73,7 @@ bus::Extensions extensions_for(Core& c, const Node* to) {
   if ((to->takes_extensions || to->is_guccho) && !c.config.announce.hostname.empty()) {
     x.hostname = c.config.announce.hostname;
   }
-  if (to->takes_shard_id || to->is_guccho) {
+  if (to->takes_shard_id || to->is_guccho || to->is_valkey) {
     if (!c.shard_made_up) x.shard_id = c.self->shard_id;
     for (const auto& [id, until] : c.banned) {
       if (until <= c.now || id == to->id) continue;

@@ -40,8 +40,9 @@ class NewerWords(Case):
         for size in (72, 73, 74, 83):
             server.call("SET", "k", "x" * size)
             server.call("GET", "k")
-        self.assertEqual([(entry[2], entry[3]) for entry in server.call("COMMANDLOG", "GET", -1, "large-reply")], [(90, [b"GET", b"k"])])
-        self.assertEqual([(entry[0], entry[2]) for entry in server.call("COMMANDLOG", "GET", -1, "large-request")], [(2, 110), (1, 101)])
+        replies, requests = (server.call("COMMANDLOG", "GET", -1, log) for log in ("large-reply", "large-request"))
+        self.assertEqual([(entry[2], entry[3]) for entry in replies], [(90, [b"GET", b"k"])])
+        self.assertEqual([(entry[0], entry[2]) for entry in requests], [(2, 110), (1, 101)])
         server.call("COMMANDLOG", "RESET", "large-request")
         self.assertEqual(server.call("COMMANDLOG", "LEN", "large-request"), 0)
 

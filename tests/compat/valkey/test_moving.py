@@ -88,7 +88,7 @@ class Moving(Case):
         for primary, server in zip(old[:3] * 2, new, strict=True):
             self.type_in("Add replicas", primary, server)
         cluster.servers += new
-        cluster.wait_healthy()
+        cluster.wait_healthy(90)
         for primary, server in zip(old[:3], new[:3], strict=True):
             self.type_in("Hand over", primary, server)
         cluster.wait_healthy()

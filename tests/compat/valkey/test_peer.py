@@ -43,7 +43,8 @@ class Formats(Case):
             wanted = held_by(theirs)
             theirs.terminate()
             ours = self.server(GUCCHO, directory=theirs.directory, appendonly=appendonly)
-            self.assertEqual(until(lambda ours=ours: ours.cluster_info()["cluster_state"] == "ok" and held_by(ours), 20, "it serves"), wanted)
+            until(lambda ours=ours: ours.cluster_info()["cluster_state"] == "ok" and ours.call("DBSIZE"), 20, "it serves")
+            self.assertEqual(held_by(ours), wanted)
 
     def test_migrate_names_a_hash_that_the_target_cannot_hold(self):
         ours, old = self.server(GUCCHO, cluster=False), self.server(REDIS, cluster=False)

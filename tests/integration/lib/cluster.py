@@ -1,6 +1,6 @@
 """A cluster of servers, formed with the plain CLUSTER commands that any Redis Cluster understands."""
 
-from .server import SUBJECT, Server
+from .server import SUBJECT, VALKEY, Server
 from .wait import until
 
 SLOTS = 16384
@@ -69,6 +69,9 @@ class Cluster:
         if shape(server) != shape(self.living()[0]):
             return False
         if not self._electorate_complete(server):
+            return False
+        # Valkey learns the shard of a replica later than its primary, and mistakes a failover in between.
+        if server.kind is VALKEY and len(server.call("CLUSTER", "SHARDS")) != self.primaries:
             return False
         role = server.call("ROLE")
         return role[0] == b"master" or role[3] == b"connected"

@@ -81,7 +81,7 @@ TEST(Formation, ForgottenNodesStayAwayForAMinute) {
   })) << "one FORGET reaches all Guccho nodes";
   f.run(Millis{5000});
   for (size_t i = 0; i < 5; ++i) EXPECT_EQ(f.view(i).nodes.size(), 5u);
-  EXPECT_EQ(f.request(0, request::Forget{.node = gone}), "-ERR Unknown node " + gone.str());
+  EXPECT_EQ(f.request(0, request::Forget{.node = gone}), "OK");
   EXPECT_EQ(f.request(3, request::Forget{.node = f.id(0)}), "-ERR Can't forget my master!");
 }
 

@@ -45,7 +45,7 @@ TEST(Bitmaps, CountAndFind) {
       {"BITCOUNT s 5 30 BIT", ":17|"},
       {"BITCOUNT s -1 -2", ":0|"},
       {"BITCOUNT s 10 20", ":0|"},
-      {"BITCOUNT s 0", "-ERR syntax error|"},
+      {"BITCOUNT s 0", ":26|"},
       {"BITCOUNT s 0 0 FOO", "-ERR syntax error|"},
       {"BITCOUNT s 0 0 BIT x", "-ERR syntax error|"},
       {"BITCOUNT s 0 x", "-ERR value is not an integer or out of range|"},

@@ -381,7 +381,7 @@ TEST_P(HashExpireTest, HsetexBadArguments) {
                       {"HSETEX h FIELDS 3 a b c d", arity},
                       {"HSETEX h FIELDS 1 a b unknown", arity},
                       {"HSETEX h EX 10 FIELDS 1", arity},
-                      {"HSETEX h NX FIELDS 1 a b", "-ERR unknown argument: NX|"},
+                      {"HSETEX h GT FIELDS 1 a b", "-ERR unknown argument: GT|"},
                       {"HSETEX h 1 FIELDS 1 a b", "-ERR unknown argument: 1|"},
                       {"HSETEX h FXX FXX EX 100 FIELDS 1 a b", one_condition},
                       {"HSETEX h FNX FXX EX 100 FIELDS 1 a b", one_condition},

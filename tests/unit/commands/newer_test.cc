@@ -88,17 +88,19 @@ TEST(Newer, EntriesThatGroupsNeed) {
   node.run("XGROUP CREATE s g 0");
   node.run("XREADGROUP GROUP g c COUNT 7 STREAMS s >");
   run_steps(node, std::vector<Step>{
-      {"XDELEX s ACKED IDS 3 0-1 1 8", "*3|:-1|:2|:2|", "", ""},
-      {"XDELEX s IDS 2 1", "-ERR The `numids` parameter must match the number of arguments|", "", ""},
-      {"XDELEX s IDS 1 1", "*1|:1|", "XDEL s 1-0", "xdel s"},
-      {"XDELEX s IDS 1 1 DELREF", "*1|:-1|", "XACK s g 1-0", ""},
-      {"XACKDEL s none IDS 1 2", "*1|:-1|", "", ""},
-      {"XACKDEL s g ACKED IDS 2 2 8", "*2|:1|:-1|", "XACK s g 2-0; XDEL s 2-0", "xdel s"},
-      {"XACK s g 3 5", ":2|"},
-      {"XTRIM s MAXLEN 0 ACKED", ":2|", "XDEL s 5-0; XTRIM s MAXLEN 4", "xtrim s"},
-      {"XADD s DELREF MINID 6 9 f v", "$3|9-0|", "XADD s 9-0 f v; XACK s g 4-0; XTRIM s MAXLEN 4", "xadd s; xtrim s"},
-      {"XTRIM s MAXLEN 3 KEEPREF", ":1|", "XTRIM s MAXLEN 3", "xtrim s"},
-  });
+                      {"XLEN s", ":8|"},
+                      {"XDELEX s ACKED IDS 3 0-1 1 8", "*3|:-1|:2|:2|", "", ""},
+                      {"XDELEX s IDS 2 1", "-ERR The `numids` parameter must match the number of arguments|", "", ""},
+                      {"XDELEX s IDS 1 1", "*1|:1|", "XDEL s 1-0", "xdel s"},
+                      {"XDELEX s IDS 1 1 DELREF", "*1|:-1|", "XACK s g 1-0", ""},
+                      {"XACKDEL s none IDS 1 2", "*1|:-1|", "", ""},
+                      {"XACKDEL s g ACKED IDS 2 2 8", "*2|:1|:-1|", "XACK s g 2-0; XDEL s 2-0", "xdel s"},
+                      {"XACK s g 3 5", ":2|"},
+                      {"XTRIM s MAXLEN 0 ACKED", ":2|", "XDEL s 5-0; XTRIM s MAXLEN 4", "xtrim s"},
+                      {"XADD s DELREF MINID 6 9 f v", "$3|9-0|", "XADD s 9-0 f v; XACK s g 4-0; XTRIM s MAXLEN 4",
+                       "xadd s; xtrim s"},
+                      {"XTRIM s MAXLEN 3 KEEPREF", ":1|", "XTRIM s MAXLEN 3", "xtrim s"},
+                  });
 }
 
 TEST(Newer, Delifeq) {

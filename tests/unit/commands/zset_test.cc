@@ -57,7 +57,7 @@ TEST(SortedSets, NewKeysAreAnnouncedToThoseWhoAsk) {
       {"ZUNIONSTORE {t}y 1 {t}z", ":1|", nullptr, "zunionstore {t}y"},
       {"ZINTERSTORE {t}y 1 {t}z", ":1|", nullptr, "zinterstore {t}y"},
       {"ZDIFFSTORE {t}y 1 {t}z", ":1|", "ZDIFFSTORE {t}y 1 {t}z", "zdiffstore {t}y"},
-      {"ZDIFFSTORE {t}y 2 {t}z {t}z", ":0|", "ZDIFFSTORE {t}y 2 {t}z {t}z", "del {t}y"},
+      {"ZDIFFSTORE {t}y 2 {t}z {t}z", ":0|", "DEL {t}y", "del {t}y"},
       {"ZDIFFSTORE {t}y 2 {t}z {t}z", ":0|", "", ""},
   };
   run_steps(node, steps);
@@ -150,7 +150,7 @@ TEST(GeographicIndexes, AddedAsScores) {
       {"GEOSEARCHSTORE g g FROMLONLAT 15 37 BYRADIUS 100 km", ":1|",
        "GEOSEARCHSTORE g g FROMLONLAT 15 37 BYRADIUS 100 km", "geosearchstore g"},
       {"GEORADIUS g 15 37 100 km STORE g", ":1|", "GEORADIUS g 15 37 100 km STORE g", "georadiusstore g"},
-      {"GEORADIUS g 15 37 1 m STORE g", ":0|", "GEORADIUS g 15 37 1 m STORE g", "del g"},
+      {"GEORADIUS g 15 37 1 m STORE g", ":0|", "DEL g", "del g"},
   };
   run_steps(node, steps);
 }

@@ -31,7 +31,7 @@ TEST(Evaluator, Sandbox) {
   const char* readonly = "-ERR user_script:1: Attempt to modify a readonly table";
   const char* readonly_in_c = "-ERR Attempt to modify a readonly table";
   expect({
-      {"return os", "-ERR user_script:1: Script attempted to access nonexistent global variable 'os'"},
+      {"return os.execute", "$-1|"},
       {"return io", "-ERR user_script:1: Script attempted to access nonexistent global variable 'io'"},
       {"print(1)", "-ERR user_script:1: Script attempted to access nonexistent global variable 'print'"},
       {"return _G.foo", "-ERR user_script:1: Script attempted to access nonexistent global variable 'foo'"},
@@ -138,7 +138,7 @@ TEST(Evaluator, TheRedisTable) {
       {"return redis.acl_check_cmd('nosuch')", "-ERR Invalid command passed to redis.acl_check_cmd()"},
       {"return {redis.acl_check_cmd('get', 'a'), redis.acl_check_cmd('no')}", "*2|:1|$-1|"},
       {"return redis.REDIS_VERSION", "$5|7.2.4|"},
-      {"return redis.REDIS_VERSION_NUM", ":459264|"},
+      {"return redis.REDIS_VERSION_NUM", ":459268|"},
       {"return redis.replicate_commands()", ":1|"},
   });
 }

@@ -278,7 +278,9 @@ def scan(name, head, options, pairs=False):
             if is_error(reply):
                 return reply
             at, values = elements(reply)
-            cursor, values = tree(at)[1], elements(by_value(values) if name == "zscan" else values)
+            if name == "zscan":  # only a sorted set that is not packed keeps the sign of a zero
+                values = by_value(values.replace(b"$2\r\n-0\r\n", b"$1\r\n0\r\n"))
+            cursor, values = tree(at)[1], elements(values)
             found += zip(values[::2], values[1::2]) if pairs else values
             if cursor == b"0":
                 return sorted(set(found))

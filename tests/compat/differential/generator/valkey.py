@@ -8,6 +8,7 @@ from integration.lib.server import VALKEY
 
 from . import campaign, compare, valkey_grammar
 from .dataset import compare_data, together
+from .grammar import LIVES
 from .replies import is_error, strings, tree
 from .units import Generator
 from .values import TAGS
@@ -36,7 +37,12 @@ def has_wide_polygon(step):
 
 # What would leave the two with different data: (whether a step is such, why).
 NOT_PLAYED = [
-    (lambda step: step.name.startswith("geosearch") and has_wide_polygon(step), "its centre may be at a pole, and Valkey then finds nothing"),
+    (lambda step: step.name.startswith("geosearch") and has_wide_polygon(step),
+     "its centre may be at a pole, and Valkey then finds nothing"),
+    (lambda step: step.name in LIVES and step.name.startswith("h") and has(step, b"9223372036854775807"),
+     "a field expires in the year 4199 at the latest, as in Redis"),
+    (lambda step: step.name in ("hgetex", "hsetex") and [word.upper() for word in step.words[1:2]] == [b"FIELDS"],
+     "Valkey takes a key named FIELDS for the word"),
     (has_negative_offset, "Redis finds nothing; Valkey 9.1 counts from the end, unless the sorted set is packed"),
     (lambda step: not UNUSUAL_NUMBERS.isdisjoint(step.words),
      "Redis and we read hexadecimal numbers and a blank before a number, also in what SORT sorts"),
@@ -85,7 +91,6 @@ DELIBERATE = [
     (".*", both_refuse, "the texts of errors are those of Redis, and so is the choice between two mistakes"),
     (r"dump|function\|dump", same_dump, "we write the oldest version that holds the value"),
     ("bitcount|bitpos|getex", refused_before_the_key_is_missed, "Redis 7.2 looks for the key before it reads the arguments"),
-    ("hgetex", lambda _, ours: ours.startswith(b"-ERR Mandatory argument FIELDS"), "Valkey takes a key named FIELDS for the word"),
     (r"xinfo\|.*|data", same_but_for_the_lag, "after deletions Valkey gives up a group's lag more often than Redis 7.2.0"),
     ("xread", lambda theirs, ours: theirs in (b"*-1\r\n", b"_\r\n") and len(tree(ours)[1]) == 1,
      "+ is the last entry that is there, as in Redis 8; Valkey finds none when the last ID has no entry"),
@@ -115,7 +120,8 @@ def units(seed, payloads, protocol, tags=TAGS, spoilt=True):
         unit = generator.next()
         if any(step.words[0] in (b"MULTI", b"EVAL", b"MSETEX") for step in unit.steps):
             named = {word.partition(b"}")[0] for step in unit.steps for word in step.words if word.startswith(b"{")}
-            if generator.spoilt or named - {b"{" + tag.encode()} or any(has(step, b"SPUBLISH", b"FLUSHSLOT") for step in unit.steps):
+            names_a_slot = any(has(step, b"SPUBLISH", b"FLUSHSLOT") for step in unit.steps)
+            if generator.spoilt or named - {b"{" + tag.encode()} or names_a_slot:
                 continue
         if spoilt or not generator.spoilt:
             yield unit

@@ -12,7 +12,8 @@ ORDER = "[ ( ASC | DESC ) ] [ COUNT {positive} [60 ANY ] ]"
 LOG = "( SLOW | LARGE-REQUEST | LARGE-REPLY )"
 FILTERS = " ".join(f"[90 ( {name} | NOT-{name} ) {value} ]" for name, value in {
     "ID": "=99998 =99999", "TYPE": "( NORMAL | PRIMARY )", "USER": "=default", "ADDR": "=1.2.3.4:5", "LADDR": "=1.2.3.4:5",
-    "NAME": "{word}", "FLAGS": "=N", "LIB-NAME": "{word}", "LIB-VER": "{word}", "DB": "=0", "CAPA": "=r", "IP": "=127.0.0.1"}.items())
+    "NAME": "{word}", "FLAGS": "=N", "LIB-NAME": "{word}", "LIB-VER": "{word}", "DB": "=0", "CAPA": "=r",
+    "IP": "=127.0.0.1"}.items())
 
 LINES = f"""
 2 set {{str}} {{plain}} < IFEQ {{plain}} [30 GET ] [ ( {EXPIRY} | KEEPTTL ) ] >
@@ -55,7 +56,8 @@ LINES = f"""
 """
 SCRIPTS = [b"return server.call('SET', KEYS[1], ARGV[1] / 10)", b"return server == redis", b"return type(os.clock())",
            b"return server.pcall('ZADD', KEYS[1], ARGV[1] / 7, ARGV[1] * 1e7)",
-           *(b"local r = {} for k in pairs(%b) do r[#r + 1] = k end table.sort(r) return r" % name for name in (b"_G", b"server", b"os"))]
+           *(b"local r = {} for k in pairs(%b) do r[#r + 1] = k end table.sort(r) return r" % name
+             for name in (b"_G", b"server", b"os"))]
 
 
 def scan_names(g):
