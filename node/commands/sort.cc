@@ -315,9 +315,10 @@ void Sorter::store(const KeyRef& key) {
       if (!look_up(pattern, item.text, texts.emplace_back())) texts.back().clear();
     }
   }
+  const auto is_unusual = [](const Item& item) { return may_be_unusual_number(item.text) || item.text.contains('\0'); };
   // Redis 7.0 refuses patterns in a cluster, also from its primary.
   const bool as_result = !options_.get.empty() || checks_rights_itself(c_.spec, c_.args) ||
-                         (!options_.alpha && std::ranges::any_of(items_, may_be_unusual_number, &Item::text));
+                         (!options_.alpha && std::ranges::any_of(items_, is_unusual));
   const bool replaces = c_.find_for_write(key) != nullptr;
   c_.data(key).erase(key);
   if (!texts.empty()) {

@@ -34,6 +34,15 @@ class Formats(Case):
             expect_same_data(primary, replica)
         self.assertEqual(primary.info("stats")["sync_full"], "4")
 
+    def test_numbers_that_only_we_read_reach_a_valkey_replica(self):
+        primary, replica = self.cluster(1, 1, kinds=[GUCCHO, VALKEY]).servers
+        for n, number in enumerate(["0x1F", " 1", "1\0x"]):
+            primary.call("RPUSH", f"{{a}}list{n}", number, 2)
+            primary.call("SORT", f"{{a}}list{n}", "STORE", f"{{a}}sorted{n}")
+        primary.call("ZINCRBY", "{a}z", "-0x1F", "m")
+        primary.call("ZUNIONSTORE", "{a}weighted", 1, "{a}z", "WEIGHTS", "0x2")
+        expect_same_data(primary, replica)
+
     def test_we_start_on_valkeys_files(self):
         for appendonly in ("no", "yes"):
             theirs = self.cluster(1, 0, kinds=[VALKEY], appendonly=appendonly, availability_zone="a").servers[0]

@@ -51,7 +51,8 @@ def evaluate(g):
         if g.rng.random() < 0.4:
             option = g.rng.choice([[], [b"ASYNC"], [b"SYNC"]])
             steps += [plain("script|exists", sha), plain("script|flush", *option, cover=[("script|flush", o.decode()) for o in option]),
-                      plain("script|exists", sha), script_call(g, name, sha)]
+                      script_call(g, name, sha),
+                      plain("script|exists", sha)]  # a barrier: a later EVAL in another slot could load the script first
     else:
         steps = [script_call(g, name, script)]
     for step in steps:

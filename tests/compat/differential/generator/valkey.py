@@ -43,6 +43,8 @@ NOT_PLAYED = [
      "a field expires in the year 4199 at the latest, as in Redis"),
     (lambda step: step.name in ("hgetex", "hsetex") and [word.upper() for word in step.words[1:2]] == [b"FIELDS"],
      "Valkey takes a key named FIELDS for the word"),
+    (lambda step: step.name.startswith(("l", "r", "sadd", "z")) and has(step, b"\x00\xff\r\n\x80"),
+     "SORT of Redis reads a number up to a zero byte"),
     (has_negative_offset, "Redis finds nothing; Valkey 9.1 counts from the end, unless the sorted set is packed"),
     (lambda step: not UNUSUAL_NUMBERS.isdisjoint(step.words),
      "Redis and we read hexadecimal numbers and a blank before a number, also in what SORT sorts"),
