@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "node/base/real.h"
 #include "node/commands/handlers.h"
 #include "node/commands/hash_fields.h"
 #include "node/commands/list_ends.h"
@@ -315,7 +316,8 @@ void Sorter::store(const KeyRef& key) {
       if (!look_up(pattern, item.text, texts.emplace_back())) texts.back().clear();
     }
   }
-  const auto is_unusual = [](const Item& item) { return may_be_unusual_number(item.text) || item.text.contains('\0'); };
+  // Valkey reads fewer texts as numbers than strtod does.
+  const auto is_unusual = [](const Item& item) { return !parse_real(item.text); };
   // Redis 7.0 refuses patterns in a cluster, also from its primary.
   const bool as_result = !options_.get.empty() || checks_rights_itself(c_.spec, c_.args) ||
                          (!options_.alpha && std::ranges::any_of(items_, is_unusual));

@@ -36,7 +36,7 @@ class Formats(Case):
 
     def test_numbers_that_only_we_read_reach_a_valkey_replica(self):
         primary, replica = self.cluster(1, 1, kinds=[GUCCHO, VALKEY]).servers
-        for n, number in enumerate(["0x1F", " 1", "1\0x"]):
+        for n, number in enumerate(["0x1F", " 1", "1\0x", ""]):
             primary.call("RPUSH", f"{{a}}list{n}", number, 2)
             primary.call("SORT", f"{{a}}list{n}", "STORE", f"{{a}}sorted{n}")
         primary.call("ZINCRBY", "{a}z", "-0x1F", "m")

@@ -97,6 +97,8 @@ DELIBERATE = [
     ("xread", lambda theirs, ours: theirs in (b"*-1\r\n", b"_\r\n") and len(tree(ours)[1]) == 1,
      "+ is the last entry that is there, as in Redis 8; Valkey finds none when the last ID has no entry"),
     ("hsetex", lambda theirs, ours: theirs == b":0\r\n" and ours.startswith(b"-ERR"), "Valkey looks at the key before the time"),
+    ("sort", lambda theirs, ours: theirs.startswith(b"-ERR One or more scores") and b"$0\r\n" in ours,
+     "Redis reads an empty text as 0"),
     ("lcs", compare.unordered_pairs, "a script's map has no order"),
     ("b?z.*|geo.*|data", same_numbers,
      "now and then Valkey prints a digit more than is needed; a zero keeps its sign only where the sorted set is not packed"),
