@@ -1,4 +1,4 @@
-// FUNCTION: the node's function libraries. What changes them runs in the exclusive section and is replicated as sent.
+// FUNCTION: the node's function libraries. What changes them runs in the exclusive section.
 #include <algorithm>
 #include <chrono>
 #include <optional>
@@ -128,15 +128,18 @@ void function_load(Context& c) {
     }
     policy = Catalog::OnCollision::kReplace;
   }
-  const Result<std::string> name = c.host.functions().load(c.arg(c.argc() - 1), policy);
+  const std::string code(c.arg(c.argc() - 1));
+  const bool adopts = c.host.functions().adopt_copies({&code, 1});
+  const Result<std::string> name = c.host.functions().load(code, adopts ? Catalog::OnCollision::kReplace : policy);
   if (!name) return c.reply.error("ERR " + name.error().text);
+  if (adopts) c.replicate_as({"FUNCTION", "LOAD", "REPLACE", code});
   c.mark_dirty();
   c.reply.bulk(*name);
 }
 
 void function_restore(Context& c) {
   if (c.argc() > 4) return subcommand_syntax_error(c);
-  const std::optional<Policy> policy = policy_of(c);
+  std::optional<Policy> policy = policy_of(c);
   if (!policy) {
     return c.reply.error("ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
   }
@@ -144,6 +147,8 @@ void function_restore(Context& c) {
   if (!body) return c.reply.error("ERR DUMP payload version or checksum are wrong");
   const Result<std::vector<std::string>> codes = rdb::read_functions(*body);
   if (!codes) return c.reply.error("ERR " + codes.error().text);
+  const bool adopts = c.host.functions().adopt_copies(*codes) && !policy->flush;
+  if (adopts) policy->on_collision = Catalog::OnCollision::kReplace;
   if (Status s = c.host.functions().restore(*codes, policy->on_collision, policy->flush); !s) {
     return c.reply.error("ERR " + s.error().text);
   }
@@ -152,6 +157,7 @@ void function_restore(Context& c) {
   rdb::append_payload_footer(payload);
   std::vector<std::string_view> request(c.args.begin(), c.args.end());
   request[2] = payload;
+  if (adopts) request = {"FUNCTION", "RESTORE", payload, "REPLACE"};
   c.replicate_as(request);
   c.mark_dirty();
   c.reply.ok();

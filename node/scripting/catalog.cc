@@ -105,9 +105,13 @@ Status Catalog::restore(std::span<const std::string> codes, OnCollision policy, 
 
 bool Catalog::remove(std::string_view name) {
   Libraries next = *current();
-  if (!next.by_name.contains(name)) return false;
+  const auto found = next.by_name.find(name);
+  if (found == next.by_name.end()) return false;
+  const LibraryPtr library = found->second;
   take_out(next, name);
   publish(std::move(next));
+  const std::lock_guard lock(mutex_);
+  copies_.erase(library->code);
   return true;
 }
 
@@ -115,6 +119,26 @@ void Catalog::flush() {
   publish({});
   const std::lock_guard lock(mutex_);
   trial_.reset();
+  copies_.clear();
+}
+
+void Catalog::note_copies(std::span<const std::string> codes) {
+  const std::lock_guard lock(mutex_);
+  copies_.insert(codes.begin(), codes.end());
+}
+
+bool Catalog::adopt_copies(std::span<const std::string> codes) {
+  const std::lock_guard lock(mutex_);
+  std::vector<const std::string*> existing;
+  for (const std::string& code : codes) {
+    const Result<LibraryHead> head = parse_library_head(code);
+    const auto found = head ? current_->by_name.find(head->name) : current_->by_name.end();
+    if (found == current_->by_name.end()) continue;
+    if (found->second->code != code || !copies_.contains(code)) return false;
+    existing.push_back(&code);
+  }
+  for (const std::string* code : existing) copies_.erase(*code);
+  return !existing.empty();
 }
 
 size_t Catalog::memory() const {

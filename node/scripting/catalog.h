@@ -8,6 +8,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -62,6 +63,14 @@ class Catalog {
   Status restore(std::span<const std::string> codes, OnCollision policy, bool flush);
   bool remove(std::string_view name);
   void flush();
+
+  // A node that joins copies the cluster's libraries unasked. A program that loads them at each node must not fail for
+  // that, so each copied text may be loaded once more. Any thread, before the copies are restored.
+  void note_copies(std::span<const std::string> codes);
+  // In the exclusive section. True if some of these libraries exist, and each of those is a copy with the same text.
+  // They count as copies no longer then.
+  bool adopt_copies(std::span<const std::string> codes);
+
   // The memory of the interpreter that libraries are tried in.
   size_t memory() const;
 
@@ -72,6 +81,7 @@ class Catalog {
   std::unique_ptr<Trial> trial_;  // made for the first library
   mutable std::mutex mutex_;
   LibrariesPtr current_;
+  std::set<std::string> copies_;  // their texts
   std::atomic<uint64_t> version_{0};
 };
 

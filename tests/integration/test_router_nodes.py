@@ -37,6 +37,23 @@ class Scripts(RouterCase):
             client.call("FUNCTION", *command)
             self.assertEqual([len(server.call("FUNCTION", "LIST")) for server in cluster.servers], [left] * 4)
 
+    def test_a_program_may_load_what_a_new_node_has_copied(self):
+        cluster = self.routed(1, 0)
+        client = self.raw(cluster.servers[0])
+        client.call("FUNCTION", "LOAD", LIBRARY)
+        for command in (("LOAD", LIBRARY), ("RESTORE", client.call("FUNCTION", "DUMP"))):
+            new = self.join(cluster)
+            until(lambda new=new: new.call("FUNCTION", "LIST"), 10, "the library is copied")
+            replica = self.join(cluster)
+            replica.call("CLUSTER", "REPLICATE", new.node_id())
+            until(lambda r=replica: r.info("replication").get("master_link_status") == "up", 10, "the replica follows")
+            self.assertIn("already exists", str(new.ask("FUNCTION", "LOAD", LIBRARY + " -- another text")))
+            with new.connect() as direct:
+                direct.call("FUNCTION", *command)
+                self.assertEqual(direct.call("WAIT", 1, 10000), 1)
+            self.assertNotIn("diverged", replica.log().lower())
+            self.assertIn("already exists", str(new.ask("FUNCTION", *command)))
+
     def test_flush_names_the_node_that_it_missed(self):
         cluster = self.routed(1, 2)
         lost = cluster.servers[2].node_id()

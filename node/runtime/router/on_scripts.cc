@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "node/base/log.h"
+#include "node/rdb/functions.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/node.h"
 #include "node/runtime/router/procedures.h"
@@ -31,7 +32,6 @@ Steps ask_source(Job& job, Call& source, std::string request) {
 
 // A replica gets them from its primary. Sets `done` unless it is to be tried again.
 Steps copy_libraries(Job& job, Call& source, bool& done) {
-  constexpr size_t kEmptyDump = 10;  // version and checksum
   const auto needs_them = [&] {
     return job.worker.routes().is_primary && job.worker.node().functions().current()->by_name.empty();
   };
@@ -41,7 +41,10 @@ Steps copy_libraries(Job& job, Call& source, bool& done) {
   co_await ask_source(job, source, dump);
   done = source.state == Call::State::kDone;
   const std::string_view payload = resp::text_of(source.reply);
-  if (!source.ok() || payload.size() <= kEmptyDump || !needs_them()) co_return;
+  if (!source.ok() || !needs_them()) co_return;
+  const Result<std::vector<std::string>> codes = rdb::read_functions(rdb::payload_body(payload).value_or(""));
+  if (!codes || codes->empty()) co_return;
+  job.worker.node().functions().note_copies(*codes);
   Call restore{.message = {.request = encode({"FUNCTION", "RESTORE", payload})}, .node = job.view().self().id};
   co_await job.at_node(restore, std::nullopt);
   done = restore.state == Call::State::kDone;
