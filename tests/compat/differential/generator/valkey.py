@@ -14,6 +14,7 @@ from .units import Generator
 from .values import TAGS
 
 UNUSUAL_NUMBERS = {b"0x10", b"0x1F", b"(0x1F", b" 1"}
+ADD_ELEMENTS = {"lpush", "lpushx", "rpush", "rpushx", "linsert", "lset", "sadd", "zadd", "zincrby", "geoadd"}
 PACKED_ZSET = 17
 LAG = re.compile(rb"(\r\n(?:lag|entries-read)\r\n)[^\r]+\r\n")
 LONG_NUMBER = 14  # characters
@@ -43,8 +44,8 @@ NOT_PLAYED = [
      "a field expires in the year 4199 at the latest, as in Redis"),
     (lambda step: step.name in ("hgetex", "hsetex") and [word.upper() for word in step.words[1:2]] == [b"FIELDS"],
      "Valkey takes a key named FIELDS for the word"),
-    (lambda step: step.name.startswith(("l", "r", "sadd", "z")) and has(step, b"\x00\xff\r\n\x80"),
-     "SORT of Redis reads a number up to a zero byte"),
+    (lambda step: step.name in ADD_ELEMENTS and has(step, b"", b"\x00\xff\r\n\x80"),
+     "SORT of Redis reads a number up to a zero byte, and an empty text as 0"),
     (has_negative_offset, "Redis finds nothing; Valkey 9.1 counts from the end, unless the sorted set is packed"),
     (lambda step: not UNUSUAL_NUMBERS.isdisjoint(step.words),
      "Redis and we read hexadecimal numbers and a blank before a number, also in what SORT sorts"),
@@ -97,8 +98,8 @@ DELIBERATE = [
     ("xread", lambda theirs, ours: theirs in (b"*-1\r\n", b"_\r\n") and len(tree(ours)[1]) == 1,
      "+ is the last entry that is there, as in Redis 8; Valkey finds none when the last ID has no entry"),
     ("hsetex", lambda theirs, ours: theirs == b":0\r\n" and ours.startswith(b"-ERR"), "Valkey looks at the key before the time"),
-    ("sort", lambda theirs, ours: theirs.startswith(b"-ERR One or more scores") and b"$0\r\n" in ours,
-     "Redis reads an empty text as 0"),
+    (r"object\|refcount", lambda theirs, ours: (theirs, ours) == (b":2\r\n", b":1\r\n"),
+     "in a transaction, the queued command that wrote the value still refers to it"),
     ("lcs", compare.unordered_pairs, "a script's map has no order"),
     ("b?z.*|geo.*|data", same_numbers,
      "now and then Valkey prints a digit more than is needed; a zero keeps its sign only where the sorted set is not packed"),
