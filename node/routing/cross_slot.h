@@ -7,9 +7,8 @@
 namespace guccho::routing {
 
 inline constexpr std::string_view kNeedsOnePrimary =
-    "CROSSSLOT This needs all keys at once, and the cluster has several primaries. Use a cluster of one primary, or "
-    "send "
-    "the command outside of MULTI if it is about all keys";
+    "CROSSSLOT This needs all keys at once, and the cluster has several primaries. Use a cluster of one primary. "
+    "Otherwise send KEYS, FLUSHDB and their kin outside of MULTI, and give SORT's patterns the hash tag of its key";
 
 enum class Apart : uint8_t {
   kPrimaries,
