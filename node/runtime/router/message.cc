@@ -29,6 +29,7 @@ size_t Message::write_to(resp::Buffer& out, bool asking) const {
 
 std::string encode(std::span<const std::string_view> words) {
   resp::Buffer out;
+  out.reserve(resp::request_bytes(words));
   resp::append_request(out, words);
   return std::string(out.view());
 }

@@ -171,7 +171,9 @@ void Connection::release() {
   // That of the one command without a reply, if it was held, is over with it.
   if (reply_mode == commands::ReplyMode::kSkipThis) reply_mode = commands::ReplyMode::kOn;
   process();
-  update_interest();
+  // Only to read again. The reply leaves with this turn's flush, and to watch for writes until then costs two system
+  // calls.
+  if ((interest_ & EPOLLIN) == 0) update_interest();
 }
 
 void Connection::update_interest() {
