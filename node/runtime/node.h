@@ -337,6 +337,7 @@ class Node final : public commands::Host, public migration::Host, public replica
   void prepare_to_stop();
   void hand_over_before_stop(Instant deadline);
   void linger(config::Seconds time);
+  void serve_until(Instant end);
   void pass_all_workers(Instant deadline);
   void wait_for_lagging_replicas(Instant deadline);
   bool may_wait() const { return abortable_.load() && !stop_now_.load(); }

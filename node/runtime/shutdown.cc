@@ -22,6 +22,8 @@ namespace {
 
 // For replicas, after a hand-over that took all of shutdown-timeout.
 constexpr Millis kLeastWait(1000);
+// After a hand-over. Routers send here until they hear of it, and a write that gets no answer is UNCERTAIN to them.
+constexpr Millis kRedirectTime(250);
 
 }  // namespace
 
@@ -125,18 +127,22 @@ void Node::hand_over_before_stop(Instant deadline) {
   if (!view_.load()->self().is_primary() || replication_->good_replicas() == 0) return;
   const Result<std::string> outcome = hand_over_role(deadline, [this] { return may_wait(); });
   log::notice("Hand-over before stopping: {}", outcome ? *outcome : outcome.error().text);
+  if (outcome) serve_until(monotonic_now() + kRedirectTime);
 }
 
 void Node::linger(config::Seconds time) {
   log::notice("Answering clients for {} s before stopping", time.count());
   const Instant begin = monotonic_now();
   const Instant end = begin + time;
-  for (Instant now = begin; may_wait() && now < end; now = monotonic_now()) {
-    const bool half = now - begin >= end - now;
-    sends_clients_away_.store(half, std::memory_order_relaxed);
-    const Instant next = half ? end : begin + (end - begin) / 2;
+  serve_until(begin + (end - begin) / 2);
+  sends_clients_away_.store(may_wait(), std::memory_order_relaxed);
+  serve_until(end);
+}
+
+void Node::serve_until(Instant end) {
+  for (Instant now = monotonic_now(); may_wait() && now < end; now = monotonic_now()) {
     pollfd wait{.fd = stop_event_.fd(), .events = POLLIN, .revents = 0};
-    const auto timeout = std::chrono::ceil<Millis>(next - now).count();
+    const auto timeout = std::chrono::ceil<Millis>(end - now).count();
     // Notified when somebody wants the end at once, or takes the stop back.
     if (poll(&wait, 1, static_cast<int>(std::min<int64_t>(timeout, INT_MAX))) > 0) stop_event_.on_events(POLLIN);
   }

@@ -1,6 +1,7 @@
 """Primaries die while commands on several keys are under way."""
 
 import os
+import time
 
 from integration.lib import resp
 from integration.lib.background import Background
@@ -92,4 +93,15 @@ class Kills(RouterCase):
             cluster.wait_failover(0, primary)
             cluster.wait_healthy()
             primary.terminate()
+        self.assertEqual(units.problems, [])
+
+    def test_a_primary_that_is_stopped_redirects_until_the_routers_know(self):
+        cluster = self.routed(3, 1, cluster_node_timeout=15000, io_threads=2)
+        with Units(cluster.servers[3].router_port, 2) as units:
+            for primary in cluster.servers[:3]:
+                began = time.monotonic()
+                primary.terminate()
+                self.assertGreater(time.monotonic() - began, 0.25)
+                primary.restart()
+                cluster.wait_healthy()
         self.assertEqual(units.problems, [])
