@@ -5,6 +5,7 @@
 #include <functional>
 #include <numeric>
 #include <queue>
+#include <tuple>
 #include <utility>
 
 namespace guccho::ops {
@@ -24,6 +25,33 @@ bool as_formed(std::span<const SlotSet> owned) {
     if (part_of(slots, shard_range(shard, shards)) != slots) return false;
   }
   return true;
+}
+
+bool is_above(const SlotSet& slots, SlotRange range) {
+  return range.last.value + 1 < kSlotCount && slots.contains(Slot(static_cast<uint16_t>(range.last.value + 1)));
+}
+
+bool is_below(const SlotSet& slots, SlotRange range) {
+  return range.first.value > 0 && slots.contains(Slot(static_cast<uint16_t>(range.first.value - 1)));
+}
+
+size_t size_of(SlotRange range) {
+  return static_cast<size_t>(range.last.value - range.first.value) + 1;
+}
+
+// Next to the taker's own slots, or else where no other taker's range grows.
+SlotRange piece_of(SlotRange range, size_t count, const SlotSet& taker, const SlotSet& takers) {
+  const size_t rest = size_of(range) - count;
+  size_t skipped = rest;
+  if (!is_above(taker, range)) {
+    if (is_below(taker, range)) {
+      skipped = 0;
+    } else if (is_above(takers, range)) {
+      skipped = is_below(takers, range) ? rest / 2 : 0;
+    }
+  }
+  const size_t first = range.first.value + skipped;
+  return {Slot(static_cast<uint16_t>(first)), Slot(static_cast<uint16_t>(first + count - 1))};
 }
 
 }  // namespace
@@ -70,6 +98,21 @@ std::vector<int> even_sizes(std::span<const int> present, int total) {
   std::ranges::stable_sort(order, std::greater(), [&](size_t index) { return present[index]; });
   for (int i = 0; i < total % shards; ++i) ++out[order[static_cast<size_t>(i)]];
   return out;
+}
+
+SlotSet next_slots(const SlotSet& spare, size_t count, const SlotSet& taker, const SlotSet& takers) {
+  std::vector<SlotRange> ranges = spare.ranges();
+  std::ranges::sort(ranges, std::greater(), [&](SlotRange range) {
+    return std::tuple(is_above(taker, range) || is_below(taker, range), size_of(range), range.first.value);
+  });
+  SlotSet chosen;
+  for (const SlotRange& range : ranges) {
+    const size_t taken = std::min(count, size_of(range));
+    if (taken == 0) break;
+    chosen.insert(piece_of(range, taken, taker, takers));
+    count -= taken;
+  }
+  return chosen;
 }
 
 }  // namespace guccho::ops

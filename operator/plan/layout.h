@@ -22,4 +22,9 @@ std::vector<SlotSet> divide_free(const SlotSet& free, std::span<const SlotSet> o
 // some of the slots have moved does not make them more.
 std::vector<int> even_sizes(std::span<const int> present, int total);
 
+// Which `count` of a shard's `spare` slots go to the shard that has `taker`; all of them if there are fewer. `takers`
+// are the slots of all shards that still get some. Calls that follow each other let each taker's ranges grow, since
+// every range is an entry of CLUSTER SLOTS for every client.
+SlotSet next_slots(const SlotSet& spare, size_t count, const SlotSet& taker, const SlotSet& takers);
+
 }  // namespace guccho::ops

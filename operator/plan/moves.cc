@@ -69,7 +69,7 @@ class Mover {
   void finish_open();
   void order_moves();
   void order(const Member& source, const Member& target, const SlotSet& slots);
-  SlotSet choose(const Party& giver, int most) const;
+  SlotSet choose(const Party& giver, const Party& taker) const;
   bool idle(const Member& member) const { return !picture_.migrates(member.id) && !busy_.contains(member.id); }
   std::optional<Obstacle> unfit(const Party& party) const;
   std::optional<Obstacle> unfit_to_take(const Party& party) const;
@@ -181,7 +181,7 @@ void Mover::order_moves() {
         continue;
       }
       if (!idle(*taker->member)) continue;
-      const SlotSet slots = choose(*giver, std::min(giver->size - giver->goal, taker->goal - taker->size));
+      const SlotSet slots = choose(*giver, *taker);
       if (slots.empty()) continue;
       order(*giver->member, *taker->member, slots);
       break;
@@ -200,24 +200,23 @@ void Mover::order(const Member& source, const Member& target, const SlotSet& slo
   runs_ = true;
 }
 
-// The highest ones, so that ranges stay whole.
-SlotSet Mover::choose(const Party& giver, int most) const {
+// The giver keeps its lowest slots.
+SlotSet Mover::choose(const Party& giver, const Party& taker) const {
   SlotSet movable = picture_.slots_of(giver.member->id);
-  const size_t owned = movable.size();
+  const uint64_t bytes_each = std::max<uint64_t>(1, giver.member->status->used_memory / movable.size());
+  const size_t count = std::min({static_cast<size_t>(taker.goal - taker.size), kMostSlots,
+                                 static_cast<size_t>(std::max<uint64_t>(1, kMostBytes / bytes_each))});
   movable -= open_;
-  const uint64_t bytes_each = std::max<uint64_t>(1, giver.member->status->used_memory / owned);
-  const size_t count = std::min(
-      {static_cast<size_t>(most), kMostSlots, static_cast<size_t>(std::max<uint64_t>(1, kMostBytes / bytes_each))});
-  size_t passed = movable.size() - std::min(count, movable.size());
-  SlotSet chosen;
+  int kept = static_cast<int>(movable.size()) - (giver.size - giver.goal);
+  SlotSet spare;
   movable.for_each([&](Slot slot) {
-    if (passed > 0) {
-      --passed;
-    } else {
-      chosen.insert(slot);
-    }
+    if (kept-- <= 0) spare.insert(slot);
   });
-  return chosen;
+  SlotSet takers;
+  for (const Party& party : parties_) {
+    if (party.member && party.size < party.goal) takers |= picture_.slots_of(party.member->id);
+  }
+  return next_slots(spare, count, picture_.slots_of(taker.member->id), takers);
 }
 
 // Why this node can neither give nor take slots now.

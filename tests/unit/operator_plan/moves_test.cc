@@ -183,6 +183,20 @@ TEST(ScaleOut, MovesTheFewestAndEndsEven) {
   }
 }
 
+TEST(ScaleOut, SmallOrdersLeaveFewRanges) {
+  const auto ranges_after_dividing = [](Scene& s) {
+    for (auto& [place, node] : s.observed.nodes) node.used_memory = uint64_t{2} << 30;
+    divide(s);
+    size_t ranges = 0;
+    for (const auto& [place, node] : s.observed.nodes) ranges += node.slots.size();
+    return ranges;
+  };
+  Scene three = growing(1, 3);
+  EXPECT_EQ(ranges_after_dividing(three), 3u);
+  Scene five = growing(3, 5);
+  EXPECT_LE(ranges_after_dividing(five), 9u) << "one for each giver, and for each giver and taker";
+}
+
 TEST(ScaleOut, NobodyTakesPartInTwoMigrations) {
   Scene s = growing(4, 7);
   const auto moves = moves_of(s.run());
