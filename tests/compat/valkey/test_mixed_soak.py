@@ -30,6 +30,10 @@ NOT_PLAYED = ("client|kill", "client|unpause", "client|pause")
 FLUSHES = ("flushall", "flushdb", "cluster|flushslot")
 
 
+def copies_a_hash(step):
+    return step.name == "copy" and any(b"hash" in word for word in step.words)
+
+
 class Shard:
     def __init__(self, primary, replica, tag, seed, payloads):
         self.primary, self.replica, self.tag = primary, replica, tag
@@ -45,7 +49,7 @@ class Shard:
             return True
         # Valkey does not replicate that BITFIELD with OVERFLOW FAIL made a string longer. docs/limits.md has the others.
         return self.primary.kind is VALKEY and (valkey.has(step, b"FAIL") or valkey.has_negative_offset(step)
-                                                or valkey.has_wide_polygon(step))
+                                                or valkey.has_wide_polygon(step) or copies_a_hash(step))
 
     def play(self, meanwhile=lambda: None):
         requests = []
@@ -55,7 +59,10 @@ class Shard:
                 requests += [step.words for step in unit.steps]
             if self._dice.random() < 0.03:
                 key, field, millis = (self._dice.randrange(1, limit) for limit in (4, 16, 10))
-                requests.append(f"HSETEX {{{self.tag}}}hash{key} PX {millis} FIELDS 1 m{field} 1".encode().split())
+                name = f"{{{self.tag}}}hash{key}"
+                if self.primary.kind is VALKEY:  # HSETEX KEEPTTL must not find the last field expired
+                    requests.append(f"HSET {name} lasting 1".encode().split())
+                requests.append(f"HSETEX {name} PX {millis} FIELDS 1 m{field} 1".encode().split())
         with closing(Player(self.primary.port, 2)) as player:
             player.send(b"".join(map(encode, requests)))
             meanwhile()
