@@ -64,11 +64,11 @@ class Catalog {
   bool remove(std::string_view name);
   void flush();
 
-  // A node that joins copies the cluster's libraries unasked. A program that loads them at each node must not fail for
-  // that, so each copied text may be loaded once more. Any thread, before the copies are restored.
+  // A node that joins copies the cluster's libraries by itself. A program may still load them at each node, so each
+  // copied text may be loaded once more. Call this on any thread, before the copies are restored.
   void note_copies(std::span<const std::string> codes);
   // In the exclusive section. True if some of these libraries exist, and each of those is a copy with the same text.
-  // They count as copies no longer then.
+  // Those then stop counting as copies, and the caller replaces them.
   bool adopt_copies(std::span<const std::string> codes);
 
   // The memory of the interpreter that libraries are tried in.

@@ -171,8 +171,7 @@ void Connection::release() {
   // That of the one command without a reply, if it was held, is over with it.
   if (reply_mode == commands::ReplyMode::kSkipThis) reply_mode = commands::ReplyMode::kOn;
   process();
-  // Only to read again. The reply leaves with this turn's flush, and to watch for writes until then costs two system
-  // calls.
+  // The flush that process() scheduled sends the reply. Watching for writes until then would cost two system calls.
   if ((interest_ & EPOLLIN) == 0) update_interest();
 }
 
