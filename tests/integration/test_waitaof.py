@@ -13,6 +13,7 @@ class WaitAof(Case):
     def setUp(self):
         super().setUp()
         self.primary = self.server()
+        self.primary.call("CONFIG", "SET", "repl-ping-replica-period", 3600)  # a PING would move the offset
         self.primary.call("CLUSTER", "ADDSLOTSRANGE", 0, 16383)
         until(lambda: self.primary.cluster_info()["cluster_state"] == "ok", 10, "it serves")
         self.replica = OldReplica(self.primary)
@@ -25,15 +26,15 @@ class WaitAof(Case):
     def test_counts_what_is_in_files(self):
         with self.primary.connect() as client:
             client.call("SET", "k", 1)
-            position = offset(self.primary)
-            self.acknowledge(position)
+            written = offset(self.primary)
+            self.acknowledge(written, written - 1)
             self.assertEqual(client.call("WAIT", 1, 5000), 1)
-            position = offset(self.primary)  # the question for acknowledgements counts, too
-            self.acknowledge(position + 1000, position - 1)
             self.assertEqual(client.call("WAITAOF", 0, 1, 100), [0, 0])
             self.assertEqual(client.call("WAITAOF", 0, 0, 0), [0, 0])
-            self.acknowledge(position + 1000, position + 1000)
-            self.assertEqual(client.call("WAITAOF", 0, 1, 0), [0, 1])
+            self.acknowledge(written, written)
+            self.assertEqual(client.call("WAITAOF", 0, 1, 5000), [0, 1])
+            # A transaction counts up to the end of the log, where the questions for acknowledgements stand.
+            self.acknowledge(written + 1000, written + 1000)
             until(lambda: client.pipeline([("MULTI",), ("WAITAOF", 0, 1, 0), ("EXEC",)])[-1] == [[0, 1]], 10,
                   "a transaction, which does not wait, sees it")
 
