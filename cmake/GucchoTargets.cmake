@@ -10,6 +10,8 @@ target_include_directories(guccho_flags INTERFACE ${CMAKE_SOURCE_DIR})
 target_compile_definitions(guccho_flags INTERFACE GUCCHO_VERSION="${PROJECT_VERSION}")
 if(GUCCHO_SANITIZE)
   target_compile_options(guccho_flags INTERFACE -fsanitize=${GUCCHO_SANITIZE} -fno-sanitize-recover=all)
+  target_compile_options(guccho_flags INTERFACE  # see guccho_limit_pointer_checks
+    $<$<BOOL:$<TARGET_PROPERTY:GUCCHO_NO_POINTER_CHECKS>>:-fno-sanitize=null,alignment,vptr,pointer-overflow,object-size>)
   target_link_options(guccho_flags INTERFACE -fsanitize=${GUCCHO_SANITIZE})
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
@@ -65,12 +67,22 @@ if(CMAKE_UNITY_BUILD)
   target_compile_options(guccho_flags INTERFACE -Wno-subobject-linkage)  # g++ takes the sources of a group for headers
 endif()
 
+# UBSan's checks of pointers nearly double the time that g++ takes. Only the parts that lay out or decode raw bytes get them,
+# and their tests, which hold a copy of what is inline. Elsewhere AddressSanitizer and UBSan's other checks remain.
+function(guccho_limit_pointer_checks name)
+  if(GUCCHO_SANITIZE MATCHES undefined AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
+     AND NOT name MATCHES "^(guccho_)?(base|slots|resp|store|bus|rdb|scripting|net|oplog|dataset)(_test)?$")
+    set_target_properties(${name} PROPERTIES GUCCHO_NO_POINTER_CHECKS ON)
+  endif()
+endfunction()
+
 # guccho_library(NAME SOURCES a.cc ... [DEPS lib ...])
 function(guccho_library name)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
   target_link_libraries(${name} PUBLIC guccho_flags ${ARG_DEPS})
   guccho_precompile(${name} guccho_standard)
+  guccho_limit_pointer_checks(${name})
 endfunction()
 
 # guccho_executable(NAME SOURCES a.cc ... [DEPS lib ...])
@@ -79,6 +91,7 @@ function(guccho_executable name)
   add_executable(${name} ${ARG_SOURCES})
   target_link_libraries(${name} PRIVATE guccho_flags ${ARG_DEPS})
   guccho_precompile(${name} guccho_standard)
+  guccho_limit_pointer_checks(${name})
 endfunction()
 
 # guccho_test(NAME SOURCES a_test.cc ... [DEPS lib ...]): a GoogleTest binary, registered as one ctest entry. Those that the
@@ -88,6 +101,7 @@ function(guccho_test name)
   add_executable(${name} ${ARG_SOURCES})
   target_link_libraries(${name} PRIVATE guccho_flags ${ARG_DEPS} GTest::gtest GTest::gmock GTest::gtest_main)
   guccho_precompile(${name} guccho_standard_and_gtest)
+  guccho_limit_pointer_checks(${name})
   target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow>)  # see guccho_precompile
   if(name IN_LIST GUCCHO_TESTED_ELSEWHERE)
     set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON)
