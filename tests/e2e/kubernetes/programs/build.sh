@@ -38,8 +38,9 @@ build() {
   export GOMODCACHE=$work/modules GOCACHE=$work/objects GOFLAGS='-modcacherw -buildvcs=false' GOTOOLCHAIN=local CGO_ENABLED=0
   local major minor package=k8s.io/component-base/version
   IFS=. read -r major minor _ <<<"$version"
-  echo "building Kubernetes $version: this takes 10 minutes on two cores, once"
-  "$go" build -trimpath -gcflags=all=-dwarf=false -o "$out/kubernetes" \
+  echo "building Kubernetes $version: this takes 6 minutes on two cores, once"
+  # Without inlining the compiler takes a quarter less. The standard library, with Go's runtime, keeps it.
+  "$go" build -trimpath -gcflags='all=-dwarf=false -l' -gcflags=std=-dwarf=false -o "$out/kubernetes" \
     -ldflags "-s -w -X $package.gitVersion=v$version -X $package.gitMajor=$major -X $package.gitMinor=$minor" .
 }
 
