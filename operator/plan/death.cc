@@ -47,10 +47,12 @@ bool is_final(Evidence evidence) {
   return evidence != Evidence::kContainerTerminated;
 }
 
-bool restarted_from_files(const Picture& picture, const Member& member) {
-  const NodeSummary* before = picture.remembered(member.id);
-  return picture.desired.spec.persistence.mode != PersistenceMode::kNone && before && member.instance &&
-         before->run != member.instance->incarnation;
+bool was_in_sync(const Picture& picture, const Member& follower) {
+  if (follower.status->in_sync) return true;
+  const NodeSummary* before = picture.remembered(follower.id);
+  if (!before || before->role != Role::kReplica || !before->in_sync) return false;
+  const bool restarted = follower.instance && before->run != follower.instance->incarnation;
+  return !restarted || picture.desired.spec.persistence.mode == PersistenceMode::kNone;
 }
 
 bool known_to_anyone(const Picture& picture, const NodeId& id) {

@@ -28,8 +28,9 @@ std::string first_unheard(const Picture& picture);
 // starts the same node again, and that run may be lost before it ever answers.
 bool is_final(Evidence evidence);
 
-// Whether this node was restarted since it was last heard, so that it holds its files and not what it held then.
-bool restarted_from_files(const Picture& picture, const Member& member);
+// Whether this replica is in sync, or was when it was last heard and still holds what it held then. A node that was a
+// primary then was not: it may have learned only since that another node replaced it, and lack that node's writes.
+bool was_in_sync(const Picture& picture, const Member& follower);
 
 // Whether any node that answers has this one in its view.
 bool known_to_anyone(const Picture& picture, const NodeId& id);

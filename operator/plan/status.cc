@@ -110,11 +110,9 @@ class StatusMaker {
 // whether it held everything is what a take-over asks.
 bool StatusMaker::in_sync_of(const Member& member) const {
   if (member.status->role == Role::kPrimary) return !member.status->awaiting_data;
-  const NodeSummary* before = picture_.remembered(member.id);
   const Member* primary = picture_.by_id(member.status->primary);
   const bool primary_has_its_data = primary && !primary->status->awaiting_data;
-  return member.status->in_sync ||
-         (!primary_has_its_data && before && before->in_sync && !restarted_from_files(picture_, member));
+  return primary_has_its_data ? member.status->in_sync : was_in_sync(picture_, member);
 }
 
 NodeSummary StatusMaker::summary_of(const Member& member) const {

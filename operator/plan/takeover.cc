@@ -24,9 +24,11 @@ bool voters_are_lost(const Picture& picture) {
   return picture.owned().size() >= 3 && (picture.owned().size() - dead) * 2 <= picture.owned().size();
 }
 
-bool was_in_sync(const Picture& picture, const Member& follower) {
-  const NodeSummary* before = picture.remembered(follower.id);
-  return follower.status->in_sync || (before && before->in_sync && !restarted_from_files(picture, follower));
+// A copy without keys counts only when everybody is heard and the primary is not back: nothing better can come then.
+bool holds_a_copy(const Picture& picture, const Member& follower) {
+  if (follower.status->keys > 0) return true;
+  return follower.status->generation.value != 0 && !picture.by_id(follower.status->primary) &&
+         picture.first_silence().empty();
 }
 
 // The follower with the most data, of those that were in sync when their primary was last heard.
@@ -34,7 +36,7 @@ const Member* heir_of(const Picture& picture, const Death& death) {
   const Member* best = nullptr;
   for (const Member* follower : picture.followers(death.proof.node)) {
     const bool in_sync = was_in_sync(picture, *follower);
-    if (!in_sync && !(death.data_gone && follower->status->keys > 0)) continue;
+    if (!in_sync && !(death.data_gone && holds_a_copy(picture, *follower))) continue;
     // The primary is back, with files that hold at least as much.
     const Member* back = picture.by_id(death.proof.node);
     if (!in_sync && back && back->status->keys != 0 && back->status->offset >= follower->status->offset) continue;
@@ -55,9 +57,8 @@ void take_over(const Picture& picture, Draft& draft) {
     if (votes_decide(picture, owner)) {
       if (!heir) continue;
       if (!voters_are_lost(picture)) {
-        // A replica that was restarted does not stand by itself, since its primary may come back with more.
-        const bool has_files = picture.desired.spec.persistence.mode != PersistenceMode::kNone;
-        if (has_files && !picture.by_id(owner) && !was_in_sync(picture, *heir) && picture.first_silence().empty()) {
+        // A replica that has not been in sync does not stand by itself, since its primary may come back with more.
+        if (!picture.by_id(owner) && !was_in_sync(picture, *heir) && picture.first_silence().empty()) {
           draft.add(Failover{heir->at(), FailoverMode::kForce, death->proof});
         }
         continue;

@@ -415,6 +415,33 @@ TEST(TakeOver, ARestartedReplicaWaitsUntilThePrimarysFilesAreGone) {
   }
 }
 
+// 0-1 was a primary when it was last heard. It has learned since that 0-0 replaced it, and never reached 0-0.
+void expect_a_replaced_primary_to_wait(int primaries, PersistenceMode persistence, int keys) {
+  SCOPED_TRACE(testing::Message() << primaries << " primaries, " << to_string(persistence) << ", " << keys << " keys");
+  Scene s(primaries, 1);
+  s.desired.spec.persistence.mode = persistence;
+  s.formed();
+  s.desired.status.nodes[1].role = Role::kPrimary;
+  s.node({0, 1}).in_sync = false;
+  s.node({0, 1}).keys = keys;
+  s.node({0, 1}).generation = DataGeneration(1);
+  s.kill({0, 0});
+  EXPECT_EQ(failover_in(s.run()), std::nullopt);
+  s.remember();
+  EXPECT_FALSE(s.desired.status.nodes[1].in_sync);
+  s.replace({0, 0}, 14);
+  s.prove_end({0, 0}, Evidence::kStorageDeleted);
+  EXPECT_EQ(failover_in(s.run()), primaries == 1 ? FailoverMode::kTakeover : FailoverMode::kForce);
+}
+
+TEST(TakeOver, AReplacedPrimaryWaitsUntilItsSuccessorsDataIsGone) {
+  for (const int primaries : {1, 3}) {
+    for (const PersistenceMode persistence : {PersistenceMode::kNone, PersistenceMode::kLog}) {
+      for (const int keys : {0, 5}) expect_a_replaced_primary_to_wait(primaries, persistence, keys);
+    }
+  }
+}
+
 TEST(TakeOver, OfTwoRestartedNodesTheOneWithMoreServes) {
   Scene s = after_a_restart(1);
   s.node({0, 0}).awaiting_data = true;
