@@ -113,7 +113,7 @@ class Addresses(ClusterCase):
         self.patch("one", paused=True)
         with self.led([replica], primary, other, PORT) as led:
             self.kubernetes.signal(primary, SIGSTOP)  # or it would hand its role over
-            self.kubectl("delete", "pod", name, "--namespace", self.namespace, "--grace-period=1")
+            self.delete_pods([primary], "--grace-period=1")
             until(lambda: led.count(PORT) > 2, 60, "its replica looks for it there")
             tried = led.count(PORT)
             with self.connect(replica, ROUTER_PORT, timeout=3) as connection, self.assertRaises((resp.ReplyError, OSError)):

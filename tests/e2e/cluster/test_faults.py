@@ -87,7 +87,7 @@ class Operators(ClusterCase):
             self.suspend_leader()
             self.expect_clean(load, GAP)
 
-            self.kubectl("delete", "lease", LEASE, "--namespace", SYSTEM)
+            self.kubectl("delete", "lease", LEASE, "--namespace", SYSTEM, "--wait=false")  # the operator makes it again
             self.wait_replaced(self.lose_primary())
             self.wait_settled(6)
             self.expect_clean(load, GAP)

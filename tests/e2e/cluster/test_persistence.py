@@ -23,7 +23,7 @@ class Persistence(ClusterCase):
         self.kubectl("delete", "--namespace", self.namespace, *what)
 
     def delete_all_pods(self) -> None:
-        self.delete("pods", "--selector", "guccho.io/cluster=shop")
+        self.delete_pods(self.pods("guccho.io/cluster=shop"))
 
     def test_all_pods_go_and_then_a_volume_too(self) -> None:
         self.make(primaries=3, persistence={"mode": "log", "storage": STORAGE})

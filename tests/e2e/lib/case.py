@@ -41,6 +41,12 @@ class Case(unittest.TestCase):
     def pods(self, selector: str = "") -> list[Object]:
         return self.kubectl.items("pods", "--namespace", self.namespace, "--selector", selector)
 
+    def delete_pods(self, pods: list[Object], *options: str) -> None:
+        """Waits by UID: kubectl's own wait may never end when a StatefulSet makes the next pod of that name at once."""
+        names, uids = ([pod["metadata"][field] for pod in pods] for field in ("name", "uid"))
+        self.kubectl("delete", "pods", *names, "--namespace", self.namespace, "--wait=false", *options)
+        kubernetes.until(lambda: all(pod["metadata"]["uid"] not in uids for pod in self.pods()), 120, f"{names} are gone")
+
     def wait_pod_ready(self, name: str, seconds: float = 120) -> Object:
         kubernetes.until(lambda: kubernetes.ready(self.pod(name)), seconds, f"pod {name} is ready")
         return self.pod(name)
