@@ -24,11 +24,12 @@ bool voters_are_lost(const Picture& picture) {
   return picture.owned().size() >= 3 && (picture.owned().size() - dead) * 2 <= picture.owned().size();
 }
 
-// A copy without keys counts only when everybody is heard and the primary is not back: nothing better can come then.
+// A copy without keys counts only when no better one can appear: the primary is not back, and every node is heard. A
+// replica without a data generation has no copy at all.
 bool holds_a_copy(const Picture& picture, const Member& follower) {
   if (follower.status->keys > 0) return true;
   return follower.status->generation.value != 0 && !picture.by_id(follower.status->primary) &&
-         picture.first_silence().empty();
+         first_unheard(picture).empty();
 }
 
 // The follower with the most data, of those that were in sync when their primary was last heard.
@@ -58,7 +59,7 @@ void take_over(const Picture& picture, Draft& draft) {
       if (!heir) continue;
       if (!voters_are_lost(picture)) {
         // A replica that has not been in sync does not stand by itself, since its primary may come back with more.
-        if (!picture.by_id(owner) && !was_in_sync(picture, *heir) && picture.first_silence().empty()) {
+        if (!picture.by_id(owner) && !was_in_sync(picture, *heir) && first_unheard(picture).empty()) {
           draft.add(Failover{heir->at(), FailoverMode::kForce, death->proof});
         }
         continue;

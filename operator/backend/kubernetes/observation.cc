@@ -297,8 +297,8 @@ std::optional<Trouble> blocked_drain(const RedisCluster& cluster, const Objects&
   for (const NodeSummary& primary : cluster.status.nodes) {
     if (primary.slots.empty() || primary.ended || !is_cordoned(objects, primary.machine)) continue;
     const bool copied = std::ranges::any_of(cluster.status.nodes, [&](const NodeSummary& node) {
-      return node.instance.shard == primary.instance.shard && node.id != primary.id && node.in_sync && !node.ended &&
-             !is_cordoned(objects, node.machine);
+      return node.instance.shard == primary.instance.shard && node.role == Role::kReplica && node.in_sync &&
+             !node.ended && !is_cordoned(objects, node.machine);
     });
     if (copied) continue;
     const bool none_asked = cluster.spec.replicas_per_primary == 0;

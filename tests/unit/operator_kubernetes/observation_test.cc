@@ -138,11 +138,14 @@ TEST(Observation, AnOnlyCopyBlocksTheDrainOfItsMachine) {
   replica.instance = {0, 1};
   replica.slots.clear();
   replica.machine = "m2";
+  replica.role = Role::kReplica;
   replica.in_sync = false;
   scene.cluster.status.nodes.push_back(replica);
   EXPECT_EQ(trouble().size(), 1u);
   scene.cluster.status.nodes[1].in_sync = true;
   EXPECT_TRUE(trouble().empty());
+  scene.cluster.status.nodes[1].role = Role::kPrimary;
+  EXPECT_EQ(trouble().size(), 1u) << "a new node that follows nobody yet has no copy";
 }
 
 TEST(Observation, AnEndedContainerIsGoneAlsoWhenItsMachineIsSilentSince) {

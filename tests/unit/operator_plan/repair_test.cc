@@ -442,6 +442,24 @@ TEST(TakeOver, AReplacedPrimaryWaitsUntilItsSuccessorsDataIsGone) {
   }
 }
 
+TEST(TakeOver, AnEmptyCopyCountsOnlyWhenNoBetterOneCanAppear) {
+  for (const int primaries : {1, 3}) {
+    Scene s(primaries, 2);
+    s.formed();
+    s.node({0, 1}).in_sync = false;
+    s.node({0, 1}).keys = 0;
+    s.remember();
+    s.replace({0, 0}, 14);
+    s.prove_end({0, 0}, Evidence::kStorageDeleted);
+    s.replace({0, 2}, 15);
+    EXPECT_EQ(failover_in(s.run()), std::nullopt) << "the other replica may still run, with the keys";
+    s.prove_end({0, 2}, Evidence::kStorageDeleted);
+    EXPECT_NE(failover_in(s.run()), std::nullopt);
+    s.node({0, 1}).generation = DataGeneration(0);
+    EXPECT_EQ(failover_in(s.run()), std::nullopt) << "it has no copy at all";
+  }
+}
+
 TEST(TakeOver, OfTwoRestartedNodesTheOneWithMoreServes) {
   Scene s = after_a_restart(1);
   s.node({0, 0}).awaiting_data = true;
