@@ -10,7 +10,8 @@ target_include_directories(guccho_flags INTERFACE ${CMAKE_SOURCE_DIR})
 target_compile_definitions(guccho_flags INTERFACE GUCCHO_VERSION="${PROJECT_VERSION}")
 if(GUCCHO_SANITIZE)
   target_compile_options(guccho_flags INTERFACE -fsanitize=${GUCCHO_SANITIZE} -fno-sanitize-recover=all)
-  target_compile_options(guccho_flags INTERFACE  # see guccho_limit_pointer_checks
+  # For guccho_limit_pointer_checks. A target's own options would stand before -fsanitize and have no effect.
+  target_compile_options(guccho_flags INTERFACE
     $<$<BOOL:$<TARGET_PROPERTY:GUCCHO_NO_POINTER_CHECKS>>:-fno-sanitize=null,alignment,vptr,pointer-overflow,object-size>)
   target_link_options(guccho_flags INTERFACE -fsanitize=${GUCCHO_SANITIZE})
 endif()
@@ -67,8 +68,8 @@ if(CMAKE_UNITY_BUILD)
   target_compile_options(guccho_flags INTERFACE -Wno-subobject-linkage)  # g++ takes the sources of a group for headers
 endif()
 
-# UBSan's checks of pointers nearly double the time that g++ takes. Only the parts that lay out or decode raw bytes get them,
-# and their tests, which hold a copy of what is inline. Elsewhere AddressSanitizer and UBSan's other checks remain.
+# UBSan's pointer checks nearly double the time that g++ takes, so only the libraries that handle raw bytes get them. Their
+# tests get them too, since the linker takes inline functions from the test. All code keeps ASan and UBSan's other checks.
 function(guccho_limit_pointer_checks name)
   if(GUCCHO_SANITIZE MATCHES undefined AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
      AND NOT name MATCHES "^(guccho_)?(base|slots|resp|store|bus|rdb|scripting|net|oplog|dataset)(_test)?$")

@@ -32,8 +32,8 @@ class WaitAof(Case):
             self.assertEqual(client.call("WAITAOF", 0, 1, 100), [0, 0])
             self.assertEqual(client.call("WAITAOF", 0, 0, 0), [0, 0])
             self.acknowledge(written, written)
-            self.assertEqual(client.call("WAITAOF", 0, 1, 5000), [0, 1])
-            # A transaction counts up to the end of the log, where the questions for acknowledgements stand.
+            self.assertEqual(client.call("WAITAOF", 0, 1, 0), [0, 1])
+            # In a transaction, WAITAOF compares with the end of the log, and each REPLCONF GETACK has moved that.
             self.acknowledge(written + 1000, written + 1000)
             until(lambda: client.pipeline([("MULTI",), ("WAITAOF", 0, 1, 0), ("EXEC",)])[-1] == [[0, 1]], 10,
                   "a transaction, which does not wait, sees it")

@@ -38,8 +38,8 @@ build() {
   export GOMODCACHE=$work/modules GOCACHE=$work/objects GOFLAGS='-modcacherw -buildvcs=false' GOTOOLCHAIN=local CGO_ENABLED=0
   local major minor package=k8s.io/component-base/version
   IFS=. read -r major minor _ <<<"$version"
-  echo "building Kubernetes $version: this takes 6 minutes on two cores, once"
-  # Without inlining the compiler takes a quarter less. The standard library, with Go's runtime, keeps it.
+  echo "building Kubernetes $version: this takes about 11 minutes of CPU time, once"
+  # -l turns inlining off, which saves a quarter of that time. The standard library is still inlined.
   "$go" build -trimpath -gcflags='all=-dwarf=false -l' -gcflags=std=-dwarf=false -o "$out/kubernetes" \
     -ldflags "-s -w -X $package.gitVersion=v$version -X $package.gitMajor=$major -X $package.gitMinor=$minor" .
 }
