@@ -212,24 +212,25 @@ grpc::Status AdminService::Failover(grpc::ServerContext* context, const v1::Fail
   using Mode = request::Failover::Mode;
   FieldReader fields;
   const bool takeover = r->mode() == v1::FAILOVER_MODE_TAKEOVER;
-  fields.require(takeover || r->mode() == v1::FAILOVER_MODE_GRACEFUL || r->mode() == v1::FAILOVER_MODE_FORCE, "mode",
-                 "not given or not known");
+  const bool force = r->mode() == v1::FAILOVER_MODE_FORCE;
+  fields.require(takeover || force || r->mode() == v1::FAILOVER_MODE_GRACEFUL, "mode", "not given or not known");
   NodeId dead;
   if (takeover) {
     fields.require(r->has_proof(), "proof", "demanded by a takeover");
     if (r->has_proof()) dead = check_proof(fields, r->proof());
+  } else if (force && !r->proof().node_id().empty()) {
+    dead = fields.id(r->proof().node_id(), "proof.node_id");
   }
   View view;
   if (const auto s = admit(fields, r->guard(), view); !s.ok()) return s;
   if (!view->self().is_replica()) return conflict("this node is a primary");
-  if (!takeover) {
-    return submit(context, request::Failover{r->mode() == v1::FAILOVER_MODE_FORCE ? Mode::kForce : Mode::kDefault});
-  }
+  if (!takeover && dead.is_null()) return submit(context, request::Failover{force ? Mode::kForce : Mode::kDefault});
   if (dead != view->self().primary_id) {
     return conflict(
         fmt::format("the proof is about {}, the primary is {}", dead.view(), view->self().primary_id.view()));
   }
-  return submit(context, request::TakeoverOnProof{dead});
+  if (force) return submit(context, request::ElectOnProof{dead});
+  return submit(context, request::TakeoverOnProof{.node = dead, .data_gone = proves_loss(r->proof())});
 }
 
 grpc::Status AdminService::Forget(grpc::ServerContext* context, const v1::ForgetRequest* r, v1::MutationResponse*) {

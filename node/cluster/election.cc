@@ -365,6 +365,10 @@ void cancel_election(Core& c) {
   c.election = ElectionState();
 }
 
+bool stands_for_election(Core& c) {
+  return c.loaded && reason_not_to_stand(c) == nullptr;
+}
+
 void run_election(Core& c) {
   if (!c.self->is_replica() || c.self->primary == nullptr || !c.loaded) return;
   if (const char* reason = reason_not_to_stand(c); reason != nullptr) {

@@ -118,6 +118,12 @@ struct CountFailureReports {
 // is down.
 struct TakeoverOnProof {
   NodeId node;
+  bool data_gone = false;  // its data cannot come back: a replica that holds none of it may take over too
+};
+// A forced failover, on a supervisor's proof that `node` has ended. Refused unless we are a replica of `node`: a
+// sibling may have been elected since the supervisor looked. An election that we stand in already goes on.
+struct ElectOnProof {
+  NodeId node;
 };
 // A supervisor's proof that `node` is gone together with its data, so that the slots it owns may be owned by others.
 // Refused unless it failed in our view (or is suspected, where too few are left to agree that it failed), and while
@@ -161,7 +167,7 @@ using Request =
                  request::Replicate, request::Failover, request::Reset, request::SetConfigEpoch, request::BumpEpoch,
                  request::SaveConfig, request::CountFailureReports, request::TakeoverOnProof, request::ForgetOnProof,
                  request::AcceptLoss, request::LeaveSlots, request::ReceiveSlots, request::ClaimReceived,
-                 request::GiveSlots, request::KeepSlots, request::Detach>;
+                 request::GiveSlots, request::KeepSlots, request::Detach, request::ElectOnProof>;
 
 struct ClientRequest {
   RequestId id;

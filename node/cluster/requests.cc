@@ -280,13 +280,22 @@ Answer handle(Core& c, const request::CountFailureReports& r) {
   return std::to_string(count_failure_reports(c, *n));
 }
 
+bool is_replica_of(const Core& c, const NodeId& primary) {
+  return c.self->is_replica() && c.self->primary != nullptr && c.self->primary->id == primary;
+}
+
+Answer handle(Core& c, const request::ElectOnProof& r) {
+  if (!is_replica_of(c, r.node)) return fail(fmt::format("ERR This node is not a replica of {}", r.node.view()));
+  if (stands_for_election(c)) return "OK";
+  return request_failover(c, request::Failover::Mode::kForce);
+}
+
 Answer handle(Core& c, const request::TakeoverOnProof& r) {
-  if (!c.self->is_replica() || c.self->primary == nullptr || c.self->primary->id != r.node) {
-    return fail(fmt::format("ERR This node is not a replica of {}", r.node.view()));
-  }
+  if (!is_replica_of(c, r.node)) return fail(fmt::format("ERR This node is not a replica of {}", r.node.view()));
   if (!no_automatic_failover(c)) return fail("ERR A vote decides here: the cluster has three or more voters");
   if (c.self->primary->link_open) return fail("ERR The primary's bus link is up: it does not look dead from here");
-  if (c.own.held.source != r.node) return fail("ERR This replica never held its primary's data");
+  if (!c.loaded) return fail("LOADING Redis is loading the dataset in memory");
+  if (c.own.held.source != r.node && !r.data_gone) return fail("ERR This replica never held its primary's data");
   c.log(LogLevel::kWarning, fmt::format("Taking over from {}: a supervisor has proof of its death.", r.node.view()));
   bump_epoch_without_consensus(c);
   take_over(c, "Takeover on proof of death: I'm the new master.");

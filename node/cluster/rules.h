@@ -120,6 +120,7 @@ bool may_be_replaced_unseen(Core& c);
 // election.cc: votes and failover.
 void on_auth_request(Core& c, Node& sender, const bus::Header& h);
 void on_auth_ack(Core& c, Node& sender, const bus::Header& h);
+bool stands_for_election(Core& c);  // of a replica that knows its primary
 void run_election(Core& c);
 void cancel_election(Core& c);
 void take_over(Core& c, const std::string& reason);

@@ -17,6 +17,8 @@ struct Draft {
   std::optional<Hold> scale_out_blocked;
   // Slots whose data is gone with its last storage; they are given to an empty node.
   std::optional<Hold> data_lost;
+  // The same loss, where a replica without data takes the slots over: the cluster stays formed.
+  std::optional<Hold> empty_heir;
   // Why and how the number of shards changes, or the division of the slots.
   std::optional<Hold> scaling;
   std::optional<int> slots_to_move;  // as far as it was counted
@@ -42,7 +44,7 @@ void forget_gone(const Picture& picture, Draft& draft);
 std::optional<std::string> foreign(const Picture& picture, const Member& member);
 
 // takeover.cc: where votes cannot decide, proof of death can.
-void take_over(const Picture& picture, Draft& draft);
+void take_over(const Picture& picture, Draft& draft, UnixMillis now);
 
 // handover.cc: whoever the world wants to take away soon is no primary by then.
 void leave_evicted(const Picture& picture, Draft& draft);

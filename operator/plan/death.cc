@@ -52,7 +52,10 @@ bool was_in_sync(const Picture& picture, const Member& follower) {
   const NodeSummary* before = picture.remembered(follower.id);
   if (!before || before->role != Role::kReplica || !before->in_sync) return false;
   const bool restarted = follower.instance && before->run != follower.instance->incarnation;
-  return !restarted || picture.desired.spec.persistence.mode == PersistenceMode::kNone;
+  if (!restarted) return true;
+  // Without files, whatever a restarted replica holds came from a sync since its start.
+  const bool holds_data = follower.status->keys != 0 || follower.status->generation.value != 0;
+  return holds_data && picture.desired.spec.persistence.mode == PersistenceMode::kNone;
 }
 
 bool known_to_anyone(const Picture& picture, const NodeId& id) {

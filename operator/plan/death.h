@@ -28,8 +28,8 @@ std::string first_unheard(const Picture& picture);
 // starts the same node again, and that run may be lost before it ever answers.
 bool is_final(Evidence evidence);
 
-// Whether this replica is in sync now, or the status remembers it as a replica in sync. A restart from files voids that
-// memory. A former primary does not count: it may lack the writes of the node that replaced it.
+// Whether this replica is in sync now, or the status remembers it as a replica in sync. A restart from files, or with
+// no data, voids that memory. A former primary does not count: it may lack the writes of the node that replaced it.
 bool was_in_sync(const Picture& picture, const Member& follower);
 
 // Whether any node that answers has this one in its view.

@@ -42,7 +42,7 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
   } else if (const auto twice = same_identity(observed)) {
     draft.hold("SameIdentity", *twice);
   } else {
-    take_over(picture, draft);
+    take_over(picture, draft, now);
     ensure_places(picture, draft);
     introduce(picture, draft);
     forget_gone(picture, draft);

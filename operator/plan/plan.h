@@ -37,8 +37,8 @@ struct Plan {
   Millis wait{};                     // when to look again if nothing wakes us
 };
 
-// The resource's own status is the memory of earlier rounds (which node lived where, was it formed). `now` is used only
-// to date conditions. O(nodes^2), the size of all views.
+// The resource's own status is the memory of earlier rounds (which node lived where, was it formed). `now` dates
+// conditions, and tells their age. O(nodes^2), the size of all views.
 Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now);
 
 }  // namespace guccho::ops

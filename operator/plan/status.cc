@@ -293,6 +293,7 @@ void StatusMaker::put_placement() {
 // A primary that still owns its slots, but whose data does not continue what it held: no replica could take over.
 std::optional<Hold> StatusMaker::fresh_loss() const {
   if (draft_.data_lost) return draft_.data_lost;
+  if (draft_.empty_heir) return draft_.empty_heir;
   for (const Member& member : picture_.members) {
     if (!member.answers() || member.status->role != Role::kPrimary || member.status->awaiting_data) continue;
     const NodeSummary* before = picture_.remembered(member.id);

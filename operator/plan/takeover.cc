@@ -1,14 +1,18 @@
-// Where fewer than three can vote nothing is decided by vote: only proof of a primary's death, from the world that runs
-// it, lets a replica take over without one.
+// Failovers that the nodes cannot decide alone: fewer than three can vote, or no replica stands for election. Each
+// takes proof of the primary's death, from the world that runs it.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 
 #include "operator/plan/behaviours.h"
 #include "operator/plan/death.h"
 
 namespace guccho::ops {
 namespace {
+
+// How long the nodes have for an election of their own, before the operator forces one.
+constexpr Millis kElectionTime{5000};
 
 bool votes_decide(const Picture& picture, const NodeId& owner) {
   return std::ranges::any_of(picture.followers(owner),
@@ -24,32 +28,64 @@ bool voters_are_lost(const Picture& picture) {
   return picture.owned().size() >= 3 && (picture.owned().size() - dead) * 2 <= picture.owned().size();
 }
 
-// A copy without keys counts only when no better one can appear: the primary is not back, and every node is heard. A
-// replica without a data generation has no copy at all.
-bool holds_a_copy(const Picture& picture, const Member& follower) {
-  if (follower.status->keys > 0) return true;
-  return follower.status->generation.value != 0 && !picture.by_id(follower.status->primary) &&
-         first_unheard(picture).empty();
+// A node of this shard holds keys and has yet to learn who owns its slots now: then it follows that node, with its
+// keys.
+bool copy_is_on_its_way(const Picture& picture, int shard) {
+  return std::ranges::any_of(picture.members, [&](const Member& member) {
+    if (member.place.shard != shard || !member.answers() || member.status->keys == 0) return false;
+    return !picture.owns_slots(member.id) && !picture.owns_slots(member.status->primary);
+  });
 }
 
-// The follower with the most data, of those that were in sync when their primary was last heard.
+// A replica without keys counts only when no better one can appear.
+bool is_worth_promoting(const Picture& picture, const Member& follower) {
+  if (follower.status->keys > 0) return true;
+  return !picture.by_id(follower.status->primary) && first_unheard(picture).empty() &&
+         !copy_is_on_its_way(picture, follower.place.shard);
+}
+
+// The follower with the most data, of those that were in sync when their primary was last heard. Once the primary's
+// data is gone, the others count too.
 const Member* heir_of(const Picture& picture, const Death& death) {
+  // The offset of a replica that is not in sync may be that of another stream.
+  const auto rank = [&](const Member& follower) {
+    const bool in_sync = was_in_sync(picture, follower);
+    return std::tuple(in_sync, in_sync || follower.status->keys > 0, follower.status->offset);
+  };
   const Member* best = nullptr;
   for (const Member* follower : picture.followers(death.proof.node)) {
     const bool in_sync = was_in_sync(picture, *follower);
-    if (!in_sync && !(death.data_gone && holds_a_copy(picture, *follower))) continue;
+    if (!in_sync && !(death.data_gone && is_worth_promoting(picture, *follower))) continue;
     // The primary is back, with files that hold at least as much.
     const Member* back = picture.by_id(death.proof.node);
     if (!in_sync && back && back->status->keys != 0 && back->status->offset >= follower->status->offset) continue;
     if (!follower->usable()) continue;
-    if (!best || follower->status->offset > best->status->offset) best = follower;
+    if (!best || rank(*follower) > rank(*best)) best = follower;
   }
   return best;
 }
 
+// A replica does not stand with data that may be old, since its primary may come back with more. That includes one that
+// was in sync, and then lacked a majority for longer than cluster-replica-validity-factor allows. Only the operator
+// knows that the primary's data is gone.
+bool needs_force(const Picture& picture, const Death& death, const Member& heir, UnixMillis now) {
+  if (!death.data_gone || picture.by_id(death.proof.node) || !first_unheard(picture).empty()) return false;
+  if (!was_in_sync(picture, heir)) return true;
+  const Condition* ready = picture.memory.condition("Ready");
+  return ready && ready->status == ConditionStatus::kFalse && now - ready->last_transition >= kElectionTime;
+}
+
+void promote(const Picture& picture, const Death& death, const Member& heir, FailoverMode mode, Draft& draft) {
+  draft.add(Failover{heir.at(), mode, death.proof});
+  if (heir.status->keys != 0 || was_in_sync(picture, heir)) return;
+  draft.empty_heir =
+      Hold{"StorageLost", fmt::format("{} is gone with its storage, and {} takes slots {} without data",
+                                      death.proof.node.view(), heir.str(), picture.slots_of(death.proof.node).str())};
+}
+
 }  // namespace
 
-void take_over(const Picture& picture, Draft& draft) {
+void take_over(const Picture& picture, Draft& draft, UnixMillis now) {
   if (!picture.observed.world.complete) return;
   for (const auto& [owner, slots] : picture.owned()) {
     const auto death = death_of(picture, owner);
@@ -58,17 +94,15 @@ void take_over(const Picture& picture, Draft& draft) {
     if (votes_decide(picture, owner)) {
       if (!heir) continue;
       if (!voters_are_lost(picture)) {
-        // A replica that has not been in sync does not stand by itself, since its primary may come back with more.
-        if (!picture.by_id(owner) && !was_in_sync(picture, *heir) && first_unheard(picture).empty()) {
-          draft.add(Failover{heir->at(), FailoverMode::kForce, death->proof});
-        }
+        if (needs_force(picture, *death, *heir, now)) promote(picture, *death, *heir, FailoverMode::kForce, draft);
         continue;
       }
-      draft.hold("VotersLost", fmt::format("{}, owner of slots {}, is dead, and too few primaries are left to elect {}: "
-                                           "send it CLUSTER FAILOVER TAKEOVER",
-                                           owner.view(), slots.str(), heir->str()));
+      draft.hold("VotersLost",
+                 fmt::format("{}, owner of slots {}, is dead, and too few primaries are left to elect {}: "
+                             "send it CLUSTER FAILOVER TAKEOVER",
+                             owner.view(), slots.str(), heir->str()));
     } else if (heir) {
-      draft.add(Failover{heir->at(), FailoverMode::kTakeover, death->proof});
+      promote(picture, *death, *heir, FailoverMode::kTakeover, draft);
     } else {
       draft.hold("NoHeir", fmt::format("{}, owner of slots {}, is dead, and no replica of it was in sync", owner.view(),
                                        slots.str()));

@@ -1,9 +1,11 @@
 """The operator after the worst: proof of death in small clusters, all nodes killed at once, other ports (issue 3, "Done
 when" 6 and 9)."""
 
+import contextlib
 import os
 import shutil
 import signal
+import time
 
 from integration.lib import resp
 from integration.lib.local import parse_identity, running
@@ -23,6 +25,17 @@ def shards(cluster, count=3):
         owners = {node.place.split("-")[0]: (node.slots, node.id, epoch_of(node)) for node in cluster.nodes() if node.slots}
         return owners if len(owners) == count else None
     return until(found, 10, "the owners of all slots answer")
+
+
+@contextlib.contextmanager
+def stopped(*pids):
+    for pid in pids:
+        os.kill(pid, signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        for pid in pids:
+            os.kill(pid, signal.SIGCONT)
 
 
 class Small(OperatorCase):
@@ -162,6 +175,37 @@ class LostData(OperatorCase):
         until(lambda: cluster.condition("DataLost") == "True", 60, "the loss is noticed")
         cluster.wait_settled()
         self.assertFalse({node.id for node in cluster.nodes()} & {node.id for node in old})
+
+    def test_a_replica_that_restarted_empty_takes_the_slots_of_a_lost_primary(self):
+        for primaries in (3, 1):
+            with self.subTest(f"{primaries} primaries"):
+                cluster = self.local(primaries, 1).up().wait_settled()
+                cluster.kill_operator()
+                replica = cluster.node("0-1")
+                self.assertEqual(replica.role, "replica")
+                with stopped(cluster.supervisors()["0-1"][0]):
+                    os.kill(replica.pid, signal.SIGKILL)
+                    old = self.lose_data(cluster, "0-0")
+                cluster.up(file=False)
+                until(lambda: cluster.node("0-1").slots == old.slots, 20, "the replica took over")
+                cluster.wait_settled()
+                self.assertEqual(cluster.condition("DataLost"), "True")
+                cluster.remove()
+
+    def test_a_replica_that_lacked_a_majority_for_long_takes_over_with_its_data(self):
+        cluster = self.local(3, 1, config={"cluster-replica-validity-factor": "1"}).up().wait_settled()
+        primary = cluster.node("0-0")
+        key = next(key for key in map(str, range(10000)) if owns(primary, key))
+        with resp.Connection(primary.port) as client:
+            self.assertEqual(client.pipeline([("SET", key, "value"), ("WAIT", 1, 5000)]), ["OK", 1])
+        timeout = int(primary.call("CONFIG", "GET", "cluster-node-timeout")[1]) / 1000
+        with stopped(cluster.node("1-0").pid, cluster.node("1-1").pid):
+            self.lose_data(cluster, "0-0")
+            time.sleep(11 + 2 * timeout)  # the replica stands for 10 s, one timeout, and the factor's timeouts
+        until(lambda: cluster.node("0-1").slots == primary.slots, 20, "the replica took over")
+        cluster.wait_settled()
+        self.assertEqual(cluster.node("0-1").call("GET", key), b"value")
+        self.assertEqual(cluster.condition("DataLost"), "False")
 
 
 class ChangedSpec(OperatorCase):

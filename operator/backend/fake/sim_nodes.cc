@@ -340,6 +340,10 @@ Answer SimNodes::failover(SimNode& node, FailoverMode mode, const ProofOfDeath* 
     promote(node, node.state.primary);
     return Answer::accepted();
   }
+  if (mode == FailoverMode::kForce && proof) {
+    // A simulated replica stands whatever its data's age, so vote() holds the election.
+    return proof->node == node.state.primary ? Answer::accepted() : Answer::conflict("the proof is about another node");
+  }
   SimNode* primary = find_running(node.state.primary);
   if (!primary) return Answer::refused("its primary does not answer");
   if (!node.in_sync) return Answer::refused("not in sync");

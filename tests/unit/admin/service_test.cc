@@ -282,10 +282,29 @@ TEST_F(ServiceTest, TakeoverDemandsAProofAboutOurPrimary) {
   const auto* got = host_.last<request::TakeoverOnProof>();
   ASSERT_NE(got, nullptr);
   EXPECT_EQ(got->node, kOther);
+  EXPECT_FALSE(got->data_gone);
+  failover.mutable_proof()->set_evidence("storage deleted");
+  ASSERT_TRUE(call(&v1::NodeAdmin::Stub::Failover, failover).ok());
+  EXPECT_TRUE(host_.last<request::TakeoverOnProof>()->data_gone);
   failover.set_mode(v1::FAILOVER_MODE_GRACEFUL);
   ASSERT_TRUE(call(&v1::NodeAdmin::Stub::Failover, failover).ok());
   ASSERT_NE(host_.last<request::Failover>(), nullptr);
   EXPECT_EQ(host_.last<request::Failover>()->mode, request::Failover::Mode::kDefault);
+}
+
+TEST_F(ServiceTest, AForcedFailoverHoldsOnlyForThePrimaryThatItsProofNames) {
+  become_replica();
+  auto failover = guarded<v1::FailoverRequest>();
+  failover.set_mode(v1::FAILOVER_MODE_FORCE);
+  ASSERT_TRUE(call(&v1::NodeAdmin::Stub::Failover, failover).ok());
+  ASSERT_NE(host_.last<request::Failover>(), nullptr);
+  EXPECT_EQ(host_.last<request::Failover>()->mode, request::Failover::Mode::kForce);
+  failover.mutable_proof()->set_node_id(kThird.str());
+  expect(call(&v1::NodeAdmin::Stub::Failover, failover), StatusCode::ABORTED, "the proof is about " + kThird.str());
+  failover.mutable_proof()->set_node_id(kOther.str());
+  ASSERT_TRUE(call(&v1::NodeAdmin::Stub::Failover, failover).ok());
+  ASSERT_NE(host_.last<request::ElectOnProof>(), nullptr);
+  EXPECT_EQ(host_.last<request::ElectOnProof>()->node, kOther);
 }
 
 TEST_F(ServiceTest, ForgetRefusesWhatOthersNeed) {

@@ -103,6 +103,20 @@ TEST(Electorate, OnePlusOneDecidesNothingByVote) {
   EXPECT_TRUE(f.run_until([&] { return f.view(0).self().is_replica() && f.all_ok(); }));
 }
 
+TEST(Electorate, AnEmptyReplicaTakesOverOnlyWhenTheDataIsGone) {
+  Fabric f;
+  ASSERT_TRUE(f.form(1, 1));
+  ASSERT_TRUE(f.run_until([&] { return voters(f, 1) == 2; }));
+  const NodeId primary = f.id(0);
+  f.kill(1);
+  f.kill(0);
+  f.start(1);
+  f.run(Millis{2000});
+  EXPECT_EQ(f.request(1, request::TakeoverOnProof{.node = primary}), "-ERR This replica never held its primary's data");
+  EXPECT_EQ(f.request(1, request::TakeoverOnProof{.node = primary, .data_gone = true}), "OK");
+  EXPECT_TRUE(f.run_until([&] { return f.view(1).self().is_primary() && f.view(1).cluster_ok; }));
+}
+
 TEST(Electorate, OnePlusOneSeesThatTheReplicaFailed) {
   Fabric f;
   ASSERT_TRUE(f.form(1, 1));

@@ -82,6 +82,41 @@ TEST(Failover, AReplicaRestartedWhileItsPrimaryIsDownIsNotElected) {
   }
 }
 
+TEST(Failover, AProofOfDeathMakesAnEmptyReplicaStand) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  const NodeId dead = f.id(0);
+  f.kill(3);
+  f.kill(0);
+  f.start(3);
+  f.run(Millis{5000});
+  ASSERT_TRUE(f.view(3).self().is_replica());
+  EXPECT_EQ(f.request(3, request::ElectOnProof{.node = dead}), "OK");
+  EXPECT_TRUE(f.run_until([&] { return f.owner(1, 0) == 3u; }));
+}
+
+TEST(Failover, ALateProofOfDeathDoesNotUnseatTheSiblingThatWon) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 2));
+  const NodeId dead = f.id(0);
+  f.kill(0);
+  ASSERT_TRUE(f.run_until([&] { return f.owner(3, 0) != 0u && f.owner(3, 0) == f.owner(6, 0); }));
+  const size_t loser = f.owner(3, 0) == 3u ? 6 : 3;
+  EXPECT_EQ(f.request(loser, request::ElectOnProof{.node = dead}), "-ERR This node is not a replica of " + dead.str());
+  f.run(Millis{5000});
+  EXPECT_TRUE(f.view(loser).self().is_replica());
+}
+
+TEST(Failover, AProofOfDeathLeavesARunningElectionAlone) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 2));
+  const NodeId dead = f.id(0);
+  f.kill(0);
+  ASSERT_TRUE(f.run_until([&] { return f.logged(3, "Start of election delayed"); }));
+  EXPECT_EQ(f.request(3, request::ElectOnProof{.node = dead}), "OK");
+  EXPECT_FALSE(f.logged(3, "Forced failover"));
+}
+
 TEST(Failover, AnEmptyReplicaDoesNotWinAgainstOneThatHoldsData) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 2));

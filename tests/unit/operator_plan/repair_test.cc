@@ -455,8 +455,62 @@ TEST(TakeOver, AnEmptyCopyCountsOnlyWhenNoBetterOneCanAppear) {
     EXPECT_EQ(failover_in(s.run()), std::nullopt) << "the other replica may still run, with the keys";
     s.prove_end({0, 2}, Evidence::kStorageDeleted);
     EXPECT_NE(failover_in(s.run()), std::nullopt);
-    s.node({0, 1}).generation = DataGeneration(0);
-    EXPECT_EQ(failover_in(s.run()), std::nullopt) << "it has no copy at all";
+  }
+}
+
+void restart_empty(Scene& s, InstanceId place) {
+  s.instance(place).incarnation = {"a later run"};
+  s.node(place).in_sync = false;
+  s.node(place).keys = 0;
+  s.node(place).generation = DataGeneration(0);
+}
+
+TEST(TakeOver, AReplicaThatRestartedEmptyWaitsUntilTheDataIsGoneAndTheLossIsSaid) {
+  for (const auto& [primaries, mode] : {std::pair(1, FailoverMode::kTakeover), std::pair(3, FailoverMode::kForce)}) {
+    Scene s(primaries, 1);
+    s.formed();
+    restart_empty(s, {0, 1});
+    s.kill({0, 0});
+    EXPECT_EQ(failover_in(s.run()), std::nullopt);
+    EXPECT_EQ(condition(s.run(), "DataLost").status, ConditionStatus::kFalse);
+    s.replace({0, 0}, 14);
+    s.prove_end({0, 0}, Evidence::kStorageDeleted);
+    EXPECT_EQ(failover_in(s.run()), mode);
+    EXPECT_EQ(condition(s.run(), "DataLost").reason, "StorageLost");
+  }
+}
+
+TEST(TakeOver, AnEmptyReplicaComesLastWhateverItsOffset) {
+  Scene s(3, 2);
+  s.formed();
+  s.node({0, 2}).in_sync = false;
+  s.remember();
+  restart_empty(s, {0, 1});
+  s.node({0, 1}).offset = ReplOffset(5000);
+  replace(s, {0, 0}, 14);
+  const Plan plan = s.run();
+  EXPECT_EQ(std::get<Failover>(plan.steps[0]).at.place, (InstanceId{0, 2}));
+  EXPECT_EQ(condition(plan, "DataLost").status, ConditionStatus::kFalse);
+  s.node({0, 2}).role = Role::kPrimary;
+  s.node({0, 2}).primary = NodeId();
+  EXPECT_EQ(failover_in(s.run()), std::nullopt) << "a former primary with keys is about to follow";
+}
+
+TEST(TakeOver, AReplicaInSyncIsForcedOnceItsOwnElectionIsOverdueAndTheDataIsGone) {
+  for (const Evidence evidence : {Evidence::kProcessReaped, Evidence::kStorageDeleted}) {
+    Scene s(3, 1);
+    s.formed();
+    s.node({0, 1}).in_sync = false;
+    s.replace({0, 0}, 14);
+    s.prove_end({0, 0}, evidence);
+    s.remember();
+    s.now += Millis(4999);
+    EXPECT_EQ(failover_in(s.run()), std::nullopt);
+    s.now += Millis(1);
+    EXPECT_EQ(failover_in(s.run()) == FailoverMode::kForce, evidence == Evidence::kStorageDeleted);
+    EXPECT_EQ(condition(s.run(), "DataLost").status, ConditionStatus::kFalse);
+    s.silence({1, 1});
+    EXPECT_EQ(failover_in(s.run()), std::nullopt) << "the silent node may have been elected";
   }
 }
 
@@ -481,8 +535,8 @@ TEST(TakeOver, WhatWasProvenOnceStaysProven) {
   EXPECT_EQ(std::get<Failover>(s.run().steps[0]).proof->incarnation, (Incarnation{"run-0-0"}));
 }
 
-// Its container ended, began again and never answered; then its pod was deleted by force, and another one came. That second
-// run may serve on.
+// Its container ended, began again and never answered; then its pod was deleted by force, and another one came. That
+// second run may serve on.
 TEST(TakeOver, TheEndOfAContainerProvesNothingOfALaterOne) {
   Scene s = one_plus_one();
   s.silence({0, 0});
