@@ -43,7 +43,7 @@ void forget_gone(const Picture& picture, Draft& draft);
 // Whether this node may be made one of us: it is known to us, or it is empty and knows nobody else. Else why not.
 std::optional<std::string> foreign(const Picture& picture, const Member& member);
 
-// takeover.cc: where votes cannot decide, proof of death can.
+// takeover.cc: proof of death promotes a replica where too few can vote, or where no replica stands for election.
 void take_over(const Picture& picture, Draft& draft, UnixMillis now);
 
 // handover.cc: whoever the world wants to take away soon is no primary by then.

@@ -28,8 +28,9 @@ std::string first_unheard(const Picture& picture);
 // starts the same node again, and that run may be lost before it ever answers.
 bool is_final(Evidence evidence);
 
-// Whether this replica is in sync now, or the status remembers it as a replica in sync. A restart from files, or with
-// no data, voids that memory. A former primary does not count: it may lack the writes of the node that replaced it.
+// Whether this replica is in sync now, or the status remembers it as a replica in sync. The status does not count for a
+// replica that has since restarted empty or from files. Nor does it count for a former primary, which may lack the
+// writes of the node that replaced it.
 bool was_in_sync(const Picture& picture, const Member& follower);
 
 // Whether any node that answers has this one in its view.

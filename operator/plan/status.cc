@@ -290,7 +290,7 @@ void StatusMaker::put_placement() {
   put("PlacementLimited", bool(limited), limited.value_or(make("NotLimited", "")));
 }
 
-// A primary that still owns its slots, but whose data does not continue what it held: no replica could take over.
+// A loss that this plan accepts, or a primary that still owns its slots but whose data does not continue what it held.
 std::optional<Hold> StatusMaker::fresh_loss() const {
   if (draft_.data_lost) return draft_.data_lost;
   if (draft_.empty_heir) return draft_.empty_heir;

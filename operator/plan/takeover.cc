@@ -11,7 +11,7 @@
 namespace guccho::ops {
 namespace {
 
-// How long the nodes have for an election of their own, before the operator forces one.
+// The operator forces a replica in sync only after Ready has been False for this long: the nodes elect first.
 constexpr Millis kElectionTime{5000};
 
 bool votes_decide(const Picture& picture, const NodeId& owner) {
@@ -28,9 +28,8 @@ bool voters_are_lost(const Picture& picture) {
   return picture.owned().size() >= 3 && (picture.owned().size() - dead) * 2 <= picture.owned().size();
 }
 
-// A node of this shard holds keys and has yet to learn who owns its slots now: then it follows that node, with its
-// keys.
-bool copy_is_on_its_way(const Picture& picture, int shard) {
+// Whether a node of this shard holds keys and follows no owner yet, such as a former primary that has just restarted.
+bool has_unattached_copy(const Picture& picture, int shard) {
   return std::ranges::any_of(picture.members, [&](const Member& member) {
     if (member.place.shard != shard || !member.answers() || member.status->keys == 0) return false;
     return !picture.owns_slots(member.id) && !picture.owns_slots(member.status->primary);
@@ -41,7 +40,7 @@ bool copy_is_on_its_way(const Picture& picture, int shard) {
 bool is_worth_promoting(const Picture& picture, const Member& follower) {
   if (follower.status->keys > 0) return true;
   return !picture.by_id(follower.status->primary) && first_unheard(picture).empty() &&
-         !copy_is_on_its_way(picture, follower.place.shard);
+         !has_unattached_copy(picture, follower.place.shard);
 }
 
 // The follower with the most data, of those that were in sync when their primary was last heard. Once the primary's
@@ -65,9 +64,9 @@ const Member* heir_of(const Picture& picture, const Death& death) {
   return best;
 }
 
-// A replica does not stand with data that may be old, since its primary may come back with more. That includes one that
-// was in sync, and then lacked a majority for longer than cluster-replica-validity-factor allows. Only the operator
-// knows that the primary's data is gone.
+// A replica does not stand for election with old data, since its primary may come back with more. Data that was in sync
+// also counts as old after the time that cluster-replica-validity-factor allows. Only the operator knows that the
+// primary's data is gone.
 bool needs_force(const Picture& picture, const Death& death, const Member& heir, UnixMillis now) {
   if (!death.data_gone || picture.by_id(death.proof.node) || !first_unheard(picture).empty()) return false;
   if (!was_in_sync(picture, heir)) return true;

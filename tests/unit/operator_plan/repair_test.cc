@@ -496,6 +496,17 @@ TEST(TakeOver, AnEmptyReplicaComesLastWhateverItsOffset) {
   EXPECT_EQ(failover_in(s.run()), std::nullopt) << "a former primary with keys is about to follow";
 }
 
+TEST(TakeOver, AReplicaInSyncComesFirstWhateverItsOffset) {
+  Scene s(1, 2);
+  s.formed();
+  for (auto& [place, node] : s.observed.nodes) node.electorate.can_decide = false;
+  s.node({0, 1}).in_sync = false;
+  s.node({0, 1}).offset = ReplOffset(5000);
+  s.remember();
+  replace(s, {0, 0}, 14);
+  EXPECT_EQ(std::get<Failover>(s.run().steps[0]).at.place, (InstanceId{0, 2}));
+}
+
 TEST(TakeOver, AReplicaInSyncIsForcedOnceItsOwnElectionIsOverdueAndTheDataIsGone) {
   for (const Evidence evidence : {Evidence::kProcessReaped, Evidence::kStorageDeleted}) {
     Scene s(3, 1);
