@@ -1,7 +1,9 @@
 # Guccho: a Redis-compatible in-memory cluster and its Kubernetes operator.
 # One library per folder; the link line of a library is the dependency rule (see ARCHITECTURE.md).
 cmake_minimum_required(VERSION 3.25)
-project(guccho VERSION 0.1.0 LANGUAGES CXX)
+file(STRINGS version.txt version LIMIT_COUNT 1)
+project(guccho VERSION ${version} LANGUAGES CXX)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS version.txt)
 
 # Sanitizer builds leave these out: instrumented gRPC reports third-party noise.
 option(GUCCHO_WITH_GRPC "Build the targets that need gRPC, protobuf or prometheus-cpp" ON)

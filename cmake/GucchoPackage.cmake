@@ -13,7 +13,7 @@ install(DIRECTORY ${generated}/completions DESTINATION ${CMAKE_INSTALL_DATADIR}/
 install(DIRECTORY ${generated}/system DESTINATION lib/systemd)
 install(DIRECTORY deploy/manifests/samples deploy/grafana deploy/prometheus DESTINATION ${CMAKE_INSTALL_DATADIR}/guccho)
 install(DIRECTORY docs TYPE DOC)
-install(FILES README.md TYPE DOC)
+install(FILES README.md CHANGELOG.md SECURITY.md TYPE DOC)
 install(FILES LICENSE TYPE DOC RENAME copyright)
 
 set(CPACK_GENERATOR DEB)

@@ -7,7 +7,8 @@ target_compile_options(guccho_flags INTERFACE
   -Werror -fno-omit-frame-pointer
   -pthread)  # some of the libraries that we use ask for it, and a precompiled header is good for one set of macros only
 target_include_directories(guccho_flags INTERFACE ${CMAKE_SOURCE_DIR})
-target_compile_definitions(guccho_flags INTERFACE GUCCHO_VERSION="${PROJECT_VERSION}")
+# Without the checkout's path in __FILE__, ccache finds the objects of tests again from another clone.
+target_compile_options(guccho_flags INTERFACE -fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 if(GUCCHO_SANITIZE)
   target_compile_options(guccho_flags INTERFACE -fsanitize=${GUCCHO_SANITIZE} -fno-sanitize-recover=all)
   # For guccho_limit_pointer_checks. A target's own options would stand before -fsanitize and have no effect.
@@ -49,11 +50,17 @@ else()
   target_precompile_headers(guccho_standard PRIVATE ${GUCCHO_STANDARD_HEADERS})
 endif()
 
+# Optimizing the macros of GoogleTest takes longer than running the tests. The libraries under test keep their level.
+add_library(guccho_test_flags INTERFACE)
+target_link_libraries(guccho_test_flags INTERFACE guccho_flags)
+target_compile_options(guccho_test_flags INTERFACE
+  "$<$<CONFIG:RelWithDebInfo>:-Og;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>>")  # at -Og, g++ 12 warns of std::stop_source
+
 # Once GTest is found.
 function(guccho_precompiled_gtest)
   if(TARGET guccho_standard)
     add_library(guccho_standard_and_gtest OBJECT ${GUCCHO_EMPTY_SOURCE})
-    target_link_libraries(guccho_standard_and_gtest PRIVATE guccho_flags GTest::gtest GTest::gmock)
+    target_link_libraries(guccho_standard_and_gtest PRIVATE guccho_test_flags GTest::gtest GTest::gmock)
     target_precompile_headers(guccho_standard_and_gtest PRIVATE ${GUCCHO_STANDARD_HEADERS} <gtest/gtest.h> <gmock/gmock.h>)
   endif()
 endfunction()
@@ -95,18 +102,15 @@ function(guccho_executable name)
   guccho_limit_pointer_checks(${name})
 endfunction()
 
-# guccho_test(NAME SOURCES a_test.cc ... [DEPS lib ...]): a GoogleTest binary, registered as one ctest entry. Those that the
-# list GUCCHO_TESTED_ELSEWHERE names are neither built nor run with all others.
+# guccho_test(NAME SOURCES a_test.cc ... [DEPS lib ...] [PROPERTIES name value ...]): a GoogleTest binary. Each case is a ctest
+# entry, NAME.Suite.Case, with those properties. Cases run side by side, each in a process of its own.
 function(guccho_test name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "SOURCES;DEPS;PROPERTIES" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
-  target_link_libraries(${name} PRIVATE guccho_flags ${ARG_DEPS} GTest::gtest GTest::gmock GTest::gtest_main)
+  target_link_libraries(${name} PRIVATE guccho_test_flags ${ARG_DEPS} GTest::gtest GTest::gmock GTest::gtest_main)
   guccho_precompile(${name} guccho_standard_and_gtest)
   guccho_limit_pointer_checks(${name})
   target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow>)  # see guccho_precompile
-  if(name IN_LIST GUCCHO_TESTED_ELSEWHERE)
-    set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON)
-  else()
-    add_test(NAME ${name} COMMAND ${name})
-  endif()
+  gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60 NO_PRETTY_TYPES NO_PRETTY_VALUES
+    PROPERTIES ${ARG_PROPERTIES})
 endfunction()

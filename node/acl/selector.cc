@@ -116,7 +116,8 @@ Status Selector::allow_command(const Catalog& catalog, std::string_view name) {
   if (!container) return error(kUnknown);
   if (catalog[*container].is_subcommand) return error(kFirstArgumentOfSubcommand);
   const std::string_view word = name.substr(bar + 1);
-  if (word.empty()) return error(kSyntax);
+  // After a blank, a file or another node would read the rest of the word as further rules.
+  if (word.empty() || has_blanks(word)) return error(kSyntax);
   if (catalog[*container].subcommands > 0) {
     const auto id = catalog.find(name);
     if (!id) return error(kUnknown);
@@ -232,7 +233,9 @@ std::string Selector::command_rules() const {
 }
 
 std::string Selector::key_rules() const {
-  if (all_keys_) return "~*";
+  // `%RW~*` is written as `~*`, after which no other pattern can be read back.
+  const auto is_all = [](const KeyPattern& key) { return key.access == kReadWrite && key.pattern == "*"; };
+  if (all_keys_ || std::ranges::any_of(keys_, is_all)) return "~*";
   std::string out;
   for (const KeyPattern& key : keys_) {
     if (!out.empty()) out += ' ';

@@ -14,6 +14,19 @@ constexpr std::string_view kBadHash =
     "The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters";
 constexpr std::string_view kNoSuchPassword = "The password you are trying to remove from the user does not exist";
 
+// Between parentheses, quotes group words, and a word that ends with ')' ends the selector.
+std::string in_parentheses(std::string_view rules) {
+  std::string out;
+  for (const auto part : std::views::split(rules, ' ')) {
+    const std::string_view rule(part.begin(), part.end());
+    std::string word(rule);
+    if (rule.find_first_of("\"'") != std::string_view::npos || rule.ends_with(')')) word = quote_word(rule);
+    out += out.empty() ? '(' : ' ';
+    out += word.ends_with(')') ? '"' + word + '"' : word;
+  }
+  return out + ')';
+}
+
 }  // namespace
 
 User::User(std::string name, bool all_channels) : name_(std::move(name)), selectors_{Selector(all_channels)} {}
@@ -140,7 +153,7 @@ std::string User::describe() const {
   for (const std::string_view flag : flags()) out += std::string(flag) + " ";
   for (const std::string& hash : passwords_) out += "#" + hash + " ";
   out += selectors_.front().describe();
-  for (const Selector& selector : selectors().subspan(1)) out += " (" + selector.describe() + ")";
+  for (const Selector& selector : selectors().subspan(1)) out += " " + in_parentheses(selector.describe());
   return out;
 }
 

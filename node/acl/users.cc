@@ -96,6 +96,8 @@ UserRef Users::authenticate(std::string_view name, std::string_view password) co
 }
 
 Status Users::set(const Rules& rules, std::string_view name, std::span<const std::string_view> changes) {
+  // An ACL file would give the user its first rule as its name.
+  if (name.empty()) return fail("Usernames can't be empty");
   const auto joined = join_selectors(changes);
   if (!joined) {
     return fail(fmt::format("Unmatched parenthesis in acl selector starting at '{}'.", changes[joined.error()]));

@@ -14,6 +14,7 @@
 #include "node/base/result.h"
 #include "node/base/types.h"
 #include "node/cluster/events.h"
+#include "node/cluster/refusal.h"
 #include "node/cluster/view.h"
 
 namespace guccho::admin {
@@ -37,6 +38,7 @@ struct MigrationFacts {
   uint64_t keys_moved = 0;
   uint64_t bytes_moved = 0;
   std::string reason;
+  std::string waits_for = {};  // empty: it does not wait
 };
 
 // What a node says about itself beyond its view of the cluster.
@@ -50,6 +52,12 @@ struct StatusFacts {
   uint64_t keys = 0;
   uint64_t expiring_keys = 0;
   uint64_t used_memory = 0;
+  uint64_t memory_limit = 0;  // of its container; 0: none
+  uint64_t maxmemory = 0;
+  bool evicts_any_key = false;
+  std::vector<uint64_t> slot_bytes;  // for each slot that it owns in `view`, ascending
+  uint64_t foreign_keys = 0;         // of a primary: in slots that another node owns
+  std::string_view persistence;      // "none", "snapshot" or "log"
   ReplOffset offset{};
   ReplicationLink link = ReplicationLink::kNone;
   bool in_sync = false;                  // true for a primary
@@ -70,8 +78,8 @@ class AdminHost {
   virtual ~AdminHost() = default;
 
   virtual StatusFacts status() = 0;
-  // To the member core; errors are its texts ("ERR ...").
-  virtual void submit(cluster::Request request, Done done) = 0;
+  // To the member core. `done` is called as a Done is.
+  virtual void submit(cluster::Request request, std::function<void(const cluster::Answer&)> done) = 0;
   virtual std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) = 0;
   // CONFIG SET of all pairs, then CONFIG REWRITE if asked for.
   virtual void config_set(std::vector<std::pair<std::string, std::string>> pairs, bool rewrite, Done done) = 0;
@@ -80,6 +88,8 @@ class AdminHost {
   // Answers when it is recorded; `migration` tells how it goes.
   virtual void migrate(MigrationOrder order, Done done) = 0;
   virtual MigrationFacts migration(const std::string& id) = 0;
+  // Succeeds also for a migration that is unknown, has ended or is past its switch.
+  virtual void cancel_migration(const std::string& id, Done done) = 0;
   // Hands the primary role to an in-sync replica if there is one; the node goes on serving.
   virtual void drain(Done done) = 0;
   // Begins to stop and returns; the process ends afterwards. `hand_over`: as SIGTERM does.

@@ -49,6 +49,15 @@ grpc::Status AdminService::Migrate(grpc::ServerContext* context, const v1::Migra
   return answer(context, [&](AdminHost::Done done) { host_.migrate(std::move(order), std::move(done)); });
 }
 
+grpc::Status AdminService::CancelMigration(grpc::ServerContext* context, const v1::CancelMigrationRequest* r,
+                                           v1::MutationResponse*) {
+  FieldReader fields;
+  fields.require(is_name(r->migration_id()), "migration_id", "is no word of 1 to 128 printable characters");
+  View view;
+  if (const auto s = admit(fields, r->guard(), view); !s.ok()) return s;
+  return answer(context, [&](AdminHost::Done done) { host_.cancel_migration(r->migration_id(), std::move(done)); });
+}
+
 grpc::Status AdminService::MigrationProgress(grpc::ServerContext*, const v1::MigrationProgressRequest* r,
                                              v1::MigrationProgressResponse* response) {
   to_proto(host_.migration(r->migration_id()), response);

@@ -51,6 +51,8 @@ void keep_facts(v1::NodeStatus& s) {
   s.clear_keys();
   s.clear_expiring_keys();
   s.clear_used_memory();
+  s.clear_foreign_keys();
+  s.mutable_memory()->clear_slot_bytes();
   s.clear_replication_offset();
   if (s.has_migration()) {
     s.mutable_migration()->mutable_progress()->clear_keys_moved();
@@ -108,8 +110,13 @@ grpc::Status AdminService::answer(grpc::ServerContext* context, const std::funct
   return result ? grpc::Status::OK : refused(result.error().text);
 }
 
-grpc::Status AdminService::submit(grpc::ServerContext* context, cluster::Request r) {
-  return answer(context, [&](AdminHost::Done done) { host_.submit(std::move(r), std::move(done)); });
+grpc::Status AdminService::submit(grpc::ServerContext* context, cluster::Request r,
+                                  std::optional<cluster::Refusal::Kind> already_done) {
+  return answer(context, [&](AdminHost::Done done) {
+    host_.submit(std::move(r), [already_done, done = std::move(done)](const cluster::Answer& result) {
+      done(!result && result.error().kind == already_done ? cluster::Answer("OK") : result);
+    });
+  });
 }
 
 grpc::Status AdminService::Status(grpc::ServerContext*, const v1::StatusRequest*, v1::NodeStatus* response) {
@@ -145,11 +152,7 @@ grpc::Status AdminService::Watch(grpc::ServerContext* context, const v1::WatchRe
 
 grpc::Status AdminService::Capabilities(grpc::ServerContext*, const v1::CapabilitiesRequest*,
                                         v1::CapabilitiesResponse* response) {
-  for (const char* name :
-       {"watch", "accept-term", "meet", "meet-expected", "assign", "replicate", "failover", "takeover", "forget",
-        "forget-on-proof", "migrate", "config", "reload-certificates", "drain", "shutdown"}) {
-    response->add_names(name);
-  }
+  for (const char* name : kCapabilities) response->add_names(name);
   return grpc::Status::OK;
 }
 
@@ -215,14 +218,17 @@ grpc::Status AdminService::Failover(grpc::ServerContext* context, const v1::Fail
   const bool force = r->mode() == v1::FAILOVER_MODE_FORCE;
   fields.require(takeover || force || r->mode() == v1::FAILOVER_MODE_GRACEFUL, "mode", "not given or not known");
   NodeId dead;
+  std::vector<NodeId> ended;
   if (takeover) {
     fields.require(r->has_proof(), "proof", "demanded by a takeover");
     if (r->has_proof()) dead = check_proof(fields, r->proof());
+    for (const std::string& id : r->proof().ended_voter_ids()) ended.push_back(fields.id(id, "proof.ended_voter_ids"));
   } else if (force && !r->proof().node_id().empty()) {
     dead = fields.id(r->proof().node_id(), "proof.node_id");
   }
   View view;
   if (const auto s = admit(fields, r->guard(), view); !s.ok()) return s;
+  if (!view->self().is_replica() && !ended.empty()) return submit(context, request::DropVoters{std::move(ended)});
   if (!view->self().is_replica()) return conflict("this node is a primary");
   if (!takeover && dead.is_null()) return submit(context, request::Failover{force ? Mode::kForce : Mode::kDefault});
   if (dead != view->self().primary_id) {
@@ -230,7 +236,7 @@ grpc::Status AdminService::Failover(grpc::ServerContext* context, const v1::Fail
         fmt::format("the proof is about {}, the primary is {}", dead.view(), view->self().primary_id.view()));
   }
   if (force) return submit(context, request::ElectOnProof{dead});
-  return submit(context, request::TakeoverOnProof{.node = dead, .data_gone = proves_loss(r->proof())});
+  return submit(context, request::TakeoverOnProof{.node = dead, .data_gone = proves_loss(r->proof()), .ended_voters = std::move(ended)});
 }
 
 grpc::Status AdminService::Forget(grpc::ServerContext* context, const v1::ForgetRequest* r, v1::MutationResponse*) {
@@ -254,11 +260,9 @@ grpc::Status AdminService::Forget(grpc::ServerContext* context, const v1::Forget
   for (const NodeView& other : view->nodes) {
     if (other.primary_id == id) return refused(fmt::format("{} is followed by {}", id.view(), other.id.view()));
   }
-  const grpc::Status done =
-      node->slot_count != 0 ? submit(context, request::ForgetOnProof{id}) : submit(context, request::Forget{id});
+  if (node->slot_count != 0) return submit(context, request::ForgetOnProof{id});
   // The node's view is a moment old: others may have told it to forget that one meanwhile.
-  const bool already_so = done.error_message() == fmt::format("Unknown node {}", id.view());
-  return already_so ? grpc::Status::OK : done;
+  return submit(context, request::Forget{id}, cluster::Refusal::Kind::kUnknownNode);
 }
 
 grpc::Status AdminService::GetConfig(grpc::ServerContext*, const v1::GetConfigRequest* r,

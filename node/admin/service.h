@@ -4,6 +4,7 @@
 
 #include <condition_variable>
 #include <mutex>
+#include <optional>
 
 #include "guccho/admin/v1/admin.grpc.pb.h"
 #include "node/admin/host.h"
@@ -31,6 +32,7 @@ class AdminService final : public v1::NodeAdmin::Service {
   grpc::Status Migrate(grpc::ServerContext*, const v1::MigrateRequest*, v1::MutationResponse*) override;
   grpc::Status MigrationProgress(grpc::ServerContext*, const v1::MigrationProgressRequest*,
                                  v1::MigrationProgressResponse*) override;
+  grpc::Status CancelMigration(grpc::ServerContext*, const v1::CancelMigrationRequest*, v1::MutationResponse*) override;
   grpc::Status GetConfig(grpc::ServerContext*, const v1::GetConfigRequest*, v1::GetConfigResponse*) override;
   grpc::Status SetConfig(grpc::ServerContext*, const v1::SetConfigRequest*, v1::MutationResponse*) override;
   grpc::Status ReloadCertificates(grpc::ServerContext*, const v1::ReloadRequest*, v1::MutationResponse*) override;
@@ -46,7 +48,9 @@ class AdminService final : public v1::NodeAdmin::Service {
   grpc::Status admit(FieldReader& fields, const v1::Guard& guard, View& view);
   // Runs `act`, waits for its answer until the call's deadline (at most 30 s).
   grpc::Status answer(grpc::ServerContext* context, const std::function<void(AdminHost::Done)>& act);
-  grpc::Status submit(grpc::ServerContext* context, cluster::Request request);
+  // Likewise for a request to the core. A refusal of the kind `already_done` counts as success.
+  grpc::Status submit(grpc::ServerContext* context, cluster::Request request,
+                      std::optional<cluster::Refusal::Kind> already_done = std::nullopt);
 
   AdminHost& host_;
   Fence fence_;

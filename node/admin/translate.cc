@@ -4,6 +4,8 @@
 #include <arpa/inet.h>
 #include <fmt/core.h>
 
+#include "node/base/encoding.h"
+
 namespace guccho::admin {
 namespace {
 
@@ -67,9 +69,20 @@ void set_peer(const NodeView& node, v1::Peer* out) {
   out->set_handshake(node.has(bus::kFlagHandshake));
   out->set_suspected(node.has(bus::kFlagPfail));
   out->set_failed(node.has(bus::kFlagFail));
-  out->set_is_guccho(node.is_guccho);
+  out->set_is_guccho(node.is_guccho());
   out->set_hostname(node.hostname);
   out->set_replication_offset(node.offset.value);
+}
+
+void set_loss(const cluster::DataLoss& loss, v1::DataLoss* out) {
+  using Kind = cluster::DataLoss::Kind;
+  static_assert(static_cast<int>(Kind::kRestartedEmpty) == v1::DataLoss::KIND_RESTARTED_EMPTY &&
+                static_cast<int>(Kind::kRestartedFromFiles) == v1::DataLoss::KIND_RESTARTED_FROM_FILES &&
+                static_cast<int>(Kind::kPromotedEmpty) == v1::DataLoss::KIND_PROMOTED_EMPTY &&
+                static_cast<int>(Kind::kPromotedOutOfSync) == v1::DataLoss::KIND_PROMOTED_OUT_OF_SYNC);
+  out->set_kind(static_cast<v1::DataLoss::Kind>(loss.kind));
+  out->set_unix_millis(loss.at.time_since_epoch().count());
+  out->set_missed_bytes(loss.missed_bytes);
 }
 
 void set_view(const View& view, v1::NodeStatus* out) {
@@ -84,6 +97,7 @@ void set_view(const View& view, v1::NodeStatus* out) {
   out->set_slots_served(static_cast<uint32_t>(view.slots->assigned - std::min(view.slots->assigned, view.slots_fail)));
   out->set_data_generation(view.held.generation.value);
   out->set_data_base(self.generation.base.value);
+  if (view.loss.kind != cluster::DataLoss::Kind::kNone) set_loss(view.loss, out->mutable_last_loss());
   out->set_awaiting_data(view.down_reason == cluster::DownReason::kAwaitingTakeover);
   for (size_t i = 1; i < view.nodes.size(); ++i) set_peer(view.nodes[i], out->add_peers());
   add_owned_ranges(view, [&](NodeIndex owner) {
@@ -133,7 +147,9 @@ void to_proto(const MigrationFacts& facts, v1::MigrationProgressResponse* out) {
   out->set_slots_total(facts.slots_total);
   out->set_keys_moved(facts.keys_moved);
   out->set_bytes_moved(facts.bytes_moved);
-  out->set_reason(facts.reason);
+  // A client cannot read a message at all if one of its strings is no UTF-8.
+  out->set_reason(escape_invalid_utf8(facts.reason));
+  out->set_waits_for(escape_invalid_utf8(facts.waits_for));
 }
 
 void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* out) {
@@ -146,6 +162,14 @@ void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* o
   out->set_keys(facts.keys);
   out->set_expiring_keys(facts.expiring_keys);
   out->set_used_memory(facts.used_memory);
+  v1::Memory* memory = out->mutable_memory();
+  memory->set_limit(facts.memory_limit);
+  memory->set_maxmemory(facts.maxmemory);
+  memory->set_evicts_any_key(facts.evicts_any_key);
+  memory->mutable_slot_bytes()->Add(facts.slot_bytes.begin(), facts.slot_bytes.end());
+  out->set_foreign_keys(facts.foreign_keys);
+  out->set_persistence(std::string(facts.persistence));
+  for (const char* name : kCapabilities) out->add_capabilities(name);
   out->set_replication_offset(facts.offset.value);
   out->set_link(to_proto(facts.link));
   out->set_in_sync(facts.in_sync);

@@ -1,6 +1,7 @@
 // Between the admin service's messages and the node's own types. Includes protobuf: for this folder's sources only.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
 #include <vector>
@@ -9,6 +10,10 @@
 #include "node/admin/host.h"
 
 namespace guccho::admin {
+
+inline constexpr std::array kCapabilities = {"watch", "accept-term", "meet", "meet-expected", "assign", "replicate",
+    "failover", "takeover", "ended-voters", "forget", "forget-on-proof", "migrate", "config", "reload-certificates", "drain",
+    "shutdown", "cancel-migration"};
 
 void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* out);
 

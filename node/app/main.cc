@@ -9,8 +9,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
-#include <iostream>
-#include <iterator>
 #include <string>
 #include <vector>
 
@@ -18,9 +16,12 @@
 #ifdef GUCCHO_WITH_SERVICES
 #include "node/app/services.h"
 #endif
+#include "node/base/encoding.h"
 #include "node/base/log.h"
+#include "node/base/version.h"
 #include "node/config/load.h"
 #include "node/files/data_dir.h"
+#include "node/files/text_file.h"
 #include "node/machine/machine.h"
 #include "node/runtime/node.h"
 #include "node/supervise/supervisor.h"
@@ -32,12 +33,11 @@ using guccho::Result;
 guccho::runtime::Node* g_node = nullptr;
 
 void on_signal(int) {
-  g_node->request_stop();
+  g_node->shutdown().request_stop();
 }
 
 Result<std::string> read_file(const std::string& path) {
-  if (path == "-") return std::string(std::istreambuf_iterator<char>(std::cin), {});
-  return guccho::files::read_whole_file(path);
+  return path == "-" ? guccho::files::read_text(STDIN_FILENO) : guccho::files::read_whole_file(path);
 }
 
 std::string absolute(const std::string& path) {
@@ -60,7 +60,7 @@ constexpr const char* kSuperviseHelp =
 
 // One line that says what is wrong, where, and what to do.
 int refuse(const std::string& why) {
-  std::fprintf(stderr, "guccho-node: %s\n", why.c_str());
+  std::fprintf(stderr, "guccho-node: %s\n", guccho::printable(why).c_str());
   return 1;
 }
 
@@ -104,7 +104,7 @@ int main(int argc, char** argv) {
     return 0;
   }
   if (line->action == config::CommandLine::Action::kVersion) {
-    std::printf("guccho-node %s (compatible with Redis 7.2)\n", GUCCHO_VERSION);
+    std::printf("guccho-node %s (compatible with Redis 7.2)\n", std::string(guccho::release_version()).c_str());
     return 0;
   }
   std::setlocale(LC_COLLATE, "");  // for SORT ALPHA and the order of included files, before there are threads
@@ -154,7 +154,7 @@ int main(int argc, char** argv) {
 #endif
     if (!pid_file.empty()) write_pid_file(pid_file);
     if (daemonizes) app::detach(std::move(*parent));
-    if (Status s = node.restore(); !s) {
+    if (Status s = node.files().restore(); !s) {
       log::warning("Cannot start: {}", s.error().text);
       if (!pid_file.empty()) unlink(pid_file.c_str());
       return refuse(s.error().text);

@@ -7,6 +7,8 @@
 
 #include "node/admin/host.h"
 #include "node/admin/server.h"
+#include "node/base/memory_limit.h"
+#include "node/base/version.h"
 #include "node/metrics/health.h"
 #include "node/metrics/prometheus.h"
 #include "node/migration/slot_moves.h"
@@ -21,10 +23,34 @@ std::vector<std::string_view> cross_slot_commands(runtime::Node& node) {
   std::vector<std::string_view> names;
   for (uint16_t id = 0; id < commands::command_id_count(); ++id) {
     uint64_t count = 0;
-    for (uint16_t i = 0; i < node.worker_count(); ++i) count += node.worker(i).stats().commands[id].cross_slot.value();
+    for (uint16_t i = 0; i < node.state().workers.size(); ++i) count += node.state().workers.at(i).stats().commands[id].cross_slot.value();
     if (count != 0) names.push_back(commands::command_by_id(id).full_name);
   }
   return names;
+}
+
+void add_data(runtime::Node& node, admin::StatusFacts& facts) {
+  using Policy = config::MaxmemoryPolicy;
+  const auto config = node.state().config();
+  const Policy policy = config->maxmemory_policy;
+  facts.used_memory = node.state().workers.used_memory();
+  facts.memory_limit = memory_limit();
+  facts.maxmemory = config->maxmemory;
+  facts.evicts_any_key =
+      policy == Policy::kAllkeysLru || policy == Policy::kAllkeysLfu || policy == Policy::kAllkeysRandom;
+  facts.persistence = config->appendonly ? "log" : config->save.empty() ? "none" : "snapshot";
+  uint64_t own_keys = 0;
+  for (uint16_t slot = 0; slot < kSlotCount; ++slot) {
+    if (!facts.view->owns(Slot(slot))) continue;
+    facts.slot_bytes.push_back(node.state().workers.bytes_in_slot(Slot(slot)));
+    own_keys += node.state().workers.keys_in_slot(Slot(slot));
+  }
+  // The two counts are of different moments, so a difference only makes the exact count worth its time.
+  if (facts.view->self().is_replica() || own_keys == facts.keys) return;
+  for (uint16_t slot = 0; slot < kSlotCount; ++slot) {
+    const cluster::NodeView* owner = facts.view->owner_of(Slot(slot));
+    if (owner != nullptr && owner != &facts.view->self()) facts.foreign_keys += node.state().workers.keys_in_slot(Slot(slot));
+  }
 }
 
 class AdminBridge final : public admin::AdminHost {
@@ -33,48 +59,48 @@ class AdminBridge final : public admin::AdminHost {
 
   admin::StatusFacts status() override {
     admin::StatusFacts facts;
-    facts.view = node_.view();
-    facts.version = GUCCHO_VERSION;
+    facts.view = node_.state().view();
+    facts.version = release_version();
     facts.incarnation = incarnation_;
     facts.instance = instance_;
     facts.shard_id = facts.view->self().shard_id.str();
-    facts.loading = node_.loading();
-    facts.keys = node_.key_count();
-    for (const store::Keyspace* k : node_.keyspaces()) facts.expiring_keys += k->keys_with_expiry();
-    facts.used_memory = node_.used_memory();
-    const commands::ReplicationStatus replication = node_.replication_status();
+    facts.loading = node_.state().loading();
+    facts.keys = node_.state().workers.key_count();
+    for (const store::Keyspace* k : node_.state().workers.keyspaces()) facts.expiring_keys += k->keys_with_expiry();
+    add_data(node_, facts);
+    const commands::ReplicationStatus replication = node_.replica_commands().replication_status();
     facts.offset = replication.offset;
     facts.link = link_of(replication);
     facts.in_sync = replication.is_primary || facts.link == admin::ReplicationLink::kUp;
-    if (replication.is_primary) facts.in_sync_replicas = node_.synced_replicas();
-    facts.migration = facts_of(node_.slot_moves().progress());
+    if (replication.is_primary) facts.in_sync_replicas = node_.hand_over().synced_replicas();
+    facts.migration = facts_of(node_.slot_moves().log().last_export());
     facts.persistence_error = node_.persistence().measure().error;
     facts.sync_error = replication.sync_error;
     facts.cross_slot_commands = cross_slot_commands(node_);
-    facts.draining = node_.stop_requested();
+    facts.draining = node_.state().shutdown.is_requested();
     return facts;
   }
 
-  void submit(cluster::Request request, Done done) override {
-    node_.submit_to_core(std::move(request), std::move(done));
+  void submit(cluster::Request request, std::function<void(const cluster::Answer&)> done) override {
+    node_.host().submit_to_core(std::move(request), std::move(done));
   }
 
   std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) override {
-    return node_.config_get(patterns);
+    return node_.settings().config_get(patterns);
   }
 
   void config_set(std::vector<std::pair<std::string, std::string>> pairs, bool rewrite, Done done) override {
-    node_.exclusive().request([this, pairs = std::move(pairs), rewrite, done] {
-      Status status = node_.config_set(pairs);
-      if (status && rewrite) status = node_.config_rewrite();
+    node_.state().exclusive.request([this, pairs = std::move(pairs), rewrite, done] {
+      Status status = node_.settings().config_set(pairs);
+      if (status && rewrite) status = node_.settings().config_rewrite();
       done(status ? Result<std::string>("OK") : Result<std::string>(fail(status.error().text)));
     });
   }
 
   void reload_certificates(Done done) override {
     // In the section that CONFIG SET runs in: else certificates could be put in force that it has just replaced.
-    node_.exclusive().request([this, done] {
-      const Status status = node_.reload_tls();
+    node_.state().exclusive.request([this, done] {
+      const Status status = node_.settings().reload_tls();
       done(status ? Result<std::string>("OK") : Result<std::string>(fail("ERR " + status.error().text)));
     });
   }
@@ -87,11 +113,16 @@ class AdminBridge final : public admin::AdminHost {
                              std::move(done));
   }
   admin::MigrationFacts migration(const std::string& id) override {
-    return facts_of(node_.slot_moves().progress_of(id));
+    return facts_of(node_.slot_moves().log().export_named(id));
+  }
+  // One that is not known, or has ended, is no error.
+  void cancel_migration(const std::string& id, Done done) override {
+    if (!id.empty()) node_.slot_moves().cancel(id);
+    done(std::string("OK"));
   }
 
-  void drain(Done done) override { node_.begin_role_hand_over(std::move(done)); }
-  void shutdown(bool hand_over) override { node_.begin_shutdown(hand_over); }
+  void drain(Done done) override { node_.hand_over().begin(done); }
+  void shutdown(bool hand_over) override { node_.shutdown().begin(hand_over); }
 
  private:
   static admin::MigrationFacts facts_of(const migration::SlotProgress& p) {
@@ -108,7 +139,8 @@ class AdminBridge final : public admin::AdminHost {
             .slots_total = p.slots_total,
             .keys_moved = p.keys_moved,
             .bytes_moved = p.bytes_moved,
-            .reason = p.reason};
+            .reason = p.reason,
+            .waits_for = p.waits_for};
   }
 
   static admin::ReplicationLink link_of(const commands::ReplicationStatus& r) {
@@ -139,7 +171,7 @@ class RunningServices final : public Services {
   explicit RunningServices(runtime::Node& node) : bridge_(node) {}
 
   Status open(runtime::Node& node) {
-    const auto config = node.config();
+    const auto config = node.state().config();
     if (Status s = open_admin(*config); !s) return s;
     if (config->metrics_port != 0) {
       auto endpoint = metrics::serve_metrics(config->bind, config->metrics_port, [&node] { return measure(node); });
@@ -171,26 +203,26 @@ class RunningServices final : public Services {
     return {};
   }
 
-  static metrics::Snapshot measure(const runtime::Node& node) {
+  static metrics::Snapshot measure(runtime::Node& node) {
     metrics::Snapshot snapshot = node.measure();
     // gRPC reads this one by itself when it is replaced.
-    const std::string file = node.config()->admin_tls_cert_file;
+    const std::string file = node.state().config()->admin_tls_cert_file;
     const std::optional<int64_t> end = file.empty() ? std::nullopt : net::certificates_end(file);
     if (end) snapshot.tls.certificates.push_back({.use = "admin", .expiry_seconds = *end});
     return snapshot;
   }
 
-  static metrics::HealthFacts health_of(const runtime::Node& node) {
-    const auto view = node.routes().first->view;  // in which a lone node has all slots
-    const commands::ReplicationStatus replication = node.replication_status();
-    return {.loaded = !node.loading(),
-            .slowest_turn_age = node.slowest_worker_turn_age(),
+  static metrics::HealthFacts health_of(runtime::Node& node) {
+    const auto view = node.state().routes.current().first->view;  // in which a lone node has all slots
+    const commands::ReplicationStatus replication = node.replica_commands().replication_status();
+    return {.loaded = !node.state().loading(),
+            .slowest_turn_age = node.state().workers.slowest_turn_age(),
             .is_alone = view->nodes.size() == 1 && view->self().slot_count == 0,
             .owns_slots = view->self().slot_count > 0,
             .is_replica = !view->self().is_primary(),
             .synced = replication.link_state == "connected",
             .awaiting_data = view->down_reason == cluster::DownReason::kAwaitingTakeover,
-            .stopping = node.stop_requested(),
+            .stopping = node.state().shutdown.is_requested(),
             .disk_error = node.persistence().measure().error};
   }
 

@@ -1,3 +1,8 @@
 guccho_library(guccho_base
-  SOURCES clock.cc crc.cc encoding.cc glob.cc log.cc pages.cc random.cc real.cc spelling.cc wakeup.cc words.cc
+  SOURCES clock.cc crc.cc encoding.cc glob.cc log.cc memory_limit.cc pages.cc random.cc real.cc spelling.cc version.cc
+    wakeup.cc words.cc
   DEPS fmt::fmt spdlog::spdlog)
+# One file knows the release number, so a new number recompiles only that file.
+set_source_files_properties(version.cc PROPERTIES
+  COMPILE_DEFINITIONS GUCCHO_VERSION="${PROJECT_VERSION}" SKIP_PRECOMPILE_HEADERS ON)
+guccho_compile_apart(version.cc)

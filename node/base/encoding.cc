@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 
 namespace guccho {
 namespace {
@@ -79,6 +80,17 @@ size_t character_size(std::string_view text) {
   return too_long || is_surrogate(c) || c > 0x10FFFF ? 0 : size;
 }
 
+// The number of a control character (C0, DEL, C1) or of Unicode's separators of lines and paragraphs. Nothing: it is
+// another character.
+std::optional<uint16_t> control_code(std::string_view character) {
+  const uint8_t first = byte_at(character, 0);
+  if (first < 0x20 || first == 0x7F) return first;
+  if (first == 0xC2 && byte_at(character, 1) < 0xA0) return byte_at(character, 1);
+  if (character == "\u2028") return 0x2028;
+  if (character == "\u2029") return 0x2029;
+  return std::nullopt;
+}
+
 }  // namespace
 
 Result<std::string> text_of_file(std::string_view bytes) {
@@ -107,6 +119,49 @@ Result<std::string> utf8_of(std::string_view bytes) {
     at += size;
   }
   return text;
+}
+
+std::string_view cut_at_character(std::string_view text, size_t size) {
+  if (text.size() <= size) return text;
+  for (size_t back = 1; back <= std::min<size_t>(size, 3); ++back) {
+    if (character_size(text.substr(size - back)) > back) return text.substr(0, size - back);
+  }
+  return text.substr(0, size);
+}
+
+std::string escape_invalid_utf8(std::string_view bytes) {
+  std::string out;
+  while (!bytes.empty()) {
+    const size_t size = character_size(bytes);
+    out += size == 0 ? fmt::format("\\x{:02x}", byte_at(bytes, 0)) : std::string(bytes.substr(0, size));
+    bytes.remove_prefix(std::max<size_t>(size, 1));
+  }
+  return out;
+}
+
+std::string printable(std::string_view bytes) {
+  std::string out;
+  while (!bytes.empty()) {
+    const size_t size = character_size(bytes);
+    // The other bytes of a control character belong to no character once its first is gone.
+    const bool plain = size != 0 && !control_code(bytes.substr(0, size));
+    out += plain ? std::string(bytes.substr(0, size)) : fmt::format("\\x{:02x}", byte_at(bytes, 0));
+    bytes.remove_prefix(plain ? size : 1);
+  }
+  return out;
+}
+
+std::string escape_for_json(std::string_view bytes) {
+  std::string out;
+  while (!bytes.empty()) {
+    const size_t size = character_size(bytes);
+    const std::string_view character = bytes.substr(0, std::max<size_t>(size, 1));
+    const std::optional<uint16_t> code = size == 0 ? byte_at(bytes, 0) : control_code(character);
+    if (character == "\"" || character == "\\") out += '\\';
+    out += code ? fmt::format("\\u{:04x}", *code) : std::string(character);
+    bytes.remove_prefix(character.size());
+  }
+  return out;
 }
 
 }  // namespace guccho

@@ -13,6 +13,7 @@
 #include <mutex>
 
 #include "node/base/descriptor.h"
+#include "node/base/encoding.h"
 
 namespace guccho::log {
 namespace {
@@ -74,28 +75,19 @@ std::string timestamp(TimeFormat format) {
                      minutes % 60);
 }
 
-// For between the quotes of JSON and logfmt. A text may hold the name of a key, which need not be UTF-8.
-std::string escaped(std::string_view text) {
-  std::string out;
-  for (const char ch : text) {
-    if (ch == '"' || ch == '\\') out += '\\';
-    out += ch >= ' ' && ch <= '~' ? std::string(1, ch) : fmt::format("\\u{:04x}", static_cast<unsigned char>(ch));
-  }
-  return out;
-}
-
+// A text may hold a client's words. No format lets them begin a line of their own.
 std::string line_of(Level level, std::string_view text) {
   constexpr std::string_view kLevels[] = {"debug", "verbose", "notice", "warning"};
   const std::string time = timestamp(g_time_format.load());
   const char role = g_role.load(std::memory_order_relaxed);
   const Format format = g_format.load();
   if (format == Format::kLegacy)
-    return fmt::format("{}:{} {} {} {}", getpid(), role, time, kMarks[static_cast<int>(level)], text);
+    return fmt::format("{}:{} {} {} {}", getpid(), role, time, kMarks[static_cast<int>(level)], printable(text));
   const char* form = format == Format::kJson
                          ? R"({{"pid":{},"role":"{}","timestamp":"{}","level":"{}","message":"{}"}})"
                          : R"(pid={} role={} timestamp="{}" level={} message="{}")";
   return fmt::format(fmt::runtime(form), getpid(), role == 'S' ? "replica" : "primary", time,
-                     kLevels[static_cast<int>(level)], escaped(text));
+                     kLevels[static_cast<int>(level)], escape_for_json(text));
 }
 
 std::mutex g_mutex;

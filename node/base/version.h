@@ -1,10 +1,14 @@
-// The version of Redis whose commands and replies this server gives, as clients are told (HELLO, INFO).
+// The version of this release, and those of Redis and Valkey that it follows.
 #pragma once
 
 #include <string_view>
 
 namespace guccho {
 
+// Three numbers, such as "0.2.0".
+std::string_view release_version();
+
+// The version of Redis whose commands and replies this server gives, as clients are told (HELLO, INFO).
 inline constexpr std::string_view kRedisVersion = "7.2.4";
 inline constexpr int kRedisVersionNumber = 0x070204;
 // The version of Valkey whose commands and formats it knows besides.

@@ -13,7 +13,7 @@ class EventHandler {
  public:
   virtual ~EventHandler() = default;
   // `events` is a set of EPOLLIN, EPOLLOUT, EPOLLHUP, EPOLLERR. May destroy the handler itself, never another one:
-  // events of one wait() are delivered without looking whether their handlers still live (see Worker::close_later).
+  // events of one wait() are delivered without looking whether their handlers still live (see Clients::close_later).
   virtual void on_events(uint32_t events) = 0;
   // Whether its events are also taken by Poller::wait_for_clients().
   virtual bool serves_clients() const { return false; }
@@ -27,7 +27,6 @@ class Wakeup : public EventHandler {
   // For a thread without a poller: sleeps until notify() or the timeout, and empties the event.
   void wait(Micros timeout);
   void on_events(uint32_t events) override;  // empties the event
-  bool serves_clients() const override { return true; }
 
  private:
   Descriptor event_;

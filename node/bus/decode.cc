@@ -116,7 +116,8 @@ GenerationInfo decode_generation(const wire::Generation& w) {
           .candidate = get_optional_name(w.candidate),
           .held_source = get_optional_name(w.held_source),
           .held_generation = DataGeneration(w.held_generation.get()),
-          .held_partial = (w.flags & 4) != 0};
+          .held_partial = (w.flags & 4) != 0,
+          .receiving = (w.flags & 8) != 0};
 }
 
 VoterList decode_voters(Reader& in) {
@@ -242,6 +243,51 @@ ElectorateBody decode_electorate(Reader& in) {
   return body;
 }
 
+// The ranges ascend and do not overlap, so a list has at most one for each slot.
+std::vector<SlotRange> decode_ranges(Reader& in) {
+  std::vector<SlotRange> ranges;
+  for (size_t left = in.pod<wire::Be16>(Reject::kBadCount).get(); left > 0; --left) {
+    const auto w = in.pod<wire::Range>(Reject::kBadCount);
+    const SlotRange range{Slot(w.first.get()), Slot(w.last.get())};
+    const bool ascends = range.first <= range.last && (ranges.empty() || ranges.back().last < range.first);
+    if (!ascends || range.last.value >= kSlotCount) refuse(Reject::kBadCount);
+    ranges.push_back(range);
+  }
+  return ranges;
+}
+
+Claim decode_claim(Reader& in) {
+  const auto w = in.pod<wire::Claim>(Reject::kBadLength);
+  return {.from = get_optional_name(w.from),
+          .to = get_optional_name(w.to),
+          .epoch = ConfigEpoch(w.epoch.get()),
+          .kept_epoch = ConfigEpoch(w.kept_epoch.get()),
+          .moved = decode_ranges(in),
+          .kept = decode_ranges(in)};
+}
+
+ClaimBody decode_claim_body(Reader& in) {
+  using Step = ClaimBody::Step;
+  const auto head = in.pod<wire::ClaimHead>(Reject::kBadLength);
+  if (head.step < static_cast<uint8_t>(Step::kNews) || head.step > static_cast<uint8_t>(Step::kPromises)) {
+    refuse(Reject::kUnknownType);
+  }
+  if (head.owners.get() > kSlotCount) refuse(Reject::kBadCount);
+  ClaimBody body{.step = static_cast<Step>(head.step), .claim = decode_claim(in)};
+  for (size_t left = head.owners.get(); left > 0; --left) {
+    const auto w = in.pod<wire::Owner>(Reject::kBadCount);
+    body.ledger.owners.push_back({.config_epoch = ConfigEpoch(w.config_epoch.get()),
+                                  .node = get_name(w.name),
+                                  .slots = std::make_shared<const SlotSet>(SlotSet::of(decode_ranges(in)))});
+  }
+  for (size_t left = head.claims.get(); left > 0; --left) body.ledger.claims.push_back(decode_claim(in));
+  for (size_t left = head.votes.get(); left > 0; --left) {
+    const auto w = in.pod<wire::OpenVote>(Reject::kBadCount);
+    body.ledger.votes.push_back({get_name(w.candidate), get_name(w.primary), CurrentEpoch(w.epoch.get())});
+  }
+  return body;
+}
+
 Header decode_header(const wire::Header& w, MessageType type) {
   Header h{.type = type,
            .sender = get_name(w.sender),
@@ -259,6 +305,7 @@ Header decode_header(const wire::Header& w, MessageType type) {
   if (const NodeId primary = get_optional_name(w.primary); !primary.is_null()) h.primary = primary;
   if (std::memcmp(w.own_mark, wire::kOwnMark, sizeof(w.own_mark)) == 0) {
     h.own = OwnHeader{.version = w.own_version,
+                      .release = {.major = w.own_release[0], .minor = w.own_release[1], .patch = w.own_release[2]},
                       .electorate_tag = w.own_electorate_tag.get(),
                       .electorate_digest = w.own_electorate_digest.get(),
                       .list_accepted = (w.own_flags & 1) != 0,
@@ -267,7 +314,8 @@ Header decode_header(const wire::Header& w, MessageType type) {
                       .meant = (w.own_flags & 4) != 0,
                       .in_handshake = (w.own_flags & 16) != 0,
                       .has_data = (w.own_flags & 32) != 0,
-                      .has_databases = (w.own_flags & 64) != 0};
+                      .has_databases = (w.own_flags & 64) != 0,
+                      .stands = (w.own_flags & 128) != 0};
   }
   return h;
 }
@@ -285,8 +333,11 @@ Body decode_body(MessageType type, const wire::Header& header, Reader& in) {
     case MessageType::kPublish:
     case MessageType::kPublishShard:
       return decode_publish(in);
-    case MessageType::kFailoverAuthRequest:
     case MessageType::kFailoverAuthAck:
+      return in.left() != 0 && header.own_version >= OwnHeader::kClaimVersion ? Body(decode_claim_body(in)) : Body();
+    case MessageType::kClaim:
+      return decode_claim_body(in);
+    case MessageType::kFailoverAuthRequest:
     case MessageType::kManualFailoverStart:
       return EmptyBody{};
     case MessageType::kUpdate:

@@ -85,7 +85,7 @@ wire::Generation encode_generation(const GenerationInfo& info) {
   put_optional_name(g.held_source, info.held_source);
   put_optional_name(g.candidate, info.candidate);
   g.flags = static_cast<uint8_t>((info.awaiting_takeover ? 1 : 0) | (info.loss_accepted ? 2 : 0) |
-                                 (info.held_partial ? 4 : 0));
+                                 (info.held_partial ? 4 : 0) | (info.receiving ? 8 : 0));
   return g;
 }
 
@@ -163,13 +163,58 @@ wire::Header encode_header(const Header& h) {
   if (h.own) {
     std::memcpy(w.own_mark, wire::kOwnMark, sizeof(w.own_mark));
     w.own_version = h.own->version;
+    w.own_release[0] = h.own->release.major;
+    w.own_release[1] = h.own->release.minor;
+    w.own_release[2] = h.own->release.patch;
     w.own_electorate_tag.set(h.own->electorate_tag);
     w.own_electorate_digest.set(h.own->electorate_digest);
     w.own_flags = static_cast<uint8_t>(
         (h.own->list_accepted ? 1 : 0) | (h.own->by_list ? 2 : 0) | (h.own->meant ? 4 : 0) | (h.own->unsure ? 8 : 0) |
-        (h.own->in_handshake ? 16 : 0) | (h.own->has_data ? 32 : 0) | (h.own->has_databases ? 64 : 0));
+        (h.own->in_handshake ? 16 : 0) | (h.own->has_data ? 32 : 0) | (h.own->has_databases ? 64 : 0) |
+        (h.own->stands ? 128 : 0));
   }
   return w;
+}
+
+void append_ranges(std::string& out, const std::vector<SlotRange>& ranges) {
+  wire::Be16 count{};
+  count.set(static_cast<uint16_t>(ranges.size()));
+  append(out, count);
+  for (const SlotRange& range : ranges) {
+    wire::Range w{};
+    w.first.set(range.first.value);
+    w.last.set(range.last.value);
+    append(out, w);
+  }
+}
+
+void append_claim(std::string& out, const Claim& claim) {
+  wire::Claim w{};
+  put_optional_name(w.from, claim.from);
+  put_optional_name(w.to, claim.to);
+  w.epoch.set(claim.epoch.value);
+  w.kept_epoch.set(claim.kept_epoch.value);
+  append(out, w);
+  append_ranges(out, claim.moved);
+  append_ranges(out, claim.kept);
+}
+
+void append_ledger(std::string& out, const Ledger& ledger) {
+  for (const UpdateBody& owner : ledger.owners) {
+    wire::Owner w{};
+    put_name(w.name, owner.node);
+    w.config_epoch.set(owner.config_epoch.value);
+    append(out, w);
+    append_ranges(out, owner.slots != nullptr ? owner.slots->ranges() : std::vector<SlotRange>());
+  }
+  for (const Claim& claim : ledger.claims) append_claim(out, claim);
+  for (const OpenVote& vote : ledger.votes) {
+    wire::OpenVote w{};
+    put_name(w.candidate, vote.candidate);
+    put_name(w.primary, vote.primary);
+    w.epoch.set(vote.epoch.value);
+    append(out, w);
+  }
 }
 
 // Appends the body; sets count and extensions in the header.
@@ -220,6 +265,16 @@ struct BodyWriter {
     put_optional_name(w.accepted_node, body.accepted_node);
     append(out, w);
     out += encode_voters(body.value);
+  }
+  void operator()(const ClaimBody& body) {
+    wire::ClaimHead w{};
+    w.step = static_cast<uint8_t>(body.step);
+    w.owners.set(static_cast<uint16_t>(body.ledger.owners.size()));
+    w.claims.set(static_cast<uint16_t>(body.ledger.claims.size()));
+    w.votes.set(static_cast<uint16_t>(body.ledger.votes.size()));
+    append(out, w);
+    append_claim(out, body.claim);
+    append_ledger(out, body.ledger);
   }
 };
 

@@ -28,6 +28,7 @@ enum class MessageType : uint16_t {
   kModule = 9,
   kPublishShard = 10,
   kElectorate = 0x4755,
+  kClaim = 0x4756,
 };
 
 // Node flags, as in the header and in gossip sections.
@@ -53,13 +54,24 @@ enum MessageFlag : uint8_t {
   kMessageExtensions = 1 << 2,
 };
 
+// The number of a Guccho release. All zero: the sender does not tell it, as 0.1.0 does not.
+struct Release {
+  uint8_t major = 0;
+  uint8_t minor = 0;
+  uint8_t patch = 0;
+  friend bool operator==(const Release&, const Release&) = default;
+};
+
 // What a Guccho node writes into the header bytes that Redis leaves zero and never reads (notused1). The mark itself is
 // in every message we send; the fields about votes are zero unless the receiver is known to be Guccho.
 struct OwnHeader {
   // From this version on a node has databases, takes keys of several slots in one command, and knows CLUSTER ROUTER.
   static constexpr uint8_t kOneServerVersion = 2;
+  // From this version on a node knows ClaimBody, and the steps of CLUSTER IMPORTSLOTS that lead to a claim.
+  static constexpr uint8_t kClaimVersion = 3;
 
-  uint8_t version = kOneServerVersion;  // of our dialect; a greater one is read as this one
+  uint8_t version = kClaimVersion;  // of our dialect; a greater one is read as this one
+  Release release = {};
   uint64_t electorate_tag = 0;     // names the voter list that the sender knows (cluster/electorate.h); 0: none
   uint32_t electorate_digest = 0;  // of what that list says; 0: none, or the sender's version does not tell it
   // It accepted a successor of that list, which may have been decided: it may vote by another one soon.
@@ -71,6 +83,7 @@ struct OwnHeader {
   bool in_handshake = false;   // the sender does not list the receiver yet
   bool has_data = false;       // it holds keys, or knows an owner of slots
   bool has_databases = false;  // it holds keys in other databases than 0
+  bool stands = false;         // it has asked for votes, and may still win by them
   friend bool operator==(const OwnHeader&, const OwnHeader&) = default;
 };
 
@@ -123,6 +136,7 @@ struct GenerationInfo {
   NodeId held_source;  // a replica: whose data it holds; null: none
   DataGeneration held_generation;
   bool held_partial = false;  // read from disk at a restart and not synced since: may lack the newest writes
+  bool receiving = false;     // it loads its files or a full sync: in a moment it may hold all data
   friend bool operator==(const GenerationInfo&, const GenerationInfo&) = default;
 };
 
@@ -185,7 +199,7 @@ struct ModuleBody {
   uint8_t type = 0;
   std::string payload;
 };
-struct EmptyBody {};  // FAILOVER_AUTH_REQUEST, FAILOVER_AUTH_ACK, MFSTART
+struct EmptyBody {};  // FAILOVER_AUTH_REQUEST, MFSTART, and FAILOVER_AUTH_ACK to a peer that lacks ClaimBody
 
 // One step of the agreement on a voter list (cluster/electorate.h).
 struct ElectorateBody {
@@ -200,7 +214,52 @@ struct ElectorateBody {
   VoterList value;  // version 0: none
 };
 
-using Body = std::variant<EmptyBody, PingBody, FailBody, PublishBody, UpdateBody, ModuleBody, ElectorateBody>;
+// Slots are to change their owner, and the new owner its config epoch (cluster/claims.cc).
+struct Claim {
+  NodeId from;
+  NodeId to;
+  ConfigEpoch epoch;       // of `to` from then on; greater than the epochs of both nodes
+  ConfigEpoch kept_epoch;  // of `to` until then
+  std::vector<SlotRange> moved = {};
+  std::vector<SlotRange> kept = {};  // the slots that `to` has already
+  friend bool operator==(const Claim&, const Claim&) = default;
+};
+
+// A vote in an election whose outcome the voter has not heard.
+struct OpenVote {
+  NodeId candidate;
+  NodeId primary;
+  CurrentEpoch epoch;
+  friend bool operator==(const OpenVote&, const OpenVote&) = default;
+};
+
+// All that the sender knows of the owners of slots, and of changes that may have been decided (cluster/ledger.cc).
+struct Ledger {
+  std::vector<UpdateBody> owners;
+  std::vector<Claim> claims;
+  std::vector<OpenVote> votes;
+};
+
+// Of a message of the type kClaim, and of a vote.
+struct ClaimBody {
+  enum class Step : uint8_t {
+    kNews = 1,      // only the ledger counts
+    kAsk = 2,       // to voters: store the claim
+    kAccepted = 3,  // the claim is on the sender's disk
+    kRefused = 4,   // the sender will never accept the claim
+    kAskEpoch = 5,  // to voters: `to` wants `epoch` for the slots `kept`
+    kGranted = 6,   // the sender will vote in no epoch up to that one
+    kQuery = 7,     // `to` holds a copy of `moved`, and asks for the outcome; `epoch` numbers the question
+    kIdle = 8,      // `from` neither holds nor prepares a claim for these slots
+    kPromises = 9,  // the voter list is about to change: the receiver takes over the ledger's claims and votes
+  };
+  Step step = Step::kNews;
+  Claim claim = {};
+  Ledger ledger = {};
+};
+
+using Body =
+    std::variant<EmptyBody, PingBody, FailBody, PublishBody, UpdateBody, ModuleBody, ElectorateBody, ClaimBody>;
 
 struct Message {
   Header header;

@@ -8,7 +8,8 @@
 //   UPDATE          u64 config epoch, 40 bytes name, 2048 bytes slot bitmap
 //   MODULE          u64 module id, u32 length, u8 type, payload
 //   AUTH_REQUEST AUTH_ACK MFSTART  nothing
-//   ELECTORATE      ours, see WireElectorate
+//   ELECTORATE      ours, see Electorate
+//   CLAIM           ours, see ClaimHead; also the body of an AUTH_ACK between nodes that know it
 #pragma once
 
 #include <bit>
@@ -63,10 +64,11 @@ struct Header {
   uint8_t own_version;
   uint8_t
       own_flags;  // bit 0: a successor of the voter list was accepted; bit 1: votes are counted by the list; bit 2:
-                  // these are meant; bit 3: what the sender did by that list is not known; bits 4 to 6: see OwnHeader
+                  // these are meant; bit 3: what the sender did by that list is not known; bits 4 to 7: see OwnHeader
   Be64 own_electorate_tag;
   Be32 own_electorate_digest;
-  uint8_t zero[12];  // here it ends
+  uint8_t own_release[3];  // major, minor, patch
+  uint8_t zero[9];         // here it ends
   Be16 plain_port;
   Be16 bus_port;
   Be16 flags;
@@ -88,6 +90,7 @@ static_assert(offsetof(Header, ip) == 2168);
 static_assert(offsetof(Header, extensions) == 2214);
 static_assert(offsetof(Header, own_mark) == 2216);
 static_assert(offsetof(Header, own_electorate_tag) == 2222);
+static_assert(offsetof(Header, own_release) == 2234);
 static_assert(offsetof(Header, plain_port) == 2246);
 static_assert(offsetof(Header, bus_port) == 2248);
 static_assert(offsetof(Header, flags) == 2250);
@@ -176,7 +179,8 @@ struct Generation {
   Be64 held_generation;
   char held_source[kNameLength];  // zero bytes: none
   char candidate[kNameLength];    // zero bytes: none
-  uint8_t flags;                  // bit 0 awaiting takeover, bit 1 loss accepted, bit 2 held data may be old
+  // Bit 0: awaiting takeover, 1: loss accepted, 2: held data may be old, 3: receiving data.
+  uint8_t flags;
   uint8_t zero[7];
 };
 static_assert(sizeof(Generation) == 112);
@@ -212,5 +216,41 @@ struct Electorate {
   // Voters and its names follow.
 };
 static_assert(sizeof(Electorate) == 152);
+
+// Followed by the message's Claim, then by the Owners, the Claims and the OpenVotes of the ledger.
+struct ClaimHead {
+  uint8_t step;
+  uint8_t zero;
+  Be16 owners;
+  Be16 claims;
+  Be16 votes;
+};
+static_assert(sizeof(ClaimHead) == 8);
+
+// Followed by two lists of slots: the moved ones and the kept ones. A list is a Be16 and so many Ranges.
+struct Claim {
+  char from[kNameLength];  // zero bytes: none
+  char to[kNameLength];    // zero bytes: none
+  Be64 epoch;
+  Be64 kept_epoch;
+};
+static_assert(sizeof(Claim) == 96);
+
+struct Range {
+  Be16 first;
+  Be16 last;
+};
+
+// Followed by a list of slots.
+struct Owner {
+  char name[kNameLength];
+  Be64 config_epoch;
+};
+
+struct OpenVote {
+  char candidate[kNameLength];
+  char primary[kNameLength];
+  Be64 epoch;
+};
 
 }  // namespace guccho::bus::wire

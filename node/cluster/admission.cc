@@ -33,7 +33,7 @@ std::string_view admission_refusal(const Core& c, const bus::Header& h) {
     return "BothHoldData: this node holds keys, and the other one holds keys or knows owners of slots. Empty one of "
            "them";
   }
-  if ((!h.own || h.own->version < bus::OwnHeader::kOneServerVersion) && uses_databases(c)) {
+  if (sender_version(h).is_older() && uses_databases(c)) {
     return "DatabasesUnknown: other databases than 0 hold keys, and it is not Guccho or is an earlier version";
   }
   return {};

@@ -30,7 +30,7 @@ Core::Core(Config c, const PersistedData& data, Rng r)
     n->bus_port = p.bus_port;
     n->hostname = p.hostname;
     n->shard_id = p.shard_id;
-    n->config_epoch = p.config_epoch;
+    n->config_epoch = n->slots_epoch = p.config_epoch;
     if (n->has(bus::kFlagMyself)) self = n;
   }
   for (const PersistedNode& p : data.conf.nodes) {
@@ -42,7 +42,12 @@ Core::Core(Config c, const PersistedData& data, Rng r)
     for (const auto& m : p.importing) restore_move(m, importing);
   }
   self->shard_id = own.shard_id;
+  for (const NodeId& id : own.shard_members) {
+    if (Node* n = find(id); n != nullptr && n->primary == nullptr) n->shard_id = own.shard_id;
+  }
   save_conf = data.fresh;
+  for (const bus::Claim& claim : own.claims) current_epoch = std::max(current_epoch, CurrentEpoch(claim.epoch.value));
+  arrival.offered = !own.arrival.from.is_null();
 }
 
 void Core::restore_move(const PersistedNode::Moving& m, std::map<uint16_t, NodeId>& moves) {
@@ -72,6 +77,7 @@ Node* Core::add_node(const NodeId& id, uint16_t flags) {
   insert_sorted(order, place.get());
   place->watch = watches.size();
   watches.push_back({.node = place.get()});
+  nodes_unsaved = true;
   topology_changed = order_changed = true;
   changed(Urgency::kTick);
   return place.get();
@@ -110,6 +116,7 @@ void Core::rename_node(Node& node, const NodeId& id) {
   nodes.insert(std::move(handle));
   insert_sorted(order, &node);
   touch(node);
+  nodes_unsaved = true;
   topology_changed = order_changed = true;
   changed(Urgency::kTick);
 }
@@ -132,6 +139,7 @@ void Core::set_primary_of(Node& replica, Node* primary) {
 void Core::make_primary(Node& node) {
   if (node.is_primary()) return;
   if (node.primary != nullptr) {
+    if (node.shard_id.is_null()) node.shard_id = node.primary->shard_id;  // it was not heard since our start
     set_primary_of(node, nullptr);
     // It was a replica of somebody: when it loses its last replica, others may migrate to it.
     if (&node != self) node.set(bus::kFlagMigrateTo);
@@ -212,6 +220,12 @@ void Core::unassign_all(Node& node) {
   for (uint16_t s = 0; s < kSlotCount && node.slot_count > 0; ++s) {
     if (owner[s] == &node) unassign(Slot(s));
   }
+}
+
+bool Core::owns_all(const Node& node, const SlotSet& slots) const {
+  bool all = true;
+  slots.for_each([&](Slot s) { all &= owner[s.value] == &node; });
+  return all;
 }
 
 std::shared_ptr<const SlotSet> Core::slots_of(Node& node) {

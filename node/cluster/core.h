@@ -46,6 +46,7 @@ struct ElectionState {
   CurrentEpoch epoch;
   uint32_t rank = 0;
   std::vector<NodeId> votes;              // without doubles
+  ConfigEpoch primary_epoch;              // when the votes were asked for
   const char* reported_reason = nullptr;  // why no election can start, as last logged
 };
 
@@ -106,6 +107,23 @@ struct WholeSlots {
   NodeId peer;
 };
 
+// The answers to a claim that this node holds (claims.cc), or to its request for an epoch (epochs.cc).
+struct ClaimRound {
+  bus::Claim claim;
+  Instant ask_at{};
+  uint64_t electorate_tag = 0;  // of the voter list by which the answers count
+  std::vector<NodeId> accepted = {};
+  std::vector<NodeId> refused = {};
+  bus::Ledger told = {};  // the open claims and votes of all answers
+};
+
+// The part of OwnState::arrival that a restart may forget (arrival.cc).
+struct ArrivalState {
+  bool offered = false;  // the source may have a claim
+  uint64_t query = 0;    // numbers the questions about the last offer
+  Instant query_at{};
+};
+
 // What a primary told its replicas of slots that move (shard_moves.cc).
 struct ShardMoves {
   std::map<uint16_t, NodeId> migrating;
@@ -152,13 +170,22 @@ struct Core {
   std::map<uint16_t, NodeId> importing;
   WholeSlots leaving;
   WholeSlots receiving;
+  ArrivalState arrival;
+  std::vector<ClaimRound> rounds;
+  std::optional<ClaimRound> epoch_round;
+  std::optional<RequestId> hand_over;  // waits for the outcome of this node's own claim
+  Instant withdrawn_until{};           // this replica does not stand, so that a claim can be decided
   SlotSet remains;         // given away as a whole, and not emptied yet
   ShardMoves shard_moves;  // of a replica: as its primary said
   Instant moves_told{};
   bool moves_to_tell = false;  // what was told last was not nothing
   std::vector<AwaitedAnswer> awaited;
-  // Slots whose owner, as we know it, does not claim them in its own heartbeats, and since when (ownership.cc).
-  std::map<uint16_t, Instant> unclaimed;
+  // Slots whose owner, as we know it, does not claim them in its own heartbeats (ownership.cc).
+  struct Unclaimed {
+    Instant since;
+    ConfigEpoch claimed_in;  // the owner's later epochs do not count for the slot
+  };
+  std::map<uint16_t, Unclaimed> unclaimed;
   SlotSet non_empty;                                 // slots that hold keys here
   bool held_partial = false;                         // a replica's data came from disk and was not synced since
   std::vector<PersistedNode::Moving> dropped_moves;  // of nodes.conf, with nodes that it does not know
@@ -192,6 +219,7 @@ struct Core {
   // --- replication, as the runtime reports it ---
   ReplicationStatus replication;
   bool replication_heard = false;
+  ReplOffset primary_reached;  // the greatest offset that our primary announced while our link was down
 
   ElectionState election;
   ManualFailover manual;
@@ -220,6 +248,9 @@ struct Core {
   std::optional<Instant> save_later_since;
   bool save_soon = false;  // news of others: promises nothing, should survive a crash
   std::optional<Instant> saved_at;
+  // Our own file lists something that has ended. It may be written only behind a nodes.conf that has the outcome.
+  bool own_outdated = false;
+  bool nodes_unsaved = false;  // nodes.conf lacks a member
   bool save_claim = false;  // what is written in this step is a claim (Promises::mark_claim)
   std::string disk_error;   // why the files cannot be written; empty: they can
   Urgency publish = Urgency::kNow;
@@ -262,6 +293,15 @@ struct Core {
   }
   // Likewise of our own file: a generation or a voter list.
   void must_save_own() { save_own = save_claim = true; }
+  void note_ended() {
+    own_outdated = save_later = topology_changed = true;
+    changed(Urgency::kNow);
+  }
+  // Our own file names members and their slots: a restart must find these in nodes.conf.
+  void save_own_with_members() {
+    save_own = true;
+    save_conf |= save_soon || nodes_unsaved;
+  }
   bool can_save() const { return disk_error.empty(); }
 
   // --- nodes ---
@@ -289,6 +329,8 @@ struct Core {
   void unassign_all(Node& node);
   // The node's slots; null when none.
   std::shared_ptr<const SlotSet> slots_of(Node& node);
+
+  bool owns_all(const Node& node, const SlotSet& slots) const;
 
   // --- addresses ---
   uint16_t tcp_port(const Node& n) const { return config.tls_cluster ? n.other_port : n.port; }

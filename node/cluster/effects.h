@@ -12,6 +12,7 @@
 
 #include "node/base/result.h"
 #include "node/cluster/events.h"
+#include "node/cluster/refusal.h"
 
 namespace guccho::cluster {
 
@@ -33,10 +34,10 @@ struct OpenLink {
 struct CloseLink {  // either direction; what was sent before may be lost
   LinkId link;
 };
-// Ends a request. Success: the text of a simple string ("OK"), or a number when `integer`. Failure: "ERR ...".
+// Ends a request. Success: the text of a simple string ("OK"), or a number when `integer`.
 struct Reply {
   RequestId request;
-  Result<std::string> result;
+  Answer result;
   bool integer = false;
 };
 // The newest state, for workers and CLUSTER commands. A view that takes a role or a slot away must be in force before

@@ -55,7 +55,7 @@ void for_each_sibling(const Core& c, F&& f) {
 uint32_t rank_by_offset(const Core& c) {
   uint32_t rank = 0;
   for_each_sibling(c, [&](const Node& r) {
-    const bool goes_first = r.is_guccho && r.offset == c.replication.offset && r.id < c.self->id &&
+    const bool goes_first = r.is_guccho() && r.offset == c.replication.offset && r.id < c.self->id &&
                             !r.has(bus::kFlagPfail | bus::kFlagFail);
     rank += r.offset > c.replication.offset || goes_first ? 1 : 0;
   });
@@ -64,7 +64,7 @@ uint32_t rank_by_offset(const Core& c) {
 
 Millis step_for(const Core& c) {
   bool redis_sibling = false;
-  for_each_sibling(c, [&](const Node& r) { redis_sibling |= !r.is_guccho; });
+  for_each_sibling(c, [&](const Node& r) { redis_sibling |= !r.is_guccho(); });
   if (redis_sibling) return kRedisRankStep;
   const auto scaled = std::chrono::ceil<Millis>(c.round_trip * kStepRoundTrips);
   return std::clamp(scaled, kMinStep, kMaxStep);
@@ -75,7 +75,7 @@ Millis election_delay(Core& c, uint32_t rank) {
   bool redis = false;
   for_each_sibling(c, [&](const Node& r) {
     alone &= r.has(bus::kFlagPfail | bus::kFlagFail);
-    redis |= !r.is_guccho && !r.failed();
+    redis |= !r.is_guccho() && !r.failed();
   });
   // A Redis voter must have heard of the FAIL from somebody before our request comes: it is not asked again.
   redis |= std::any_of(c.order.begin(), c.order.end(),
@@ -86,19 +86,6 @@ Millis election_delay(Core& c, uint32_t rank) {
   const Millis chance = redis ? kRedisDelay : kFirstJitter;
   const Millis jitter{static_cast<int64_t>(c.rng.below(static_cast<uint64_t>(chance.count()) + 1))};
   return base + jitter + step_for(c) * rank;
-}
-
-// What we were as an empty primary of our own, and the data of another shard, are nothing here. Where shards have no
-// names (Redis 7.0 primaries) any replica's data may be the shard's.
-bool holds_nothing_of(const Core& c, const Node& primary) {
-  const NodeId& source = c.own.held.source;
-  if (source.is_null()) return true;
-  if (source == primary.id) return false;
-  if (source == c.self->id) return c.non_empty.empty();
-  const auto it = c.nodes.find(source);
-  if (it == c.nodes.end()) return false;
-  const NodeId& shard = it->second->shard_id;
-  return !shard.is_null() && !primary.shard_id.is_null() && shard != primary.shard_id;
 }
 
 // Data that is too old must not become the shard's truth. Null: fresh enough.
@@ -141,7 +128,9 @@ bool sibling_holds_more(const Core& c) {
   bool found = false;
   for_each_sibling(c, [&](const Node& r) {
     const bool synced = r.generation_heard && r.generation.held_source == primary && !r.generation.held_partial;
-    found |= synced && !r.has(bus::kFlagPfail | bus::kFlagFail);
+    // A restarted one does not stand by itself. The primary asks it on its return, or an order promotes it.
+    const bool loads = r.generation.receiving && r.generation.held_source == primary;
+    found |= (synced || loads || is_ahead(r, primary, c.replication.offset)) && !r.has(bus::kFlagPfail | bus::kFlagFail);
   });
   return found;
 }
@@ -155,6 +144,9 @@ const char* reason_not_to_stand(Core& c) {
   if (c.own.electorate.unsure) return "VotesForgotten: what we did as a voter is not known";
   if (accepted_small_list(c)) return "SmallVoterList: a list of fewer than three voters is being agreed on";
   if (!c.can_save()) return "StateNotSaved: the epoch of an election could not be written to disk";
+  if (c.now < c.withdrawn_until || claim_about(c, c.self->primary->id) != nullptr) {
+    return "ClaimOpen: a move of the primary's slots is being decided";
+  }
   if (forced(c)) return nullptr;
   Node& primary = *c.self->primary;
   if (!primary.failed() || !primary.owns_slots()) return "";  // the ordinary case: nothing to report
@@ -169,6 +161,7 @@ const char* reason_not_to_stand(Core& c) {
     return "ReplicaDiverged: a write of the primary could not be applied here. CLUSTER FAILOVER FORCE accepts its loss";
   }
   if (const char* reason = data_too_old(c); reason != nullptr) return reason;
+  if (primary_is_back_with_more(c)) return "PrimaryIsBack: the primary answers again, and may hold more than we do";
   return sibling_holds_more(c) ? "OlderData: we never synced with the failed primary, and a sibling did" : nullptr;
 }
 
@@ -227,7 +220,7 @@ void ask_again(Core& c) {
   c.wake_at(c.now + kAskAgain);
   for (Node* n : c.order) {
     const bool voted = std::find(e.votes.begin(), e.votes.end(), n->id) != e.votes.end();
-    if (n != c.self && n->is_guccho && is_voter(c, *n) && !voted) send_request(c, *n);
+    if (n != c.self && n->is_guccho() && is_voter(c, *n) && !voted) send_request(c, *n);
   }
 }
 
@@ -237,6 +230,7 @@ void ask_for_votes(Core& c) {
   e.epoch = c.current_epoch;
   e.requested = true;
   e.asked = c.now;
+  e.primary_epoch = c.self->primary->config_epoch;
   e.votes.clear();
   c.save_now();
   c.notice(fmt::format("Starting a failover election for epoch {}.", e.epoch.value));
@@ -253,16 +247,28 @@ void ask_for_votes(Core& c) {
   }
 }
 
+// The votes were asked for other slots than the primary has now, and perhaps in its new epoch.
+bool is_overtaken(const Core& c) {
+  return c.election.requested && c.self->primary != nullptr &&
+         c.self->primary->config_epoch != c.election.primary_epoch;
+}
+
 void count_votes(Core& c) {
+  if (is_overtaken(c)) return;
   const ElectionState& e = c.election;
   // Only of those who are voters now: one that turned out to have been replaced does not count in the quorum either.
-  const auto votes = std::count_if(e.votes.begin(), e.votes.end(), [&c](const NodeId& id) {
+  size_t votes = 0;
+  size_t in_doubt = 0;
+  for (const NodeId& id : e.votes) {
     const Node* voter = c.find(id);
-    return voter != nullptr && is_voter(c, *voter);
-  });
-  if (!e.requested || static_cast<size_t>(votes) < quorum(c)) return;
+    if (voter != nullptr && is_voter(c, *voter)) ++(may_have_successor(c, c.own.votes, id) ? in_doubt : votes);
+  }
+  if (votes < quorum(c) && votes + in_doubt >= quorum(c)) {
+    report(c, "VoterInDoubt: a replica of a voter may have been elected. Start that replica again, or forget it");
+  }
+  if (!e.requested || votes < quorum(c)) return;
   // What it was asked for must still be so: the primary has failed, or it waits for us.
-  if (!forced(c) && (c.self->primary == nullptr || !c.self->primary->failed())) return;
+  if (!forced(c) && (c.self->primary == nullptr || !c.self->primary->failed() || primary_is_back_with_more(c))) return;
   if (c.self->config_epoch.value < e.epoch.value) c.self->config_epoch = ConfigEpoch(e.epoch.value);
   // Who has won an epoch must not vote in it.
   c.last_vote_epoch = std::max(c.last_vote_epoch, e.epoch);
@@ -283,9 +289,10 @@ std::string reason_to_refuse(Core& c, const Node& sender, const bus::Header& h) 
   const Node& primary = *sender.primary;
   if (&primary == c.self ? !force : (!primary.failed() && !force)) return "its master is up";
   if (h.own && !may_elect_for(c, primary, h.own->electorate_tag)) return "its master counts by another voter list";
+  if (claim_about(c, primary.id) != nullptr) return "a move of its master's slots is being decided";
   const Millis wait = c.config.node_timeout * 2;
   // The one that we voted for may stand again: it has not won, or it would not ask.
-  const bool another = primary.voted_replica != sender.id || !sender.is_guccho;
+  const bool another = primary.voted_replica != sender.id || !sender.is_guccho();
   if (another && primary.voted_time && c.now - *primary.voted_time < wait) {
     const auto left = std::chrono::ceil<Millis>(wait - (c.now - *primary.voted_time));
     return fmt::format("can't vote about this master before {} milliseconds", left.count());
@@ -331,6 +338,7 @@ void on_auth_request(Core& c, Node& sender, const bus::Header& h) {
   const auto vote = [&c, &sender] {
     bus::Message m{.header = make_header(c, bus::MessageType::kFailoverAuthAck, &sender), .body = bus::EmptyBody{}};
     m.header.current_epoch = c.last_vote_epoch;
+    if (sender.version.knows_claims()) m.body = bus::ClaimBody{.ledger = make_ledger(c)};
     send_to(c, sender, std::move(m));
   };
   const bool again = c.voted_for == sender.id && c.last_vote_epoch == h.current_epoch && c.last_vote_epoch.value != 0;
@@ -340,25 +348,38 @@ void on_auth_request(Core& c, Node& sender, const bus::Header& h) {
   }
   if (const std::string why = reason_to_refuse(c, sender, h); !why.empty()) {
     report_refusal(c, sender, h, why);
+    if (sender.primary != nullptr && sender.primary->config_epoch > h.config_epoch) {
+      send_claim_message(c, sender, bus::ClaimBody::Step::kNews);
+    }
     return;
   }
   c.last_vote_epoch = c.current_epoch;
   c.voted_for = sender.id;
   sender.primary->voted_time = c.now;
   sender.primary->voted_replica = sender.id;
+  if (sender.version.knows_claims()) remember_vote(c, {sender.id, sender.primary->id, c.current_epoch});
   c.save_now();
   c.notice(fmt::format("Failover auth granted to {} for epoch {}", sender.id.view(), c.current_epoch.value));
   c.count("guccho_cluster_votes_total");
   vote();
 }
 
-void on_auth_ack(Core& c, Node& sender, const bus::Header& h) {
+void on_auth_ack(Core& c, Node& sender, const bus::Message& m) {
+  const bus::Header& h = m.header;
   ElectionState& e = c.election;
+  if (const auto* body = std::get_if<bus::ClaimBody>(&m.body); body != nullptr && e.requested) {
+    learn_owners(c, body->ledger);
+    inherit_promises(c, body->ledger);
+  }
   if (!e.requested || !c.self->is_replica() || h.current_epoch != e.epoch || !is_voter(c, sender)) return;
   if (c.now - *e.scheduled > auth_timeout(c)) return;  // of an election that has expired, perhaps while we were frozen
   if (votes_by_list(c) && (!h.own || !names_our_list(c, *h.own))) return;
   if (std::find(e.votes.begin(), e.votes.end(), sender.id) == e.votes.end()) e.votes.push_back(sender.id);
   count_votes(c);
+}
+
+bool awaits_votes(const Core& c) {
+  return c.election.requested && c.now - *c.election.scheduled <= auth_timeout(c);
 }
 
 void cancel_election(Core& c) {
@@ -371,6 +392,7 @@ bool stands_for_election(Core& c) {
 
 void run_election(Core& c) {
   if (!c.self->is_replica() || c.self->primary == nullptr || !c.loaded) return;
+  if (is_overtaken(c)) cancel_election(c);
   if (const char* reason = reason_not_to_stand(c); reason != nullptr) {
     report(c, reason);
     if (*reason == '\0' && c.election.scheduled) cancel_election(c);
@@ -386,19 +408,17 @@ void run_election(Core& c) {
     return;
   }
   if (c.now - *e.scheduled > auth_timeout(c)) return;  // expired; the retry schedules a new one
-  if (e.requested) {
-    ask_again(c);
-    return;
-  }
-  ask_for_votes(c);
+  e.requested ? ask_again(c) : ask_for_votes(c);
   count_votes(c);
 }
 
 void take_over(Core& c, const std::string& reason) {
   Node* old = c.self->primary;
   c.notice(reason);
+  if (old != nullptr && old->owns_slots()) record_loss_by_promotion(c, *old);
   c.make_primary(*c.self);
   if (old != nullptr) {
+    if (old->shard_id.is_null()) old->shard_id = c.self->shard_id;  // it was not heard since our start
     if (const auto slots = claimed_slots_of(c, *old)) {
       slots->for_each([&c](Slot s) { c.assign(s, *c.self); });
     }

@@ -116,7 +116,7 @@ bool must_wait_for_owners(const Core& c, const VoterList& list) {
 std::vector<NodeId> newcomers(const Core& c, const VoterList& list, bool primaries) {
   std::vector<NodeId> out;
   for (const Node* n : c.order) {
-    if (is_on_list(list, n->id) || !n->is_guccho || !reachable(c, *n) || !has_our_founder(c, *n)) continue;
+    if (is_on_list(list, n->id) || !n->is_guccho() || !reachable(c, *n) || !has_our_founder(c, *n)) continue;
     if (!primaries || slot_primary(*n)) out.push_back(n->id);
   }
   return out;
@@ -126,7 +126,7 @@ std::vector<NodeId> newcomers(const Core& c, const VoterList& list, bool primari
 bool others_will_follow(const Core& c) {
   if (!c.list_since || c.now - *c.list_since >= kFoundingDelay) return false;
   return std::any_of(c.order.begin(), c.order.end(), [&c](const Node* n) {
-    return n != c.self && n->is_guccho && reachable(c, *n) && n->own.electorate_tag == 0;
+    return n != c.self && n->is_guccho() && reachable(c, *n) && n->own.electorate_tag == 0;
   });
 }
 
@@ -176,7 +176,7 @@ bool is_proposer(Core& c) {
   if (!may_propose(*c.self)) return false;
   for (const Node* n : c.order) {
     if (n == c.self) return true;
-    if (may_propose(*n) && n->is_guccho && reachable(c, *n)) return false;
+    if (may_propose(*n) && n->is_guccho() && reachable(c, *n)) return false;
   }
   return true;
 }
@@ -217,7 +217,7 @@ void found_if_due(Core& c) {
   if (!slot_primary(*c.self) || c.assigned < kSlotCount || wants_primaries(c)) return;
   if (c.now - c.slots_changed < kFoundingDelay) return;
   for (const Node* n : c.order) {
-    if (n != c.self && (!n->is_guccho || !reachable(c, *n) || !n->own.meant || n->own.electorate_tag != 0)) return;
+    if (n != c.self && (!n->is_guccho() || !reachable(c, *n) || !n->own.meant || n->own.electorate_tag != 0)) return;
   }
   for (const Node* n : c.order) {
     if (n == c.self) break;
@@ -298,7 +298,9 @@ ElectorateBody message(Core& c, Step step) {
   return b;
 }
 
+// Only the majorities of two neighbouring versions meet, so each change hands the voters' promises on.
 void send_body(Core& c, Node& to, ElectorateBody body) {
+  send_claim_message(c, to, bus::ClaimBody::Step::kPromises);
   send_to(c, to, {.header = make_header(c, bus::MessageType::kElectorate, &to), .body = std::move(body)});
 }
 
@@ -333,7 +335,7 @@ ElectorateBody answer(Core& c, const ElectorateBody& q) {
     c.changed(Urgency::kTick);
     // A slot owner may count on what we can vote for (state.cc): it hears at once that this has changed.
     for (Node* n : c.order) {
-      if (n != c.self && slot_primary(*n) && n->is_guccho && decides(c, *n)) send_ping(c, *n);
+      if (n != c.self && slot_primary(*n) && n->is_guccho() && decides(c, *n)) send_ping(c, *n);
     }
     return a;
   }
@@ -373,7 +375,7 @@ void decided(Core& c) {
   const VoterList list = c.proposal.value;
   adopt(c, list);
   for (Node* n : c.order) {
-    if (n != c.self && n->is_guccho) send_ping(c, *n);
+    if (n != c.self && n->is_guccho()) send_ping(c, *n);
   }
 }
 
@@ -467,14 +469,18 @@ void report_lost_voters(Core& c) {
                   known_voters(c), voter_count(c)));
 }
 
-bool found_list_again(Core& c) {
-  if (!majority_is_forgotten(c)) return false;
+void drop_voters(Core& c, const std::vector<NodeId>& ended) {
   VoterList next = c.own.electorate.list;
   next.version += kVersionsLeftOut + c.rng.below(kVersionsLeftOut * 1000);
-  std::erase_if(next.voters, [&c](const NodeId& id) { return !c.nodes.contains(id); });
+  std::erase_if(next.voters, [&](const NodeId& id) { return !c.nodes.contains(id) || std::ranges::find(ended, id) != ended.end(); });
   if (!is_on_list(next, c.self->id)) insert(next.voters, c.self->id);
-  c.log(LogLevel::kWarning, "Making a new voter list of those that are left (user request).");
+  c.log(LogLevel::kWarning, "Making a new voter list of those that are left, by order.");
   adopt(c, next, By::kUs);
+}
+
+bool found_list_again(Core& c) {
+  if (!majority_is_forgotten(c)) return false;
+  drop_voters(c, {});
   return true;
 }
 
@@ -532,7 +538,7 @@ void on_voter_list(Core& c, const Node& sender, const VoterList& list) {
 }
 
 void on_electorate_message(Core& c, Node& sender, const ElectorateBody& body) {
-  if (!sender.is_guccho || c.own.electorate.unsure || !c.can_save()) return;
+  if (!sender.is_guccho() || c.own.electorate.unsure || !c.can_save()) return;
   if (body.step != Step::kPrepare && body.step != Step::kAccept) {
     on_answer(c, sender.id, body);
     return;

@@ -6,6 +6,72 @@
 #include "node/cluster/rules.h"
 
 namespace guccho::cluster {
+namespace {
+
+constexpr Millis kEpochRound{1000};
+
+// The epochs of both nodes are part of a claim.
+bool is_moving(const Core& c) {
+  return c.arrival.offered || claim_about(c, c.self->id) != nullptr;
+}
+
+// A new epoch would outweigh a replica that was elected without this node's knowledge, and the writes that it took.
+bool needs_votes(Core& c) {
+  const bool may_be_replaced = c.started_as_primary || !shard_peers(c, *c.self).empty();
+  return c.self->owns_slots() && may_be_replaced && can_confirm(c, *c.self, *c.self);
+}
+
+void take_epoch(Core& c, ConfigEpoch epoch) {
+  c.current_epoch = std::max(c.current_epoch, CurrentEpoch(epoch.value));
+  c.self->config_epoch = epoch;
+  c.epoch_round.reset();
+  c.must_save();
+  c.log(LogLevel::kVerbose, fmt::format("configEpoch collision with another node: ours is {} now", epoch.value));
+}
+
+// Each later election in that shard has a greater epoch.
+bool grant_epoch(Core& c, Node& primary, const bus::Claim& claim) {
+  if (!c.can_save() || !is_voter(c, *c.self) || c.own.electorate.unsure) return false;
+  if (is_replaced(c, primary, claim) || possible_winner(c, claim) != nullptr) return false;
+  const CurrentEpoch epoch(claim.epoch.value);
+  if (epoch <= c.last_vote_epoch) return true;
+  c.current_epoch = std::max(c.current_epoch, epoch);
+  c.last_vote_epoch = epoch;
+  c.voted_for = NodeId();
+  c.save_now();
+  return true;
+}
+
+void count_grants(Core& c) {
+  const ClaimRound& round = *c.epoch_round;
+  if (!c.self->is_primary() || c.self->config_epoch != round.claim.kept_epoch || is_moving(c) || !c.can_save()) {
+    return c.epoch_round.reset();
+  }
+  if (!is_majority(c, round, round.accepted, grant_epoch(c, *c.self, round.claim))) return;
+  take_epoch(c, round.claim.epoch);
+  broadcast_pong(c);
+}
+
+void ask_for_epoch(Core& c) {
+  if (c.epoch_round && c.now < c.epoch_round->ask_at) return;
+  // Several primaries with one epoch ask for different ones.
+  const auto before = std::ranges::count_if(c.order, [&c](const Node* n) {
+    return n->is_primary() && n->config_epoch == c.self->config_epoch && n->id < c.self->id;
+  });
+  const bus::Claim claim{.from = c.self->id,
+                         .to = c.self->id,
+                         .epoch = ConfigEpoch(c.current_epoch.value + 1 + static_cast<uint64_t>(before)),
+                         .kept_epoch = c.self->config_epoch,
+                         .kept = c.slots_of(*c.self)->ranges()};
+  if (!obstacle_to_claim(c, claim).empty()) return;
+  c.epoch_round = ClaimRound{.claim = claim, .ask_at = c.now + kEpochRound};
+  for (Node* n : c.order) {
+    if (n != c.self && is_voter(c, *n)) send_claim_message(c, *n, bus::ClaimBody::Step::kAskEpoch, claim);
+  }
+  count_grants(c);
+}
+
+}  // namespace
 
 void observe_epochs(Core& c, Node& sender, const bus::Header& h) {
   if (h.current_epoch > c.current_epoch) {
@@ -14,7 +80,8 @@ void observe_epochs(Core& c, Node& sender, const bus::Header& h) {
     c.save_later = true;
     c.changed(Urgency::kTick);
   }
-  if (h.config_epoch > sender.config_epoch) {
+  // A replaced primary tells its successor's epoch, which must lend no weight to the slots that we still list for it.
+  if (h.config_epoch > sender.config_epoch && !(h.primary && sender.owns_slots())) {
     sender.config_epoch = h.config_epoch;
     c.learned();
   }
@@ -24,12 +91,20 @@ void observe_epochs(Core& c, Node& sender, const bus::Header& h) {
 // smaller name takes a new epoch; all see the same pair, so exactly one moves.
 void resolve_collision(Core& c, Node& sender, ConfigEpoch epoch) {
   if (!sender.is_primary() || !c.self->is_primary() || epoch != c.self->config_epoch) return;
-  if (sender.id <= c.self->id || !c.can_save()) return;
-  c.current_epoch = CurrentEpoch(c.current_epoch.value + 1);
-  c.self->config_epoch = ConfigEpoch(c.current_epoch.value);
-  c.must_save();
-  c.log(LogLevel::kVerbose, fmt::format("configEpoch collision with node {}: ours is {} now", sender.id.view(),
-                                        c.self->config_epoch.value));
+  if (sender.id <= c.self->id || !c.can_save() || is_moving(c)) return;
+  if (needs_votes(c)) return ask_for_epoch(c);
+  take_epoch(c, ConfigEpoch(c.current_epoch.value + 1));
+}
+
+void on_epoch_request(Core& c, Node& sender, const bus::Claim& claim) {
+  const bool granted = claim.to == sender.id && grant_epoch(c, sender, claim);
+  send_claim_message(c, sender, granted ? bus::ClaimBody::Step::kGranted : bus::ClaimBody::Step::kNews, claim);
+}
+
+void on_epoch_granted(Core& c, const Node& sender, const bus::Message& m) {
+  if (!c.epoch_round || c.epoch_round->claim != std::get<bus::ClaimBody>(m.body).claim) return;
+  note_answer(c, *c.epoch_round, sender, m);
+  count_grants(c);
 }
 
 bool bump_epoch_without_consensus(Core& c) {

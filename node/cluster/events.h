@@ -119,6 +119,13 @@ struct CountFailureReports {
 struct TakeoverOnProof {
   NodeId node;
   bool data_gone = false;  // its data cannot come back: a replica that holds none of it may take over too
+  // Where votes decide: the voters that have ended. Refused unless the others are no majority.
+  std::vector<NodeId> ended_voters = {};
+};
+// For a primary, on a supervisor's proof that these voters have ended: the list of voters goes on without them.
+// Refused unless the others are no majority.
+struct DropVoters {
+  std::vector<NodeId> ended;
 };
 // A forced failover, on a supervisor's proof that `node` has ended. Refused unless we are a replica of `node`: a
 // sibling may have been elected since the supervisor looked. An election that we stand in already goes on.
@@ -134,12 +141,32 @@ struct ForgetOnProof {
 // An administrator accepts that the data this primary lost is gone: ends awaiting_takeover. Refused otherwise.
 struct AcceptLoss {};
 
-// Slots that move as a whole (whole_slots.cc). At most one such move is under way at a node.
+// Slots that move as a whole (move_protocol.h). At most one such move is under way at a node.
 // At the owner: from now on the worker of a slot is asked before a command on it runs. Without slots: the end of it.
 struct LeaveSlots {
   SlotSet slots;
   NodeId to;
 };
+// At the target: copies of the keys are taken from now on, also across a restart (arrival.cc).
+struct ExpectSlots {
+  SlotSet slots;
+  NodeId from;
+};
+// At the target, once it has all keys. The answer is a claim (claim_text.h) for the source's HandOver.
+struct OfferClaim {
+  std::vector<NodeId> copies;  // the nodes of the shard that have confirmed the keys
+};
+// At the target: the source sends no more. The copy stays while the source may hand the slots over.
+struct EndArrival {
+  bool given_up = false;  // the source has said that it used no offer, and will use none
+};
+// At the source, which serves the slots no more (claims.cc). The answer comes when the outcome is certain, however long
+// that takes: "OK" when the slots are the target's.
+struct HandOver {
+  bus::Claim claim;
+};
+
+// The switch without a confirmation, for clusters with older members (whole_slots.cc).
 // At the new owner: copies of the keys are taken (RESTORE-ASKING). Without slots: no more.
 struct ReceiveSlots {
   SlotSet slots;
@@ -165,9 +192,10 @@ using Request =
     std::variant<request::Meet, request::Forget, request::AddSlots, request::DelSlots, request::FlushSlots,
                  request::SetSlotMigrating, request::SetSlotImporting, request::SetSlotStable, request::SetSlotNode,
                  request::Replicate, request::Failover, request::Reset, request::SetConfigEpoch, request::BumpEpoch,
-                 request::SaveConfig, request::CountFailureReports, request::TakeoverOnProof, request::ForgetOnProof,
+                 request::SaveConfig, request::CountFailureReports, request::TakeoverOnProof, request::DropVoters, request::ForgetOnProof,
                  request::AcceptLoss, request::LeaveSlots, request::ReceiveSlots, request::ClaimReceived,
-                 request::GiveSlots, request::KeepSlots, request::Detach, request::ElectOnProof>;
+                 request::GiveSlots, request::KeepSlots, request::Detach, request::ElectOnProof,
+                 request::ExpectSlots, request::OfferClaim, request::EndArrival, request::HandOver>;
 
 struct ClientRequest {
   RequestId id;
@@ -222,7 +250,12 @@ struct ReplicationStatus {
   bool writes_stopped = false;
   // Replica: it could not apply a write of its primary, and has had no full sync since.
   bool diverged = false;
+  // Replica: it receives or loads a full sync.
+  bool full_sync = false;
 };
+
+// The replica drops its data to load a full sync. It holds no copy until SyncedFrom.
+struct DataDropped {};
 
 // A full or partial sync from the primary has completed: from now on our data is that primary's.
 struct SyncedFrom {
@@ -264,6 +297,6 @@ struct PublishToCluster {
 
 using Event = std::variant<Tick, LinkEstablished, LinkFailed, LinkLost, LinkAccepted, MessageReceived, ClientRequest,
                            ConfigChanged, DatasetLoaded, FilesEnded, DatasetStatus, ReplicationStatus, SyncedFrom,
-                           WasAbsent, PublishToCluster, DiskStatus, PrimaryOrder>;
+                           WasAbsent, PublishToCluster, DiskStatus, PrimaryOrder, DataDropped>;
 
 }  // namespace guccho::cluster

@@ -50,7 +50,7 @@ void drop_old_reports(Core& c, Node& about) {
 void on_evidence_of_death(Core& c, Node& node, const char* evidence) {
   // Only between Guccho nodes, and only of a process that we know has run: a peer that was never up since we started
   // may simply start later than we did.
-  if (!node.is_guccho || !node.answered_here || node.in_handshake()) return;
+  if (!node.is_guccho() || !node.answered_here || node.in_handshake()) return;
   suspect(c, node, evidence);
 }
 

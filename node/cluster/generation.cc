@@ -15,8 +15,9 @@ namespace guccho::cluster {
 
 namespace {
 
-// After the first replica that holds our data is heard, others have this long to say that they hold more. Where the
-// best was restarted too and may lack the newest writes, it is kBoundedWait.
+// After the first replica that holds our data is heard, others have this long to say that they hold more. A known
+// replica that is not suspected has T. Where the best was restarted too and may lack the newest writes, it is
+// kBoundedWait.
 constexpr Millis kHearOthers{200};
 // A candidate that was asked and did not take over by then: ask the best again.
 constexpr Millis kAskAgain{3000};
@@ -42,14 +43,22 @@ bool is_our_shards(const Core& c, const NodeId& source) {
   return it == c.nodes.end() || it->second->shard_id.is_null() || it->second->shard_id == c.self->shard_id;
 }
 
-// A replica that synced before it heard our generation says 0: unknown, so it may.
+// A replica that synced before it heard our generation says 0: unknown, so it may. A former primary that offers its own
+// data may not have our shard's ID yet.
 bool holds_our_data(const Core& c, const Node& r) {
-  return r.generation_heard && is_our_shards(c, r.generation.held_source);
+  return r.generation_heard && (r.generation.held_source == r.id || is_our_shards(c, r.generation.held_source));
 }
 
 // Data that was never out of memory comes first; data that came from us is newer than what an earlier primary left.
 bool better(const Core& c, const Node& a, const Node* b) {
   if (b == nullptr) return true;
+  // A copy from files is no worse for that where it reaches further in our stream.
+  const auto extends = [&c](const Node& one, const Node& other) {
+    const bool comparable = other.generation.held_source != c.self->id ||
+                            other.generation.held_generation == one.generation.held_generation;
+    return comparable && is_ahead(one, c.self->id, other.offset);
+  };
+  if (extends(a, *b) || extends(*b, a)) return extends(a, *b);
   const auto rank = [&c](const Node& n) {
     return std::tuple(!n.generation.held_partial, n.generation.held_source == c.self->id, n.generation.held_generation,
                       n.offset);
@@ -66,6 +75,7 @@ struct Holders {
   Node* best = nullptr;      // the replica with the most of our data
   bool unheard = false;      // somebody who may hold it has not said so yet
   bool unreachable = false;  // a replica holds it but cannot be asked now
+  bool expected = false;     // a known replica has not spoken yet, and is not suspected
   bool must_wait = false;    // one of those is known as our Guccho replica: its silence decides nothing
 };
 
@@ -74,10 +84,11 @@ struct Holders {
 Holders look_for_holders(Core& c) {
   Holders h;
   for (Node* n : c.order) {
-    const bool redis = n->answered_here && !n->is_guccho;
+    const bool redis = n->answered_here && !n->is_guccho();
     if (n == c.self || n->in_handshake() || (redis && n->primary != c.self)) continue;
     if (!n->generation_heard) {
       h.unheard = true;
+      h.expected |= !redis && n->primary == c.self && !n->has(bus::kFlagPfail | bus::kFlagFail);
       // Whoever owns no slots may have begun to follow us since our nodes.conf was written.
       h.must_wait |= !redis && (n->primary == c.self || !n->owns_slots());
     } else if (n->primary == c.self && holds_our_data(c, *n) && holds_more(c, *n)) {
@@ -86,12 +97,20 @@ Holders look_for_holders(Core& c) {
       h.unreachable |= !askable;
       h.must_wait |= !askable;
     }
+    // It may have all that we lost, and still load it.
+    if (n->primary == c.self && n->generation.receiving) h.unreachable = h.must_wait = true;
   }
   return h;
 }
 
+void record_loss_by_restart(Core& c, bool older_copy) {
+  if (!c.self->owns_slots()) return;
+  record_loss(c, older_copy ? DataLoss::Kind::kRestartedFromFiles : DataLoss::Kind::kRestartedEmpty);
+}
+
 void serve_what_we_have(Core& c, const std::string& why, bool loss_accepted) {
   c.log(LogLevel::kWarning, why);
+  record_loss_by_restart(c, c.awaiting.bounded);
   c.awaiting = AwaitingTakeover();
   c.shard_made_up = false;
   if (loss_accepted) c.own.loss_accepted = true;
@@ -128,6 +147,7 @@ void load_as_primary(Core& c, const DatasetLoaded& e) {
   }
   c.own.base = c.own.generation;
   if (c.order.size() == 1) {
+    record_loss_by_restart(c, older_copy);
     c.own.held = {.source = c.self->id, .generation = c.own.generation};
     c.shard_made_up = false;
     return;
@@ -166,7 +186,9 @@ void on_event(Core& c, const DatasetLoaded& e) {
     c.save_own = true;
   }
   // Data whose origin was not written before we stopped: of which generation is unknown, so our primary may ask for it.
-  if (e.outcome != DatasetLoaded::Outcome::kNothing && c.own.held.source.is_null() && c.self->primary != nullptr) {
+  // Files without keys are no such data: they may be older than the first sync.
+  if (e.outcome != DatasetLoaded::Outcome::kNothing && !e.non_empty.empty() && c.own.held.source.is_null() &&
+      c.self->primary != nullptr) {
     c.own.held = {.source = c.self->primary->id, .generation = DataGeneration()};
     c.save_own = true;
   }
@@ -187,10 +209,13 @@ void on_event(Core& c, const FilesEnded&) {
 
 void on_event(Core& c, const SyncedFrom& e) {
   const Node* primary = c.find(e.primary);
-  if (primary == nullptr) return;
+  // A node that was promoted while it loaded holds its own data by now.
+  if (primary == nullptr || c.self->is_primary()) return;
   c.held_partial = false;
-  const HeldData held{.source = e.primary,
-                      .generation = primary->generation_heard ? primary->generation.generation : DataGeneration()};
+  c.primary_reached = ReplOffset();
+  // A primary that awaits a takeover feeds nobody, so the data is of one of its earlier starts.
+  const bool known = primary->generation_heard && !primary->generation.awaiting_takeover;
+  const HeldData held{.source = e.primary, .generation = known ? primary->generation.generation : DataGeneration()};
   if (held == c.own.held) return;
   c.own.held = held;
   c.save_own = true;
@@ -209,14 +234,16 @@ void begin_generation_as_primary(Core& c) {
 }
 
 bus::GenerationInfo own_generation_info(const Core& c) {
+  const HeldData held = offered_copy(c);
   return {.generation = c.own.generation,
           .base = c.own.base,
           .awaiting_takeover = c.awaiting.active,
           .loss_accepted = c.own.loss_accepted,
           .candidate = c.awaiting.candidate,
-          .held_source = c.own.held.source,
-          .held_generation = c.own.held.generation,
-          .held_partial = c.held_partial};
+          .held_source = held.source,
+          .held_generation = held.generation,
+          .held_partial = c.held_partial || !c.loaded,
+          .receiving = receives_copy(c)};
 }
 
 void awaiting_tick(Core& c) {
@@ -225,7 +252,8 @@ void awaiting_tick(Core& c) {
   const Holders holders = look_for_holders(c);
   if (holders.best != nullptr) {
     if (!a.first_holder_heard) a.first_holder_heard = c.now;
-    const Micros wait = holders.best->generation.held_partial ? c.config.node_timeout * kBoundedWait : kHearOthers;
+    const Millis others = holders.expected ? std::max(kHearOthers, c.config.node_timeout) : kHearOthers;
+    const Micros wait = holders.best->generation.held_partial ? c.config.node_timeout * kBoundedWait : others;
     const bool heard_enough = (!holders.unheard && !holders.unreachable) || c.now - *a.first_holder_heard >= wait;
     const bool ask = a.candidate.is_null() ? heard_enough : c.now - a.asked_at >= kAskAgain;
     if (ask) name_candidate(c, *holders.best);
@@ -246,6 +274,7 @@ void awaiting_tick(Core& c) {
 
 void on_generation(Core& c, Node& sender) {
   if (c.awaiting.active && sender.primary == c.self) awaiting_tick(c);
+  note_primary_offset(c, sender);
   const bus::GenerationInfo& g = sender.generation;
   HeldData& held = c.own.held;
   // We synced before we knew what the primary's data is called.
@@ -254,15 +283,17 @@ void on_generation(Core& c, Node& sender) {
     c.save_own = true;
   }
   if (!g.awaiting_takeover || g.candidate != c.self->id || c.self->primary != &sender) return;
-  if (held.source != sender.id && !is_our_shards(c, held.source)) return;
+  if (!c.loaded) return;  // until then `held` is what the last run held
+  if (held.source != sender.id && !is_our_shards(c, offered_copy(c).source)) return;
   if (c.manual.until) return;
   c.notice(fmt::format("Primary {} lost its data and asks us to take over.", sender.id.view()));
   cancel_election(c);
   c.manual = ManualFailover{.until = c.now + c.config.manual_failover_timeout, .may_start = true};
 }
 
-Result<std::string> accept_loss(Core& c) {
-  if (!c.awaiting.active) return fail("ERR This node is not waiting for a takeover of data that it lost");
+Answer accept_loss(Core& c) {
+  if (!c.awaiting.active)
+    return refuse(Refusal::Kind::kNoLoss, "ERR This node is not waiting for a takeover of data that it lost");
   serve_what_we_have(c, "An administrator accepted the loss of the data that this primary held.", true);
   c.alone_by_order = true;
   return "OK";

@@ -6,6 +6,7 @@
 // {generation, base} of the same node exactly if base <= g <= generation.
 #pragma once
 
+#include "node/base/time.h"
 #include "node/base/types.h"
 #include "node/bus/message.h"
 
@@ -18,6 +19,21 @@ struct HeldData {
   NodeId source;  // null: nothing is held
   DataGeneration generation;
   friend bool operator==(const HeldData&, const HeldData&) = default;
+};
+
+// The last time that this node began to serve slots with less than its shard had held, or may have held.
+struct DataLoss {
+  // The node's own file stores these numbers.
+  enum class Kind : uint8_t {
+    kNone = 0,
+    kRestartedEmpty = 1,
+    kRestartedFromFiles = 2,  // which may lack the last writes
+    kPromotedEmpty = 3,
+    kPromotedOutOfSync = 4,
+  };
+  Kind kind = Kind::kNone;
+  UnixMillis at{};
+  uint64_t missed_bytes = 0;  // of the replication stream, at least; 0: not known
 };
 
 enum class SyncDecision {

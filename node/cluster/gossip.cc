@@ -1,4 +1,6 @@
 // Gossip on its way in: what a known node says about others, and the extensions of its heartbeat.
+#include <fmt/core.h>
+
 #include <algorithm>
 
 #include "node/cluster/rules.h"
@@ -30,6 +32,7 @@ void learn_address(Core& c, Node& node, const bus::Gossip& g) {
   node.port = g.port;
   node.other_port = g.plain_port;
   node.bus_port = g.bus_port;
+  node.ports_confirmed = false;
   node.clear(bus::kFlagNoAddr);
   node.connect_after = c.now;
   open_link(c, node);
@@ -88,7 +91,7 @@ void on_extensions(Core& c, Node& sender, const bus::Extensions& x) {
   }
   if (x.shard_id) {
     // Until Valkey knows our shard it puts our replicas into others, and would mistake a failover among them.
-    if (!std::exchange(sender.takes_shard_id, true) && sender.is_valkey) send_ping(c, sender);
+    if (!std::exchange(sender.takes_shard_id, true) && sender.version.is_valkey()) send_ping(c, sender);
     sender.shard_id = *x.shard_id;
     // A primary may have taken another one (its own file was lost): a replica is of its primary's shard. Until that
     // primary has heard a replica it does not say which one it took: data that an earlier primary of the shard left
@@ -116,12 +119,18 @@ void on_extensions(Core& c, Node& sender, const bus::Extensions& x) {
   // What somebody else was told to forget. Never our own primary or ourselves.
   for (const bus::ForgottenNode& f : x.forgotten) {
     Node* n = c.find(f.id);
+    if (n == c.self && sender.is_guccho()) {
+      c.notice(fmt::format("Node {} was told to forget this node.", sender.id.view()));
+      sender.forgot_us_until = c.now + kForgetBan;
+      c.changed(Urgency::kNow);
+    }
     if (n == nullptr || n == c.self || n == &sender || n == c.self->primary) continue;
     const auto ttl = std::min(std::chrono::seconds(f.ttl_s), kForgetBan);
     // Met again since it was forgotten: an administrator's newer wish.
     if (n->met_at && *n->met_at >= c.now - (kForgetBan - ttl) - std::chrono::seconds(1)) continue;
     if (is_vote_needed(c, *n)) continue;  // the next heartbeat tells it again
     c.banned[f.id] = c.now + ttl;
+    send_farewell(c, *n);
     c.remove_node(*n);
     report_lost_voters(c);
     c.save_now();

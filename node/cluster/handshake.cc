@@ -92,9 +92,10 @@ Millis handshake_timeout(const Core& c) {
   return std::max(c.config.node_timeout, Millis{1000});
 }
 
-Status start_handshake(Core& c, const std::string& ip, uint16_t port, uint16_t bus_port, const NodeId& expected) {
+OrRefusal<void> start_handshake(Core& c, const std::string& ip, uint16_t port, uint16_t bus_port,
+                                const NodeId& expected) {
   if ((!is_ipv4(ip) && !is_ipv6(ip)) || port == 0 || bus_port == 0) {
-    return fail(fmt::format("ERR Invalid node address specified: {}:{}", ip, port));
+    return refuse(Refusal::Kind::kInvalidAddress, fmt::format("ERR Invalid node address specified: {}:{}", ip, port));
   }
   if (handshake_in_progress(c, ip, bus_port, expected)) return {};
   add_handshake_node(c, ip, port, 0, bus_port, true, expected);
@@ -176,6 +177,7 @@ void update_address(Core& c, Node& sender, const MessageReceived& e) {
   if (e.link == sender.link || h.bus_port == 0) return;
   const std::string& ip = announced_ip(e);
   if (ip.empty()) return;
+  if (!std::exchange(sender.ports_confirmed, true)) c.changed(Urgency::kTick);
   if (ip == sender.ip && h.port == sender.port && h.plain_port == sender.other_port && h.bus_port == sender.bus_port) {
     return;
   }
@@ -215,7 +217,8 @@ void apply_announce(Core& c) {
   } else {
     self.clear(bus::kFlagNoFailover);
   }
-  self.is_guccho = true;
+  self.ports_confirmed = true;
+  self.version = own_version();
   c.save_later = true;
   c.changed(Urgency::kNow);
 }

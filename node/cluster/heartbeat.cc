@@ -70,10 +70,10 @@ bus::ClientAddress own_client_address(const Announce& a) {
 bus::Extensions extensions_for(Core& c, const Node* to) {
   bus::Extensions x;
   if (to == nullptr) return x;
-  if ((to->takes_extensions || to->is_guccho) && !c.config.announce.hostname.empty()) {
+  if ((to->takes_extensions || to->is_guccho()) && !c.config.announce.hostname.empty()) {
     x.hostname = c.config.announce.hostname;
   }
-  if (to->takes_shard_id || to->is_guccho || to->is_valkey) {
+  if (to->takes_shard_id || to->is_guccho() || to->version.is_valkey()) {
     if (!c.shard_made_up) x.shard_id = c.self->shard_id;
     for (const auto& [id, until] : c.banned) {
       if (until <= c.now || id == to->id) continue;
@@ -81,12 +81,12 @@ bus::Extensions extensions_for(Core& c, const Node* to) {
       x.forgotten.push_back({.id = id, .ttl_s = static_cast<uint64_t>(left.count())});
     }
   }
-  if (!to->is_guccho && !to->is_valkey) return x;
+  if (!to->is_guccho() && !to->version.is_valkey()) return x;
   if (!c.config.announce.zone.empty()) x.zone = c.config.announce.zone;
   if (const auto client = own_client_address(c.config.announce); client != bus::ClientAddress()) {
-    (to->is_guccho ? x.client_address : x.valkey_client_address) = client;
+    (to->is_guccho() ? x.client_address : x.valkey_client_address) = client;
   }
-  if (!to->is_guccho) return x;
+  if (!to->is_guccho()) return x;
   // Before loading ended we cannot say what we hold.
   if (c.loaded) x.generation = own_generation_info(c);
   if (c.own.electorate.list.version != 0) x.voters = c.own.electorate.list;
@@ -110,12 +110,13 @@ bus::Header make_header(Core& c, MessageType type, const Node* to) {
                 .flags = static_cast<uint16_t>(
                     c.self->flags & (bus::kFlagMyself | bus::kFlagPrimary | bus::kFlagReplica | bus::kFlagNoFailover)),
                 .cluster_ok = c.state_ok,
-                .own = bus::OwnHeader()};
+                .own = bus::OwnHeader{.release = c.self->version.release}};
   if (c.self->is_replica() && c.self->primary != nullptr) h.primary = c.self->primary->id;
   h.own->in_handshake = to != nullptr && to->in_handshake();
   h.own->has_data = c.assigned != 0 || !c.non_empty.empty();
   h.own->has_databases = c.other_databases;
-  if (to != nullptr && to->is_guccho) {
+  h.own->stands = awaits_votes(c);
+  if (to != nullptr && to->is_guccho()) {
     h.own->electorate_tag = electorate_tag(c.own.electorate.list);
     if (c.own.electorate.list.version != 0) {
       h.own->electorate_digest = electorate_digest(c.own.electorate.list);
@@ -164,6 +165,17 @@ void send_greeting(Core& c, LinkId link, MessageType type, Node* to) {
   send_heartbeat(c, link, type, to, bus::PingBody());
 }
 
+// Its subscribers get no more messages from here, and it has no other way to learn that.
+void send_farewell(Core& c, Node& node) {
+  if (!node.is_guccho() || !node.link_open || node.in_handshake()) return;
+  bus::Extensions x = extensions_for(c, &node);
+  x.forgotten = {{.id = node.id, .ttl_s = static_cast<uint64_t>(kForgetBan.count())}};
+  send_heartbeat(c, node.link, MessageType::kPong, &node, {.gossip = {}, .extensions = std::move(x)});
+  c.emit(CloseLink{.link = node.link});
+  c.outbound.erase(std::exchange(node.link, LinkId()).value);
+  node.link_open = false;
+}
+
 void send_ping(Core& c, Node& node) {
   if (node.link_open) send_heartbeat(c, node.link, MessageType::kPing, &node);
 }
@@ -186,6 +198,7 @@ void broadcast_pong(Core& c) {
 // answers us as a stranger, for ever. Until it shows that it knows us, it is asked again to meet us.
 void repeat_meet(Core& c, Node& n) {
   if (!n.met_at || n.pinged_us || !n.link_open || n.ping_sent) return;
+  if (n.forgot_us_until > c.now) return;  // a MEET would undo its FORGET
   if (c.now - std::max(*n.met_at, n.met_again) < handshake_timeout(c)) return;
   n.met_again = c.now;
   send_heartbeat(c, n.link, MessageType::kMeet, &n);

@@ -75,16 +75,19 @@ void end_manual_failover(Core& c) {
   c.changed(Urgency::kNow);
 }
 
-Result<std::string> request_failover(Core& c, request::Failover::Mode mode) {
+Answer request_failover(Core& c, request::Failover::Mode mode) {
   using Mode = request::Failover::Mode;
   Node* primary = c.self->primary;
   if (c.self->is_primary() && mode == Mode::kTakeover && found_list_again(c)) return "OK";
-  if (c.self->is_primary()) return fail("ERR You should send CLUSTER FAILOVER to a replica");
-  if (primary == nullptr) return fail("ERR I'm a replica but my master is unknown to me");
+  if (c.self->is_primary())
+    return refuse(Refusal::Kind::kWrongRole, "ERR You should send CLUSTER FAILOVER to a replica");
+  if (primary == nullptr)
+    return refuse(Refusal::Kind::kPrimaryUnreachable, "ERR I'm a replica but my master is unknown to me");
   if (mode == Mode::kDefault && (primary->failed() || !primary->link_open)) {
-    return fail("ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
+    return refuse(Refusal::Kind::kPrimaryUnreachable,
+                  "ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
   }
-  if (!c.loaded) return fail("LOADING Redis is loading the dataset in memory");
+  if (!c.loaded) return refuse(Refusal::Kind::kLoading, "LOADING Redis is loading the dataset in memory");
   cancel_election(c);
   start(c);
   switch (mode) {

@@ -55,6 +55,7 @@ void on_event(Core& c, const Tick&) {
   release_unclaimed(c);
   shard_moves_tick(c);
   settle_awaited(c);
+  drop_outdated_votes(c);
   if (c.self->is_replica() && (!c.orphans_looked_for || c.now - *c.orphans_looked_for >= c.pace())) {
     c.orphans_looked_for = c.now;
     track_orphans(c);
@@ -152,6 +153,8 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   notice_stand_still(c);
   std::visit([&c](const auto& e) { on_event(c, e); }, event);
   review_loneness(c);
+  review_claims(c);
+  review_arrival(c);
   run_election(c);
   check_presence(c);
   const bool tick = std::holds_alternative<Tick>(event);

@@ -41,12 +41,13 @@ struct Node {
   std::string hostname;
   bus::ClientAddress client;
   std::string zone;
-  bool is_valkey = false;  // 8.0 or later
+  bool ports_confirmed = false;  // see NodeView
   NodeId shard_id;
 
   Node* primary = nullptr;      // of a replica; null: none or not known yet
   std::vector<Node*> replicas;  // of a primary, ascending by id
   ConfigEpoch config_epoch;
+  ConfigEpoch slots_epoch;  // of the newest list of its slots that was compared with the table
   // The node's slots as a bitmap; rebuilt from Core::owner when stale (see Core::slots_of).
   std::shared_ptr<const SlotSet> slots;
   bool slots_stale = false;
@@ -67,6 +68,7 @@ struct Node {
   uint64_t asked_ping = 0;
   CurrentEpoch epoch_answered;
   bool pinged_us = false;      // later than its handshake with us could have lasted: it knows us
+  Instant forgot_us_until{};   // it sent a farewell, and no PING since
   Instant heard{};             // last message of any kind from it
   bool answered_here = false;  // it answered a PING since this process started
 
@@ -87,8 +89,7 @@ struct Node {
   bool takes_extensions = false;  // it set the extension flag: host names may be sent
   bool takes_shard_id = false;    // it sent a 7.2 extension: shard ids may be sent
   bool asks_first = false;        // of a handshake: PING comes before MEET
-  bool is_guccho = false;
-  bool is_older = false;  // see NodeView
+  PeerVersion version;
   bus::GenerationInfo generation;
   bool generation_heard = false;   // since this process started
   bus::OwnHeader own;              // as last heard and meant: by which list it votes
@@ -109,9 +110,10 @@ struct Node {
   bool pfail_now() const { return pfail() && !suspicion_old; }
   bool failed() const { return has(bus::kFlagFail); }
   bool owns_slots() const { return slot_count > 0; }
+  bool is_guccho() const { return version.is_guccho(); }
   // Only who spoke since this process started, and without our mark, is known to be a redis-server: of the others we
   // know no more than that they are silent.
-  bool is_redis() const { return !is_guccho && heard != Instant{}; }
+  bool is_redis() const { return !is_guccho() && heard != Instant{}; }
 };
 
 }  // namespace guccho::cluster

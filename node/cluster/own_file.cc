@@ -7,11 +7,19 @@
 //   promised <round> <node id or ->
 //   accepted <round> <node id> <version> <founder id> <list|primaries> <id,...>   (absent: nothing accepted)
 //   forgot <still unsure: 0 or 1>                                    (absent: nothing was forgotten)
+//   optional-loss <kind> <Unix milliseconds> <missed bytes>          (absent: no loss)
+//   optional-shard-member <id>                                       (one line for each)
+//   optional-claim <see claim_text.h>                                (one line for each open claim)
+//   optional-refused <epoch>
+//   optional-vote <candidate id> <primary id> <epoch>                (one line for each open vote)
+//   optional-arrival <source id> <slots>
 //   optional-<name> <values>                                         (for later versions; skipped when not known)
 #include <fmt/core.h>
 
 #include <charconv>
+#include <utility>
 
+#include "node/cluster/claim_text.h"
 #include "node/cluster/persisted.h"
 
 namespace guccho::cluster {
@@ -73,6 +81,16 @@ class Values {
     }
     return out;
   }
+  bus::Claim claim() {
+    const std::optional<bus::Claim> parsed = parse_claim(std::exchange(rest_, {}));
+    if (!parsed) ok_ = false;
+    return parsed.value_or(bus::Claim());
+  }
+  SlotSet slots() {
+    const auto parsed = parse_slot_list(word());
+    if (!parsed) ok_ = false;
+    return SlotSet::of(parsed.value_or(std::vector<SlotRange>()));
+  }
   bool ok() const { return ok_ && rest_.find_first_not_of(' ') == std::string_view::npos; }
 
  private:
@@ -104,6 +122,20 @@ bool parse_line(std::string_view name, Values& v, OwnState& own) {
   } else if (name == "forgot") {
     own.forgot = true;
     e.unsure = v.number() != 0;
+  } else if (name == "optional-loss") {
+    own.loss.kind = static_cast<DataLoss::Kind>(v.number());
+    own.loss.at = UnixMillis(Millis(static_cast<int64_t>(v.number())));
+    own.loss.missed_bytes = v.number();
+  } else if (name == "optional-shard-member") {
+    own.shard_members.push_back(v.id());
+  } else if (name == "optional-claim") {
+    own.claims.push_back(v.claim());
+  } else if (name == "optional-refused") {
+    own.refused_up_to = ConfigEpoch(v.number());
+  } else if (name == "optional-vote") {
+    own.votes.push_back({.candidate = v.id(), .primary = v.id(), .epoch = CurrentEpoch(v.number())});
+  } else if (name == "optional-arrival") {
+    own.arrival = {.from = v.id(), .slots = v.slots()};
   } else {
     return false;
   }
@@ -150,6 +182,19 @@ std::string print_own_file(const OwnState& own) {
     out += fmt::format("accepted {} {} {}\n", e.accepted_round, id_or_dash(e.accepted_node), print_list(e.accepted));
   }
   if (own.forgot) out += fmt::format("forgot {}\n", e.unsure ? 1 : 0);
+  if (own.loss.kind != DataLoss::Kind::kNone) {
+    out += fmt::format("optional-loss {} {} {}\n", static_cast<int>(own.loss.kind),
+                       static_cast<uint64_t>(own.loss.at.time_since_epoch().count()), own.loss.missed_bytes);
+  }
+  for (const NodeId& id : own.shard_members) out += fmt::format("optional-shard-member {}\n", id.view());
+  for (const bus::Claim& claim : own.claims) out += fmt::format("optional-claim {}\n", print_claim(claim));
+  if (own.refused_up_to.value != 0) out += fmt::format("optional-refused {}\n", own.refused_up_to.value);
+  for (const bus::OpenVote& vote : own.votes) {
+    out += fmt::format("optional-vote {} {} {}\n", vote.candidate.view(), vote.primary.view(), vote.epoch.value);
+  }
+  if (const Arrival& arrival = own.arrival; !arrival.from.is_null()) {
+    out += fmt::format("optional-arrival {} {}\n", arrival.from.view(), print_slot_list(arrival.slots.ranges()));
+  }
   return out;
 }
 

@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "node/cluster/rules.h"
 
@@ -17,9 +18,12 @@ Millis unclaimed_delay(const Core& c) {
 // By then every node that claims the slot has been heard several times.
 constexpr Millis kUnownedAfter{5000};
 
-bool free_to_claim(const Core& c, Slot s) {
+// A node may hear of the old owner's next epoch before it hears of the move. It must not keep the slot from the new
+// owner then: it would pass on a part of that owner's slots, and a replica could be elected with only those.
+bool free_to_claim(const Core& c, Slot s, ConfigEpoch epoch) {
   const auto it = c.unclaimed.find(s.value);
-  return it != c.unclaimed.end() && c.now - it->second > unclaimed_delay(c);
+  if (it == c.unclaimed.end()) return false;
+  return epoch > it->second.claimed_in || c.now - it->second.since > unclaimed_delay(c);
 }
 
 // What the owner says about its own slots is the truth about them: what it does not claim, it gave up (to a claim that
@@ -29,6 +33,7 @@ bool free_to_claim(const Core& c, Slot s) {
 // in the newest epoch: older heartbeats may come late.
 void note_unclaimed(Core& c, Node& owner, ConfigEpoch epoch, const SlotSet& claimed) {
   if (epoch != owner.config_epoch) return;
+  const Core::Unclaimed note{.since = c.now, .claimed_in = std::exchange(owner.slots_epoch, epoch)};
   for (auto it = c.unclaimed.begin(); it != c.unclaimed.end();) {
     const bool claims = c.owner[it->first] == &owner && claimed.contains(Slot(it->first));
     it = claims ? c.unclaimed.erase(it) : std::next(it);
@@ -38,9 +43,18 @@ void note_unclaimed(Core& c, Node& owner, ConfigEpoch epoch, const SlotSet& clai
   SlotSet given_up = *known;
   given_up -= claimed;
   given_up.for_each([&](Slot s) {
-    if (c.importing.contains(s.value) || !c.unclaimed.emplace(s.value, c.now).second) return;
+    if (c.importing.contains(s.value) || !c.unclaimed.emplace(s.value, note).second) return;
     c.log(LogLevel::kVerbose, fmt::format("Slot {} is not claimed by its owner {} any more", s.value, owner.id.view()));
   });
+}
+
+// The node that took the place of a primary. It may have gained or given away slots since.
+Node* successor_of(const Core& c, const Node& primary) {
+  const auto found = std::ranges::find_if(c.order, [&](const Node* n) {
+    return n->owns_slots() && !n->shard_id.is_null() && n->shard_id == primary.shard_id &&
+           n->config_epoch > primary.config_epoch;
+  });
+  return found != c.order.end() ? *found : nullptr;
 }
 
 // A slot is rebound only to a greater config epoch; an unowned one, and one that its owner has given up, to anybody.
@@ -49,11 +63,12 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
   Node* new_primary = nullptr;
   size_t lost = 0;
   SlotSet lost_slots;
+  SlotSet lost_by_shard;
   std::vector<NodeId> replaced;  // who had no other slots
   claimed.for_each([&](Slot s) {
     Node* owner = c.owner[s.value];
     if (owner == &claimant) return;
-    if (owner != nullptr && owner->config_epoch >= epoch && !free_to_claim(c, s)) return;
+    if (owner != nullptr && owner->config_epoch >= epoch && !free_to_claim(c, s, epoch)) return;
     // What is being imported here goes on arriving, from the new owner.
     if (const auto arriving = c.importing.find(s.value); arriving != c.importing.end()) arriving->second = claimant.id;
     if (owner != nullptr && owner != c.self && owner->slot_count == 1) replaced.push_back(owner->id);
@@ -67,10 +82,12 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
     if (owner == mine) {
       new_primary = &claimant;
       ++lost;
+      lost_by_shard.insert(s);
       // What was on its way is on the new owner's disk, which outweighs ours.
       if (!expected) c.save_now();
     }
     c.assign(s, claimant);
+    if (epoch < claimant.slots_epoch) c.unclaimed[s.value] = {.since = c.now, .claimed_in = epoch};  // a late message
     c.learned();
   });
   for (const NodeId& old : replaced) replace_in_moves(c, old, claimant.id);
@@ -82,12 +99,16 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
     }
     return;
   }
+  // The primary may end before it has deleted these keys, or told of them.
+  if (mine != c.self && mine->owns_slots() && mine->version.knows_claims()) c.shard_moves.useless |= lost_by_shard;
   // Left without slots by a failover (or by the migration of the last slot): serve as a replica of the new owner.
   const bool all_from_us = lost == claimed.size();
-  if (mine->slot_count == 0 && (c.config.allow_replica_migration || all_from_us)) {
+  Node* next = successor_of(c, *mine);
+  if (next == nullptr && (c.config.allow_replica_migration || all_from_us)) next = &claimant;
+  if (mine->slot_count == 0 && next != nullptr) {
     c.log(LogLevel::kWarning,
-          fmt::format("Configuration change detected. Reconfiguring myself as a replica of {}", claimant.id.view()));
-    follow(c, claimant, "it took over our slots with a newer epoch");
+          fmt::format("Configuration change detected. Reconfiguring myself as a replica of {}", next->id.view()));
+    follow(c, *next, "it took over our slots with a newer epoch");
   } else if (!lost_slots.empty()) {
     c.emit(DropKeysInSlots{.slots = lost_slots});
   }
@@ -128,6 +149,8 @@ bool same_slots(const std::shared_ptr<const SlotSet>& a, const std::shared_ptr<c
 void follow(Core& c, Node& primary, const std::string& reason) {
   if (c.self == &primary) return;
   c.started_as_primary = false;
+  forget_empty_copy(c, primary);
+  if (c.self->primary != &primary) c.primary_reached = ReplOffset();
   if (c.self->is_primary()) {
     c.unassign_all(*c.self);
     c.self->clear(bus::kFlagPrimary | bus::kFlagMigrateTo);
@@ -136,6 +159,11 @@ void follow(Core& c, Node& primary, const std::string& reason) {
     c.importing.clear();
     c.leaving = c.receiving = {};
     // What we held as a primary is ours until the sync replaces it.
+    if (c.awaiting.active && c.awaiting.bounded && !c.non_empty.empty()) {
+      // Files that were too old to be served may be the shard's last copy, if the new primary loses its data too.
+      c.own.held = {.source = c.self->id, .generation = DataGeneration()};
+      c.held_partial = c.save_own = true;
+    }
     c.awaiting = AwaitingTakeover();
     c.shard_made_up = false;
   }
@@ -173,7 +201,10 @@ void on_role_claim(Core& c, Node& sender, const bus::Header& h) {
     for (Node* r : std::vector<Node*>(sender.replicas)) {
       // Its replicas follow when they hear of it; until then we do not know whom they follow. Ours is kept: the rule
       // about a primary that became a replica needs it.
-      if (r != c.self) c.set_primary_of(*r, nullptr);
+      if (r == c.self) continue;
+      c.set_primary_of(*r, nullptr);
+      if (r->shard_id.is_null()) r->shard_id = sender.shard_id;  // it was not heard since our start
+      c.save_own |= r->shard_id == c.own.shard_id;
     }
     c.learned();
   }
@@ -204,9 +235,13 @@ void on_slot_claims(Core& c, Node& sender, const bus::Header& h) {
       }
     }
     correct_old_claims(c, sender, h);
+  } else if (shard != &sender && shard->config_epoch > h.config_epoch) {
+    send_claim_message(c, sender, bus::ClaimBody::Step::kNews);  // it has missed its primary's first slots
   }
   if (sender.is_primary() && (!same || !c.unclaimed.empty())) {
     note_unclaimed(c, sender, h.config_epoch, h.slots != nullptr ? *h.slots : SlotSet());
+  } else if (sender.is_primary()) {
+    sender.slots_epoch = std::max(sender.slots_epoch, h.config_epoch);
   }
   // A replica of a node that turned into a replica without any claim of slots.
   Node* primary = c.self->primary;
@@ -229,7 +264,7 @@ std::shared_ptr<const SlotSet> claimed_slots_of(Core& c, Node& owner) {
   auto slots = c.slots_of(owner);
   if (slots == nullptr || c.unclaimed.empty()) return slots;
   auto claimed = std::make_shared<SlotSet>(*slots);
-  for (const auto& [s, since] : c.unclaimed) claimed->erase(Slot(s));
+  for (const auto& [s, note] : c.unclaimed) claimed->erase(Slot(s));
   return claimed;
 }
 
@@ -244,8 +279,8 @@ void release_unclaimed(Core& c) {
   if (std::any_of(c.order.begin(), c.order.end(), silent)) return;
   SlotSet released;
   const Micros limit = std::max<Micros>(kUnownedAfter, 2 * unclaimed_delay(c));
-  for (const auto& [s, since] : c.unclaimed) {
-    if (c.now - since > limit) released.insert(Slot(s));
+  for (const auto& [s, note] : c.unclaimed) {
+    if (c.now - note.since > limit) released.insert(Slot(s));
   }
   if (released.empty()) return;
   c.log(LogLevel::kWarning, fmt::format("SlotsUnclaimed: no node claims slots {}: they have no owner now. Give them to "

@@ -23,13 +23,8 @@ Node* link_node(Core& c, LinkId link) {
 void learn_from_header(Core& c, Node& sender, const bus::Header& h) {
   sender.heard = c.now;
   if ((h.message_flags & bus::kMessageExtensions) != 0) sender.takes_extensions = true;
-  if (sender.is_guccho != h.own.has_value()) {
-    sender.is_guccho = h.own.has_value();
-    c.changed(Urgency::kTick);
-  }
-  sender.is_valkey = (h.flags & bus::kFlagValkey) != 0;
-  const bool older = !h.own || h.own->version < bus::OwnHeader::kOneServerVersion;
-  if (std::exchange(sender.is_older, older) != older) c.changed(Urgency::kTick);
+  const PeerVersion version = sender_version(h);
+  if (std::exchange(sender.version, version) != version) c.changed(Urgency::kTick);
   // After its restart a node may not know yet that we would understand it: what it said before holds.
   const bus::OwnHeader own = h.own.value_or(bus::OwnHeader());
   if (sender.own != own && (own.meant || !h.own)) {
@@ -49,10 +44,12 @@ void learn_from_header(Core& c, Node& sender, const bus::Header& h) {
 }
 
 // Said by a replica before it was elected, which others told us of already: nobody has a config epoch above the current
-// one that it knows. After an absence, messages of different links are read in any order, and this one would take the
-// winner's slots away again.
+// one that it knows, and a candidate's current epoch is the one that it may win. After an absence, messages of
+// different links are read in any order, and this one would take the winner's slots away again.
 bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
-  return h.primary && sender.is_primary() && h.current_epoch.value < sender.config_epoch.value;
+  if (!h.primary || !sender.is_primary()) return false;
+  const bool stands = h.own && h.own->stands;
+  return h.current_epoch.value < sender.config_epoch.value + (stands ? 1 : 0);
 }
 
 // A primary that was replaced may be heard before its successor. Its header then has the successor's epoch and slots,
@@ -88,6 +85,7 @@ void on_stranger_at_address(Core& c, Node& n, const NodeId& stranger) {
   n.port = 0;
   n.other_port = 0;
   n.bus_port = 0;
+  n.ports_confirmed = false;
   c.close_link(n);
   c.save_later = true;
   c.changed(Urgency::kTick);
@@ -126,8 +124,10 @@ void on_heartbeat(Core& c, const MessageReceived& e) {
     if (!outdated) learn_successor(c, *sender, h);
     learn_from_header(c, *sender, h);
     if (h.type == MessageType::kPing) {
-      // An earlier PING may be of its side of the handshake, which it may still give up.
-      if (sender->met_at && c.now - *sender->met_at >= handshake_timeout(c)) sender->pinged_us = true;
+      // The PING may be of its side of a handshake, which it may still give up. With Redis only the time tells.
+      const bool late = sender->met_at && c.now - *sender->met_at >= handshake_timeout(c);
+      sender->pinged_us |= late && (!h.own || h.own->meant);
+      if (std::exchange(sender->forgot_us_until, Instant()) > c.now) c.changed(Urgency::kNow);
       update_address(c, *sender, e);
     }
     if (h.type == MessageType::kPong && e.link == sender->link) {
@@ -137,6 +137,7 @@ void on_heartbeat(Core& c, const MessageReceived& e) {
     if (!outdated) {
       on_role_claim(c, *sender, h);
       on_slot_claims(c, *sender, h);
+      close_votes(c, *sender, h);
       resolve_collision(c, *sender, h.config_epoch);
     }
     on_extensions(c, *sender, body.extensions);
@@ -176,6 +177,10 @@ void on_event(Core& c, const MessageReceived& e) {
     c.count("guccho_cluster_bus_unknown_sender_total");
     return;
   }
+  // An epoch without its slots would lend its weight to slots that the sender has given away.
+  if (sender->is_primary() && !h.primary && sender_version(h).knows_claims()) {
+    on_update(c, {.config_epoch = h.config_epoch, .node = sender->id, .slots = h.slots});
+  }
   learn_from_header(c, *sender, h);
   switch (h.type) {
     case MessageType::kFail:
@@ -185,7 +190,7 @@ void on_event(Core& c, const MessageReceived& e) {
       on_auth_request(c, *sender, h);
       break;
     case MessageType::kFailoverAuthAck:
-      on_auth_ack(c, *sender, h);
+      on_auth_ack(c, *sender, *e.message);
       break;
     case MessageType::kManualFailoverStart:
       on_manual_start(c, *sender);
@@ -199,6 +204,9 @@ void on_event(Core& c, const MessageReceived& e) {
       break;
     case MessageType::kElectorate:
       on_electorate_message(c, *sender, std::get<bus::ElectorateBody>(e.message->body));
+      break;
+    case MessageType::kClaim:
+      on_claim_message(c, *sender, *e.message);
       break;
     case MessageType::kModule:
       on_module(c, *sender, std::get<bus::ModuleBody>(e.message->body));

@@ -74,15 +74,28 @@ struct ElectorateState {
   bool unsure = false;      // of what we did by it: until we know better, we take part in nothing (forgotten_votes.cc)
 };
 
+// Slots whose keys are copied to this node. Their owner may hand them over at any time (arrival.cc).
+struct Arrival {
+  NodeId from;  // null: none
+  SlotSet slots;
+};
+
 // Our own file: what Redis' format has no place for.
 struct OwnState {
   DataGeneration generation;  // of the data we hold as a primary; 0: none ever
   DataGeneration base;
   bool loss_accepted = false;
   HeldData held;
+  DataLoss loss;
   NodeId shard_id;
+  // The shard's other nodes that follow no known primary. After a restart nothing else tells that they belong to it.
+  std::vector<NodeId> shard_members;
   bool forgot = false;  // we may have been a voter under this name, and what we did as one is not known any more
   ElectorateState electorate;
+  std::vector<bus::Claim> claims;  // accepted, and neither decided nor void as far as this node knows (claims.cc)
+  ConfigEpoch refused_up_to;       // this node accepts no further claim up to this epoch
+  std::vector<bus::OpenVote> votes;
+  Arrival arrival;
 };
 
 // Lines "name value ..."; an empty text is an empty state. Errors name the line.

@@ -4,16 +4,17 @@
 
 #include <algorithm>
 
+#include "node/cluster/electorate.h"
 #include "node/cluster/rules.h"
 
 namespace guccho::cluster {
 
 namespace {
 
-using Answer = Result<std::string>;
+using Kind = Refusal::Kind;
 
 Answer unknown_node(const NodeId& id) {
-  return fail(fmt::format("ERR Unknown node {}", id.view()));
+  return refuse(Kind::kUnknownNode, fmt::format("ERR Unknown node {}", id.view()));
 }
 
 Answer ok(Core& c) {
@@ -23,10 +24,10 @@ Answer ok(Core& c) {
 
 Answer handle(Core& c, const request::Meet& r) {
   if (r.bus_port == 0 && r.port > 55535) {
-    return fail(fmt::format("ERR Invalid node address specified: {}:{}", r.ip, r.port));
+    return refuse(Kind::kInvalidAddress, fmt::format("ERR Invalid node address specified: {}:{}", r.ip, r.port));
   }
   const uint16_t bus_port = r.bus_port != 0 ? r.bus_port : static_cast<uint16_t>(r.port + 10000);
-  if (Status s = start_handshake(c, r.ip, r.port, bus_port, r.expected); !s) return fail(s.error().text);
+  if (const auto s = start_handshake(c, r.ip, r.port, bus_port, r.expected); !s) return std::unexpected(s.error());
   return "OK";
 }
 
@@ -35,14 +36,16 @@ Answer handle(Core& c, const request::Forget& r) {
   // Gossip may be faster than the tool that tells all nodes in turn.
   if (const auto ban = c.banned.find(r.node); n == nullptr && ban != c.banned.end() && ban->second > c.now) return "OK";
   if (n == nullptr) return unknown_node(r.node);
-  if (n == c.self) return fail("ERR I tried hard but I can't forget myself...");
-  if (c.self->is_replica() && c.self->primary == n) return fail("ERR Can't forget my master!");
+  if (n == c.self) return refuse(Kind::kNamesSelf, "ERR I tried hard but I can't forget myself...");
+  if (c.self->is_replica() && c.self->primary == n) return refuse(Kind::kPeerInUse, "ERR Can't forget my master!");
   if (is_vote_needed(c, *n)) {
-    return fail(
+    return refuse(
+        Kind::kVoteNeeded,
         "ERR The voter list cannot be changed without this node's vote: forget those that are gone first, or try "
         "again when the others answer");
   }
   c.banned[r.node] = c.now + kForgetBan;
+  send_farewell(c, *n);
   c.remove_node(*n);
   report_lost_voters(c);
   return ok(c);
@@ -53,7 +56,7 @@ Answer handle(Core& c, const request::AddSlots& r) {
   r.slots.for_each([&](Slot s) {
     if (!busy && c.owner[s.value] != nullptr) busy = s;
   });
-  if (busy) return fail(fmt::format("ERR Slot {} is already busy", busy->value));
+  if (busy) return refuse(Kind::kWrongOwner, fmt::format("ERR Slot {} is already busy", busy->value));
   r.slots.for_each([&](Slot s) {
     c.importing.erase(s.value);
     c.assign(s, *c.self);
@@ -66,7 +69,7 @@ Answer handle(Core& c, const request::DelSlots& r) {
   r.slots.for_each([&](Slot s) {
     if (!free && c.owner[s.value] == nullptr) free = s;
   });
-  if (free) return fail(fmt::format("ERR Slot {} is already unassigned", free->value));
+  if (free) return refuse(Kind::kWrongOwner, fmt::format("ERR Slot {} is already unassigned", free->value));
   r.slots.for_each([&](Slot s) {
     c.migrating.erase(s.value);
     c.unassign(s);
@@ -75,7 +78,7 @@ Answer handle(Core& c, const request::DelSlots& r) {
 }
 
 Answer handle(Core& c, const request::FlushSlots&) {
-  if (!c.non_empty.empty()) return fail("ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
+  if (!c.non_empty.empty()) return refuse(Kind::kNotEmpty, "ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
   c.unassign_all(*c.self);
   c.migrating.clear();
   return ok(c);
@@ -88,20 +91,23 @@ Node* find_named(Core& c, const NodeId& id) {
 }
 
 // Whether SETSLOT may touch the slot: not while it moves as a whole.
-Status setslot_may(const Core& c, Slot slot) {
-  if (c.self->is_replica()) return fail("ERR Please use SETSLOT only with masters.");
-  if (c.leaving.slots.contains(slot) || c.receiving.slots.contains(slot)) {
-    return fail(fmt::format("ERR Slot {} is being moved by this node: try again when that has ended", slot.value));
+OrRefusal<void> setslot_may(const Core& c, Slot slot) {
+  if (c.self->is_replica()) return refuse(Kind::kWrongRole, "ERR Please use SETSLOT only with masters.");
+  const bus::Claim* claim = claim_about(c, c.self->id);
+  if (c.leaving.slots.contains(slot) || c.receiving.slots.contains(slot) || c.own.arrival.slots.contains(slot) ||
+      (claim != nullptr && SlotSet::of(claim->moved).contains(slot))) {
+    return refuse(Kind::kSlotMoving,
+                  fmt::format("ERR Slot {} is being moved by this node: try again when that has ended", slot.value));
   }
   return {};
 }
 
 // The node that a SETSLOT names.
-Result<Node*> setslot_target(Core& c, Slot slot, const NodeId& id, const char* unknown) {
-  if (Status s = setslot_may(c, slot); !s) return fail(s.error().text);
+OrRefusal<Node*> setslot_target(Core& c, Slot slot, const NodeId& id, const char* unknown) {
+  if (const auto s = setslot_may(c, slot); !s) return std::unexpected(s.error());
   Node* n = find_named(c, id);
-  if (n == nullptr) return fail(fmt::format("ERR {} {}", unknown, id.view()));
-  if (n->is_replica()) return fail("ERR Target node is not a master");
+  if (n == nullptr) return refuse(Kind::kUnknownNode, fmt::format("ERR {} {}", unknown, id.view()));
+  if (n->is_replica()) return refuse(Kind::kPeerIsReplica, "ERR Target node is not a master");
   return n;
 }
 
@@ -117,21 +123,21 @@ Answer opened(Core& c) {
 
 Answer handle(Core& c, const request::SetSlotMigrating& r) {
   if (c.self->is_primary() && c.owner[r.slot.value] != c.self) {
-    return fail(fmt::format("ERR I'm not the owner of hash slot {}", r.slot.value));
+    return refuse(Kind::kWrongOwner, fmt::format("ERR I'm not the owner of hash slot {}", r.slot.value));
   }
   const auto target = setslot_target(c, r.slot, r.to, "I don't know about node");
-  if (!target) return fail(target.error().text);
-  if (*target == c.self) return fail("ERR Can't migrate a slot to the node that owns it");
+  if (!target) return std::unexpected(target.error());
+  if (*target == c.self) return refuse(Kind::kNamesSelf, "ERR Can't migrate a slot to the node that owns it");
   c.migrating[r.slot.value] = r.to;
   return opened(c);
 }
 
 Answer handle(Core& c, const request::SetSlotImporting& r) {
   if (c.self->is_primary() && c.owner[r.slot.value] == c.self) {
-    return fail(fmt::format("ERR I'm already the owner of hash slot {}", r.slot.value));
+    return refuse(Kind::kWrongOwner, fmt::format("ERR I'm already the owner of hash slot {}", r.slot.value));
   }
   const auto target = setslot_target(c, r.slot, r.from, "I don't know about node");
-  if (!target) return fail(target.error().text);
+  if (!target) return std::unexpected(target.error());
   c.importing[r.slot.value] = r.from;
   c.unclaimed.erase(r.slot.value);
   c.remains.erase(r.slot);
@@ -139,7 +145,7 @@ Answer handle(Core& c, const request::SetSlotImporting& r) {
 }
 
 Answer handle(Core& c, const request::SetSlotStable& r) {
-  if (Status s = setslot_may(c, r.slot); !s) return fail(s.error().text);
+  if (const auto s = setslot_may(c, r.slot); !s) return std::unexpected(s.error());
   c.importing.erase(r.slot.value);
   c.migrating.erase(r.slot.value);
   return opened(c);
@@ -156,12 +162,14 @@ void finish_import(Core& c, Slot slot) {
 
 Answer handle(Core& c, const request::SetSlotNode& r) {
   const auto target = setslot_target(c, r.slot, r.node, "Unknown node");
-  if (!target) return fail(target.error().text);
+  if (!target) return std::unexpected(target.error());
   Node& n = **target;
   const bool was_mine = c.owner[r.slot.value] == c.self;
   if (was_mine && &n != c.self && c.non_empty.contains(r.slot)) {
-    return fail(fmt::format(
-        "ERR Can't assign hashslot {} to a different node while I still hold keys for this hash slot.", r.slot.value));
+    return refuse(
+        Kind::kNotEmpty,
+        fmt::format("ERR Can't assign hashslot {} to a different node while I still hold keys for this hash slot.",
+                    r.slot.value));
   }
   // Nothing is left to migrate, whoever owns it now.
   if (!c.non_empty.contains(r.slot)) c.migrating.erase(r.slot.value);
@@ -182,10 +190,10 @@ Answer handle(Core& c, const request::SetSlotNode& r) {
 Answer handle(Core& c, const request::Replicate& r) {
   Node* n = find_named(c, r.primary);
   if (n == nullptr) return unknown_node(r.primary);
-  if (n == c.self) return fail("ERR Can't replicate myself");
-  if (n->is_replica()) return fail("ERR I can only replicate a master, not a replica.");
-  if (c.self->is_primary() && (c.self->owns_slots() || !c.non_empty.empty())) {
-    return fail("ERR To set a master the node must be empty and without assigned slots.");
+  if (n == c.self) return refuse(Kind::kNamesSelf, "ERR Can't replicate myself");
+  if (n->is_replica()) return refuse(Kind::kPeerIsReplica, "ERR I can only replicate a master, not a replica.");
+  if (c.self->is_primary() && (c.self->owns_slots() || !c.non_empty.empty() || c.arrival.offered)) {
+    return refuse(Kind::kNotEmpty, "ERR To set a master the node must be empty and without assigned slots.");
   }
   follow(c, *n, "CLUSTER REPLICATE");
   return ok(c);
@@ -214,7 +222,7 @@ Answer handle(Core& c, const request::Failover& r) {
 
 Answer handle(Core& c, const request::Reset& r) {
   if (c.self->is_primary() && !c.non_empty.empty()) {
-    return fail("ERR CLUSTER RESET can't be called with master nodes containing keys");
+    return refuse(Kind::kNotEmpty, "ERR CLUSTER RESET can't be called with master nodes containing keys");
   }
   const bool was_replica = c.self->is_replica();
   c.make_primary(*c.self);
@@ -224,6 +232,8 @@ Answer handle(Core& c, const request::Reset& r) {
   c.migrating.clear();
   c.importing.clear();
   c.leaving = c.receiving = {};
+  c.arrival = {};
+  c.epoch_round.reset();
   for (Node* n : std::vector<Node*>(c.order)) {
     if (n != c.self) c.remove_node(*n);
   }
@@ -257,15 +267,19 @@ Answer handle(Core& c, const request::Reset& r) {
 
 Answer handle(Core& c, const request::SetConfigEpoch& r) {
   if (c.order.size() > 1) {
-    return fail("ERR The user can assign a config epoch only when the node does not know any other node.");
+    return refuse(Kind::kEpochFixed,
+                  "ERR The user can assign a config epoch only when the node does not know any other node.");
   }
-  if (c.self->config_epoch.value != 0) return fail("ERR Node config epoch is already non-zero");
+  if (c.self->config_epoch.value != 0) return refuse(Kind::kEpochFixed, "ERR Node config epoch is already non-zero");
   c.self->config_epoch = r.epoch;
   c.current_epoch = CurrentEpoch(std::max(c.current_epoch.value, r.epoch.value));
   return ok(c);
 }
 
 Answer handle(Core& c, const request::BumpEpoch&) {
+  if (claim_about(c, c.self->id) != nullptr || c.arrival.offered) {
+    return refuse(Kind::kUndecided, "TRYAGAIN A move of slots is being decided");
+  }
   const bool bumped = bump_epoch_without_consensus(c);
   return fmt::format("{} {}", bumped ? "BUMPED" : "STILL", c.self->config_epoch.value);
 }
@@ -285,20 +299,44 @@ bool is_replica_of(const Core& c, const NodeId& primary) {
 }
 
 Answer handle(Core& c, const request::ElectOnProof& r) {
-  if (!is_replica_of(c, r.node)) return fail(fmt::format("ERR This node is not a replica of {}", r.node.view()));
+  if (!is_replica_of(c, r.node))
+    return refuse(Kind::kWrongRole, fmt::format("ERR This node is not a replica of {}", r.node.view()));
   if (stands_for_election(c)) return "OK";
   return request_failover(c, request::Failover::Mode::kForce);
 }
 
+// A voter that is linked from here is alive, whatever the proof says.
+bool majority_has_ended(Core& c, const std::vector<NodeId>& ended) {
+  const auto gone = std::ranges::count_if(c.order, [&](const Node* n) {
+    return n != c.self && !n->link_open && is_voter(c, *n) && std::ranges::find(ended, n->id) != ended.end();
+  });
+  return gone > 0 && voter_count(c) - static_cast<size_t>(gone) < quorum(c);
+}
+
+Answer handle(Core& c, const request::DropVoters& r) {
+  if (!slot_primary(*c.self) || !votes_by_list(c))
+    return refuse(Kind::kWrongRole, "ERR This node is no primary with a list of voters");
+  if (!majority_has_ended(c, r.ended)) return refuse(Kind::kVoteNeeded, "ERR A majority of the voters may be left");
+  drop_voters(c, r.ended);
+  return "OK";
+}
+
 Answer handle(Core& c, const request::TakeoverOnProof& r) {
-  if (!is_replica_of(c, r.node)) return fail(fmt::format("ERR This node is not a replica of {}", r.node.view()));
-  if (!no_automatic_failover(c)) return fail("ERR A vote decides here: the cluster has three or more voters");
-  if (c.self->primary->link_open) return fail("ERR The primary's bus link is up: it does not look dead from here");
-  if (!c.loaded) return fail("LOADING Redis is loading the dataset in memory");
-  if (c.own.held.source != r.node && !r.data_gone) return fail("ERR This replica never held its primary's data");
+  if (!is_replica_of(c, r.node))
+    return refuse(Kind::kWrongRole, fmt::format("ERR This node is not a replica of {}", r.node.view()));
+  const bool by_vote = !no_automatic_failover(c);
+  if (by_vote && !majority_has_ended(c, r.ended_voters)) {
+    return refuse(Kind::kVoteNeeded, "ERR A vote decides here: the cluster has three or more voters");
+  }
+  if (c.self->primary->link_open)
+    return refuse(Kind::kPeerAlive, "ERR The primary's bus link is up: it does not look dead from here");
+  if (!c.loaded) return refuse(Kind::kLoading, "LOADING Redis is loading the dataset in memory");
+  if (c.own.held.source != r.node && !r.data_gone)
+    return refuse(Kind::kNoCopy, "ERR This replica never held its primary's data");
   c.log(LogLevel::kWarning, fmt::format("Taking over from {}: a supervisor has proof of its death.", r.node.view()));
   bump_epoch_without_consensus(c);
   take_over(c, "Takeover on proof of death: I'm the new master.");
+  if (by_vote && votes_by_list(c)) drop_voters(c, r.ended_voters);
   return "OK";
 }
 
@@ -315,10 +353,12 @@ Answer handle(Core& c, const request::ForgetOnProof& r) {
   Node* n = c.find(r.node);
   if (n == nullptr) return "OK";
   if (!n->failed() && !(n->pfail() && too_few_to_agree(c))) {
-    return fail(fmt::format("ERR {} has not failed: it does not look dead from here", r.node.view()));
+    return refuse(Kind::kPeerAlive,
+                  fmt::format("ERR {} has not failed: it does not look dead from here", r.node.view()));
   }
   if (!n->replicas.empty()) {
-    return fail(fmt::format("ERR {} is followed by {}", r.node.view(), n->replicas.front()->id.view()));
+    return refuse(Kind::kPeerInUse,
+                  fmt::format("ERR {} is followed by {}", r.node.view(), n->replicas.front()->id.view()));
   }
   c.log(LogLevel::kWarning,
         fmt::format("Forgetting {} and what it owned: a supervisor has proof that its data is gone.", r.node.view()));
@@ -329,14 +369,28 @@ Answer handle(Core& c, const request::AcceptLoss&) {
   return accept_loss(c);
 }
 
+// Nothing: the answer comes later.
+template <class Asked>
+std::optional<Answer> answer_to(Core& c, RequestId id, const Asked& r) {
+  if constexpr (std::is_same_v<Asked, request::HandOver>) {
+    return begin_hand_over(c, id, r.claim);
+  } else {
+    return handle(c, r);
+  }
+}
+
 }  // namespace
 
 void on_event(Core& c, const ClientRequest& e) {
   const bool number = std::holds_alternative<request::CountFailureReports>(e.request);
   if (!c.can_save() && needs_disk(c, e.request)) {
-    return c.emit(Reply{.request = e.id, .result = fail("ERR StateNotSaved: nothing was changed: " + c.disk_error)});
+    return c.emit(
+        Reply{.request = e.id,
+              .result = refuse(Kind::kStateNotSaved, "ERR StateNotSaved: nothing was changed: " + c.disk_error)});
   }
-  Answer answer = std::visit([&c](const auto& r) { return handle(c, r); }, e.request);
+  std::optional<Answer> known = std::visit([&](const auto& r) { return answer_to(c, e.id, r); }, e.request);
+  if (!known) return;
+  Answer& answer = *known;
   const bool changes_owner = std::holds_alternative<request::ClaimReceived>(e.request) ||
                              std::holds_alternative<request::GiveSlots>(e.request);
   if (changes_owner && answer) return answer_when_known(c, e.id, *answer);

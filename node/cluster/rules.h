@@ -19,6 +19,8 @@ bus::Header make_header(Core& c, bus::MessageType type, const Node* to);
 void send_message(Core& c, LinkId link, bus::Message message);
 void send_to(Core& c, Node& node, bus::Message message);  // does nothing while the link is not open
 void send_heartbeat(Core& c, LinkId link, bus::MessageType type, Node* to);
+// Tells a banned node that we forget it, and closes the link behind that message.
+void send_farewell(Core& c, Node& node);
 // A PING or PONG that tells of nobody but us.
 void send_greeting(Core& c, LinkId link, bus::MessageType type, Node* to);
 void send_ping(Core& c, Node& node);
@@ -40,7 +42,8 @@ void on_event(Core& c, const MessageReceived& e);
 // A handshake is given up after T, but not sooner than a second: the other side may be starting.
 Millis handshake_timeout(const Core& c);
 // `expected`: who must answer there; null: whoever does.
-Status start_handshake(Core& c, const std::string& ip, uint16_t port, uint16_t bus_port, const NodeId& expected);
+OrRefusal<void> start_handshake(Core& c, const std::string& ip, uint16_t port, uint16_t bus_port,
+                                const NodeId& expected);
 void on_meet(Core& c, const MessageReceived& e);
 // What opens the dialogue on a new link. Nobody is told of this cluster before it is known who answers.
 void greet(Core& c, Node& node);
@@ -110,6 +113,8 @@ void report_lost_voters(Core& c);
 // An administrator's word in place of the majority that is gone (CLUSTER FAILOVER TAKEOVER at the primary). False:
 // there is a majority, or voters that may come back, or no list.
 bool found_list_again(Core& c);
+// Replaces the list without asking anybody: by one without these voters, and without the forgotten ones.
+void drop_voters(Core& c, const std::vector<NodeId>& ended);
 
 // forgotten_votes.cc: a voter that lost its memory. Each tick, while we are unsure.
 void remember_if_harmless(Core& c);
@@ -119,9 +124,11 @@ bool may_be_replaced_unseen(Core& c);
 
 // election.cc: votes and failover.
 void on_auth_request(Core& c, Node& sender, const bus::Header& h);
-void on_auth_ack(Core& c, Node& sender, const bus::Header& h);
+void on_auth_ack(Core& c, Node& sender, const bus::Message& m);
 bool stands_for_election(Core& c);  // of a replica that knows its primary
 void run_election(Core& c);
+// This replica has asked for votes, and may still win by them.
+bool awaits_votes(const Core& c);
 void cancel_election(Core& c);
 void take_over(Core& c, const std::string& reason);
 
@@ -130,7 +137,7 @@ void on_manual_start(Core& c, Node& sender);
 void on_paused_primary(Core& c, ReplOffset offset);
 void manual_failover_tick(Core& c);
 void end_manual_failover(Core& c);
-Result<std::string> request_failover(Core& c, request::Failover::Mode mode);
+Answer request_failover(Core& c, request::Failover::Mode mode);
 
 // absence.cc: back after not running for a while.
 void on_event(Core& c, const WasAbsent& e);
@@ -144,6 +151,8 @@ void notice_stand_still(Core& c);
 // epochs.cc
 void observe_epochs(Core& c, Node& sender, const bus::Header& h);
 void resolve_collision(Core& c, Node& sender, ConfigEpoch epoch);
+void on_epoch_request(Core& c, Node& sender, const bus::Claim& claim);
+void on_epoch_granted(Core& c, const Node& sender, const bus::Message& m);
 // Raises our config epoch without asking. False when it was the greatest already.
 bool bump_epoch_without_consensus(Core& c);
 
@@ -169,7 +178,24 @@ void awaiting_tick(Core& c);
 void on_generation(Core& c, Node& sender);
 bus::GenerationInfo own_generation_info(const Core& c);
 void begin_generation_as_primary(Core& c);
-Result<std::string> accept_loss(Core& c);
+Answer accept_loss(Core& c);
+
+// copy.cc: how good a replica's copy is.
+void on_event(Core& c, const DataDropped& e);
+// Before this node follows `primary`.
+void forget_empty_copy(Core& c, const Node& primary);
+bool holds_nothing_of(const Core& c, const Node& primary);
+// The data that this node tells its peers of.
+HeldData offered_copy(const Core& c);
+// Whether `replica` has synced with `primary` and holds more of its stream than a copy at `offset`.
+bool is_ahead(const Node& replica, const NodeId& primary, ReplOffset offset);
+bool receives_copy(const Core& c);
+void note_primary_offset(Core& c, const Node& sender);
+// The primary answers on the bus, and may hold writes that this replica lacks.
+bool primary_is_back_with_more(const Core& c);
+void record_loss(Core& c, DataLoss::Kind kind, uint64_t missed_bytes = 0);
+// Before this replica takes the slots of `primary`.
+void record_loss_by_promotion(Core& c, const Node& primary);
 
 // state.cc: is the cluster served, as seen from here?
 // Brings Core::size and the other counts up to date. O(nodes) after a change, else O(1).
@@ -186,12 +212,63 @@ void save_if_due(Core& c);
 // Whether the request is refused while nothing can be saved.
 bool needs_disk(const Core& c, const Request& r);
 
-// whole_slots.cc: likewise, for slots that move as a whole.
-Result<std::string> handle(Core& c, const request::LeaveSlots& r);
-Result<std::string> handle(Core& c, const request::ReceiveSlots& r);
-Result<std::string> handle(Core& c, const request::ClaimReceived& r);
-Result<std::string> handle(Core& c, const request::GiveSlots& r);
-Result<std::string> handle(Core& c, const request::KeepSlots& r);
+// ledger.cc: the knowledge that travels with each vote and each step of a claim.
+void send_claim_message(Core& c, Node& to, bus::ClaimBody::Step step, const bus::Claim& claim = {});
+bus::Ledger make_ledger(Core& c);
+void learn_owners(Core& c, const bus::Ledger& ledger);
+// For a node that is about to become a voter: it stands in for the voters before it.
+void inherit_promises(Core& c, const bus::Ledger& ledger);
+void remember_vote(Core& c, const bus::OpenVote& vote);
+// After the claims of a heartbeat were taken in.
+void close_votes(Core& c, const Node& sender, const bus::Header& h);
+void drop_outdated_votes(Core& c);
+// A replica of one of the claim's two nodes that may have been elected. Null: none is known.
+const NodeId* possible_winner(Core& c, const bus::Claim& claim);
+// By these votes, one of this voter's replicas may have been elected, and would vote in its place.
+bool may_have_successor(Core& c, const std::vector<bus::OpenVote>& votes, const NodeId& voter);
+// Notes the sender's answer, if it counts by our voters.
+void note_answer(Core& c, ClaimRound& round, const Node& sender, const bus::Message& m);
+size_t count_voters(Core& c, const ClaimRound& round, const std::vector<NodeId>& answers, bool with_self);
+bool is_majority(Core& c, const ClaimRound& round, const std::vector<NodeId>& answers, bool with_self);
+
+// claims.cc: a majority of the voters decides that slots change their owner.
+// The other nodes of the shard of `primary`: its replicas, and former primaries that do not follow it yet.
+std::vector<const Node*> shard_peers(const Core& c, const Node& primary);
+// No voter, and no node of the two shards, is known to lack the messages for that.
+bool can_confirm(Core& c, const Node& from, const Node& to);
+// Why a claim for these two nodes would not be confirmed now. Empty: nothing speaks against it.
+std::string obstacle_to_claim(Core& c, const bus::Claim& claim);
+// Nothing: the answer comes later.
+std::optional<Answer> begin_hand_over(Core& c, RequestId request, const bus::Claim& claim);
+void on_claim_message(Core& c, Node& sender, const bus::Message& m);
+// The first open claim that names the node. Null: none.
+const bus::Claim* claim_about(const Core& c, const NodeId& node);
+bool is_open(Core& c, const bus::Claim& claim);
+// Whether another node has taken the place of `to`.
+bool is_replaced(Core& c, Node& to, const bus::Claim& claim);
+void store_claim(Core& c, const bus::Claim& claim);
+// After each event.
+void review_claims(Core& c);
+
+// arrival.cc: the target's side.
+Answer handle(Core& c, const request::ExpectSlots& r);
+Answer handle(Core& c, const request::OfferClaim& r);
+Answer handle(Core& c, const request::EndArrival& r);
+// A peer says that this node has a newer epoch than it knows of.
+void on_own_slots(Core& c, const bus::UpdateBody& body);
+void on_arrival_query(Core& c, Node& sender, const bus::Claim& claim);
+void on_source_idle(Core& c, const Node& sender, const bus::Claim& claim);
+// After each event.
+void review_arrival(Core& c);
+
+// whole_slots.cc: the source's side, and the switch without a confirmation.
+// The source of these slots, if they may be copied here.
+OrRefusal<Node*> check_import(Core& c, const SlotSet& slots, const NodeId& from);
+Answer handle(Core& c, const request::LeaveSlots& r);
+Answer handle(Core& c, const request::ReceiveSlots& r);
+Answer handle(Core& c, const request::ClaimReceived& r);
+Answer handle(Core& c, const request::GiveSlots& r);
+Answer handle(Core& c, const request::KeepSlots& r);
 // Answers once our replicas know which slots are ours, or do not say so in time.
 void answer_when_known(Core& c, RequestId request, std::string text);
 void settle_awaited(Core& c);

@@ -34,12 +34,20 @@ void note_what_is_due(Core& c) {
   }
 }
 
+std::vector<NodeId> shard_members(const Core& c) {
+  std::vector<NodeId> ids;
+  for (const Node* n : c.order) {
+    if (n != c.self && n->primary == nullptr && n->shard_id == c.own.shard_id) ids.push_back(n->id);
+  }
+  return ids;
+}
+
 bool is_vote_or_ballot(const Effect& effect) {
   const auto* send = std::get_if<SendMessage>(&effect);
   if (send == nullptr) return false;
   const bus::MessageType type = send->message->header.type;
   return type == bus::MessageType::kFailoverAuthRequest || type == bus::MessageType::kFailoverAuthAck ||
-         type == bus::MessageType::kElectorate;
+         type == bus::MessageType::kElectorate || type == bus::MessageType::kClaim;
 }
 
 template <class... Kinds>
@@ -51,17 +59,23 @@ bool is_any(const Request& r) {
 
 void save_if_due(Core& c) {
   note_what_is_due(c);
+  if (c.own_outdated && (c.save_conf || c.save_own)) {
+    c.save_conf = c.save_own = true;
+    c.own_outdated = false;
+  }
   // We may end between the two files. A new role is not on disk before the generation that began with it; a new voter
   // list not before the epoch that we learnt with it (electorate.cc).
   const bool promoted = std::any_of(c.promises.begin(), c.promises.end(),
                                     [](const Effect& e) { return std::holds_alternative<PromoteSelf>(e); });
   const auto save_own = [&c] {
-    if (c.save_own) c.fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(c.own)});
+    if (!c.save_own) return;
+    c.own.shard_members = shard_members(c);
+    c.fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(c.own)});
   };
   if (promoted) save_own();
   if (c.save_conf) {
     c.fx.persist.add({.kind = PersistFile::Kind::kNodesConf, .text = nodes_conf_text(c)});
-    c.save_later = c.save_soon = false;
+    c.save_later = c.save_soon = c.nodes_unsaved = false;
     c.save_later_since.reset();
     c.saved_at = c.now;
   }
@@ -97,7 +111,8 @@ bool needs_disk(const Core& c, const Request& r) {
   if (const auto* assign = std::get_if<SetSlotNode>(&r)) return assign->node == c.self->id;
   if (const auto* receive = std::get_if<ReceiveSlots>(&r)) return !receive->slots.empty();
   // A refused KeepSlots would let the slots be served although the target may come back with a claim: it waits instead.
-  return !is_any<Meet, CountFailureReports, SetSlotMigrating, SetSlotStable, LeaveSlots, GiveSlots, KeepSlots>(r);
+  return !is_any<Meet, CountFailureReports, SetSlotMigrating, SetSlotStable, LeaveSlots, EndArrival, GiveSlots,
+                 KeepSlots>(r);
 }
 
 }  // namespace guccho::cluster

@@ -25,6 +25,7 @@ std::string print_moves(const Core& c) {
   for (const auto& [slot, peer] : c.importing) out += fmt::format("< {} {}\n", slot, peer.view());
   SlotSet useless = c.remains;
   useless |= c.receiving.slots;
+  useless |= c.own.arrival.slots;
   useless.for_each([&](Slot s) {
     if (c.owner[s.value] != c.self) out += fmt::format("x {}\n", s.value);
   });
@@ -62,7 +63,7 @@ void tell_moves(Core& c) {
   c.moves_told = c.now;
   c.moves_to_tell = !text.empty();
   for (const Node* replica : c.self->replicas) {
-    if (!replica->is_guccho || !replica->link_open) continue;
+    if (!replica->is_guccho() || !replica->link_open) continue;
     send_message(c, replica->link,
                  {.header = make_header(c, bus::MessageType::kModule, replica),
                   .body = bus::ModuleBody{.module_id = kModule, .type = kMoves, .payload = text}});
@@ -71,7 +72,8 @@ void tell_moves(Core& c) {
 
 void shard_moves_tick(Core& c) {
   std::erase_if(c.shard_moves.importing, [&c](const auto& move) { return c.owner[move.first] == c.self->primary; });
-  const bool any = c.moves_to_tell || !c.migrating.empty() || !c.importing.empty() || !c.receiving.slots.empty();
+  const bool any = c.moves_to_tell || !c.migrating.empty() || !c.importing.empty() || !c.receiving.slots.empty() ||
+                   !c.own.arrival.from.is_null();
   if (any && c.now - c.moves_told >= kRepeat) tell_moves(c);
 }
 
@@ -83,7 +85,7 @@ void on_module(Core& c, const Node& sender, const bus::ModuleBody& body) {
 void on_event(Core& c, const PrimaryOrder& e) {
   using enum PrimaryOrder::Kind;
   const Node* primary = c.self->primary;
-  if (primary == nullptr || primary->is_guccho) return;
+  if (primary == nullptr || primary->is_guccho()) return;
   ShardMoves& moves = c.shard_moves;
   switch (e.kind) {
     case kImporting:
@@ -132,7 +134,7 @@ void inherit_moves(Core& c) {
     if (c.owner[slot] != c.self && c.find(peer) != nullptr) c.importing[slot] = peer;
     useless.erase(Slot(slot));
   }
-  useless &= c.non_empty;
+  // Slots that look empty are dropped too: their keys may have come since the last report.
   useless.for_each([&](Slot s) {
     if (c.owner[s.value] == c.self || c.owner[s.value] == nullptr) useless.erase(s);
   });

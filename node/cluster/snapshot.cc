@@ -17,6 +17,7 @@ NodeView node_view(Core& c, const Node& n) {
              .tcp_port = c.tcp_port(n),
              .tls_port = c.tls_port(n),
              .bus_port = n.bus_port,
+             .ports_confirmed = n.ports_confirmed,
              .hostname = n.hostname,
              .client = n.client,
              .zone = n.zone,
@@ -25,8 +26,7 @@ NodeView node_view(Core& c, const Node& n) {
              .link_up = &n == c.self || n.link_open,
              .offset = &n == c.self ? c.replication.offset : n.offset,
              .shard_id = n.shard_id,
-             .is_guccho = n.is_guccho,
-             .is_older = n.is_older,
+             .version = n.version,
              .generation = &n == c.self ? own_generation_info(c) : n.generation,
              .slot_count = n.slot_count};
   if (n.primary != nullptr) {
@@ -50,12 +50,12 @@ std::vector<Node*> view_order(const Core& c) {
 
 // Slots that move key by key, and those that move as a whole, while they are (`ours`) or are not this node's.
 void add_moving(const Core& c, const std::map<uint16_t, NodeId>& by_key, const WholeSlots& whole, bool ours,
-                std::vector<SlotTable::Moving>& out) {
+                bool in_doubt, std::vector<SlotTable::Moving>& out) {
   for (const auto& [slot, peer] : by_key) out.push_back({.slot = Slot(slot), .peer = peer});
   if (whole.slots.empty()) return;
   whole.slots.for_each([&](Slot s) {
     if ((c.owner[s.value] == c.self) == ours && !by_key.contains(s.value)) {
-      out.push_back({.slot = s, .peer = whole.peer, .whole = true});
+      out.push_back({.slot = s, .peer = whole.peer, .whole = true, .in_doubt = in_doubt});
     }
   });
   std::ranges::sort(out, {}, [](const SlotTable::Moving& m) { return m.slot.value; });
@@ -74,17 +74,30 @@ std::shared_ptr<const SlotTable> slot_table(const Core& c) {
     table->migrating.clear();
     table->importing.clear();
   }
-  add_moving(c, c.migrating, c.leaving, true, table->migrating);
-  add_moving(c, c.importing, c.receiving, false, table->importing);
+  const auto claim = std::ranges::find(c.own.claims, c.self->id, &bus::Claim::from);
+  const bool claimed = claim != c.own.claims.end();
+  const WholeSlots leaving = claimed ? WholeSlots{SlotSet::of(claim->moved), claim->to} : c.leaving;
+  const Arrival& arrival = c.own.arrival;
+  const WholeSlots arriving = arrival.from.is_null() ? c.receiving : WholeSlots{arrival.slots, arrival.from};
+  add_moving(c, c.migrating, leaving, true, claimed, table->migrating);
+  add_moving(c, c.importing, arriving, false, c.arrival.offered, table->importing);
   table->assigned = c.assigned;
   return table;
 }
 
+// The file has one epoch for all slots of a node. After a restart, a slot that the node gave up in an earlier epoch
+// would outweigh the claim of its real owner.
 std::string_view slot_text_of(Core& c, Node& n) {
-  if (n.slot_text_stale) {
-    const auto slots = c.slots_of(n);
-    n.slot_text = slots != nullptr ? print_ranges(slots->ranges()) : std::string();
-    n.slot_text_stale = false;
+  SlotSet outdated;
+  for (const auto& [slot, note] : c.unclaimed) {
+    if (c.owner[slot] == &n && note.claimed_in < n.config_epoch) outdated.insert(Slot(slot));
+  }
+  if (n.slot_text_stale || !outdated.empty()) {
+    const auto owned = c.slots_of(n);
+    SlotSet slots = owned != nullptr ? *owned : SlotSet();
+    slots -= outdated;
+    n.slot_text = print_ranges(slots.ranges());
+    n.slot_text_stale = !outdated.empty();
   }
   return n.slot_text;
 }
@@ -109,7 +122,12 @@ void publish_view(Core& c) {
                   .voters = c.own.electorate.list,
                   .no_automatic_failover = no_automatic_failover(c)};
   v.held = c.own.held;
+  v.loss = c.own.loss;
+  if (!c.own.arrival.from.is_null()) {
+    for (const Node* peer : shard_peers(c, *c.self)) v.shard_peers.push_back(peer->id);
+  }
   v.writes_paused = c.self->is_primary() && c.manual.until.has_value();
+  v.forgotten = std::ranges::any_of(c.order, [&c](const Node* n) { return n->forgot_us_until > c.now; });
   v.stats = c.stats;
   v.version = c.view == nullptr ? 1 : c.view->version + 1;
   v.allow_reads_when_down = c.config.allow_reads_when_down;

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <map>
 
 #include "node/bus/codec.h"
 #include "node/cluster/print.h"
@@ -49,6 +50,15 @@ std::string print_line(const View& view, NodeIndex index, bool tls, const std::v
   for (const auto& m : view.slots->importing) {
     if (!m.whole) out += fmt::format(" [{}-<-{}]", m.slot.value, m.peer.view());
   }
+  return out;
+}
+
+// "guccho-0.2.0=5,redis=1"
+std::string count_versions(const View& view) {
+  std::map<std::string, size_t> counts;
+  for (const NodeView& n : view.nodes) ++counts[print_version(n.version)];
+  std::string out;
+  for (const auto& [version, count] : counts) out += fmt::format("{}{}={}", out.empty() ? "" : ",", version, count);
   return out;
 }
 
@@ -155,7 +165,7 @@ std::string databases_refusal(const View& view) {
   return fmt::format(
       "ERR DatabasesUnknown: only database 0 can be used while node {} ({}:{}), which is {}, is a member",
       older->id.view(), older->ip, older->tcp_port != 0 ? older->tcp_port : older->tls_port,
-      older->is_guccho ? "an earlier version" : "not Guccho");
+      older->is_guccho() ? "an earlier version" : "not Guccho");
 }
 
 std::string print_nodes(const View& view, bool tls) {
@@ -209,6 +219,7 @@ std::vector<std::pair<std::string, std::string>> print_info(const View& view, ui
   messages(view.stats.sent, "sent");
   messages(view.stats.received, "received");
   out.emplace_back("total_cluster_links_buffer_limit_exceeded", std::to_string(links_over_limit));
+  out.emplace_back("cluster_node_versions", count_versions(view));
   return out;
 }
 

@@ -14,6 +14,7 @@
 #include "node/bus/message.h"
 #include "node/cluster/config.h"
 #include "node/cluster/generation.h"
+#include "node/cluster/peer_version.h"
 #include "node/slots/slots.h"
 
 namespace guccho::cluster {
@@ -28,6 +29,8 @@ struct NodeView {
   uint16_t tcp_port = 0;  // 0: none
   uint16_t tls_port = 0;  // 0: none
   uint16_t bus_port = 0;
+  // The node itself has announced these ports since this process started. Before that, one of them may be missing.
+  bool ports_confirmed = false;
   std::string hostname;         // empty: not announced
   bus::ClientAddress client;    // where clients reach it when announced apart from the bus
   std::string zone = {};
@@ -40,15 +43,15 @@ struct NodeView {
   bool link_up = false;
   ReplOffset offset;
   NodeId shard_id;
-  bool is_guccho = false;
-  // It was heard, and is not Guccho or is older than bus::OwnHeader::kOneServerVersion.
-  bool is_older = false;
+  PeerVersion version = {};
   GenerationInfo generation;
   uint16_t slot_count = 0;
 
   bool has(uint16_t f) const { return (flags & f) != 0; }
   bool is_primary() const { return has(bus::kFlagPrimary); }
   bool is_replica() const { return has(bus::kFlagReplica); }
+  bool is_guccho() const { return version.is_guccho(); }
+  bool is_older() const { return version.is_older(); }
 };
 
 // Slot ownership, shared between views while it does not change.
@@ -58,6 +61,8 @@ struct SlotTable {
     Slot slot;
     NodeId peer;
     bool whole = false;  // it moves as a whole: its owner has all its keys
+    // The slot may have changed its owner. The source does not serve it, and the target keeps its copy.
+    bool in_doubt = false;
   };
   std::vector<Moving> migrating;  // ascending by slot; ours, on their way to `peer`
   std::vector<Moving> importing;  // ascending by slot; from `peer`
@@ -106,7 +111,10 @@ struct View {
   uint16_t slots_fail = 0;
   ElectorateView electorate;
   HeldData held;               // whose data we hold, for decide_full_sync()
+  DataLoss loss;
+  std::vector<NodeId> shard_peers;  // while slots arrive: the other nodes that must have their keys
   bool writes_paused = false;  // by a manual failover
+  bool forgotten = false;      // a member has forgotten this node: messages of PUBLISH do not pass between them
   MessageStats stats;
   uint64_t version = 0;  // grows with each view of one member
   // What routing needs to know of the configuration.

@@ -1,26 +1,27 @@
-// Slots that move as a whole, all keys at once, between two nodes of ours (migration/slot_moves). The old owner serves
-// a slot until the new one has a copy of all its keys and claims it: at each moment one of them has all keys and owns
-// the slot, and whoever ends in between leaves copies behind that nobody is sent to. So what is under way is not on
-// disk; the claim is.
+// Slots that move as a whole between two nodes of ours (move_protocol.h): the requests of both sides while keys are
+// copied, and the switch of releases before 0.2.0. There the target claims the slots without asking the voters, so a
+// failover at that moment can lose writes. It serves only while a node that matters lacks claims.cc.
+#include "node/cluster/whole_slots.h"
+
 #include <fmt/core.h>
 
 #include <algorithm>
 
 #include "node/cluster/rules.h"
-#include "node/cluster/whole_slots.h"
 
 namespace guccho::cluster {
 
 namespace {
 
-using Answer = Result<std::string>;
+using Kind = Refusal::Kind;
 
-Result<Node*> other_primary(Core& c, const NodeId& id) {
-  if (c.self->is_replica()) return fail("ERR This node is a replica: ask its primary");
+OrRefusal<Node*> other_primary(Core& c, const NodeId& id) {
+  if (c.self->is_replica()) return refuse(Kind::kWrongRole, "ERR This node is a replica: ask its primary");
   Node* n = c.find(id);
-  if (n == nullptr || n->in_handshake()) return fail(fmt::format("ERR Unknown node {}", id.view()));
-  if (n == c.self) return fail("ERR Slots do not move from a node to itself");
-  if (n->is_replica()) return fail(fmt::format("ERR {} is a replica", id.view()));
+  if (n == nullptr || n->in_handshake())
+    return refuse(Kind::kUnknownNode, fmt::format("ERR Unknown node {}", id.view()));
+  if (n == c.self) return refuse(Kind::kNamesSelf, "ERR Slots do not move from a node to itself");
+  if (n->is_replica()) return refuse(Kind::kPeerIsReplica, fmt::format("ERR {} is a replica", id.view()));
   return n;
 }
 
@@ -97,15 +98,40 @@ Answer handle(Core& c, const request::LeaveSlots& r) {
     return shown(c);
   }
   const auto target = other_primary(c, r.to);
-  if (!target) return fail(target.error().text);
+  if (!target) return std::unexpected(target.error());
   if (const auto s = first_not_of(c, r.slots, c.self)) {
-    return fail(fmt::format("ERR This node does not own slot {}", s->value));
+    return refuse(Kind::kWrongOwner, fmt::format("ERR This node does not own slot {}", s->value));
   }
   if (const auto s = first_of(r.slots, c.migrating)) {
-    return fail(fmt::format("ERR Slot {} is on its way to {}, key by key", s->value, c.migrating[s->value].view()));
+    return refuse(Kind::kSlotMoving,
+                  fmt::format("ERR Slot {} is on its way to {}, key by key", s->value, c.migrating[s->value].view()));
   }
+  if (claim_about(c, c.self->id) != nullptr || !c.own.arrival.from.is_null()) {
+    return refuse(Kind::kUndecided, "TRYAGAIN An earlier move of slots is not decided yet");
+  }
+  const bool confirmed = can_confirm(c, *c.self, **target);
+  const std::string obstacle = confirmed ? obstacle_to_claim(c, {.from = c.self->id, .to = r.to}) : "";
+  if (!obstacle.empty()) return refuse(Kind::kUndecided, "TRYAGAIN " + obstacle);
   c.leaving = {.slots = r.slots, .peer = r.to};
-  return shown(c);
+  (void)shown(c);
+  return std::string(confirmed ? kConfirmedSwitch : "OK");
+}
+
+OrRefusal<Node*> check_import(Core& c, const SlotSet& slots, const NodeId& from) {
+  const auto source = other_primary(c, from);
+  if (!source) return source;
+  if (c.arrival.offered || claim_about(c, c.self->id) != nullptr) {
+    return refuse(Kind::kUndecided, "TRYAGAIN An earlier move of slots is not decided yet");
+  }
+  if (const auto s = first_not_of(c, slots, *source)) {
+    return refuse(Kind::kWrongOwner,
+                  fmt::format("ERR {} does not own slot {}, as this node sees it", from.view(), s->value));
+  }
+  if (const auto s = first_of(slots, c.importing)) {
+    return refuse(Kind::kSlotMoving,
+                  fmt::format("{}{} arrives from {}, key by key", kOpenSlot, s->value, c.importing[s->value].view()));
+  }
+  return source;
 }
 
 Answer handle(Core& c, const request::ReceiveSlots& r) {
@@ -114,14 +140,7 @@ Answer handle(Core& c, const request::ReceiveSlots& r) {
     c.receiving = {};
     return shown(c);
   }
-  const auto source = other_primary(c, r.from);
-  if (!source) return fail(source.error().text);
-  if (const auto s = first_not_of(c, r.slots, *source)) {
-    return fail(fmt::format("ERR {} does not own slot {}, as this node sees it", r.from.view(), s->value));
-  }
-  if (const auto s = first_of(r.slots, c.importing)) {
-    return fail(fmt::format("{}{} arrives from {}, key by key", kOpenSlot, s->value, c.importing[s->value].view()));
-  }
+  if (const auto source = check_import(c, r.slots, r.from); !source) return std::unexpected(source.error());
   c.receiving = {.slots = r.slots, .peer = r.from};
   tell_moves(c);
   return shown(c);
@@ -129,13 +148,14 @@ Answer handle(Core& c, const request::ReceiveSlots& r) {
 
 Answer handle(Core& c, const request::ClaimReceived& r) {
   const auto source = other_primary(c, r.from);
-  if (!source) return fail(source.error().text);
+  if (!source) return std::unexpected(source.error());
   SlotSet missing = r.slots;
   missing -= c.receiving.slots;
-  if (c.receiving.peer != r.from || !missing.empty()) return fail("ERR These slots are not being received");
+  if (c.receiving.peer != r.from || !missing.empty())
+    return refuse(Kind::kSlotNotMoving, "ERR These slots are not being received");
   // Another may have taken the owner's place, with newer data.
   if (const auto s = first_not_of(c, r.slots, *source)) {
-    return fail(fmt::format("ERR {} does not own slot {} any more", r.from.view(), s->value));
+    return refuse(Kind::kWrongOwner, fmt::format("ERR {} does not own slot {} any more", r.from.view(), s->value));
   }
   r.slots.for_each([&c](Slot s) { c.assign(s, *c.self); });
   c.receiving = {};
@@ -149,14 +169,15 @@ Answer handle(Core& c, const request::ClaimReceived& r) {
 
 Answer handle(Core& c, const request::GiveSlots& r) {
   const auto target = other_primary(c, r.to);
-  if (!target) return fail(target.error().text);
+  if (!target) return std::unexpected(target.error());
   std::optional<Slot> wrong;
   r.slots.for_each([&](Slot s) {
     const Node* owner = c.owner[s.value];
     const bool may = owner == *target || (owner == c.self && c.leaving.slots.contains(s) && c.leaving.peer == r.to);
     if (!may && !wrong) wrong = s;
   });
-  if (wrong) return fail(fmt::format("ERR Slot {} is not leaving for {}", wrong->value, r.to.view()));
+  if (wrong)
+    return refuse(Kind::kSlotNotMoving, fmt::format("ERR Slot {} is not leaving for {}", wrong->value, r.to.view()));
   const bool had_slots = c.self->owns_slots();
   r.slots.for_each([&](Slot s) { c.assign(s, **target); });
   c.leaving = {};
@@ -174,9 +195,9 @@ Answer handle(Core& c, const request::GiveSlots& r) {
 // The node that was to claim slots of ours failed, and nobody knows whether it had claimed them: should it come back
 // with a claim, ours is newer.
 Answer handle(Core& c, const request::KeepSlots& r) {
-  if (c.self->is_replica()) return fail("ERR This node is a replica");
+  if (c.self->is_replica()) return refuse(Kind::kWrongRole, "ERR This node is a replica");
   if (const auto s = first_not_of(c, r.slots, c.self)) {
-    return fail(fmt::format("ERR This node does not own slot {}", s->value));
+    return refuse(Kind::kWrongOwner, fmt::format("ERR This node does not own slot {}", s->value));
   }
   c.leaving = {};
   take_newest_epoch(c, 1);

@@ -7,5 +7,7 @@ namespace guccho::cluster {
 
 // The refusal to receive a slot begins so, and names it, when SETSLOT has opened that slot here: some keys may be here.
 inline constexpr std::string_view kOpenSlot = "OPENSLOT ";
+// The answer to LeaveSlots when the switch is to be confirmed by the voters. With "OK", it is that of older releases.
+inline constexpr std::string_view kConfirmedSwitch = "CONFIRMED";
 
 }  // namespace guccho::cluster

@@ -94,11 +94,11 @@ namespace handlers {
 
 void acl_setuser(Context& c) {
   if (acl::has_blanks(c.arg(2))) return c.reply.error("ERR Usernames can't contain spaces or null characters");
-  acl::Users users = *c.host.users();
+  acl::Users users = *c.host.acl.users();
   if (const Status done = users.set(acl_rules(c.config), c.arg(2), c.args.subspan(3)); !done) {
     return c.reply.error("ERR " + done.error().text);
   }
-  c.host.set_users(std::move(users), *c.session);
+  c.host.acl.set_users(std::move(users), *c.session);
   c.reply.ok();
 }
 
@@ -107,27 +107,27 @@ void acl_deluser(Context& c) {
   if (std::find(names.begin(), names.end(), acl::kDefaultUser) != names.end()) {
     return c.reply.error("ERR The 'default' user cannot be removed");
   }
-  acl::Users users = *c.host.users();
+  acl::Users users = *c.host.acl.users();
   int64_t removed = 0;
   for (const std::string_view name : names) removed += users.remove(name) ? 1 : 0;
-  if (removed > 0) c.host.set_users(std::move(users), *c.session);
+  if (removed > 0) c.host.acl.set_users(std::move(users), *c.session);
   c.reply.integer(removed);
 }
 
 void acl_getuser(Context& c) {
-  const acl::UserRef user = c.host.users()->find(c.arg(2));
+  const acl::UserRef user = c.host.acl.users()->find(c.arg(2));
   if (user == nullptr) return c.reply.null();
   reply_user(c.reply, *user);
 }
 
 void acl_list(Context& c) {
-  const std::vector<std::string> lines = c.host.users()->lines();
+  const std::vector<std::string> lines = c.host.acl.users()->lines();
   c.reply.array(lines.size());
   for (const std::string& line : lines) c.reply.bulk(line);
 }
 
 void acl_users(Context& c) {
-  const auto users = c.host.users();
+  const auto users = c.host.acl.users();
   c.reply.array(users->all().size());
   for (const auto& [name, user] : users->all()) c.reply.bulk(name);
 }
@@ -166,7 +166,7 @@ void acl_genpass(Context& c) {
   const auto digits = static_cast<size_t>((bits + 3) / 4);
   while (password.size() < digits) {
     char block[17];
-    std::snprintf(block, sizeof block, "%016llx", static_cast<unsigned long long>(c.host.next_random()));
+    std::snprintf(block, sizeof block, "%016llx", static_cast<unsigned long long>(c.host.system.next_random()));
     password += block;
   }
   c.reply.bulk(std::string_view(password).substr(0, digits));
@@ -176,7 +176,7 @@ void acl_log(Context& c) {
   if (c.argc() > 3) return subcommand_syntax_error(c);
   int64_t count = 10;
   if (c.argc() == 3 && equals_ignore_case("reset", c.arg(2))) {
-    c.host.forget_denials();
+    c.host.acl.forget_denials();
     return c.reply.ok();
   }
   if (c.argc() == 3) {
@@ -184,13 +184,13 @@ void acl_log(Context& c) {
     if (!number) return c.not_an_integer();
     count = std::max<int64_t>(*number, 0);
   }
-  const std::vector<acl::LogEntry> entries = c.host.denials(static_cast<size_t>(count));
+  const std::vector<acl::LogEntry> entries = c.host.acl.denials(static_cast<size_t>(count));
   c.reply.array(entries.size());
   for (const acl::LogEntry& entry : entries) reply_denial(c.reply, entry, c.now);
 }
 
 void acl_dryrun(Context& c) {
-  const acl::UserRef user = c.host.users()->find(c.arg(2));
+  const acl::UserRef user = c.host.acl.users()->find(c.arg(2));
   if (user == nullptr) return c.reply.error("ERR User '" + std::string(c.arg(2)) + "' not found");
   const auto request = c.args.subspan(3);
   const CommandSpec* spec = resolve(request);
@@ -202,13 +202,13 @@ void acl_dryrun(Context& c) {
 
 void acl_load(Context& c) {
   if (!has_file(c)) return;
-  const Status done = c.host.load_users(*c.session);
+  const Status done = c.host.acl.load_users(*c.session);
   done ? c.reply.ok() : c.reply.error("ERR " + done.error().text);
 }
 
 void acl_save(Context& c) {
   if (!has_file(c)) return;
-  if (c.host.save_users()) return c.reply.ok();
+  if (c.host.acl.save_users()) return c.reply.ok();
   c.reply.error("ERR There was an error trying to save the ACLs. Please check the server logs for more information");
 }
 

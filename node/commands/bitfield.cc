@@ -6,6 +6,7 @@
 #include "node/commands/bits.h"
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
 #include "node/store/string_value.h"
@@ -175,9 +176,14 @@ void bitfield(Context& c, bool only_get) {
   store::IntText scratch;
   const size_t old_size = entry != nullptr ? store::string_size(*entry) : 0;
   std::string_view bytes = entry != nullptr ? store::string_bytes(*entry, scratch) : std::string_view();
+  if (!check_room_to_grow(c, old_size, size)) return;
   std::span<char> writable;
   if (size > 0) {
-    writable = store::StringValue(c.data(key), key, entry).writable(size);
+    std::vector<store::StringValue::Range> ranges;
+    for (const Operation& o : operations) {
+      if (o.kind != Operation::Kind::kGet) ranges.push_back({o.offset / 8, sizeof(uint64_t) + 1});
+    }
+    writable = store::StringValue(c.data(key), key, entry).writable(size, ranges);
     bytes = {writable.data(), writable.size()};
   }
   c.reply.array(operations.size());

@@ -8,6 +8,7 @@
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/replicated.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/config/directives.h"
 #include "node/store/keyspace.h"
@@ -121,19 +122,17 @@ std::optional<Operation> operation_by_name(std::string_view name) {
 
 // Shorter sources count as padded with zeros.
 template <class Merge>
-std::string fold_bytes(std::string out, std::span<const std::string> sources, Merge merge) {
-  for (const std::string& s : sources) {
+std::string fold_bytes(std::string out, std::span<const std::string_view> sources, Merge merge) {
+  for (const std::string_view other : sources) {
     const std::span<char> bytes(out);
-    const std::string_view other(s);
     for (size_t i = 0; i < other.size(); ++i) bytes[i] = static_cast<char>(merge(bytes[i], other[i]));
     for (char& byte : bytes.subspan(other.size())) byte = static_cast<char>(merge(byte, '\0'));
   }
   return out;
 }
 
-std::string combine(Operation operation, std::span<const std::string> sources) {
-  size_t size = 0;
-  for (const std::string& s : sources) size = std::max(size, s.size());
+// `size` is that of the longest source.
+std::string combine(Operation operation, std::span<const std::string_view> sources, size_t size) {
   const auto zeros = [size] { return std::string(size, '\0'); };
   const auto any_other = [&] { return fold_bytes(zeros(), sources.subspan(1), std::bit_or()); };
   const auto without = [](char a, char b) { return a & ~b; };
@@ -157,13 +156,14 @@ std::string combine(Operation operation, std::span<const std::string> sources) {
   }
   std::string once = zeros();
   std::string twice = zeros();
-  for (const std::string& s : sources) {
+  for (const std::string_view s : sources) {
     for (size_t i = 0; i < s.size(); ++i) {
       twice[i] |= static_cast<char>(once[i] & s[i]);
       once[i] |= s[i];
     }
   }
-  return fold_bytes(std::move(once), {&twice, 1}, without);
+  const std::string_view repeated = twice;
+  return fold_bytes(std::move(once), {&repeated, 1}, without);
 }
 
 }  // namespace
@@ -181,8 +181,10 @@ void setbit(Context& c) {
   const std::string_view old_bytes = entry != nullptr ? store::string_bytes(*entry, scratch) : std::string_view();
   const bool was_on = bit_at(old_bytes, *offset);
   const bool grows = *offset / 8 >= old_bytes.size();
+  if (!check_room_to_grow(c, old_bytes.size(), *offset / 8 + 1)) return;
   if (grows || on != was_on) {
-    const auto bytes = store::StringValue(c.data(key), key, entry).writable(*offset / 8 + 1);
+    const store::StringValue::Range range{*offset / 8, 1};
+    const auto bytes = store::StringValue(c.data(key), key, entry).writable(*offset / 8 + 1, {&range, 1});
     const auto mask = static_cast<char>(1u << (7 - *offset % 8));
     char& byte = bytes[*offset / 8];
     byte = static_cast<char>(on ? byte | mask : byte & ~mask);
@@ -203,17 +205,15 @@ void getbit(Context& c) {
 }
 
 void bitcount(Context& c) {
+  Range range;
+  if (c.argc() > 5) return c.syntax_error();
+  if (c.argc() >= 3 && !read_position(c, c.arg(2), range.first)) return;
+  if (c.argc() >= 4 && !read_position(c, c.arg(3), range.last)) return;
+  if (c.argc() == 5 && !read_unit(c, c.arg(4), range)) return;
   const Entry* entry = c.find_for_read(c.key(1));
   if (entry == nullptr) return c.reply.integer(0);
   if (entry->type() != store::Type::kString) return c.wrong_type();
-  Range range;
-  if (c.argc() > 5) return c.syntax_error();
-  if (c.argc() == 3 && !read_position(c, c.arg(2), range.first)) return;
-  if (c.argc() >= 4) {
-    if (!read_position(c, c.arg(2), range.first) || !read_position(c, c.arg(3), range.last)) return;
-    if (range.first < 0 && range.last < 0 && range.first > range.last) return c.reply.integer(0);
-  }
-  if (c.argc() == 5 && !read_unit(c, c.arg(4), range)) return;
+  if (range.first < 0 && range.last < 0 && range.first > range.last) return c.reply.integer(0);
   IntText scratch;
   const std::string_view bytes = store::string_bytes(*entry, scratch);
   range.resolve(bytes.size());
@@ -225,15 +225,15 @@ void bitpos(Context& c) {
   const auto bit = parse_integer(c.arg(2));
   if (!bit) return c.not_an_integer();
   if (*bit != 0 && *bit != 1) return c.reply.error("ERR The bit argument must be 1 or 0.");
-  const Entry* entry = c.find_for_read(c.key(1));
-  if (entry == nullptr) return c.reply.integer(*bit == 1 ? -1 : 0);
-  if (entry->type() != store::Type::kString) return c.wrong_type();
   Range range;
   if (c.argc() > 6) return c.syntax_error();
   if (c.argc() >= 4 && !read_position(c, c.arg(3), range.first)) return;
   if (c.argc() == 6 && !read_unit(c, c.arg(5), range)) return;
   const bool has_end = c.argc() >= 5;
   if (has_end && !read_position(c, c.arg(4), range.last)) return;
+  const Entry* entry = c.find_for_read(c.key(1));
+  if (entry == nullptr) return c.reply.integer(*bit == 1 ? -1 : 0);
+  if (entry->type() != store::Type::kString) return c.wrong_type();
 
   IntText scratch;
   const std::string_view bytes = store::string_bytes(*entry, scratch);
@@ -255,14 +255,18 @@ void bitop(Context& c) {
     return c.reply.error("ERR BITOP " + std::string(kOperationNames[static_cast<size_t>(*operation)]) +
                          " must be called with at least two source keys.");
   }
-  std::vector<std::string> sources;
+  std::vector<std::string_view> sources;
+  std::vector<IntText> integers(c.argc());
+  size_t size = 0;
   for (size_t i = 3; i < c.argc(); ++i) {
     const Entry* entry = c.find_for_read(c.key(i));
-    IntText scratch;
     if (entry != nullptr && entry->type() != store::Type::kString) return c.wrong_type();
-    sources.emplace_back(entry != nullptr ? store::string_bytes(*entry, scratch) : std::string_view());
+    sources.push_back(entry != nullptr ? store::string_bytes(*entry, integers[i]) : std::string_view());
+    size = std::max(size, sources.back().size());
   }
-  const std::string result = combine(*operation, sources);
+  // The result is made and then stored. That of a newer operation also goes to the log, as a payload.
+  if (!check_room(c, (*operation >= Operation::kOne ? 5 : 2) * size)) return;
+  const std::string result = combine(*operation, sources, size);
   const KeyRef target = c.key(2);
   const bool found = c.find_for_write(target) != nullptr;
   if (!result.empty()) {

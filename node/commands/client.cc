@@ -45,10 +45,10 @@ int64_t seconds_between(UnixMillis from, UnixMillis to) {
 
 int64_t kill(Context& c, const ClientFilter::Test& filter) {
   std::vector<Session*> victims;
-  c.host.for_each_session([&](Session& s) {
+  c.host.clients.for_each_session([&](Session& s) {
     if (filter(s)) victims.push_back(&s);
   });
-  for (Session* s : victims) c.host.close_session(*s, s->id == c.caller.client_id);
+  for (Session* s : victims) c.host.clients.close_session(*s, s->id == c.caller.client_id);
   return static_cast<int64_t>(victims.size());
 }
 
@@ -84,10 +84,16 @@ std::string describe_client(const Session& s, UnixMillis now) {
          " psub=" + std::to_string(subscribed.patterns.size()) +
          " ssub=" + std::to_string(subscribed.shard_channels.size());
   out += " multi=" + (t.active ? std::to_string(t.queue.size()) : "-1");
+  // Redis keeps the first 16 KiB of unsent replies in a fixed buffer and the rest in blocks. Tools find slow readers by
+  // the blocks: oll and omem.
+  constexpr size_t kBlock = 16 * 1024;
+  const size_t fixed = std::min(s.output_buffer_used, kBlock);
+  const size_t rest = s.output_buffer_used - fixed;
   out += " qbuf=" + std::to_string(s.query_buffer_used) + " qbuf-free=" + std::to_string(s.query_buffer_free) +
-         " argv-mem=0 multi-mem=" + std::to_string(t.queued_bytes) + " rbs=" + std::to_string(s.output_buffer_used) +
-         " rbp=" + std::to_string(s.output_buffer_used) + " obl=" + std::to_string(s.output_buffer_used) +
-         " oll=" + std::to_string(s.output_queue_length) + " omem=" + std::to_string(s.output_queue_bytes) +
+         " argv-mem=0 multi-mem=" + std::to_string(t.queued_bytes) + " rbs=" + std::to_string(fixed) +
+         " rbp=" + std::to_string(fixed) + " obl=" + std::to_string(fixed) +
+         " oll=" + std::to_string(s.output_queue_length + (rest + kBlock - 1) / kBlock) +
+         " omem=" + std::to_string(s.output_queue_bytes + rest) +
          " tot-mem=" + std::to_string(memory_of(s)) + " events=r cmd=";
   out += s.last_command != nullptr ? s.last_command->full_name : "NULL";
   out += " user=" + (s.user != nullptr ? s.user->name() : "(superuser)") +
@@ -118,10 +124,11 @@ void client_list(Context& c) {
     // What follows them is too short for another filter.
     if (ids.empty() || ids.size() + 4 == c.argc()) return c.reply.error("ERR Invalid client ID");
   }
-  const auto filter = !ids.empty() && ids.size() + 3 == c.argc() ? ClientFilter() : ClientFilter::read(c, false);
+  if (ids.size() + 3 != c.argc()) ids.clear();  // more filters follow
+  const auto filter = ids.empty() ? ClientFilter::read(c, false) : ClientFilter();
   if (!filter) return;
   std::map<uint64_t, const Session*> sessions;
-  c.host.for_each_session([&](Session& s) {
+  c.host.clients.for_each_session([&](Session& s) {
     if ((*filter)(s)) sessions.emplace(s.id, &s);
   });
   std::string text;
@@ -142,7 +149,11 @@ void client_kill(Context& c) {
       return c.reply.error("ERR No such client");
     return c.reply.ok();
   }
-  if (const auto filter = ClientFilter::read(c, true)) c.reply.integer(kill(c, *filter));
+  const auto filter = ClientFilter::read(c, true);
+  if (!filter) return;
+  // A router's connection carries the commands of another node's clients, which the filter does not describe.
+  const auto is_meant = [&](const Session& s) { return (!s.trusted_router || filter->names_clients()) && (*filter)(s); };
+  c.reply.integer(kill(c, is_meant));
 }
 
 void client_capa(Context& c) {
@@ -215,12 +226,12 @@ void client_pause(Context& c) {
   }
   const auto timeout = read_timeout(c, c.arg(2));
   if (!timeout) return;
-  c.host.pause_clients(c.now + *timeout, !only_writes);
+  c.host.clients.pause_clients(c.now + *timeout, !only_writes);
   c.reply.ok();
 }
 
 void client_unpause(Context& c) {
-  c.host.unpause_clients();
+  c.host.clients.unpause_clients();
   c.reply.ok();
 }
 
@@ -232,7 +243,7 @@ void client_unblock(Context& c) {
   }
   const auto id = parse_integer(c.arg(2));
   if (!id) return c.not_an_integer();
-  c.reply.integer(*id > 0 && c.host.unblock(static_cast<uint64_t>(*id), with_error) ? 1 : 0);
+  c.reply.integer(*id > 0 && c.host.clients.unblock(static_cast<uint64_t>(*id), with_error) ? 1 : 0);
 }
 
 void client_help(Context& c) {

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <map>
 
 #include "node/commands/client_text.h"
 #include "node/commands/host.h"
@@ -39,7 +40,7 @@ Test by_type(Context& c, std::string_view name) {
 }
 
 Test by_user(Context& c, std::string_view name) {
-  if (c.host.users()->find(name) == nullptr) return refuse_filter(c, fmt::format("ERR No such user '{}'", name));
+  if (c.host.acl.users()->find(name) == nullptr) return refuse_filter(c, fmt::format("ERR No such user '{}'", name));
   return [name](const Session& s) { return s.user != nullptr && s.user->name() == name; };
 }
 
@@ -124,20 +125,40 @@ Test read_filter(Context& c, std::string_view name, size_t& at) {
 
 }  // namespace
 
+// Of a filter that is given twice the last one holds, as in Redis and Valkey. IDs add up, as in Valkey. Every NOT-
+// filter holds, so CLIENT KILL spares each client that one of them names.
 std::optional<ClientFilter> ClientFilter::read(Context& c, bool skip_me) {
   constexpr std::string_view kNot = "not-";
   ClientFilter filter;
+  std::map<std::string, Test> by_name;
+  std::vector<Test> id_lists;
+  bool names_user = false;
   for (size_t at = 2; at < c.argc(); ++at) {
-    const std::string_view name = c.arg(at++);
+    std::string name(c.arg(at++));
+    std::ranges::transform(name, name.begin(), to_lower);
     const auto value_is = [&](std::string_view word) { return at < c.argc() && equals_ignore_case(word, c.arg(at)); };
-    if (equals_ignore_case("skipme", name) && (value_is("yes") || value_is("no"))) {
+    if (name == "skipme" && (value_is("yes") || value_is("no"))) {
       skip_me = value_is("yes");
       continue;
     }
-    const bool negated = equals_ignore_case(kNot, name.substr(0, kNot.size()));
-    const Test test = read_filter(c, name.substr(negated ? kNot.size() : 0), at);
+    const bool negated = name.starts_with(kNot);
+    const Test test = read_filter(c, std::string_view(name).substr(negated ? kNot.size() : 0), at);
     if (!test) return std::nullopt;
-    filter.tests_.push_back(negated ? std::not_fn(test) : test);
+    if (name == "user") names_user = c.arg(at) != "default";
+    if (negated) {
+      filter.tests_.emplace_back(std::not_fn(test));
+    } else if (name == "id") {
+      id_lists.push_back(test);
+    } else {
+      by_name[name] = test;
+    }
+  }
+  filter.names_clients_ = names_user || !id_lists.empty() || by_name.contains("addr");
+  for (auto& [name, test] : by_name) filter.tests_.push_back(std::move(test));
+  if (!id_lists.empty()) {
+    filter.tests_.emplace_back([lists = std::move(id_lists)](const Session& s) {
+      return std::ranges::any_of(lists, [&](const Test& has) { return has(s); });
+    });
   }
   if (skip_me) filter.tests_.emplace_back([me = c.caller.client_id](const Session& s) { return s.id != me; });
   return filter;

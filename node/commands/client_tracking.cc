@@ -31,7 +31,7 @@ bool find_redirect(Context& c, std::string_view text, Options& o) {
     return false;
   }
   bool found = false;
-  c.host.for_each_session([&](const Session& s) {
+  c.host.clients.for_each_session([&](const Session& s) {
     if (static_cast<int64_t>(s.id) != *id) return;
     found = true;
     o.tracking.redirect_worker = s.worker;
@@ -120,7 +120,7 @@ void switch_on(Context& c, Options o) {
   s.tracking = std::make_shared<Tracking>(std::move(t));
   s.tracking->caching = caching;
   s.tracking->prefixes = fresh;
-  c.host.start_tracking(s);
+  c.host.messages.start_tracking(s);
   all.insert(all.end(), fresh.begin(), fresh.end());
   std::ranges::sort(all);
   s.tracking->prefixes = std::move(all);
@@ -137,7 +137,7 @@ void client_tracking(Context& c) {
     if (!compatible(c, o)) return;
     switch_on(c, std::move(o));
   } else if (equals_ignore_case("off", c.arg(2))) {
-    if (c.session->tracking) c.host.stop_tracking(*c.session);
+    if (c.session->tracking) c.host.messages.stop_tracking(*c.session);
   } else {
     return c.syntax_error();
   }

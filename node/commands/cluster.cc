@@ -22,7 +22,7 @@ void ask_core(Context& c, cluster::Request request) {
   if (c.caller.in_script) {
     return c.reply.error("ERR CLUSTER " + std::string(c.spec.name) + " is not allowed in a script");
   }
-  c.host.cluster_request(std::move(request), c.defer());
+  c.host.cluster.cluster_request(std::move(request), c.defer());
 }
 
 void unknown_node(Context& c, std::string_view id) {
@@ -177,6 +177,12 @@ void cluster_help(Context& c) {
                  "    start, end, master and replicas IP addresses, ports and ids",
                  "SHARDS",
                  "    Return information about slot range mappings and the nodes associated with them.",
+                 "MIGRATESLOTS SLOTSRANGE <start> <end> [<start> <end> ...] NODE <node-id> [SLOTSRANGE ...]",
+                 "    Move slots with their keys from this node to other primaries.",
+                 "GETSLOTMIGRATIONS",
+                 "    Return the running and the recent moves of slots.",
+                 "CANCELSLOTMIGRATIONS",
+                 "    Cancel all moves of slots from this node.",
                  "LINKS",
                  "    Return information about all network links between this node and its peers.",
                  "    Output format is an array where each array element is a map containing attributes of a link"});

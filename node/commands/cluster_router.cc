@@ -12,6 +12,7 @@
 #include "node/commands/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
+#include "node/commands/permission.h"
 #include "node/commands/text.h"
 #include "node/scripting/script_cache.h"
 
@@ -19,13 +20,18 @@ namespace guccho::commands {
 
 namespace {
 
+bool may_replicate(const acl::User& user) {
+  constexpr std::string_view kRequest[] = {"PSYNC", "?", "-1"};
+  return static_cast<bool>(check_permission(user, *find_command("psync"), kRequest));
+}
+
 void reply_names(Context& c, const std::vector<std::string>& names) {
   c.reply.array(names.size());
   for (const std::string& name : names) c.reply.bulk(name);
 }
 
 void reply_offset(Context& c) {
-  const ReplicationStatus status = c.host.replication_status();
+  const ReplicationStatus status = c.host.replicas.replication_status();
   c.reply.array(2);
   c.reply.bulk(status.replication_id);
   c.reply.integer(status.is_primary ? status.offset.value : status.applied.value);
@@ -33,15 +39,16 @@ void reply_offset(Context& c) {
 
 // Copies of a slot that arrives as a whole are still their source's, and so are those that a move left behind.
 void reply_size(Context& c) {
-  const auto view = c.host.view();
+  const auto view = c.host.cluster.view();
   uint64_t keys = 0;
   for (Slot slot; slot.value < kSlotCount; ++slot.value) {
-    if (view->owns(slot)) keys += c.host.keys_in_slot(slot, c.caller.db);
+    if (view->owns(slot)) keys += c.host.data.keys_in_slot(slot, c.caller.db);
   }
   for (const cluster::SlotTable::Moving& arriving : view->slots->importing) {
-    if (!arriving.whole && !view->owns(arriving.slot)) keys += c.host.keys_in_slot(arriving.slot, c.caller.db);
+    if (!arriving.whole && !view->owns(arriving.slot)) keys += c.host.data.keys_in_slot(arriving.slot, c.caller.db);
   }
-  if (!view->cluster_ok || c.host.view()->slots != view->slots) return c.reply.error("TRYAGAIN The slots are changing");
+  if (!view->cluster_ok || c.host.cluster.view()->slots != view->slots)
+    return c.reply.error("TRYAGAIN The slots are changing");
   c.reply.array(2);
   c.reply.integer(view->self().slot_count);
   c.reply.integer(static_cast<int64_t>(keys));
@@ -56,20 +63,22 @@ void handlers::cluster_router(Context& c) {
   const auto number = [&](size_t i) { return static_cast<uint32_t>(parse_integer(c.arg(i)).value_or(0)); };
   if (is("hello", 0) && !c.session->subscriptions) {
     c.session->of_router = true;
-    return c.reply.bulk(c.host.my_id().view());
+    c.session->trusted_router = may_replicate(*c.session->user);
+    c.session->library_name = "guccho-router";
+    return c.reply.bulk(c.host.cluster.my_id().view());
   }
   if (is("receipt", 1)) {
     c.session->receipt = number(3);
     return c.reply.ok();
   }
   if (is("offset", 0)) return reply_offset(c);
-  if (is("patterns", 0)) return reply_names(c, c.host.pattern_names());
-  if (is("receivers", 1)) return c.reply.integer(static_cast<int64_t>(c.host.receivers(c.arg(3))));
+  if (is("patterns", 0)) return reply_names(c, c.host.messages.pattern_names());
+  if (is("receivers", 1)) return c.reply.integer(static_cast<int64_t>(c.host.messages.receivers(c.arg(3))));
   if (is("taken", 2)) {
     if (!c.is_primary) return c.reply.error("TRYAGAIN This node is a replica");
-    return c.reply.integer(c.host.may_have_taken(number(3), Millis(number(4))) ? 1 : 0);
+    return c.reply.integer(c.host.replicas.may_have_taken(number(3), Millis(number(4))) ? 1 : 0);
   }
-  if (is("scripts", 0)) return reply_names(c, c.host.scripts().names());
+  if (is("scripts", 0)) return reply_names(c, c.host.scripts.names());
   if (is("size", 0)) return reply_size(c);
   c.syntax_error();
 }

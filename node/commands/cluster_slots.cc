@@ -29,7 +29,7 @@ enum class Change { kAdd, kDelete };
 // the last one taken: the core is then asked for it alone and words the refusal.
 class SlotArguments {
  public:
-  SlotArguments(Context& c, Change change) : c_(c), view_(c.host.view()), change_(change) {}
+  SlotArguments(Context& c, Change change) : c_(c), view_(c.host.cluster.view()), change_(change) {}
 
   // False after an error reply, and once a slot was met that the core will refuse.
   bool take(Slot slot) {
@@ -97,7 +97,7 @@ void change_ranges(Context& c, Change change) {
 
 bool is_in_other_databases(const Context& c, Slot slot) {
   for (Database db(1); db.value < c.config.database_count(); ++db.value) {
-    if (c.host.keys_in_slot(slot, db) != 0) return true;
+    if (c.host.data.keys_in_slot(slot, db) != 0) return true;
   }
   return false;
 }
@@ -108,7 +108,7 @@ void bad_setslot(Context& c) {
 
 // A text that is no node ID, refused in the words and the order of redis-server.
 void refuse_setslot_node(Context& c, Slot slot, std::string_view action, std::string_view id) {
-  const auto view = c.host.view();
+  const auto view = c.host.cluster.view();
   if (view->self().is_replica()) return c.reply.error("ERR Please use SETSLOT only with masters.");
   const std::string number = std::to_string(slot.value);
   if (action == "migrating" && !view->owns(slot)) {
@@ -150,7 +150,7 @@ void cluster_flushslot(Context& c) {
   if (c.argc() > 3 && !has_mode) return c.syntax_error();
   c.slot = *slot;
   for (Database db; db.value < c.config.database_count(); ++db.value) {
-    if (c.host.keys_in_slot(*slot, db) == 0) continue;
+    if (c.host.data.keys_in_slot(*slot, db) == 0) continue;
     c.use_database(db);
     std::vector<std::string> names;
     c.data().for_each_in_slot(*slot, [&](const store::Entry& entry) { names.emplace_back(entry.key()); });
@@ -188,37 +188,6 @@ void cluster_setslot(Context& c) {
   bad_setslot(c);
 }
 
-// What another node of ours sends when it moves slots here (migration/slot_move): a step, its ID, the move's token,
-// ranges.
-void cluster_importslots(Context& c) {
-  using Step = SlotImport::Step;
-  SlotImport import;
-  if (equals_ignore_case("begin", c.arg(2))) {
-    import.step = Step::kBegin;
-  } else if (equals_ignore_case("claim", c.arg(2))) {
-    import.step = Step::kClaim;
-  } else if (equals_ignore_case("end", c.arg(2))) {
-    import.step = Step::kEnd;
-  } else {
-    return c.syntax_error();
-  }
-  const auto from = read_node_id(c, c.arg(3));
-  if (!from) return;
-  import.from = *from;
-  import.token = c.arg(4);
-  if (c.argc() % 2 == 0 || (c.argc() == 5) != (import.step == Step::kEnd)) return c.wrong_arity();
-  for (size_t i = 5; i < c.argc(); i += 2) {
-    const auto first = read_slot(c, c.arg(i));
-    if (!first) return;
-    const auto last = read_slot(c, c.arg(i + 1));
-    if (!last) return;
-    if (*first > *last) return c.reply.error("ERR A range of slots ends before it begins");
-    import.slots.insert({*first, *last});
-  }
-  if (c.caller.in_exec) return c.reply.error("ERR CLUSTER importslots is not allowed in a transaction");
-  c.host.import_slots(std::move(import), c.defer());
-}
-
 void cluster_keyslot(Context& c) {
   c.reply.integer(key_slot(c.arg(2)).value);
 }
@@ -227,7 +196,7 @@ void cluster_countkeysinslot(Context& c) {
   const auto slot = parse_integer(c.arg(2));
   if (!slot) return c.not_an_integer();
   if (*slot < 0 || *slot >= kSlotCount) return c.reply.error("ERR Invalid slot");
-  c.reply.integer(static_cast<int64_t>(c.host.keys_in_slot(Slot(static_cast<uint16_t>(*slot)), c.caller.db)));
+  c.reply.integer(static_cast<int64_t>(c.host.data.keys_in_slot(Slot(static_cast<uint16_t>(*slot)), c.caller.db)));
 }
 
 void cluster_getkeysinslot(Context& c) {
@@ -243,7 +212,7 @@ void cluster_getkeysinslot(Context& c) {
   const size_t mark = c.reply.begin_deferred();
   size_t found = 0;
   if (wanted > 0) {
-    c.host.keyspace_of(slot, c.caller.db).scan_slot(slot, 0, wanted, [&](const store::Entry& entry) {
+    c.host.data.keyspace_of(slot, c.caller.db).scan_slot(slot, 0, wanted, [&](const store::Entry& entry) {
       if (found == wanted) return;  // entries of one hash prefix come together, so there may be a few more
       c.reply.bulk(entry.key());
       ++found;

@@ -22,7 +22,7 @@ routing::Client client_of(Context& c) {
 
 // The view with the addresses that nodes announce for clients in place of their own.
 std::shared_ptr<const View> view_for_client(Context& c) {
-  auto view = c.host.view();
+  auto view = c.host.cluster.view();
   if (std::ranges::all_of(view->nodes, [](const NodeView& n) { return n.client == bus::ClientAddress(); })) return view;
   auto shown = std::make_shared<View>(*view);
   for (NodeView& n : shown->nodes) {
@@ -45,12 +45,18 @@ NodeIndex head_of_shard(const View& view, NodeIndex index) {
   return successor == view.nodes.end() ? index : static_cast<NodeIndex>(successor - view.nodes.begin());
 }
 
+// Each node has an order of its own in its view. Some clients compare the answers of several nodes.
+void sort_by_id(const View& view, std::vector<NodeIndex>& nodes) {
+  std::ranges::sort(nodes, {}, [&](NodeIndex node) { return view.nodes[node].id.view(); });
+}
+
 std::vector<NodeIndex> replicas_of(const View& view, NodeIndex primary) {
   std::vector<NodeIndex> out;
   for (size_t i = 0; i < view.nodes.size(); ++i) {
     const NodeView& node = view.nodes[i];
     if (node.is_replica() && node.primary == primary) out.push_back(static_cast<NodeIndex>(i));
   }
+  sort_by_id(view, out);
   return out;
 }
 
@@ -95,7 +101,7 @@ bool is_available(const NodeView& replica) {
 
 int64_t offset_of(Context& c, const View& view, NodeIndex node) {
   if (node != 0) return view.nodes[node].offset.value;
-  const ReplicationStatus status = c.host.replication_status();
+  const ReplicationStatus status = c.host.replicas.replication_status();
   return status.is_primary ? status.offset.value : status.read_offset.value;
 }
 
@@ -151,11 +157,11 @@ void reply_replicas(Context& c) {
 namespace handlers {
 
 void cluster_myid(Context& c) {
-  c.reply.bulk(c.host.view()->self().id.view());  // CLUSTER RESET HARD may have changed it
+  c.reply.bulk(c.host.cluster.view()->self().id.view());  // CLUSTER RESET HARD may have changed it
 }
 
 void cluster_myshardid(Context& c) {
-  c.reply.bulk(c.host.view()->self().shard_id.view());
+  c.reply.bulk(c.host.cluster.view()->self().shard_id.view());
 }
 
 void cluster_nodes(Context& c) {
@@ -165,7 +171,7 @@ void cluster_nodes(Context& c) {
 
 void cluster_info(Context& c) {
   std::string text;
-  for (const auto& [name, value] : print_info(*c.host.view(), c.host.cluster_links_over_limit()))
+  for (const auto& [name, value] : print_info(*c.host.cluster.view(), c.host.cluster.cluster_links_over_limit()))
     text += name + ":" + value + "\r\n";
   c.reply.verbatim("txt", text);
 }
@@ -201,18 +207,18 @@ void cluster_slots(Context& c) {
 // One element for each primary, with or without slots, and its replicas.
 void cluster_shards(Context& c) {
   const auto view = view_for_client(c);
-  const size_t mark = c.reply.begin_deferred();
-  size_t shards = 0;
+  std::vector<NodeIndex> primaries;
   std::vector<std::vector<NodeIndex>> members(view->nodes.size());
   for (size_t i = 0; i < view->nodes.size(); ++i) {
     const NodeIndex head = head_of_shard(*view, static_cast<NodeIndex>(i));
-    if (head != kNoNode && head != i) members[head].push_back(static_cast<NodeIndex>(i));
+    if (head != kNoNode) (head == i ? primaries : members[head]).push_back(static_cast<NodeIndex>(i));
   }
-  for (size_t i = 0; i < view->nodes.size(); ++i) {
-    const auto primary = static_cast<NodeIndex>(i);
-    if (head_of_shard(*view, primary) != primary) continue;
+  sort_by_id(*view, primaries);
+  c.reply.array(primaries.size());
+  for (const NodeIndex primary : primaries) {
     const std::vector<SlotRange> ranges = view->slots_of(primary);
-    const std::vector<NodeIndex>& replicas = members[primary];
+    std::vector<NodeIndex>& replicas = members[primary];
+    sort_by_id(*view, replicas);
     c.reply.map(2);
     c.reply.bulk("slots");
     c.reply.array(ranges.size() * 2);
@@ -224,13 +230,11 @@ void cluster_shards(Context& c) {
     c.reply.array(1 + replicas.size());
     reply_shards_node(c, *view, primary);
     for (const NodeIndex r : replicas) reply_shards_node(c, *view, r);
-    ++shards;
   }
-  c.reply.end_array(mark, shards);
 }
 
 void cluster_links(Context& c) {
-  const std::vector<ClusterLink> links = c.host.cluster_links();
+  const std::vector<ClusterLink> links = c.host.cluster.cluster_links();
   c.reply.array(links.size());
   for (const ClusterLink& link : links) {
     c.reply.map(6);

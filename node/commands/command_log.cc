@@ -41,8 +41,8 @@ void reply_logged_command(resp::ReplyWriter& reply, const LoggedCommand& entry, 
   reply.integer(static_cast<int64_t>(entry.amount));
   reply.array(entry.args.size());
   for (const std::string& arg : entry.args) reply.bulk(arg);
-  reply.bulk(client != nullptr ? client->address : "");
-  reply.bulk(client != nullptr ? client->name : "");
+  reply.bulk(client != nullptr ? client->address : entry.client_address);
+  reply.bulk(client != nullptr ? client->name : entry.client_name);
 }
 
 // These two return nothing after an error reply.
@@ -60,12 +60,11 @@ std::optional<CommandLog> read_log_name(Context& c, std::string_view name) {
   return std::nullopt;
 }
 
-// A command may have run on another worker than its connection's, so address and name are looked up now; they are empty
-// once the client is gone.
+// Address and name of a client that is still connected are looked up now.
 void reply_log(Context& c, CommandLog log, size_t count) {
   std::map<uint64_t, const Session*> clients;
-  c.host.for_each_session([&](Session& session) { clients[session.id] = &session; });
-  const std::vector<LoggedCommand> entries = c.host.command_logs().newest(log, count);
+  c.host.clients.for_each_session([&](Session& session) { clients[session.id] = &session; });
+  const std::vector<LoggedCommand> entries = c.host.command_logs.newest(log, count);
   c.reply.array(entries.size());
   for (const LoggedCommand& entry : entries) {
     const auto client = clients.find(entry.client_id);
@@ -83,7 +82,8 @@ void CommandLogs::note(const config::Config& config, const CommandSpec& spec, st
     const std::lock_guard lock(mutex_);
     Log& log = logs_[std::to_underlying(which)];
     log.entries.push_front({log.next_id++, when, amount, shown_arguments(spec, args), client_id});
-    while (log.entries.size() > limit) log.entries.pop_back();
+    ++clients_[client_id].entries;
+    shorten(log, limit);
   };
   keep(CommandLog::kSlow, cost.micros, config.slowlog_log_slower_than, config.slowlog_max_len);
   keep(CommandLog::kLargeRequest, resp::request_bytes(args), config.commandlog_request_larger_than,
@@ -92,10 +92,32 @@ void CommandLogs::note(const config::Config& config, const CommandSpec& spec, st
        config.commandlog_large_reply_max_len);
 }
 
+void CommandLogs::shorten(Log& log, size_t length) {
+  for (; log.entries.size() > length; log.entries.pop_back()) {
+    const auto client = clients_.find(log.entries.back().client_id);
+    if (--client->second.entries == 0) clients_.erase(client);
+  }
+}
+
+void CommandLogs::client_closed(uint64_t client_id, std::string_view address, std::string_view name) {
+  const std::lock_guard lock(mutex_);
+  const auto client = clients_.find(client_id);
+  if (client == clients_.end()) return;
+  client->second.address = address;
+  client->second.name = name;
+}
+
 std::vector<LoggedCommand> CommandLogs::newest(CommandLog log, size_t count) const {
   const std::lock_guard lock(mutex_);
   const auto& entries = logs_[std::to_underlying(log)].entries;
-  return {entries.begin(), entries.begin() + static_cast<ptrdiff_t>(std::min(count, entries.size()))};
+  std::vector<LoggedCommand> out(entries.begin(),
+                                 entries.begin() + static_cast<ptrdiff_t>(std::min(count, entries.size())));
+  for (LoggedCommand& entry : out) {
+    const Client& client = clients_.at(entry.client_id);
+    entry.client_address = client.address;
+    entry.client_name = client.name;
+  }
+  return out;
 }
 
 size_t CommandLogs::size(CommandLog log) const {
@@ -105,7 +127,7 @@ size_t CommandLogs::size(CommandLog log) const {
 
 void CommandLogs::clear(CommandLog log) {
   const std::lock_guard lock(mutex_);
-  logs_[std::to_underlying(log)].entries.clear();
+  shorten(logs_[std::to_underlying(log)], 0);
 }
 
 namespace handlers {
@@ -118,13 +140,13 @@ void commandlog_get(Context& c) {
 
 void commandlog_len(Context& c) {
   if (const auto log = read_log_name(c, c.arg(2)))
-    c.reply.integer(static_cast<int64_t>(c.host.command_logs().size(*log)));
+    c.reply.integer(static_cast<int64_t>(c.host.command_logs.size(*log)));
 }
 
 void commandlog_reset(Context& c) {
   const auto log = read_log_name(c, c.arg(2));
   if (!log) return;
-  c.host.command_logs().clear(*log);
+  c.host.command_logs.clear(*log);
   c.reply.ok();
 }
 
@@ -140,11 +162,11 @@ void slowlog_get(Context& c) {
 }
 
 void slowlog_len(Context& c) {
-  c.reply.integer(static_cast<int64_t>(c.host.command_logs().size(CommandLog::kSlow)));
+  c.reply.integer(static_cast<int64_t>(c.host.command_logs.size(CommandLog::kSlow)));
 }
 
 void slowlog_reset(Context& c) {
-  c.host.command_logs().clear(CommandLog::kSlow);
+  c.host.command_logs.clear(CommandLog::kSlow);
   c.reply.ok();
 }
 

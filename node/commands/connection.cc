@@ -2,6 +2,7 @@
 #include <string>
 
 #include "node/base/version.h"
+#include "node/cluster/view.h"
 #include "node/commands/client_text.h"
 #include "node/commands/handlers.h"
 #include "node/commands/host.h"
@@ -17,9 +18,9 @@ constexpr std::string_view kWrongPassword = "WRONGPASS invalid username-password
 
 // Logs in, or leaves the connection as it was.
 bool authenticate(Context& c, std::string_view user, std::string_view password) {
-  acl::UserRef known = c.host.users()->authenticate(user, password);
+  acl::UserRef known = c.host.acl.users()->authenticate(user, password);
   if (known == nullptr) {
-    c.host.note_denial(*c.session, {.reason = acl::Denial::kAuth,
+    c.host.acl.note_denial(*c.session, {.reason = acl::Denial::kAuth,
                                     .context = c.caller.in_exec ? acl::LogContext::kMulti : acl::LogContext::kTopLevel,
                                     .object = std::string(c.arg(0)),
                                     .user = std::string(user),
@@ -89,7 +90,7 @@ void reply_hello(Context& c) {
   reply.bulk("id");
   reply.integer(static_cast<int64_t>(c.session->id));
   reply.bulk("mode");
-  reply.bulk(c.session->router ? "standalone" : "cluster");
+  reply.bulk(c.session->router || c.host.cluster.view()->lone ? "standalone" : "cluster");
   reply.bulk("role");
   reply.bulk(c.is_primary || c.session->router ? "master" : "replica");
   reply.bulk("modules");
@@ -119,7 +120,7 @@ void echo(Context& c) {
 
 void auth(Context& c) {
   if (c.argc() > 3) return c.syntax_error();
-  if (c.argc() == 2 && c.host.users()->default_user()->no_password()) {
+  if (c.argc() == 2 && c.host.acl.users()->default_user()->no_password()) {
     return c.reply.error(
         "ERR AUTH <password> called without any password configured for the default user. Are you sure your "
         "configuration is correct?");
@@ -149,14 +150,14 @@ void reset(Context& c) {
     return c.reply.error("ERR can only reset normal client connections");
   }
   leave_all_channels(c);
-  if (s.tracking) c.host.stop_tracking(s);
-  if (s.kind == SessionKind::kMonitor) c.host.stop_monitor(s);
+  if (s.tracking) c.host.messages.stop_tracking(s);
+  if (s.kind == SessionKind::kMonitor) c.host.messages.stop_monitor(s);
   s.kind = SessionKind::kNormal;
   s.transaction = {};
   s.name.clear();
   s.db = Database();
-  s.user = c.host.users()->default_user();
-  s.authenticated = !c.host.users()->password_required();
+  s.user = c.host.acl.users()->default_user();
+  s.authenticated = !c.host.acl.users()->password_required();
   s.resp = resp::Version::kResp2;
   s.reply_mode = ReplyMode::kOn;
   s.readonly = s.asking = s.no_evict = s.no_touch = false;

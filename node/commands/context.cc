@@ -8,8 +8,12 @@
 
 namespace guccho::commands {
 
+void EffectSink::reply_stored(Context& context, std::string_view bytes) {
+  context.reply.bulk(bytes);
+}
+
 store::Keyspace& Context::data_of(Slot other) const {
-  return host.keyspace_of(other, db_);
+  return host.data.keyspace_of(other, db_);
 }
 
 void Context::use_database(Database db) {
@@ -49,6 +53,7 @@ store::Entry* Context::find(const store::KeyRef& key, store::Touch touch, bool r
 
 // Announced and replicated before the command that found it: the log must show the deletion first.
 void Context::delete_expired(const store::KeyRef& key) {
+  if (data(key).spares(key.slot) && !spec.has(kWrite)) return;
   data(key).erase(key);
   const std::string_view request[] = {config.lazyfree_lazy_expire ? "UNLINK" : "DEL", key.bytes};
   effects.replicate(request);

@@ -40,7 +40,7 @@ class Evaluator;
 namespace guccho::commands {
 
 struct ScriptCall;
-class Host;
+struct Host;
 class Context;
 
 // What a blocking command that found nothing waits for (Context::block).
@@ -83,6 +83,8 @@ class EffectSink {
   // Reading deletes nothing that has expired, as long as clients are paused (CLIENT PAUSE, a manual failover): the log
   // must not grow then.
   virtual bool keeps_expired() const { return false; }
+  // The last part of a reply: a long string that stays in the store, unchanged, until the next command.
+  virtual void reply_stored(Context& context, std::string_view bytes);
   virtual void count_hit() = 0;
   virtual void count_miss() = 0;
   virtual void count_expired() = 0;
@@ -105,7 +107,7 @@ class Context {
   const config::Config& config;
   const Caller& caller;
   Session* session;  // where == kHome or kExclusive; else null
-  Host& host;
+  const Host& host;
   EffectSink& effects;
   bool is_primary;  // this node is a primary: lazy expiry deletes; a replica only hides
 
@@ -154,7 +156,7 @@ class Context {
     effects.block(*this, what);
   }
 
-  // The reply comes later, by Host::complete(). The connection's further commands wait for it. Not in EXEC.
+  // The reply comes later, by Workers::complete(). The connection's further commands wait for it. Not in EXEC.
   Deferred defer();
 
   bool dirty() const { return dirty_; }
@@ -187,7 +189,7 @@ class Context {
  public:
   // Only the executor and tests make contexts.
   Context(std::span<const std::string_view> a, const CommandSpec& s, resp::ReplyWriter& r, store::Keyspace& d, Slot sl,
-          UnixMillis n, const config::Config& c, const Caller& cl, Session* se, Host& h, EffectSink& e, bool primary)
+          UnixMillis n, const config::Config& c, const Caller& cl, Session* se, const Host& h, EffectSink& e, bool primary)
       : args(a),
         spec(s),
         reply(r),

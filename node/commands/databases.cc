@@ -6,6 +6,7 @@
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
 #include "node/commands/ranges.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
 
@@ -28,7 +29,7 @@ std::optional<Database> usable_database(Context& c, int64_t number) {
     return std::nullopt;
   }
   if (number != 0 && !c.caller.from_primary) {
-    if (const std::string error = cluster::databases_refusal(*c.host.view()); !error.empty()) {
+    if (const std::string error = cluster::databases_refusal(*c.host.cluster.view()); !error.empty()) {
       c.reply.error(error);
       return std::nullopt;
     }
@@ -38,7 +39,7 @@ std::optional<Database> usable_database(Context& c, int64_t number) {
 
 // While keys leave one by one, the other node may have a key of this name already. False after an error reply.
 bool may_change_database(Context& c, const store::KeyRef& key) {
-  const auto view = c.host.view();
+  const auto view = c.host.cluster.view();
   const cluster::SlotTable::Moving* leaving = view->slots->migration_of(key.slot);
   const bool open = (leaving != nullptr && !leaving->whole) || view->slots->import_of(key.slot) != nullptr;
   if (c.caller.from_primary || !open) return true;
@@ -96,10 +97,13 @@ void handlers::move(Context& c) {
   if (*db == c.caller.db) return c.reply.error(kSameObjects);
   const store::KeyRef key = c.key(1);
   if (!may_change_database(c, key)) return;
-  if (c.find_for_write(key) == nullptr) return c.reply.integer(0);
+  const store::Entry* entry = c.find_for_write(key);
+  if (entry == nullptr) return c.reply.integer(0);
   store::Keyspace& source = c.data(key);
+  const size_t bytes = source.memory_usage(*entry);
   c.use_database(*db);
   const bool moves = c.find_for_write(key) == nullptr;
+  if (moves && !check_room(c, bytes)) return c.use_database(c.caller.db);  // it moves by a copy
   if (moves) {
     c.data(key).move_from(source, key, key);
     c.created(key.bytes);
@@ -119,10 +123,13 @@ void handlers::copy(Context& c) {
   const store::KeyRef to = c.key(2);
   if (options->db == c.caller.db && from.bytes == to.bytes) return c.reply.error(kSameObjects);
   if (options->db != c.caller.db && !may_change_database(c, to)) return;
-  if (c.find_for_read(from) == nullptr) return c.reply.integer(0);
+  const store::Entry* entry = c.find_for_read(from);
+  if (entry == nullptr) return c.reply.integer(0);
   store::Keyspace& source = c.data(from);
+  const size_t bytes = source.memory_usage(*entry);
   c.use_database(options->db);
   const bool copies = c.find_for_write(to) == nullptr || options->replace;
+  if (copies && !check_room(c, bytes)) return c.use_database(c.caller.db);
   if (copies) {
     c.data(to).copy_from(source, from, to);
     c.created(to.bytes);
@@ -141,12 +148,12 @@ void handlers::swapdb(Context& c) {
   const auto a = usable_database(c, *first);
   const auto b = a ? usable_database(c, *second) : std::nullopt;
   if (!a || !b) return;
-  const auto view = c.host.view();
+  const auto view = c.host.cluster.view();
   const bool has_all = view->lone || (view->self().slot_count == kSlotCount && view->slots->migrating.empty());
   if (!has_all && !c.caller.from_primary) return c.reply.error("ERR SWAPDB needs a cluster of one primary");
   if (*a != *b) {
     c.effects.replacing_databases(*a, *b);
-    c.host.swap_databases(*a, *b);
+    c.host.data.swap_databases(*a, *b);
     c.mark_dirty();
   }
   c.reply.ok();

@@ -8,6 +8,7 @@
 #include "node/commands/help.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/rdb/dump.h"
 #include "node/store/keyspace.h"
@@ -46,9 +47,10 @@ constexpr size_t kDumpOverhead = 1 + 2 + 8;
 
 void object(Context& c) {
   const Slot slot = key_slot(c.arg(2));
-  store::Keyspace& keyspace = c.host.keyspace_of(slot, c.caller.db);
+  store::Keyspace& keyspace = c.host.data.keyspace_of(slot, c.caller.db);
   const store::Entry* entry = keyspace.find({slot, c.arg(2)});
   if (entry == nullptr || entry->expired(c.now)) return c.reply.error("ERR no such key");
+  if (!check_room(c, 2 * keyspace.memory_usage(*entry))) return;  // for the payload
   char address[32];
   std::snprintf(address, sizeof address, "%p", static_cast<const void*>(entry));
   c.reply.simple("Value at:" + std::string(address) +
@@ -83,7 +85,7 @@ void handlers::debug(Context& c) {
   if (c.argc() == 2 && equals_ignore_case("help", c.arg(1))) return help(c);
   if (c.argc() == 2 && equals_ignore_case("reload", c.arg(1))) {
     return c.caller.in_exec ? c.reply.error("ERR Command not allowed inside a transaction")
-                            : c.host.save(true, c.defer());
+                            : c.host.files.save(true, c.defer());
   }
   if (c.argc() == 3 && equals_ignore_case("sleep", c.arg(1))) return sleep(c);
   if (c.argc() == 3 && equals_ignore_case("object", c.arg(1))) return object(c);

@@ -6,6 +6,8 @@
 #include "node/commands/handlers.h"
 #include "node/commands/hash_fields.h"
 #include "node/commands/numbers.h"
+#include "node/commands/restored_size.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
 #include "node/rdb/load.h"
@@ -128,6 +130,7 @@ void remove_old(Context& c, const KeyRef& key, bool was_there) {
 void dump(Context& c) {
   const store::Entry* entry = c.find_for_read(c.key(1));
   if (entry == nullptr) return c.reply.null();
+  if (!check_room(c, kReplyCopies * c.data().memory_usage(*entry))) return;
   c.reply.bulk(rdb::dump(*entry));
 }
 
@@ -140,6 +143,7 @@ void restore(Context& c) {
   const auto expiry = read_ttl(c, o.absolute);
   if (!expiry) return;
   if (!rdb::is_dump(c.arg(3))) return c.reply.error("ERR DUMP payload version or checksum are wrong");
+  if (has_memory_limit(c) && !check_room(c, bytes_to_restore(c.arg(3)))) return;
   Result<rdb::Record> record = rdb::restore(c.arg(3));
   if (!record) return c.reply.error("ERR Bad data format");
 

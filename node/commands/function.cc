@@ -13,6 +13,7 @@
 #include "node/commands/text.h"
 #include "node/rdb/functions.h"
 #include "node/scripting/catalog.h"
+#include "node/scripting/engine.h"
 #include "node/scripting/running.h"
 
 namespace guccho::commands {
@@ -67,14 +68,14 @@ std::optional<Policy> policy_of(const Context& c) {
 namespace handlers {
 
 void function_delete(Context& c) {
-  if (!c.host.functions().remove(c.arg(2))) return c.reply.error("ERR Library not found");
+  if (!c.host.functions.remove(c.arg(2))) return c.reply.error("ERR Library not found");
   c.mark_dirty();
   c.reply.ok();
 }
 
 void function_dump(Context& c) {
   std::string payload;
-  for (const auto& [name, library] : c.host.functions().current()->by_name) {
+  for (const auto& [name, library] : c.host.functions.current()->by_name) {
     rdb::append_function(payload, library->code);
   }
   rdb::append_payload_footer(payload);
@@ -86,13 +87,13 @@ void function_flush(Context& c) {
   if (c.argc() == 3 && !equals_ignore_case("sync", c.arg(2)) && !equals_ignore_case("async", c.arg(2))) {
     return c.reply.error("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
   }
-  c.host.functions().flush();
+  c.host.functions.flush();
   c.mark_dirty();
   c.reply.ok();
 }
 
 void function_kill(Context& c) {
-  const std::string_view error = c.host.busy_scripts().kill(true);
+  const std::string_view error = c.host.busy_scripts.kill(true);
   error.empty() ? c.reply.ok() : c.reply.error(error);
 }
 
@@ -109,7 +110,7 @@ void function_list(Context& c) {
       return c.reply.error("ERR Unknown argument " + std::string(c.arg(i)));
     }
   }
-  const scripting::LibrariesPtr libraries = c.host.functions().current();
+  const scripting::LibrariesPtr libraries = c.host.functions.current();
   const size_t mark = c.reply.begin_deferred();
   size_t count = 0;
   for (const auto& [name, library] : libraries->by_name) {
@@ -129,9 +130,10 @@ void function_load(Context& c) {
     policy = Catalog::OnCollision::kReplace;
   }
   const std::string code(c.arg(c.argc() - 1));
-  const bool adopts = c.host.functions().adopt_copies({&code, 1});
-  const Result<std::string> name = c.host.functions().load(code, adopts ? Catalog::OnCollision::kReplace : policy);
-  if (!name) return c.reply.error("ERR " + name.error().text);
+  const bool adopts = c.host.functions.adopt_copies({&code, 1});
+  const Result<std::string> name =
+      c.host.functions.load(code, adopts ? Catalog::OnCollision::kReplace : policy, !c.caller.from_primary);
+  if (!name) return c.reply.error(scripting::error_reply(name.error()));
   if (adopts) c.replicate_as({"FUNCTION", "LOAD", "REPLACE", code});
   c.mark_dirty();
   c.reply.bulk(*name);
@@ -147,10 +149,10 @@ void function_restore(Context& c) {
   if (!body) return c.reply.error("ERR DUMP payload version or checksum are wrong");
   const Result<std::vector<std::string>> codes = rdb::read_functions(*body);
   if (!codes) return c.reply.error("ERR " + codes.error().text);
-  const bool adopts = c.host.functions().adopt_copies(*codes) && !policy->flush;
+  const bool adopts = c.host.functions.adopt_copies(*codes) && !policy->flush;
   if (adopts) policy->on_collision = Catalog::OnCollision::kReplace;
-  if (Status s = c.host.functions().restore(*codes, policy->on_collision, policy->flush); !s) {
-    return c.reply.error("ERR " + s.error().text);
+  if (Status s = c.host.functions.restore(*codes, policy->on_collision, policy->flush, !c.caller.from_primary); !s) {
+    return c.reply.error(scripting::error_reply(s.error()));
   }
   // Replicas get it in our RDB version, whichever it came in.
   std::string payload(*body);
@@ -164,7 +166,7 @@ void function_restore(Context& c) {
 }
 
 void function_stats(Context& c) {
-  const scripting::BusyScriptPtr running = c.host.busy_scripts().one();
+  const scripting::BusyScriptPtr running = c.host.busy_scripts.one();
   if (running && !running->is_function) return c.reply.error(running->refusal());
   c.reply.map(2);
   c.reply.bulk("running_script");
@@ -181,7 +183,7 @@ void function_stats(Context& c) {
   } else {
     c.reply.null();
   }
-  const scripting::LibrariesPtr libraries = c.host.functions().current();
+  const scripting::LibrariesPtr libraries = c.host.functions.current();
   c.reply.bulk("engines");
   c.reply.map(1);
   c.reply.bulk("LUA");

@@ -6,6 +6,7 @@
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
 #include "node/commands/ranges.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
 #include "node/store/keyspace.h"
@@ -32,11 +33,15 @@ void remove(Context& c) {
 void rename(Context& c, bool only_if_new) {
   const KeyRef from = c.key(1);
   const KeyRef to = c.key(2);
-  if (c.find_for_write(from) == nullptr) return c.reply.error("ERR no such key");
+  const Entry* entry = c.find_for_write(from);
+  if (entry == nullptr) return c.reply.error("ERR no such key");
+  const bool by_copy = from.slot != to.slot && (&c.data(from) != &c.data(to) || c.data(from).snapshot_active());
+  const size_t copied_bytes = by_copy ? c.data(from).memory_usage(*entry) : 0;
   const bool same = from.bytes == to.bytes;
   const bool taken = same || c.find_for_write(to) != nullptr;
   if (only_if_new && taken) return c.reply.integer(0);
   if (!same) {
+    if (!check_room(c, copied_bytes)) return;
     c.data(to).move_from(c.data(from), from, to);
     c.created(to.bytes);
     c.changed(from.bytes, config::kNotifyGeneric, "rename_from");
@@ -144,8 +149,8 @@ void wait(Context& c) {
   if (!replicas) return c.not_an_integer();
   const auto timeout = read_timeout(c, c.arg(2));
   if (!timeout) return;
-  if (!c.caller.in_exec) return c.host.wait_for_replicas(Acknowledged::kApplied, *replicas, *timeout, c.defer());
-  const ReplicationStatus status = c.host.replication_status();
+  if (!c.caller.in_exec) return c.host.replicas.wait_for_replicas(Acknowledged::kApplied, *replicas, *timeout, c.defer());
+  const ReplicationStatus status = c.host.replicas.replication_status();
   c.reply.integer(
       std::ranges::count_if(status.replicas, [&](const auto& link) { return link.acknowledged >= status.offset; }));
 }
@@ -167,8 +172,8 @@ void waitaof(Context& c) {
     return c.reply.error("ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
   }
   const Acknowledged what = *local > 0 ? Acknowledged::kInFileHereToo : Acknowledged::kInFile;
-  if (!c.caller.in_exec) return c.host.wait_for_replicas(what, *replicas, *timeout, c.defer());
-  const ReplicationStatus status = c.host.replication_status();
+  if (!c.caller.in_exec) return c.host.replicas.wait_for_replicas(what, *replicas, *timeout, c.defer());
+  const ReplicationStatus status = c.host.replicas.replication_status();
   c.reply.array(2);
   c.reply.integer(status.in_file >= status.offset ? 1 : 0);
   c.reply.integer(

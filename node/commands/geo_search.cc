@@ -8,6 +8,7 @@
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/replicated.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/commands/zset_support.h"
 #include "node/store/keyspace.h"
@@ -267,8 +268,8 @@ struct Hit {
   GeoPoint point;
 };
 
-// In the order of the cells, and in them of the scores. Ends early once there are `enough`; 0: never.
-std::vector<Hit> find_inside(const ZsetView& zset, const GeoShape& shape, size_t enough) {
+// In the order of the cells, and in them of the scores. Ends early once there are `enough` (0: never), or without room.
+std::vector<Hit> find_inside(const ZsetView& zset, const GeoShape& shape, size_t enough, RoomMeter& room) {
   std::vector<Hit> hits;
   const GeoCover cover = geo_cover(shape);
   for (const ScoreSpan& span : std::span(cover.spans).first(cover.count)) {
@@ -278,6 +279,7 @@ std::vector<Hit> find_inside(const ZsetView& zset, const GeoShape& shape, size_t
       const GeoPoint point = geo_point(score);
       const auto distance = shape.distance_to(point);
       if (!distance) continue;
+      if (!room.add(sizeof(Hit) + at.member().size())) return hits;
       hits.push_back({std::string(at.member()), score, *distance, point});
       if (hits.size() == enough) return hits;
     }
@@ -297,6 +299,9 @@ void put_in_order(const SearchRequest& request, std::vector<Hit>& hits) {
 
 void reply_hits(Context& c, const SearchRequest& request, std::span<const Hit> hits) {
   const size_t extras = size_t{request.with_distance} + request.with_hash + request.with_coordinates;
+  size_t bytes = hits.size() * (kReplyOverhead + (extras + size_t{request.with_coordinates}) * kScoreInReply);
+  for (const Hit& hit : hits) bytes += hit.member.size();
+  if (!check_room(c, kReplyCopies * bytes)) return;
   c.reply.array(hits.size());
   for (const Hit& hit : hits) {
     if (extras > 0) c.reply.array(extras + 1);
@@ -333,7 +338,9 @@ void search(Context& c, SearchRequest request) {
     if (request.count != 0 && request.order == SearchRequest::Order::kNone && !request.any) {
       request.order = SearchRequest::Order::kAscending;
     }
-    hits = find_inside(ZsetView(entry), request.shape, request.any ? static_cast<size_t>(request.count) : 0);
+    RoomMeter room(c);
+    hits = find_inside(ZsetView(entry), request.shape, request.any ? static_cast<size_t>(request.count) : 0, room);
+    if (room.refused()) return;
     put_in_order(request, hits);
   }
   request.store_at ? store_hits(c, request, hits) : reply_hits(c, request, hits);

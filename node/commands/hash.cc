@@ -251,20 +251,16 @@ void hscan(Context& c) {
   ScanOptions options;
   if (!parse_scan_options(c, 3, Scanned::kHash, options)) return;
 
-  resp::Buffer fields;
-  resp::ReplyWriter writer(fields, c.reply.version());
+  const size_t mark = c.reply.begin_deferred();
   size_t found = 0;
   const uint64_t next =
       open_hash(c, key, entry).scan(*cursor, options.count, [&](std::string_view field, std::string_view value) {
         if (!options.matches(field)) return;
-        writer.bulk(field);
-        if (!options.names_only) writer.bulk(value);
+        c.reply.bulk(field);
+        if (!options.names_only) c.reply.bulk(value);
         ++found;
       });
-  c.reply.array(2);
-  reply_cursor(c.reply, next);
-  c.reply.array(options.names_only ? found : found * 2);
-  c.reply.raw(fields.view());
+  end_scan_reply(c, mark, std::to_string(next), options.names_only ? found : found * 2);
 }
 
 }  // namespace guccho::commands::handlers

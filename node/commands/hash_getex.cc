@@ -6,6 +6,7 @@
 #include "node/commands/handlers.h"
 #include "node/commands/hash_fields.h"
 #include "node/commands/numbers.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
 
@@ -34,6 +35,15 @@ std::string_view print_millis(UnixMillis when, IntText& scratch) {
 void reply_nulls(Context& c, size_t count) {
   c.reply.array(count);
   for (size_t i = 0; i < count; ++i) c.reply.null();
+}
+
+// A request may name one large field many times. False after the error reply.
+bool check_room_for_values(Context& c, const HashValue& hash, std::span<const std::string_view> fields) {
+  if (fields.size() == 1 || !has_memory_limit(c)) return true;
+  uint64_t bytes = 0;
+  IntText scratch;
+  for (const std::string_view field : fields) bytes += hash.get(field, scratch).value_or("").size();
+  return check_room(c, kReplyCopies * bytes);
 }
 
 // ---- HSETEX ----
@@ -201,6 +211,7 @@ void hgetex(Context& c) {
   if (entry == nullptr) return reply_nulls(c, fields->size());
 
   HashValue hash = open_hash(c, key, entry);
+  if (!check_room_for_values(c, hash, *fields)) return;
   ExpiredFields expired(c, key, hash);
   const bool over = when && already_expired(c, *when);
   std::vector<std::string_view> changed;

@@ -6,6 +6,7 @@
 #include "node/commands/hash_fields.h"
 #include "node/commands/host.h"
 #include "node/commands/random_choice.h"
+#include "node/commands/room.h"
 #include "node/store/hash_value.h"
 #include "node/store/keyspace.h"
 
@@ -25,7 +26,15 @@ void reply_header(Context& c, size_t count, bool with_values) {
 }
 
 void reply_with_repetition(Context& c, const HashValue& hash, size_t count, bool with_values) {
-  Rng rng(c.host.next_random());
+  Rng rng(c.host.system.next_random());
+  auto next_size = [&, trial = rng]() mutable {
+    size_t size = 0;
+    hash.random(trial, [&](std::string_view field, std::string_view value) {
+      size = field.size() + (with_values ? 2 * kReplyOverhead + value.size() : 0);
+    });
+    return size;
+  };
+  if (!check_room_for_repeats(c, count, next_size)) return;
   reply_header(c, count, with_values);
   for (size_t i = 0; i < count; ++i) {
     hash.random(rng, [&](std::string_view field, std::string_view value) { reply_pair(c, field, value, with_values); });
@@ -42,7 +51,7 @@ void reply_selected(Context& c, const HashValue& hash, size_t wanted, size_t lef
 }
 
 void reply_distinct(Context& c, const HashValue& hash, size_t count, bool with_values) {
-  Rng rng(c.host.next_random());
+  Rng rng(c.host.system.next_random());
   const size_t visible = hash.visible_size();
   const size_t wanted = std::min(count, visible);
   reply_header(c, wanted, with_values);
@@ -75,7 +84,7 @@ void handlers::hrandfield(Context& c) {
     if (visible == 0) return with_count ? c.reply.array(0) : c.reply.null();
   }
   if (!with_count) {
-    Rng rng(c.host.next_random());
+    Rng rng(c.host.system.next_random());
     return hash.random(rng, [&](std::string_view field, std::string_view) { c.reply.bulk(field); });
   }
   const auto [number, with_values] = *count;

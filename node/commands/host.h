@@ -81,6 +81,17 @@ struct Migration {
 // CLUSTER IMPORTSLOTS: slots that move here as a whole, by the order of their owner.
 struct SlotImport {
   enum class Step : uint8_t {
+    // From the source to the target (cluster/move_protocol.h).
+    kOpen,
+    kSave,
+    kSync,
+    kPrepare,  // `number` keys have been sent
+    kDone,
+    kAbort,
+    // From the target to a replica: `token` is the replication ID, and `number` an offset.
+    kHave,  // the data and the AOF reach that far
+    kKeep,  // so does the snapshot file
+    // The switch without a confirmation, for clusters with older members.
     kBegin,  // take copies of their keys
     kClaim,  // all are here: own the slots
     kEnd     // no more; says whether they were claimed
@@ -89,6 +100,28 @@ struct SlotImport {
   NodeId from;
   std::string token;  // of the move
   SlotSet slots;
+  Millis patience{0};  // a step that waits answers TRYAGAIN after so long
+  int64_t number = 0;
+};
+
+// One part of CLUSTER MIGRATESLOTS.
+struct SlotExport {
+  SlotSet slots;
+  NodeId target;
+};
+
+// One entry of CLUSTER GETSLOTMIGRATIONS.
+struct SlotMigration {
+  std::string name;
+  bool is_import = false;
+  SlotSet slots;
+  NodeId source;
+  NodeId target;
+  UnixMillis created{};
+  UnixMillis updated{};
+  std::string_view state;
+  std::string message;
+  uint64_t backlog = 0;  // bytes of changes that are not sent yet
 };
 
 struct ReplicationStatus {
@@ -143,9 +176,10 @@ struct SlotUsage {
   uint64_t bytes_out = 0;
 };
 
-class Host {
+// The member core, and keys that move.
+class ClusterHost {
  public:
-  virtual ~Host() = default;
+  virtual ~ClusterHost() = default;
 
   // Any thread: the cluster as this node knows it, immutable.
   virtual std::shared_ptr<const cluster::View> view() const = 0;
@@ -154,39 +188,57 @@ class Host {
   virtual std::vector<ClusterLink> cluster_links() const = 0;
   // How many were closed for cluster-link-sendbuf-limit.
   virtual uint64_t cluster_links_over_limit() const { return 0; }
+  virtual NodeId my_id() const = 0;
+  // MIGRATE: completes with its reply. The keys are looked up later, at their owner.
+  virtual void migrate(Migration migration, Deferred reply_to) = 0;
+  // CLUSTER IMPORTSLOTS: completes with its reply.
+  virtual void import_slots(SlotImport import, Deferred reply_to) = 0;
+  // CLUSTER MIGRATESLOTS: the moves run one after the other. The error is a whole reply, and none of them begins.
+  virtual Status export_slots(const std::vector<SlotExport>& moves) = 0;
+  // False: no move from this node runs or waits.
+  virtual bool cancel_exports() = 0;
+  // The newest first.
+  virtual std::vector<SlotMigration> slot_migrations() const = 0;
+};
 
-  // Completes a deferred reply with RESP bytes. Any thread.
-  virtual void complete(Deferred reply_to, std::string resp_bytes) = 0;
+// CONFIG.
+class ConfigHost {
+ public:
+  virtual ~ConfigHost() = default;
 
   // kExclusive only: applied to all workers or not at all. Texts of errors are complete ("ERR CONFIG SET failed ...").
   virtual Status config_set(std::span<const std::pair<std::string, std::string>> pairs) = 0;
   // Writes the configuration file; error text complete.
   virtual Status config_rewrite() = 0;
   virtual std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) = 0;
+};
+
+// INFO, LATENCY, MEMORY and the statistics.
+class DiagnosticsHost {
+ public:
+  virtual ~DiagnosticsHost() = default;
+
+  // INFO's text for these sections (empty: default). `standalone`: as of a primary without cluster support.
+  virtual std::string info(std::span<const std::string_view> sections, bool standalone) = 0;
   // kExclusive only.
   virtual void reset_statistics() = 0;
-
-  virtual CommandLogs& command_logs() = 0;
-
   // LATENCY. Any thread.
   virtual std::map<std::string, LatencyEvent, std::less<>> latency_events() const = 0;
   virtual size_t reset_latency_events(std::span<const std::string_view> names) = 0;
   virtual CommandLatency command_latency(const CommandSpec& spec) const = 0;
-
   // MEMORY. Any thread.
   virtual MemoryStatus memory_status() const = 0;
   virtual std::string allocator_report() const = 0;
   // Gives pages that nobody uses back to the system.
   virtual void release_free_memory() = 0;
+  // Since CONFIG RESETSTAT, or since the slot came here; zeros while cluster-slot-stats-enabled was off.
+  virtual SlotUsage slot_usage(Slot slot) const = 0;
+};
 
-  // INFO's text for these sections (empty: default). `standalone`: as of a primary without cluster support.
-  virtual std::string info(std::span<const std::string_view> sections, bool standalone) = 0;
-  virtual ReplicationStatus replication_status() const = 0;
-
-  // Any thread: the node's scripts, its function libraries (changed in kExclusive only), and what runs for too long.
-  virtual scripting::ScriptCache& scripts() = 0;
-  virtual scripting::Catalog& functions() = 0;
-  virtual scripting::BusyScripts& busy_scripts() = 0;
+// The keyspaces of all workers.
+class DataHost {
+ public:
+  virtual ~DataHost() = default;
 
   // The keyspaces of all workers and databases, and those of one database. Outside of kExclusive for counters only.
   virtual std::vector<store::Keyspace*> keyspaces() const = 0;
@@ -195,14 +247,16 @@ class Host {
   virtual store::Keyspace& keyspace_of(Slot slot, Database db) = 0;
   // kExclusive only.
   virtual void swap_databases(Database a, Database b) = 0;
-  // Whether a blocking command with this receipt took an element within that time. True also when that is not known.
-  virtual bool may_have_taken(uint32_t receipt, Millis within) const = 0;
   // Sums of live counters, of all databases unless one is named. Any thread.
   virtual uint64_t keys_in_slot(Slot slot, Database db) const = 0;
-  virtual uint64_t key_count() const = 0;
   virtual uint64_t keys_in_slot(Slot slot) const = 0;
-  // Since CONFIG RESETSTAT, or since the slot came here; zeros while cluster-slot-stats-enabled was off.
-  virtual SlotUsage slot_usage(Slot slot) const = 0;
+  virtual uint64_t key_count() const = 0;
+};
+
+// CLIENT.
+class ClientsHost {
+ public:
+  virtual ~ClientsHost() = default;
 
   // kExclusive only: all client connections of all workers, and replication's links (kinds kReplica and kPrimary).
   virtual void for_each_session(const std::function<void(Session&)>& visit) = 0;
@@ -213,6 +267,12 @@ class Host {
   virtual void unpause_clients() = 0;
   // CLIENT UNBLOCK: false when the client is not blocked.
   virtual bool unblock(uint64_t client_id, bool with_error) = 0;
+};
+
+// Subscriptions, client-side caching and monitors.
+class MessagesHost {
+ public:
+  virtual ~MessagesHost() = default;
 
   // kHome: the session's subscription (already entered in, or taken out of, Session::subscriptions) is in force.
   virtual void subscribed(Session& session, SubscriptionKind kind, std::string_view name) = 0;
@@ -229,19 +289,31 @@ class Host {
   virtual void start_tracking(Session& session) = 0;
   // kHome or kExclusive: switches it off.
   virtual void stop_tracking(Session& session) = 0;
-
   // kHome: turns the connection into a MONITOR.
   virtual void start_monitor(Session& session) = 0;
   // RESET: it is one no more.
   virtual void stop_monitor(Session& session) = 0;
+};
+
+// Replication, as clients and replicas see it.
+class ReplicationHost {
+ public:
+  virtual ~ReplicationHost() = default;
+
+  virtual ReplicationStatus replication_status() const = 0;
   // WAIT, WAITAOF: completes with the number of replicas that acknowledged all writes of this connection.
   virtual void wait_for_replicas(Acknowledged what, int64_t replicas, Millis timeout, Deferred reply_to) = 0;
-  // MIGRATE: completes with its reply. The keys are looked up later, at their owner.
-  virtual void migrate(Migration migration, Deferred reply_to) = 0;
-  // CLUSTER IMPORTSLOTS: completes with its reply.
-  virtual void import_slots(SlotImport import, Deferred reply_to) = 0;
   // PSYNC, SYNC, REPLCONF: the connection becomes, or speaks as, a replica. Writes its own replies.
   virtual void replication_command(Session& session, Context& context) = 0;
+  // Whether a blocking command with this receipt took an element within that time. True also when that is not known.
+  virtual bool may_have_taken(uint32_t receipt, Millis within) const = 0;
+};
+
+// The data files.
+class FilesHost {
+ public:
+  virtual ~FilesHost() = default;
+
   // SAVE, and DEBUG RELOAD with `reload`: completes when the file is on disk.
   virtual void save(bool reload, Deferred reply_to) = 0;
   virtual FileOrder save_in_background() = 0;
@@ -250,10 +322,23 @@ class Host {
   virtual FileOrder rewrite_aof() = 0;
   // Seconds since 1970; before the first save the start, as in redis-server.
   virtual int64_t last_save() const = 0;
+};
+
+// SHUTDOWN.
+class ShutdownHost {
+ public:
+  virtual ~ShutdownHost() = default;
+
   // Does not return a reply when the process ends; completes with an error otherwise.
   virtual void shutdown(const ShutdownOptions& options, Deferred reply_to) = 0;
   // SHUTDOWN ABORT: ends a shutdown that still waits for replicas; false when there is none.
   virtual bool abort_shutdown() = 0;
+};
+
+// ACL.
+class UsersHost {
+ public:
+  virtual ~UsersHost() = default;
 
   // The users of this node. kHome and kExclusive: they change in the exclusive section only.
   virtual std::shared_ptr<const acl::Users> users() const = 0;
@@ -268,11 +353,35 @@ class Host {
   virtual void note_denial(Session& session, acl::LogEntry entry) = 0;
   virtual std::vector<acl::LogEntry> denials(size_t count) const = 0;
   virtual void forget_denials() = 0;
+};
+
+// Chance and time, which tests replace.
+class SystemHost {
+ public:
+  virtual ~SystemHost() = default;
 
   virtual uint64_t next_random() = 0;
   // TIME: since 1970, as of now.
   virtual Micros wall_clock() = 0;
-  virtual NodeId my_id() const = 0;
+};
+
+// The parts of the node.
+struct Host {
+  ClusterHost& cluster;
+  ConfigHost& config;
+  DiagnosticsHost& diagnostics;
+  DataHost& data;
+  ClientsHost& clients;
+  MessagesHost& messages;
+  ReplicationHost& replicas;
+  FilesHost& files;
+  ShutdownHost& process;
+  UsersHost& acl;
+  SystemHost& system;
+  CommandLogs& command_logs;
+  scripting::ScriptCache& scripts;
+  scripting::Catalog& functions;  // changed in kExclusive only
+  scripting::BusyScripts& busy_scripts;
 };
 
 }  // namespace guccho::commands

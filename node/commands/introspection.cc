@@ -10,6 +10,7 @@
 #include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/permission.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 
 namespace guccho::commands {
@@ -254,10 +255,13 @@ bool keys_of_request(Context& c, std::vector<KeyPosition>& keys) {
     c.reply.error("ERR The command has no key arguments");
   } else if (!arity_fits(*spec, request.size())) {
     c.reply.error("ERR Invalid number of arguments specified for command");
-  } else if (!find_keys(*spec, request, keys)) {
-    c.reply.error("ERR Invalid arguments specified for command");
-  } else {
+  } else if (find_keys(*spec, request, keys)) {
     return true;
+  } else if (spec->has(kNoMandatoryKeys)) {
+    keys.clear();  // a script with a wrong number of keys has none
+    return true;
+  } else {
+    c.reply.error("ERR Invalid arguments specified for command");
   }
   return false;
 }
@@ -277,10 +281,13 @@ void command_count(Context& c) {
 
 void command_info(Context& c) {
   if (c.argc() == 2) return command(c);
+  RoomMeter room(c);
   c.reply.array(c.argc() - 2);
   for (const std::string_view name : c.args.subspan(2)) {
     const CommandSpec* spec = find_by_full_name(name);
+    const size_t before = c.reply.buffer().size();
     spec != nullptr ? reply_info(c.reply, *spec) : c.reply.null();
+    if (!room.add(c.reply.buffer().size() - before)) return;
   }
 }
 
@@ -290,12 +297,15 @@ void command_docs(Context& c) {
     for (const CommandSpec& spec : all_commands()) reply_docs(c.reply, spec);
     return;
   }
+  RoomMeter room(c);
   const size_t mark = c.reply.begin_deferred();
   size_t found = 0;
   for (const std::string_view name : c.args.subspan(2)) {
     const CommandSpec* spec = find_by_full_name(name);
     if (spec == nullptr) continue;
+    const size_t before = c.reply.buffer().size();
     reply_docs(c.reply, *spec);
+    if (!room.add(c.reply.buffer().size() - before)) return;
     ++found;
   }
   c.reply.end_map(mark, found);

@@ -118,7 +118,7 @@ int64_t seconds_of(UnixMillis now) {
 namespace handlers {
 
 void latency_latest(Context& c) {
-  const auto events = c.host.latency_events();
+  const auto events = c.host.diagnostics.latency_events();
   c.reply.array(events.size());
   for (const auto& [name, event] : events) {
     c.reply.array(4);
@@ -130,7 +130,7 @@ void latency_latest(Context& c) {
 }
 
 void latency_history(Context& c) {
-  const auto events = c.host.latency_events();
+  const auto events = c.host.diagnostics.latency_events();
   const auto it = events.find(c.arg(2));
   if (it == events.end()) return c.reply.array(0);
   c.reply.array(it->second.samples.size());
@@ -142,7 +142,7 @@ void latency_history(Context& c) {
 }
 
 void latency_graph(Context& c) {
-  const auto events = c.host.latency_events();
+  const auto events = c.host.diagnostics.latency_events();
   const auto it = events.find(c.arg(2));
   if (it == events.end()) return c.reply.error("ERR No samples available for event '" + std::string(c.arg(2)) + "'");
   const std::vector<LatencySample> samples(it->second.samples.begin(), it->second.samples.end());
@@ -159,7 +159,7 @@ void latency_graph(Context& c) {
 }
 
 void latency_doctor(Context& c) {
-  const auto events = c.host.latency_events();
+  const auto events = c.host.diagnostics.latency_events();
   std::string out;
   for (const auto& [name, event] : events) out += describe_event(name, event);
   if (out.empty() && c.config.latency_monitor_threshold.count() == 0) {
@@ -173,7 +173,7 @@ void latency_doctor(Context& c) {
 }
 
 void latency_reset(Context& c) {
-  c.reply.integer(static_cast<int64_t>(c.host.reset_latency_events(c.args.subspan(2))));
+  c.reply.integer(static_cast<int64_t>(c.host.diagnostics.reset_latency_events(c.args.subspan(2))));
 }
 
 void latency_histogram(Context& c) {
@@ -191,7 +191,7 @@ void latency_histogram(Context& c) {
   const size_t mark = c.reply.begin_deferred();
   size_t count = 0;
   for (const CommandSpec* spec : wanted) {
-    const CommandLatency latency = c.host.command_latency(*spec);
+    const CommandLatency latency = c.host.diagnostics.command_latency(*spec);
     if (latency.calls == 0) continue;
     ++count;
     c.reply.bulk(spec->full_name);

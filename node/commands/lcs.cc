@@ -8,6 +8,7 @@
 #include "node/commands/context.h"
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
 #include "node/store/string_value.h"
@@ -125,19 +126,19 @@ void reply_ranges(Context& c, const LcsOptions& o, const std::vector<Match>& mat
 }
 
 // The string at a key, empty when there is none; nothing for another type.
-std::optional<std::string> read_string(Context& c, size_t argument) {
+std::optional<std::string_view> read_string(Context& c, size_t argument, store::IntText& scratch) {
   const store::Entry* entry = c.find_for_read(c.key(argument));
-  if (entry == nullptr) return std::string();
+  if (entry == nullptr) return std::string_view();
   if (entry->type() != store::Type::kString) return std::nullopt;
-  store::IntText scratch;
-  return std::string(store::string_bytes(*entry, scratch));
+  return store::string_bytes(*entry, scratch);
 }
 
 }  // namespace
 
 void handlers::lcs(Context& c) {
-  const std::optional<std::string> a = read_string(c, 1);
-  const std::optional<std::string> b = read_string(c, 2);
+  store::IntText integers[2];
+  const std::optional<std::string_view> a = read_string(c, 1, integers[0]);
+  const std::optional<std::string_view> b = read_string(c, 2, integers[1]);
   if (!a || !b) return c.reply.error("ERR The specified keys must contain string values");
   LcsOptions o;
   if (!parse_options(c, o)) return;
@@ -147,6 +148,7 @@ void handlers::lcs(Context& c) {
   if ((a->size() + 1) * (b->size() + 1) > c.config.proto_max_bulk_len / sizeof(uint32_t)) {
     return c.reply.error("ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len");
   }
+  if (!check_room(c, (a->size() + 1) * (b->size() + 1) * sizeof(uint32_t))) return;
   const LengthTable table(*a, *b);
   const uint32_t length = table.length(a->size(), b->size());
   if (o.only_length) return c.reply.integer(length);

@@ -6,6 +6,7 @@
 #include "node/commands/list_ends.h"
 #include "node/commands/numbers.h"
 #include "node/commands/ranges.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 
 namespace guccho::commands::handlers {
@@ -44,6 +45,7 @@ void pop(Context& c, ListEnd end) {
   if (entry == nullptr) return with_count ? c.reply.null_array() : c.reply.null();
   if (!is_list_or_missing(c, entry)) return;
   const size_t taken = std::min(static_cast<size_t>(count), ListView(*entry).size());
+  if (with_count && !check_room_to_pop(c, key, *entry, taken, ListView(*entry).size())) return;
   if (with_count) c.reply.array(taken);
   if (taken > 0) take(c, key, entry, end, taken);
 }

@@ -6,6 +6,7 @@
 #include "node/commands/list_ends.h"
 #include "node/commands/numbers.h"
 #include "node/commands/ranges.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
 
@@ -30,10 +31,12 @@ bool pop_first_found(Context& c, const PopRequest& request) {
     Entry* entry = c.find_for_write(key);
     if (entry == nullptr) continue;
     if (!is_list_or_missing(c, entry)) return true;
+    const size_t size = ListView(*entry).size();
+    const size_t taken = std::min(request.count.value_or(1), size);
+    if (!check_room_to_pop(c, key, *entry, taken, size)) return true;
     c.reply.array(2);
     c.reply.bulk(name);
     if (request.count) {
-      const size_t taken = std::min(*request.count, ListView(*entry).size());
       c.reply.array(taken);
       take(c, key, entry, request.end, taken);
       store::IntText scratch;

@@ -45,7 +45,7 @@ void memory_usage(Context& c) {
 }
 
 void memory_stats(Context& c) {
-  const MemoryStatus m = c.host.memory_status();
+  const MemoryStatus m = c.host.diagnostics.memory_status();
   const uint64_t overhead = m.used - m.dataset;
   const size_t mark = c.reply.begin_deferred();
   size_t fields = 0;
@@ -92,7 +92,7 @@ void memory_stats(Context& c) {
 
 void memory_doctor(Context& c) {
   constexpr uint64_t kTooLittle = uint64_t{5} << 20;
-  const MemoryStatus m = c.host.memory_status();
+  const MemoryStatus m = c.host.diagnostics.memory_status();
   if (m.dataset < kTooLittle) {
     return c.reply.verbatim("txt",
                             "There is too little data (" + mebibytes(m.dataset) + ") to say anything about it.\n");
@@ -116,11 +116,11 @@ void memory_doctor(Context& c) {
 }
 
 void memory_malloc_stats(Context& c) {
-  c.reply.verbatim("txt", c.host.allocator_report());
+  c.reply.verbatim("txt", c.host.diagnostics.allocator_report());
 }
 
 void memory_purge(Context& c) {
-  c.host.release_free_memory();
+  c.host.diagnostics.release_free_memory();
   c.reply.ok();
 }
 

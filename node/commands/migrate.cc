@@ -77,7 +77,7 @@ void migrate(Context& c) {
   m.from = c.caller.db;
   m.database = *database;
   m.timeout = *timeout > 0 ? Millis(*timeout) : kDefaultTimeout;
-  c.host.migrate(std::move(m), c.defer());
+  c.host.cluster.migrate(std::move(m), c.defer());
 }
 
 }  // namespace guccho::commands::handlers

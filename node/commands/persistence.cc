@@ -16,7 +16,7 @@ void no_modules(Context& c) {
 }  // namespace
 
 void bgrewriteaof(Context& c) {
-  const FileOrder order = c.host.rewrite_aof();
+  const FileOrder order = c.host.files.rewrite_aof();
   if (order == FileOrder::kAlreadyRuns)
     return c.reply.error("ERR Background append only file rewriting already in progress");
   const bool later = order == FileOrder::kScheduled || c.caller.in_exec;
@@ -27,22 +27,22 @@ void bgrewriteaof(Context& c) {
 // During a rewrite it is scheduled also without SCHEDULE.
 void bgsave(Context& c) {
   if (c.argc() == 2 && equals_ignore_case("cancel", c.arg(1))) {
-    if (c.host.cancel_save()) return c.reply.simple("Background saving cancelled");
+    if (c.host.files.cancel_save()) return c.reply.simple("Background saving cancelled");
     return c.reply.error("ERR Background saving is currently not in progress or scheduled");
   }
   if (c.argc() > 2 || (c.argc() == 2 && !equals_ignore_case("schedule", c.arg(1)))) return c.syntax_error();
-  const FileOrder order = c.host.save_in_background();
+  const FileOrder order = c.host.files.save_in_background();
   if (order == FileOrder::kAlreadyRuns) return c.reply.error("ERR Background save already in progress");
   const bool later = order == FileOrder::kScheduled || c.caller.in_exec;
   c.reply.simple(later ? "Background saving scheduled" : "Background saving started");
 }
 
 void save(Context& c) {
-  c.host.save(false, c.defer());
+  c.host.files.save(false, c.defer());
 }
 
 void lastsave(Context& c) {
-  c.reply.integer(c.host.last_save());
+  c.reply.integer(c.host.files.last_save());
 }
 
 void module_help(Context& c) {

@@ -45,7 +45,7 @@ void subscribe_to(Context& c, SubscriptionKind kind) {
   if (!session.subscriptions) session.subscriptions = std::make_shared<Subscriptions>();
   Names& names = names_of(*session.subscriptions, kind);
   for (const std::string_view name : c.args.subspan(1)) {
-    if (names.emplace(name).second) c.host.subscribed(session, kind, name);
+    if (names.emplace(name).second) c.host.messages.subscribed(session, kind, name);
     confirm(c, kind, &name);
   }
 }
@@ -57,7 +57,7 @@ void unsubscribe_from(Context& c, SubscriptionKind kind) {
       Names& names = names_of(*session.subscriptions, kind);
       if (const auto it = names.find(name); it != names.end()) {
         const std::string gone = std::move(names.extract(it).value());
-        c.host.unsubscribed(session, kind, gone);
+        c.host.messages.unsubscribed(session, kind, gone);
       }
     }
     confirm(c, kind, &name);
@@ -73,7 +73,7 @@ void unsubscribe_from(Context& c, SubscriptionKind kind) {
 
 void list_channels(Context& c, bool sharded) {
   if (c.argc() > 3) return subcommand_syntax_error(c);
-  std::vector<std::string> channels = c.host.channels(sharded);
+  std::vector<std::string> channels = c.host.messages.channels(sharded);
   if (c.argc() == 3) std::erase_if(channels, [&](const std::string& ch) { return !glob_match(c.arg(2), ch); });
   c.reply.array(channels.size());
   for (const std::string& ch : channels) c.reply.bulk(ch);
@@ -83,7 +83,7 @@ void count_subscribers(Context& c, bool sharded) {
   c.reply.array(2 * (c.argc() - 2));
   for (const std::string_view ch : c.args.subspan(2)) {
     c.reply.bulk(ch);
-    c.reply.integer(static_cast<int64_t>(c.host.subscribers(sharded, ch)));
+    c.reply.integer(static_cast<int64_t>(c.host.messages.subscribers(sharded, ch)));
   }
 }
 
@@ -92,9 +92,9 @@ void count_subscribers(Context& c, bool sharded) {
 void leave_all_channels(Context& c) {
   if (!c.session->subscriptions) return;
   const Subscriptions had = std::exchange(*c.session->subscriptions, {});
-  for (const std::string& name : had.channels) c.host.unsubscribed(*c.session, SubscriptionKind::kChannel, name);
-  for (const std::string& name : had.patterns) c.host.unsubscribed(*c.session, SubscriptionKind::kPattern, name);
-  for (const std::string& name : had.shard_channels) c.host.unsubscribed(*c.session, SubscriptionKind::kShard, name);
+  for (const std::string& name : had.channels) c.host.messages.unsubscribed(*c.session, SubscriptionKind::kChannel, name);
+  for (const std::string& name : had.patterns) c.host.messages.unsubscribed(*c.session, SubscriptionKind::kPattern, name);
+  for (const std::string& name : had.shard_channels) c.host.messages.unsubscribed(*c.session, SubscriptionKind::kShard, name);
 }
 
 namespace handlers {
@@ -141,7 +141,7 @@ void pubsub_shardnumsub(Context& c) {
   count_subscribers(c, true);
 }
 void pubsub_numpat(Context& c) {
-  c.reply.integer(static_cast<int64_t>(c.host.patterns()));
+  c.reply.integer(static_cast<int64_t>(c.host.messages.patterns()));
 }
 
 void pubsub_help(Context& c) {

@@ -8,6 +8,7 @@
 #include <unordered_set>
 
 #include "node/commands/context.h"
+#include "node/commands/room.h"
 
 namespace guccho::commands {
 
@@ -20,6 +21,19 @@ struct RandomCount {
 };
 // The arguments from the second on: a count, and perhaps that word (in lower case). Nothing after an error reply.
 std::optional<RandomCount> read_random_count(Context& c, std::string_view word);
+
+// Whether a reply of `count` elements with repetition fits; false after the error reply. `next_size` draws as the reply
+// will, from a copy of its generator, and returns the bytes of the element.
+template <class NextSize>
+bool check_room_for_repeats(Context& c, size_t count, NextSize&& next_size) {
+  if (!has_memory_limit(c)) return true;
+  RoomMeter room(c);
+  if (!room.add(kReplyCopies * kReplyOverhead * count)) return false;
+  for (size_t i = 0; i < count; ++i) {
+    if (!room.add(kReplyCopies * next_size())) return false;
+  }
+  return true;
+}
 
 // Whether drawing until enough different elements came costs less than going through all of them: few draws are in
 // vain.

@@ -4,12 +4,15 @@
 #include <charconv>
 #include <limits>
 
+#include "node/base/copy.h"
 #include "node/base/glob.h"
 #include "node/cluster/view.h"
+#include "node/commands/all_keys.h"
 #include "node/commands/cluster_request.h"
 #include "node/commands/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
+#include "node/commands/room.h"
 #include "node/commands/scan_options.h"
 #include "node/commands/text.h"
 #include "node/routing/routing.h"
@@ -35,7 +38,10 @@ bool parse_scan_options(Context& c, size_t first, Scanned what, ScanOptions& out
         c.syntax_error();
         return false;
       }
-      out.count = static_cast<size_t>(*count);
+      // COUNT is a hint, and a table lists so many items before it visits the first.
+      constexpr int64_t kAlwaysFits = 100'000;
+      const bool is_too_many = *count > kAlwaysFits && !fits(c, std::min<uint64_t>(*count, UINT32_MAX) * 3 * sizeof(void*));
+      out.count = static_cast<size_t>(is_too_many ? kAlwaysFits : *count);
     } else if (has_value && equals_ignore_case("match", c.arg(i))) {
       out.pattern = c.arg(i + 1);
       if (*out.pattern == "*") out.pattern.reset();
@@ -68,6 +74,15 @@ void reply_cursor(resp::ReplyWriter& reply, uint64_t cursor) {
   reply.bulk({digits, static_cast<size_t>(end - digits)});
 }
 
+void end_scan_reply(Context& c, size_t mark, std::string_view cursor, size_t count) {
+  resp::Buffer head;
+  resp::ReplyWriter writer(head, c.reply.version());
+  writer.array(2);
+  writer.bulk(cursor);
+  writer.array(count);
+  copy_bytes(head.view(), c.reply.buffer().open_gap(mark, head.size()));
+}
+
 namespace handlers {
 namespace {
 
@@ -85,9 +100,9 @@ ScanCursor walk(Context& c, ScanCursor cursor, size_t count, Takes takes, const 
   };
   for (; cursor.slot.value < kSlotCount; ++cursor.slot.value, cursor.position = 0) {
     if (!takes(cursor.slot)) return cursor;
-    if (c.host.keys_in_slot(cursor.slot, c.caller.db) == 0) continue;
+    if (c.host.data.keys_in_slot(cursor.slot, c.caller.db) == 0) continue;
     if (visited >= count) return cursor;
-    store::Keyspace& data = c.host.keyspace_of(cursor.slot, c.caller.db);
+    store::Keyspace& data = c.host.data.keyspace_of(cursor.slot, c.caller.db);
     if (const auto next = data.scan_slot(cursor.slot, cursor.position, count - visited, counting)) {
       return {cursor.slot, *next};
     }
@@ -106,7 +121,7 @@ std::optional<ScanCursor> walk_for_router(Context& c, ScanCursor from, size_t co
   if (c.caller.asking)
     return walk(
         c, from, SIZE_MAX, [&](Slot s) { return s == from.slot; }, visit);
-  const auto view = c.host.view();
+  const auto view = c.host.cluster.view();
   const auto decide = [&](Slot s) { return routing::route(*view, {.slot = s, .keys_missing = 1}); };
   const auto is_here = [&](Slot s) { return std::holds_alternative<routing::Serve>(decide(s)); };
   if (is_here(from.slot)) return walk(c, from, count, is_here, visit);
@@ -121,21 +136,15 @@ class FoundKeys {
   void operator()(const Entry& entry) {
     if (entry.expired(c_.now) || !options_.matches(entry.key())) return;
     if (options_.type && !equals_ignore_case(store::type_name(entry.type()), *options_.type)) return;
-    writer_.bulk(entry.key());
+    c_.reply.bulk(entry.key());
     ++count_;
   }
-  void reply(std::string_view cursor) const {
-    c_.reply.array(2);
-    c_.reply.bulk(cursor);
-    c_.reply.array(count_);
-    c_.reply.raw(keys_.view());
-  }
+  void reply(std::string_view cursor) const { end_scan_reply(c_, mark_, cursor, count_); }
 
  private:
   Context& c_;
   const ScanOptions& options_;
-  resp::Buffer keys_;
-  resp::ReplyWriter writer_{keys_, c_.reply.version()};
+  const size_t mark_ = c_.reply.begin_deferred();
   size_t count_ = 0;
 };
 
@@ -182,9 +191,9 @@ std::optional<bool> flush_now(Context& c) {
 
 void flush(Context& c, std::span<store::Keyspace* const> keyspaces) {
   const auto now = flush_now(c);
-  if (!now) return;
+  if (!now || refuse_script_on_a_part(c)) return;
   constexpr size_t kFreeAtOnce = 1'000'000;
-  if (keys_of(keyspaces) == c.host.key_count()) {
+  if (keys_of(keyspaces) == c.host.data.key_count()) {
     c.effects.removing_all_keys();
   } else {
     c.effects.replacing_databases(c.caller.db, c.caller.db);
@@ -205,6 +214,7 @@ void scan(Context& c) {
   if (!cursor) return;
   ScanOptions options;
   if (!parse_scan_options(c, 2, Scanned::kKeys, options)) return;
+  if (refuse_script_on_a_part(c, slot_of_matches(options.pattern.value_or("")))) return;
   FoundKeys found(c, options);
   const auto collect = std::ref(found);
   const ScanCursor from = c.caller.any_keys ? ScanCursor::decode_short(*cursor) : ScanCursor::decode(*cursor);
@@ -225,7 +235,7 @@ void clusterscan(Context& c) {
   if (options.slot && options.slot != from->slot) return c.reply.error("ERR Cursor slot mismatch with SLOT argument");
   if (only && only != from->slot) return found.reply(*only > from->slot ? print_cluster_cursor({*only}) : "0");
 
-  const auto view = c.host.view();
+  const auto view = c.host.cluster.view();
   const auto decide = [&](Slot s) {
     return routing::route(*view, {.slot = s, .readonly_connection = c.caller.readonly, .keys_present = 1});
   };
@@ -238,6 +248,7 @@ void clusterscan(Context& c) {
 }
 
 void keys(Context& c) {
+  if (refuse_script_on_a_part(c, slot_of_matches(c.arg(1)))) return;
   const bool all = c.arg(1) == "*";
   const size_t mark = c.reply.begin_deferred();
   size_t found = 0;
@@ -252,11 +263,12 @@ void keys(Context& c) {
 // A worker by its share of the keys, then a key of it. A few expired ones may be met; where only such are, there is
 // none.
 void randomkey(Context& c) {
+  if (refuse_script_on_a_part(c)) return;
   constexpr int kTries = 100;
-  const auto keyspaces = c.host.keyspaces(c.caller.db);
+  const auto keyspaces = c.host.data.keyspaces(c.caller.db);
   const uint64_t total = keys_of(keyspaces);
   for (int i = 0; total > 0 && i < kTries; ++i) {
-    uint64_t pick = c.host.next_random() % total;
+    uint64_t pick = c.host.system.next_random() % total;
     size_t worker = 0;
     while (pick >= keyspaces[worker]->keys()) pick -= keyspaces[worker++]->keys();
     const Entry* entry = keyspaces[worker]->random_entry();
@@ -266,15 +278,16 @@ void randomkey(Context& c) {
 }
 
 void dbsize(Context& c) {
-  c.reply.integer(static_cast<int64_t>(keys_of(c.host.keyspaces(c.caller.db))));
+  if (refuse_script_on_a_part(c)) return;
+  c.reply.integer(static_cast<int64_t>(keys_of(c.host.data.keyspaces(c.caller.db))));
 }
 
 void flushall(Context& c) {
-  flush(c, c.host.keyspaces());
+  flush(c, c.host.data.keyspaces());
 }
 
 void flushdb(Context& c) {
-  flush(c, c.host.keyspaces(c.caller.db));
+  flush(c, c.host.data.keyspaces(c.caller.db));
 }
 
 }  // namespace handlers

@@ -29,5 +29,8 @@ std::optional<uint64_t> read_cursor(Context& c, std::string_view text);
 
 // The cursor in a reply: a bulk string.
 void reply_cursor(resp::ReplyWriter& reply, uint64_t cursor);
+// A scan writes its elements straight into the reply, where the memory limit guards them. This puts the cursor and the
+// headers before the `count` elements that begin at `mark`.
+void end_scan_reply(Context& c, size_t mark, std::string_view cursor, size_t count);
 
 }  // namespace guccho::commands

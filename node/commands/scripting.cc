@@ -72,7 +72,7 @@ void script_debug(Context& c) {
 
 void script_exists(Context& c) {
   c.reply.array(c.argc() - 2);
-  for (size_t i = 2; i < c.argc(); ++i) c.reply.integer(c.host.scripts().find(c.arg(i)) != nullptr ? 1 : 0);
+  for (size_t i = 2; i < c.argc(); ++i) c.reply.integer(c.host.scripts.find(c.arg(i)) != nullptr ? 1 : 0);
 }
 
 // ASYNC and SYNC are one: what was compiled is dropped by each worker when it next runs a script.
@@ -80,23 +80,24 @@ void script_flush(Context& c) {
   const bool known = c.argc() == 2 ||
                      (c.argc() == 3 && (equals_ignore_case("sync", c.arg(2)) || equals_ignore_case("async", c.arg(2))));
   if (!known) return c.reply.error("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
-  c.host.scripts().flush();
+  c.host.scripts.flush();
   c.reply.ok();
 }
 
 void script_kill(Context& c) {
-  const std::string_view error = c.host.busy_scripts().kill(false);
+  const std::string_view error = c.host.busy_scripts.kill(false);
   error.empty() ? c.reply.ok() : c.reply.error(error);
 }
 
 void script_load(Context& c) {
-  const auto compiled = c.effects.evaluator().by_body(c.arg(2));
-  if (!compiled) return c.reply.error("ERR " + compiled.error().text);
+  const auto origin = c.caller.from_primary ? scripting::Origin::kPrimary : scripting::Origin::kLoad;
+  const auto compiled = c.effects.evaluator().by_body(c.arg(2), origin);
+  if (!compiled) return c.reply.error(scripting::error_reply(compiled.error()));
   c.reply.bulk(scripting::view((*compiled)->script->sha));
 }
 
 void script_show(Context& c) {
-  const scripting::ScriptCache::Entry script = c.host.scripts().find(c.arg(2));
+  const scripting::ScriptCache::Entry script = c.host.scripts.find(c.arg(2));
   script ? c.reply.bulk(script->body) : c.reply.error("NOSCRIPT No matching script.");
 }
 

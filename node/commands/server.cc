@@ -2,6 +2,7 @@
 #include <vector>
 
 #include "node/base/version.h"
+#include "node/cluster/view.h"
 #include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
@@ -66,11 +67,11 @@ bool parse_shutdown(Context& c, ShutdownOptions& o, bool& abort) {
 }  // namespace
 
 void info(Context& c) {
-  c.reply.verbatim("txt", c.host.info(c.args.subspan(1), c.caller.router));
+  c.reply.verbatim("txt", c.host.diagnostics.info(c.args.subspan(1), c.caller.router));
 }
 
 void config_get(Context& c) {
-  const auto values = c.host.config_get(c.args.subspan(2));
+  const auto values = c.host.config.config_get(c.args.subspan(2));
   c.reply.map(values.size());
   for (const auto& [name, value] : values) {
     c.reply.bulk(name);
@@ -82,17 +83,17 @@ void config_set(Context& c) {
   if (c.argc() % 2 == 1) return c.syntax_error();
   std::vector<std::pair<std::string, std::string>> pairs;
   for (size_t i = 2; i < c.argc(); i += 2) pairs.emplace_back(c.arg(i), c.arg(i + 1));
-  const Status done = c.host.config_set(pairs);
+  const Status done = c.host.config.config_set(pairs);
   done ? c.reply.ok() : c.reply.error(done.error().text);
 }
 
 void config_rewrite(Context& c) {
-  const Status done = c.host.config_rewrite();
+  const Status done = c.host.config.config_rewrite();
   done ? c.reply.ok() : c.reply.error(done.error().text);
 }
 
 void config_resetstat(Context& c) {
-  c.host.reset_statistics();
+  c.host.diagnostics.reset_statistics();
   c.reply.ok();
 }
 
@@ -104,7 +105,7 @@ void config_help(Context& c) {
 }
 
 void role(Context& c) {
-  const ReplicationStatus status = c.host.replication_status();
+  const ReplicationStatus status = c.host.replicas.replication_status();
   status.is_primary || c.caller.router ? reply_role_of_primary(c.reply, status)
                                        : reply_role_of_replica(c.reply, status);
 }
@@ -112,7 +113,7 @@ void role(Context& c) {
 // Not the command's frozen time: two of one script differ.
 void time(Context& c) {
   constexpr int64_t kSecond = 1'000'000;
-  const int64_t micros = c.host.wall_clock().count();
+  const int64_t micros = c.host.system.wall_clock().count();
   c.reply.array(2);
   c.reply.bulk_integer(micros / kSecond);
   c.reply.bulk_integer(micros % kSecond);
@@ -121,7 +122,7 @@ void time(Context& c) {
 void monitor(Context& c) {
   if (c.caller.in_exec) return c.reply.error("ERR MONITOR isn't allowed for DENY BLOCKING client");
   if (c.session->kind == SessionKind::kMonitor) return;  // redis-server answers nothing, either
-  c.host.start_monitor(*c.session);
+  c.host.messages.start_monitor(*c.session);
   c.reply.ok();
 }
 
@@ -129,15 +130,17 @@ void shutdown(Context& c) {
   ShutdownOptions options;
   bool abort = false;
   if (!parse_shutdown(c, options, abort)) return c.syntax_error();
-  if (abort) return c.host.abort_shutdown() ? c.reply.ok() : c.reply.error("ERR No shutdown in progress.");
+  if (abort) return c.host.process.abort_shutdown() ? c.reply.ok() : c.reply.error("ERR No shutdown in progress.");
   // What the script has done so far is neither whole nor undone.
-  const scripting::BusyScriptPtr busy = c.host.busy_scripts().one();
+  const scripting::BusyScriptPtr busy = c.host.busy_scripts.one();
   if (busy && !options.nosave) return c.reply.error(busy->refusal());
-  c.host.shutdown(options, c.defer());
+  c.host.process.shutdown(options, c.defer());
 }
 
-// Who follows whom is decided by CLUSTER REPLICATE.
+// Only CLUSTER REPLICATE makes a replica. A lone node is a primary already, so NO ONE has nothing to change.
 void replicaof(Context& c) {
+  const bool no_one = equals_ignore_case("no", c.arg(1)) && equals_ignore_case("one", c.arg(2));
+  if (no_one && c.host.cluster.view()->lone) return c.reply.ok();
   c.reply.error("ERR REPLICAOF not allowed in cluster mode.");
 }
 void slaveof(Context& c) {
@@ -149,13 +152,13 @@ void failover(Context& c) {
 }
 
 void replconf(Context& c) {
-  c.host.replication_command(*c.session, c);
+  c.host.replicas.replication_command(*c.session, c);
 }
 void psync(Context& c) {
-  c.host.replication_command(*c.session, c);
+  c.host.replicas.replication_command(*c.session, c);
 }
 void sync(Context& c) {
-  c.host.replication_command(*c.session, c);
+  c.host.replicas.replication_command(*c.session, c);
 }
 
 void lolwut(Context& c) {

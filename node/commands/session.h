@@ -36,6 +36,7 @@ struct Caller {
   bool readonly = false;      // READONLY was sent: a replica may serve reads
   bool asking = false;        // ASKING came before this command
   bool from_primary = false;  // the replication stream: no routing, no expiry decisions, no reply
+  bool importing = false;     // see Session
   bool no_touch = false;      // CLIENT NO-TOUCH: reads leave the access clock alone
   bool router = false;        // came in on the router port
   bool tls = false;           // with the next one: which address of another node it is told
@@ -129,6 +130,13 @@ struct Session {
   bool ipv6 = false;
   bool router = false;  // came in on the router port
   bool of_router = false;  // the router of a member, which speaks for its clients (CLUSTER ROUTER HELLO)
+  // Such a router, whose user may also replicate. Its node has applied the limits for one client already, and to close
+  // this connection would harm all the clients that share it.
+  bool trusted_router = false;
+  // The source of a move (CLUSTER IMPORTSLOTS OPEN). It writes to the slots that arrive, and to no others. Its writes
+  // are applied as those of a primary are on a replica, and its node has applied the limits and rights of clients.
+  bool importing = false;
+  bool is_trusted() const { return trusted_router || importing; }
   Database db;
   uint32_t receipt = 0;  // what the log says when its blocking command takes an element; 0: nothing
   bool close_after_reply = false;

@@ -105,18 +105,14 @@ void sscan(Context& c) {
   ScanOptions options;
   if (!parse_scan_options(c, 3, Scanned::kSet, options)) return;
 
-  resp::Buffer members;
-  resp::ReplyWriter writer(members, c.reply.version());
+  const size_t mark = c.reply.begin_deferred();
   size_t found = 0;
   const uint64_t next = SetView(entry).scan(*cursor, options.count, [&](std::string_view member) {
     if (!options.matches(member)) return;
-    writer.bulk(member);
+    c.reply.bulk(member);
     ++found;
   });
-  c.reply.array(2);
-  reply_cursor(c.reply, next);
-  c.reply.array(found);
-  c.reply.raw(members.view());
+  end_scan_reply(c, mark, std::to_string(next), found);
 }
 
 }  // namespace handlers

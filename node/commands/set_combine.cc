@@ -7,6 +7,7 @@
 
 #include "node/commands/handlers.h"
 #include "node/commands/ranges.h"
+#include "node/commands/room.h"
 #include "node/commands/set_support.h"
 #include "node/commands/text.h"
 
@@ -57,11 +58,12 @@ void subtract(const Sets& sets, const Take& take) {
   });
 }
 
+constexpr size_t kFewSets = 3;
+
 // Of few sets, each member of a later one is looked up in the earlier ones; of many, what was taken is remembered.
 void unite(const Sets& sets, const Take& take) {
-  constexpr size_t kFew = 3;
   std::unordered_set<std::string> taken;
-  const bool few = sets.size() <= kFew;
+  const bool few = sets.size() <= kFewSets;
   bool more = true;
   for (size_t i = 0; i < sets.size() && more; ++i) {
     sets[i].for_each_while([&](std::string_view member) {
@@ -76,14 +78,32 @@ void unite(const Sets& sets, const Take& take) {
 void reply(Context& c, Names names, Combine combine) {
   const auto sets = find_sets(c, names);
   if (!sets) return;
+  RoomMeter room(c);
   const size_t mark = c.reply.begin_deferred();
   size_t count = 0;
   combine(*sets, [&](std::string_view member) {
+    if (!room.add(kReplyCopies * (member.size() + kReplyOverhead))) return false;
     c.reply.bulk(member);
     ++count;
     return true;
   });
-  c.reply.end_set(mark, count);
+  if (!room.refused()) c.reply.end_set(mark, count);
+}
+
+// Whether the result fits; false after the error reply. The result is measured only when all the sets together would not
+// fit. A union of many sets holds each member once more, and so does a result that replaces one of the sets.
+bool check_room_for_result(Context& c, Names names, const Sets& sets, Combine combine, bool replaces_source) {
+  if (!has_memory_limit(c)) return true;
+  const size_t copies = 1 + size_t{replaces_source} + size_t{combine == unite && sets.size() > kFewSets};
+  uint64_t bound = 0;
+  for (size_t i = 0; i < sets.size(); ++i) {
+    const KeyRef key = c.key_named(names[i]);
+    if (sets[i].size() > 0) bound += c.data(key).memory_usage(*c.data(key).find(key)) + sets[i].size() * kElementOverhead;
+  }
+  if (fits(c, copies * bound)) return true;
+  RoomMeter room(c);
+  combine(sets, [&](std::string_view member) { return room.add(copies * (member.size() + kElementOverhead)); });
+  return !room.refused();
 }
 
 // The result takes the place of whatever is at argument 1.
@@ -92,9 +112,11 @@ void store(Context& c, Combine combine, std::string_view event) {
   const Names names = c.args.subspan(2);
   const auto sets = find_sets(c, names);
   if (!sets) return;
+  const bool is_source = std::ranges::find(names, key.bytes) != names.end();
+  if (!check_room_for_result(c, names, *sets, combine, is_source)) return;
   const bool replaces = c.find_for_write(key) != nullptr;
   SetValue result(c.data(key), key, nullptr);
-  if (std::ranges::find(names, key.bytes) == names.end()) {
+  if (!is_source) {
     c.data(key).erase(key);
     combine(*sets, [&](std::string_view member) {
       result.add(member);

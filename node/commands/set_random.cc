@@ -8,6 +8,7 @@
 #include "node/commands/host.h"
 #include "node/commands/random_choice.h"
 #include "node/commands/ranges.h"
+#include "node/commands/room.h"
 #include "node/commands/set_support.h"
 
 namespace guccho::commands {
@@ -28,7 +29,7 @@ void pop_one(Context& c) {
   Entry* entry = c.find_for_write(key);
   if (entry == nullptr) return c.reply.null();
   if (!is_set_or_missing(c, entry)) return;
-  Rng rng(c.host.next_random());
+  Rng rng(c.host.system.next_random());
   SetValue set(c.data(key), key, entry);
   std::string member;
   set.view().random(rng, [&](std::string_view chosen) { member = chosen; });
@@ -69,8 +70,11 @@ void pop_many(Context& c) {
   const auto wanted = static_cast<size_t>(*count);
   if (wanted == 0) return c.reply.set(0);
   SetValue set(c.data(key), key, entry);
+  // Unless all members go, a list and the log have them, too.
+  const uint64_t copies = kReplyCopies + (wanted < set.size() ? 2 : 0);
+  if (!check_room_to_pop(c, key, *entry, std::min(wanted, set.size()), set.size(), copies)) return;
   if (wanted >= set.size()) return pop_all(c, key, entry);
-  Rng rng(c.host.next_random());
+  Rng rng(c.host.system.next_random());
   std::vector<std::string> members;
   members.reserve(wanted);
   c.reply.set(wanted);
@@ -86,7 +90,13 @@ void pop_many(Context& c) {
 // ---- SRANDMEMBER ----
 
 void reply_with_repetition(Context& c, const SetView& set, size_t count) {
-  Rng rng(c.host.next_random());
+  Rng rng(c.host.system.next_random());
+  auto next_size = [&set, trial = rng]() mutable {
+    size_t size = 0;
+    set.random(trial, [&](std::string_view member) { size = member.size(); });
+    return size;
+  };
+  if (!check_room_for_repeats(c, count, next_size)) return;
   c.reply.array(count);
   for (size_t i = 0; i < count; ++i) {
     set.random(rng, [&](std::string_view member) { c.reply.bulk(member); });
@@ -106,7 +116,7 @@ void reply_selected(Context& c, const SetView& set, size_t count, Rng& rng) {
 }
 
 void reply_distinct(Context& c, const SetView& set, size_t count) {
-  Rng rng(c.host.next_random());
+  Rng rng(c.host.system.next_random());
   const size_t wanted = std::min(count, set.size());
   c.reply.array(wanted);
   if (wanted == 0) return;
@@ -137,7 +147,7 @@ void handlers::srandmember(Context& c) {
   if (!is_set_or_missing(c, entry)) return;
   const SetView set(entry);
   if (!with_count) {
-    Rng rng(c.host.next_random());
+    Rng rng(c.host.system.next_random());
     return set.random(rng, [&](std::string_view member) { c.reply.bulk(member); });
   }
   count < 0 ? reply_with_repetition(c, set, static_cast<size_t>(-count))

@@ -37,14 +37,14 @@ std::span<const Metric> metrics_of(const Context& c) {
 
 // Of the slots from `first` to `last` that belong to this node or to the primary that it follows.
 std::vector<SlotStats> stats_of(Context& c, uint32_t first, uint32_t last) {
-  const auto view = c.host.view();
+  const auto view = c.host.cluster.view();
   const cluster::NodeIndex primary = view->self().primary;
   std::vector<SlotStats> stats;
   for (uint32_t s = first; s <= last; ++s) {
     const Slot slot(static_cast<uint16_t>(s));
     const cluster::NodeIndex owner = view->slots->owner[s];
     if (owner == cluster::kNoNode || (owner != 0 && owner != primary)) continue;  // 0 is this node
-    stats.push_back({slot, c.host.keys_in_slot(slot), c.host.slot_usage(slot)});
+    stats.push_back({slot, c.host.data.keys_in_slot(slot), c.host.diagnostics.slot_usage(slot)});
   }
   return stats;
 }

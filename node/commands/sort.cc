@@ -21,6 +21,7 @@
 #include "node/commands/permission.h"
 #include "node/commands/ranges.h"
 #include "node/commands/replicated.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/hash_value.h"
 #include "node/store/list_value.h"
@@ -127,7 +128,10 @@ std::optional<SortOptions> parse_options(Context& c, bool may_store) {
 // One SORT under way.
 class Sorter {
  public:
-  Sorter(Context& c, const SortOptions& options) : c_(c), options_(options) {}
+  Sorter(Context& c, const SortOptions& options) : c_(c), options_(options), room_(c) {}
+
+  // Whether a step has replied that the node has no room. The sort ends then.
+  bool refused() const { return room_.refused(); }
 
   void load(const Entry* entry);
   // False when an element is no number.
@@ -137,6 +141,8 @@ class Sorter {
 
  private:
   bool look_up(std::string_view pattern, std::string_view element, std::string& out);
+  bool reserve(size_t items);
+  bool copy(std::string_view text, std::string& out);
   bool weigh(Item& item);
   int compare_weights(const Item& a, const Item& b) const;
   IndexRange limited(size_t size) const;
@@ -144,10 +150,25 @@ class Sorter {
 
   Context& c_;
   const SortOptions& options_;
+  RoomMeter room_;
   std::vector<Item> items_;
   bool is_limited_ = false;  // the items are what LIMIT leaves
   std::deque<store::IntText> integers_;
 };
+
+bool Sorter::reserve(size_t items) {
+  // Sorting takes half as much again.
+  if (!room_.add(items * (sizeof(Item) + sizeof(Item) / 2))) return false;
+  items_.reserve(items);
+  return true;
+}
+
+// Each element may name the same large value.
+bool Sorter::copy(std::string_view text, std::string& out) {
+  if (!room_.add(kReplyCopies * text.size())) return false;
+  out = text;
+  return true;
+}
 
 // Elements that lie in the value are viewed there, integers are printed. Of a list that stays in its order only what
 // LIMIT leaves is read.
@@ -161,7 +182,7 @@ void Sorter::load(const Entry* entry) {
       range = limited(list.size());
       is_limited_ = true;
     }
-    items_.reserve(range.count);
+    if (!reserve(range.count)) return;
     store::ListCursor at;
     if (range.count > 0) at = list.at(backwards ? list.size() - 1 - range.first : range.first);
     for (size_t i = 0; i < range.count; ++i, backwards ? at.previous() : at.next()) {
@@ -176,8 +197,7 @@ void Sorter::load(const Entry* entry) {
       range = limited(zset.size());
       is_limited_ = true;
     }
-    items_.reserve(range.count);
-    if (range.count == 0) return;
+    if (range.count == 0 || !reserve(range.count)) return;
     store::ZsetCursor at = zset.at(backwards ? zset.size() - 1 - range.first : range.first);
     for (size_t i = 0; i < range.count; ++i, backwards ? at.previous() : at.next()) {
       std::string_view member = at.member();
@@ -187,7 +207,7 @@ void Sorter::load(const Entry* entry) {
     }
   } else {
     const store::SetView set(entry);
-    items_.reserve(set.size());
+    if (!reserve(set.size())) return;
     set.for_each([&](std::string_view member) {
       const auto integer = set.is_table() ? std::nullopt : parse_integer(member);
       items_.push_back({.text = integer ? store::print_integer(*integer, integers_.emplace_back()) : member});
@@ -195,12 +215,10 @@ void Sorter::load(const Entry* entry) {
   }
 }
 
-// The value that a pattern means for an element: a string, or a field of a hash behind "->"; false when there is none.
+// The value that a pattern means for an element: a string, or a field of a hash behind "->"; false when there is none,
+// or no room for it.
 bool Sorter::look_up(std::string_view pattern, std::string_view element, std::string& out) {
-  if (pattern == "#") {
-    out = element;
-    return true;
-  }
+  if (pattern == "#") return copy(element, out);
   const size_t star = pattern.find('*');
   if (star == std::string_view::npos) return false;
   std::string_view behind = pattern.substr(star + 1);
@@ -220,12 +238,10 @@ bool Sorter::look_up(std::string_view pattern, std::string_view element, std::st
   if (field) {
     if (entry->type() != store::Type::kHash) return false;
     const auto value = open_hash(c_, key, entry).get(*field, scratch);
-    if (value) out = *value;
-    return value.has_value();
+    return value && copy(*value, out);
   }
   if (entry->type() != store::Type::kString) return false;
-  out = store::string_bytes(*entry, scratch);
-  return true;
+  return copy(store::string_bytes(*entry, scratch), out);
 }
 
 // As strtod reads the text up to its first zero byte; what is empty is 0.
@@ -243,8 +259,8 @@ bool Sorter::weigh(Item& item) {
   std::string weight;
   if (options_.by) {
     if (!look_up(*options_.by, item.text, weight)) return true;
-  } else {
-    weight = item.text;
+  } else if (!copy(item.text, weight)) {
+    return true;
   }
   if (options_.alpha) {
     item.weight = std::move(weight);
@@ -268,7 +284,10 @@ int Sorter::compare_weights(const Item& a, const Item& b) const {
 bool Sorter::sort() {
   if (!options_.sorted) return true;
   bool numbers = true;
-  for (Item& item : items_) numbers = weigh(item) && numbers;
+  for (Item& item : items_) {
+    numbers = weigh(item) && numbers;
+    if (refused()) return true;
+  }
   if (!numbers) return false;
   std::ranges::stable_sort(items_, [this](const Item& a, const Item& b) {
     const int order = compare_weights(a, b);
@@ -295,14 +314,19 @@ void Sorter::reply() {
   const auto items = output();
   if (options_.get.empty()) {
     c_.reply.array(items.size());
-    for (const Item& item : items) c_.reply.bulk(item.text);
+    for (const Item& item : items) {
+      if (!room_.add(kReplyCopies * (item.text.size() + kReplyOverhead))) return;
+      c_.reply.bulk(item.text);
+    }
     return;
   }
   c_.reply.array(items.size() * options_.get.size());
   std::string value;
   for (const Item& item : items) {
     for (const std::string_view pattern : options_.get) {
-      look_up(pattern, item.text, value) ? c_.reply.bulk(value) : c_.reply.null();
+      const bool found = look_up(pattern, item.text, value);
+      if (!room_.add(kReplyCopies * kReplyOverhead)) return;
+      found ? c_.reply.bulk(value) : c_.reply.null();
     }
   }
 }
@@ -311,11 +335,13 @@ void Sorter::reply() {
 void Sorter::store(const KeyRef& key) {
   std::vector<std::string> texts;
   for (const Item& item : output()) {
-    if (options_.get.empty()) texts.emplace_back(item.text);
+    if (!room_.add(std::max<size_t>(options_.get.size(), 1) * sizeof(std::string))) return;
+    if (options_.get.empty() && !copy(item.text, texts.emplace_back())) return;
     for (const std::string_view pattern : options_.get) {
       if (!look_up(pattern, item.text, texts.emplace_back())) texts.back().clear();
     }
   }
+  if (refused()) return;
   // Valkey reads fewer texts as numbers than strtod does.
   const auto is_unusual = [](const Item& item) { return !parse_real(item.text); };
   // Redis 7.0 refuses patterns in a cluster, also from its primary.
@@ -347,14 +373,16 @@ void sort(Context& c, bool may_store) {
   if (!options) return;
   const Entry* entry = c.find_for_read(c.key(1));
   if (entry != nullptr && !can_be_sorted(*entry)) return c.wrong_type();
-  // A set has no order of its own: what is stored must be the same everywhere.
-  if (entry != nullptr && entry->type() == store::Type::kSet && !options->sorted && options->store) {
+  // A set has no order of its own. A stored result, and one that a script sees, must be the same on every node.
+  const bool needs_order = options->store || c.caller.in_script;
+  if (entry != nullptr && entry->type() == store::Type::kSet && !options->sorted && needs_order) {
     options->sorted = true;
     options->alpha = true;
   }
   Sorter sorter(c, *options);
   sorter.load(entry);
   if (!sorter.sort()) return c.reply.error("ERR One or more scores can't be converted into double");
+  if (sorter.refused()) return;
   options->store ? sorter.store(c.key_named(*options->store)) : sorter.reply();
 }
 

@@ -227,7 +227,7 @@ bool read_add_options(Context& c, bool add, StreamAddOptions& options) {
 
 RewrittenRequest::RewrittenRequest(std::span<const std::string_view> args) {
   if (args.size() <= few_.size()) {
-    std::ranges::copy(args, few_.begin());
+    std::copy(args.begin(), args.end(), few_.begin());
     args_ = std::span(few_).first(args.size());
   } else {
     many_.assign(args.begin(), args.end());

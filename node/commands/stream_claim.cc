@@ -5,6 +5,7 @@
 
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
+#include "node/commands/room.h"
 #include "node/commands/stream_arguments.h"
 #include "node/commands/text.h"
 
@@ -206,8 +207,23 @@ class Claimer {
   StreamEntry entry_;
 };
 
+// A request may name one large entry many times. False after the error reply.
+bool check_room_for_entries(Context& c, const ClaimOptions& options, const Stream& stream) {
+  if (options.just_id || options.ids.size() <= 1 || !has_memory_limit(c)) return true;
+  uint64_t bytes = 0;
+  StreamEntry entry;
+  for (const StreamId& id : options.ids) {
+    if (!StreamWalk(stream, id, id).next(entry)) continue;
+    entry.for_each_field([&bytes](const store::ListpackElement& field, const store::ListpackElement& value) {
+      bytes += field.bytes.size() + value.bytes.size() + 2 * kReplyOverhead;
+    });
+  }
+  return check_room(c, kReplyCopies * bytes);
+}
+
 void claim(Context& c, const KeyRef& key, StreamGroup& group, const ClaimOptions& options, Stream& stream,
            SlabAllocator& alloc) {
+  if (!check_room_for_entries(c, options, stream)) return;
   bool moved = options.last_id > group.last_id;
   if (moved) group.last_id = options.last_id;
   StreamConsumer* consumer = touch_consumer(c, key, group, c.arg(3), alloc);

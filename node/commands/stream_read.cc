@@ -5,6 +5,7 @@
 
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
+#include "node/commands/room.h"
 #include "node/commands/stream_arguments.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
@@ -192,7 +193,7 @@ class GroupRead {
     StreamWalk walk(stream_, from, StreamId::max());
     StreamEntry entry;
     uint64_t found = 0;
-    while ((options_.count == 0 || found < options_.count) && walk.next(entry)) {
+    while (wants_more(found, mark) && walk.next(entry)) {
       stream_.advance(group, entry.id);
       reply_stream_entry(c_.reply, entry);
       if (!options_.no_ack) deliver(entry.id);
@@ -209,8 +210,7 @@ class GroupRead {
     from.increment();
     const size_t mark = c_.reply.begin_deferred();
     uint64_t found = 0;
-    for (auto at = consumer_.pending().at_or_after(from); at && (options_.count == 0 || found < options_.count);
-         at.next(), ++found) {
+    for (auto at = consumer_.pending().at_or_after(from); at && wants_more(found, mark); at.next(), ++found) {
       StreamEntry entry;
       if (StreamWalk(stream_, at.id(), at.id()).next(entry)) {
         reply_stream_entry(c_.reply, entry);
@@ -229,6 +229,16 @@ class GroupRead {
   }
 
  private:
+  // An entry that was delivered cannot be taken back. So near the memory limit the read ends early, as with a COUNT.
+  bool wants_more(uint64_t found, size_t reply_begin) {
+    constexpr uint64_t kClaimBytes = 256;  // the pending entry, and its XCLAIM in the log
+    if (options_.count != 0 && found >= options_.count) return false;
+    const uint64_t taken = c_.reply.buffer().size() - reply_begin + found * kClaimBytes;
+    if (taken < next_question_) return true;
+    next_question_ = taken + kLargeAllocation;
+    return fits(c_, next_question_);
+  }
+
   // The id may be pending already, when XGROUP SETID took the group back: then it changes hands.
   void deliver(const StreamId& id) {
     PendingEntry& pending = *source_.group->assign(id, &consumer_, alloc_);
@@ -244,6 +254,7 @@ class GroupRead {
   StreamConsumer& consumer_;
   Stream& stream_;
   SlabAllocator& alloc_;
+  uint64_t next_question_ = kLargeAllocation;
 };
 
 bool has_new(const Source& source) {

@@ -5,6 +5,7 @@
 
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
+#include "node/commands/room.h"
 #include "node/commands/string_condition.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
@@ -34,7 +35,7 @@ void reply_string(Context& c, const Entry& entry) {
   c.reply.bulk(store::string_bytes(entry, scratch));
 }
 
-// GET and the commands that answer the old value: false after a WRONGTYPE reply. `found` may be null.
+// For the commands that answer the old value: false after a WRONGTYPE reply. `found` may be null.
 bool reply_value(Context& c, const KeyRef& key, Entry** found = nullptr) {
   Entry* entry = c.find_for_read(key);
   if (found != nullptr) *found = entry;
@@ -190,7 +191,13 @@ bool check_length(Context& c, uint64_t size, uint64_t more) {
 }  // namespace
 
 void get(Context& c) {
-  reply_value(c, c.key(1));
+  constexpr size_t kLong = size_t{32} << 10;
+  const Entry* entry = c.find_for_read(c.key(1));
+  if (entry == nullptr) return c.reply.null();
+  if (!is_string(entry)) return c.wrong_type();
+  IntText scratch;
+  const std::string_view bytes = store::string_bytes(*entry, scratch);
+  bytes.size() < kLong ? c.reply.bulk(bytes) : c.effects.reply_stored(c, bytes);
 }
 
 void set(Context& c) {
@@ -319,6 +326,7 @@ void append(Context& c) {
   if (entry != nullptr && !is_string(entry)) return c.wrong_type();
   StringValue value(c.data(key), key, entry);
   if (entry != nullptr && !check_length(c, value.size(), c.arg(2).size())) return;
+  if (!check_room(c, c.arg(2).size())) return;
   if (entry == nullptr) {
     value.assign(c.arg(2));  // chooses the encoding as SET does
     c.created(key.bytes);
@@ -347,6 +355,7 @@ void setrange(Context& c) {
   StringValue value(c.data(key), key, entry);
   if (bytes.empty()) return c.reply.integer(static_cast<int64_t>(value.size()));
   if (!check_length(c, static_cast<uint64_t>(*offset), bytes.size())) return;
+  if (!check_room_to_grow(c, value.size(), static_cast<uint64_t>(*offset) + bytes.size())) return;
   const size_t size = value.set_range(static_cast<size_t>(*offset), bytes);
   if (entry == nullptr) c.created(key.bytes);
   c.changed(key.bytes, config::kNotifyString, "setrange");

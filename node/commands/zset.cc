@@ -205,20 +205,16 @@ void zscan(Context& c) {
   ScanOptions options;
   if (!parse_scan_options(c, 3, Scanned::kZset, options)) return;
 
-  resp::Buffer members;
-  resp::ReplyWriter writer(members, c.reply.version());
+  const size_t mark = c.reply.begin_deferred();
   size_t found = 0;
   const uint64_t next = ZsetView(entry).scan(*cursor, options.count, [&](const store::ScoredMember& each) {
     if (!options.matches(each.member)) return;
     RealText scratch;
-    writer.bulk(each.member);
-    if (!options.names_only) writer.bulk(print_real(each.score, scratch));
+    c.reply.bulk(each.member);
+    if (!options.names_only) c.reply.bulk(print_real(each.score, scratch));
     ++found;
   });
-  c.reply.array(2);
-  reply_cursor(c.reply, next);
-  c.reply.array(options.names_only ? found : found * 2);
-  c.reply.raw(members.view());
+  end_scan_reply(c, mark, std::to_string(next), options.names_only ? found : found * 2);
 }
 
 }  // namespace guccho::commands::handlers

@@ -9,6 +9,7 @@
 
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/commands/zset_support.h"
 #include "node/store/keyspace.h"
@@ -23,6 +24,11 @@ using store::ScoredMember;
 
 enum class Operation : uint8_t { kUnion, kIntersection, kDifference };
 enum class Aggregate : uint8_t { kSum, kMin, kMax };
+
+// For RoomMeter, which sees the memory that is taken already: the bytes by which one member makes the tables and lists
+// grow in a leap, and enough for a text so that the meter asks in time.
+constexpr size_t kFoundGrowth = 2 * sizeof(ScoredMember);
+constexpr size_t kTextGrowth = sizeof(std::string);
 
 // One of the keys that are combined: a sorted set, or a set, whose members have the score 1. A missing key is empty.
 class Input {
@@ -40,12 +46,15 @@ class Input {
     return zset_.score(member);
   }
   // Until `visit` answers false. The members last as long as the command: what is printed is kept in `texts`.
-  void for_each(const std::function<bool(std::string_view member, double score)>& visit) const {
+  // It also ends when `room` refuses such a text.
+  void for_each(RoomMeter& room, const std::function<bool(std::string_view member, double score)>& visit) const {
     for (store::ZsetCursor at = zset_.at(0); at.valid(); at.next()) {
+      if (at.printed() && !room.add(kTextGrowth)) return;
       const std::string_view member = at.printed() ? texts_->emplace_back(at.member()) : at.member();
       if (!visit(member, at.score())) return;
     }
     set_.for_each_while([&](std::string_view member) {
+      if (!set_.is_table() && !room.add(kTextGrowth)) return false;
       return visit(set_.is_table() ? member : std::string_view(texts_->emplace_back(member)), 1);
     });
   }
@@ -180,26 +189,28 @@ bool parse_combine_options(Context& c, CombineRequest& request) {
 
 using Found = std::vector<ScoredMember>;
 
-void unite(const CombineRequest& request, Found& found) {
+void unite(const CombineRequest& request, RoomMeter& room, Found& found) {
   std::unordered_map<std::string_view, double> scores;
+  if (!room.add(request.inputs.back().size() * sizeof(void*))) return;
   scores.reserve(request.inputs.back().size());
   for (const Input& input : request.inputs) {
-    input.for_each([&](std::string_view member, double raw) {
+    input.for_each(room, [&](std::string_view member, double raw) {
       const double score = weighted(input, raw);
       const auto [at, is_new] = scores.try_emplace(member, score);
       if (!is_new) at->second = combined(at->second, score, request.aggregate);
-      return true;
+      return !is_new || room.add(kFoundGrowth);
     });
+    if (room.refused()) return;
   }
   found.reserve(scores.size());
   for (const auto& [member, score] : scores) found.push_back({score, member});
 }
 
 // Calls `visit` for each member that all inputs have, until it answers false; the inputs are in the order of size.
-void intersect(const CombineRequest& request, const std::function<bool(std::string_view, double)>& visit) {
+void intersect(const CombineRequest& request, RoomMeter& room, const std::function<bool(std::string_view, double)>& visit) {
   const std::span<const Input> inputs = request.inputs;
   if (inputs[0].size() == 0) return;
-  inputs[0].for_each([&](std::string_view member, double raw) {
+  inputs[0].for_each(room, [&](std::string_view member, double raw) {
     double score = weighted(inputs[0], raw);
     for (const Input& other : inputs.subspan(1)) {
       const auto others = other.score(member);
@@ -210,20 +221,20 @@ void intersect(const CombineRequest& request, const std::function<bool(std::stri
   });
 }
 
-void subtract(const CombineRequest& request, Found& found) {
+void subtract(const CombineRequest& request, RoomMeter& room, Found& found) {
   const std::span<const Input> inputs = request.inputs;
-  inputs[0].for_each([&](std::string_view member, double score) {
+  inputs[0].for_each(room, [&](std::string_view member, double score) {
     const bool elsewhere =
         std::ranges::any_of(inputs.subspan(1), [&](const Input& other) { return other.score(member).has_value(); });
     if (!elsewhere) found.push_back({score, member});
-    return true;
+    return elsewhere || room.add(kFoundGrowth);
   });
 }
 
-int64_t count_common(const CombineRequest& request) {
+void reply_count(Context& c, const CombineRequest& request, RoomMeter& room) {
   size_t count = 0;
-  intersect(request, [&](std::string_view, double) { return ++count != request.limit; });
-  return static_cast<int64_t>(count);
+  intersect(request, room, [&](std::string_view, double) { return ++count != request.limit; });
+  if (!room.refused()) c.reply.integer(static_cast<int64_t>(count));
 }
 
 std::string_view stored_event(Operation operation) {
@@ -244,21 +255,23 @@ void combine(Context& c, CombineRequest&& request) {
   if (request.operation != Operation::kDifference) {
     std::ranges::stable_sort(request.inputs, {}, &Input::size);
   }
-  if (request.count_only) return c.reply.integer(count_common(request));
+  RoomMeter room(c);
+  if (request.count_only) return reply_count(c, request, room);
   Found found;
   switch (request.operation) {
     case Operation::kUnion:
-      unite(request, found);
+      unite(request, room, found);
       break;
     case Operation::kIntersection:
-      intersect(request, [&](std::string_view member, double score) {
+      intersect(request, room, [&](std::string_view member, double score) {
         found.push_back({score, member});
-        return true;
+        return room.add(kFoundGrowth);
       });
       break;
     case Operation::kDifference:
-      subtract(request, found);
+      subtract(request, room, found);
   }
+  if (room.refused()) return;
   std::ranges::sort(found, std::less());
   request.store ? store_members(c, c.key(1), found, stored_event(request.operation))
                 : reply_members(c, found, request.with_scores);

@@ -4,6 +4,7 @@
 
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
 #include "node/commands/zset_support.h"
@@ -67,6 +68,7 @@ bool pop(Context& c, const PopRequest& request) {
     ZsetValue zset(c.data(key), key, entry);
     const size_t size = zset.size();
     const size_t count = std::min(size, static_cast<size_t>(request.count.value_or(1)));
+    if (!check_room_to_pop(c, key, *entry, count, size)) return true;
     const bool from_top = request.end == End::kMax;
     reply_popped(c, request, name, zset, {from_top ? size - 1 : 0, count, from_top});
     zset.erase_ranks(from_top ? size - count : 0, count);

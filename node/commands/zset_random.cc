@@ -7,6 +7,7 @@
 #include "node/commands/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/random_choice.h"
+#include "node/commands/room.h"
 #include "node/commands/zset_support.h"
 #include "node/store/keyspace.h"
 
@@ -37,7 +38,11 @@ std::vector<size_t> choose_ranks(Rng& rng, size_t size, size_t count) {
 }
 
 void reply_with_repetition(Context& c, const ZsetView& zset, size_t count, bool with_scores) {
-  Rng rng(c.host.next_random());
+  Rng rng(c.host.system.next_random());
+  auto next_size = [&, trial = rng]() mutable {
+    return zset.at(trial.below(zset.size())).member().size() + (with_scores ? kScoreInReply : 0);
+  };
+  if (!check_room_for_repeats(c, count, next_size)) return;
   c.reply.array(with_scores && !c.reply.resp3() ? count * 2 : count);
   for (size_t i = 0; i < count; ++i) reply_at(c, zset.at(rng.below(zset.size())), with_scores);
 }
@@ -45,7 +50,8 @@ void reply_with_repetition(Context& c, const ZsetView& zset, size_t count, bool 
 void reply_distinct(Context& c, const ZsetView& zset, size_t count, bool with_scores) {
   const size_t size = zset.size();
   if (count >= size) return reply_members(c, zset, {0, size, false}, with_scores);
-  Rng rng(c.host.next_random());
+  if (!check_room(c, count * kElementOverhead)) return;  // for the ranks
+  Rng rng(c.host.system.next_random());
   c.reply.array(with_scores && !c.reply.resp3() ? count * 2 : count);
   store::ZsetCursor at = zset.at(0);
   size_t here = 0;
@@ -73,7 +79,7 @@ void handlers::zrandmember(Context& c) {
   const ZsetView zset(entry);
   if (zset.size() == 0) return with_count ? c.reply.array(0) : c.reply.null();
   if (!with_count) {
-    Rng rng(c.host.next_random());
+    Rng rng(c.host.system.next_random());
     return c.reply.bulk(zset.at(rng.below(zset.size())).member());
   }
   const auto [number, with_scores] = *count;

@@ -6,6 +6,7 @@
 
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
+#include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/commands/zset_bounds.h"
 #include "node/commands/zset_support.h"
@@ -82,6 +83,7 @@ MemberSpan limited(const RankRange& ranks, const RangeRequest& request) {
 }
 
 void store_range(Context& c, const ZsetView& zset, MemberSpan span) {
+  if (!check_room(c, span.count * (sizeof(store::ScoredMember) + sizeof(std::string)))) return;
   std::vector<store::ScoredMember> members;
   members.reserve(span.count);
   if (span.reverse && span.count > 0) span.first -= span.count - 1;  // stored in the one order that there is

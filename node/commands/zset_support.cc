@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "node/commands/replicated.h"
+#include "node/commands/room.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::commands {
@@ -74,6 +75,12 @@ void reply_member(Context& c, std::string_view member, double score) {
   c.reply.real(score);
 }
 
+size_t bytes_of(std::span<const ScoredMember> members) {
+  size_t bytes = 0;
+  for (const ScoredMember& each : members) bytes += each.member.size();
+  return bytes;
+}
+
 }  // namespace
 
 void reply_members(Context& c, const ZsetView& zset, const MemberSpan& span, bool with_scores) {
@@ -87,6 +94,8 @@ void reply_members(Context& c, const ZsetView& zset, const MemberSpan& span, boo
 }
 
 void reply_members(Context& c, std::span<const ScoredMember> members, bool with_scores) {
+  const size_t overhead = kReplyOverhead + (with_scores ? kScoreInReply : 0);
+  if (!check_room(c, kReplyCopies * (bytes_of(members) + members.size() * overhead))) return;
   reply_header(c, members.size(), with_scores);
   for (const ScoredMember& each : members) {
     with_scores ? reply_member(c, each.member, each.score) : c.reply.bulk(each.member);
@@ -104,12 +113,13 @@ void store_members(Context& c, const KeyRef& key, std::span<const ScoredMember> 
     replicate_stored(c, key);
     return c.reply.integer(0);
   }
+  const size_t size = bytes_of(members);
+  const size_t copied = old != nullptr ? size + members.size_bytes() : 0;
+  if (!check_room(c, size + members.size() * kElementOverhead + copied)) return;
   // The members may be those of the key that goes.
   std::vector<ScoredMember> copies;
   std::string bytes;
   if (old != nullptr) {
-    size_t size = 0;
-    for (const ScoredMember& each : members) size += each.member.size();
     bytes.reserve(size);
     copies.reserve(members.size());
     for (const ScoredMember& each : members) {

@@ -33,12 +33,15 @@ struct MemberSpan {
   size_t count = 0;
   bool reverse = false;
 };
+// The most bytes that a score adds to a reply.
+inline constexpr size_t kScoreInReply = 36;
 // An array of members; with scores: in turn in RESP2, in pairs in RESP3.
 void reply_members(Context& c, const store::ZsetView& zset, const MemberSpan& span, bool with_scores);
 void reply_members(Context& c, std::span<const store::ScoredMember> members, bool with_scores);
 
 // ZRANGESTORE and its kin: makes the members, distinct and in order, the value of a key in place of what is there, or
-// deletes the key when there are none. Replies with their number. The members may lie in any value.
+// deletes the key when there are none. Replies with their number. The members may lie in any value. Without room
+// for them, it replies with the error and changes nothing.
 void store_members(Context& c, const store::KeyRef& key, std::span<const store::ScoredMember> members,
                    std::string_view event);
 

@@ -190,6 +190,7 @@ struct Config {
   uint32_t auto_aof_rewrite_percentage = 100;
   uint64_t auto_aof_rewrite_min_size = uint64_t{64} << 20;
   bool aof_load_truncated = true;
+  bool aof_timestamp_enabled = false;
 
   // Cluster.
   std::string cluster_config_file{kDefaultClusterConfigFile};
@@ -243,7 +244,8 @@ struct Config {
   Seconds min_replicas_max_lag{10};
 
   // Memory.
-  uint64_t maxmemory = 0;  // 0: no limit
+  uint64_t maxmemory = 0;     // 0: no limit
+  uint64_t memory_limit = 0;  // of the whole process; 0: the container's
   MaxmemoryPolicy maxmemory_policy = MaxmemoryPolicy::kNoEviction;
   uint32_t maxmemory_samples = 5;
   uint32_t maxmemory_eviction_tenacity = 10;

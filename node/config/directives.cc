@@ -135,7 +135,7 @@ constexpr Directive kDirectives[] = {
     one_of<&Config::acl_pubsub_default>("acl-pubsub-default", kPlain, "allchannels, resetchannels",
                                         "channels that new users may use"),
     number<&Config::io_threads>("io-threads", kImmutable, 1, 128,
-                                "worker threads, each with its own slots; default: the CPU limit"),
+                                "worker threads, each with its own slots; default: the CPU limit, at most 16"),
     special("client-output-buffer-limit", Kind::kList, kManyArguments | kRepeatable, fields::read_buffer_limits,
             fields::print_buffer_limits, "class hard soft seconds, for normal, replica and pubsub"),
     memory<&Config::client_query_buffer_limit>("client-query-buffer-limit", kPlain, kMiB, kAny,
@@ -343,7 +343,9 @@ constexpr Directive kDirectives[] = {
 
     // Memory.
     memory<&Config::maxmemory>("maxmemory", kPlain, 0, kAny,
-                               "limit of memory; 0: none; default: three quarters of the container's limit"),
+                               "limit of data; 0: none; default: three quarters of the container's limit"),
+    memory<&Config::memory_limit>("memory-limit", kPlain, 0, kAny,
+                                  "limit of the whole process, if lower than the container's; 0: the container's"),
     one_of<&Config::maxmemory_policy>("maxmemory-policy", kPlain,
                                       "volatile-lru, volatile-lfu, volatile-random, volatile-ttl, allkeys-lru, "
                                       "allkeys-lfu, allkeys-random, noeviction",
@@ -454,7 +456,7 @@ constexpr Directive kDirectives[] = {
     yes_no<&Config::aof_load_truncated>("aof-load-truncated", kPlain, "load an AOF whose last command is torn"),
     unused("aof-load-corrupt-tail-max-size", Kind::kInteger, "0", "a damaged AOF is never cut at the start"),
     unused("aof-use-rdb-preamble", Kind::kBool, "yes", "the base is always written as an RDB"),
-    unused("aof-timestamp-enabled", Kind::kBool, "no", "the AOF holds the replication log as it is"),
+    yes_no<&Config::aof_timestamp_enabled>("aof-timestamp-enabled", kPlain, "write the time into the AOF"),
     unused("aof-rewrite-incremental-fsync", Kind::kBool, "yes", kAlwaysInSteps),
     unused("aof-disable-auto-gc", Kind::kBool, "no", "a rewrite always removes the files that it replaces", "",
            kHidden),

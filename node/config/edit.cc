@@ -6,6 +6,7 @@
 #include <set>
 
 #include "node/base/glob.h"
+#include "node/config/client_address.h"
 #include "node/config/fields.h"
 #include "node/config/load.h"
 
@@ -69,6 +70,7 @@ Result<Config> set(const Config& config, std::span<const std::pair<std::string_v
         d.has(kManyArguments) ? split_blanks(value) : std::vector<std::string>{std::string(value)};
     if (d.name == "save") changed.save.clear();  // only the lines of a file add up
     if (Status s = d.read(d, args, changed); !s) return fail(set_failed(name, s.error().text));
+    if (Status s = check_client_address(d, changed); !s) return fail(set_failed(name, s.error().text));
   }
   if (Status s = check_consistency(changed); !s) return fail(set_failed(pairs.back().first, s.error().text));
   return changed;

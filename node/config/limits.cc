@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <sstream>
 #include <string_view>
 
 #include "node/config/fields.h"
@@ -10,7 +11,9 @@
 namespace guccho::config {
 namespace {
 
-constexpr uint64_t kMaxWorkers = 128;  // the range of io-threads
+// Each further worker means more hand-overs between workers, and keeps free pages of its own.
+constexpr uint64_t kMaxWorkers = 16;
+constexpr uint64_t kMemoryPerWorker = uint64_t{64} << 20;
 
 // The first words of a file's contents.
 std::vector<std::string> words(std::string_view contents) {
@@ -52,10 +55,22 @@ ContainerLimits smaller(const ContainerLimits& a, const ContainerLimits& b) {
   return {least(a.cpus, b.cpus), least(a.memory, b.memory)};
 }
 
+KernelMemory kernel_memory(const std::string& memory_stat) {
+  KernelMemory memory;
+  std::istringstream lines(memory_stat);
+  std::string name;
+  for (uint64_t bytes = 0; lines >> name >> bytes;) {
+    if (name == "sock") memory.sockets = bytes;
+    if (name == "pagetables" || name == "kernel_stack" || name == "slab_unreclaimable" || name == "shmem") memory.other += bytes;
+  }
+  return memory;
+}
+
 Config defaults_for(const ContainerLimits& limits, unsigned machine_cpus) {
   Config config;
   uint64_t workers = std::max(1u, machine_cpus);
   if (limits.cpus) workers = std::min(workers, static_cast<uint64_t>(std::ceil(*limits.cpus)));
+  if (limits.memory) workers = std::min(workers, *limits.memory / kMemoryPerWorker);
   config.io_threads = static_cast<uint32_t>(std::clamp<uint64_t>(workers, 1, kMaxWorkers));
   if (limits.memory) config.maxmemory = *limits.memory / 4 * 3;
   return config;

@@ -31,7 +31,14 @@ ContainerLimits container_limits(const CgroupFiles& files);
 // A process is in all groups above its own, too: the smaller limits hold.
 ContainerLimits smaller(const ContainerLimits& a, const ContainerLimits& b);
 
-// io-threads: the CPU limit rounded up, at most the machine's CPUs, at least 1, at most 128. maxmemory: three quarters
+// Memory that the kernel holds for a control group and cannot take back, from the file memory.stat of either version.
+struct KernelMemory {
+  uint64_t sockets = 0;
+  uint64_t other = 0;  // page tables, its own objects, and files in memory
+};
+KernelMemory kernel_memory(const std::string& memory_stat);
+
+// io-threads: the CPU limit rounded up, at most the machine's CPUs, at most 16, and one for each 64 MiB. maxmemory: three quarters
 // of the memory limit (the rest is for buffers, replication and the process itself), none without a limit.
 Config defaults_for(const ContainerLimits& limits, unsigned machine_cpus);
 

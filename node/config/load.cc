@@ -10,6 +10,7 @@
 
 #include "node/base/encoding.h"
 #include "node/base/words.h"
+#include "node/config/client_address.h"
 #include "node/config/fields.h"
 
 namespace guccho::config {
@@ -60,7 +61,10 @@ class Loader {
     // Several words may come as one argument, as they do with CONFIG SET.
     std::vector<std::string> words;
     if (d->has(kManyArguments) && args.size() == 1 && split_words(args[0], words) && words.size() > 1) args = words;
-    if (args.empty()) return fail(fmt::format("{}: {}: wrong number of arguments", where, d->name));
+    // `save` alone adds no save point, and keeps those of earlier lines.
+    if (args.empty() && d->name != "save") {
+      return fail(fmt::format("{}: {}: wrong number of arguments", where, d->name));
+    }
     given_.insert(d);
     std::erase_if(refused_, [&](const Refused& r) { return r.directive == d; });
     if (Status s = d->read(*d, args, loaded_.config); !s) {
@@ -87,6 +91,12 @@ class Loader {
       loaded_.config.save = {{Seconds(3600), 1}, {Seconds(300), 100}, {Seconds(60), 10000}};
     }
     if (Status s = check_consistency(loaded_.config); !s) return fail(s.error().text);
+    // Earlier releases took any text here, and their files must still start a node.
+    for (const Directive* d : given_) {
+      if (Status s = check_client_address(*d, loaded_.config); !s) {
+        loaded_.warnings.push_back(fmt::format("{}: {}; clients are sent there all the same", d->name, s.error().text));
+      }
+    }
     return std::move(loaded_);
   }
 
@@ -134,9 +144,12 @@ class Loader {
   static Status unknown(const std::string& where, const std::string& name) {
     if (const std::string_view why = refusal(name); !why.empty())
       return fail(fmt::format("{}: {}: {}", where, name, why));
-    const std::string_view near = nearest_directive(name);
+    // A file that is no text may have one long word.
+    constexpr size_t kShown = 80;
+    const std::string_view shown = cut_at_character(name, kShown);
+    const std::string_view near = nearest_directive(shown);
     const std::string hint = near.empty() ? "" : fmt::format(" (did you mean '{}'?)", near);
-    return fail(fmt::format("{}: unknown directive '{}'{}", where, name, hint));
+    return fail(fmt::format("{}: unknown directive '{}'{}", where, shown, hint));
   }
 
   struct Refused {

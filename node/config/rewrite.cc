@@ -39,6 +39,13 @@ std::vector<std::string> lines_of(const Directive& d, std::string_view name, con
   return lines;
 }
 
+// A name or a pattern may hold quotes, which mean nothing in an ACL file and group words here.
+std::string quoted_user_line(std::string_view line) {
+  std::vector<std::string> words = split_blanks(line);
+  for (std::string& word : words) word = quote_word(word);
+  return join_blanks(words) + "\n";
+}
+
 struct Line {
   std::string text;
   std::string name;                      // as written; empty for comments and what is not ours to change
@@ -79,7 +86,7 @@ std::string rewrite(std::string_view old_text, const Config& config, const Confi
   for (const Line& line : lines) {
     marked = marked || line.text == kMarker;
     if (line.user) {
-      if (!user_lines.empty()) out += user_lines.front() + "\n";
+      if (!user_lines.empty()) out += quoted_user_line(user_lines.front());
       user_lines = user_lines.subspan(user_lines.empty() ? 0 : 1);
       continue;
     }
@@ -102,7 +109,7 @@ std::string rewrite(std::string_view old_text, const Config& config, const Confi
     for (const std::string& text : lines_of(d, d.name, config)) out += text + "\n";
   }
   if (!user_lines.empty() && !marked) out.append(kMarker).append("\n");
-  for (const std::string& line : user_lines) out += line + "\n";
+  for (const std::string& line : user_lines) out += quoted_user_line(line);
   return out;
 }
 

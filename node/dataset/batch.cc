@@ -20,8 +20,9 @@ constexpr size_t kMovedFrom = 4096;
 
 Status load_new_key(store::Keyspace& keyspace, rdb::Record&& record) {
   const size_t before = keyspace.keys();
+  const bool first = record.first;
   if (Status s = rdb::load(keyspace, std::move(record)); !s) return s;
-  if (keyspace.keys() == before) return fail(std::string(kDuplicateKey));
+  if (first && keyspace.keys() == before) return fail(std::string(kDuplicateKey));
   return {};
 }
 
@@ -54,7 +55,7 @@ void Batch::add_record(uint64_t position, Place place, rdb::Record&& record, siz
   }
   const std::string_view key[] = {record.key};
   add({.position = position, .place = place, .kind = Kind::kRecord}, key);
-  record_bytes_ += sizeof record + (value != nullptr ? value->size() : size);
+  record_bytes_ += size;
   records_.push_back(std::move(record));
 }
 

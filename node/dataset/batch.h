@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/base/memory_limit.h"
 #include "node/base/wakeup.h"
 #include "node/dataset/host.h"
 #include "node/rdb/record.h"
@@ -22,7 +23,7 @@ struct Feedback {
   std::function<void(uint64_t position, std::string_view what, std::string_view why)> failed;
 };
 
-// Puts a record into the keyspace. Fails when the key was there.
+// Puts a record into the keyspace. Fails when the key was there before the record's first part.
 Status load_new_key(store::Keyspace& keyspace, rdb::Record&& record);
 
 class Batch {
@@ -38,7 +39,10 @@ class Batch {
   void add_record(uint64_t position, Place place, rdb::Record&& record, size_t size);
 
   size_t size() const { return items_.size(); }
-  size_t bytes() const { return items_.size() * sizeof(Item) + strings_.size() + record_bytes_; }
+  // Its memory. A batch of one short command takes about 2 kB.
+  size_t bytes() const { return kEmptyBytes + items_.capacity() * sizeof(Item) + strings_.capacity() + record_bytes_; }
+  // It is full: its bytes stand in the memory account until it ends.
+  void count_memory() { memory_.set(bytes()); }
   Wakeup& applied() const { return feedback_.applied; }
 
   // On the worker's thread.
@@ -47,6 +51,8 @@ class Batch {
   void apply(Host& node);
 
  private:
+  static constexpr size_t kEmptyBytes = 768;  // with the first block of records_
+
   enum class Kind : uint8_t { kCommand, kString, kExpiringString, kRecord };
   struct Item {
     uint64_t position = 0;
@@ -68,6 +74,7 @@ class Batch {
   resp::Buffer strings_;             // each as a length of 32 bits and its bytes
   std::deque<rdb::Record> records_;  // of the items of kind kRecord
   size_t record_bytes_ = 0;
+  CountedMemory memory_{MemoryUse::kLoads};
 };
 
 }  // namespace guccho::dataset

@@ -22,6 +22,7 @@ store::Keyspace& Databases::make(Database db) {
   keyspace->set_access_policy(policy_);
   keyspace->set_access_clock(now_);
   keyspace->note_changes(noted_);
+  keyspace->spare(spared_);
   made_count_.fetch_add(1);
   by_number_[db.value].store(keyspace.get());
   return *keyspace;
@@ -54,6 +55,12 @@ void Databases::configure(const store::PackedLimits& limits, const store::Access
 void Databases::set_access_clock(UnixMillis now) {
   now_ = now;
   for (const auto& keyspace : all()) keyspace->set_access_clock(now);
+}
+
+void Databases::spare(const SlotSet& slots) {
+  if (spared_ ? *spared_ == slots : slots.empty()) return;
+  spared_ = slots.empty() ? nullptr : std::make_shared<const SlotSet>(slots);
+  for (const auto& keyspace : all()) keyspace->spare(spared_);
 }
 
 void Databases::note_changes(const SlotSet& slots) {

@@ -58,6 +58,7 @@ class Databases {
   void configure(const store::PackedLimits& limits, const store::AccessPolicy& policy);
   void set_access_clock(UnixMillis now);
   void note_changes(const SlotSet& slots);
+  void spare(const SlotSet& slots);
 
  private:
   store::Keyspace& make(Database db);
@@ -71,6 +72,7 @@ class Databases {
   store::AccessPolicy policy_;
   UnixMillis now_{};
   SlotSet noted_;
+  std::shared_ptr<const SlotSet> spared_;
 };
 
 }  // namespace guccho::dataset

@@ -30,6 +30,10 @@ void Dealer::deliver(int64_t start) {
   push();
 }
 
+void Dealer::drop_filling() {
+  for (Way& way : ways_) way.filling.reset();
+}
+
 void Dealer::push() {
   for (Way& way : ways_) {
     while (!way.waiting.empty() && way.worker->push_batch(way.waiting.front())) way.waiting.pop_front();
@@ -49,6 +53,12 @@ void Dealer::wait_until_applied(size_t bytes) {
   }
   // Workers end their turn before they stop, and use the feedback in it. The section begins after that.
   if (node_.stopping()) node_.run_exclusively([] {});
+}
+
+size_t Dealer::filling_bytes() const {
+  size_t bytes = 0;
+  for (const Way& way : ways_) bytes += way.filling ? way.filling->bytes() : 0;
+  return bytes;
 }
 
 size_t Dealer::unapplied_bytes() const {

@@ -22,12 +22,16 @@ class Dealer {
   Batch& batch_for(Slot slot);
   // Sends the batches that were filled. They come from behind the position `start` of their stream.
   void deliver(int64_t start = 0);
+  // Forgets the batches that were filled and not delivered.
+  void drop_filling();
   // Sends what the workers had no room for.
   void push();
   bool has_undelivered() const;
 
   // Blocks until at most `bytes` of what was delivered are not applied, or the node stops.
   void wait_until_applied(size_t bytes = 0);
+  // Of the batches that are being filled.
+  size_t filling_bytes() const;
   // As of the last push().
   size_t unapplied_bytes() const;
   // Of a stream that was delivered up to `end`: the prefix that all workers have applied.

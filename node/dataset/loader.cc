@@ -3,10 +3,17 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "node/base/clock.h"
+#include "node/base/memory_limit.h"
+#include "node/dataset/room.h"
+
 namespace guccho::dataset {
 
 Loader::Loader(Host& node, Wakeup& wakeup, std::function<void()> while_waiting)
     : node_(node),
+      while_waiting_(while_waiting),
       dealer_(node, {Source::kFile, wakeup, std::bind_front(&Loader::note_failure, this)}, std::move(while_waiting)),
       applier_(node, dealer_, 0) {}
 
@@ -32,10 +39,53 @@ Status Loader::library(std::string_view code) {
   return loaded;
 }
 
+// A worker copies a batch into its keyspace before it frees the batch, so the copy must fit.
 Status Loader::pace() {
+  if (Status s = make_room(dealer_.filling_bytes()); !s) return s;
   dealer_.deliver();
   dealer_.wait_until_applied(kMostUnderWay);
+  wait_until_freed();
   return outcome();
+}
+
+Status Loader::make_room(uint64_t bytes) {
+  if (has_room_for(bytes + dealer_.unapplied_bytes())) return {};
+  dealer_.wait_until_applied();
+  wait_until_freed();
+  wait_for_compaction(bytes);
+  Status room = check_room(bytes);
+  if (!room) dealer_.drop_filling();
+  return room;
+}
+
+// The commands of an AOF leave the same holes as they did when they first ran. Workers close them while memory is
+// awaited.
+void Loader::wait_for_compaction(uint64_t bytes) {
+  constexpr Millis kWithoutProgress{2000};
+  CountedMemory awaited(MemoryUse::kAwaited);
+  awaited.set(bytes + 1);
+  uint64_t least = UINT64_MAX;
+  for (Instant end = Instant::max(); !has_room_for(bytes) && monotonic_now() < end && !node_.stopping();) {
+    uint64_t holes = 0;
+    for (const store::Keyspace* k : node_.keyspaces())
+      holes += k->held_bytes() - std::min(k->held_bytes(), k->used_bytes());
+    if (holes < memory_lines().band / 4) return;
+    if (holes < least - least / 64) {
+      least = holes;
+      end = monotonic_now() + kWithoutProgress;
+    }
+    dealer_.feedback().applied.wait(Millis(5));
+    while_waiting_();
+  }
+}
+
+void Loader::wait_until_freed() {
+  const auto frees = [](const store::Keyspace* keyspace) { return keyspace->pending_frees() > 0; };
+  while (std::ranges::any_of(node_.keyspaces(), frees) && !node_.stopping()) {
+    for (uint16_t i = 0; i < node_.worker_count(); ++i) node_.worker(i).wake();
+    dealer_.feedback().applied.wait(Millis(1));
+    while_waiting_();
+  }
 }
 
 Status Loader::finish_file() {

@@ -15,7 +15,7 @@ namespace guccho::dataset {
 class LoadTarget {
  public:
   virtual ~LoadTarget() = default;
-  // The record takes `size` bytes of the file.
+  // The record takes about `size` bytes of memory. It may be a part of a value (rdb::Record::first).
   virtual void record(uint64_t position, rdb::Record&& record, size_t size) = 0;
   // See rdb::RecordSink.
   virtual void string_record(uint64_t position, std::string_view key, std::string_view value,
@@ -28,6 +28,8 @@ class LoadTarget {
   virtual void command(uint64_t position, std::span<const std::string_view> args) = 0;
   // After each part of a file. May wait. Fails when something earlier could not be applied, and names its offset.
   virtual Status pace() = 0;
+  // Before the reader or the data takes so many bytes at once. Fails when they do not fit into the memory limit.
+  virtual Status make_room(uint64_t /*bytes*/) { return {}; }
   // After each file, also a bad one: waits until all of it is applied, but for a transaction without its EXEC.
   virtual Status finish_file() = 0;
 };
@@ -35,7 +37,7 @@ class LoadTarget {
 class Loader final : public LoadTarget {
  public:
   // The reader waits while so much is on its way to the workers.
-  static constexpr size_t kMostUnderWay = size_t{4} << 20;
+  static constexpr size_t kMostUnderWay = size_t{2} << 20;
 
   // `wakeup` must live as long as the workers.
   Loader(Host& node, Wakeup& wakeup, std::function<void()> while_waiting);
@@ -47,13 +49,18 @@ class Loader final : public LoadTarget {
   Status library(std::string_view code) override;
   void command(uint64_t position, std::span<const std::string_view> args) override { applier_.take(args, position); }
   Status pace() override;
+  Status make_room(uint64_t bytes) override;
   Status finish_file() override;
+  // Waits until the workers have freed the values that were deleted or flushed.
+  void wait_until_freed();
+  void wait_for_compaction(uint64_t bytes);
 
  private:
   void note_failure(uint64_t position, std::string_view what, std::string_view why);
   Status outcome();
 
   Host& node_;
+  const std::function<void()> while_waiting_;
   Dealer dealer_;
   StreamApplier applier_;
   Database db_;  // of records

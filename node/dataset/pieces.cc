@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "node/base/growth.h"
+
 namespace guccho::dataset {
 namespace {
 
@@ -30,11 +32,13 @@ Pieces::State Pieces::state(size_t worker) const {
 
 void Pieces::add(rdb::Chunks records) {
   const size_t bytes = bytes_of(records);
+  note_growth(bytes);
   std::lock_guard lock(mutex_);
   // Without what is added, as it may be a single value of any size.
   if (ready_bytes_ + held_bytes_ > limits_.abort) over_ = true;
   append(open_ ? held_ : ready_, std::move(records));
   (open_ ? held_bytes_ : ready_bytes_) += bytes;
+  count();
 }
 
 bool Pieces::open(size_t worker) {
@@ -49,10 +53,22 @@ void Pieces::add_part(rdb::Chunks part, bool last) {
   if (ready_bytes_ + held_bytes_ > limits_.abort) over_ = true;
   append(ready_, std::move(part));
   ready_bytes_ += bytes;
-  if (!last) return;
-  open_.reset();
-  append(ready_, std::exchange(held_, {}));
-  ready_bytes_ += std::exchange(held_bytes_, 0);
+  if (last) {
+    open_.reset();
+    append(ready_, std::exchange(held_, {}));
+    ready_bytes_ += std::exchange(held_bytes_, 0);
+  }
+  count();
+}
+
+// Nobody takes the pieces of a snapshot that is over.
+void Pieces::count() {
+  if (over_) {
+    ready_ = {};
+    held_ = {};
+    ready_bytes_ = held_bytes_ = 0;
+  }
+  memory_.set(ready_bytes_ + held_bytes_);
 }
 
 void Pieces::finished() {
@@ -63,13 +79,15 @@ void Pieces::finished() {
 void Pieces::give_up() {
   std::lock_guard lock(mutex_);
   over_ = true;
+  count();
 }
 
 std::optional<Pieces::Taken> Pieces::take() {
   std::lock_guard lock(mutex_);
   if (over_) return std::nullopt;
-  ready_bytes_ = 0;
-  return Taken{.pieces = std::exchange(ready_, {}), .last = workers_left_ == 0};
+  Taken taken{.pieces = std::exchange(ready_, {}), .last = workers_left_ == 0, .bytes = std::exchange(ready_bytes_, 0)};
+  count();
+  return taken;
 }
 
 void Pieces::cancel() {

@@ -9,6 +9,7 @@
 #include <mutex>
 #include <optional>
 
+#include "node/base/memory_limit.h"
 #include "node/rdb/snapshot_writer.h"
 
 namespace guccho::dataset {
@@ -48,6 +49,7 @@ class Pieces {
   struct Taken {
     rdb::Chunks pieces;  // to be sent in this order
     bool last = false;   // no more come
+    size_t bytes = 0;
   };
   // All that may be sent; nothing: the snapshot was given up.
   std::optional<Taken> take();
@@ -56,6 +58,9 @@ class Pieces {
   size_t bytes() const;
 
  private:
+  // Needs the lock.
+  void count();
+
   const Limits limits_;
   mutable std::mutex mutex_;
   rdb::Chunks ready_;
@@ -66,6 +71,7 @@ class Pieces {
   size_t workers_left_ = 0;
   bool over_ = false;  // given up
   bool cancelled_ = false;
+  CountedMemory memory_{MemoryUse::kSnapshots};
 };
 
 }  // namespace guccho::dataset

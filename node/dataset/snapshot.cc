@@ -1,11 +1,11 @@
 // The cut, each worker's walk, and whose turn it is.
 #include "node/dataset/snapshot.h"
 
-#include <fmt/format.h>
-
+#include <algorithm>
 #include <utility>
 
 #include "node/base/clock.h"
+#include "node/base/growth.h"
 #include "node/base/version.h"
 
 namespace guccho::dataset {
@@ -14,10 +14,13 @@ namespace {
 constexpr size_t kPieceBytes = 64 * 1024;
 // What one worker serialises in a turn of its loop.
 constexpr size_t kStepBytes = 32 * 1024;
-// A value of which so much was made before it is whole leaves in parts.
-constexpr size_t kOpenBytes = size_t{4} << 20;
 
 }  // namespace
+
+size_t Snapshot::pause_bytes() {
+  constexpr size_t kMost = size_t{8} << 20;
+  return memory_limit() == 0 ? kMost : std::clamp<size_t>(memory_lines().band / 4, 8 * kPieceBytes, kMost);
+}
 
 Summary Summary::of(Host& node) {
   Summary summary{.functions = node.function_records()};
@@ -41,25 +44,6 @@ void Summary::write(rdb::StreamWriter& writer, const rdb::AuxFields& more) const
 
 rdb::AuxFields replication_fields(const std::string& id, int64_t offset) {
   return {{"repl-stream-db", "0"}, {"repl-id", id}, {"repl-offset", std::to_string(offset)}, {"aof-base", "0"}};
-}
-
-void write_keys_at_once(Host& node, rdb::StreamWriter& writer, const rdb::WriteOptions& options) {
-  std::string records;
-  for (uint16_t i = 0; i < node.worker_count(); ++i) {
-    node.worker(i).databases().for_each([&](Database db, store::Keyspace& keyspace) {
-      if (keyspace.keys() == 0) return;
-      records += rdb::select_record(db);
-      for (Slot slot; slot.value < kSlotCount; ++slot.value) {
-        if (!keyspace.owns(slot)) continue;
-        keyspace.for_each_in_slot(slot, [&](const store::Entry& entry) {
-          rdb::append_entry(records, entry, options);
-          if (records.size() >= kPieceBytes) writer.entries(std::exchange(records, {}));
-        });
-      }
-    });
-  }
-  writer.entries(records);
-  writer.finish();
 }
 
 // One keyspace's part: a sink that serialises entries into pieces. Between pieces the stream is in database 0.
@@ -117,7 +101,23 @@ class Snapshot::Walk final : public rdb::SnapshotWriter {
     if (record_bytes() >= kPieceBytes) pass_records();
     pass_part();
     // What was there before, since a part may be of any size.
-    if (std::exchange(unfinished_before_, unfinished_bytes()) > kAbortBytes) pieces_.give_up();
+    const size_t before = std::exchange(unfinished_before_, unfinished_bytes());
+    if (unfinished_bytes() != before) {
+      unfinished_memory_.set(unfinished_bytes());
+      note_growth(unfinished_bytes() - std::min(before, unfinished_bytes()));
+    }
+    if (before > kAbortBytes) give_up();
+    if (memory_pressure() == Pressure::kFull) [[unlikely]] {
+      if (kept_bytes() > 4 * pause_bytes() + memory_limit() / 32 && is_memory_full()) give_up();
+    }
+  }
+
+  size_t kept_bytes() const {
+    return pieces_.bytes() + unfinished_bytes() + keyspace_.snapshot_overhead() + keyspace_.bytes_kept_for_snapshot();
+  }
+  void give_up() {
+    pieces_.give_up();
+    snapshot_->news_.notify();
   }
 
   rdb::Chunks in_database(rdb::Chunks chunks, bool first, bool last) const {
@@ -137,7 +137,7 @@ class Snapshot::Walk final : public rdb::SnapshotWriter {
   bool pass_part() {
     const bool first = !open_;
     if (first) {
-      if (oldest_bytes() < kOpenBytes) return true;
+      if (oldest_bytes() < pause_bytes() / 2) return true;
       open_ = pieces_.open(index_);
       if (!open_) return false;
     } else if (oldest_bytes() < kPieceBytes && !last_part_is_there()) {
@@ -157,6 +157,7 @@ class Snapshot::Walk final : public rdb::SnapshotWriter {
   const size_t index_;
   bool open_ = false;  // our oldest value leaves in parts
   size_t unfinished_before_ = 0;
+  CountedMemory unfinished_memory_{MemoryUse::kSnapshots};
   uint64_t keys_ = 0;  // since the last pass_records()
 };
 
@@ -188,13 +189,30 @@ void Snapshot::cut(Host& node, const std::shared_ptr<Snapshot>& snapshot) {
 
 Result<bool> Snapshot::pump(rdb::StreamWriter& writer) {
   if (cancelled_.load()) return fail("the snapshot was cancelled");
-  const std::optional<Pieces::Taken> taken = pieces_.take();
-  if (!taken) {
-    return fail(fmt::format("more than {} MB of values that were overwritten meanwhile wait", kAbortBytes >> 20));
+  if (next_piece_ == taken_.pieces.size()) {
+    std::optional<Pieces::Taken> taken = pieces_.take();
+    if (!taken) return fail("there is no more memory for the old values of keys that were written meanwhile");
+    taken_ = std::move(*taken);
+    next_piece_ = 0;
   }
-  for (const std::string& piece : taken->pieces) writer.entries(piece);
-  if (taken->last) writer.finish();
-  return taken->last;
+  for (size_t budget = pause_bytes() / 2; budget > 0 && next_piece_ < taken_.pieces.size();) {
+    std::string& piece = taken_.pieces[next_piece_];
+    const std::string_view part = std::string_view(piece).substr(written_of_piece_, budget);
+    writer.entries(part);
+    budget -= part.size();
+    written_of_piece_ += part.size();
+    if (written_of_piece_ < piece.size()) break;
+    taken_.bytes -= piece.size();
+    std::string().swap(piece);
+    written_of_piece_ = 0;
+    ++next_piece_;
+  }
+  taken_memory_.set(taken_.bytes);
+  const bool finished = taken_.last && next_piece_ == taken_.pieces.size();
+  if (finished) writer.finish();
+  // The news of pieces that came while the consumer wrote these may be used up.
+  if (!finished && !taken_.pieces.empty()) news_.notify();
+  return finished;
 }
 
 void SnapshotQueue::add(std::shared_ptr<Snapshot> snapshot) {
@@ -205,6 +223,14 @@ void SnapshotQueue::add(std::shared_ptr<Snapshot> snapshot) {
     if (std::exchange(in_turn_, true)) return;
   }
   begin_next_turn();
+}
+
+std::shared_ptr<void> SnapshotQueue::try_turn() {
+  {
+    const std::lock_guard lock(mutex_);
+    if (closed_ || std::exchange(in_turn_, true)) return nullptr;
+  }
+  return {this, [this](void*) { begin_next_turn(); }};
 }
 
 void SnapshotQueue::close() {

@@ -33,14 +33,12 @@ struct Summary {
 // The fields by which a server that loads the RDB can continue replication.
 rdb::AuxFields replication_fields(const std::string& id, int64_t offset);
 
-// Inside the exclusive section, and without a place in the queue: writes all keys and the end of the stream.
-void write_keys_at_once(Host& node, rdb::StreamWriter& writer, const rdb::WriteOptions& options);
-
 class Snapshot {
  public:
   // Pieces that wait for the consumer. Above the first limit the workers pause the snapshot, not the writes. Only
-  // writes that put old values out can reach the second, at which the snapshot fails.
-  static constexpr size_t kPauseBytes = size_t{8} << 20;
+  // writes that put old values out can reach the second, at which the snapshot fails. It also fails when
+  // such values have filled the memory up to its ceiling.
+  static size_t pause_bytes();
   static constexpr size_t kAbortBytes = size_t{1} << 30;
 
   // `at_cut` runs inside the exclusive section, at the snapshot's moment. `news` tells the consumer of the cut and of
@@ -56,7 +54,7 @@ class Snapshot {
   // ---- after the cut ----
 
   const Summary& summary() const { return summary_; }
-  // Writes the pieces that wait. True: the stream is finished.
+  // Writes pieces that wait, about half of pause_bytes() at most; `news` tells of more. True: the stream is finished.
   Result<bool> pump(rdb::StreamWriter& writer);
 
  private:
@@ -68,12 +66,17 @@ class Snapshot {
   const rdb::WriteOptions options_;
   const std::function<void(const Summary&)> at_cut_;
   Wakeup& news_;
-  Pieces pieces_{{kPauseBytes, kAbortBytes}};
+  Pieces pieces_{{pause_bytes(), kAbortBytes}};
   std::mutex cut_mutex_;
   std::atomic<bool> cancelled_{false};
   std::atomic<bool> is_cut_{false};
   std::atomic<uint64_t> keys_done_{0};
   Summary summary_;
+  // The consumer's: pieces that it took and has not written, and how far it is in them.
+  Pieces::Taken taken_;
+  size_t next_piece_ = 0;
+  size_t written_of_piece_ = 0;
+  CountedMemory taken_memory_{MemoryUse::kSnapshots};
 };
 
 // A keyspace has one walk at a time, so snapshots for replicas and for files take turns. A turn ends when the last
@@ -83,6 +86,8 @@ class SnapshotQueue {
   explicit SnapshotQueue(Host& node) : node_(node) {}
 
   void add(std::shared_ptr<Snapshot> snapshot);
+  // A turn for another kind of walk, which lasts as long as the pointer. Null: it is a snapshot's turn.
+  std::shared_ptr<void> try_turn();
   // No turn begins from now on.
   void close();
 

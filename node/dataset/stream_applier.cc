@@ -12,6 +12,14 @@ namespace guccho::dataset {
 namespace {
 
 constexpr std::string_view kOnlyDatabase0 = "only database 0 is replicated from a primary that is not Guccho";
+// From this size on, a command or a transaction is not copied into a batch.
+constexpr size_t kLongCommand = size_t{4} << 20;
+
+size_t bytes_of(std::span<const std::string_view> args) {
+  size_t bytes = 0;
+  for (const std::string_view arg : args) bytes += arg.size();
+  return bytes;
+}
 
 }  // namespace
 
@@ -30,6 +38,10 @@ void StreamApplier::take(std::span<const std::string_view> args, uint64_t positi
   if (!in_transaction_) last_command_ = command.spec;
   if (!is_to_be_applied(command, args)) return;
   find_place(command, args);
+  if (!in_transaction_ && bytes_of(args) >= kLongCommand) {
+    apply_in_section();
+    return in_section([&] { apply_now(command, args); });
+  }
   if (!in_transaction_) {
     Batch& batch = batch_for(command, !command.worker);
     batch.add_command(position, command.place, *command.spec, args, command.key);
@@ -110,7 +122,7 @@ Batch& StreamApplier::batch_for(const Command& command, bool needs_section) {
 void StreamApplier::pass_on_if_full(const Batch& batch) {
   constexpr size_t kMostCommands = 256;
   constexpr size_t kMostInSection = 1024;
-  constexpr size_t kMostBytesInSection = size_t{4} << 20;
+  constexpr size_t kMostBytesInSection = size_t{2} << 20;
   if (for_section_) {
     if (batch.size() >= kMostInSection || batch.bytes() >= kMostBytesInSection) apply_in_section();
   } else if (batch.size() >= kMostCommands && dealer_.feedback().source == Source::kPrimary) {
@@ -123,7 +135,10 @@ void StreamApplier::clear_transaction() {
   transaction_.clear();
   queued_sizes_.clear();
   queued_bytes_.clear();
+  if (queued_bytes_.capacity() <= kKeptBytes) return;
   queued_bytes_.shrink(kKeptBytes);
+  transaction_.shrink_to_fit();
+  queued_sizes_.shrink_to_fit();
 }
 
 void StreamApplier::drop_transaction() {
@@ -138,13 +153,23 @@ void StreamApplier::apply_transaction() {
   const bool needs_section = std::ranges::any_of(transaction_, [&](const Queued& q) {
     return !q.command.worker || (watched && q.command.worker != transaction_.front().command.worker);
   });
-  const char* next = queued_bytes_.data();
-  auto size = queued_sizes_.begin();
+  const auto for_each_command = [this](const auto& visit) {
+    const char* next = queued_bytes_.data();
+    auto size = queued_sizes_.begin();
+    for (const auto& [command, argc] : transaction_) {
+      for (args_.clear(); args_.size() < argc; next += *size++) args_.emplace_back(next, *size);
+      visit(command);
+    }
+  };
   Batch* batch = nullptr;
-  for (const auto& [command, argc] : transaction_) {
-    for (args_.clear(); args_.size() < argc; next += *size++) args_.emplace_back(next, *size);
-    batch = &batch_for(command, needs_section);
-    batch->add_command(command.position, command.place, *command.spec, args_, command.key);
+  if (queued_bytes_.size() >= kLongCommand) {
+    apply_in_section();
+    in_section([&] { for_each_command([&](const Command& command) { apply_now(command, args_); }); });
+  } else {
+    for_each_command([&](const Command& command) {
+      batch = &batch_for(command, needs_section);
+      batch->add_command(command.position, command.place, *command.spec, args_, command.key);
+    });
   }
   clear_transaction();
   if (batch != nullptr) pass_on_if_full(*batch);
@@ -153,13 +178,23 @@ void StreamApplier::apply_transaction() {
 void StreamApplier::apply_in_section() {
   if (!for_section_) return;
   const std::unique_ptr<Batch> batch = std::move(for_section_);
+  in_section([&] { batch->apply(node_); });
+}
+
+void StreamApplier::in_section(const std::function<void()>& work) {
   dealer_.deliver(read_offset_);
   dealer_.wait_until_applied();
   node_.run_exclusively([&] {
-    batch->apply(node_);
+    work();
     // For what follows from it: keyspace events, clients that wait for the keys.
     for (uint16_t i = 0; i < node_.worker_count(); ++i) node_.worker(i).wake();
   });
+}
+
+void StreamApplier::apply_now(const Command& command, std::span<const std::string_view> args) {
+  Worker& worker = node_.worker(node_.owner_of(command.place.slot));
+  const std::string_view error = worker.apply(dealer_.feedback().source, *command.spec, args, command.place);
+  if (!error.empty()) refuse(command.position, command.spec->full_name, error);
 }
 
 void StreamApplier::advance(int64_t bytes) {

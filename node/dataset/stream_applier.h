@@ -1,6 +1,7 @@
 // Applying a stream of commands, the primary's or an AOF's: they are dealt out to the workers by slot. A transaction of
 // one worker is one stretch of its batch, which nothing interrupts; what is not of one worker takes the exclusive
-// section, after everything before it was applied. The commands behind it share that section.
+// section, after everything before it was applied. The commands behind it share that section. A long command
+// or transaction takes a section too, where it runs from the bytes that hold it, so that no batch needs a copy.
 //
 // A primary's stream may leave database 0 only inside a transaction. So it is in database 0 wherever it can be cut: by
 // a lost link, a promotion, or a new file.
@@ -76,6 +77,9 @@ class StreamApplier {
   Batch& batch_for(const Command& command, bool needs_section);
   void pass_on_if_full(const Batch& batch);
   void apply_in_section();
+  void in_section(const std::function<void()>& work);
+  // Inside the section.
+  void apply_now(const Command& command, std::span<const std::string_view> args);
   void clear_transaction();
 
   Host& node_;

@@ -12,6 +12,8 @@
 #include <cstring>
 
 #include "node/base/descriptor.h"
+#include "node/base/directory_sync.h"
+#include "node/files/text_file.h"
 
 namespace guccho::files {
 namespace {
@@ -56,15 +58,7 @@ Result<std::string> enter_directory(const std::string& dir) {
 Result<std::string> read_whole_file(const std::string& path) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!file) return fail(reason());
-  std::string text;
-  char chunk[65536];
-  for (;;) {
-    const ssize_t n = ::read(file.get(), chunk, sizeof chunk);
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return fail(reason());
-    if (n == 0) return text;
-    text.append(chunk, static_cast<size_t>(n));
-  }
+  return read_text(file.get());
 }
 
 DataDir::~DataDir() {
@@ -119,7 +113,7 @@ Status replace_file(const std::string& path, std::string_view text) {
     return fail("cannot write '" + target + "': " + written.error().text);
   }
   const int dir = ::open(parent_of(target).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (dir < 0 || fsync(dir) != 0) {
+  if (dir < 0 || !fsync_directory(dir)) {
     const std::string why = reason();
     if (dir >= 0) close(dir);
     return fail("cannot sync the directory of '" + target + "': " + why);

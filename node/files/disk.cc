@@ -12,6 +12,10 @@
 #include <cstring>
 #include <filesystem>
 
+#include "node/base/directory_sync.h"
+#include "node/base/memory_limit.h"
+#include "node/files/page_cache.h"
+
 namespace guccho::files {
 namespace {
 
@@ -26,9 +30,17 @@ Status checked(bool done, std::string_view verb, const std::string& path) {
 class SystemFile final : public File {
  public:
   SystemFile(Descriptor file, std::string path) : file_(std::move(file)), path_(std::move(path)) {}
+  ~SystemFile() override {
+    if (appended_ >= kCacheStretch) drop_cached_pages(file_.get());
+  }
 
   Status append(std::string_view bytes) override {
     if (Status s = take_room(bytes.size()); !s) return s;
+    // The last page stays, or the next write would have to read it from the disk.
+    if (ends_stretch(appended_, bytes.size()) && appended_ >= kStretch) {
+      drop_cached_pages(file_.get(), appended_ / kStretch * kStretch);
+    }
+    appended_ += bytes.size();
     while (!bytes.empty()) {
       const ssize_t n = ::write(file_.get(), bytes.data(), bytes.size());
       if (n < 0 && errno != EINTR) return cannot("write", path_);
@@ -43,7 +55,7 @@ class SystemFile final : public File {
 
   Status sync() override {
     Status synced = checked(fdatasync(file_.get()) == 0, "sync", path_);
-    if (!synced) posix_fadvise(file_.get(), 0, 0, POSIX_FADV_DONTNEED);
+    if (!synced) drop_cached_pages(file_.get());
     return synced;
   }
 
@@ -89,6 +101,7 @@ class SystemFile final : public File {
   uint64_t free_ = UINT64_MAX;
   uint64_t reserve_ = 0;
   uint64_t since_look_ = 0;
+  uint64_t appended_ = 0;
 };
 
 class SystemDisk final : public Disk {
@@ -106,7 +119,7 @@ class SystemDisk final : public Disk {
   }
   Status sync_directory(const std::string& path) override {
     const Descriptor directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    return checked(directory && fsync(directory.get()) == 0, "sync", path);
+    return checked(directory && fsync_directory(directory.get()), "sync", path);
   }
 
  private:
@@ -132,6 +145,7 @@ Result<Readable> open_for_reading(const std::string& path) {
 }
 
 Result<size_t> read_at(int fd, uint64_t offset, char* into, size_t size) {
+  if (offset != 0 && memory_limit() != 0 && ends_stretch(offset, size)) drop_cached_pages(fd, offset);
   for (;;) {
     const ssize_t n = pread(fd, into, size, static_cast<off_t>(offset));
     if (n >= 0) return static_cast<size_t>(n);
@@ -142,6 +156,15 @@ Result<size_t> read_at(int fd, uint64_t offset, char* into, size_t size) {
 bool may_exist(const std::string& path) {
   struct stat facts {};
   return lstat(path.c_str(), &facts) == 0 || errno != ENOENT;
+}
+
+std::string path_to_keep(const std::string& path) {
+  for (int number = 1;; ++number) {
+    std::string kept = fmt::format("{}.kept-{}", path, number);
+    struct stat facts {};
+    // Where the directory cannot be read, the caller's write fails and names the reason.
+    if (lstat(kept.c_str(), &facts) != 0) return kept;
+  }
 }
 
 Result<std::vector<std::string>> list_directory(const std::string& path) {

@@ -56,10 +56,12 @@ struct Readable {
   std::string path;
 };
 Result<Readable> open_for_reading(const std::string& path);
-// 0 at the end of the file.
+// 0 at the end of the file. Under a memory limit, the pages before `offset` leave the cache from time to time.
 Result<size_t> read_at(int fd, uint64_t offset, char* into, size_t size);
 // False only when it is certain that there is no such file.
 bool may_exist(const std::string& path);
+// The first of PATH.kept-1, PATH.kept-2 and so on that is free: for a file that must make way and not be lost.
+std::string path_to_keep(const std::string& path);
 // Sorted; none when the directory does not exist.
 Result<std::vector<std::string>> list_directory(const std::string& path);
 // Locks PATH.lock until the descriptor is closed.

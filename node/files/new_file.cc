@@ -1,6 +1,8 @@
 // Write, sync, rename, sync the directory.
 #include "node/files/new_file.h"
 
+#include "node/files/page_cache.h"
+
 namespace guccho::files {
 
 NewFile::NewFile(Disk& disk, std::string directory, const std::string& temporary_name)
@@ -21,11 +23,12 @@ NewFile::~NewFile() {
 }
 
 void NewFile::append(std::string_view bytes) {
-  // Gigabytes that wait for one sync would hold up the syncs of the AOF and of nodes.conf.
-  constexpr uint64_t kWriteback = uint64_t{8} << 20;
-  if (status_) status_ = file_->append(bytes);
-  if (status_ && size_ / kWriteback != (size_ + bytes.size()) / kWriteback) status_ = file_->begin_writeback();
-  size_ += bytes.size();
+  // Gigabytes that wait for one sync would fill the page cache, and hold up the syncs of the AOF and of nodes.conf.
+  for (std::string_view piece; !(piece = bytes.substr(0, kCacheStretch)).empty(); bytes.remove_prefix(piece.size())) {
+    if (status_ && ends_stretch(size_, piece.size())) status_ = file_->begin_writeback();
+    if (status_) status_ = file_->append(piece);
+    size_ += piece.size();
+  }
 }
 
 Status NewFile::finish() {

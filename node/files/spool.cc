@@ -4,10 +4,12 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 
 #include "node/files/data_dir.h"
+#include "node/files/page_cache.h"
 
 namespace guccho::files {
 namespace {
@@ -36,9 +38,10 @@ Status Spool::append(std::string_view bytes) {
     }
   }
   while (!bytes.empty()) {
-    const ssize_t n = ::write(fd_, bytes.data(), bytes.size());
+    const ssize_t n = ::write(fd_, bytes.data(), std::min<size_t>(bytes.size(), kCacheStretch));
     if (n < 0 && errno == EINTR) continue;
     if (n < 0) return fail(std::strerror(errno));
+    if (Status s = pace_temporary_file(fd_, size_, static_cast<uint64_t>(n)); !s) return s;
     size_ += static_cast<uint64_t>(n);
     bytes.remove_prefix(static_cast<size_t>(n));
   }
@@ -46,12 +49,9 @@ Status Spool::append(std::string_view bytes) {
 }
 
 Result<size_t> Spool::read(uint64_t at, std::span<char> into) const {
-  for (;;) {
-    const ssize_t n = pread(fd_, into.data(), into.size(), static_cast<off_t>(at));
-    if (n > 0) return static_cast<size_t>(n);
-    if (n == 0) return fail("it is shorter than it was written");
-    if (errno != EINTR) return fail(std::strerror(errno));
-  }
+  Result<size_t> read = read_at(fd_, at, into.data(), into.size());
+  if (read && *read == 0) return fail("it is shorter than it was written");
+  return read;
 }
 
 }  // namespace guccho::files

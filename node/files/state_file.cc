@@ -9,6 +9,8 @@
 #include <cstring>
 #include <utility>
 
+#include "node/base/directory_sync.h"
+
 namespace guccho::files {
 namespace {
 
@@ -94,7 +96,7 @@ bool StateFile::exchange() {
 }
 
 bool StateFile::sync_directory() {
-  directory_synced_ = fsync(directory_.get()) == 0;
+  directory_synced_ = fsync_directory(directory_.get());
   return directory_synced_;
 }
 

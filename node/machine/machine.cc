@@ -89,6 +89,31 @@ config::ContainerLimits limits_of_groups(const std::string& mount, const std::st
   return limits;
 }
 
+ContainerMemory memory_of_groups(const std::string& mount, const std::string& own_groups) {
+  ContainerMemory memory;
+  std::string limiting;
+  const auto look = [&](const std::string& folder, const config::CgroupFiles& files) {
+    const uint64_t limit = config::container_limits(files).memory.value_or(0);
+    if (limit == 0 || (memory.limit != 0 && limit >= memory.limit)) return;
+    memory.limit = limit;
+    limiting = folder;
+  };
+  for_each_group(mount, group_of(own_groups, ""), [&](const std::string& folder) {
+    look(folder, {.memory_max = read_or_empty(folder + "/memory.max")});
+  });
+  for_each_group(mount + "/memory", group_of(own_groups, "memory"), [&](const std::string& folder) {
+    look(folder, {.memory_limit_in_bytes = read_or_empty(folder + "/memory.limit_in_bytes")});
+  });
+  if (memory.limit != 0) memory.kernel = config::kernel_memory(read_or_empty(limiting + "/memory.stat"));
+  return memory;
+}
+
+ContainerMemory memory_of_this_container() {
+  // An empty list would name the root, whose limit is not ours.
+  const std::string own_groups = read_or_empty("/proc/self/cgroup");
+  return own_groups.empty() ? ContainerMemory() : memory_of_groups("/sys/fs/cgroup", own_groups);
+}
+
 uint32_t make_room_for_clients(uint32_t clients) {
   constexpr rlim_t kKeptBack = 128;
   // A client that waits at another node takes a second one, and each of a thousand nodes a few.
@@ -98,6 +123,11 @@ uint32_t make_room_for_clients(uint32_t clients) {
   const rlimit raised{.rlim_cur = std::min(comfortable, limit.rlim_max), .rlim_max = limit.rlim_max};
   if (raised.rlim_cur > limit.rlim_cur && setrlimit(RLIMIT_NOFILE, &raised) == 0) limit = raised;
   return static_cast<uint32_t>(std::min<rlim_t>(clients, limit.rlim_cur - std::min(kKeptBack, limit.rlim_cur * 3 / 4)));
+}
+
+uint64_t most_open_files() {
+  rlimit limit{};
+  return getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : 0;
 }
 
 config::Config defaults_of_this_machine() {

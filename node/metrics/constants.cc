@@ -14,22 +14,22 @@ struct Reason {
 
 constexpr Reason kReasons[] = {
     {"it describes the program or the machine",
-     "redis_up redis_version server_name guccho_version redis_git_sha1 redis_git_dirty redis_build_id redis_mode os "
+     "redis_up redis_version server_name guccho_version redis_git_sha1 redis_git_dirty redis_build_id os "
      "arch_bits monotonic_clock multiplexing_api atomicvar_api gcc_version executable total_system_memory "
-     "total_system_memory_human mem_allocator cluster_enabled valkey_version valkey_release_stage server_mode"},
+     "total_system_memory_human mem_allocator cluster_enabled valkey_version valkey_release_stage"},
     {"nothing here forks",
      "current_cow_peak current_cow_size current_cow_size_age current_fork_perc rdb_last_cow_size aof_last_cow_size "
      "module_fork_in_progress module_fork_last_cow_size latest_fork_usec total_forks used_cpu_sys_children "
      "used_cpu_user_children"},
     {"a key that has expired is loaded, and then deleted as any other", "rdb_last_load_keys_expired"},
     {"a replica serves nothing while it loads", "async_loading"},
-    {"the allocator counts all that it holds as resident", "allocator_rss_bytes allocator_muzzy"},
+    {"the allocator counts all that it holds as resident", "allocator_rss_bytes allocator_rss_ratio allocator_muzzy"},
     {"a table grows by segments, and is never there twice", "mem_overhead_db_hashtable_rehashing"},
-    {"scripts stay until SCRIPT FLUSH", "evicted_scripts"},
     {"the command FAILOVER is not for clusters", "master_failover_state"},
     {"expiry reads what is due and takes no samples", "expired_stale_perc"},
     {"a replica takes no writes of its own", "slave_expires_tracked_keys"},
     {"each worker does its own reads and writes", "io_threaded_reads_processed io_threaded_writes_processed"},
+    {"queues between workers grow as needed", "handover_queue_full"},
     {"every payload is checked, and none is counted", "dump_payload_sanitizations"},
     {"the node does not measure it yet",
      "total_eviction_exceeded_time current_eviction_exceeded_time current_active_defrag_time migrate_cached_sockets "

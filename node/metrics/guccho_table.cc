@@ -51,7 +51,7 @@ constexpr Metric kTable[] = {
     counter(kGuccho, "handover_commands", "guccho_handover_commands_total", "Commands handed to another worker",
             GUCCHO_READ(s.workers.handover_commands)),
     counter(kGuccho, "handover_queue_full", "guccho_handover_queue_full_total",
-            "Times that a connection waited for room in a hand-over queue", GUCCHO_READ(s.workers.handover_full)),
+            "Times that a connection waited for room in a hand-over queue", read_zero),
     counter(kGuccho, "exclusive_sections", "guccho_exclusive_sections_total", "Times that all workers were parked",
             GUCCHO_READ(s.workers.exclusive_sections)),
     counter(kGuccho, "exclusive_seconds", "guccho_exclusive_seconds_total", "Time for which workers were parked",

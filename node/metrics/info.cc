@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "node/base/encoding.h"
 #include "node/metrics/registry.h"
 
 namespace guccho::metrics {
@@ -78,15 +79,23 @@ std::string number(const Value& value, Format format) {
   return fmt::format("{:.2f}", as_double);
 }
 
+// Clients choose some names and values: the first word of a script's error, the address of a replica. Readers split
+// INFO at line ends, and each line at its first colon.
+void print_line(std::string& out, std::string_view name, std::string_view value) {
+  std::string field = printable(name);
+  std::ranges::replace_if(field, [](char c) { return c == ':' || c == '#'; }, '_');
+  out.append(field).append(":").append(printable(value)).append("\r\n");
+}
+
 void print_field(std::string& out, const Metric& metric, const Snapshot& snapshot) {
   if (metric.when != nullptr && !metric.when(snapshot)) return;
   const Value value = metric.read(snapshot);
   if (const auto* lines = std::get_if<Lines>(&value)) {
-    for (const auto& [name, text] : *lines) out += name + ":" + text + "\r\n";
+    for (const auto& [name, text] : *lines) print_line(out, name, text);
     return;
   }
-  const auto* text = std::get_if<std::string>(&value);
-  out.append(metric.field).append(":").append(text ? *text : number(value, metric.format)).append("\r\n");
+  if (const auto* text = std::get_if<std::string>(&value)) return print_line(out, metric.field, *text);
+  out.append(metric.field).append(":").append(number(value, metric.format)).append("\r\n");
 }
 
 void print_section(std::string& out, Section section, const Snapshot& snapshot) {

@@ -23,7 +23,7 @@ double active_seconds(const Snapshot& s) {
 constexpr Metric kNewerTable[] = {
     info_only(kServer, "valkey_version", GUCCHO_READ(std::string(kValkeyVersion))),
     info_only(kServer, "valkey_release_stage", GUCCHO_READ("ga")),
-    info_only(kServer, "server_mode", GUCCHO_READ(s.standalone ? "standalone" : "cluster")),
+    info_only(kServer, "server_mode", GUCCHO_READ(s.mode())),
     info_only(kServer, "availability_zone", GUCCHO_READ(s.server.zone)),
     info_only(kServer, "tls_server_cert_expires_in_seconds", GUCCHO_READ(certificate_seconds_left(s, "server"))),
     info_only(kServer, "tls_client_cert_expires_in_seconds", GUCCHO_READ(certificate_seconds_left(s, "client"))),
@@ -34,7 +34,7 @@ constexpr Metric kNewerTable[] = {
     absent(kMemory, "allocator_muzzy"),
     absent(kMemory, "mem_overhead_db_hashtable_rehashing"),
     info_only(kStats, "expired_fields", GUCCHO_READ(s.workers.expired_fields)),
-    absent(kStats, "evicted_scripts"),
+    info_only(kStats, "evicted_scripts", GUCCHO_READ(s.scripts.evicted)),
     info_only(kStats, "client_query_buffer_limit_disconnections", GUCCHO_READ(s.workers.query_limit_disconnections)),
     info_only(kStats, "client_output_buffer_limit_disconnections", GUCCHO_READ(s.workers.output_limit_disconnections)),
     info_only(kCpu, "used_active_time_main_thread", GUCCHO_READ(active_seconds(s)), Format::kSix),

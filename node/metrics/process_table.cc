@@ -75,7 +75,7 @@ constexpr Metric kTable[] = {
     info_only(kServer, "redis_git_sha1", GUCCHO_READ("00000000")),
     info_only(kServer, "redis_git_dirty", read_zero),
     info_only(kServer, "redis_build_id", GUCCHO_READ(s.server.build_id)),
-    info_only(kServer, "redis_mode", GUCCHO_READ(s.standalone ? "standalone" : "cluster")),
+    info_only(kServer, "redis_mode", GUCCHO_READ(s.mode())),
     info_only(kServer, "os", GUCCHO_READ(s.server.os)),
     info_only(kServer, "arch_bits", GUCCHO_READ(uint64_t{64})),
     info_only(kServer, "monotonic_clock", GUCCHO_READ("POSIX clock_gettime")),

@@ -8,6 +8,7 @@
 
 #include <chrono>
 
+#include "node/base/encoding.h"
 #include "node/metrics/registry.h"
 
 namespace guccho::metrics {
@@ -31,7 +32,8 @@ prometheus::MetricType type_of(Type type) {
 
 prometheus::ClientMetric with_labels(const Labels& labels) {
   prometheus::ClientMetric m;
-  for (const auto& [name, value] : labels) m.label.push_back({name, value});
+  // Clients choose some values, and Prometheus drops the whole page for one that is no UTF-8.
+  for (const auto& [name, value] : labels) m.label.push_back({name, escape_invalid_utf8(value)});
   return m;
 }
 

@@ -9,7 +9,7 @@ std::span<const Metric> registry() {
   static const std::vector<Metric> all = [] {
     std::vector<Metric> rows;
     for (std::span<const Metric> part :
-         {process_table(), persistence_table(), stats_table(), replication_table(), newer_table(), guccho_table()}) {
+         {process_table(), memory_table(), persistence_table(), stats_table(), replication_table(), newer_table(), guccho_table()}) {
       rows.insert(rows.end(), part.begin(), part.end());
     }
     return rows;

@@ -52,7 +52,32 @@ struct PausePart {
   int64_t millis_left = 0;
 };
 
+// The resident memory by its parts, in bytes. Each part is counted by its owner; docs/memory.md describes them.
+struct MemoryAccount {
+  uint64_t data = 0;
+  uint64_t fragmentation = 0;
+  uint64_t clients = 0;
+  uint64_t replication = 0;
+  uint64_t snapshots = 0;
+  uint64_t loads = 0;
+  uint64_t scripts = 0;
+  uint64_t queues = 0;
+  uint64_t threads = 0;
+  uint64_t program = 0;
+  uint64_t other = 0;
+  uint64_t total() const {
+    return data + fragmentation + clients + replication + snapshots + loads + scripts + queues + threads + program + other;
+  }
+
+  uint64_t outside_heap = 0;  // of the total, the bytes that did not come from malloc
+  uint64_t kernel = 0;        // beside the total
+  uint64_t limit = 0;
+  uint64_t data_limit = 0;
+  uint64_t pressure = 0;
+};
+
 struct MemoryPart {
+  MemoryAccount account;
   uint64_t startup = 0;
   uint64_t rss = 0;
   uint64_t allocator_allocated = 0;  // bytes handed out by the allocators, slabs included
@@ -166,6 +191,7 @@ struct BusMessages {
 
 struct ClusterPart {
   bool state_ok = false;
+  bool lone = false;  // the node serves all keys and was never in a cluster
   uint64_t slots_assigned = 0;
   uint64_t slots_ok = 0;
   uint64_t slots_pfail = 0;
@@ -240,7 +266,8 @@ struct WorkerTotals {
   uint64_t redirects_moved = 0, redirects_ask = 0;
   uint64_t errors = 0;
   std::map<std::string, uint64_t, std::less<>> errors_by_prefix;
-  uint64_t handover_batches = 0, handover_commands = 0, handover_full = 0;
+  uint64_t handover_batches = 0, handover_commands = 0;
+  uint64_t memory_waits = 0, memory_refusals = 0;
   uint64_t exclusive_sections = 0, exclusive_nanos = 0;
   HistogramTotals exclusive_latency;
   uint64_t router_commands = 0, router_waits = 0, router_timeouts = 0, router_uncertain = 0;
@@ -265,6 +292,7 @@ struct PubsubPart {
 struct ScriptsPart {
   uint64_t cached = 0;  // scripts of EVAL
   uint64_t cached_bytes = 0;
+  uint64_t evicted = 0;
   uint64_t libraries = 0;
   uint64_t functions = 0;
   uint64_t library_bytes = 0;
@@ -299,6 +327,8 @@ struct Snapshot {
   // What maxmemory limits: tables, keys and values. Buffers of clients and the replication log have limits of their
   // own.
   uint64_t used_memory() const { return memory.allocator_allocated; }
+  // Client libraries choose by this whether they treat the server as one of a cluster.
+  const char* mode() const { return standalone || cluster.lone ? "standalone" : "cluster"; }
 };
 
 // Adds one worker's numbers. `command_names` by command index; all workers are given the same ones.

@@ -8,6 +8,7 @@
 namespace guccho::metrics {
 
 std::span<const Metric> process_table();  // server, clients, memory, CPU
+std::span<const Metric> memory_table();   // the memory account
 std::span<const Metric> persistence_table();
 std::span<const Metric> stats_table();        // stats, commands, errors, latencies
 std::span<const Metric> replication_table();  // replication, cluster, keyspace

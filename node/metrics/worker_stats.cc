@@ -3,13 +3,15 @@
 
 #include <algorithm>
 
+#include "node/base/encoding.h"
 #include "node/metrics/worker_fields.h"
 
 namespace guccho::metrics {
 
-void ErrorStats::record(std::string_view prefix) {
+void ErrorStats::record(std::string_view error) {
   total_.add();
-  prefix = prefix.substr(0, Entry{}.prefix.size() - 1);
+  const std::string_view word = error.substr(0, error.find_first_of(" \r"));
+  const std::string_view prefix = cut_at_character(word, Entry{}.prefix.size() - 1);
   const size_t used = size_.load(std::memory_order_relaxed);
   for (size_t i = 0; i < used; ++i) {
     if (prefix == entries_[i].prefix.data()) return entries_[i].count.add();

@@ -51,7 +51,8 @@ class ErrorStats {
     Counter count;
   };
 
-  void record(std::string_view prefix);
+  // Counts the first word of an error's text.
+  void record(std::string_view error);
   uint64_t total() const { return total_.value(); }
   // How many entries may be read from any thread.
   size_t size() const { return size_.load(std::memory_order_acquire); }
@@ -88,7 +89,9 @@ struct alignas(kCacheLine) WorkerStats {
   Counter expire_cycle_nanos;
   Counter expire_time_cap_reached;
   Counter evicted_keys;
-  Counter evicted_clients;  // for maxmemory-clients
+  Counter evicted_clients;  // for maxmemory-clients or the memory limit
+  Counter memory_waits;     // commands that waited at the memory limit
+  Counter memory_refusals;  // and that were refused there
   Counter defrag_hits;      // objects moved
   Counter defrag_misses;    // and looked at in vain
   Counter defrag_key_hits;
@@ -107,7 +110,6 @@ struct alignas(kCacheLine) WorkerStats {
   // Between workers.
   Counter handover_batches;   // pushed to another worker's queue
   Counter handover_commands;  // commands in them
-  Counter handover_full;      // times a queue was full and the connection had to wait
   Counter exclusive_sections;
   Counter exclusive_nanos;  // from the request until all workers run again
   Histogram exclusive_latency;

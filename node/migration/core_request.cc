@@ -11,15 +11,16 @@
 
 namespace guccho::migration {
 
-Result<std::string> ask_core(Host& node, cluster::Request request, const Wakeup& stop) {
+cluster::Answer ask_core(Host& node, cluster::Request request, const Wakeup& stop) {
   constexpr Millis kLook{20};
   // Shared: the answer may come after this call has given up.
-  const auto promise = std::make_shared<std::promise<Result<std::string>>>();
-  std::future<Result<std::string>> answer = promise->get_future();
-  node.submit_to_core(std::move(request), [promise](const Result<std::string>& result) { promise->set_value(result); });
+  const auto promise = std::make_shared<std::promise<cluster::Answer>>();
+  std::future<cluster::Answer> answer = promise->get_future();
+  node.submit_to_core(std::move(request), [promise](const cluster::Answer& result) { promise->set_value(result); });
   while (answer.wait_for(kLook) != std::future_status::ready) {
     pollfd stopped{.fd = stop.fd(), .events = POLLIN, .revents = 0};
-    if (poll(&stopped, 1, 0) > 0) return fail("ERR The node is shutting down");
+    if (poll(&stopped, 1, 0) > 0)
+      return cluster::refuse(cluster::Refusal::Kind::kStopping, "ERR The node is shutting down");
   }
   return answer.get();
 }

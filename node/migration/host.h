@@ -3,12 +3,15 @@
 
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 
 #include "node/cluster/events.h"
+#include "node/cluster/refusal.h"
 #include "node/cluster/view.h"
 #include "node/commands/context.h"
+#include "node/commands/host.h"
 #include "node/config/config.h"
 #include "node/dataset/databases.h"
 #include "node/files/data_dir.h"
@@ -19,8 +22,10 @@
 namespace guccho::migration {
 
 // A worker thread. Any thread may call post(); the rest is for the work that was posted.
-class Worker : public commands::EffectSink {
+class Worker {
  public:
+  virtual ~Worker() = default;
+
   virtual void post(std::function<void()> work) = 0;
   // A script is under way: the data must be left alone.
   virtual bool serves_busy() const = 0;
@@ -30,11 +35,12 @@ class Worker : public commands::EffectSink {
   virtual void refresh_routes() = 0;
 
   virtual dataset::Databases& databases() = 0;
+  virtual commands::EffectSink& effects() = 0;
   virtual LeavingKeys& leaving() = 0;
   // Sets `changed` when the key changes.
   virtual void watch_key(Database db, std::string_view key, const commands::WatchFlag& changed) = 0;
-  // Tells replicas, watchers and client-side caches that a key of another node's slot is about to be erased.
-  virtual void announce_drop(Database db, std::string_view key) = 0;
+  // Tells replicas, watchers and client-side caches that keys of one slot of another node are about to be erased.
+  virtual void announce_drop(Database db, std::span<const std::string> keys) = 0;
   // Serves the clients that wait for what was changed.
   virtual void finish_unit() = 0;
   virtual int64_t append_log_batch() = 0;
@@ -56,7 +62,7 @@ class Host {
   virtual NodeId my_id() const = 0;
   virtual std::shared_ptr<const cluster::View> view() const = 0;
   // The control thread calls `done`.
-  virtual void submit_to_core(cluster::Request request, std::function<void(const Result<std::string>&)> done) = 0;
+  virtual void submit_to_core(cluster::Request request, std::function<void(const cluster::Answer&)> done) = 0;
   // While one of these holds, the data must stay as it is.
   virtual bool paused(UnixMillis now, bool writes) const = 0;
   virtual bool paused_for_failover(UnixMillis now) const = 0;
@@ -71,6 +77,16 @@ class Host {
   virtual void log_grew() = 0;
   // Waits until the AOF, if there is one, has all that was written.
   virtual Status sync_aof() = 0;
+  // `done` is called on another thread, when the snapshot file has all that was written before this call.
+  virtual void save_snapshot(std::function<void(const Status&)> done) = 0;
+  // While the pointer lives, no snapshot walks through a keyspace. Null: one does.
+  virtual std::shared_ptr<void> try_snapshot_turn() = 0;
+  virtual commands::ReplicationStatus replication_status() const = 0;
+  virtual bool has_diverged() const = 0;
+
+  // For one thread. Commands on these slots wait until release_slots(), or for `longest`.
+  virtual void hold_slots(const SlotSet& slots, HoldKind kind, Millis longest) = 0;
+  virtual void release_slots() = 0;
 };
 
 }  // namespace guccho::migration

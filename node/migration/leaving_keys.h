@@ -1,12 +1,12 @@
 // The keys of one worker that MIGRATE has sent, or is sending, and that are still here. While the slot is on its way to
-// another node, commands on them are treated otherwise than on other keys (Worker::route_by_keys):
+// another node, commands on them are treated otherwise than on other keys (Locator::route_by_keys):
 //
 // - One that is deleted here meanwhile may be there already. A client that was sent there for it (ASK) would find what
 //   it deleted, or write what the clean-up then deletes. It is asked to try again until that is settled.
 // - One that changes again and again would never arrive: in the end writes to it are put off, too.
 //
-// Of slots that leave as a whole (slot_move.h), writes wait while the last changes are on their way, and everything
-// while the target claims them.
+// Commands on slots that leave as a whole (slot_move.h) wait during the switch, and do not get here. Should they stop
+// waiting before it has ended, they are refused.
 //
 // Touched by the worker's thread only. Of a node at most one batch of keys is under way, so there is no more to it.
 #pragma once
@@ -24,6 +24,15 @@ namespace guccho::migration {
 
 inline constexpr std::string_view kLeavingError = "TRYAGAIN The key is on its way to another node";
 
+class Outflow;
+
+// The commands that wait while slots change their owner.
+enum class HoldKind : uint8_t {
+  kWritesAtSource,
+  kAllAtSource,
+  kAtTarget,  // the source may send clients here a moment before this node knows that it owns the slots
+};
+
 class LeavingKeys {
  public:
   bool empty() const { return keys_.empty(); }
@@ -35,15 +44,13 @@ class LeavingKeys {
   // From now on until all are gone.
   void put_writes_off() { writes_wait_ = true; }
 
-  enum class Held : uint8_t { kWrites, kAll };
   // Commands on these slots are to be tried again later, until the next call.
-  void put_off(const SlotSet& slots, Held held) {
-    slots_ = slots.empty() ? nullptr : std::make_unique<SlotSet>(slots);
-    held_ = held;
-  }
-  bool puts_off(Slot slot, bool writes) const {
-    return slots_ && (writes || held_ == Held::kAll) && slots_->contains(slot);
-  }
+  void put_off(const SlotSet& slots) { slots_ = slots.empty() ? nullptr : std::make_unique<SlotSet>(slots); }
+  bool puts_off(Slot slot) const { return slots_ && slots_->contains(slot); }
+
+  // This worker's share of the slots that leave as a whole; it is told of each write. Null: none leave.
+  Outflow* outflow() const { return outflow_.get(); }
+  void set_outflow(std::shared_ptr<Outflow> outflow) { outflow_ = std::move(outflow); }
 
   // Whether a command on this key must be tried again later. `here`: it exists.
   bool holds_back(std::string_view key, bool here, bool writes) const {
@@ -58,7 +65,7 @@ class LeavingKeys {
   std::unordered_set<std::string, Hash, std::equal_to<>> keys_;
   bool writes_wait_ = false;
   std::unique_ptr<const SlotSet> slots_;
-  Held held_ = Held::kWrites;
+  std::shared_ptr<Outflow> outflow_;
 };
 
 }  // namespace guccho::migration

@@ -23,9 +23,14 @@ void Migrations::stop() {
 }
 
 void Migrations::submit(commands::Migration migration, Done done) {
+  net::PeerLogin login = net::migrate_login(*node_.config(), migration.port, {migration.user, migration.password});
+  submit(std::move(migration), std::move(login), std::move(done));
+}
+
+void Migrations::submit(commands::Migration migration, net::PeerLogin login, Done done) {
   {
     std::lock_guard lock(mutex_);
-    jobs_.push_back({std::move(migration), std::move(done)});
+    jobs_.push_back({std::move(migration), std::move(login), std::move(done)});
   }
   news_.notify_one();
 }
@@ -40,7 +45,7 @@ void Migrations::run() {
       job = std::move(jobs_.front());
       jobs_.pop_front();
     }
-    job.done(MigrationRun(node_, job.migration, stop_).run());
+    job.done(MigrationRun(node_, job.migration, job.login, stop_).run());
   }
 }
 

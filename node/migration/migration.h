@@ -20,6 +20,7 @@
 
 #include "node/base/wakeup.h"
 #include "node/commands/host.h"
+#include "node/net/peer_login.h"
 
 namespace guccho::migration {
 
@@ -37,10 +38,13 @@ class Migrations {
   // Any thread. `done` gets MIGRATE's reply, on another one.
   using Done = std::function<void(std::string reply)>;
   void submit(commands::Migration migration, Done done);
+  // For a slot move: `login` takes the place of the port and the credentials in `migration`.
+  void submit(commands::Migration migration, net::PeerLogin login, Done done);
 
  private:
   struct Job {
     commands::Migration migration;
+    net::PeerLogin login;
     Done done;
   };
   void run();

@@ -31,9 +31,11 @@ constexpr int kPauseMillis = 5;
 
 }  // namespace
 
-MigrationRun::MigrationRun(Host& node, const commands::Migration& migration, const Wakeup& stop)
+MigrationRun::MigrationRun(Host& node, const commands::Migration& migration, const net::PeerLogin& login,
+                           const Wakeup& stop)
     : node_(node),
       migration_(migration),
+      login_(login),
       stop_(stop),
       owner_(node.worker(node.owner_of(migration.slot))),
       there_(stop) {}
@@ -59,7 +61,7 @@ MigrationRun::Visit MigrationRun::at_owner(const std::function<Visit(Worker&)>& 
     std::promise<Visit> outcome;
     owner_.post([&] {
       if (owner_.serves_busy()) return outcome.set_value(Visit::kLater);
-      owner_.use_database(migration_.from);
+      owner_.effects().use_database(migration_.from);
       outcome.set_value(work(owner_));
     });
     const Visit visit = outcome.get_future().get();
@@ -94,11 +96,11 @@ MigrationRun::Visit MigrationRun::take_batch(Worker& owner) {
     const std::string& key = migration_.keys[next_++];
     const store::Entry* entry = owner.databases()[migration_.from].find_live({migration_.slot, key}, owner.now());
     if (entry == nullptr) {
-      owner.count_miss();
-      owner.key_missed(migration_.slot, key);
+      owner.effects().count_miss();
+      owner.effects().key_missed(migration_.slot, key);
       continue;
     }
-    owner.count_hit();
+    owner.effects().count_hit();
     Item& item = batch_.emplace_back();
     item.key = key;
     describe(owner, *entry, item);
@@ -133,7 +135,7 @@ MigrationRun::Visit MigrationRun::settle(Worker& owner) {
   }
   // A manual failover waits for a replica to have all of our stream, and an absent primary may have a successor.
   if (node_.paused(owner.now(), true) || node_.fenced()) return Visit::kLater;
-  if (owner.leaving().puts_off(migration_.slot, true)) return Visit::kLater;
+  if (owner.leaving().puts_off(migration_.slot)) return Visit::kLater;
 
   std::vector<std::string_view> deleted = {"DEL"};
   for (Item& item : batch_) {
@@ -145,7 +147,7 @@ MigrationRun::Visit MigrationRun::settle(Worker& owner) {
       item.state = Item::State::kGone;
     } else if (is_unchanged(*entry, item)) {
       owner.databases()[migration_.from].erase(key);
-      owner.key_changed(migration_.slot, item.key, config::kNotifyGeneric, "del");
+      owner.effects().key_changed(migration_.slot, item.key, config::kNotifyGeneric, "del");
       deleted.push_back(item.key);
       set_state(item, Item::State::kDone, owner);
     } else if (!failed) {
@@ -156,7 +158,7 @@ MigrationRun::Visit MigrationRun::settle(Worker& owner) {
   if (has(Item::State::kToSend) && round_ >= kPutOffFrom) owner.leaving().put_writes_off();
   if (failed) forget();
   if (deleted.size() > 1) {
-    owner.replicate(deleted);
+    owner.effects().replicate(deleted);
     owner.finish_unit();
     // The reply, from another thread, must not overtake the log.
     owner.append_log_batch();
@@ -170,8 +172,7 @@ MigrationRun::Visit MigrationRun::settle(Worker& owner) {
 bool MigrationRun::open() {
   if (there_.is_open()) return true;
   const auto config = node_.config();
-  const std::shared_ptr<const net::TlsContexts> tls = config->tls_cluster ? node_.tls() : nullptr;
-  if (!there_.open(migration_.host, migration_.port, tls.get(), migration_.timeout)) return false;
+  if (!there_.open(migration_.host, login_, node_.tls().get(), migration_.timeout)) return false;
   for (const uint16_t port : {config->port, config->tls_port, config->router_port}) {
     // Were it missed, the keys would be found changed by their own arrival, and stay.
     if (there_.is_with_own_port(port)) {
@@ -182,10 +183,7 @@ bool MigrationRun::open() {
   // Asked before anything is sent, so that a refusal leaves nothing over there.
   resp::Buffer out;
   size_t questions = 0;
-  if (migration_.password) {
-    std::vector<std::string_view> auth = {"AUTH"};
-    if (migration_.user) auth.push_back(*migration_.user);
-    auth.push_back(*migration_.password);
+  if (const auto auth = login_.credentials.auth_request(); !auth.empty()) {
     resp::append_request(out, auth);
     ++questions;
   }

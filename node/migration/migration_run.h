@@ -22,7 +22,7 @@ class Worker;
 
 class MigrationRun {
  public:
-  MigrationRun(Host& node, const commands::Migration& migration, const Wakeup& stop);
+  MigrationRun(Host& node, const commands::Migration& migration, const net::PeerLogin& login, const Wakeup& stop);
 
   // The whole of it. Returns the reply.
   std::string run();
@@ -68,6 +68,7 @@ class MigrationRun {
 
   Host& node_;
   const commands::Migration& migration_;
+  const net::PeerLogin& login_;
   const Wakeup& stop_;
   Worker& owner_;
   net::Dialogue there_;

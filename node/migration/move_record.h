@@ -12,7 +12,7 @@
 #include <string_view>
 
 #include "node/base/result.h"
-#include "node/migration/slot_moves.h"
+#include "node/migration/move_log.h"
 
 namespace guccho::migration {
 

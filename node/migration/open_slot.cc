@@ -13,6 +13,7 @@
 #include "node/migration/host.h"
 #include "node/migration/migration.h"
 #include "node/migration/worker_visit.h"
+#include "node/net/peer_login.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::migration {
@@ -40,28 +41,25 @@ std::optional<std::vector<std::string>> some_keys(Host& node, Slot slot, const W
   });
 }
 
-Result<commands::Migration> migration_to(const Host& node, Slot slot, const NodeId& target) {
+// MIGRATE of these keys, in its turn with those that clients send. It logs in as the rest of the move does.
+Result<std::string> carry(const Host& node, Migrations& migrations, Slot slot, std::vector<std::string> keys,
+                          const NodeId& target, const Wakeup& stop) {
   const auto view = node.view();
-  const auto config = node.config();
   const cluster::NodeView* peer = view->find(target);
   if (peer == nullptr) return fail(fmt::format("{} is not known here", target.view()));
-  commands::Migration m{.host = peer->ip,
-                        .port = config->tls_cluster ? peer->tls_port : peer->tcp_port,
-                        .slot = slot,
-                        .timeout = kSilence,
-                        .replace = true};
-  const std::string& password = config->masterauth.empty() ? config->requirepass : config->masterauth;
-  if (!password.empty()) m.password = password;
-  if (!config->masterauth.empty() && !config->masteruser.empty()) m.user = config->masteruser;
-  return m;
-}
-
-// MIGRATE of these keys, in its turn with those that clients send.
-Result<std::string> carry(Migrations& migrations, commands::Migration migration, const Wakeup& stop) {
+  auto login = net::peer_login(*node.config(), net::LinkPurpose::kSlotMove, {peer->tcp_port, peer->tls_port});
+  if (!login) return fail(fmt::format("{} cannot be reached: {}", target.view(), login.error().text));
+  commands::Migration migration{.host = peer->ip,
+                                .port = login->port,
+                                .slot = slot,
+                                .keys = std::move(keys),
+                                .timeout = kSilence,
+                                .replace = true};
   // Shared: the reply may come after this call has given up.
   const auto promise = std::make_shared<std::promise<std::string>>();
   std::future<std::string> reply = promise->get_future();
-  migrations.submit(std::move(migration), [promise](std::string text) { promise->set_value(std::move(text)); });
+  migrations.submit(std::move(migration), std::move(*login),
+                    [promise](std::string text) { promise->set_value(std::move(text)); });
   while (reply.wait_for(Millis(0)) != std::future_status::ready) {
     if (stops(stop)) return fail("this node stops");
   }
@@ -87,11 +85,8 @@ Result<uint64_t> finish_open_slot(Host& node, Migrations& migrations, Slot slot,
     auto keys = some_keys(node, slot, stop);
     if (!keys) return fail("this node stops");
     if (keys->empty()) break;
-    auto migration = migration_to(node, slot, target);
-    if (!migration) return fail(migration.error().text);
     const size_t count = keys->size();
-    migration->keys = std::move(*keys);
-    const auto reply = carry(migrations, std::move(*migration), stop);
+    const auto reply = carry(node, migrations, slot, std::move(*keys), target, stop);
     if (!reply) return fail(fmt::format("slot {}: {}", slot.value, reply.error().text));
     // Those that have expired are removed by and by.
     if (reply->starts_with("+OK")) moved += count;

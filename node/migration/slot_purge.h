@@ -8,7 +8,8 @@ namespace guccho::migration {
 
 class Host;
 
-// On a thread that may wait. Leaves alone what this node owns, and slots that SETSLOT opened for keys from elsewhere.
+// On a thread that may wait. Leaves alone what this node owns, slots that SETSLOT opened for keys from elsewhere,
+// and copies that a claim may still make its own.
 // Ends early when `stop` is notified, or when this node is no primary any more.
 void purge_foreign_keys(Host& node, const SlotSet& slots, const Wakeup& stop);
 

@@ -37,14 +37,15 @@ bool Dialogue::wait_for(short events) {
   return ready > 0 && waits[1].revents == 0;
 }
 
-bool Dialogue::open(const std::string& host, uint16_t port, const TlsContexts* tls, Millis silence) {
+bool Dialogue::open(const std::string& host, const PeerLogin& login, const TlsContexts* tls, Millis silence) {
   silence_ = silence;
   failure_ = Failure::kNone;
   in_.clear();
+  if (login.tls && tls == nullptr) return fail(Failure::kConnect, "this node has no certificates");
   errno = 0;
-  const Result<int> fd = connect_tcp(host, port, "");
+  const Result<int> fd = connect_tcp(host, login.port, login.source_ip);
   if (!fd) return fail(errno == ECONNREFUSED ? Failure::kWrite : Failure::kConnect, fd.error().text);
-  stream_ = tls != nullptr ? Stream::tls_client(*fd, *tls) : Stream::plain(*fd);
+  stream_ = login.tls ? Stream::tls_client(*fd, *tls) : Stream::plain(*fd);
   if (!wait_for(POLLOUT)) return fail(Failure::kConnect, "timed out");
   if (const int error = connect_error(*fd); error != 0) return fail(Failure::kWrite, std::strerror(error));
   set_no_delay(*fd);
@@ -73,6 +74,31 @@ bool Dialogue::write(std::string_view bytes) {
     }
   }
   return failure_ == Failure::kNone;
+}
+
+bool Dialogue::exchange(std::string_view& out, Instant until) {
+  constexpr size_t kReadBytes = size_t{64} << 10;
+  while (failure_ == Failure::kNone) {
+    char* into = in_.reserve(kReadBytes);
+    const IoResult got = stream_.read(into, in_.spare());
+    const bool read = got.status == IoStatus::kDone;
+    if (read) in_.commit(got.bytes);
+    if (!read && got.status != IoStatus::kWouldBlock) {
+      return fail(Failure::kRead, stream_.reason().empty() ? "closed" : stream_.reason());
+    }
+    // A write that fails shows at the next read, behind the peer's last words.
+    const IoResult put = out.empty() ? IoResult{.status = IoStatus::kWouldBlock} : stream_.write(out);
+    if (put.status == IoStatus::kDone) out.remove_prefix(put.bytes);
+    const auto left = std::chrono::duration_cast<Micros>(until - monotonic_now());
+    if (read || put.status == IoStatus::kDone || left <= Micros(0)) return true;
+    if (put.status != IoStatus::kWouldBlock) return fail(Failure::kWrite, "closed");
+    const bool writes = stream_.is_tls() ? stream_.wants_write() : !out.empty();
+    pollfd waits[] = {{.fd = stream_.fd(), .events = static_cast<short>(POLLIN | (writes ? POLLOUT : 0)), .revents = 0},
+                      {.fd = stop_.fd(), .events = POLLIN, .revents = 0}};
+    const timespec timeout{.tv_sec = left.count() / 1'000'000, .tv_nsec = left.count() % 1'000'000 * 1000};
+    if (ppoll(waits, 2, &timeout, nullptr) > 0 && waits[1].revents != 0) return fail(Failure::kRead, "this node stops");
+  }
+  return false;
 }
 
 bool Dialogue::read_line(std::string& line) {

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "node/base/time.h"
+#include "node/net/peer_login.h"
 #include "node/net/poller.h"
 #include "node/net/stream.h"
 #include "node/net/tls.h"
@@ -25,8 +26,9 @@ class Dialogue {
   // Without one, silence alone is limited.
   void end_at(Instant deadline) { deadline_ = deadline; }
 
-  // Plain when `tls` is null. A refused connection is a failure to write, as a client that does not look finds out.
-  bool open(const std::string& host, uint16_t port, const TlsContexts* tls, Millis silence);
+  // Connects as `login` says, and leaves AUTH to the caller. `tls` may be null for a plain link. A refused connection
+  // is a failure to write, as a client that does not look finds out.
+  bool open(const std::string& host, const PeerLogin& login, const TlsContexts* tls, Millis silence);
   bool is_open() const { return stream_.is_open(); }
   Failure failure() const { return failure_; }
   const std::string& reason() const { return reason_; }
@@ -36,6 +38,11 @@ class Dialogue {
   bool write(std::string_view bytes);
   // A reply of one line, without its end. Longer ones than any status or error is are a failure.
   bool read_line(std::string& line);
+
+  // For pipelines: writes from the front of `out`, and reads into input(). It returns when either has made progress, or
+  // at `until`. Silence is the caller's to judge.
+  bool exchange(std::string_view& out, Instant until);
+  resp::Buffer& input() { return in_; }
 
  private:
   bool fail(Failure kind, std::string reason);

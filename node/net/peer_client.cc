@@ -13,19 +13,15 @@ Result<std::string> ask_peer(const Peer& peer, const std::vector<std::string_vie
   const Wakeup never;
   Dialogue there(never);
   there.end_at(monotonic_now() + peer.timeout);
-  if (!there.open(peer.ip, peer.port, peer.tls.get(), peer.timeout)) return fail(there.reason());
+  if (!there.open(peer.ip, peer.login, peer.tls.get(), peer.timeout)) return fail(there.reason());
   resp::Buffer out;
-  if (!peer.password.empty()) {
-    std::vector<std::string_view> auth = {"AUTH"};
-    if (!peer.user.empty()) auth.push_back(peer.user);
-    auth.push_back(peer.password);
-    resp::append_request(out, auth);
-  }
+  const std::vector<std::string_view> auth = peer.login.credentials.auth_request();
+  if (!auth.empty()) resp::append_request(out, auth);
   const std::string_view who[] = {"CLUSTER", "MYID"};
   resp::append_request(out, who);
   std::string line;
   if (!there.write(out.view())) return fail(there.reason());
-  if (!peer.password.empty()) {
+  if (!auth.empty()) {
     if (!there.read_line(line)) return fail(there.reason());
     if (line.starts_with('-')) return line;
   }

@@ -2,7 +2,6 @@
 // something that every Redis understands.
 #pragma once
 
-#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -11,17 +10,16 @@
 #include "node/base/result.h"
 #include "node/base/time.h"
 #include "node/base/types.h"
+#include "node/net/peer_login.h"
 #include "node/net/tls.h"
 
 namespace guccho::net {
 
 struct Peer {
   std::string ip;
-  uint16_t port = 0;
   NodeId id;                               // who must answer there
-  std::string user;                        // empty: the default user
-  std::string password;                    // empty: none
-  std::shared_ptr<const TlsContexts> tls;  // null: plain
+  PeerLogin login;
+  std::shared_ptr<const TlsContexts> tls;  // may be null for a plain link
   Millis timeout{1000};                    // for the whole exchange
 };
 

@@ -61,6 +61,15 @@ Stream Stream::tls_client(int fd, const TlsContexts& contexts) {
   return s;
 }
 
+void Stream::end_output() {
+  // Without close_notify the peer's TLS fails, and sends nothing more.
+  if (ssl_ != nullptr && (SSL_get_shutdown(ssl_) & SSL_SENT_SHUTDOWN) == 0) {
+    SSL_shutdown(ssl_);
+    ERR_clear_error();
+  }
+  ::shutdown(fd_, SHUT_WR);
+}
+
 void Stream::close() {
   if (ssl_ != nullptr) {
     SSL_shutdown(ssl_);
@@ -130,7 +139,17 @@ IoResult Stream::write(std::string_view bytes) {
     const int n = SSL_write(ssl_, bytes.data(), static_cast<int>(std::min<size_t>(bytes.size(), INT_MAX)));
     return n > 0 ? IoResult{IoStatus::kDone, static_cast<size_t>(n)} : tls_outcome(n);
   }
-  const ssize_t n = ::send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+  return written(::send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL));
+}
+
+IoResult Stream::write(std::string_view first, std::string_view second, std::string_view third) {
+  const auto part = [](std::string_view bytes) { return iovec{const_cast<char*>(bytes.data()), bytes.size()}; };
+  iovec parts[] = {part(first), part(second), part(third)};
+  const msghdr message{.msg_iov = parts, .msg_iovlen = std::size(parts)};
+  return written(::sendmsg(fd_, &message, MSG_NOSIGNAL));
+}
+
+IoResult Stream::written(ssize_t n) {
   if (n >= 0) return {IoStatus::kDone, static_cast<size_t>(n)};
   if (errno == EAGAIN || errno == EINTR) return {IoStatus::kWouldBlock};
   reason_ = std::strerror(errno);

@@ -2,6 +2,8 @@
 // write, so that TLS is a property of the stream and of nothing else.
 #pragma once
 
+#include <sys/types.h>
+
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -50,6 +52,8 @@ class Stream {
   // The TLS handshake is done inside the first reads and writes.
   IoResult read(char* into, size_t room);
   IoResult write(std::string_view bytes);
+  // Three parts in one call. Not for TLS.
+  IoResult write(std::string_view first, std::string_view second, std::string_view third);
   // TLS may hold bytes that epoll does not know of; read again until kWouldBlock when this is so.
   bool has_buffered_input() const;
   // TLS may need the opposite direction to go on: a read that waits for writability.
@@ -58,9 +62,12 @@ class Stream {
   // the socket is writable all that time. Ask again after each read.
   bool waits_for_room(bool unsent) const { return wants_write_ || (unsent && !(is_tls() && awaits_handshake())); }
   const std::string& reason() const { return reason_; }
+  // Tells the peer that no more bytes follow. Both sides can still use the other direction.
+  void end_output();
   void close();
 
  private:
+  IoResult written(ssize_t n);
   IoResult tls_outcome(int result);
   bool awaits_handshake() const;
 

@@ -5,6 +5,7 @@
 #include <cstring>
 #include <thread>
 
+#include "node/base/growth.h"
 #include "node/config/config.h"
 
 namespace guccho::oplog {
@@ -21,7 +22,13 @@ ReplicationLog::~ReplicationLog() {
 }
 
 void ReplicationLog::drop_segments() {
-  for (std::atomic<Segment*>& s : segments_) delete s.exchange(nullptr);
+  for (std::atomic<Segment*>& s : segments_) free_segment(s.exchange(nullptr));
+}
+
+void ReplicationLog::free_segment(Segment* segment) {
+  if (segment == nullptr) return;
+  delete segment;
+  segment_count_.fetch_sub(1, std::memory_order_relaxed);
 }
 
 void ReplicationLog::restart(int64_t offset) {
@@ -38,9 +45,13 @@ ReplicationLog::Segment* ReplicationLog::segment_for_writing(int64_t number) {
   Segment* s = cell.load(std::memory_order_acquire);
   if (s != nullptr) return s;
   Segment* fresh = spare_.exchange(nullptr, std::memory_order_acq_rel);
-  if (fresh == nullptr) fresh = new Segment;
+  if (fresh == nullptr) {
+    fresh = new Segment;
+    segment_count_.fetch_add(1, std::memory_order_relaxed);
+    note_growth(kSegmentBytes);
+  }
   if (cell.compare_exchange_strong(s, fresh, std::memory_order_acq_rel)) return fresh;
-  delete fresh;
+  free_segment(fresh);
   return s;
 }
 
@@ -88,7 +99,7 @@ void ReplicationLog::trim(int64_t keep_from) {
     Segment* s =
         segments_[static_cast<size_t>(first / size) % segments_.size()].exchange(nullptr, std::memory_order_acq_rel);
     Segment* expected = nullptr;
-    if (s != nullptr && !spare_.compare_exchange_strong(expected, s, std::memory_order_acq_rel)) delete s;
+    if (s != nullptr && !spare_.compare_exchange_strong(expected, s, std::memory_order_acq_rel)) free_segment(s);
     first = (first / size + 1) * size;
   }
   first_.store(first, std::memory_order_release);

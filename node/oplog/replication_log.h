@@ -37,6 +37,8 @@ class ReplicationLog {
   // Inside the exclusive section (or before any writer runs): starts anew at `offset` with nothing kept.
   void restart(int64_t offset);
   void deactivate() { active_.store(false, std::memory_order_release); }
+  // Of its segments. Any thread.
+  uint64_t resident_bytes() const { return segment_count_.load(std::memory_order_relaxed) * kSegmentBytes; }
   // The most bytes that it can keep.
   int64_t capacity() const { return static_cast<int64_t>(segments_.size() * kSegmentBytes); }
   // Whether what begins at `position` can be kept no longer: the last eighth is for what writers append until the
@@ -75,6 +77,7 @@ class ReplicationLog {
 
   Segment* segment_for_writing(int64_t number);
   void drop_segments();
+  void free_segment(Segment* segment);
 
   std::atomic<bool> active_{false};
   std::atomic<int64_t> head_{0};
@@ -83,6 +86,7 @@ class ReplicationLog {
   std::vector<InFlight> in_flight_;
   std::vector<std::atomic<Segment*>> segments_;
   std::atomic<Segment*> spare_{nullptr};
+  std::atomic<uint64_t> segment_count_{0};
 };
 
 }  // namespace guccho::oplog

@@ -71,6 +71,7 @@ Status AofFiles::open() {
   const auto manifest = read_manifest(names_);
   if (!manifest) return fail(manifest.error().text);
   listed_ = manifest->value_or(Manifest());
+  loaded_ = !manifest->has_value();
   if (listed_.base) base_sequence_ = listed_.base->sequence;
   if (!listed_.parts.empty()) part_sequence_ = listed_.parts.back().sequence;
   if (Status s = remove_leftovers(manifest->has_value()); !s) return s;
@@ -95,6 +96,7 @@ Status AofFiles::remove_leftovers(bool has_manifest) {
 }
 
 Status AofFiles::resume(uint64_t last_part_size) {
+  note_loaded();
   if (!listed_.parts.empty()) {
     const auto last = disk_.open(names_.path(listed_.parts.back().name));
     if (!last) return fail(last.error().text);
@@ -136,6 +138,7 @@ Result<int64_t> AofFiles::begin_part(const Mark& mark) {
   part_ = std::move(*file);
   part_offset_ = mark.offset;
   part_head_ = head.size();
+  noted_time_ = 0;
   part_is_empty_ = true;
   if (!attached_) {
     unlisted_.push_back(entry);
@@ -158,6 +161,15 @@ Status AofFiles::append(std::string_view commands) {
   return part_->append(commands);
 }
 
+Status AofFiles::note_time(int64_t seconds) {
+  if (seconds == noted_time_) return {};
+  const std::string line = fmt::format("#TS:{}\r\n", seconds);
+  if (Status s = append(line); !s) return s;
+  part_head_ += line.size();
+  noted_time_ = seconds;
+  return {};
+}
+
 Status AofFiles::cut_back(int64_t offset) {
   Status cut = part_->truncate(part_head_ + static_cast<uint64_t>(offset - part_offset_));
   measure();
@@ -171,9 +183,11 @@ Status AofFiles::mark_end(int64_t offset) {
 }
 
 Status AofFiles::install_base(files::NewFile& base, int64_t first_part) {
+  if (Status s = loaded_ || kept_ ? Status() : keep_listed_files(); !s) return s;
   Manifest next{.base = unused_name(base_sequence_, "base.rdb"), .parts = {}, .history = listed_.history};
-  if (listed_.base) next.history.push_back(*listed_.base);
+  if (listed_.base && loaded_) next.history.push_back(*listed_.base);
   for (const auto* parts : {&listed_.parts, &unlisted_}) {
+    if (parts == &listed_.parts && !loaded_) continue;
     for (const Manifest::Entry& part : *parts) (part.sequence < first_part ? next.history : next.parts).push_back(part);
   }
   for (const Manifest::Entry& entry : named_) {
@@ -185,7 +199,20 @@ Status AofFiles::install_base(files::NewFile& base, int64_t first_part) {
   } else if (Status s = write_first_manifest(std::move(next), base); !s) {
     return s;
   }
-  attached_ = true;
+  attached_ = loaded_ = true;
+  return {};
+}
+
+Status AofFiles::keep_listed_files() {
+  const std::string kept = files::path_to_keep(names_.path(names_.manifest()));
+  files::NewFile file(disk_, names_.directory, names_.temporary("manifest"));
+  file.append(print_manifest({.base = listed_.base, .parts = listed_.parts, .history = {}}));
+  if (Status s = file.commit(kept.substr(names_.directory.size() + 1)); !s) return s;
+  kept_ = true;
+  log::warning(
+      "This node has not loaded the AOF that it found, and keeps it. '{}' lists the files. Remove them if you do not "
+      "need them.",
+      kept);
   return {};
 }
 

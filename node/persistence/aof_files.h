@@ -39,6 +39,8 @@ class AofFiles {
 
   // Makes and locks the directory, reads the manifest, and removes our temporary files. Does nothing a second time.
   Status open();
+  // The listed files were loaded, so a new base may replace them. Otherwise they stay, with a copy of their manifest.
+  void note_loaded() { loaded_ = true; }
   // The listed files were loaded, so new parts continue them. The last part is cut to this size and synced.
   Status resume(uint64_t last_part_size);
   // New parts do not continue the listed files, which stay as they are until install_base().
@@ -56,6 +58,8 @@ class AofFiles {
 
   // After an error, cut_back() to the end of a command allows another attempt.
   Status append(std::string_view commands);
+  // Before append(): a line with the Unix time, unless the last such line of this part has the same.
+  Status note_time(int64_t seconds);
   Status cut_back(int64_t offset);
   Status check_room() { return part_->check_room(); }
 
@@ -71,6 +75,7 @@ class AofFiles {
   Status remove_leftovers(bool has_manifest);
   Manifest::Entry unused_name(int64_t& sequence, std::string_view kind);
   std::string unlisted_path(const Manifest::Entry& part) const { return names_.path("temp-" + part.name); }
+  Status keep_listed_files();
   Status name_files(files::NewFile& base, const std::string& base_name);
   Status write_first_manifest(Manifest next, files::NewFile& base);
   Status write_manifest(Manifest next);
@@ -83,12 +88,15 @@ class AofFiles {
   std::vector<Manifest::Entry> unlisted_;  // parts since detach(), under temporary names
   std::vector<Manifest::Entry> named_;     // by this process; an error may have left some outside of the manifest
   bool attached_ = false;
+  bool loaded_ = false;  // this process has loaded or written the listed files
+  bool kept_ = false;    // or has saved a copy of their manifest
   int64_t base_sequence_ = 0;
   int64_t part_sequence_ = 0;
 
   std::unique_ptr<files::File> part_;
   int64_t part_offset_ = 0;
-  uint64_t part_head_ = 0;  // bytes of its mark
+  uint64_t part_head_ = 0;  // bytes of its mark and of its times
+  int64_t noted_time_ = 0;
   bool part_is_empty_ = false;
   uint64_t size_ = 0;
   uint64_t base_size_ = 0;

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <vector>
 
 #include "node/resp/buffer.h"
@@ -13,6 +14,8 @@ namespace guccho::persistence {
 namespace {
 
 constexpr size_t kReadBytes = 128 * 1024;
+// The reader asks for memory before it reads an argument of this size, and takes the value of a SET in pieces.
+constexpr size_t kLongArgument = size_t{1} << 20;
 constexpr size_t kLongestLine = 1024;  // that redis-server reads
 
 enum class Parsed : uint8_t { kWhole, kShort, kBad };
@@ -37,20 +40,33 @@ Parsed take_length(std::string_view& in, char kind, uint64_t& length) {
   return take_line_end(in);
 }
 
-// When it is not whole, `in` begins where the parser stopped.
-Parsed take_command(std::string_view& in, std::vector<std::string_view>& args) {
-  uint64_t count = 0;
-  if (const Parsed p = take_length(in, '*', count); p != Parsed::kWhole) return p;
-  if (count == 0) return Parsed::kBad;
+// The argument inside which the input ended.
+struct OpenArgument {
+  uint64_t length = 0;
+  uint64_t followers = 0;  // arguments behind it
+};
+
+Parsed take_arguments(std::string_view& in, uint64_t count, std::vector<std::string_view>& args, OpenArgument& open) {
   for (args.clear(); args.size() < count;) {
     uint64_t length = 0;
     if (const Parsed p = take_length(in, '$', length); p != Parsed::kWhole) return p;
-    if (in.size() < length) return Parsed::kShort;
+    if (in.size() < length) {
+      open = {length, count - args.size() - 1};
+      return Parsed::kShort;
+    }
     args.push_back(in.substr(0, length));
     in.remove_prefix(length);
     if (const Parsed p = take_line_end(in); p != Parsed::kWhole) return p;
   }
   return Parsed::kWhole;
+}
+
+// When it is not whole, `in` begins where the parser stopped.
+Parsed take_command(std::string_view& in, std::vector<std::string_view>& args, OpenArgument& open) {
+  uint64_t count = 0;
+  open = {};
+  if (const Parsed p = take_length(in, '*', count); p != Parsed::kWhole) return p;
+  return count == 0 ? Parsed::kBad : take_arguments(in, count, args, open);
 }
 
 bool is_word(std::string_view word, std::string_view lower) {
@@ -72,21 +88,17 @@ Result<uint64_t> size_without_zeros(const files::Readable& file, uint64_t begin)
 
 class Replay {
  public:
-  Replay(uint64_t begin, dataset::LoadTarget& target) : target_(target), position_(begin) {
+  Replay(int fd, uint64_t begin, uint64_t end, dataset::LoadTarget& target, const dataset::OnProgress& progress)
+      : fd_(fd), end_(end), target_(target), progress_(progress), position_(begin) {
     result_.whole_size = begin;
   }
 
-  Result<Replayed> run(int fd, uint64_t end, const dataset::OnProgress& progress) {
-    for (uint64_t at = position_; at < end;) {
-      // A long command is parsed again after each read, so the reads double.
-      const size_t size = std::min<uint64_t>(end - at, std::max(kReadBytes, input_.size()));
-      const Result<size_t> read = files::read_at(fd, at, input_.reserve(size), size);
-      if (read.value_or(0) == 0) return fail(read ? "the file shrinks" : read.error().text);
-      input_.commit(*read);
-      at += *read;
-      Status s = take_all();
+  Result<Replayed> run() {
+    while (position_ + input_.size() < end_) {
+      Status s = read_more();
+      if (s) s = take_all();
+      if (s && open_.length >= kLongArgument) s = take_long_set();
       if (s) s = target_.pace();
-      if (s) s = progress(*read);
       if (!s) return fail(s.error().text);
     }
     if (swallows_commands()) return bad("a length reaches beyond the end of the file, over other commands");
@@ -96,25 +108,111 @@ class Replay {
  private:
   std::unexpected<Error> bad(std::string_view why) const { return fail(fmt::format("offset {}: {}", position_, why)); }
 
+  Status read_exactly(uint64_t at, char* into, size_t size) const {
+    for (size_t done = 0; done < size;) {
+      const Result<size_t> read = files::read_at(fd_, at + done, into + done, std::min(size - done, kLongArgument));
+      if (read.value_or(0) == 0) return fail(read ? "the file shrinks" : read.error().text);
+      done += *read;
+    }
+    return {};
+  }
+
+  // A long argument is read at once. A command of many arguments is parsed again after each read, so its reads grow.
+  Status read_more() {
+    const uint64_t at = position_ + input_.size();
+    const uint64_t missing = open_.length == 0 ? 0 : open_at_ + open_.length - at;
+    const size_t size =
+        std::min(end_ - at, missing + std::max(kReadBytes, args_.size() > 1024 ? input_.size() / 4 : 0));
+    if (size >= kLongArgument) {
+      if (Status s = target_.make_room(size + input_.size()); !s) return bad(s.error().text);
+    }
+    if (Status s = read_exactly(at, input_.reserve(size), size); !s) return s;
+    input_.commit(size);
+    return progress_(size);
+  }
+
+  // Passes a whole `SET key value [KEEPTTL | PXAT time]` on as commands that write the value piece by piece. Leaves any
+  // other command as it is.
+  Status take_long_set() {
+    const uint64_t value_end = open_at_ + open_.length;
+    if (in_transaction_ || args_.size() != 2 || !is_word(args_[0], "set") || value_end >= end_) return {};
+    std::string tail(std::min<uint64_t>(end_ - value_end, kLongestLine), '\0');
+    if (Status s = read_exactly(value_end, tail.data(), tail.size()); !s) return s;
+    std::string_view rest = tail;
+    std::vector<std::string_view> options;
+    OpenArgument unused;
+    if (take_line_end(rest) != Parsed::kWhole ||
+        take_arguments(rest, open_.followers, options, unused) != Parsed::kWhole) {
+      return {};
+    }
+    const bool keeps_expiry = options.size() == 1 && is_word(options[0], "keepttl");
+    const bool expires = options.size() == 2 && is_word(options[0], "pxat");
+    if (!options.empty() && !keeps_expiry && !expires) return {};
+
+    const std::string_view empty[] = {"SET", args_[1], "", "KEEPTTL"};
+    target_.command(position_, std::span(empty).first(keeps_expiry ? 4 : 3));
+    if (Status s = write_value_in_pieces(args_[1]); !s) return s;
+    if (expires) target_.command(position_, std::array{std::string_view("PEXPIREAT"), args_[1], options[1]});
+    const uint64_t size = value_end + tail.size() - rest.size() - position_;
+    const uint64_t unread = size - input_.size();
+    input_.clear();
+    open_ = {};
+    result_.end_mark.reset();
+    passed(size, false);
+    return progress_(unread);
+  }
+
+  // The last piece comes first, which gives the string its size with one allocation.
+  Status write_value_in_pieces(std::string_view key) {
+    if (Status s = target_.pace(); !s) return s;
+    if (Status s = target_.make_room(open_.length); !s) return bad(s.error().text);
+    std::string piece(kReadBytes + key.size(), '\0');
+    const auto write = [&](uint64_t offset, size_t size) {
+      if (Status s = read_exactly(open_at_ + offset, piece.data(), size); !s) return s;
+      const std::string number = std::to_string(offset);
+      target_.command(position_, std::array<std::string_view, 4>{"SETRANGE", key, number, {piece.data(), size}});
+      return target_.pace();
+    };
+    Status written = write(open_.length - 1, 1);
+    for (uint64_t offset = 0; written && offset < open_.length; offset += piece.size()) {
+      written = write(offset, std::min<uint64_t>(piece.size(), open_.length - offset));
+    }
+    return written;
+  }
+
+  void passed(uint64_t size, bool is_note) {
+    if (!is_note) command_bytes_ += static_cast<int64_t>(size);
+    position_ += size;
+    if (in_transaction_) return;
+    result_.whole_size = position_;
+    result_.command_bytes = command_bytes_;
+  }
+
   Status take_all() {
     while (!input_.empty()) {
       std::string_view rest = input_.view();
       const bool is_note = rest[0] == '#';
-      const Parsed parsed = is_note ? take_note(rest) : take_command(rest, args_);
-      if (parsed == Parsed::kShort) break;
+      const Parsed parsed = is_note ? take_note(rest) : take_command(rest, args_, open_);
       if (parsed == Parsed::kBad) return bad("these bytes are no command");
       const size_t size = input_.size() - rest.size();
-      if (!is_note) {
-        if (Status s = pass_command(); !s) return s;
-        command_bytes_ += static_cast<int64_t>(size);
+      if (parsed == Parsed::kShort) {
+        open_at_ = position_ + size;
+        break;
       }
+      if (Status s = size >= kLongArgument ? target_.make_room(size) : Status(); !s) return bad(s.error().text);
+      if (Status s = is_note ? Status() : pass_command(); !s) return s;
       input_.consume(size);
-      position_ += size;
-      if (in_transaction_) continue;
-      result_.whole_size = position_;
-      result_.command_bytes = command_bytes_;
+      passed(size, is_note);
+      if (size >= kLongArgument) shrink_input();
     }
     return {};
+  }
+
+  void shrink_input() {
+    resp::Buffer rest;
+    rest.append(input_.view());
+    input_.swap(rest);
+    args_ = std::vector<std::string_view>();
   }
 
   Parsed take_note(std::string_view& in) {
@@ -141,18 +239,23 @@ class Replay {
   // unfinished argument ends with a whole command or our last line.
   bool swallows_commands() {
     std::string_view rest = input_.view();
-    if (take_command(rest, args_) != Parsed::kShort) return false;
+    if (take_command(rest, args_, open_) != Parsed::kShort) return false;
     if (rest.contains(fmt::format("\r\n{}", kEndLine))) return true;
     const size_t last = rest.rfind("\r\n*");
     if (last == std::string_view::npos) return false;
     rest.remove_prefix(last + 2);
-    return take_command(rest, args_) == Parsed::kWhole && rest.empty();
+    return take_command(rest, args_, open_) == Parsed::kWhole && rest.empty();
   }
 
+  const int fd_;
+  const uint64_t end_;
   dataset::LoadTarget& target_;
+  const dataset::OnProgress& progress_;
   resp::Buffer input_;
   uint64_t position_;  // of input_ in the file
   std::vector<std::string_view> args_;
+  OpenArgument open_;
+  uint64_t open_at_ = 0;  // where its bytes begin in the file
   bool in_transaction_ = false;
   bool in_database_0_ = true;
   int64_t command_bytes_ = 0;
@@ -173,7 +276,7 @@ Result<Replayed> replay(const files::Readable& file, uint64_t begin, dataset::Lo
                         const dataset::OnProgress& progress) {
   const Result<uint64_t> end = size_without_zeros(file, begin);
   if (!end) return fail(end.error().text);
-  Result<Replayed> replayed = Replay(begin, target).run(file.descriptor.get(), *end, progress);
+  Result<Replayed> replayed = Replay(file.descriptor.get(), begin, *end, target, progress).run();
   if (Status applied = target.finish_file(); !applied) return fail(applied.error().text);
   return replayed;
 }

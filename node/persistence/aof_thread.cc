@@ -10,6 +10,7 @@ namespace guccho::persistence {
 namespace {
 
 constexpr Millis kSecond(1000);
+constexpr size_t kMostCopied = size_t{1} << 20;
 
 }  // namespace
 
@@ -115,10 +116,12 @@ bool AofWriter::write_until(Lock& lock, int64_t end) {
   int64_t at = written_;
   do {
     // A copy, so that the log can be trimmed while a write hangs.
-    buffer_.assign(log_.read(at, end));
+    buffer_.assign(log_.read(at, end).substr(0, kMostCopied));
+    const bool notes_time = at == written_ && at < end && timestamps_.load();
     at += std::ssize(buffer_);
-    const Status wrote = on_disk(lock, [this, &room] {
-      Status s = buffer_.empty() ? Status() : files_.append(buffer_);
+    const Status wrote = on_disk(lock, [this, &room, notes_time] {
+      Status s = notes_time ? files_.note_time(wall_now().time_since_epoch().count() / 1000) : Status();
+      if (s && !buffer_.empty()) s = files_.append(buffer_);
       room = files_.check_room();
       return s;
     });

@@ -89,6 +89,13 @@ Status AofWriter::resume(uint64_t last_part_size) {
   });
 }
 
+Status AofWriter::note_loaded() {
+  return call([this](Lock&) {
+    files_.note_loaded();
+    return Status();
+  });
+}
+
 Mark AofWriter::cut_for_base() {
   const Lock lock(mutex_);
   base_part_ = 0;
@@ -156,6 +163,17 @@ void AofWriter::request_sync() {
   const Lock lock(mutex_);
   sync_wanted_ = log_.head();
   wakeup_.notify();
+}
+
+Status AofWriter::wait_until_synced() {
+  const int64_t head = log_.head();
+  if (gate_.is_active()) request_sync();
+  while (gate_.is_active() && synced() < head) {
+    watch();
+    if (is_stuck() || log_.head() < head) return fail("AofNotWritten: " + facts().error);
+    std::this_thread::sleep_for(Micros(200));
+  }
+  return {};
 }
 
 void AofWriter::watch() {

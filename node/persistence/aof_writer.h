@@ -42,6 +42,7 @@ class AofWriter {
   // ---- the mark ----
 
   void configure(bool wanted, config::Fsync policy);
+  void set_timestamps(bool wanted) { timestamps_.store(wanted); }
   void change_mark(const std::function<void(Mark&)>& change);
   // With the offset of the log's head.
   Mark mark() const;
@@ -51,6 +52,8 @@ class AofWriter {
   Status open();
   // At the start, when the AOF was loaded.
   Status resume(uint64_t last_part_size);
+  // The same when the node does not go on with it.
+  Status note_loaded();
   // At a moment when the data is what the log holds. One of the next two must follow.
   Mark cut_for_base();
   Status install_base(files::NewFile& base);
@@ -65,6 +68,8 @@ class AofWriter {
     if (log_.head() >= wake_at_.load() && wake_at_.exchange(kNever) != kNever) wakeup_.notify();
   }
   void request_sync();
+  // Waits until the AOF has all that the replication log has now. Succeeds at once without an AOF.
+  Status wait_until_synced();
   // Several times a second: notices a disk that hangs.
   void watch();
 
@@ -123,6 +128,7 @@ class AofWriter {
   std::atomic<int64_t> wake_at_{kNever};
   std::atomic<int64_t> published_synced_{-1};
   std::atomic<bool> refuses_writes_{false};
+  std::atomic<bool> timestamps_{false};
   std::atomic<uint64_t> busy_since_{0};
 
   // The thread's own.

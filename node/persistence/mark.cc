@@ -11,8 +11,9 @@
 namespace guccho::persistence {
 
 std::string print_mark(const Mark& mark) {
-  return fmt::format("node={} generation={} era={} repl-id={} offset={} complete={:d}", mark.origin.node.view(),
-                     mark.origin.generation, mark.era, mark.replication_id, mark.offset, mark.complete);
+  return fmt::format("node={} generation={} era={} repl-id={} offset={} complete={:d}{}", mark.origin.node.view(),
+                     mark.origin.generation, mark.era, mark.replication_id, mark.offset, mark.complete,
+                     mark.in_aof ? " in-aof=1" : "");
 }
 
 std::optional<Mark> parse_mark(std::string_view text) {
@@ -30,7 +31,8 @@ std::optional<Mark> parse_mark(std::string_view text) {
               .era = static_cast<uint64_t>(*era),
               .replication_id = values["repl-id"],
               .offset = *offset,
-              .complete = values["complete"] == "1"};
+              .complete = values["complete"] == "1",
+              .in_aof = values["in-aof"] == "1"};
 }
 
 std::optional<int64_t> parse_count(std::string_view text) {

@@ -31,6 +31,8 @@ struct Mark {
   int64_t offset = 0;  // in the replication log: of an RDB's data, of an incremental file's first command
   // The node acknowledges no write of this generation that the file lacks: `always`, or the save before an exit.
   bool complete = false;
+  // Of a snapshot file: the AOF had all of its data on disk before the file got its name.
+  bool in_aof = false;
   friend bool operator==(const Mark&, const Mark&) = default;
 };
 

@@ -15,6 +15,7 @@ Persistence::Persistence(Host& node)
 Result<uint64_t> Persistence::open() {
   const auto config = node_.config();
   aof_.configure(config->appendonly, config->appendfsync);
+  aof_.set_timestamps(config->aof_timestamp_enabled);
   aof_.start();
   if (Status s = config->appendonly ? aof_.open() : Status(); !s) return fail("appendonly: " + s.error().text);
   Status locked;
@@ -62,9 +63,11 @@ Status Persistence::begin(const Restored& restored) {
   if (restored.found || config->appendonly) {
     node_.run_exclusively([&] { node_.replication_log().restart(restored.offset); });
   }
+  saver_.note_start(sources.known_dump, restored.from_aof);
   if (!config->appendonly) {
-    if (restored.from_aof && !config->save.empty()) saver_.save(Saver::Reason::kOwn);
-    return {};
+    if (!restored.from_aof) return {};
+    if (!config->save.empty()) saver_.save(Saver::Reason::kOwn);
+    return aof_.note_loaded();
   }
   if (restored.from_aof) return aof_.resume(restored.last_part_size);
   if (!sources.dump) return saver_.write_empty_base();
@@ -90,6 +93,7 @@ void Persistence::after_full_sync(int fd, const std::function<void()>& between) 
 
 void Persistence::reconfigure(const config::Config& old, const config::Config& fresh) {
   aof_.configure(fresh.appendonly, fresh.appendfsync);
+  aof_.set_timestamps(fresh.aof_timestamp_enabled);
   if (fresh.appendonly && !old.appendonly) saver_.rewrite();
 }
 
@@ -105,14 +109,7 @@ std::string Persistence::refusal() const {
 }
 
 Status Persistence::sync_aof() {
-  const int64_t head = node_.replication_log().head();
-  if (aof_.gate().is_active()) aof_.request_sync();
-  while (aof_.gate().is_active() && aof_.synced() < head) {
-    aof_.watch();
-    if (aof_.is_stuck() || node_.replication_log().head() < head) return fail("AofNotWritten: " + aof_.facts().error);
-    std::this_thread::sleep_for(Micros(200));
-  }
-  return {};
+  return aof_.wait_until_synced();
 }
 
 Status Persistence::prepare_exit(bool save, const std::function<bool()>& go_on) {

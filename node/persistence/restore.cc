@@ -2,11 +2,13 @@
 #include "node/persistence/restore.h"
 
 #include <algorithm>
+#include <compare>
 #include <map>
 
 #include "node/base/log.h"
 #include "node/persistence/aof_files.h"
 #include "node/persistence/aof_reader.h"
+#include "node/persistence/known_dumps.h"
 
 namespace guccho::persistence {
 namespace {
@@ -42,14 +44,40 @@ Result<Sources> open_aof(const AofNames& names) {
   return sources;
 }
 
-// Nothing: neither is known to be newer.
-std::optional<bool> is_aof_newer(const files::Readable& last_part, const Mark& aof, const Mark& dump) {
-  if (aof.origin.node != dump.origin.node) return std::nullopt;
-  if (aof.era != dump.era) return aof.era > dump.era;
-  if (aof.offset > dump.offset) return true;
+// Greater: the AOF is newer. Unordered: the marks do not tell.
+std::partial_ordering compare_ages(const files::Readable& last_part, const Mark& aof, const Mark& dump) {
+  if (aof.origin.node != dump.origin.node) return std::partial_ordering::unordered;
+  if (aof.era != dump.era) return aof.era <=> dump.era;
+  if (aof.offset > dump.offset) return std::partial_ordering::greater;
   const Result<int64_t> bytes = count_command_bytes(last_part);
-  if (!bytes || aof.offset + *bytes == dump.offset) return std::nullopt;
-  return aof.offset + *bytes > dump.offset;
+  if (!bytes) return std::partial_ordering::unordered;
+  return aof.offset + *bytes <=> dump.offset;
+}
+
+struct BothFiles {
+  std::partial_ordering aof_age = std::partial_ordering::unordered;
+  bool dump_was_in_aof = false;       // Mark::in_aof
+  std::optional<bool> dump_is_noted;  // nothing: there is no note
+};
+
+struct Choice {
+  bool takes_aof = false;
+  std::string_view why;
+};
+
+Choice choose_between(const BothFiles& both, bool appendonly) {
+  if (both.aof_age < 0 && appendonly && both.dump_was_in_aof) {
+    return {true, "appendonly is yes, and the AOF was shortened or replaced after the last save"};
+  }
+  if (both.aof_age > 0 && !appendonly && both.dump_is_noted == false) {
+    return {false, "appendonly is no, and the snapshot file was replaced after the last save"};
+  }
+  if (both.aof_age < 0 || both.aof_age > 0) return {both.aof_age > 0, "it is newer"};
+  return {appendonly, appendonly ? "appendonly is yes" : "appendonly is no"};
+}
+
+bool aof_continues_dump(const BothFiles& both) {
+  return !(both.aof_age < 0) && both.dump_is_noted.value_or(both.aof_age >= 0);
 }
 
 class Restorer {
@@ -153,6 +181,7 @@ Result<Sources> choose_sources(const config::Config& config, bool with_dump) {
   if (const std::string path = config.dir + "/" + config.dbfilename; with_dump && files::may_exist(path)) {
     auto file = files::open_for_reading(path);
     if (!file) return fail(file.error().text);
+    dump.known_dump = fingerprint_of(*file);
     dump.dump = std::move(*file);
   }
   const std::optional<Mark> aof_mark = aof->parts.empty() ? std::nullopt : read_mark_line(aof->parts.back());
@@ -166,13 +195,15 @@ Result<Sources> choose_sources(const config::Config& config, bool with_dump) {
     log::warning("appendonly is no, so the AOF in '{}' is ignored", names.directory);
     return dump;
   }
-  const auto newer = aof_mark && dump_mark ? is_aof_newer(aof->parts.back(), *aof_mark, *dump_mark) : std::nullopt;
-  const bool takes_aof = newer.value_or(config.appendonly);
-  log::notice("There are a snapshot file and an AOF. Loading the {}, since {}", takes_aof ? "AOF" : "snapshot file",
-              newer               ? "it is newer"
-              : config.appendonly ? "appendonly is yes"
-                                  : "appendonly is no");
-  return takes_aof ? std::move(*aof) : std::move(dump);
+  BothFiles both;
+  if (aof_mark && dump_mark) both.aof_age = compare_ages(aof->parts.back(), *aof_mark, *dump_mark);
+  both.dump_was_in_aof = dump_mark && dump_mark->in_aof;
+  if (const std::optional<std::string> note = read_dump_note(config)) both.dump_is_noted = *note == dump.known_dump;
+  const Choice choice = choose_between(both, config.appendonly);
+  log::notice("There are a snapshot file and an AOF. Loading the {}, since {}",
+              choice.takes_aof ? "AOF" : "snapshot file", choice.why);
+  if (aof_continues_dump(both)) aof->known_dump = dump.known_dump;
+  return choice.takes_aof ? std::move(*aof) : std::move(dump);
 }
 
 Result<Restored> restore(const Sources& sources, bool may_be_torn, dataset::LoadTarget& target,

@@ -18,13 +18,15 @@ struct Sources {
   std::optional<files::Readable> base;
   std::vector<files::Readable> parts;
   uint64_t last_era = 0;  // of all files that were found
+  // The fingerprint of the snapshot file, if a save may replace it after these sources were loaded (known_dumps.h).
+  std::string known_dump;
 
   bool is_aof() const { return base || !parts.empty(); }
   uint64_t bytes() const;
 };
 
-// Where there are both, the one with the newer mark wins. Without marks that compare, `appendonly` decides, as in
-// Redis.
+// Where there are both, the one with the newer mark wins. `appendonly` decides, as in Redis, when the marks do
+// not compare, and when an administrator has shortened or replaced the older one.
 Result<Sources> choose_sources(const config::Config& config, bool with_dump = true);
 
 struct Restored {

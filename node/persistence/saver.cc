@@ -116,14 +116,8 @@ void Saver::run_save() {
   const std::string earlier_error = saves_.error;
   lock.unlock();
 
-  const auto at_cut = [this, reason] {
-    writes_at_cut_ = node_.write_count();
-    Mark mark = aof_.mark();
-    mark.complete = reason == Reason::kExit;
-    return mark;
-  };
-  const Status saved =
-      reason == Reason::kReload ? reload() : write_dump([&](RdbFile& file) { return write_snapshot(file, at_cut); });
+  const auto fill = std::bind_front(&Saver::write_snapshot, this);
+  const Status saved = reason == Reason::kReload ? reload() : write_marked_dump(reason == Reason::kExit, fill);
 
   lock.lock();
   end_job(saves_, saved);

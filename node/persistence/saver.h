@@ -11,6 +11,7 @@
 #include "node/metrics/snapshot.h"
 #include "node/persistence/aof_writer.h"
 #include "node/persistence/host.h"
+#include "node/persistence/known_dumps.h"
 #include "node/persistence/rdb_file.h"
 #include "node/persistence/schedule.h"
 
@@ -47,6 +48,8 @@ class Saver {
   // While suspended: this RDB file holds the data, and a copy becomes the base, or the snapshot file.
   Status copy_as_base(int fd, const std::function<void()>& between);
   Status copy_as_dump(int fd, const std::function<void()>& between);
+  // At the start, after the load. See Sources::known_dump.
+  void note_start(const std::string& known_dump, bool from_aof);
   // At the start: there is no data.
   Status write_empty_base();
   // Before start(). With save points the node keeps the lock; without, it has it only during a save.
@@ -63,6 +66,8 @@ class Saver {
   void run_save();
   void run_rewrite();
   Status write_dump(const std::function<Status(RdbFile&)>& fill);
+  // `fill` writes the data of a cut that it makes, and gets the mark by calling its second argument at that cut.
+  Status write_marked_dump(bool complete, const std::function<Status(RdbFile&, const std::function<Mark()>&)>& fill);
   Status write_base(const std::function<Status(RdbFile&)>& fill);
   Status write_snapshot(RdbFile& file, const std::function<Mark()>& at_cut);
   Status reload();
@@ -82,6 +87,7 @@ class Saver {
   std::mutex job_mutex_;  // held by the thread that writes a file
   Descriptor dump_lock_;
   std::string locked_dump_;
+  KnownDumps known_dumps_{disk_};
   uint64_t writes_at_cut_ = 0;
 
   mutable std::mutex mutex_;

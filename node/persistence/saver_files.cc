@@ -3,6 +3,7 @@
 
 #include "node/base/log.h"
 #include "node/dataset/load.h"
+#include "node/dataset/save_at_once.h"
 #include "node/persistence/saver.h"
 
 namespace guccho::persistence {
@@ -32,7 +33,44 @@ Status Saver::write_dump(const std::function<Status(RdbFile&)>& fill) {
   if (Status s = lock_dump(); !s) return s;
   RdbFile file(disk_, config->dir, temporary_dump(*config), config->rdbchecksum);
   if (Status s = file.status() ? fill(file) : file.status(); !s) return s;
-  return file.commit(config->dbfilename);
+  if (Status s = file.finish(); !s) return s;
+  if (Status s = known_dumps_.make_way(*config); !s) return s;
+  Status committed = file.commit(config->dbfilename);
+  // Also after an error, the name has a file that may be replaced.
+  known_dumps_.add_present(*config);
+  known_dumps_.write_note(*config);
+  return committed;
+}
+
+// A start prefers the AOF to a file whose mark says `in_aof`. If the AOF fails before that is true, the file is
+// written again without that word.
+Status Saver::write_marked_dump(bool complete,
+                                const std::function<Status(RdbFile&, const std::function<Mark()>&)>& fill) {
+  bool in_aof = false;
+  bool aof_failed = false;
+  const auto at_cut = [&] {
+    writes_at_cut_ = node_.write_count();
+    Mark mark = aof_.mark();
+    mark.complete = complete;
+    mark.in_aof = in_aof = !aof_failed && aof_.synced() >= 0 && !aof_.is_stuck();
+    return mark;
+  };
+  const auto fill_and_sync = [&](RdbFile& file) {
+    if (Status s = fill(file, at_cut); !s || !in_aof) return s;
+    Status synced = aof_.wait_until_synced();
+    aof_failed = !synced;
+    return synced;
+  };
+  Status saved = write_dump(fill_and_sync);
+  if (aof_failed) saved = write_dump(fill_and_sync);
+  return saved;
+}
+
+void Saver::note_start(const std::string& known_dump, bool from_aof) {
+  const std::lock_guard job(job_mutex_);
+  const auto config = node_.config();
+  known_dumps_.add(*config, known_dump);
+  if (from_aof) known_dumps_.write_note(*config);
 }
 
 // `fill` makes the cut.
@@ -42,9 +80,13 @@ Status Saver::write_base(const std::function<Status(RdbFile&)>& fill) {
   const AofNames names(*config);
   RdbFile file(disk_, names.directory, names.temporary("base"), config->rdbchecksum);
   Status filled = file.status() ? fill(file) : file.status();
-  if (filled) return aof_.install_base(file);
-  aof_.base_failed();
-  return filled;
+  if (!filled) {
+    aof_.base_failed();
+    return filled;
+  }
+  Status installed = aof_.install_base(file);
+  if (installed) known_dumps_.write_note(*config);
+  return installed;
 }
 
 Status Saver::wait_for_cut(const std::shared_ptr<dataset::Snapshot>& snapshot) {
@@ -85,18 +127,15 @@ Status Saver::write_snapshot(RdbFile& file, const std::function<Mark()>& at_cut)
 // All of it happens at the cut of a snapshot that is then not needed, so that no write falls between save and load.
 Status Saver::reload() {
   const auto save_and_load = [this](const dataset::Summary& summary) -> Status {
-    writes_at_cut_ = node_.write_count();
-    Status saved = write_dump([&](RdbFile& file) {
-      Mark mark = aof_.mark();
-      mark.complete = false;
-      dataset::write_keys_at_once(node_, file.begin(summary, mark), {node_.config()->rdbcompression});
+    Status saved = write_marked_dump(false, [&](RdbFile& file, const std::function<Mark()>& at_cut) {
+      dataset::write_keys_at_once(node_, file.begin(summary, at_cut()), {node_.config()->rdbcompression});
       return Status();
     });
     if (!saved) return saved;
     const auto file = files::open_for_reading(locked_dump_);
     if (!file) return fail(file.error().text);
     if (Status s = dataset::check_rdb(file->descriptor.get(), node_.database_count(), [] {}); !s) return s;
-    const Status loaded = dataset::replace_data_at_once(node_, file->descriptor.get());
+    const Status loaded = dataset::reload_data_at_once(node_, file->descriptor.get());
     if (loaded) return {};
     log::warning("DEBUG RELOAD: '{}': {}. The node must not serve half of its data.", file->path, loaded.error().text);
     std::abort();

@@ -83,14 +83,21 @@ std::string dump_fields(const TimedFieldList& fields, ValueType type, int versio
 }  // namespace
 
 // The record of the stream without expiry and key.
-std::string dump(const store::Entry& entry) {
+std::string dump(const store::Entry& entry, bool compress) {
   std::string payload;
-  append_entry(payload, entry, {});
+  append_entry(payload, entry, {.compress = compress});
   if (entry.expiry()) payload.erase(0, kExpiryBytes);
   std::string key;
-  append_string(key, entry.key(), true);
+  append_string(key, entry.key(), compress);
   payload.erase(1, key.size());
   append_footer(payload, entry.has_timed_fields() ? kTimedFieldsVersion : kWrittenVersion);
+  return payload;
+}
+
+std::string dump_stream_groups(const store::Entry& entry) {
+  std::string payload;
+  append_stream_groups(payload, entry);
+  append_footer(payload, kWrittenVersion);
   return payload;
 }
 

@@ -11,7 +11,9 @@
 
 namespace guccho::rdb {
 
-std::string dump(const store::Entry& entry);
+std::string dump(const store::Entry& entry, bool compress = true);
+// A stream with its groups and without its entries.
+std::string dump_stream_groups(const store::Entry& entry);
 // A hash with fields that expire, as Valkey 9 reads it, and as a plain hash that every server reads.
 std::string dump_for_valkey(const TimedFieldList& fields);
 std::string dump_without_expiries(const TimedFieldList& fields);

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 #include <liblzf/lzf.h>
 
+#include <algorithm>
 #include <bit>
 #include <cmath>
 #include <limits>
@@ -41,6 +42,34 @@ std::string Input::string() {
   }
   refuse(fmt::format("unknown string encoding {:#04x}", first));
   return {};
+}
+
+std::string Input::last_string() {
+  if (decoded_ != nullptr) return std::move(*decoded_);
+  Input head(bytes_.substr(position_));
+  const uint8_t first = head.u8();
+  std::optional<uint64_t> packed_size;
+  uint64_t size = 0;
+  if ((first >> 6) != 3) {
+    size = head.length_from(first);
+  } else if (static_cast<StringEncoding>(first & 0x3f) == StringEncoding::kLzf) {
+    packed_size = head.length();
+    size = head.length();
+  }
+  // string() also finds and names each fault of the head.
+  const uint64_t input_size = packed_size.value_or(size);
+  const bool sound = head.whole() && std::max(size, input_size) <= kMaxString && size <= input_size * kMaxLzfExpansion;
+  if (!whole() || !sound || size < long_from_) return string();
+  position_ += head.position();
+  short_ = true;
+  long_size_ = size;
+  long_packed_size_ = packed_size;
+  return {};
+}
+
+std::optional<LongString> Input::long_string() const {
+  if (long_size_ == 0) return std::nullopt;
+  return LongString(long_size_, long_packed_size_);
 }
 
 std::optional<std::string_view> Input::plain_string() {

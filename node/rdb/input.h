@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "node/base/result.h"
+#include "node/rdb/long_string.h"
 
 namespace guccho::rdb {
 
@@ -55,6 +56,13 @@ class Input {
   uint64_t length();
   // In any encoding.
   std::string string();
+  // As string(), for the last field of a unit of the reader. After stop_at_long_strings(), the input ends at the head
+  // of a long string. After continue_with(), it returns that decoded string.
+  std::string last_string();
+  void stop_at_long_strings(uint64_t from_size) { long_from_ = from_size; }
+  // The string whose head ends at position().
+  std::optional<LongString> long_string() const;
+  void continue_with(std::string& decoded) { decoded_ = &decoded; }
   // Nothing unless it is whole, and neither a number nor compressed.
   std::optional<std::string_view> plain_string();
   // Type 5: the bytes of the number; type 3: its text after a length, with three lengths that stand for a value. NaN is
@@ -73,6 +81,10 @@ class Input {
   std::string_view bytes_;
   size_t position_ = 0;
   bool short_ = false;
+  uint64_t long_from_ = UINT64_MAX;
+  uint64_t long_size_ = 0;  // of the string at which the input stopped
+  std::optional<uint64_t> long_packed_size_;
+  std::string* decoded_ = nullptr;
   std::optional<Error> error_;
 };
 

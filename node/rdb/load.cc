@@ -8,6 +8,8 @@
 #include "node/store/list_value.h"
 #include "node/store/set_value.h"
 #include "node/store/stream_image.h"
+#include "node/store/string_value.h"
+#include "node/store/zset_loader.h"
 #include "node/store/zset_value.h"
 
 namespace guccho::rdb {
@@ -16,19 +18,28 @@ namespace {
 
 using store::Entry;
 
-// Makes the key out of a value of each kind; the key is absent.
+// Makes the key out of a value of each kind, or adds a part to it.
 struct Maker {
   store::Keyspace& keyspace;
   const store::KeyRef& key;
+  Entry* begun;  // by earlier parts; null: the key is absent
+  bool last;
 
   Result<Entry*> operator()(const std::string& string) const { return keyspace.set_string(key, string); }
+
+  Result<Entry*> operator()(const StringPart& part) const {
+    store::StringValue string(keyspace, key, begun);
+    if (begun == nullptr) string.reserve(part.whole_size);
+    string.append(part.bytes);
+    return string.entry();
+  }
 
   Result<Entry*> operator()(const PackedHash& packed) const {
     return store::adopt_packed_hash(keyspace, key, packed.listpack);
   }
 
   Result<Entry*> operator()(const FieldList& fields) const {
-    store::HashValue hash(keyspace, key, nullptr);
+    store::HashValue hash(keyspace, key, begun);
     for (const auto& [field, value] : fields) {
       if (!hash.set(field, value)) return fail("a hash with a field twice");
     }
@@ -36,7 +47,7 @@ struct Maker {
   }
 
   Result<Entry*> operator()(const TimedFieldList& fields) const {
-    store::HashValue hash(keyspace, key, nullptr);
+    store::HashValue hash(keyspace, key, begun);
     for (const auto& [field, value, expiry] : fields) {
       const bool timed = expiry != store::HashValue::kNoExpiry;
       const store::Ttl ttl = timed ? store::Ttl::at(UnixMillis(Millis(expiry))) : store::Ttl::clear();
@@ -46,9 +57,9 @@ struct Maker {
   }
 
   Result<Entry*> operator()(const ListNodes& nodes) const {
-    store::ListLoader list(keyspace, key);
+    store::ListLoader list(keyspace, key, begun);
     for (const ListNode& node : nodes) node.listpack ? list.add_listpack(node.bytes) : list.add(node.bytes);
-    return list.finish();
+    return last ? list.finish() : list.entry();
   }
 
   Result<Entry*> operator()(const PackedSet& packed) const {
@@ -60,7 +71,7 @@ struct Maker {
   }
 
   Result<Entry*> operator()(const MemberList& members) const {
-    store::SetValue set(keyspace, key, nullptr);
+    store::SetValue set(keyspace, key, begun);
     for (const std::string& member : members) {
       if (!set.add(member)) return fail("a set with a member twice");
     }
@@ -72,6 +83,7 @@ struct Maker {
   }
 
   Result<Entry*> operator()(const ScoredList& list) const {
+    if (begun != nullptr || !last) return add_scored(list);
     std::vector<store::ScoredMember> members;
     std::unordered_set<std::string_view> seen;
     members.reserve(list.size());
@@ -86,8 +98,16 @@ struct Maker {
     return store::make_zset(keyspace, key, members);
   }
 
+  Result<Entry*> add_scored(const ScoredList& part) const {
+    store::ZsetLoader zset(keyspace, key, begun);
+    for (const auto& [member, score] : part) {
+      if (!zset.add(score, member)) return fail("a sorted set with a member twice");
+    }
+    return last ? zset.finish() : zset.entry();
+  }
+
   Result<Entry*> operator()(store::StreamImage& stream) const {
-    return store::adopt_stream(keyspace, key, std::move(stream));
+    return store::extend_stream(keyspace, key, begun, std::move(stream));
   }
 };
 
@@ -95,9 +115,14 @@ struct Maker {
 
 Status load(store::Keyspace& keyspace, Record&& record) {
   const store::KeyRef key(key_slot(record.key), record.key);
-  if (!std::holds_alternative<std::string>(record.value)) keyspace.erase(key);
-  const Result<Entry*> made = std::visit(Maker{keyspace, key}, record.value);
-  if (!made) return std::unexpected(made.error());
+  Entry* begun = record.first ? nullptr : keyspace.find(key);
+  if (!record.first && begun == nullptr) return fail("an earlier part of the value did not load");
+  if (record.first && !std::holds_alternative<std::string>(record.value)) keyspace.erase(key);
+  const Result<Entry*> made = std::visit(Maker{keyspace, key, begun, record.last}, record.value);
+  if (!made) {
+    keyspace.erase(key);
+    return std::unexpected(made.error());
+  }
   Entry* entry = *made;
   if (record.expiry) entry = keyspace.set_expiry(key, entry, *record.expiry);
   if (record.idle_seconds && !keyspace.access_policy().lfu) {

@@ -14,6 +14,8 @@ namespace {
 
 // What has been taken leaves the buffer once it is this much.
 constexpr size_t kCompactAt = size_t{64} << 10;
+// A buffer that a long key or member has grown beyond this is given back.
+constexpr size_t kKeptBytes = size_t{1} << 20;
 
 }  // namespace
 
@@ -37,6 +39,7 @@ Result<size_t> Reader::feed(std::string_view bytes) {
   if (taken_ >= kCompactAt || left == 0) {
     buffer_.erase(0, taken_);
     taken_ = 0;
+    if (buffer_.capacity() > kKeptBytes && left < kCompactAt) buffer_.shrink_to_fit();
   }
   return bytes.size();
 }
@@ -57,54 +60,60 @@ Status Reader::read_value(std::string_view type_and_value, int version) {
 }
 
 Result<bool> Reader::step() {
+  if (long_) return step_in_long_string();
   Input in(std::string_view(buffer_).substr(taken_));
-  Status status;
-  const bool checksummed = state_ != State::kChecksum;
+  if (in_parts_) in.stop_at_long_strings(in_parts_->bytes);
+  Status status = read_unit(in);
+  if (in.short_of_bytes()) {
+    std::optional<LongString> string = in.long_string();
+    if (!string) return false;
+    status = begin_long_string(std::move(*string), in.position());
+  }
+  if (in.error()) return at_offset(*in.error());
+  if (!status) return at_offset(status.error());
+  pass(in.position());
+  return true;
+}
+
+void Reader::pass(size_t bytes) {
+  crc_ = crc64(crc_, std::string_view(buffer_).substr(taken_, bytes));
+  taken_ += bytes;
+  offset_ += bytes;
+}
+
+std::unexpected<Error> Reader::at_offset(const Error& error) const {
+  return fail(fmt::format("rdb: offset {}: {}", offset_, error.text));
+}
+
+Status Reader::read_unit(Input& in) {
   switch (state_) {
     case State::kHeader:
-      status = read_header(in);
-      break;
+      return read_header(in);
     case State::kOpcode:
-      status = read_opcode(in);
-      break;
+      return read_opcode(in);
     case State::kKey:
-      status = read_key(in);
-      break;
+      return read_key(in);
     case State::kCount:
-      status = read_count(in);
-      break;
+      return read_count(in);
     case State::kString:
-      status = read_value_string(in);
-      break;
+      return read_value_string(in);
     case State::kScored:
-      status = read_scored(in);
-      break;
+      return read_scored(in);
     case State::kEarliest:
-      status = read_earliest(in);
-      break;
+      return read_earliest(in);
     case State::kTimed:
-      status = read_timed(in);
-      break;
+      return read_timed(in);
     case State::kTriple:
-      status = read_triple(in);
-      break;
+      return read_triple(in);
     case State::kStream:
-      status = read_stream(in);
-      break;
+      return read_stream(in);
     case State::kChecksum:
-      status = read_checksum(in);
-      break;
+      return read_checksum(in);
     case State::kDone:
     case State::kFailed:
-      return false;
+      break;
   }
-  if (in.short_of_bytes()) return false;
-  if (in.error()) return fail(fmt::format("rdb: offset {}: {}", offset_, in.error()->text));
-  if (!status) return fail(fmt::format("rdb: offset {}: {}", offset_, status.error().text));
-  if (checksummed) crc_ = crc64(crc_, std::string_view(buffer_).substr(taken_, in.position()));
-  taken_ += in.position();
-  offset_ += in.position();
-  return true;
+  return fail("the stream is over");
 }
 
 // Each of these reads one unit. What it read counts only if the input had all of it, so state changes come last and
@@ -230,6 +239,7 @@ Status Reader::read_key(Input& in) {
     return {};
   }
   parts_ = {};
+  part_bytes_ = 0;
   strings_left_ = 1;
   if (type_->shape == Shape::kTimedPairs || type_->shape == Shape::kTimedString) {
     state_ = State::kEarliest;
@@ -253,7 +263,7 @@ Status Reader::read_count(Input& in) {
 
 Status Reader::read_value_string(Input& in) {
   const uint64_t container = type_->shape == Shape::kNodes ? in.length() : 0;
-  std::string string = in.string();
+  std::string string = in.last_string();
   if (!in.whole()) return {};
   if (type_->shape == Shape::kNodes) {
     if (container != uint64_t(Container::kPlain) && container != uint64_t(Container::kPacked)) {
@@ -262,7 +272,7 @@ Status Reader::read_value_string(Input& in) {
     parts_.containers.push_back(static_cast<Container>(container));
   }
   parts_.strings.push_back(std::move(string));
-  return --strings_left_ == 0 ? finish_value() : Status{};
+  return end_element(sizeof(std::string) + parts_.strings.back().size());
 }
 
 Status Reader::read_scored(Input& in) {
@@ -270,7 +280,7 @@ Status Reader::read_scored(Input& in) {
   const double score = in.score(type_->type == static_cast<uint8_t>(ValueType::kZset2));
   if (!in.whole()) return {};
   parts_.scored.emplace_back(std::move(member), score);
-  return --strings_left_ == 0 ? finish_value() : Status{};
+  return end_element(sizeof(ScoredList::value_type) + parts_.scored.back().first.size());
 }
 
 // The earliest expiry of a hash. With no expiry at all, redis-server may write what no expiry can be.
@@ -285,7 +295,7 @@ Status Reader::read_earliest(Input& in) {
 
 Status Reader::read_timed(Input& in) {
   const uint64_t distance = in.length();
-  TimedField field{.field = in.string(), .value = in.string()};
+  TimedField field{.field = in.string(), .value = in.last_string()};
   if (!in.whole()) return {};
   if (distance != 0) {
     constexpr auto kMax = static_cast<uint64_t>(store::HashValue::kMaxExpiry);
@@ -294,8 +304,8 @@ Status Reader::read_timed(Input& in) {
     }
     field.expiry = earliest_ + static_cast<int64_t>(distance - 1);
   }
-  parts_.timed.push_back(std::move(field));
-  return --strings_left_ == 0 ? finish_value() : Status{};
+  const TimedField& kept = parts_.timed.emplace_back(std::move(field));
+  return end_element(sizeof kept + kept.field.size() + kept.value.size());
 }
 
 Status Reader::read_triple(Input& in) {
@@ -304,20 +314,33 @@ Status Reader::read_triple(Input& in) {
   if (!in.whole()) return {};
   if (expiry < -1) return fail("a hash with an expiry that cannot be right");
   if (expiry != -1) field.expiry = std::clamp<int64_t>(expiry, 1, store::HashValue::kMaxGivenExpiry);
-  parts_.timed.push_back(std::move(field));
-  return --strings_left_ == 0 ? finish_value() : Status{};
+  const TimedField& kept = parts_.timed.emplace_back(std::move(field));
+  return end_element(sizeof kept + kept.field.size() + kept.value.size());
 }
 
 Status Reader::read_stream(Input& in) {
-  if (Status status = stream_.read(in); !status || !stream_.done()) return status;
+  if (Status status = stream_.read(in); !status || !in.whole()) return status;
+  if (!stream_.done()) return is_part_full(stream_.bytes()) ? deliver_part(stream_.take_part()) : Status{};
   state_ = State::kOpcode;
   record_.value = stream_.take();
   return deliver();
 }
 
+Status Reader::end_element(size_t bytes) {
+  if (--strings_left_ == 0) return finish_value();
+  part_bytes_ += bytes;
+  const bool lacks_value = type_->shape == Shape::kPairs && strings_left_ % 2 != 0;
+  if (lacks_value || !is_part_full(part_bytes_)) return {};
+  Result<Value> value = value_of(*type_, parts_);
+  parts_ = {};
+  part_bytes_ = 0;
+  return value ? deliver_part(std::move(*value)) : std::unexpected(value.error());
+}
+
 Status Reader::finish_value() {
   state_ = State::kOpcode;
   Result<Value> value = value_of(*type_, parts_);
+  parts_ = {};
   if (!value) return std::unexpected(value.error());
   record_.value = std::move(*value);
   return deliver();
@@ -325,7 +348,7 @@ Status Reader::finish_value() {
 
 Status Reader::deliver() {
   Record record = std::exchange(record_, Record{});
-  if (is_empty(record.value)) {
+  if (record.first && is_empty(record.value)) {
     ++empty_keys_;
     return {};
   }

@@ -1,4 +1,4 @@
-// Reading RDB: a push parser. Bytes go in as they arrive, whole records come out; nothing is ever read twice.
+// Reading RDB: a push parser. Bytes go in as they arrive, records come out; nothing is ever read twice.
 //
 // Reads versions 1 to 12. Input is untrusted: every length is checked against what is there or a stated limit before
 // memory is taken, and an error names the offset in the stream.
@@ -26,6 +26,8 @@ class RecordSink {
   virtual Status string_record(std::string_view key, std::string_view value, std::optional<UnixMillis> expiry) {
     return record({.key = std::string(key), .expiry = expiry, .value = std::string(value)});
   }
+  // With Parts: a long string of so many bytes is about to be read. The sink may refuse it.
+  virtual Status make_room(uint64_t /*bytes*/) { return {}; }
   // The records that follow are of this database.
   virtual Status select(uint64_t database) {
     if (database == 0) return {};
@@ -36,9 +38,22 @@ class RecordSink {
   virtual Status function(std::string_view code) = 0;
 };
 
+// How a reader hands big values over, so that nobody holds one twice. See Record::first.
+struct Parts {
+  static constexpr size_t kUsualBytes = size_t{128} << 10;
+
+  // A part ends once it takes so much memory. It holds whole elements of a collection, however long they are.
+  size_t bytes = kUsualBytes;
+  // The size of the stream, where it is known. No memory is taken for a string that reaches beyond it.
+  uint64_t stream_bytes = UINT64_MAX;
+  // For a sink that only checks the stream: a long element that needs no check arrives empty.
+  bool drops_long_elements = false;
+};
+
 class Reader {
  public:
-  explicit Reader(RecordSink& sink) : sink_(sink) {}
+  // Without `parts` each value is one record.
+  explicit Reader(RecordSink& sink, std::optional<Parts> parts = std::nullopt) : sink_(sink), in_parts_(parts) {}
 
   // Takes the next bytes; returns how many of them belong to the RDB: all, until its end was among them. After an
   // error, or after the end, the reader takes no more.
@@ -75,6 +90,10 @@ class Reader {
 
   // One step: reads one unit, or leaves the input where it was and returns false for want of bytes.
   Result<bool> step();
+  Status read_unit(Input& in);
+  // Moves on behind so many bytes of the buffer.
+  void pass(size_t bytes);
+  std::unexpected<Error> at_offset(const Error& error) const;
   Status read_header(Input& in);
   Status read_opcode(Input& in);
   Status read_special(Input& in, Opcode opcode);
@@ -89,10 +108,20 @@ class Reader {
   Status read_stream(Input& in);
   Status read_checksum(Input& in);
   Status start_value(uint8_t type);
+  // After an element that takes about so much memory.
+  Status end_element(size_t bytes);
   Status finish_value();
   Status deliver();
 
+  // ---- reader_parts.cc ----
+  bool is_part_full(size_t bytes) const;
+  Status deliver_part(Value&& value);
+  Status begin_long_string(LongString string, size_t head_size);
+  Result<bool> step_in_long_string();
+  Status end_long_element();
+
   RecordSink& sink_;
+  const std::optional<Parts> in_parts_;
   State state_ = State::kHeader;
   std::string buffer_;   // bytes not yet taken
   size_t taken_ = 0;     // of buffer_
@@ -105,9 +134,19 @@ class Reader {
   const TypeInfo* type_ = nullptr;
   uint64_t strings_left_ = 0;
   ValueParts parts_;
+  size_t part_bytes_ = 0;  // that parts_ takes in memory
   int64_t earliest_ = 0;
   StreamReader stream_;
   uint64_t empty_keys_ = 0;
+
+  // The long string being read.
+  struct Long {
+    LongString string;
+    std::string unit;  // the bytes of its unit, up to the end of the string's head
+    std::string decoded = {};
+    bool dropped = false;
+  };
+  std::optional<Long> long_;
 };
 
 }  // namespace guccho::rdb

@@ -44,9 +44,14 @@ struct PackedZset {
 };
 // Checked: no NaN. In any order; a member may come twice: load() refuses that.
 using ScoredList = std::vector<std::pair<std::string, double>>;
+// The next bytes of a long string that comes in parts.
+struct StringPart {
+  std::string bytes;
+  uint64_t whole_size = 0;
+};
 // A string's bytes; a hash, a list, a set, a sorted set in one of their forms; a stream that was checked.
 using Value = std::variant<std::string, PackedHash, FieldList, TimedFieldList, ListNodes, PackedSet, IntegerSet,
-                           MemberList, PackedZset, ScoredList, store::StreamImage>;
+                           MemberList, PackedZset, ScoredList, store::StreamImage, StringPart>;
 
 struct Record {
   std::string key;
@@ -54,6 +59,15 @@ struct Record {
   std::optional<uint64_t> idle_seconds;
   std::optional<uint8_t> frequency;
   Value value;
+  // A big value may come in parts: records in a row with the same key and the same form of value. Only the last one may
+  // be empty, and only the last one has the expiry, the idle time and the frequency.
+  bool first = true;
+  bool last = true;
 };
+
+// About the bytes that the record takes in memory. Linear in its elements.
+size_t memory_of(const Record& record);
+// The bytes that the record's value takes in a keyspace, at the least.
+size_t least_stored_bytes(const Record& record);
 
 }  // namespace guccho::rdb

@@ -33,6 +33,10 @@ void SnapshotWriter::stream_block(uint64_t id, const store::StreamId& master, st
   grow(id, [&](Unfinished& value) { append_block(value.bytes.tail(), master, listpack, options_); });
 }
 
+void SnapshotWriter::string_part(uint64_t id, std::string_view bytes) {
+  grow(id, [&](Unfinished& value) { value.bytes.tail() += bytes; });
+}
+
 void SnapshotWriter::end_value(uint64_t id) {
   const auto at = unfinished_.find(id);
   Unfinished& value = at->second;

@@ -78,13 +78,31 @@ Status StreamReader::read(Input& in) {
   return {};
 }
 
+store::StreamImage StreamReader::take_part() {
+  store::StreamImage part = std::exchange(image_, {});
+  image_.has_history = has_history_;
+  image_.has_numbers = false;
+  bytes_ = 0;
+  if (part_ <= Part::kGroup) return part;
+  store::StreamImage::Group& open = part.groups.back();
+  store::StreamImage::Group& rest = image_.groups.emplace_back();
+  rest.name = open.name;
+  rest.continued = open.unfinished = true;
+  if (part_ == Part::kOwned) {
+    rest.consumers.emplace_back().name = open.consumers.back().name;
+    rest.consumers.back().continued = true;
+  }
+  return part;
+}
+
 Status StreamReader::read_block(Input& in) {
   const std::string master = in.string();
-  std::string listpack = in.string();
+  std::string listpack = in.last_string();
   if (!in.whole()) return {};
   if (master.size() != 16) return fail("a stream with a master id that is not 16 bytes");
   store::StreamImage::Block block{id_of(master), std::move(listpack)};
   if (Status status = checked(check_.block(block)); !status) return status;
+  bytes_ += block.listpack.size();
   image_.blocks.push_back(std::move(block));
   return go_to(--blocks_left_ > 0 ? Part::kBlock : Part::kNumbers);
 }
@@ -102,6 +120,7 @@ Status StreamReader::read_numbers(Input& in) {
   }
   const uint64_t groups = in.length();
   if (!in.whole()) return {};
+  image_.has_numbers = true;
   image_.length = length;
   image_.last_id = last;
   image_.first_id = first;
@@ -119,6 +138,7 @@ Status StreamReader::read_group(Input& in) {
   if (has_history_) group.entries_read = static_cast<int64_t>(in.length());
   const uint64_t pending = in.length();
   if (!in.whole()) return {};
+  bytes_ += sizeof group + group.name.size();
   image_.groups.push_back(std::move(group));
   pending_left_ = pending;
   return go_to(pending > 0 ? Part::kPending : Part::kConsumerCount);
@@ -132,13 +152,16 @@ Status StreamReader::read_consumer(Input& in) {
   consumer.active = has_active_ ? read_time(in) : consumer.seen;
   const uint64_t owned = in.length();
   if (!in.whole()) return {};
+  bytes_ += sizeof consumer + consumer.name.size();
   image_.groups.back().consumers.push_back(std::move(consumer));
   owned_left_ = owned;
   return owned > 0 ? go_to(Part::kOwned) : end_consumer();
 }
 
 Status StreamReader::end_group() {
-  if (Status status = checked(check_.group(image_.groups.back())); !status) return status;
+  // store::extend_stream() checks a group that spans images.
+  const store::StreamImage::Group& ended = image_.groups.back();
+  if (Status status = ended.continued ? Status() : checked(check_.group(ended)); !status) return status;
   if (--groups_left_ > 0) return go_to(Part::kGroup);
   std::vector<std::string_view> names;
   for (const store::StreamImage::Group& group : image_.groups) names.push_back(group.name);

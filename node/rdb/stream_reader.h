@@ -27,11 +27,16 @@ class StreamReader {
     has_history_ = type != ValueType::kStream;
     has_active_ = type == ValueType::kStream3;
     image_.has_history = has_history_;
+    image_.has_numbers = false;
   }
   // Reads one unit of `in`, the reader's input; nothing is taken for read when its bytes did not suffice.
   Status read(Input& in);
   bool done() const { return part_ == Part::kDone; }
   store::StreamImage take() { return std::move(image_); }
+  // About the memory of what was read and not taken.
+  size_t bytes() const { return bytes_; }
+  // Before done(): what was read so far. The next image continues it.
+  store::StreamImage take_part();
 
  private:
   enum class Part : uint8_t {
@@ -54,6 +59,7 @@ class StreamReader {
   Status end_consumer() { return --consumers_left_ > 0 ? go_to(Part::kConsumer) : end_group(); }
   Status go_to(Part part) {
     part_ = part;
+    bytes_ += sizeof(store::StreamImage::Pending);
     return {};
   }
 
@@ -65,6 +71,7 @@ class StreamReader {
   uint64_t pending_left_ = 0;
   uint64_t consumers_left_ = 0;
   uint64_t owned_left_ = 0;
+  size_t bytes_ = 0;
   store::StreamImage image_;
   store::StreamCheck check_;
 };

@@ -171,7 +171,8 @@ Result<Value> zset_of(const TypeInfo& type, ValueParts& parts) {
 bool is_empty(const Value& value) {
   return std::visit(
       []<class T>(const T& v) {
-        if constexpr (std::is_same_v<T, std::string> || std::is_same_v<T, store::StreamImage>) {
+        if constexpr (std::is_same_v<T, std::string> || std::is_same_v<T, StringPart> ||
+                      std::is_same_v<T, store::StreamImage>) {
           return false;
         } else if constexpr (std::is_same_v<T, PackedHash> || std::is_same_v<T, PackedSet> ||
                              std::is_same_v<T, PackedZset>) {

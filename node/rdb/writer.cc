@@ -248,6 +248,17 @@ void append_string(std::string& out, std::string_view bytes, bool compress) {
   out.append(bytes);
 }
 
+void append_stream_groups(std::string& out, const store::Entry& entry) {
+  const store::Stream& stream = store::stream_of(entry);
+  append_type(out, ValueType::kStream2);
+  append_length(out, 0);  // blocks
+  append_length(out, 0);  // entries
+  for (int last_first_deleted = 0; last_first_deleted < 3; ++last_first_deleted) append_id(out, {});
+  append_length(out, stream.entries_added);
+  append_length(out, stream.groups().size());
+  for (const store::StreamGroup* group : stream.groups()) append_group(out, *group, false);
+}
+
 void append_valkey_expiry(std::string& out, int64_t field_expiry) {
   append_little_endian<int64_t>(out, field_expiry == store::HashValue::kNoExpiry ? -1 : field_expiry);
 }
@@ -264,6 +275,10 @@ ValueForm append_head(std::string& out, const store::Entry& entry, const WriteOp
   append_expiry(out, entry);
   ValueForm form{entry.type(), std::nullopt, {}};
   switch (entry.type()) {
+    case store::Type::kString:
+      append_head(out, ValueType::kString, entry, compress);
+      append_length(out, store::string_size(entry));
+      break;
     case store::Type::kSet:
       append_head(out, ValueType::kSet, entry, compress);
       append_length(out, store::SetView(&entry).size());

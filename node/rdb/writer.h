@@ -88,6 +88,8 @@ class StreamWriter {
 
 // Building blocks, for those who frame their own payloads (DUMP).
 void append_length(std::string& out, uint64_t length);
+// The value of a stream as if it had never had an entry, with its groups and their pending entries.
+void append_stream_groups(std::string& out, const store::Entry& entry);
 void append_valkey_expiry(std::string& out, int64_t field_expiry);
 void append_string(std::string& out, std::string_view bytes, bool compress);
 

@@ -18,7 +18,7 @@ bool is_at(const cluster::NodeView& n, std::string_view ip, uint16_t port) {
 
 bool is_older_member(const ReplicaHello& hello, std::string_view ip, const cluster::View& view) {
   return std::ranges::any_of(view.nodes,
-                             [&](const auto& n) { return n.is_older && is_at(n, ip, hello.listening_port); });
+                             [&](const auto& n) { return n.is_older() && is_at(n, ip, hello.listening_port); });
 }
 
 bool knows_field_expiry(const ReplicaHello& hello, std::string_view ip, const cluster::View& view,
@@ -30,7 +30,7 @@ bool knows_field_expiry(const ReplicaHello& hello, std::string_view ip, const cl
   if (config.repl_assume_field_expiry) return true;
   // Earlier versions of ours tell nothing on this link.
   return std::ranges::any_of(
-      view.nodes, [&](const cluster::NodeView& n) { return n.is_guccho && is_at(n, ip, hello.listening_port); });
+      view.nodes, [&](const cluster::NodeView& n) { return n.is_guccho() && is_at(n, ip, hello.listening_port); });
 }
 
 bool LogDialect::is_newer(std::span<const std::string_view> request) {

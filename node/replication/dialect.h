@@ -25,7 +25,7 @@ inline constexpr std::string_view kFieldExpiryRefusal =
 inline constexpr std::string_view kDatabasesRefusal =
     "DatabasesUnknown: other databases than 0 hold keys, and the replica is not Guccho or is an earlier version";
 
-// Whether the replica at `ip` is a member of the cluster that is cluster::NodeView::is_older.
+// Whether the replica at `ip` is a member of the cluster for which cluster::PeerVersion::is_older() holds.
 bool is_older_member(const ReplicaHello& hello, std::string_view ip, const cluster::View& view);
 
 // By what the replica at `ip` told; one that told nothing is taken for Redis 7.0.

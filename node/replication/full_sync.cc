@@ -88,7 +88,8 @@ FullSync::Progress FullSync::pump() {
   if (feeds_.empty()) return Progress::kFailed;
   const auto fullest = std::max_element(feeds_.begin(), feeds_.end(),
                                         [](const auto* a, const auto* b) { return a->queued() < b->queued(); });
-  if ((*fullest)->queued() > kFeedBytes) return Progress::kMore;
+  // The stream pauses for the slowest replica.
+  if ((*fullest)->queued() > dataset::Snapshot::pause_bytes() / 4) return Progress::kMore;
   const Result<bool> finished = snapshot_->pump(*writer_);
   if (!finished) {
     log::warning("The snapshot was given up, since replicas are too slow: {}", finished.error().text);

@@ -21,8 +21,6 @@ std::string transfer_of_functions(Host& node);
 
 class FullSync {
  public:
-  // The most that may wait in one replica's output before the stream pauses for it.
-  static constexpr size_t kFeedBytes = size_t{4} << 20;
 
   // Asks for a snapshot. `news` tells of its cut and of its pieces.
   FullSync(Host& node, Wakeup& news, rdb::Flavor flavor);

@@ -44,8 +44,8 @@ class Host : public virtual dataset::Host {
   virtual void replication_id_changed(const std::string& id) = 0;
   // The replication thread has appended.
   virtual void wake_aof() = 0;
-  // The AOF is far behind, and catches up: the primary's stream must wait.
-  virtual bool is_aof_congested() const = 0;
+  // The primary's stream must wait: the AOF is far behind, or memory is short.
+  virtual bool must_pause_stream() const = 0;
   // Around the load of a full sync. `fd` is its payload, or -1 when the load failed. The second call waits for the
   // disk.
   virtual void before_full_sync() = 0;

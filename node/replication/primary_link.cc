@@ -5,10 +5,14 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
+#include "node/base/memory_limit.h"
 #include "node/base/version.h"
 #include "node/cluster/generation.h"
 #include "node/dataset/load.h"
+#include "node/dataset/room.h"
+#include "node/net/peer_login.h"
 #include "node/net/sockets.h"
+#include "node/replication/full_sync.h"
 #include "node/replication/host.h"
 #include "node/replication/primary_orders.h"
 #include "node/replication/psync_reply.h"
@@ -25,11 +29,18 @@ constexpr Millis kAckPeriod(100);
 constexpr Millis kSignPeriod(1000);
 constexpr size_t kReadChunk = 64 * 1024;
 constexpr size_t kMostLine = 64 * 1024;  // of the handshake
-// Memory of what was received and is not applied; a worker may be busy with a script for any time. Reading ends above
-// it and goes on below half of it.
-constexpr size_t kMostUnapplied = size_t{64} << 20;
+// The input keeps so much memory after a long command, and one read takes no more.
+constexpr size_t kKeptInput = size_t{1} << 20;
 // More than a kernel holds of what a dead primary sent. One that lives could go on sending for ever.
 constexpr uint64_t kMostHeld = uint64_t{256} << 20;
+
+// Memory of what was received and is not applied; a worker may be busy with a script for any time. Reading ends above
+// it and goes on below half of it.
+size_t most_unapplied() {
+  constexpr size_t kLeast = size_t{2} << 20;
+  constexpr size_t kMost = size_t{64} << 20;
+  return memory_limit() == 0 ? kMost : std::clamp<size_t>(memory_limit() / 64, kLeast, kMost);
+}
 
 }  // namespace
 
@@ -52,12 +63,14 @@ void PrimaryLink::refresh_address() {
   const auto view = replication_.node_.view();
   const cluster::NodeView* n = view->find(primary_);
   if (n == nullptr) return;
-  const bool tls = replication_.node_.config()->tls_replication;
-  const uint16_t port = tls ? n->tls_port : n->tcp_port;
-  if (n->ip == ip_ && port == port_ && tls == tls_) return;
+  // Without a login the port is 0, and the link waits until the primary announces a suitable one.
+  const net::PeerLogin login =
+      net::peer_login(*replication_.node_.config(), net::LinkPurpose::kReplication, {n->tcp_port, n->tls_port})
+          .value_or(net::PeerLogin());
+  if (n->ip == ip_ && login.port == port_ && login.tls == tls_) return;
   ip_ = n->ip;
-  port_ = port;
-  tls_ = tls;
+  port_ = login.port;
+  tls_ = login.tls;
   if (state_ != State::kIdle) disconnect("the primary's address changed");
   next_attempt_ = Instant();
 }
@@ -120,6 +133,8 @@ void PrimaryLink::disconnect(const std::string& why) {
   stream_ = net::Stream();
   transfer_.reset();
   in_.clear();
+  in_.shrink(kKeptInput);
+  awaited_.set(0);
   out_.clear();
   parser_.reset();
   scanned_ = 0;
@@ -219,12 +234,9 @@ void PrimaryLink::send_handshake() {
     resp::append_request(b, {args.begin(), args.size()});
   };
   answers_.clear();
-  if (!config->masterauth.empty()) {
-    if (config->masteruser.empty()) {
-      request({"AUTH", config->masterauth});
-    } else {
-      request({"AUTH", config->masteruser, config->masterauth});
-    }
+  const net::Credentials credentials = net::peer_credentials(*config, net::LinkPurpose::kReplication);
+  if (credentials.password) {
+    resp::append_request(b, credentials.auth_request());
     answers_.push_back(Answer::kPassword);
   }
   // What follows it in this round trip changes nothing at whoever answers.
@@ -243,7 +255,7 @@ void PrimaryLink::send_handshake() {
   // Valkey sends hash fields that expire only after the first, and hands over at its shutdown only after the second.
   // Redis answers both with an error, which does no harm.
   const auto view = replication_.node_.view();
-  if (const cluster::NodeView* n = view->find(primary_); n != nullptr && !n->is_guccho) {
+  if (const cluster::NodeView* n = view->find(primary_); n != nullptr && !n->is_guccho()) {
     request({"REPLCONF", "version", kValkeyVersion});
     request({"REPLCONF", "set-cluster-node-id", view->self().id.view()});
     answers_.insert(answers_.end(), 2, Answer::kOther);
@@ -279,8 +291,10 @@ void PrimaryLink::send_psync() {
 
 // What one read gives, and what follows from it; false when there was nothing, or the link is no more.
 bool PrimaryLink::read_some() {
-  char* into = in_.reserve(kReadChunk);
-  const net::IoResult r = stream_.read(into, in_.spare());
+  // Room for all of a long argument at once: a buffer that doubles holds its bytes twice for a moment.
+  const size_t wanted = state_ == State::kOnline && parser_.inside_command() ? scanned_ + parser_.wanted() : 0;
+  char* into = in_.reserve(kReadChunk + wanted - std::min(wanted, in_.size()));
+  const net::IoResult r = stream_.read(into, std::min(in_.spare(), kKeptInput));
   if (r.status == net::IoStatus::kWouldBlock) return false;
   if (r.status != net::IoStatus::kDone) {
     const std::string why = r.status == net::IoStatus::kClosed ? "closed by the primary" : stream_.reason();
@@ -294,11 +308,25 @@ bool PrimaryLink::read_some() {
   return state_ != State::kIdle;
 }
 
+// A long command or transaction is held three times: here, in the log and as data. The primary had that room, perhaps by
+// evictions whose holes this replica has yet to close. The stream cannot be refused, so the wait has an end.
+bool PrimaryLink::waits_for_room() {
+  constexpr Millis kLongestWait{4000};
+  const size_t size = std::max(in_.size(), parser_.inside_command() ? scanned_ + parser_.wanted() : 0);
+  if (size < kKeptInput) short_since_.reset();
+  const uint64_t bytes = 3 * size - in_.size();
+  bool waits = size >= kKeptInput && !has_room_for(bytes);
+  if (waits && !short_since_) short_since_ = monotonic_now();
+  waits = waits && monotonic_now() - *short_since_ < kLongestWait;
+  awaited_.set(waits ? bytes : 0);
+  return waits;
+}
+
 void PrimaryLink::read() {
   do {
     if (!read_some()) break;
     reading_ = state_ != State::kOnline ||
-               (dealer_.unapplied_bytes() < kMostUnapplied && !replication_.node_.is_aof_congested());
+               (dealer_.unapplied_bytes() < most_unapplied() && !replication_.node_.must_pause_stream() && !waits_for_room());
   } while (reading_ && stream_.has_buffered_input());
   if (state_ != State::kIdle) watch();
 }
@@ -307,6 +335,7 @@ void PrimaryLink::read() {
 void PrimaryLink::drain() {
   const uint64_t end = replication_.bytes_received_ + kMostHeld;
   while (state_ == State::kOnline && replication_.bytes_received_ < end && read_some()) {
+    dealer_.wait_until_applied(2 * most_unapplied());
   }
 }
 
@@ -425,9 +454,13 @@ void PrimaryLink::finish_transfer() {
   log::notice("Transfer complete ({} bytes): checking and loading", transfer_read_);
   const auto between = [this] { say_alive(); };
   if (Status s = dataset::check_rdb(transfer_->fd(), node.database_count(), between); !s) {
-    return back_off("the transfer is damaged: " + s.error().text);
+    const bool damaged = !dataset::is_lack_of_room(s.error());
+    return back_off((damaged ? "the transfer is damaged: " : "cannot load the transfer: ") + s.error().text);
   }
   dealer_.wait_until_applied();
+  // A snapshot for our own replicas would keep the old data in memory.
+  replication_.drop_feeds("our data set was replaced");
+  replication_.full_sync_.reset();
   node.before_full_sync();
   Status loaded;
   const auto begin_stream = [&] {
@@ -474,7 +507,6 @@ void PrimaryLink::finish_transfer() {
   node.tell_core(cluster::SyncedFrom{primary_});
   for (cluster::PrimaryOrder& order : orders_in_snapshot(dataset::read_aux_fields(payload->fd())))
     node.tell_core(std::move(order));
-  replication_.drop_feeds("our data set was replaced");
   replication_.publish_status();
   log::notice("Synchronisation with the primary {} finished", net::join_address(ip_, port_));
 }
@@ -537,7 +569,11 @@ void PrimaryLink::take_stream() {
     replication_.append_received(in_.view().substr(0, boundary));
     in_.consume(boundary);
     scanned_ -= boundary;
-    in_.shrink(1 << 20);
+    if (in_.capacity() > 4 * kKeptInput && in_.size() <= kKeptInput) {
+      resp::Buffer rest;
+      rest.append(in_.view());
+      in_.swap(rest);
+    }
     applier_.advance(static_cast<int64_t>(boundary));
     replication_.feed_all();
   }
@@ -579,8 +615,9 @@ void PrimaryLink::acknowledge(Instant now) {
 }
 
 void PrimaryLink::turn(Instant now) {
+  input_memory_.set(in_.capacity());
   dealer_.push();
-  if (!reading_ && dealer_.unapplied_bytes() <= kMostUnapplied / 2 && !replication_.node_.is_aof_congested()) {
+  if (!reading_ && dealer_.unapplied_bytes() <= most_unapplied() / 2 && !replication_.node_.must_pause_stream() && !waits_for_room()) {
     reading_ = true;
     read();  // TLS may hold bytes of which no event tells
   }

@@ -19,6 +19,7 @@
 #include <string>
 #include <string_view>
 
+#include "node/base/memory_limit.h"
 #include "node/base/time.h"
 #include "node/base/types.h"
 #include "node/commands/host.h"
@@ -80,6 +81,7 @@ class PrimaryLink final : public EventHandler {
   void send_handshake();
   void send_psync();
   bool read_some();
+  bool waits_for_room();
   void read();
   void drain();
   void consume();
@@ -108,6 +110,9 @@ class PrimaryLink final : public EventHandler {
   bool tls_ = false;
   net::Stream stream_;
   resp::Buffer in_;
+  CountedMemory input_memory_{MemoryUse::kLoads};
+  CountedMemory awaited_{MemoryUse::kAwaited};
+  std::optional<Instant> short_since_;  // of the room for the long command in the input
   resp::Buffer out_;
   resp::CommandParser parser_;
   UnixMillis connected_at_{};

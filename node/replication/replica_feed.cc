@@ -128,7 +128,7 @@ void ReplicaFeed::feed(int64_t committed) {
   if (dead) return;
   const bool all = write_queued() && write_file() && write_log(committed);
   if (dead) return;
-  out_.shrink(1 << 20);
+  out_.shrink(state == State::kTransfer ? 4 << 20 : 64 << 10);
   update_interest(!all);
 }
 

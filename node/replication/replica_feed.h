@@ -43,6 +43,7 @@ class ReplicaFeed final : public EventHandler {
   // Queues bytes that are not of the log (the answer to PSYNC, the transfer).
   void send(std::string_view bytes);
   size_t queued() const { return out_.size(); }
+  size_t buffer_bytes() const { return out_.capacity(); }
   // The whole data set is queued.
   void transfer_sent();
   // Sends the spooled data set, then the log from `position` on.

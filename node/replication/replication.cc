@@ -6,6 +6,7 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
+#include "node/base/memory_limit.h"
 #include "node/base/random.h"
 #include "node/replication/full_sync.h"
 #include "node/replication/host.h"
@@ -16,6 +17,8 @@ namespace guccho::replication {
 namespace {
 
 constexpr Millis kTurn(100);
+// Writers wait for the log to be trimmed, or the primary's stream waits for memory.
+constexpr Millis kTurnAtMemoryLimit(5);
 constexpr std::string_view kPing = "*1\r\n$4\r\nPING\r\n";
 constexpr std::string_view kGetAck = "*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n";
 
@@ -101,6 +104,7 @@ void Replication::run() {
     const bool undelivered = link_ && link_->has_undelivered();  // a worker may be busy with a script for any time
     turn.unlock();
     Millis wait = news ? Millis(0) : undelivered ? Millis(1) : kTurn;
+    if (is_memory_short()) wait = std::min(wait, kTurnAtMemoryLimit);
     if (const auto due = waiters_.next_deadline()) {
       wait = std::clamp(std::chrono::ceil<Millis>(*due - monotonic_now()), Millis(0), wait);
     }
@@ -113,6 +117,7 @@ void Replication::run() {
     feed_all();
     make_room();
     const Instant now = monotonic_now();
+    relieve_memory(now);
     if (link_) {
       link_->turn(now);
       replica_offset_.store(link_->applied_offset(), std::memory_order_relaxed);
@@ -335,6 +340,7 @@ void Replication::every_second() {
       // As in Redis a replica is not let go for what the backlog holds anyway: it would come back for just that.
       config::BufferLimit limit = config->client_output_replica;
       if (limit.hard != 0) limit.hard = std::max<uint64_t>(limit.hard, config->repl_backlog_size);
+      if (is_left_to_memory_limit(*f, now)) limit = {};
       if (f->output_limit.exceeded(limit, static_cast<uint64_t>(behind), now)) {
         f->fail("it is too far behind (client-output-buffer-limit replica)");
       }
@@ -541,9 +547,11 @@ void Replication::publish_status() {
   p.status.second_offset = ReplOffset(second_offset_);
   p.status.offset = ReplOffset(is_replica ? link_->applied_offset() : head);
   uint64_t good = 0;
+  uint64_t buffers = 0;
   for (const auto& f : feeds_) {
     if (f->dead) continue;
     p.part.buffer_bytes += f->queued();
+    buffers += f->buffer_bytes();
     const bool online = f->state == ReplicaFeed::State::kOnline;
     const auto lag = std::chrono::duration_cast<Millis>(now - f->last_acknowledged);
     // 0: however long ago.
@@ -566,6 +574,7 @@ void Replication::publish_status() {
   }
   positions_changed_ = true;
   good_replicas_.store(good);
+  buffer_bytes_.store(buffers);
   replica_count_.store(p.status.replicas.size());
   replica_offset_.store(p.status.offset.value);
   p.event.offset = p.status.offset;
@@ -600,6 +609,7 @@ void Replication::publish_status() {
     p.status.sync_error = p.part.sync_error = link_->sync_error();
     p.status.read_offset = ReplOffset(link_->read_offset());
     p.event.link_up = up;
+    p.event.full_sync = link_->state() == PrimaryLink::State::kTransfer;
     p.event.last_interaction = link_->last_io();
     p.event.down_since = link_->down_since();
     p.part.master_host = link_->ip();

@@ -96,6 +96,8 @@ class Replication {
   uint64_t good_replicas() const { return good_replicas_.load(std::memory_order_relaxed); }
   // Any replica (also one that is still syncing) is attached.
   size_t replica_count() const { return replica_count_.load(std::memory_order_relaxed); }
+  // Of the output for replicas, beside the log.
+  uint64_t buffer_bytes() const { return buffer_bytes_.load(std::memory_order_relaxed); }
   // The position up to which this node's data reaches: produced as a primary, applied as a replica.
   int64_t offset() const;
 
@@ -125,6 +127,9 @@ class Replication {
   void append_received(std::string_view bytes);
   int64_t needed_from() const;
   void make_room();
+  // memory_relief.cc
+  void relieve_memory(Instant now);
+  bool is_left_to_memory_limit(const ReplicaFeed& feed, Instant now) const;
   void reap();
   // Every replica must start over.
   void drop_feeds(const std::string& why);
@@ -153,6 +158,7 @@ class Replication {
   bool positions_changed_ = false;  // of replicas: who waits for them must be looked at
   Instant last_second_{};
   Instant last_ping_{};
+  Instant full_since_{};  // the last look at which memory was not full
   int64_t fed_ = 0;  // greatest committed position seen
   uint64_t full_syncs_ = 0;
   uint64_t partial_ok_ = 0;
@@ -177,6 +183,7 @@ class Replication {
   std::atomic<std::shared_ptr<const std::string>> divergence_;  // what could not be applied last, and why
   std::atomic<uint64_t> good_replicas_{0};
   std::atomic<size_t> replica_count_{0};
+  std::atomic<uint64_t> buffer_bytes_{0};
   std::atomic<int64_t> replica_offset_{0};
 
   // A copy of what others may read.

@@ -7,6 +7,8 @@
 #include <charconv>
 #include <cstring>
 
+#include "node/files/page_cache.h"
+
 namespace guccho::replication {
 namespace {
 
@@ -35,6 +37,9 @@ Result<bool> Transfer::take(resp::Buffer& in) {
   std::string_view bytes = in.view();
   if (left_ >= 0) bytes = bytes.substr(0, static_cast<size_t>(left_));
   if (Status s = write(bytes); !s) return std::unexpected(s.error());
+  if (Status s = files::pace_temporary_file(fd_, bytes_, bytes.size()); !s) {
+    return fail("cannot write the spool file: " + s.error().text);
+  }
   bytes_ += bytes.size();
   Result<bool> complete = false;
   if (left_ >= 0) {

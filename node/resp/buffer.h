@@ -3,7 +3,6 @@
 
 #include <cstdlib>
 #include <cstring>
-#include <new>
 #include <string_view>
 #include <utility>
 
@@ -11,7 +10,12 @@ namespace guccho::resp {
 
 class Buffer {
  public:
+  // pour() copies fewer bytes as append() does.
+  static constexpr size_t kLeastPoured = size_t{2} << 20;
+
   Buffer() = default;
+  // With room for exactly so many bytes.
+  explicit Buffer(size_t capacity);
   Buffer(Buffer&& o) noexcept { swap(o); }
   Buffer& operator=(Buffer&& o) noexcept {
     swap(o);
@@ -40,6 +44,9 @@ class Buffer {
     std::memcpy(reserve(bytes.size()), bytes.data(), bytes.size());
     end_ += bytes.size();
   }
+  // Appends bytes that nobody reads again. The pages of a long source go back to the system during the copy, so the
+  // bytes never take their memory twice.
+  void pour(std::string_view bytes) { bytes.size() < kLeastPoured ? append(bytes) : pour_long(bytes); }
   void push_back(char c) {
     *reserve(1) = c;
     ++end_;
@@ -67,6 +74,8 @@ class Buffer {
     data_ = nullptr;
     capacity_ = begin_ = end_ = 0;
   }
+  // Gives memory back when the content takes less than half of it. The content moves.
+  void fit();
   void swap(Buffer& o) noexcept {
     std::swap(data_, o.data_);
     std::swap(begin_, o.begin_);
@@ -75,23 +84,10 @@ class Buffer {
   }
 
  private:
-  void grow(size_t n) {
-    const size_t used = size();
-    if (begin_ > 0 && begin_ >= used && capacity_ - used >= n) {
-      std::memmove(data_, data_ + begin_, used);
-    } else {
-      size_t want = capacity_ < 1024 ? 1024 : capacity_ * 2;
-      while (want - used < n) want *= 2;
-      char* fresh = static_cast<char*>(std::malloc(want));
-      if (fresh == nullptr) throw std::bad_alloc();
-      if (used > 0) std::memcpy(fresh, data_ + begin_, used);
-      std::free(data_);
-      data_ = fresh;
-      capacity_ = want;
-    }
-    begin_ = 0;
-    end_ = used;
-  }
+  void pour_long(std::string_view bytes);
+  void grow(size_t n);
+  void move_to_front();
+  void reallocate(size_t capacity);
 
   char* data_ = nullptr;
   size_t begin_ = 0;

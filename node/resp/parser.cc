@@ -1,8 +1,10 @@
 // The request parser.
 #include "node/resp/parser.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cstring>
+#include <utility>
 
 #include "node/base/words.h"
 
@@ -35,6 +37,7 @@ void CommandParser::reset() {
   pos_ = 0;
   remaining_ = -1;
   bulk_length_ = -1;
+  skipped_ = 0;
   wanted_ = 0;
   pieces_.clear();
 }
@@ -139,6 +142,29 @@ ParseStatus CommandParser::parse_array(std::string_view bytes, const ParserLimit
   args_.clear();
   for (const Piece& p : pieces_) args_.push_back(bytes.substr(p.offset, p.length));
   consumed_ = pos_;
+  reset();
+  return ParseStatus::kCommand;
+}
+
+ParseStatus CommandParser::skip(std::string_view bytes, const ParserLimits& limits) {
+  pieces_ = std::vector<Piece>();
+  while (remaining_ > 0) {
+    if (bulk_length_ < 0) {
+      const ParseStatus s = parse_bulk_header(bytes, limits);
+      if (s == ParseStatus::kError) return s;
+      if (s == ParseStatus::kNeedMore) break;
+    }
+    const size_t missing = static_cast<size_t>(bulk_length_) + 2 - skipped_;
+    const size_t passed = std::min(missing, bytes.size() - pos_);
+    pos_ += passed;
+    skipped_ += passed;
+    if (passed < missing) break;
+    skipped_ = 0;
+    bulk_length_ = -1;
+    --remaining_;
+  }
+  consumed_ = std::exchange(pos_, 0);
+  if (remaining_ > 0) return need(1);
   reset();
   return ParseStatus::kCommand;
 }

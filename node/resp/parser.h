@@ -30,6 +30,14 @@ class CommandParser {
   // kNeedMore: wanted() is the total size at which the next call can make progress (a hint for the buffer).
   ParseStatus next(std::string_view bytes, const ParserLimits& limits);
 
+  // Instead of next(), inside a command: passes over the rest of it and keeps nothing. After each call consumed() bytes
+  // are to be dropped. kCommand: the command has ended.
+  ParseStatus skip(std::string_view bytes, const ParserLimits& limits);
+  // The first argument of the command that has begun in `bytes`; empty until it is whole.
+  std::string_view name(std::string_view bytes) const {
+    return pieces_.empty() ? std::string_view() : bytes.substr(pieces_[0].offset, pieces_[0].length);
+  }
+
   std::span<const std::string_view> args() const { return args_; }
   size_t consumed() const { return consumed_; }
   const std::string& error() const { return error_; }
@@ -57,6 +65,7 @@ class CommandParser {
   size_t pos_ = 0;            // first byte not yet understood
   int64_t remaining_ = -1;    // arguments still to come; -1 before the array header
   int64_t bulk_length_ = -1;  // length of the argument being read; -1 before its header
+  size_t skipped_ = 0;        // of that argument
   size_t consumed_ = 0;
   size_t wanted_ = 0;
   std::vector<Piece> pieces_;

@@ -1,7 +1,9 @@
 // Walks over replies element by element, with a stack of the aggregates that are still open.
 #include "node/resp/reply_framer.h"
 
+#include <algorithm>
 #include <charconv>
+#include <utility>
 
 namespace guccho::resp {
 namespace {
@@ -15,13 +17,21 @@ bool parse_length(std::string_view text, int64_t& value) {
 }  // namespace
 
 void ReplyFramer::reset() {
-  pos_ = 0;
+  pos_ = searched_ = bulk_left_ = 0;
   open_.clear();
   push_ = false;
   wanted_ = 0;
 }
 
+size_t ReplyFramer::drop(size_t available) {
+  const size_t understood = std::exchange(pos_, 0);
+  if (in_bulk_) bulk_left_ = wanted_ - available;
+  wanted_ = 0;
+  return std::exchange(in_bulk_, false) ? available : understood;
+}
+
 FrameStatus ReplyFramer::next(std::string_view bytes) {
+  in_bulk_ = false;
   if (open_.empty()) {
     open_.push_back({.left = 1, .attribute = false});
     push_ = false;
@@ -41,10 +51,19 @@ FrameStatus ReplyFramer::next(std::string_view bytes) {
 
 // Understands the next line, and the string that it announces. Changes nothing unless all of it is there.
 ReplyFramer::Step ReplyFramer::element(std::string_view bytes) {
+  if (bulk_left_ != 0) [[unlikely]] {
+    in_bulk_ = bytes.size() < bulk_left_;
+    wanted_ = bulk_left_;
+    if (in_bulk_) return Step::kNeedMore;
+    --open_.back().left;
+    pos_ = std::exchange(bulk_left_, 0);
+    return Step::kElement;
+  }
   const std::string_view rest = bytes.substr(pos_);
-  const size_t cr = rest.substr(0, limits_.max_line).find('\r');
+  const size_t cr = rest.substr(0, limits_.max_line).find('\r', std::exchange(searched_, 0));
   if (cr == std::string_view::npos || cr + 1 >= rest.size()) {
     if (rest.size() >= limits_.max_line) return Step::kError;
+    searched_ = std::min(cr, rest.size());
     wanted_ = bytes.size() + 1;
     return Step::kNeedMore;
   }
@@ -91,6 +110,7 @@ ReplyFramer::Step ReplyFramer::skip_bulk(std::string_view bytes, size_t begin, i
   const size_t end = length < 0 ? begin : begin + static_cast<size_t>(length) + 2;
   if (end > bytes.size()) {
     wanted_ = end;
+    in_bulk_ = true;
     return Step::kNeedMore;
   }
   if (length >= 0 && bytes.substr(end - 2, 2) != "\r\n") return Step::kError;

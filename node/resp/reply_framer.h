@@ -16,6 +16,10 @@ struct FramerLimits {
   int64_t max_elements = int64_t{1} << 32;  // of one aggregate; only counted, no memory is set aside for them
 };
 
+// For replies of a server that is trusted: a script may return a line of any length and tables of any depth.
+inline constexpr FramerLimits kAnyReply{
+    .max_depth = SIZE_MAX, .max_line = SIZE_MAX, .max_bulk = INT64_MAX / 4, .max_elements = INT64_MAX / 4};
+
 enum class FrameStatus : uint8_t {
   kReply,     // size() bytes from the beginning are one whole reply
   kNeedMore,  // not whole yet
@@ -28,6 +32,7 @@ class ReplyFramer {
  public:
   explicit ReplyFramer(FramerLimits limits = {}) : limits_(limits) {}
 
+  void set_limits(FramerLimits limits) { limits_ = limits; }
   FrameStatus next(std::string_view bytes);
 
   size_t size() const { return size_; }
@@ -35,6 +40,9 @@ class ReplyFramer {
   bool is_push() const { return push_; }
   // After kNeedMore: the total size at which the next call can make progress (a hint for the buffer).
   size_t wanted() const { return wanted_; }
+  // After kNeedMore, for a reply that nobody keeps: how many of the `available` bytes the caller is to drop before the next
+  // call. size() is then that of the reply's last part.
+  size_t drop(size_t available);
   // Forgets a partial reply, for a new connection.
   void reset();
 
@@ -51,8 +59,11 @@ class ReplyFramer {
 
   FramerLimits limits_;
   size_t pos_ = 0;           // first byte not yet understood
+  size_t searched_ = 0;      // bytes behind pos_ that have no line end
   std::vector<Frame> open_;  // aggregates, outermost first; [0] is the stream, which lacks one element
   bool push_ = false;
+  bool in_bulk_ = false;  // the last call ended inside a string
+  size_t bulk_left_ = 0;  // bytes of a string whose beginning was dropped
   size_t size_ = 0;
   size_t wanted_ = 0;
 };

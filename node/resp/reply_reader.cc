@@ -33,7 +33,7 @@ size_t size_of_first(std::string_view replies) {
     return head.size + (head.number < 0 ? 0 : static_cast<size_t>(head.number) + 2);
   }
   if (replies.starts_with('_') || replies.starts_with(':')) return replies.find('\n') + 1;
-  ReplyFramer framer({.max_bulk = static_cast<int64_t>(replies.size())});
+  ReplyFramer framer(kAnyReply);
   return framer.next(replies) == FrameStatus::kReply ? framer.size() : replies.size();
 }
 

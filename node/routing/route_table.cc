@@ -26,7 +26,7 @@ void note_members(RouteTable& routes, const cluster::View& view) {
   for (size_t i = 1; i < view.nodes.size(); ++i) {
     const cluster::NodeView& node = view.nodes[i];
     if (!node.has(bus::kFlagHandshake)) routes.is_alone = false;
-    if (!node.is_older) continue;
+    if (!node.is_older()) continue;
     routes.has_older = true;
     routes.needs_one_slot[i] = true;
     if (node.primary != cluster::kNoNode) routes.needs_one_slot[node.primary] = true;
@@ -47,6 +47,9 @@ RouteTable make_routes(std::shared_ptr<const cluster::View> view, const RouteTab
     routes.served = routes.owned;
     for (const auto& moving : view->slots->migrating) routes.served.erase(moving.slot);
     for (const auto& moving : view->slots->importing) routes.served.erase(moving.slot);
+  }
+  for (const auto& moving : view->slots->importing) {
+    if (moving.whole) routes.arriving.insert(moving.slot);
   }
   routes.serves_all = routes.served.size() == kSlotCount;
   routes.has_one_primary = routes.shard_slots.size() == 1 && view->slots->assigned == kSlotCount;

@@ -12,7 +12,8 @@ namespace guccho::routing {
 struct RouteTable {
   std::shared_ptr<const cluster::View> view;  // in which a lone node owns all slots
   SlotSet owned;
-  SlotSet served;  // served without a further look: ours, not moving, the cluster is up
+  SlotSet served;    // served without a further look: ours, not moving, the cluster is up
+  SlotSet arriving;  // as a whole: the keys here are copies
   bool is_primary = true;
   bool serves_all = false;
   bool has_one_primary = false;  // which owns all slots

@@ -1,43 +1,76 @@
-// What LATENCY and MEMORY ask of the node.
+// Statistics, LATENCY and MEMORY. measure.cc collects the whole snapshot.
+#include "node/runtime/diagnostics.h"
+
 #include <malloc.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "node/base/clock.h"
+#include "node/base/random.h"
+#include "node/metrics/info.h"
 #include "node/metrics/registry.h"
-#include "node/metrics/snapshot.h"
+#include "node/metrics/standalone.h"
+#include "node/replication/replication.h"
 #include "node/runtime/node.h"
 
 namespace guccho::runtime {
-namespace {
 
-// So many clients fewer are worth a look for memory to give back.
-constexpr uint64_t kManyClients = 100;
-constexpr uint64_t kLooksBetweenTrims = 100;  // ten seconds
+Diagnostics::Diagnostics(Node& node, NodeState& state)
+    : node_(node), state_(state), run_id_(random_node_id().str()), started_(wall_now()) {}
 
-}  // namespace
+// ---- statistics ----
+
+std::string Diagnostics::info(std::span<const std::string_view> sections, bool standalone) {
+  metrics::Snapshot snapshot = measure();
+  if (standalone) metrics::show_as_standalone(snapshot);
+  return metrics::info(snapshot, sections);
+}
+
+void Diagnostics::reset_statistics() {
+  writes_before_reset_.store(write_count());
+  for (auto& w : state_.workers.all()) w->stats().reset();
+  node_.replication().reset_statistics();
+}
+
+// Calls of commands that write. Cheaper than to count changes, which would cost each of them.
+uint64_t Diagnostics::write_count() const {
+  uint64_t sum = writes_before_reset_.load();
+  for (size_t id = 0; id < commands::command_id_count(); ++id) {
+    if (!commands::command_by_id(static_cast<uint16_t>(id)).has(commands::kWrite)) continue;
+    for (const auto& w : state_.workers.all()) {
+      const uint64_t failed = w->stats().commands[id].failed.value();
+      sum += std::max(w->stats().commands[id].calls.value(), failed) - failed;
+    }
+  }
+  return sum;
+}
+
+commands::SlotUsage Diagnostics::slot_usage(Slot slot) const {
+  metrics::SlotUsage sum;
+  for (const auto& w : state_.workers.all()) {
+    const metrics::SlotUsage part = w->stats().slots.of(slot.value);
+    sum.nanos += part.nanos;
+    sum.bytes_in += part.bytes_in;
+    sum.bytes_out += part.bytes_out;
+  }
+  return {Micros(static_cast<int64_t>(sum.nanos / 1000)), sum.bytes_in, sum.bytes_out};
+}
 
 // ---- latency ----
 
-void Node::note_latency(std::string_view event, UnixMillis when, Micros duration) {
-  const std::lock_guard lock(latency_mutex_);
-  latency_monitor_.note(event, when, static_cast<uint32_t>(duration.count() / 1000));
+std::map<std::string, commands::LatencyEvent, std::less<>> Diagnostics::latency_events() const {
+  return state_.latency.events();
 }
 
-std::map<std::string, commands::LatencyEvent, std::less<>> Node::latency_events() const {
-  const std::lock_guard lock(latency_mutex_);
-  return latency_monitor_.events();
-}
-
-size_t Node::reset_latency_events(std::span<const std::string_view> names) {
-  const std::lock_guard lock(latency_mutex_);
-  return latency_monitor_.reset(names);
+size_t Diagnostics::reset_latency_events(std::span<const std::string_view> names) {
+  return state_.latency.reset(names);
 }
 
 // Bounds are powers of two of 1024 ns, as redis-server's; those that add no call are left out.
-commands::CommandLatency Node::command_latency(const commands::CommandSpec& spec) const {
+commands::CommandLatency Diagnostics::command_latency(const commands::CommandSpec& spec) const {
   metrics::HistogramTotals totals;
-  for (const auto& w : workers_) {
+  for (const auto& w : state_.workers.all()) {
     const metrics::Histogram* h = w->stats().commands[spec.id].latency.load(std::memory_order_acquire);
     if (h != nullptr) totals.add(*h);
   }
@@ -54,10 +87,10 @@ commands::CommandLatency Node::command_latency(const commands::CommandSpec& spec
 
 // ---- memory ----
 
-commands::MemoryStatus Node::memory_status() const {
+commands::MemoryStatus Diagnostics::memory_status() const {
   const metrics::Snapshot s = measure();
   uint64_t dataset = 0;
-  for (const store::Keyspace* k : keyspaces()) dataset += k->used_bytes();
+  for (const store::Keyspace* k : state_.workers.keyspaces()) dataset += k->used_bytes();
   const uint64_t used = s.used_memory();
   return {.used = used,
           .held = s.memory.allocator_active,
@@ -72,28 +105,26 @@ commands::MemoryStatus Node::memory_status() const {
           .cluster_links = s.memory.cluster_links};
 }
 
-std::string Node::allocator_report() const {
+std::string Diagnostics::allocator_report() const {
   std::string out = "worker  in use  held (bytes)\n";
-  for (size_t i = 0; i < workers_.size(); ++i) {
-    out += std::to_string(i) + "  " + std::to_string(workers_[i]->databases().sum(&store::Keyspace::used_bytes)) +
-           "  " + std::to_string(workers_[i]->databases().sum(&store::Keyspace::held_bytes)) + "\n";
+  for (size_t i = 0; i < state_.workers.size(); ++i) {
+    out += std::to_string(i) + "  " +
+           std::to_string(state_.workers.all()[i]->databases().sum(&store::Keyspace::used_bytes)) + "  " +
+           std::to_string(state_.workers.all()[i]->databases().sum(&store::Keyspace::held_bytes)) + "\n";
   }
   const struct mallinfo2 m = mallinfo2();
   return out + "malloc: " + std::to_string(m.uordblks) + " in use, " + std::to_string(m.arena + m.hblkhd) + " held\n";
 }
 
-void Node::release_free_memory() {
+void Diagnostics::release_free_memory() {
+  for (const auto& w : state_.workers.all()) {
+    w->post([&worker = *w] {
+      for (const auto& keyspace : worker.databases().all()) {
+        if (!worker.serves_busy()) keyspace->allocator().release_free();
+      }
+    });
+  }
   malloc_trim(0);
-}
-
-// malloc keeps what the buffers of clients leave in its heaps: 17 MB after a thousand of them, for ever. Trimming takes
-// about a millisecond for each 5 MB and locks a heap meanwhile, so it is done seldom, however clients come and go.
-void Node::tidy_after_clients() {
-  const uint64_t now = clients_.load(std::memory_order_relaxed);
-  most_clients_ = std::max(most_clients_, now);
-  if (++looks_at_clients_ % kLooksBetweenTrims != 0) return;
-  if (std::exchange(most_clients_, now) - now < kManyClients) return;
-  release_free_memory();
 }
 
 }  // namespace guccho::runtime

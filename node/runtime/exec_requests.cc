@@ -6,8 +6,7 @@
 #include <utility>
 
 #include "node/resp/writer.h"
-#include "node/runtime/control/control.h"
-#include "node/runtime/node.h"
+#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 namespace {
@@ -52,20 +51,20 @@ void ExecRequests::add(cluster::Request request) {
   parts_.push_back({.request = std::move(request), .place = reply_.size()});
 }
 
-void ExecRequests::submit(Node& node, commands::Deferred reply_to) {
+void ExecRequests::submit(NodeState& node, commands::Deferred reply_to) {
   const auto assembly =
       std::make_shared<Assembly>(Assembly{.reply = std::string(reply_.view()), .missing = parts_.size()});
-  std::vector<std::pair<cluster::Request, Control::Done>> requests;
+  std::vector<CoreRequest> requests;
   for (Part& part : parts_) {
     const auto done = [&node, reply_to, assembly, place = part.place](const Result<std::string>& result, bool integer) {
       const std::string answer = core_reply(result, integer);
       assembly->reply.insert(place + assembly->inserted, answer);
       assembly->inserted += answer.size();
-      if (--assembly->missing == 0) node.complete(reply_to, std::move(assembly->reply));
+      if (--assembly->missing == 0) node.workers.complete(reply_to, std::move(assembly->reply));
     };
     requests.emplace_back(std::move(part.request), done);
   }
-  node.control().submit_together(std::move(requests));
+  node.host.submit_together(std::move(requests));
 }
 
 }  // namespace guccho::runtime

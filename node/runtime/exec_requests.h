@@ -13,7 +13,7 @@
 
 namespace guccho::runtime {
 
-class Node;
+class NodeState;
 
 class ExecRequests {
  public:
@@ -29,7 +29,7 @@ class ExecRequests {
   void add(cluster::Request request);
   bool empty() const { return parts_.empty(); }
   // Completes `reply_to` with the whole reply. Nothing may be added after this.
-  void submit(Node& node, commands::Deferred reply_to);
+  void submit(NodeState& node, commands::Deferred reply_to);
 
  private:
   struct Part {

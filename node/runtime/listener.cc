@@ -4,13 +4,14 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <memory>
 
 #include "node/base/log.h"
 #include "node/net/sockets.h"
-#include "node/runtime/node.h"
+#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 namespace {
@@ -32,18 +33,25 @@ constexpr const char* kProtected =
 
 }  // namespace
 
-Listener::Listener(Node& node, int fd, PortKind kind) : net::Acceptor(fd, kAcceptsPerTurn), node_(node), kind_(kind) {}
+Listener::Listener(NodeState& node, int fd, PortKind kind)
+    : net::Acceptor(fd, kAcceptsPerTurn), node_(node), kind_(kind) {}
 
 void Listener::refuse(int fd, const char* text) {
   (void)!::send(fd, text, std::strlen(text), MSG_NOSIGNAL | MSG_DONTWAIT);
   close(fd);
-  node_.worker(0).stats().connections_rejected.add();
+  node_.workers.at(0).stats().connections_rejected.add();
 }
 
 void Listener::accepted(const net::Accepted& peer) {
   const auto config = node_.config();
-  if (config->protected_mode && !node_.password_required() && !peer.is_loopback) return refuse(peer.fd, kProtected);
-  if (!node_.client_joined()) return refuse(peer.fd, "-ERR max number of clients + cluster connections reached\r\n");
+  if (config->protected_mode && !node_.users.password_required() && !peer.is_loopback)
+    return refuse(peer.fd, kProtected);
+  if (!node_.clients.client_joined(config->maxclients)) {
+    // Clients of a server without cluster support know only the first text.
+    const bool plain = kind_ == PortKind::kRouter || !config->cluster_enabled;
+    return refuse(peer.fd, plain ? "-ERR max number of clients reached\r\n"
+                                 : "-ERR max number of clients + cluster connections reached\r\n");
+  }
   if (!peer.is_unix) {
     net::set_no_delay(peer.fd);
     if (config->tcp_keepalive.count() > 0) net::set_keepalive(peer.fd, config->tcp_keepalive);
@@ -51,13 +59,13 @@ void Listener::accepted(const net::Accepted& peer) {
   const bool tls = kind_ == PortKind::kClusterTls || (kind_ == PortKind::kRouter && config->router_tls);
   auto stream = std::make_shared<net::Stream>(
       tls ? net::Stream::tls_server(peer.fd, *node_.tls(), config->tls_auth_clients) : net::Stream::plain(peer.fd));
-  Worker& worker = node_.worker(next_worker_);
-  next_worker_ = static_cast<uint16_t>((next_worker_ + 1) % node_.worker_count());
+  Worker& worker = node_.workers.at(next_worker_);
+  next_worker_ = static_cast<uint16_t>((next_worker_ + 1) % node_.workers.size());
   const bool router = kind_ == PortKind::kRouter;
-  if (&worker == &node_.worker(0)) {
-    worker.adopt(std::move(*stream), peer, router);
+  if (&worker == &node_.workers.at(0)) {
+    worker.clients().adopt(std::move(*stream), peer, router);
   } else {
-    worker.post([&worker, stream, peer, router] { worker.adopt(std::move(*stream), peer, router); });
+    worker.post([&worker, stream, peer, router] { worker.clients().adopt(std::move(*stream), peer, router); });
   }
 }
 

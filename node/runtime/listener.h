@@ -7,14 +7,14 @@
 
 namespace guccho::runtime {
 
-class Node;
+class NodeState;
 
 enum class PortKind : uint8_t { kCluster, kClusterTls, kRouter, kUnix };
 
 class Listener final : public net::Acceptor {
  public:
   // Takes the listening descriptor; start() registers it.
-  Listener(Node& node, int fd, PortKind kind);
+  Listener(NodeState& node, int fd, PortKind kind);
   PortKind kind() const { return kind_; }
   bool serves_clients() const override { return true; }
 
@@ -22,7 +22,7 @@ class Listener final : public net::Acceptor {
   void accepted(const net::Accepted& peer) override;
   void refuse(int fd, const char* text);
 
-  Node& node_;
+  NodeState& node_;
   PortKind kind_;
   uint16_t next_worker_ = 0;
 };

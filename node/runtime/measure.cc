@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <cstring>
 #include <tuple>
 
@@ -18,20 +17,11 @@
 #include "node/runtime/node.h"
 
 namespace guccho::runtime {
+
 namespace {
 
 uint64_t micros(const timeval& t) {
   return uint64_t(t.tv_sec) * 1'000'000 + uint64_t(t.tv_usec);
-}
-
-uint64_t resident_bytes() {
-  unsigned long size = 0;
-  unsigned long resident = 0;
-  if (FILE* f = std::fopen("/proc/self/statm", "r")) {
-    if (std::fscanf(f, "%lu %lu", &size, &resident) != 2) resident = 0;
-    std::fclose(f);
-  }
-  return resident * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
 }
 
 const std::vector<std::string>& command_names() {
@@ -47,6 +37,7 @@ const std::vector<std::string>& command_names() {
 
 void measure_cluster(const cluster::View& view, metrics::ClusterPart& out) {
   out.state_ok = view.cluster_ok;
+  out.lone = view.lone;
   out.slots_assigned = view.slots->assigned;
   out.slots_pfail = view.slots_pfail;
   out.slots_fail = view.slots_fail;
@@ -86,6 +77,7 @@ metrics::ScriptsPart measure_scripts(const scripting::ScriptCache& cache, const 
   const scripting::LibrariesPtr libraries = catalog.current();
   metrics::ScriptsPart out{.cached = cache.size(),
                            .cached_bytes = cache.bytes(),
+                           .evicted = cache.evictions(),
                            .libraries = libraries->by_name.size(),
                            .functions = libraries->functions.size()};
   for (const auto& [name, library] : libraries->by_name) out.library_bytes += name.size() + library->code.size();
@@ -94,64 +86,53 @@ metrics::ScriptsPart measure_scripts(const scripting::ScriptCache& cache, const 
 
 }  // namespace
 
-uint64_t Node::peak_memory() const {
-  const uint64_t used = used_memory();
+uint64_t Diagnostics::peak_memory() const {
+  const uint64_t used = state_.workers.used_memory();
   uint64_t known = peak_memory_.load(std::memory_order_relaxed);
   while (known < used && !peak_memory_.compare_exchange_weak(known, used, std::memory_order_relaxed)) {
   }
   return std::max(known, used);
 }
 
-void Node::sample_statistics() {
-  if (startup_memory_ == 0) startup_memory_ = resident_bytes();
+void Diagnostics::sample_statistics() {
+  if (startup_memory_ == 0) startup_memory_ = resident_memory();
   (void)peak_memory();
   metrics::Rates::Totals totals;
-  for (const auto& w : workers_) {
+  for (const auto& w : state_.workers.all()) {
     const metrics::WorkerStats& stats = w->stats();
     totals.commands += stats.commands_processed.value();
     totals.input_bytes += stats.net_input_bytes.value();
     totals.output_bytes += stats.net_output_bytes.value();
     totals.loop_turns += stats.loop_turns.value();
   }
-  std::tie(totals.repl_input_bytes, totals.repl_output_bytes) = replication_->bytes();
+  std::tie(totals.repl_input_bytes, totals.repl_output_bytes) = node_.replication().bytes();
   rates_.sample(monotonic_now(), totals);
 }
 
-metrics::PausePart Node::measure_pause(UnixMillis now) const {
-  const int64_t millis = now.time_since_epoch().count();
-  const metrics::PausePart pauses[] = {{"client_pause", "all", paused_all_until_.load() - millis},
-                                       {"client_pause", "write", paused_writes_until_.load() - millis},
-                                       {"failover_in_progress", "write", failover_pause_until_.load() - millis}};
-  for (const metrics::PausePart& pause : pauses) {
-    if (pause.millis_left > 0) return pause;
-  }
-  return writes_end_.load() ? metrics::PausePart{"shutdown_in_progress", "write", 0} : metrics::PausePart();
-}
-
-metrics::Snapshot Node::measure() const {
+metrics::Snapshot Diagnostics::measure() const {
   metrics::Snapshot s;
-  const auto config = config_.load();
+  const auto config = state_.config();
   utsname os{};
   uname(&os);
   const UnixMillis now = wall_now();
-  s.server.version = GUCCHO_VERSION;
+  s.server.version = release_version();
   s.server.redis_version = kRedisVersion;
   s.server.zone = config->availability_zone;
-  s.pause = measure_pause(now);
-  s.server.build_id = "guccho-" GUCCHO_VERSION;
+  s.pause = state_.pauses.measure(now);
+  s.server.build_id = "guccho-" + s.server.version;
   s.server.os = std::string(os.sysname) + " " + os.release + " " + os.machine;
   s.server.gcc_version = __VERSION__;
   s.server.run_id = run_id_;
-  s.server.executable = options_.executable;
-  s.server.config_file = options_.config_file;
+  s.server.executable = node_.options().executable;
+  s.server.config_file = node_.options().config_file;
   s.server.process_id = static_cast<uint64_t>(getpid());
   s.server.tcp_port = config->port;
   s.server.server_time_usec = static_cast<uint64_t>(now.time_since_epoch().count()) * 1000;
   s.server.uptime_seconds = static_cast<uint64_t>((now - started_).count() / 1000);
-  if (options_.notifies) s.server.supervised = "systemd";
+  if (node_.options().notifies) s.server.supervised = "systemd";
   s.server.hz = config->hz;
-  s.server.worker_threads = workers_.size();
-  s.server.slowest_worker_turn_age_millis = static_cast<uint64_t>(slowest_worker_turn_age().count());
+  s.server.worker_threads = state_.workers.size();
+  s.server.slowest_worker_turn_age_millis = static_cast<uint64_t>(state_.workers.slowest_turn_age().count());
   for (const auto& [name, port] :
        {std::pair{"tcp", config->port}, std::pair{"tls", config->tls_port}, std::pair{"router", config->router_port}}) {
     if (port != 0)
@@ -162,22 +143,23 @@ metrics::Snapshot Node::measure() const {
   s.latency_tracking = config->latency_tracking;
   s.latency_percentiles = config->latency_tracking_info_percentiles;
 
-  for (const auto& w : workers_) metrics::add_worker(s, w->stats(), command_names());
+  for (const auto& w : state_.workers.all()) metrics::add_worker(s, w->stats(), command_names());
   s.memory.startup = startup_memory_;
-  s.memory.rss = resident_bytes();
+  s.memory.rss = resident_memory();
+  s.memory.account = state_.memory_keeper.account();
   s.memory.maxmemory = config->maxmemory;
   constexpr std::string_view kPolicy[] = {"maxmemory-policy"};
   s.memory.maxmemory_policy = config::get(*config, kPolicy).front().second;
   s.memory.total_system = static_cast<uint64_t>(sysconf(_SC_PHYS_PAGES)) * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
   s.memory.allocator = "guccho-slab";
-  uint64_t held = 0;
-  for (const store::Keyspace* k : keyspaces()) held += k->held_bytes();
-  s.memory.allocator_allocated = used_memory();
+  uint64_t held = state_.workers.size() * Worker::kBaseMemory;
+  for (const store::Keyspace* k : state_.workers.keyspaces()) held += k->held_bytes();
+  s.memory.allocator_allocated = state_.workers.used_memory();
   s.memory.allocator_active = held;
   s.memory.allocator_resident = held;
   // The workers' own figures are of their last timer.
-  s.workers.keys = key_count();
-  for (const auto& w : workers_) {
+  s.workers.keys = state_.workers.key_count();
+  for (const auto& w : state_.workers.all()) {
     w->databases().for_each([&](Database db, const store::Keyspace& k) {
       s.databases[db.value].add({.keys = k.keys(),
                                  .expiring = k.keys_with_expiry(),
@@ -186,21 +168,21 @@ metrics::Snapshot Node::measure() const {
     });
   }
   s.memory.peak = peak_memory();
-  s.persistence = persistence_.measure();
-  s.scripts = measure_scripts(scripts_, functions_);
-  s.workers.function_memory += functions_.memory();
+  s.persistence = node_.persistence().measure();
+  s.scripts = measure_scripts(state_.scripts, state_.functions);
+  s.workers.function_memory += state_.functions.memory();
   s.rates = rates_.part();
-  measure_tls(tls_.load().get(), s.tls);
-  s.pubsub = directory_.measure();
-  for (const auto& w : workers_) {
-    const TrackingState& t = w->tracking();
+  measure_tls(state_.tls().get(), s.tls);
+  s.pubsub = state_.directory.measure();
+  for (const auto& w : state_.workers.all()) {
+    const TrackingState& t = w->tracker().state();
     s.tracking.clients += t.client_count.value();
     s.tracking.keys += t.key_count.value();
     s.tracking.items += t.item_count.value();
     s.tracking.prefixes = t.prefix_count.value();  // the same everywhere
   }
 
-  replication_->measure(s);
+  node_.replication().measure(s);
   s.memory.replication_backlog = s.replication.backlog_length;
   rusage self{};
   rusage children{};
@@ -215,19 +197,20 @@ metrics::Snapshot Node::measure() const {
            .sys_main_thread = micros(thread.ru_stime),
            .user_main_thread = micros(thread.ru_utime)};
 
-  measure_cluster(*view(), s.cluster);
-  s.cluster.state_not_saved = control_->disk_failed();
-  s.cluster.failovers = failovers_.load();
-  s.cluster.elections_started = control_->counter("guccho_cluster_elections_started_total");
-  s.cluster.elections_won = control_->counter("guccho_cluster_elections_won_total");
-  s.cluster.votes = control_->counter("guccho_cluster_votes_total");
-  s.cluster.suspicions = control_->counter("guccho_cluster_suspicions_total");
-  s.cluster.absences = control_->counter("guccho_cluster_absences_total");
-  for (const commands::ClusterLink& link : control_->links()) s.memory.cluster_links += link.send_buffer_allocated;
-  s.cluster.links_buffer_limit_exceeded = cluster_links_over_limit();
-  s.cluster.links = control_->link_count();
+  measure_cluster(*state_.view(), s.cluster);
+  s.cluster.state_not_saved = node_.control().disk_failed();
+  s.cluster.failovers = state_.routes.failovers();
+  s.cluster.elections_started = node_.control().counter("guccho_cluster_elections_started_total");
+  s.cluster.elections_won = node_.control().counter("guccho_cluster_elections_won_total");
+  s.cluster.votes = node_.control().counter("guccho_cluster_votes_total");
+  s.cluster.suspicions = node_.control().counter("guccho_cluster_suspicions_total");
+  s.cluster.absences = node_.control().counter("guccho_cluster_absences_total");
+  for (const commands::ClusterLink& link : node_.control().links())
+    s.memory.cluster_links += link.send_buffer_allocated;
+  s.cluster.links_buffer_limit_exceeded = node_.control().links_over_limit();
+  s.cluster.links = node_.control().link_count();
   for (size_t i = 0; i < bus::kRejectCount; ++i)
-    s.cluster.packets_dropped += control_->rejected(static_cast<bus::Reject>(i));
+    s.cluster.packets_dropped += node_.control().rejected(static_cast<bus::Reject>(i));
   return s;
 }
 

@@ -1,5 +1,6 @@
-// The node's listening sockets for clients: opened at the start, opened anew by CONFIG SET port, tls-port, router-port
-// and bind. The bus stays where it was opened: peers know it, and redis-server leaves it there too.
+// Opening ports, all or none.
+#include "node/runtime/ports.h"
+
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,10 +11,10 @@
 #include "node/net/sockets.h"
 #include "node/replication/replication.h"
 #include "node/runtime/control/control.h"
-#include "node/runtime/listener.h"
 #include "node/runtime/node.h"
 
 namespace guccho::runtime {
+
 namespace {
 
 struct PortDirective {
@@ -51,33 +52,37 @@ class Opened {
 
 }  // namespace
 
-Status Node::open_ports() {
-  const auto config = config_.load();
+Status Ports::open() {
+  const auto config = state_.config();
   Opened opened;
   for (const PortDirective& p : kPorts) {
     if (Status s = opened.open(*config, p); !s) return s;
   }
-  for (const auto& [fd, kind] : opened.take()) listeners_.push_back(std::make_unique<Listener>(*this, fd, kind));
+  for (const auto& [fd, kind] : opened.take()) listeners_.push_back(std::make_unique<Listener>(state_, fd, kind));
   if (!config->unixsocket.empty()) {
     Result<int> fd = net::listen_unix(*config);
     if (!fd) return fail(fd.error().text);
-    listeners_.push_back(std::make_unique<Listener>(*this, *fd, PortKind::kUnix));
+    listeners_.push_back(std::make_unique<Listener>(state_, *fd, PortKind::kUnix));
   }
-  return control_->listen();
+  return node_.control().listen();
+}
+
+void Ports::start() {
+  for (auto& listener : listeners_) listener->start(state_.workers.at(0).poller());
 }
 
 // New ports are opened before anything is closed. A port that stays and only changes its addresses must be closed
 // first, since an address and the wildcard that covers it exclude each other; its connections that were not accepted
 // yet are lost, as by redis-server. Failure leaves the old sockets, or opens them again.
-Status Node::reopen_ports(const config::Config& old, const config::Config& fresh) {
-  const auto reopen = [](const config::Config& c, const PortDirective& p, Opened& into) {
+Status Ports::reopen(const config::Config& old, const config::Config& fresh) {
+  const auto open_new = [](const config::Config& c, const PortDirective& p, Opened& into) {
     Status s = into.open(c, p);
     return s ? Status() : fail(config::set_failed(p.name, "Unable to listen on this port: " + s.error().text));
   };
   const auto serve = [this](Opened& opened) {
     for (const auto& [fd, kind] : opened.take()) {
-      listeners_.push_back(std::make_unique<Listener>(*this, fd, kind));
-      listeners_.back()->start(workers_[0]->poller());
+      listeners_.push_back(std::make_unique<Listener>(state_, fd, kind));
+      listeners_.back()->start(state_.workers.all()[0]->poller());
     }
   };
   const auto stop_serving = [this](PortKind kind) {
@@ -86,7 +91,7 @@ Status Node::reopen_ports(const config::Config& old, const config::Config& fresh
   Opened opened;
   for (const PortDirective& p : kPorts) {
     if (old.*p.port == fresh.*p.port) continue;
-    if (Status s = reopen(fresh, p, opened); !s) return s;
+    if (Status s = open_new(fresh, p, opened); !s) return s;
   }
   if (old.bind != fresh.bind) {
     std::vector<PortDirective> stay;
@@ -115,7 +120,7 @@ Status Node::reopen_ports(const config::Config& old, const config::Config& fresh
     moved = true;
   }
   serve(opened);
-  if (moved) replication_->introduce_again();
+  if (moved) node_.replication().introduce_again();
   return {};
 }
 

@@ -1,10 +1,6 @@
-// The orderly end of the process, by SIGTERM, SHUTDOWN or the admin service: the primary role is handed over, or at
-// least the replicas get what they lack; until then it may be aborted. Then the files get the last writes, and the
-// threads end. As in Redis, a node that cannot save goes on serving.
-//
-// With shutdown-linger the node goes on answering in between. Whoever sends clients here (a Service of Kubernetes)
-// needs a moment to learn that the node is not ready any more: connections are left alone for the first half of the
-// time, and end in the second half, each when it has no command under way, so that its client finds another node.
+// The steps of a shutdown, on the main thread.
+#include "node/runtime/shutdown.h"
+
 #include <poll.h>
 #include <unistd.h>
 
@@ -18,97 +14,118 @@
 #include "node/runtime/node.h"
 
 namespace guccho::runtime {
+
 namespace {
 
 // For replicas, after a hand-over that took all of shutdown-timeout.
 constexpr Millis kLeastWait(1000);
 // After a hand-over. Routers send here until they hear of it, and a write that gets no answer is UNCERTAIN to them.
 constexpr Millis kRedirectTime(250);
+// For the last replies. A client that does not read, or a silent node, delays the end by so much.
+constexpr Millis kLastReplies(2000);
+
+uint8_t flag_if(bool condition, ShutdownState::Flag flag) {
+  return condition ? flag : 0;
+}
 
 }  // namespace
 
-void Node::request_stop() {
-  stop_asked_.store(true);
+// ---- requests ----
+
+void Shutdown::request_stop() {
+  state_.shutdown.request();
   stop_event_.notify();
 }
 
-void Node::begin_shutdown(bool with_hand_over, bool wait) {
-  if (!with_hand_over) stop_without_hand_over_.store(true);
-  if (!wait) stop_now_.store(true);
-  request_stop();
+void Shutdown::begin(bool hand_over, bool wait) {
+  state_.shutdown.request(flag_if(!hand_over, ShutdownState::kNoHandOver) | flag_if(!wait, ShutdownState::kNoWait));
+  stop_event_.notify();
 }
 
-void Node::shutdown(const commands::ShutdownOptions& options, commands::Deferred reply_to) {
+void Shutdown::shutdown(const commands::ShutdownOptions& options, commands::Deferred reply_to) {
   {
     const std::lock_guard lock(shutdowns_mutex_);
     shutdowns_.push_back(reply_to);
   }
-  shutdown_options_.store(options);
   // With a script in the way that does not end, the primary role cannot be handed over.
-  begin_shutdown((options.failover || (!options.now && !options.force)) && !busy_scripts_.any(),
-                 options.failover || !options.now);
+  const bool hand_over = (options.failover || (!options.now && !options.force)) && !state_.busy_scripts.any();
+  state_.shutdown.request(
+      flag_if(!hand_over, ShutdownState::kNoHandOver) |
+          flag_if(options.now && !options.failover, ShutdownState::kNoWait) |
+          flag_if(options.save, ShutdownState::kSave) | flag_if(options.nosave, ShutdownState::kNoSave) |
+          flag_if(options.force, ShutdownState::kForce) | flag_if(options.safe, ShutdownState::kSafe),
+      ShutdownState::kOptions);
+  stop_event_.notify();
 }
 
-bool Node::abort_shutdown() {
-  if (!abortable_.exchange(false)) return false;
-  stop_asked_.store(false);
+bool Shutdown::abort_shutdown() {
+  if (!state_.shutdown.abort()) return false;
   stop_event_.notify();
   return true;
 }
 
-void Node::run() {
+// ---- the steps ----
+
+bool Shutdown::may_wait() const {
+  return state_.shutdown.may_wait();
+}
+
+void Shutdown::wait() {
   for (;;) {
-    while (!stop_asked_.load()) {
+    while (!state_.shutdown.is_requested()) {
       pollfd wait{.fd = stop_event_.fd(), .events = POLLIN, .revents = 0};
       if (poll(&wait, 1, -1) > 0) stop_event_.on_events(POLLIN);
     }
     log::notice("User requested shutdown...");
-    if (is_restoring()) break;
-    abortable_.store(true);
-    stop_asked_.store(false);
-    prepare_to_stop();
-    if (!abortable_.exchange(false)) {
-      log::notice("Shutdown was aborted (SHUTDOWN ABORT)");
-    } else if (const auto asked = shutdown_options_.load();
-               asked.safe && !asked.force && !view()->lone && view()->self().slot_count > 0) {
-      log::warning("The node does not stop, since no replica took its slots over (SHUTDOWN SAFE)");
-    } else if (const Status closed = close_files(); closed || shutdown_options_.load().force) {
-      break;
-    } else {
-      log::warning("The node does not stop, since it cannot save: {}. SHUTDOWN NOSAVE stops it.", closed.error().text);
-      tell_core(cluster::FilesEnded{});
-      stop_asked_.store(false);
-    }
-    shutdown_options_.store({});
-    writes_end_.store(false);
-    stop_without_hand_over_.store(false);
-    stop_now_.store(false);
-    sends_clients_away_.store(false);
+    if (node_.files().is_restoring()) return;
+    if (attempt()) return finish_clients();
+    state_.pauses.pause_for_shutdown(false);
     refuse_shutdowns();
   }
-  stop_threads();
-  log::notice("Guccho is now ready to exit, bye bye...");
 }
 
-Status Node::close_files() {
-  stop_asked_.store(true);
-  const bool saves = shutdown_options_.load().save || !config()->save.empty();
-  if (!saves && !config()->appendonly) return {};
-  writes_end_.store(true);
-  return persistence_.prepare_exit(saves, [this] { return !shutdown_options_.load().nosave; });
+bool Shutdown::attempt() {
+  ShutdownState& shutdown = state_.shutdown;
+  shutdown.begin_preparing();
+  prepare_to_stop();
+  if (!shutdown.begin_closing()) {
+    log::notice("Shutdown was aborted (SHUTDOWN ABORT)");
+    return false;
+  }
+  const std::shared_ptr<const cluster::View> view = state_.view();
+  if (shutdown.has(ShutdownState::kSafe) && !shutdown.has(ShutdownState::kForce) && !view->lone &&
+      view->self().slot_count > 0) {
+    log::warning("The node does not stop, since no replica took its slots over (SHUTDOWN SAFE)");
+    shutdown.give_up(true);
+    return false;
+  }
+  const Status closed = close_files();
+  if (closed || shutdown.has(ShutdownState::kForce)) return true;
+  log::warning("The node does not stop, since it cannot save: {}. SHUTDOWN NOSAVE stops it.", closed.error().text);
+  node_.tell_core(cluster::FilesEnded{});
+  shutdown.give_up(false);
+  return false;
 }
 
-void Node::refuse_shutdowns() {
+Status Shutdown::close_files() {
+  const bool saves = state_.shutdown.has(ShutdownState::kSave) || !state_.config()->save.empty();
+  if (!saves && !state_.config()->appendonly) return {};
+  state_.pauses.pause_for_shutdown(true);
+  return node_.persistence().prepare_exit(saves, [this] { return !state_.shutdown.has(ShutdownState::kNoSave); });
+}
+
+void Shutdown::refuse_shutdowns() {
   std::vector<commands::Deferred> waiting;
   {
     const std::lock_guard lock(shutdowns_mutex_);
     waiting.swap(shutdowns_);
   }
-  for (const commands::Deferred& d : waiting) complete(d, "-ERR Errors trying to SHUTDOWN. Check logs.\r\n");
+  for (const commands::Deferred& d : waiting)
+    state_.workers.complete(d, "-ERR Errors trying to SHUTDOWN. Check logs.\r\n");
 }
 
-void Node::prepare_to_stop() {
-  const auto config = this->config();
+void Shutdown::prepare_to_stop() {
+  const auto config = state_.config();
   const Millis timeout = config->shutdown_timeout;
   Instant deadline = monotonic_now() + timeout;
   hand_over_before_stop(deadline);
@@ -118,28 +135,28 @@ void Node::prepare_to_stop() {
     // A replica may have come into sync meanwhile.
     hand_over_before_stop(deadline);
   }
-  if (!may_wait() || !view_.load()->self().is_primary() || replication_->replica_count() == 0) return;
+  if (!may_wait() || !state_.routes.view()->self().is_primary() || node_.replication().replica_count() == 0) return;
   wait_for_lagging_replicas(std::max(deadline, monotonic_now() + std::min(timeout, kLeastWait)));
 }
 
-void Node::hand_over_before_stop(Instant deadline) {
-  if (!may_wait() || stop_without_hand_over_.load() || monotonic_now() >= deadline) return;
-  if (!view_.load()->self().is_primary() || replication_->good_replicas() == 0) return;
-  const Result<std::string> outcome = hand_over_role(deadline, [this] { return may_wait(); });
+void Shutdown::hand_over_before_stop(Instant deadline) {
+  if (!may_wait() || state_.shutdown.has(ShutdownState::kNoHandOver) || monotonic_now() >= deadline) return;
+  if (!state_.routes.view()->self().is_primary() || node_.replication().good_replicas() == 0) return;
+  const Result<std::string> outcome = node_.hand_over().run(deadline, [this] { return may_wait(); });
   log::notice("Hand-over before stopping: {}", outcome ? *outcome : outcome.error().text);
   if (outcome) serve_until(monotonic_now() + kRedirectTime);
 }
 
-void Node::linger(config::Seconds time) {
+void Shutdown::linger(config::Seconds time) {
   log::notice("Answering clients for {} s before stopping", time.count());
   const Instant begin = monotonic_now();
   const Instant end = begin + time;
   serve_until(begin + (end - begin) / 2);
-  sends_clients_away_.store(may_wait(), std::memory_order_relaxed);
+  state_.shutdown.send_clients_away();
   serve_until(end);
 }
 
-void Node::serve_until(Instant end) {
+void Shutdown::serve_until(Instant end) {
   for (Instant now = monotonic_now(); may_wait() && now < end; now = monotonic_now()) {
     pollfd wait{.fd = stop_event_.fd(), .events = POLLIN, .revents = 0};
     const auto timeout = std::chrono::ceil<Millis>(end - now).count();
@@ -148,18 +165,18 @@ void Node::serve_until(Instant end) {
   }
 }
 
-// No client is told any more that its write was done, so that what the replicas lack does not grow.
-void Node::wait_for_lagging_replicas(Instant deadline) {
-  writes_end_.store(true);
+// No client is told any more that its write was done, so the replicas' lag does not grow.
+void Shutdown::wait_for_lagging_replicas(Instant deadline) {
+  state_.pauses.pause_for_shutdown(true);
   pass_all_workers(deadline);
-  const int64_t end = log_.head();
-  replication_->ask_for_acknowledgements();
+  const int64_t end = state_.log.head();
+  node_.replication().ask_for_acknowledgements();
   log::notice("Waiting for replicas before shutting down.");
   std::vector<std::string> lagging;
   do {
     usleep(2000);  // the replication thread takes acknowledgements as they come; there is nothing to be woken by
     // A replica that waits for its data set gets none while a script keeps a worker from making it.
-    auto now = replication_->lagging(end, busy_scripts_.any());
+    auto now = node_.replication().lagging(end, state_.busy_scripts.any());
     if (!now) continue;
     lagging = std::move(*now);
     if (lagging.empty()) return;
@@ -167,14 +184,46 @@ void Node::wait_for_lagging_replicas(Instant deadline) {
   for (const std::string& replica : lagging) log::warning("Stopping without replica {}", replica);
 }
 
-// Returns when each worker has ended the turn that it is in and begun another one, or at the deadline: what it took
-// before is in the log.
-void Node::pass_all_workers(Instant deadline) {
+// A command that has left its connection, for another worker or another node, may have taken an element. So the workers
+// run on until each such command is answered, or has stopped waiting.
+void Shutdown::finish_clients() {
+  struct Round {
+    std::atomic<size_t> answers{0};
+    std::atomic<size_t> finished{0};
+  };
+  const Instant deadline = monotonic_now() + kLastReplies;
+  const auto ask = [&](const std::function<bool(Worker&)>& question) {
+    const auto round = std::make_shared<Round>();
+    for (auto& w : state_.workers.all()) {
+      w->post([round, question, &worker = *w] {
+        if (question(worker)) round->finished.fetch_add(1);
+        round->answers.fetch_add(1);
+      });
+    }
+    do {
+      usleep(500);
+    } while (round->answers.load() < state_.workers.size() && !state_.busy_scripts.any() && monotonic_now() < deadline);
+    return round->finished.load() == state_.workers.size();
+  };
+  const auto close_ports = [this](Worker& worker) {
+    if (worker.index() == 0) node_.ports().close();
+    return true;
+  };
+  if (state_.busy_scripts.any() || state_.fence.is_up() || !ask(close_ports)) return;
+  while (!ask([](Worker& worker) { return worker.clients().finish(); })) {
+    if (state_.busy_scripts.any() || monotonic_now() >= deadline)
+      return log::warning("Stopping with replies still unsent");
+  }
+}
+
+// Returns when each worker has ended the turn that it is in and begun another one, or at the deadline. Its earlier
+// writes are in the log then.
+void Shutdown::pass_all_workers(Instant deadline) {
   constexpr int kTurns = 2;
   for (int turn = 0; turn < kTurns; ++turn) {
     const auto passed = std::make_shared<std::atomic<size_t>>(0);
-    for (auto& w : workers_) w->post([passed] { passed->fetch_add(1); });
-    while (passed->load() < workers_.size() && may_wait() && monotonic_now() < deadline) usleep(500);
+    for (auto& w : state_.workers.all()) w->post([passed] { passed->fetch_add(1); });
+    while (passed->load() < state_.workers.size() && may_wait() && monotonic_now() < deadline) usleep(500);
   }
 }
 

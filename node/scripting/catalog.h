@@ -1,5 +1,8 @@
 // The function libraries of the node: what FUNCTION LOAD and its kin change, in the exclusive section, and what every
-// worker reads. A state of it is immutable; a change makes the next one.
+// worker reads.
+//
+// Names of functions ignore case. Earlier versions allowed two functions whose names differ only in case. Such twins
+// still load from files, payloads and a primary, and each is found by its exact name.
 #pragma once
 
 #include <atomic>
@@ -35,6 +38,11 @@ struct Library {
 };
 using LibraryPtr = std::shared_ptr<const Library>;
 
+struct LessIgnoringCase {
+  using is_transparent = void;
+  bool operator()(std::string_view a, std::string_view b) const;
+};
+
 struct Libraries {
   std::map<std::string, LibraryPtr, std::less<>> by_name;
   struct Place {
@@ -42,7 +50,7 @@ struct Libraries {
     size_t index = 0;
     const FunctionInfo& info() const { return library->functions[index]; }
   };
-  std::map<std::string, Place, std::less<>> functions;
+  std::multimap<std::string, Place, LessIgnoringCase> functions;
 };
 using LibrariesPtr = std::shared_ptr<const Libraries>;
 
@@ -51,16 +59,19 @@ class Catalog {
   Catalog();
   ~Catalog();
 
-  // Any thread.
+  // Any thread. The first call after a change copies the index of all libraries.
   LibrariesPtr current() const;
-  // Changes with each change.
-  uint64_t version() const { return version_.load(std::memory_order_acquire); }
+  std::optional<Libraries::Place> find(std::string_view function) const;
+  bool contains(const LibraryPtr& library) const;
+  // Changes when a library is removed or replaced.
+  uint64_t removals() const { return removals_.load(std::memory_order_acquire); }
 
   // One at a time: in the exclusive section. Errors are complete but for the code, and nothing has changed then.
   enum class OnCollision : uint8_t { kRefuse, kReplace };
-  Result<std::string> load(std::string_view code, OnCollision policy);  // the library's name
+  // Without `limited`, a library loads without room and beside a twin, as one from the primary or from a file must.
+  Result<std::string> load(std::string_view code, OnCollision policy, bool limited = true);  // the library's name
   // All of these or none; `flush`: instead of what is there.
-  Status restore(std::span<const std::string> codes, OnCollision policy, bool flush);
+  Status restore(std::span<const std::string> codes, OnCollision policy, bool flush, bool limited = true);
   bool remove(std::string_view name);
   void flush();
 
@@ -75,14 +86,20 @@ class Catalog {
   size_t memory() const;
 
  private:
-  void publish(Libraries next);
+  Result<LibraryPtr> try_out(std::string_view code, bool limited);
+  // The caller holds the mutex for these.
+  Status check_names(const Libraries& fresh, bool allow_twins) const;
+  void install(const Libraries& fresh);
+  void take_out(const std::string& name);
+  void take_out_all();
 
   class Trial;
   std::unique_ptr<Trial> trial_;  // made for the first library
   mutable std::mutex mutex_;
-  LibrariesPtr current_;
+  Libraries libraries_;
+  mutable LibrariesPtr snapshot_;  // of libraries_; null after a change
   std::set<std::string> copies_;  // their texts
-  std::atomic<uint64_t> version_{0};
+  std::atomic<uint64_t> removals_{0};
 };
 
 }  // namespace guccho::scripting

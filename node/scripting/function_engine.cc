@@ -16,6 +16,8 @@ constexpr std::chrono::milliseconds kLoadTimeout{500};
 // What a library may do while it is loaded: log, and nothing for ever.
 class LoadHost final : public ScriptHost {
  public:
+  explicit LoadHost(bool limited) : limited_(limited) {}
+
   void call(std::span<const std::string_view>, resp::Version, resp::Buffer& reply) override {
     reply.append("-ERR not while a library is loaded\r\n");
   }
@@ -25,8 +27,10 @@ class LoadHost final : public ScriptHost {
   std::string_view interrupt() override {
     return std::chrono::steady_clock::now() < deadline_ ? std::string_view() : "FUNCTION LOAD timeout";
   }
+  bool limits_memory() const override { return limited_; }
 
  private:
+  const bool limited_;
   const std::chrono::steady_clock::time_point deadline_ = std::chrono::steady_clock::now() + kLoadTimeout;
 };
 
@@ -44,7 +48,7 @@ struct FunctionEngine::Registration {
   uint32_t flags = 0;
 };
 
-FunctionEngine::FunctionEngine() {
+FunctionEngine::FunctionEngine(RoomCheck has_room) : engine_(has_room) {
   lua_State* lua = engine_.lua();
   push_redis_table(lua, engine_.calls(), Api::kFunction);
   protect(lua);
@@ -75,21 +79,19 @@ void FunctionEngine::use_globals(bool loading) {
   lua_pop(lua, 1);
 }
 
-Result<FunctionEngine::Loaded> FunctionEngine::load(std::string_view code) {
+Result<FunctionEngine::Loaded> FunctionEngine::load(std::string_view code, bool limited) {
   Result<LibraryHead> head = parse_library_head(code);
   if (!head) return fail(head.error().text);
-  lua_State* lua = engine_.lua();
-  if (!compile(lua, code.substr(head->code_at), "@user_function")) {
-    std::string text = "Error compiling function: ";
-    text += text_at(lua, -1);
-    lua_settop(lua, Engine::kHandler);
-    return fail(std::move(text));
+  Status compiled = engine_.compile(code.substr(head->code_at), "@user_function", "Error compiling function: ", limited);
+  if (!compiled) {
+    engine_.heap().settle();
+    return fail(compiled.error().text);
   }
   Loaded loaded;
   loaded.library.name = head->name;
   loaded.library.code = code;
   loaded.library.code_at = head->code_at;
-  LoadHost host;
+  LoadHost host(limited);
   resp::Buffer out;
   resp::ReplyWriter reply(out, resp::Version::kResp2);
   loading_ = &loaded;
@@ -99,22 +101,30 @@ Result<FunctionEngine::Loaded> FunctionEngine::load(std::string_view code) {
   use_globals(false);
   loading_ = nullptr;
   std::string error;
-  if (engine_.failed()) {
+  if (ran_out_of_memory()) {
+    error = kNoRoomForScript;
+  } else if (engine_.failed()) {
     error = "Error registering functions: " + engine_.error_text();
   } else if (loaded.references.empty()) {
     error = "No functions registered";
   }
+  if (!error.empty()) {
+    for (const int reference : loaded.references) release(reference);
+  }
+  engine_.heap().settle();
   if (error.empty()) return loaded;
-  for (const int reference : loaded.references) release(reference);
   return fail(std::move(error));
 }
 
 void FunctionEngine::run(int reference, std::string_view name, std::span<const std::string_view> keys,
                          std::span<const std::string_view> args, ScriptHost& host, resp::ReplyWriter& reply) {
-  lua_rawgeti(engine_.lua(), LUA_REGISTRYINDEX, reference);
-  engine_.push_strings(keys);
-  engine_.push_strings(args);
-  engine_.run(2, name, host, reply);
+  if (engine_.admits(keys, args, host, reply)) {
+    lua_rawgeti(engine_.lua(), LUA_REGISTRYINDEX, reference);
+    engine_.push_strings(keys);
+    engine_.push_strings(args);
+    engine_.run(2, name, host, reply);
+  }
+  engine_.heap().settle();
 }
 
 // ---- redis.register_function ----
@@ -203,11 +213,13 @@ const char* FunctionEngine::take(lua_State* lua) {
   for (const FunctionInfo& f : loading_->library.functions) {
     if (f.name == text_at(lua, given.name)) return "Function already exists in the library";
   }
-  lua_pushvalue(lua, given.callback);
-  const int reference = luaL_ref(lua, LUA_REGISTRYINDEX);
   const std::string_view name = text_at(lua, given.name);
   const std::string_view description = given.description == 0 ? std::string_view() : text_at(lua, given.description);
-  // No call of Lua from here on.
+  require_room(lua, 2 * (sizeof(FunctionInfo) + name.size()) + description.size());
+  // Lua raises no error from here on. A table that failed to grow may lose entries, which the registry must not.
+  const Heap::Limit unlimited(engine_.heap(), false);
+  lua_pushvalue(lua, given.callback);
+  const int reference = luaL_ref(lua, LUA_REGISTRYINDEX);
   FunctionInfo info{.name = std::string(name), .description = std::nullopt, .flags = given.flags};
   if (given.description != 0) info.description = std::string(description);
   loading_->library.functions.push_back(std::move(info));
@@ -219,12 +231,10 @@ const char* FunctionEngine::take(lua_State* lua) {
 
 // What belongs to a library that is no longer the catalog's is forgotten.
 void Functions::follow_catalog() {
-  if (current_ && catalog_.version() == version_) return;
-  version_ = catalog_.version();
-  current_ = catalog_.current();
+  if (catalog_.removals() == removals_) return;
+  removals_ = catalog_.removals();
   for (auto it = ready_.begin(); it != ready_.end();) {
-    const auto found = current_->by_name.find(it->second.place.library->name);
-    if (found != current_->by_name.end() && found->second == it->second.place.library) {
+    if (catalog_.contains(it->second.place.library)) {
       ++it;
       continue;
     }
@@ -233,32 +243,36 @@ void Functions::follow_catalog() {
   }
 }
 
-Result<const Functions::Ready*> Functions::find(std::string_view name) {
+Result<const Functions::Ready*> Functions::find(std::string_view name, bool limited) {
   follow_catalog();
-  const std::string key(name);
-  if (const auto it = ready_.find(key); it != ready_.end()) return &it->second;
-  const auto place = current_->functions.find(name);
-  if (place == current_->functions.end()) return nullptr;
-  if (!engine_) engine_ = std::make_unique<FunctionEngine>();
-  const LibraryPtr library = place->second.library;
-  Result<FunctionEngine::Loaded> loaded = engine_->load(library->code);
+  if (const auto it = ready_.find(std::string(name)); it != ready_.end()) return &it->second;
+  const std::optional<Libraries::Place> place = catalog_.find(name);
+  if (!place) return nullptr;
+  const std::string& exact_name = place->info().name;
+  if (const auto it = ready_.find(exact_name); it != ready_.end()) return &it->second;
+  if (!engine_) engine_ = std::make_unique<FunctionEngine>(has_room_);
+  Result<FunctionEngine::Loaded> loaded = engine_->load(place->library->code, limited);
   if (!loaded) return fail(loaded.error().text);
   // Matched by name: a library may register in another order each time it is loaded.
   for (size_t i = 0; i < loaded->references.size(); ++i) {
-    const auto it = current_->functions.find(loaded->library.functions[i].name);
-    if (it == current_->functions.end() || it->second.library != library) {
+    const std::optional<Libraries::Place> listed = catalog_.find(loaded->library.functions[i].name);
+    if (!listed || listed->library != place->library) {
       engine_->release(loaded->references[i]);
       continue;
     }
-    ready_[it->first] = Ready{it->second, loaded->references[i]};
+    ready_[listed->info().name] = Ready{*listed, loaded->references[i]};
   }
-  const auto it = ready_.find(key);
+  const auto it = ready_.find(exact_name);
   return it == ready_.end() ? nullptr : &it->second;
 }
 
 void Functions::run(const Ready& function, std::span<const std::string_view> keys,
                     std::span<const std::string_view> args, ScriptHost& host, resp::ReplyWriter& reply) {
   engine_->run(function.reference, function.place.info().name, keys, args, host, reply);
+  if (!engine_->ran_out_of_memory()) return;
+  // A library's variables may hold the memory, or be changed by half. The libraries are loaded anew.
+  ready_.clear();
+  engine_.reset();
 }
 
 }  // namespace guccho::scripting

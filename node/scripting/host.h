@@ -29,6 +29,8 @@ class ScriptHost {
   virtual void set_replication(unsigned targets) = 0;
   // Called every 100,000 instructions or so. The text of the error by which the script ends now; empty: it goes on.
   virtual std::string_view interrupt() = 0;
+  // False for a script that must run whatever memory it takes: one from the primary's stream or the AOF.
+  virtual bool limits_memory() const { return true; }
 };
 
 }  // namespace guccho::scripting

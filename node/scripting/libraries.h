@@ -1,14 +1,15 @@
-// The libraries of scripts beyond Lua's own: two of Debian's packages, and two formats that no package offers.
+// The libraries of scripts beyond Lua's own: bit is Debian's package, the others are ours.
 #pragma once
 
 #include "node/scripting/lua.h"
 
-// lua-cjson and lua-bitop.
-extern "C" int luaopen_cjson(lua_State* lua);
+// lua-bitop.
 extern "C" int luaopen_bit(lua_State* lua);
 
 namespace guccho::scripting {
 
+// cjson: JSON (json.h).
+int open_json(lua_State* lua);
 // struct: packing values into C layouts (struct.cc).
 int open_struct(lua_State* lua);
 // cmsgpack: MessagePack (msgpack.cc).

@@ -1,8 +1,9 @@
 // Lua 5.1 with the libraries that scripts may use, and the rule for C++ that is called by it.
 //
 // Lua's errors are longjmps: no C++ object with a destructor may be alive in a function while it calls something of Lua
-// that raises one. Such functions here come in two parts: one that works and says kRaise, with the error on top of the
-// stack, and one around it that has no objects and raises it.
+// that raises one. Inside a protected call, everything that allocates may raise one (heap.h). Such functions here come
+// in two parts: one that works and says kRaise, with the error on top of the stack, and one around it that has no
+// objects and raises it.
 #pragma once
 
 extern "C" {

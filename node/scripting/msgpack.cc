@@ -1,12 +1,13 @@
 // cmsgpack: MessagePack as scripts know it. Tables with the keys 1 to n are arrays, others maps; whole numbers are
 // integers; others are floats where that loses nothing; what has no form is nil; nesting is cut at 16 levels.
+#include <algorithm>
 #include <climits>
 #include <cmath>
 #include <cstdint>
 #include <cstring>
-#include <string>
 
 #include "node/scripting/libraries.h"
+#include "node/scripting/text_builder.h"
 
 namespace guccho::scripting {
 namespace {
@@ -15,18 +16,12 @@ constexpr int kMaxNesting = 16;
 
 // ---- packing ----
 
-// The text being packed. It outlives a call because an error of Lua's leaves the call without destructors.
-std::string& output() {
-  thread_local std::string text;
-  return text;
+void put(TextBuilder& out, uint8_t tag, uint64_t value, int bytes) {
+  out.append(static_cast<char>(tag));
+  for (int i = bytes - 1; i >= 0; --i) out.append(static_cast<char>(value >> (8 * i)));
 }
 
-void put(std::string& out, uint8_t tag, uint64_t value, int bytes) {
-  out.push_back(static_cast<char>(tag));
-  for (int i = bytes - 1; i >= 0; --i) out.push_back(static_cast<char>(value >> (8 * i)));
-}
-
-void put_integer(std::string& out, int64_t n) {
+void put_integer(TextBuilder& out, int64_t n) {
   const auto bits = static_cast<uint64_t>(n);
   if (n >= 0) {
     if (n <= 0x7f) return put(out, static_cast<uint8_t>(n), 0, 0);
@@ -42,7 +37,7 @@ void put_integer(std::string& out, int64_t n) {
   put(out, 0xd3, bits, 8);
 }
 
-void put_number(std::string& out, double value) {
+void put_number(TextBuilder& out, double value) {
   if (value >= -9223372036854775808.0 && value < 9223372036854775808.0 && std::trunc(value) == value) {
     return put_integer(out, static_cast<int64_t>(value));
   }
@@ -57,7 +52,7 @@ void put_number(std::string& out, double value) {
   put(out, 0xcb, bits, 8);
 }
 
-void put_string(std::string& out, const char* bytes, size_t length) {
+void put_string(TextBuilder& out, const char* bytes, size_t length) {
   if (length < 32) {
     put(out, static_cast<uint8_t>(0xa0 | length), 0, 0);
   } else if (length <= 0xff) {
@@ -67,11 +62,11 @@ void put_string(std::string& out, const char* bytes, size_t length) {
   } else {
     put(out, 0xdb, length, 4);
   }
-  out.append(bytes, length);
+  out.append({bytes, length});
 }
 
 // A header of arrays or maps: `small` holds counts up to 15.
-void put_count(std::string& out, uint8_t small, uint8_t tag16, size_t count) {
+void put_count(TextBuilder& out, uint8_t small, uint8_t tag16, size_t count) {
   if (count <= 15) return put(out, static_cast<uint8_t>(small | count), 0, 0);
   if (count <= 0xffff) return put(out, tag16, count, 2);
   put(out, static_cast<uint8_t>(tag16 + 1), count, 4);
@@ -99,7 +94,7 @@ size_t count_pairs(lua_State* lua, bool& is_array) {
 }
 
 // Packs the value on top of the stack and pops it.
-void pack_value(lua_State* lua, std::string& out, int level) {
+void pack_value(lua_State* lua, TextBuilder& out, int level) {
   luaL_checkstack(lua, 5, "in function mp_encode_lua_type");
   switch (lua_type(lua, -1)) {
     case LUA_TSTRING: {
@@ -148,17 +143,12 @@ int pack(lua_State* lua) {
   const int arguments = lua_gettop(lua);
   if (arguments == 0) return luaL_argerror(lua, 0, "MessagePack pack needs input.");
   luaL_checkstack(lua, 2, "Too many arguments for MessagePack pack.");
-  std::string& out = output();
-  out.clear();
+  TextBuilder out(lua);
   for (int i = 1; i <= arguments; ++i) {
     lua_pushvalue(lua, i);
     pack_value(lua, out, 0);
   }
-  lua_pushlstring(lua, out.data(), out.size());
-  if (out.capacity() > (size_t{1} << 20)) {
-    out.clear();
-    out.shrink_to_fit();
-  }
+  out.push_result();
   return 1;
 }
 

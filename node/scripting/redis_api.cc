@@ -2,6 +2,7 @@
 #include "node/scripting/redis_api.h"
 
 #include "node/base/version.h"
+#include "node/scripting/heap.h"
 #include "node/scripting/sha1.h"
 #include "node/scripting/values.h"
 
@@ -36,13 +37,9 @@ const char* collect(lua_State* lua, Calls& calls) {
   return nullptr;
 }
 
-// Leaves the reply's value on the stack. True: it is an error.
+// Leaves the reply's value on the stack. True: it is an error. The LUA_MINSTACK free places that Lua gives every C
+// function are enough until the arguments are dropped.
 bool call(lua_State* lua, Calls& calls) {
-  if (lua_checkstack(lua, 8) == 0) {
-    lua_settop(lua, 0);
-    push_error(lua, "lua stack overflow");
-    return true;
-  }
   if (const char* error = collect(lua, calls); error != nullptr) {
     push_error(lua, error);
     return true;
@@ -61,7 +58,7 @@ bool call(lua_State* lua, Calls& calls) {
     return true;
   }
   calls.reply.clear();
-  calls.reply.shrink(size_t{1} << 20);
+  calls.reply.shrink(Calls::kKeptReply);
   return failed;
 }
 
@@ -92,6 +89,7 @@ int redis_log(lua_State* lua) {
     if (i < count) luaL_addchar(&text, ' ');
   }
   luaL_pushresult(&text);
+  require_room(lua, 3 * lua_objlen(lua, -1));  // the log copies it
   calls_of(lua).host->log(level, text_at(lua, -1));
   return 0;
 }

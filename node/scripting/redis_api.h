@@ -14,6 +14,8 @@ namespace guccho::scripting {
 
 // What the functions of the table reach from Lua: one per interpreter, set for each run.
 struct Calls {
+  static constexpr size_t kKeptReply = size_t{1} << 20;  // bytes of `reply` between two calls
+
   ScriptHost* host = nullptr;                     // null: no script runs
   resp::Version version = resp::Version::kResp2;  // redis.setresp
   std::vector<std::string_view> args;             // of the call that is being made; kept for its memory

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <ctime>
 
+#include "node/scripting/guards.h"
 #include "node/scripting/libraries.h"
 #include "node/scripting/settings.h"
 
@@ -86,6 +87,27 @@ int changing(lua_State* lua) {
   return call_original(lua);
 }
 
+// With one of the checks of guards.h before it.
+template <void (*kGuard)(lua_State*), lua_CFunction kFunction = call_original>
+int guarded(lua_State* lua) {
+  kGuard(lua);
+  return kFunction(lua);
+}
+
+// The original reads its coroutine from the first upvalue, so here it is the second one.
+int resume_wrapped(lua_State* lua) {
+  reserve_arguments(lua, lua_tothread(lua, lua_upvalueindex(1)), lua_gettop(lua));
+  return lua_tocfunction(lua, lua_upvalueindex(2))(lua);
+}
+
+int wrap_coroutine(lua_State* lua) {
+  call_original(lua);
+  lua_getupvalue(lua, -1, 1);
+  lua_insert(lua, -2);
+  lua_pushcclosure(lua, resume_wrapped, 2);
+  return 1;
+}
+
 int next_field(lua_State* lua) {
   luaL_checktype(lua, 1, LUA_TTABLE);
   unwrap(lua, 1);
@@ -110,6 +132,10 @@ int protected_call(lua_State* lua) {
   lua_pushboolean(lua, 1);
   lua_insert(lua, 1);
   if (lua_pcall(lua, lua_gettop(lua) - 2, LUA_MULTRET, 0) == 0) return lua_gettop(lua);
+  // Lua may collect garbage when it makes a string. After a memory error this is the place for it: later the stale
+  // values of the failed call would lie in the caller's part of the stack, and count as alive.
+  lua_pushliteral(lua, "err");
+  lua_pop(lua, 1);
   if (lua_istable(lua, -1)) {
     lua_getfield(lua, -1, "err");
     if (lua_isstring(lua, -1) != 0) {
@@ -278,7 +304,7 @@ void add_base(lua_State* lua) {
   lua_pop(lua, 1);
   watch_collector_settings(lua);
   wrap(lua, "rawget", reading);
-  wrap(lua, "unpack", reading);
+  wrap(lua, "unpack", guarded<guard_unpack, reading>);
   wrap(lua, "rawset", changing);
   wrap(lua, "setmetatable", changing);
   lua_pushcfunction(lua, next_field);
@@ -292,8 +318,18 @@ void add_base(lua_State* lua) {
   lua_setfield(lua, 1, "loadstring");
   lua_pushcfunction(lua, load);
   lua_setfield(lua, 1, "load");
+}
+
+void add_coroutine(lua_State* lua) {
   lua_getfield(lua, 1, "coroutine");
+  wrap(lua, "resume", guarded<guard_resume>);
+  wrap(lua, "wrap", wrap_coroutine);
   publish(lua, "coroutine");
+  // Lua makes these texts outside of any protected call. The registry keeps them, so that this allocates nothing.
+  for (const char* text : {"C stack overflow", "cannot resume non-suspended coroutine", "error in error handling"}) {
+    lua_pushboolean(lua, 1);
+    lua_setfield(lua, LUA_REGISTRYINDEX, text);
+  }
 }
 
 void add_math(lua_State* lua) {
@@ -324,13 +360,16 @@ void add_os(lua_State* lua) {
 
 void add_table(lua_State* lua) {
   open(lua, LUA_TABLIBNAME, luaopen_table);
-  wrap(lua, "insert", changing);
+  wrap(lua, "insert", guarded<guard_insert, changing>);
   for (const char* name : {"foreach", "foreachi", "maxn", "getn", "concat"}) wrap(lua, name, reading);
   publish(lua, "table");
 }
 
 void add_string(lua_State* lua) {
   open(lua, LUA_STRLIBNAME, luaopen_string);
+  wrap(lua, "rep", guarded<guard_rep>);
+  wrap(lua, "find", guarded<guard_find>);
+  for (const char* name : {"match", "gmatch", "gfind", "gsub"}) wrap(lua, name, guarded<guard_pattern>);
   publish(lua, "string");
   // What getmetatable("") shows.
   lua_newtable(lua);
@@ -343,19 +382,21 @@ void add_string(lua_State* lua) {
 
 }  // namespace
 
-lua_State* new_sandbox() {
-  lua_State* lua = luaL_newstate();
+lua_State* new_sandbox(Heap& heap) {
+  lua_State* lua = heap.new_state();
   if (lua == nullptr) return nullptr;
   lua_newtable(lua);  // the globals of scripts, at index 1
   add_base(lua);
+  add_coroutine(lua);
   add_string(lua);
   add_table(lua);
   add_math(lua);
   add_os(lua);
-  open(lua, "cjson", luaopen_cjson);
+  open(lua, "cjson", open_json);
   watch_json_settings(lua);
   publish(lua, "cjson");
   open(lua, "bit", luaopen_bit);
+  wrap(lua, "tohex", guarded<guard_tohex>);
   publish(lua, "bit");
   open(lua, "struct", open_struct);
   publish(lua, "struct");
@@ -407,6 +448,10 @@ void protect(lua_State* lua, bool missing_is_error) {
 }
 
 bool compile(lua_State* lua, std::string_view text, const char* name) {
+  if (text.size() > kMaxSourceBytes) {
+    lua_pushfstring(lua, "the source is longer than %d MB", static_cast<int>(kMaxSourceBytes >> 20));
+    return false;
+  }
   Chunk chunk{text, !text.empty() && text.front() == LUA_SIGNATURE[0]};
   return lua_load(lua, read_chunk, &chunk, name) == 0;
 }

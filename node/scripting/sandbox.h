@@ -6,13 +6,14 @@
 // and so on) are wrapped so that a proxy looks and behaves like a read-only table.
 #pragma once
 
+#include "node/scripting/heap.h"
 #include "node/scripting/lua.h"
 
 namespace guccho::scripting {
 
 // A fresh interpreter with the allowed libraries. The real table of globals lies in the registry (push_globals), its
-// proxy is the environment of every chunk.
-lua_State* new_sandbox();
+// proxy is the environment of every chunk. The heap must outlive it.
+lua_State* new_sandbox(Heap& heap);
 
 // The real table of globals, for setting them from C.
 void push_globals(lua_State* lua);

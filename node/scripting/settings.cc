@@ -68,8 +68,9 @@ void wrap_field(lua_State* lua, const char* name, lua_CFunction wrapper) {
 }  // namespace
 
 void watch_json_settings(lua_State* lua) {
-  for (const char* name : {"decode_invalid_numbers", "decode_max_depth", "encode_invalid_numbers", "encode_keep_buffer",
-                           "encode_max_depth", "encode_number_precision", "encode_sparse_array"}) {
+  for (const char* name :
+       {"decode_array_with_array_mt", "decode_invalid_numbers", "decode_max_depth", "encode_invalid_numbers",
+        "encode_keep_buffer", "encode_max_depth", "encode_number_precision", "encode_sparse_array"}) {
     wrap_field(lua, name, json_setting);
   }
 }

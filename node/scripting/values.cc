@@ -8,6 +8,7 @@
 #include <string>
 
 #include "node/base/real.h"
+#include "node/scripting/heap.h"
 
 namespace guccho::scripting {
 namespace {
@@ -180,13 +181,36 @@ int64_t to_integer(double value) {
   return static_cast<int64_t>(value);
 }
 
+// Asks before a reply passes the size that was last allowed.
+class ReplyGrowth {
+ public:
+  ReplyGrowth(const resp::Buffer& out, const ReplyCheck& may_grow) : out_(out), may_grow_(may_grow), begin_(out.size()) {}
+
+  bool allows(size_t bytes) {
+    const size_t written = out_.size() - begin_;
+    if (refused_ || written + bytes <= allowed_) return !refused_;
+    allowed_ = written + bytes + Heap::kStep;
+    // A finished reply is copied once, and a growing buffer needs no more than that.
+    refused_ = !may_grow_(2 * allowed_ - written);
+    return !refused_;
+  }
+  bool refused() const { return refused_; }
+
+ private:
+  const resp::Buffer& out_;
+  const ReplyCheck& may_grow_;
+  const size_t begin_;
+  size_t allowed_ = Heap::kStep;
+  bool refused_ = false;
+};
+
 // Where a value goes, and what the script itself speaks: that decides how its booleans look.
 struct Target {
   resp::ReplyWriter& reply;
+  ReplyGrowth& growth;
   bool script_resp3;
   unsigned depth = 0;  // tables around this value
 };
-
 
 void write(lua_State* lua, Target to);
 
@@ -198,13 +222,18 @@ bool push_typed(lua_State* lua, std::string_view name, int type) {
   return false;
 }
 
+// For the string on top of the stack.
+bool has_room_for_top(lua_State* lua, Target to) {
+  return to.growth.allows(lua_objlen(lua, -1));
+}
+
 void write_error(std::string_view text, resp::ReplyWriter& reply) {
   while (!text.empty() && (text.back() == '\r' || text.back() == '\n')) text.remove_suffix(1);
   reply.error(text);
 }
 
 // A verbatim string {format, string} on top of the stack.
-bool write_verbatim(lua_State* lua, resp::ReplyWriter& reply) {
+bool write_verbatim(lua_State* lua, Target to) {
   if (!push_typed(lua, "format", LUA_TSTRING)) return false;
   std::string_view given = text_at(lua, -1);
   char format[3] = {'t', 'x', 't'};
@@ -213,7 +242,7 @@ bool write_verbatim(lua_State* lua, resp::ReplyWriter& reply) {
   std::memcpy(format, given.data(), given.size());
   lua_pop(lua, 1);
   if (!push_typed(lua, "string", LUA_TSTRING)) return false;
-  reply.verbatim({format, 3}, text_at(lua, -1));
+  if (has_room_for_top(lua, to)) to.reply.verbatim({format, 3}, text_at(lua, -1));
   lua_pop(lua, 1);
   return true;
 }
@@ -231,6 +260,10 @@ size_t write_pairs(lua_State* lua, Target to, bool values) {
       lua_pop(lua, 1);
     }
     ++count;
+    if (to.growth.refused()) {
+      lua_pop(lua, 1);
+      break;
+    }
   }
   return count;
 }
@@ -248,22 +281,24 @@ std::string one_line(std::string_view text) {
 void write_table(lua_State* lua, Target to) {
   resp::ReplyWriter& reply = to.reply;
   if (push_typed(lua, "err", LUA_TSTRING)) {
-    write_error(text_at(lua, -1), reply);
+    if (has_room_for_top(lua, to)) write_error(text_at(lua, -1), reply);
   } else if (push_typed(lua, "ok", LUA_TSTRING)) {
-    reply.simple(one_line(text_at(lua, -1)));
+    if (has_room_for_top(lua, to)) reply.simple(one_line(text_at(lua, -1)));
   } else if (push_typed(lua, "double", LUA_TNUMBER)) {
     reply.real(lua_tonumber(lua, -1));
   } else if (push_typed(lua, "map", LUA_TTABLE)) {
     const size_t mark = reply.begin_deferred();
-    reply.end_map(mark, write_pairs(lua, to, true));
+    const size_t pairs = write_pairs(lua, to, true);
+    if (!to.growth.refused()) reply.end_map(mark, pairs);
   } else if (push_typed(lua, "set", LUA_TTABLE)) {
     const size_t mark = reply.begin_deferred();
-    reply.end_set(mark, write_pairs(lua, to, false));
+    const size_t members = write_pairs(lua, to, false);
+    if (!to.growth.refused()) reply.end_set(mark, members);
   } else if (push_typed(lua, "big_number", LUA_TSTRING)) {
-    reply.big_number(one_line(text_at(lua, -1)));
+    if (has_room_for_top(lua, to)) reply.big_number(one_line(text_at(lua, -1)));
   } else {
     if (push_typed(lua, "verbatim_string", LUA_TTABLE)) {
-      const bool written = write_verbatim(lua, reply);
+      const bool written = write_verbatim(lua, to);
       lua_pop(lua, 1);
       if (written) return;
     }
@@ -271,12 +306,12 @@ void write_table(lua_State* lua, Target to) {
     size_t count = 0;
     for (;;) {
       lua_rawgeti(lua, -1, static_cast<int>(count + 1));
-      if (lua_isnil(lua, -1)) break;
+      if (lua_isnil(lua, -1) || to.growth.refused()) break;
       write(lua, to);
       ++count;
     }
     lua_pop(lua, 1);
-    reply.end_array(mark, count);
+    if (!to.growth.refused()) reply.end_array(mark, count);
     return;
   }
   lua_pop(lua, 1);
@@ -284,6 +319,10 @@ void write_table(lua_State* lua, Target to) {
 
 void write(lua_State* lua, Target to) {
   resp::ReplyWriter& reply = to.reply;
+  if (!to.growth.allows(lua_type(lua, -1) == LUA_TSTRING ? lua_objlen(lua, -1) : 0)) {
+    lua_pop(lua, 1);
+    return;
+  }
   if (to.depth > kMaxDepth || lua_checkstack(lua, 8) == 0) {
     reply.error("ERR reached lua stack limit");
     lua_pop(lua, 1);
@@ -325,8 +364,12 @@ bool push_reply(lua_State* lua, std::string_view reply) {
   return false;
 }
 
-void write_value(lua_State* lua, resp::ReplyWriter& reply, bool script_resp3) {
-  write(lua, {reply, script_resp3});
+bool write_value(lua_State* lua, resp::ReplyWriter& reply, bool script_resp3, const ReplyCheck& may_grow) {
+  const size_t begin = reply.buffer().size();
+  ReplyGrowth growth(reply.buffer(), may_grow);
+  write(lua, {reply, growth, script_resp3});
+  if (growth.refused()) reply.buffer().truncate(begin);
+  return !growth.refused();
 }
 
 void push_error(lua_State* lua, std::string_view text) {

@@ -1,6 +1,7 @@
 // Hash tags, slot sets.
 #include "node/slots/slots.h"
 
+#include <cstring>
 #include <charconv>
 #include <vector>
 
@@ -44,7 +45,11 @@ Result<Slot> parse_slot(std::string_view text) {
 }
 
 void SlotSet::insert(SlotRange range) {
-  for (int slot = range.first.value; slot <= range.last.value; ++slot) insert(Slot(static_cast<uint16_t>(slot)));
+  const size_t last = range.last.value;
+  for (size_t slot = range.first.value; slot <= last; slot = (slot | 63) + 1) {
+    const uint64_t up_to_last = slot / 64 == last / 64 ? ~uint64_t{0} >> (63 - last % 64) : ~uint64_t{0};
+    words_[slot / 64] |= (~uint64_t{0} << (slot % 64)) & up_to_last;
+  }
 }
 
 size_t SlotSet::size() const {
@@ -77,23 +82,31 @@ SlotSet& SlotSet::operator-=(const SlotSet& other) {
 
 SlotSet SlotSet::from_bytes(std::span<const uint8_t, kBytes> bytes) {
   SlotSet out;
-  for (size_t i = 0; i < kBytes; ++i) out.words_[i / 8] |= uint64_t{bytes[i]} << (8 * (i % 8));
+  static_assert(std::endian::native == std::endian::little);
+  std::memcpy(out.words_.data(), bytes.data(), kBytes);
   return out;
 }
 
 void SlotSet::to_bytes(std::span<uint8_t, kBytes> bytes) const {
-  for (size_t i = 0; i < kBytes; ++i) bytes[i] = static_cast<uint8_t>(words_[i / 8] >> (8 * (i % 8)));
+  std::memcpy(bytes.data(), words_.data(), kBytes);
 }
 
 std::vector<SlotRange> SlotSet::ranges() const {
   std::vector<SlotRange> out;
-  for_each([&out](Slot s) {
-    if (!out.empty() && out.back().last.value + 1 == s.value) {
-      out.back().last = s;
-    } else {
-      out.push_back({s, s});
+  for (size_t w = 0; w < words_.size(); ++w) {
+    for (uint64_t bits = words_[w]; bits != 0;) {
+      const int begin = std::countr_zero(bits);
+      const int end = begin + std::countr_one(bits >> begin);
+      const Slot first(static_cast<uint16_t>(w * 64 + static_cast<size_t>(begin)));
+      const Slot last(static_cast<uint16_t>(w * 64 + static_cast<size_t>(end) - 1));
+      if (!out.empty() && out.back().last.value + 1 == first.value) {
+        out.back().last = last;
+      } else {
+        out.push_back({first, last});
+      }
+      bits = end == 64 ? 0 : bits >> end << end;
     }
-  });
+  }
   return out;
 }
 

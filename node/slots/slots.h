@@ -85,6 +85,12 @@ class SlotSet {
     return set;
   }
 
+  static SlotSet of(std::span<const SlotRange> ranges) {
+    SlotSet set;
+    for (const SlotRange range : ranges) set.insert(range);
+    return set;
+  }
+
   // Bit s%8 of byte s/8, as on the cluster bus.
   static SlotSet from_bytes(std::span<const uint8_t, kBytes> bytes);
   void to_bytes(std::span<uint8_t, kBytes> bytes) const;

@@ -2,6 +2,7 @@
 #include "node/store/active_snapshot.h"
 
 #include <algorithm>
+#include <array>
 
 #include "node/base/prefetch.h"
 #include "node/store/structure.h"
@@ -18,14 +19,47 @@ constexpr size_t kMaxBatch = 128;
 Snapshot::Snapshot(Keyspace& keyspace, const SlotSet& slots, SnapshotSink& sink)
     : keyspace_(keyspace), slots_(slots), sink_(sink), noted_(keyspace.slot_count_) {}
 
+// The walk through the slots has ended from the start, so no other key lies ahead of it.
+Snapshot::Snapshot(Keyspace& keyspace, Slot slot, const Entry& entry, SnapshotSink& sink)
+    : Snapshot(keyspace, SlotSet::of(std::array{SlotRange{slot, slot}}), sink) {
+  slot_ = kSlotCount;
+  begin_walk(slot, entry);
+}
+
 Snapshot::~Snapshot() {
   for (Walk& w : walks_) {
     w.walk.reset();
-    if (w.owned) keyspace_.discard(w.owned);
+    if (w.owned) discard_kept(w.owned);
   }
-  for (const Taken& taken : taken_) keyspace_.discard(taken.entry);
-  for (SlotTable& table : retired_) keyspace_.free_later(std::move(table));
-  for (auto& [slot, flushed] : flushed_) keyspace_.free_later(std::move(flushed.table));
+  for (const Taken& taken : taken_) discard_kept(taken.entry);
+  for (Flushed& flushed : retired_) free_flushed(std::move(flushed));
+  for (auto& [slot, flushed] : flushed_) free_flushed(std::move(flushed));
+  keyspace_.snapshot_copies_.set(0);
+}
+
+void Snapshot::discard_kept(Entry* entry) {
+  keyspace_.kept_for_snapshot_.subtract(keyspace_.memory_usage(*entry));
+  keyspace_.discard(entry);
+}
+
+void Snapshot::free_flushed(Flushed&& flushed) {
+  keyspace_.kept_for_snapshot_.subtract(flushed.bytes);
+  keyspace_.free_later(std::move(flushed.table));
+}
+
+void Snapshot::note(Slot slot, uint64_t hash) {
+  HashSet& notes = noted_[keyspace_.index_of(slot)];
+  const size_t before = notes.bytes();
+  notes.insert(hash);
+  keyspace_.snapshot_copies_.add(notes.bytes() - before);
+}
+
+void Snapshot::before_bytes_change(const void* data, size_t offset, size_t length) {
+  for (const Walk& w : walks_) {
+    const size_t before = w.walk->copied_bytes();
+    w.walk->before_bytes_change(data, offset, length);
+    keyspace_.snapshot_copies_.add(w.walk->copied_bytes() - before);
+  }
 }
 
 bool Snapshot::noted(Slot slot, uint64_t hash) const {
@@ -61,7 +95,7 @@ void Snapshot::deliver(Slot slot, const Entry& entry) {
 }
 
 Snapshot::Walk& Snapshot::begin_walk(Slot slot, const Entry& entry) {
-  walks_.push_back({ValueWalk::begin(next_walk_++, slot, entry, sink_)});
+  walks_.push_back({ValueWalk::begin(next_walk_++, slot, entry, sink_, keyspace_.alloc_)});
   return walks_.back();
 }
 
@@ -75,12 +109,14 @@ bool Snapshot::keep_erased_entry(const KeyRef& key, Entry& entry) {
   if (structure->walk() != nullptr) {
     const auto walk = std::ranges::find_if(walks_, [&](const Walk& w) { return w.walk->structure() == structure; });
     walk->owned = &entry;
+    keyspace_.kept_for_snapshot_.add(keyspace_.memory_usage(entry));
     return true;
   }
   if (!ValueWalk::is_big(*structure) || !ahead(key.slot, key.hash)) return false;
   note(key.slot, key.hash);
   deliver_all(key.slot, key.hash, &entry);
   taken_.push_back({key.slot, &entry});
+  keyspace_.kept_for_snapshot_.add(keyspace_.memory_usage(entry));
   return true;
 }
 
@@ -88,10 +124,11 @@ bool Snapshot::keep_flushed_table(Slot slot, SlotTable& table, size_t bytes) {
   if (!slots_.contains(slot)) return false;
   if (flushed_.contains(slot.value) || slot.value < slot_) {
     if (!walks_in(slot)) return false;
-    retired_.push_back(std::move(table));
-    return true;
+    retired_.push_back({std::move(table), bytes});
+  } else {
+    flushed_.emplace(slot.value, Flushed{std::move(table), bytes});
   }
-  flushed_.emplace(slot.value, Flushed{std::move(table), bytes});
+  keyspace_.kept_for_snapshot_.add(bytes);
   return true;
 }
 
@@ -120,19 +157,21 @@ size_t Snapshot::step_taken() {
   }
   const size_t spent = keyspace_.memory_usage(*taken.entry);
   deliver(taken.slot, *taken.entry);
-  keyspace_.discard(taken.entry);
+  discard_kept(taken.entry);
   return spent;
 }
 
 size_t Snapshot::step_walk(size_t budget_bytes) {
   Walk& current = walks_.front();
+  const size_t copied = current.walk->copied_bytes();
   const size_t spent = current.walk->step(budget_bytes);
+  keyspace_.snapshot_copies_.subtract(copied - current.walk->copied_bytes());
   if (!current.walk->done()) return spent;
   Entry* owned = current.owned;
   walks_.pop_front();
-  if (owned) keyspace_.discard(owned);
+  if (owned) discard_kept(owned);
   if (walks_.empty()) {
-    for (SlotTable& table : retired_) keyspace_.free_later(std::move(table));
+    for (Flushed& flushed : retired_) free_flushed(std::move(flushed));
     retired_.clear();
   }
   return spent;
@@ -171,12 +210,14 @@ size_t Snapshot::step_slot(size_t budget_bytes) {
 
 void Snapshot::finish_slot() {
   const auto slot = static_cast<uint16_t>(slot_);
-  if (keyspace_.owns(Slot(slot))) noted_[keyspace_.index_of(Slot(slot))] = {};
+  if (keyspace_.owns(Slot(slot))) {
+    keyspace_.snapshot_copies_.subtract(std::exchange(noted_[keyspace_.index_of(Slot(slot))], {}).bytes());
+  }
   if (const auto flushed = flushed_.find(slot); flushed != flushed_.end()) {
     if (walks_in(Slot(slot))) {
-      retired_.push_back(std::move(flushed->second.table));
+      retired_.push_back(std::move(flushed->second));
     } else {
-      keyspace_.free_later(std::move(flushed->second.table));
+      free_flushed(std::move(flushed->second));
     }
     flushed_.erase(flushed);
   }
@@ -191,6 +232,11 @@ void Keyspace::begin_snapshot(const SlotSet& slots, SnapshotSink& sink) {
   snapshot_ = std::make_unique<Snapshot>(*this, slots, sink);
 }
 
+void Keyspace::begin_value_snapshot(Slot slot, const Entry& entry, SnapshotSink& sink) {
+  abort_snapshot();
+  snapshot_ = std::make_unique<Snapshot>(*this, slot, entry, sink);
+}
+
 bool Keyspace::snapshot_step(size_t budget_bytes) {
   if (!snapshot_) return false;
   if (snapshot_->step(budget_bytes)) return true;
@@ -200,6 +246,10 @@ bool Keyspace::snapshot_step(size_t budget_bytes) {
 
 void Keyspace::abort_snapshot() {
   snapshot_.reset();
+}
+
+void Keyspace::before_bytes_change(const void* data, size_t offset, size_t length) {
+  if (snapshot_) snapshot_->before_bytes_change(data, offset, length);
 }
 
 void Keyspace::before_change_slow(const KeyRef& key) {

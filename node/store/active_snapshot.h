@@ -36,6 +36,8 @@ namespace guccho::store {
 class Snapshot {
  public:
   Snapshot(Keyspace& keyspace, const SlotSet& slots, SnapshotSink& sink);
+  // Of one big value only.
+  Snapshot(Keyspace& keyspace, Slot slot, const Entry& entry, SnapshotSink& sink);
   // Frees, in pieces, what it still holds.
   ~Snapshot();
 
@@ -48,6 +50,7 @@ class Snapshot {
   // The table of a slot about to be flushed, with the bytes that are charged to the slot. False when the snapshot does
   // not need it.
   bool keep_flushed_table(Slot slot, SlotTable& table, size_t bytes);
+  void before_bytes_change(const void* data, size_t offset, size_t length);
   // As Keyspace::snapshot_step.
   bool step(size_t budget_bytes);
 
@@ -70,7 +73,10 @@ class Snapshot {
   // The walk is still to deliver keys of this hash.
   bool ahead(Slot slot, uint64_t hash) const;
   // From now on it passes over them.
-  void note(Slot slot, uint64_t hash) { noted_[keyspace_.index_of(slot)].insert(hash); }
+  void note(Slot slot, uint64_t hash);
+  // Frees an entry that keep_erased_entry() kept.
+  void discard_kept(Entry* entry);
+  void free_flushed(Flushed&& flushed);
   void deliver_all(Slot slot, uint64_t hash, const Entry* except);
   void deliver(Slot slot, const Entry& entry);
   Walk& begin_walk(Slot slot, const Entry& entry);
@@ -92,7 +98,7 @@ class Snapshot {
   // The first is gone through to its end before the next, so that a sink need not keep parts of all of them.
   std::deque<Walk> walks_;
   uint64_t next_walk_ = 1;
-  std::vector<SlotTable> retired_;  // flushed tables that hold values of walks
+  std::vector<Flushed> retired_;  // flushed tables that hold values of walks
 };
 
 }  // namespace guccho::store

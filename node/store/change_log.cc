@@ -9,9 +9,9 @@ void Keyspace::note_changes(const SlotSet& slots) {
   changes_ = slots.empty() ? nullptr : std::make_unique<ChangeLog>(slots);
 }
 
-Keyspace::Changes Keyspace::take_changes() {
+Keyspace::Changes Keyspace::take_changes(size_t most) {
   if (!changes_) return {};
-  return {.keys = changes_->take_keys(), .flushed = changes_->flushed()};
+  return {.keys = changes_->take_keys(most), .flushed = changes_->flushed()};
 }
 
 }  // namespace guccho::store

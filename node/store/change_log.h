@@ -20,10 +20,9 @@ class ChangeLog {
   void note_flush(Slot slot) { flushed_ |= slots_.contains(slot); }
 
   size_t size() const { return keys_.size(); }
-  std::vector<std::string> take_keys() {
+  std::vector<std::string> take_keys(size_t most) {
     std::vector<std::string> out;
-    out.reserve(keys_.size());
-    while (!keys_.empty()) out.push_back(std::move(keys_.extract(keys_.begin()).value()));
+    while (!keys_.empty() && out.size() < most) out.push_back(std::move(keys_.extract(keys_.begin()).value()));
     return out;
   }
   bool flushed() const { return flushed_; }

@@ -24,11 +24,13 @@ unsigned defragment_effort(const DefragmentPolicy& policy, size_t used, size_t h
 }
 
 void* Keyspace::move_if_sparse(void* object, size_t size) {
+  ++defragment_cost_;
   if (!alloc_.sparse(object, size)) {
     ++defragmented_.misses;
     return object;
   }
   ++defragmented_.hits;
+  defragment_cost_ += size / 1024;
   void* moved = std::memcpy(alloc_.allocate(size), object, size);
   alloc_.free(object, size);
   return moved;
@@ -50,8 +52,14 @@ Entry* Keyspace::defragment_entry(Entry* entry, size_t max_elements) {
   return moved;
 }
 
+void Keyspace::begin_defragment(bool thorough) {
+  alloc_.set_thorough(thorough);
+  defragment_index_ = defragment_place_ = 0;
+  defragment_position_ = 0;
+}
+
 bool Keyspace::defragment_step(size_t budget, size_t max_elements) {
-  const auto offered = [this] { return defragmented_.hits + defragmented_.misses; };
+  const auto offered = [this] { return defragment_cost_; };
   const uint64_t start = offered();
   uint64_t segments = 0;
   while (defragment_index_ < slot_count_) {

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <new>
 
+#include "node/base/copy.h"
+
 namespace guccho::store {
 
 std::string_view type_name(Type type) {
@@ -172,7 +174,7 @@ Entry* Entry::format(void* memory, Type type, uint8_t repr, std::string_view key
   }
   entry->set_payload_size(payload_size);
   if (expiry) entry->set_expiry_in_place(*expiry);
-  std::ranges::copy(key, entry->bytes() + entry->key_offset());
+  copy_bytes(key, entry->bytes() + entry->key_offset());
   return entry;
 }
 

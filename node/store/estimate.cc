@@ -16,6 +16,7 @@ constexpr int64_t kWeight = 4;
 }  // namespace
 
 void Keyspace::estimate_step(UnixMillis now) {
+  if (spared_) count_spared();
   const size_t end = std::min(estimate_index_ + kTablesAtOnce, slot_count_);
   for (; estimate_index_ < end; ++estimate_index_) {
     estimate_table_bytes_ += tables_[estimate_index_].structure_bytes();

@@ -68,15 +68,47 @@ uint64_t Keyspace::eviction_score(const Entry& entry, EvictionPolicy policy) {
   return 0;
 }
 
-std::optional<EvictionCandidate> Keyspace::evict_candidate(EvictionPolicy policy, size_t samples) {
+void Keyspace::spare(std::shared_ptr<const SlotSet> slots) {
+  spared_ = std::move(slots);
+  count_spared();
+}
+
+void Keyspace::count_spared() {
+  size_t all = 0;
+  size_t expiring = 0;
+  for (size_t index = 0; spared_ && index < slot_count_; ++index) {
+    if (!spared_->contains(slot_at(index))) continue;
+    all += counters_[index].keys.get();
+    expiring += counters_[index].expires.get();
+  }
+  spared_keys_.set(all);
+  spared_expires_.set(expiring);
+}
+
+size_t Keyspace::evictable_keys(bool volatile_only) const {
+  const size_t all = volatile_only ? keys_with_expiry() : keys();
+  return all - std::min(all, (volatile_only ? spared_expires_ : spared_keys_).get());
+}
+
+std::vector<Entry*> Keyspace::sample_victims(EvictionPolicy policy, size_t samples) {
   std::vector<Entry*> found;
   if (is_volatile(policy)) {
-    if (keys_with_expiry() == 0) return std::nullopt;
     found = sample_volatile(samples);
   } else {
     for (size_t i = 0; i < samples; ++i) {
       if (Entry* entry = random_entry()) found.push_back(entry);
     }
+  }
+  if (spared_) std::erase_if(found, [this](const Entry* entry) { return spares(key_slot(entry->key())); });
+  return found;
+}
+
+std::optional<EvictionCandidate> Keyspace::evict_candidate(EvictionPolicy policy, size_t samples) {
+  constexpr int kTriesAmongSpared = 64;
+  if (evictable_keys(is_volatile(policy)) == 0) return std::nullopt;
+  std::vector<Entry*> found = sample_victims(policy, samples);
+  for (int tries = 0; found.empty() && spared_ && tries < kTriesAmongSpared; ++tries) {
+    found = sample_victims(policy, samples);
   }
   const Entry* best = nullptr;
   uint64_t best_score = 0;

@@ -80,7 +80,7 @@ Keyspace::ExpireProgress Keyspace::expire_cycle(UnixMillis now, size_t budget, c
   ExpireTask task{now, now.time_since_epoch().count(), budget, on_expire, on_fields, {}};
   if (bound_ >= task.limit) return task.progress;
   for (size_t walked = 0; walked < slot_count_; ++walked) {
-    if (slot_bounds_[expire_index_] < task.limit) {
+    if (slot_bounds_[expire_index_] < task.limit && !spares(slot_at(expire_index_))) {
       if (task.progress.examined >= budget || !expire_slot(expire_index_, task)) {
         task.progress.more = true;
         return task.progress;

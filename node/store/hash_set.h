@@ -15,6 +15,8 @@ class HashSet {
   bool empty() const { return size_ == 0 && !has_zero_; }
   bool contains(uint64_t hash) const { return hash == 0 ? has_zero_ : size_ != 0 && cells_[cell_of(hash)] == hash; }
 
+  size_t bytes() const { return cells_.size() * sizeof(uint64_t); }
+
   void prefetch(uint64_t hash) const {
     if (size_ != 0) guccho::prefetch(&cells_[hash & (cells_.size() - 1)]);
   }

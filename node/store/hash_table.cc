@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <new>
 
+#include "node/base/copy.h"
+
 namespace guccho::store {
 
 void FieldPair::set_value_size(size_t size) {
@@ -31,8 +33,8 @@ FieldPair* FieldPair::format(void* memory, std::string_view field, std::string_v
   pair->set_value_size(value.size());
   if (expiry != 0) pair->set_expiry_in_place(expiry);
   char* out = pair->bytes() + pair->header_size();
-  std::ranges::copy(field, out);
-  std::ranges::copy(value, out + field.size());
+  copy_bytes(field, out);
+  copy_bytes(value, out + field.size());
   return pair;
 }
 

@@ -5,6 +5,7 @@
 #include <cassert>
 #include <cstring>
 
+#include "node/base/copy.h"
 #include "node/base/prefetch.h"
 #include "node/store/active_snapshot.h"
 #include "node/store/hash_value.h"
@@ -242,15 +243,28 @@ Entry* Keyspace::set_string(const KeyRef& key, std::string_view value, Ttl ttl) 
     if (expiry) note_expiry(key, *expiry);
     return old;
   }
+  // A running snapshot may still read the old bytes.
+  if (old && external && !snapshot_ && old->is_external() && old->has_expiry() == expiry.has_value() &&
+      old->external().capacity == SlabAllocator::usable(value.size())) {
+    const External block = old->external();
+    copy_bytes(value, block.data);
+    old->set_external({block.data, static_cast<uint32_t>(value.size()), block.capacity});
+    old->set_access(access_.fresh());
+    if (expiry) {
+      old->set_expiry_in_place(*expiry);
+      note_expiry(key, *expiry);
+    }
+    return old;
+  }
   Entry* fresh = old ? allocate_entry(key, Type::kString, repr, form.payload_size, expiry)
                      : create(key, Type::kString, repr, form.payload_size, expiry);
   if (external) {
     const auto size = static_cast<uint32_t>(value.size());
     void* data = alloc_.allocate(size);
-    std::ranges::copy(value, static_cast<char*>(data));
+    copy_bytes(value, data);
     fresh->set_external({data, size, static_cast<uint32_t>(SlabAllocator::usable(size))});
   } else {
-    std::ranges::copy(payload, fresh->payload_data());
+    copy_bytes(payload, fresh->payload_data());
   }
   if (old) {
     release_value(key.slot, *old);
@@ -290,6 +304,7 @@ bool Keyspace::erase(const KeyRef& key) {
   // A running snapshot may take a big value over instead of serialising it here.
   const bool taken = snapshot_ && snapshot_->keep_erased_entry(key, *entry);
   if (taken) {
+    ++change_count_;
     if (changes_) changes_->note(key.slot, key.bytes);
   } else {
     before_change(key);
@@ -318,7 +333,7 @@ Entry* Keyspace::rename(const KeyRef& from, const KeyRef& to) {
     Charge charge(*this, to.slot);
     moved = create(to, entry->type(), entry->repr(), entry->payload().size(), entry->expiry());
   }
-  std::ranges::copy(entry->payload(), moved->payload_data());
+  copy_bytes(entry->payload(), moved->payload_data());
   moved->set_access(entry->access());
   note_fields(to, *moved);
   const size_t value_bytes = memory_usage(*entry) - SlabAllocator::footprint(entry->allocation_size());
@@ -350,7 +365,7 @@ Entry* Keyspace::copy_from(Keyspace& source, const KeyRef& from, const KeyRef& t
   Charge charge(*this, to.slot);
   Entry* made = create(to, entry->type(), entry->repr(), entry->payload().size(), entry->expiry());
   if (!entry->is_external()) {
-    std::ranges::copy(entry->payload(), made->payload_data());
+    copy_bytes(entry->payload(), made->payload_data());
     return made;
   }
   External external = entry->external();

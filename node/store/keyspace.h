@@ -163,6 +163,8 @@ class Keyspace {
   // call it between commands. The parts of structures with more than `max_elements` stay where they are, since a step
   // must end. When to do so: defragment.h.
   bool defragment_step(size_t budget, size_t max_elements);
+  // The next step begins a walk. A thorough one also empties pages that are nearly full.
+  void begin_defragment(bool thorough);
   const DefragmentCounts& defragmented() const { return defragmented_; }
 
   // ---- the access clock (access.h): set once per loop turn ----
@@ -217,12 +219,18 @@ class Keyspace {
 
   // From here on `sink` receives every entry of the selected owned slots as it is now, exactly once. One at a time.
   void begin_snapshot(const SlotSet& slots, SnapshotSink& sink);
+  // The same for one value, which must suit a ValueWalk.
+  void begin_value_snapshot(Slot slot, const Entry& entry, SnapshotSink& sink);
   // Delivers about `budget_bytes` more (at least one group of entries); false once everything was delivered, which ends
   // the snapshot.
   bool snapshot_step(size_t budget_bytes);
   // Ends it early; the sink receives nothing more.
   void abort_snapshot();
   bool snapshot_active() const { return snapshot_ != nullptr; }
+  // Of used_bytes(), values that were deleted and that the snapshot has yet to deliver. Any thread.
+  size_t bytes_kept_for_snapshot() const { return kept_for_snapshot_.get(); }
+  // The snapshot's memory outside held_bytes(): its notes, and old bytes of big strings. Any thread.
+  size_t snapshot_overhead() const { return snapshot_copies_.get() + alloc_.mapped().pinned(); }
 
   // ---- changes ----
 
@@ -230,12 +238,20 @@ class Keyspace {
   // slots: none are.
   void note_changes(const SlotSet& slots);
   size_t noted_changes() const { return changes_ ? changes_->size() : 0; }
-  // Since the last call. `flushed`: slots were emptied as a whole, which names no keys.
+  // Up to `most` of the keys since the last call. `flushed`: slots were emptied as a whole, which names no keys.
   struct Changes {
     std::vector<std::string> keys;
     bool flushed = false;
   };
-  Changes take_changes();
+  Changes take_changes(size_t most = SIZE_MAX);
+
+  // ---- copies of another node's keys ----
+
+  // Expiry and eviction leave the keys of these slots alone. Null: none.
+  void spare(std::shared_ptr<const SlotSet> slots);
+  bool spares(Slot slot) const { return spared_ && spared_->contains(slot); }
+  // Keys that eviction may take: all, or those with an expiry. Any thread; spared keys count as of estimate_step().
+  size_t evictable_keys(bool volatile_only) const;
 
   // ---- counters ----
 
@@ -289,10 +305,15 @@ class Keyspace {
   // Must run before the key's entry or value changes, once per command at least: the running snapshot takes what it
   // has not taken yet.
   void before_change(const KeyRef& key) {
+    ++change_count_;
     if (snapshot_) before_change_slow(key);
     if (changes_) [[unlikely]]
       changes_->note(key.slot, key.bytes);
   }
+  // After before_change(), before bytes of the external string at `data` are overwritten.
+  void before_bytes_change(const void* data, size_t offset, size_t length);
+  // Grows with each change of a key.
+  uint64_t change_count() const { return change_count_; }
   // Makes an absent key; the payload is left to the caller. Call within a Charge, after before_change().
   Entry* create(const KeyRef& key, Type type, uint8_t repr, size_t payload_size,
                 std::optional<UnixMillis> expiry = std::nullopt);
@@ -354,6 +375,8 @@ class Keyspace {
   Entry* defragment_entry(Entry* entry, size_t max_elements);
   size_t random_slot_index(bool with_expiry);
   std::vector<Entry*> sample_volatile(size_t samples);
+  std::vector<Entry*> sample_victims(EvictionPolicy policy, size_t samples);
+  void count_spared();
   uint64_t eviction_score(const Entry& entry, EvictionPolicy policy);
   // What one call of expire_cycle() is about.
   struct ExpireTask {
@@ -389,6 +412,7 @@ class Keyspace {
   size_t defragment_index_ = 0;  // where the walk of defragment_step goes on
   uint64_t defragment_position_ = 0;
   size_t defragment_place_ = 0;  // in that segment
+  uint64_t defragment_cost_ = 0;  // objects that were offered, and KiB that were moved
 
   size_t estimate_index_ = 0;  // where estimate_step goes on
   size_t estimate_table_bytes_ = 0;
@@ -399,8 +423,14 @@ class Keyspace {
   std::vector<DetachedSlot> detached_slots_;
   std::vector<Structure*> detached_structures_;
   Relaxed<size_t> pending_;
+  Relaxed<size_t> kept_for_snapshot_;
+  Relaxed<size_t> snapshot_copies_;
+  uint64_t change_count_ = 0;
   std::unique_ptr<Snapshot> snapshot_;
   std::unique_ptr<ChangeLog> changes_;
+  std::shared_ptr<const SlotSet> spared_;
+  Relaxed<size_t> spared_keys_;
+  Relaxed<size_t> spared_expires_;
 };
 
 }  // namespace guccho::store

@@ -5,6 +5,7 @@
 #include <new>
 #include <vector>
 
+#include "node/base/copy.h"
 #include "node/store/list_walk.h"
 #include "node/store/listpack.h"
 
@@ -275,7 +276,7 @@ void ListBlocks::append_block(std::string_view elements, size_t count, SlabAlloc
   allocate(b, elements.size(), alloc);
   b.end = static_cast<uint32_t>(elements.size());
   b.count = static_cast<uint32_t>(count);
-  std::ranges::copy(elements, b.data);
+  copy_bytes(elements, b.data);
   size_ += count;
 }
 
@@ -291,7 +292,7 @@ void ListBlocks::fill_with(ListBlock& b, std::string_view text, const ListLimit&
   b.plain = limit.full(Listpack::kEmptySize, 0, text.size()) ? 1 : 0;
   if (b.plain) {
     allocate(b, text.size(), alloc);
-    std::ranges::copy(text, b.data);
+    copy_bytes(text, b.data);
     b.end = static_cast<uint32_t>(text.size());
   } else {
     const EncodedElement element(text);

@@ -238,9 +238,10 @@ void ListValue::trim(size_t first, size_t count) {
 
 // ---- loading ----
 
-ListLoader::ListLoader(Keyspace& keyspace, const KeyRef& key)
-    : keyspace_(keyspace), key_(key), limit_(keyspace.packed_limits().list_max_listpack_size) {
+ListLoader::ListLoader(Keyspace& keyspace, const KeyRef& key, Entry* entry)
+    : keyspace_(keyspace), key_(key), limit_(keyspace.packed_limits().list_max_listpack_size), entry_(entry) {
   keyspace.before_change(key);
+  if (entry_) return;
   Keyspace::Charge charge(keyspace, key.slot);
   entry_ = keyspace.create(key, Type::kList, kBlocks, sizeof(External));
   entry_->set_external(External::of(ListBlocks::make(keyspace.allocator())));

@@ -73,11 +73,12 @@ class ListValue {
   Entry* entry_;
 };
 
-// For loading (RDB): makes a list block by block, then gives it the form that its size asks for. The key must be
-// absent.
+// For loading (RDB): makes a list block by block, then gives it the form that its size asks for. `entry` is the list of
+// an earlier loader that did not finish, or null for an absent key.
 class ListLoader {
  public:
-  ListLoader(Keyspace& keyspace, const KeyRef& key);
+  ListLoader(Keyspace& keyspace, const KeyRef& key, Entry* entry = nullptr);
+  Entry* entry() const { return entry_; }
   // A well-formed listpack with at least one element.
   void add_listpack(std::string_view listpack);
   // An element of any size.

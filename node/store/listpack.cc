@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cstring>
 
+#include "node/base/copy.h"
+
 namespace guccho::store {
 
 namespace {
@@ -97,7 +99,7 @@ ListpackBlock ListpackBlock::wrap(std::string_view elements, size_t count, SlabA
   External external{alloc.allocate(size), size, static_cast<uint32_t>(SlabAllocator::usable(size))};
   auto* block = static_cast<char*>(external.data);
   Listpack::write_frame(block, size, count);
-  std::ranges::copy(elements, block + Listpack::kHeaderSize);
+  copy_bytes(elements, block + Listpack::kHeaderSize);
   return {external, alloc};
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "node/base/copy.h"
 #include "node/store/integer.h"
 
 namespace guccho::store {
@@ -47,7 +48,7 @@ void write_string(char* out, std::string_view text) {
     out[0] = '\xf0';
     std::memcpy(out + 1, &size, 4);
   }
-  std::ranges::copy(text, out + head);
+  copy_bytes(text, out + head);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <new>
 
+#include "node/base/copy.h"
 #include "node/base/prefetch.h"
 #include "node/store/rank_tree_nodes.h"
 
@@ -29,7 +30,7 @@ ScoredItem* ScoredItem::format(void* memory, double score, std::string_view memb
     const auto size = static_cast<uint32_t>(member.size());
     std::memcpy(item->bytes() + kSizeAt + 1, &size, sizeof(size));
   }
-  std::ranges::copy(member, item->bytes() + (wide ? kWideHeader : kNarrowHeader));
+  copy_bytes(member, item->bytes() + (wide ? kWideHeader : kNarrowHeader));
   return item;
 }
 

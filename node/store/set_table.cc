@@ -4,18 +4,20 @@
 #include <algorithm>
 #include <new>
 
+#include "node/base/copy.h"
+
 namespace guccho::store {
 
 Member* Member::format(void* memory, std::string_view text) {
   auto* bytes = static_cast<char*>(memory);
   if (text.size() < kWide) {
     bytes[0] = static_cast<char>(text.size());
-    std::ranges::copy(text, bytes + kNarrowHeader);
+    copy_bytes(text, bytes + kNarrowHeader);
   } else {
     const auto size = static_cast<uint32_t>(text.size());
     bytes[0] = static_cast<char>(kWide);
     std::memcpy(bytes + 1, &size, 4);
-    std::ranges::copy(text, bytes + kWideHeader);
+    copy_bytes(text, bytes + kWideHeader);
   }
   return static_cast<Member*>(memory);
 }

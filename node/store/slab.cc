@@ -6,6 +6,8 @@
 #include <cstring>
 #include <new>
 
+#include "node/base/growth.h"
+
 namespace guccho::store {
 
 void SlabAllocator::PageList::push(Page* page) {
@@ -29,6 +31,9 @@ SlabAllocator::Backing SlabAllocator::default_backing() {
   return Backing::kPages;
 #endif
 }
+
+SlabAllocator::SlabAllocator(Backing backing, size_t system_page)
+    : backing_(backing), group_pages_(std::max<size_t>(1, system_page / kPageSize)), blocks_(system_page) {}
 
 SlabAllocator::~SlabAllocator() {
   for (Chunk* chunk : chunks_) unmap(chunk, kChunkSize);
@@ -57,30 +62,44 @@ SlabAllocator::PageList* SlabAllocator::list_of(const Page& page) {
 
 void* SlabAllocator::allocate(size_t size) {
   used_.add(footprint(size));
-  if (size <= kMaxSmall && backing_ == Backing::kPages) return allocate_small(class_of(size));
+  return size <= kMaxSmall && backing_ == Backing::kPages ? allocate_small(class_of(size)) : allocate_large(size);
+}
+
+void SlabAllocator::free(void* object, size_t size) {
+  used_.subtract(footprint(size));
+  size <= kMaxSmall && backing_ == Backing::kPages ? free_small(object) : free_large(object, size);
+}
+
+void* SlabAllocator::allocate_large(size_t size) {
+  if (is_mapped(size)) return mapped_.allocate(footprint(size));
+  if (backing_ == Backing::kPages) return blocks_.allocate(size);
   held_.add(footprint(size));
   void* object = (size != 0 && size % 64 == 0) ? std::aligned_alloc(64, size) : std::malloc(usable(size));
   if (!object) throw std::bad_alloc();
   return object;
 }
 
-void SlabAllocator::free(void* object, size_t size) {
-  used_.subtract(footprint(size));
-  if (size <= kMaxSmall && backing_ == Backing::kPages) {
-    free_small(object);
-  } else {
+void SlabAllocator::free_large(void* object, size_t size) {
+  if (is_mapped(size)) return mapped_.free(object, footprint(size));
+  if (backing_ == Backing::kMalloc) {
     held_.subtract(footprint(size));
-    std::free(object);
+    return std::free(object);
   }
+  blocks_.free(object);
+  // A page that is kept saves the next object a page fault.
+  blocks_.release_free(std::clamp(used() / 16, size_t{4} << 20, size_t{32} << 20));
 }
 
 void* SlabAllocator::reallocate(void* object, size_t old_size, size_t new_size) {
-  if (old_size > kMaxSmall && new_size > kMaxSmall) {
-    void* moved = std::realloc(object, new_size);
-    if (!moved) throw std::bad_alloc();
+  if (is_mapped(old_size) && is_mapped(new_size)) {
+    void* moved = mapped_.reallocate(object, footprint(old_size), footprint(new_size));
     used_.add(footprint(new_size) - footprint(old_size));
-    held_.add(footprint(new_size) - footprint(old_size));
     return moved;
+  }
+  const auto is_block = [](size_t size) { return size > kMaxSmall && !is_mapped(size); };
+  if (backing_ == Backing::kPages && is_block(old_size) && is_block(new_size) && blocks_.resize(object, new_size)) {
+    used_.add(footprint(new_size) - footprint(old_size));
+    return object;
   }
   if (footprint(old_size) == footprint(new_size) && backing_ == Backing::kPages) return object;
   void* moved = allocate(new_size);
@@ -127,9 +146,10 @@ void SlabAllocator::free_small(void* object) {
 }
 
 bool SlabAllocator::sparse(const void* object, size_t size) const {
-  if (size > kMaxSmall || backing_ == Backing::kMalloc) return false;
+  if (is_mapped(size) || backing_ == Backing::kMalloc) return false;
+  if (size > kMaxSmall) return blocks_.sparse(object);
   const Page* page = page_of(object);
-  if (page->live >= dense_from(page->size_class)) return false;
+  if (page->live >= (thorough_ ? capacity(page->size_class) * 15 / 16 : dense_from(page->size_class))) return false;
   // Not the page that the next object would go to.
   const Page* target = dense_[page->size_class].head;
   if (!target) target = sparse_[page->size_class].head;
@@ -141,14 +161,15 @@ SlabAllocator::Page* SlabAllocator::take_page(size_t size_class) {
   if (resident_free_.head) {
     page = resident_free_.head;
     resident_free_.remove(page);
+  } else if (released_free_.head) {
+    page = released_free_.head;
+    if (released_group(page)) held_.add(group_pages_ * kPageSize);
+    released_free_.remove(page);
+    note_growth(kPageSize);
   } else {
+    page = fresh_page();
     held_.add(kPageSize);
-    if (released_free_.head) {
-      page = released_free_.head;
-      released_free_.remove(page);
-    } else {
-      page = fresh_page();
-    }
+    note_growth(kPageSize);
   }
   *page = Page{};
   page->size_class = static_cast<uint16_t>(size_class);
@@ -159,19 +180,41 @@ SlabAllocator::Page* SlabAllocator::take_page(size_t size_class) {
 SlabAllocator::Page* SlabAllocator::fresh_page() {
   if (next_fresh_page_ == kPagesPerChunk) add_chunk();
   Page* page = &chunks_.back()->pages[next_fresh_page_++];
-  if (next_fresh_page_ % kPagesPerPart == 0) filled_parts_.push_back(part_of(page));
+  if (next_fresh_page_ % kPagesPerPart != 0) return page;
+  // A huge page would make the released pages of the part resident again.
+  const bool whole = std::none_of(page + 1 - kPagesPerPart, page, [](const Page& p) { return p.live == kReleased; });
+  if (whole) {
+    allow_huge_page(part_of(page));
+    filled_parts_.push_back(part_of(page));
+  }
   return page;
 }
 
 void SlabAllocator::give_back(Page* page) {
-  if (resident_free_.size < kMaxResidentFree) {
-    resident_free_.push(page);
-    return;
-  }
-  std::erase(filled_parts_, part_of(page));
-  release_pages(memory_of(page), kPageSize);
-  held_.subtract(kPageSize);
+  resident_free_.size < kMaxResidentFree ? resident_free_.push(page) : release(page);
+}
+
+void SlabAllocator::release(Page* page) {
+  page->live = kReleased;
   released_free_.push(page);
+  Page* first = released_group(page);
+  if (!first) return;
+  std::erase(filled_parts_, part_of(page));
+  release_pages(memory_of(first), group_pages_ * kPageSize);
+  held_.subtract(group_pages_ * kPageSize);
+}
+
+SlabAllocator::Page* SlabAllocator::released_group(Page* page) const {
+  Page* first = page - reinterpret_cast<uintptr_t>(memory_of(page)) / kPageSize % group_pages_;
+  return std::all_of(first, first + group_pages_, [](const Page& p) { return p.live == kReleased; }) ? first : nullptr;
+}
+
+void SlabAllocator::release_free() {
+  while (Page* page = resident_free_.head) {
+    resident_free_.remove(page);
+    release(page);
+  }
+  blocks_.release_free(0);
 }
 
 void SlabAllocator::add_chunk() {

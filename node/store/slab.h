@@ -1,4 +1,5 @@
-// The allocator of one Keyspace: small objects in 8-byte size steps from 16 KiB pages, large ones from malloc.
+// The allocator of one Keyspace: small objects in 8-byte size steps from 16 KiB pages. Larger ones come from
+// block_heap.h and mapped_objects.h.
 //
 // General allocators go from 40 to 48 bytes in one step; a 38-byte entry then wastes a quarter of what we allow for a
 // key's whole overhead. Here classes are 8 bytes apart up to 1 KiB. A page serves one class at a time, knows how many
@@ -16,6 +17,8 @@
 
 #include "node/base/pages.h"
 #include "node/base/relaxed.h"
+#include "node/store/block_heap.h"
+#include "node/store/mapped_objects.h"
 
 namespace guccho::store {
 
@@ -31,7 +34,6 @@ inline void spend(size_t& budget, size_t cost) {
 // Single-threaded but for the counters.
 class SlabAllocator {
  public:
-  // Larger requests go to malloc.
   static constexpr size_t kMaxSmall = 1024;
   static constexpr size_t kStep = 8;
   static constexpr size_t kPageSize = size_t{16} << 10;
@@ -40,11 +42,11 @@ class SlabAllocator {
   // Empty pages kept resident for reuse; the memory of further ones goes back to the system at once.
   static constexpr size_t kMaxResidentFree = 64;
 
-  // kMalloc takes every object from malloc, so that AddressSanitizer sees each one; it is the default under it.
+  // kMalloc takes objects up to 2 MiB from malloc, so that AddressSanitizer sees each one; it is the default under it.
   enum class Backing : uint8_t { kPages, kMalloc };
   static Backing default_backing();
 
-  explicit SlabAllocator(Backing backing = default_backing()) : backing_(backing) {}
+  explicit SlabAllocator(Backing backing = default_backing(), size_t system_page = system_page_size());
   ~SlabAllocator();
   SlabAllocator(const SlabAllocator&) = delete;
   SlabAllocator& operator=(const SlabAllocator&) = delete;
@@ -58,13 +60,21 @@ class SlabAllocator {
   void* reallocate(void* object, size_t old_size, size_t new_size);
 
   // Whether the object lies in a page less than three quarters full, while its class has another page with room:
-  // freeing it after allocating anew brings that page nearer to being empty.
+  // freeing it after allocating anew brings that page nearer to being empty. See also BlockHeap::sparse().
   bool sparse(const void* object, size_t size) const;
+  // While set, a page counts as sparse until it is fifteen sixteenths full.
+  void set_thorough(bool thorough) { thorough_ = thorough; }
+  // Gives all empty pages back to the system, or half of those that larger objects left.
+  void release_free();
+  void release_some() { blocks_.release_free(blocks_.kept() / 2); }
 
-  // What an object of `size` takes: the class for small ones, malloc's own rounding (16 bytes, 8 of them its header)
-  // for large ones.
+  static constexpr bool is_mapped(size_t size) { return footprint(size) > BlockHeap::kMaxFootprint; }
+  MappedObjects& mapped() { return mapped_; }
+  const MappedObjects& mapped() const { return mapped_; }
+
+  // The memory of an object of `size`: the class for small ones, a block with its header for larger ones.
   static constexpr size_t footprint(size_t size) {
-    return size <= kMaxSmall ? rounded(size) : (size + 8 + 15) / 16 * 16;
+    return size <= kMaxSmall ? rounded(size) : BlockHeap::footprint(size);
   }
   // How much of the footprint is usable.
   static constexpr size_t usable(size_t size) { return size <= kMaxSmall ? rounded(size) : size; }
@@ -72,7 +82,7 @@ class SlabAllocator {
   // Sum of the footprints of the living objects. Any thread.
   size_t used() const { return used_.get(); }
   // Bytes resident: pages in use or kept, and large objects. Any thread.
-  size_t held() const { return held_.get(); }
+  size_t held() const { return held_.get() + blocks_.held() + mapped_.held(); }
 
   // Parts of chunks, of kHugePage each, whose pages have all been handed out since the last call and none given back:
   // worth make_huge_page(). While they fill they consist of small pages, since touching a huge one means to clear 2 MB
@@ -85,13 +95,14 @@ class SlabAllocator {
   static constexpr size_t kPagesPerPart = kHugePage / kPageSize;
   static constexpr size_t kClasses = kMaxSmall / kStep;
   static constexpr uint16_t kNone = 0xffff;
+  static constexpr uint16_t kReleased = 0xffff;
 
   // Objects are named by their offset in the page, in steps of 8 bytes: 0 to 2047.
   struct Page {
     Page* prev = nullptr;
     Page* next = nullptr;
     uint16_t size_class = 0;
-    uint16_t live = 0;
+    uint16_t live = 0;           // kReleased: the page is in released_free_
     uint16_t fresh = 0;          // offset of the part that was never handed out
     uint16_t free_head = kNone;  // freed objects, each holding the next offset in its first two bytes
   };
@@ -122,10 +133,17 @@ class SlabAllocator {
   void free_small(void* object);
   Page* take_page(size_t size_class);
   void give_back(Page* page);
+  void release(Page* page);
+  // The first of the pages that share a page of the system with this one, if all of them are released; else nullptr.
+  Page* released_group(Page* page) const;
+  void* allocate_large(size_t size);
+  void free_large(void* object, size_t size);
   void add_chunk();
   Page* fresh_page();
 
   const Backing backing_;
+  const size_t group_pages_;  // that share a page of the system, and so go back together
+  bool thorough_ = false;
   // Pages of each class with room: at least three quarters full, and less.
   std::array<PageList, kClasses> dense_;
   std::array<PageList, kClasses> sparse_;
@@ -136,6 +154,8 @@ class SlabAllocator {
   std::vector<void*> filled_parts_;
   Relaxed<size_t> used_;
   Relaxed<size_t> held_;
+  BlockHeap blocks_;
+  MappedObjects mapped_;
 };
 
 }  // namespace guccho::store

@@ -20,7 +20,7 @@ struct StreamId;
 // A big value comes in parts, with other entries and parts of other values between them, so that a write to it serialises
 // only what it touches: begin_value (with the entry as it was at the cut), then its parts, then end_value. `id` names the
 // value meanwhile. Hashes, sets and sorted sets: each element once in no promised order. Lists and streams: each block once,
-// in the order of the value.
+// in the order of the value. Strings: their bytes in order.
 class SnapshotSink {
  public:
   virtual ~SnapshotSink() = default;
@@ -30,6 +30,7 @@ class SnapshotSink {
   virtual void elements(uint64_t id, Type type, std::span<void* const> items) = 0;
   virtual void list_block(uint64_t id, const ListBlock& block) = 0;
   virtual void stream_block(uint64_t id, const StreamId& master, std::string_view listpack) = 0;
+  virtual void string_part(uint64_t id, std::string_view bytes) = 0;
   virtual void end_value(uint64_t id) = 0;
 };
 

@@ -1,6 +1,7 @@
 // Entries of a stream: walking, appending, deleting, trimming; and what is known of a group's lag.
 #include "node/store/stream.h"
 
+#include <algorithm>
 #include <new>
 
 #include "node/store/keyspace.h"
@@ -253,13 +254,6 @@ void Stream::remove_group(StreamGroup* group, SlabAllocator& alloc) {
   group->drain(budget, alloc);
 }
 
-bool Stream::may_have_holes_from(const StreamId& id) const {
-  if (length == 0 || max_deleted_id.is_zero()) return false;
-  // The last hole is before all that is there.
-  if (first_id > max_deleted_id) return false;
-  return id <= max_deleted_id;
-}
-
 int64_t Stream::entries_up_to(const StreamId& id) const {
   if (entries_added == 0) return 0;
   const auto added = static_cast<int64_t>(entries_added);
@@ -277,19 +271,25 @@ int64_t Stream::entries_up_to(const StreamId& id) const {
 
 std::optional<int64_t> Stream::lag(const StreamGroup& group) const {
   if (entries_added == 0) return 0;
-  int64_t read = group.entries_read;
-  if (read == StreamGroup::kUnknown || may_have_holes_from(group.last_id)) read = entries_up_to(group.last_id);
+  // A group that a trim overtook will get the entries that are left, and no others.
+  const bool is_overtaken = length == 0 ? group.last_id <= last_id : group.last_id < first_id;
+  if (is_overtaken) return static_cast<int64_t>(length);
+  const int64_t read = counts_on(group) ? group.entries_read : entries_up_to(group.last_id);
   if (read == StreamGroup::kUnknown) return std::nullopt;
   return static_cast<int64_t>(entries_added) - read;
 }
 
+// The stream's own numbers come before the group's counter. They know the first entry, which a group reads after a trim
+// overtook it. They also know the last one, which corrects a wrong counter from a file or from an older primary.
 void Stream::advance(StreamGroup& group, const StreamId& id) const {
-  if (group.entries_read != StreamGroup::kUnknown && !may_have_holes_from(id)) {
-    if (group.entries_read < kMaxAdded) ++group.entries_read;
-  } else if (entries_added > 0) {
-    group.entries_read = entries_up_to(id);
-  }
+  int64_t read = entries_up_to(id);
+  if (read == StreamGroup::kUnknown && counts_on(group)) read = std::min(group.entries_read, kMaxAdded - 1) + 1;
+  group.entries_read = read;
   group.last_id = id;
+}
+
+bool Stream::counts_on(const StreamGroup& group) const {
+  return group.entries_read != StreamGroup::kUnknown && max_deleted_id <= group.last_id;
 }
 
 // ---- the structure ----

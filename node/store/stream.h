@@ -68,8 +68,6 @@ class Stream final : public Structure {
   StreamGroup* add_group(std::string_view name, SlabAllocator& alloc);
   void remove_group(StreamGroup* group, SlabAllocator& alloc);
 
-  // Whether XDEL may have removed an entry at or after this id.
-  bool may_have_holes_from(const StreamId& id) const;
   // How many entries the stream ever had up to this id; kUnknown when entries deleted in between hide it.
   int64_t entries_up_to(const StreamId& id) const;
   // How many entries the group has not been given yet; nothing when that cannot be known.
@@ -90,6 +88,8 @@ class Stream final : public Structure {
  private:
   friend class StreamWalk;
 
+  // Whether the group's counter is known, and XDEL removed no entry that the group has yet to pass.
+  bool counts_on(const StreamGroup& group) const;
   void before_block_change(const IdTree::Cursor& at);
   void set_first_id() { first_id = length == 0 ? StreamId::min() : first_entry_id(); }
   uint64_t trim_block(const StreamTrim& trim, IdTree::Cursor at, SlabAllocator& alloc);

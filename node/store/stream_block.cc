@@ -189,14 +189,14 @@ void StreamBlock::cut_deleted(const StreamEntry& first, uint64_t entries) {
 
 // ---- walking ----
 
-StreamBlockWalk::StreamBlockWalk(const StreamBlock& block, const StreamId& master) : master_(master) {
-  ListpackReader reader(block.pack() + Listpack::kHeaderSize);
+StreamBlockWalk::StreamBlockWalk(std::string_view listpack, const StreamId& master) : master_(master) {
+  ListpackReader reader(listpack.data() + Listpack::kHeaderSize);
   reader.skip(2);
   master_count_ = static_cast<uint64_t>(reader.read_integer());
   master_fields_ = reader.at();
   reader.skip(master_count_ + 1);
   first_ = at_ = reader.at();
-  end_ = block.pack() + block.size() - 1;
+  end_ = listpack.data() + listpack.size() - 1;
 }
 
 void StreamBlockWalk::parse(StreamEntry& entry) {

@@ -108,7 +108,8 @@ class StreamBlock {
 // A walk through the entries of a block, deleted ones included, forwards from its start or backwards from its end.
 class StreamBlockWalk {
  public:
-  StreamBlockWalk(const StreamBlock& block, const StreamId& master);
+  StreamBlockWalk(const StreamBlock& block, const StreamId& master) : StreamBlockWalk(block.listpack(), master) {}
+  StreamBlockWalk(std::string_view listpack, const StreamId& master);
 
   // The next entry; false behind the last. Mix with previous() only after start() or finish().
   bool next(StreamEntry& entry);

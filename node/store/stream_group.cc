@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <new>
 
+#include "node/base/copy.h"
+
 namespace guccho::store {
 
 namespace {
@@ -18,14 +20,14 @@ size_t free_elsewhere(void*) {
 StreamGroup* StreamGroup::make(std::string_view name, SlabAllocator& alloc) {
   const auto size = static_cast<uint32_t>(name.size());
   auto* group = new (alloc.allocate(sizeof(StreamGroup) + size)) StreamGroup(size);
-  std::ranges::copy(name, reinterpret_cast<char*>(group + 1));
+  copy_bytes(name, group + 1);
   return group;
 }
 
 StreamConsumer* StreamGroup::add_consumer(std::string_view name, UnixMillis now, SlabAllocator& alloc) {
   const auto size = static_cast<uint32_t>(name.size());
   auto* consumer = new (alloc.allocate(sizeof(StreamConsumer) + size)) StreamConsumer(size);
-  std::ranges::copy(name, reinterpret_cast<char*>(consumer + 1));
+  copy_bytes(name, consumer + 1);
   consumer->seen = now;
   consumers_.insert(consumer, alloc);
   return consumer;
@@ -42,15 +44,20 @@ void StreamGroup::remove_consumer(StreamConsumer* consumer, SlabAllocator& alloc
   alloc.free(consumer, consumer->allocation_size());
 }
 
+PendingEntry* StreamGroup::add_unassigned(const StreamId& id, SlabAllocator& alloc) {
+  auto* entry = new (alloc.allocate(sizeof(PendingEntry))) PendingEntry;
+  pending_.insert(id, entry, alloc);
+  return entry;
+}
+
 PendingEntry* StreamGroup::assign(const StreamId& id, StreamConsumer* consumer, SlabAllocator& alloc) {
   PendingEntry* entry = nullptr;
   // Mostly the id is behind all others.
   if (pending_.empty() || pending_.last().id() < id || (entry = find(id)) == nullptr) {
-    entry = new (alloc.allocate(sizeof(PendingEntry))) PendingEntry;
-    pending_.insert(id, entry, alloc);
+    entry = add_unassigned(id, alloc);
   } else if (entry->consumer == consumer) {
     return entry;
-  } else {
+  } else if (entry->consumer != nullptr) {
     entry->consumer->pending_.erase(id, alloc);
   }
   entry->consumer = consumer;
@@ -115,7 +122,7 @@ StreamGroup* StreamGroup::relocate(const IdTree::Move& move) {
     auto* moved = static_cast<PendingEntry*>(move(at.value(), sizeof(PendingEntry)));
     if (moved == at.value()) continue;
     at.set_value(moved);
-    moved->consumer->pending_.at_or_after(at.id()).set_value(moved);
+    if (moved->consumer != nullptr) moved->consumer->pending_.at_or_after(at.id()).set_value(moved);
   }
   return static_cast<StreamGroup*>(move(this, allocation_size()));
 }

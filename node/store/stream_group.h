@@ -125,6 +125,8 @@ class StreamGroup {
   void remove_consumer(StreamConsumer* consumer, SlabAllocator& alloc);
   // The entry of this id belongs to `consumer` then, new or not. What it had is left as it was: a new one is zero.
   PendingEntry* assign(const StreamId& id, StreamConsumer* consumer, SlabAllocator& alloc);
+  // For loading: an entry without a consumer, behind all others. assign() must give it one before a command sees it.
+  PendingEntry* add_unassigned(const StreamId& id, SlabAllocator& alloc);
   // True when it was there.
   bool acknowledge(const StreamId& id, SlabAllocator& alloc);
 

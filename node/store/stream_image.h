@@ -7,12 +7,14 @@
 #include <string_view>
 #include <vector>
 
+#include "node/base/result.h"
 #include "node/base/time.h"
 #include "node/store/keyspace.h"
 #include "node/store/stream_id.h"
 
 namespace guccho::store {
 
+// A big stream comes as several images, each of which continues the one before it.
 struct StreamImage {
   struct Block {
     StreamId master;
@@ -28,6 +30,7 @@ struct StreamImage {
     UnixMillis seen{};
     UnixMillis active{};
     std::vector<StreamId> pending;
+    bool continued = false;  // it began in an earlier image: only `name` and `pending` count
   };
   struct Group {
     std::string name;
@@ -35,9 +38,12 @@ struct StreamImage {
     int64_t entries_read = -1;
     std::vector<Pending> pending;
     std::vector<Consumer> consumers;
+    bool continued = false;   // it began in an earlier image: only `name`, `pending` and `consumers` count
+    bool unfinished = false;  // it goes on in the next image
   };
 
   std::vector<Block> blocks;
+  bool has_numbers = true;  // the fields from `length` to `entries_added`
   uint64_t length = 0;
   StreamId last_id;
   // Not known of streams written before Redis 7: then made from the blocks.
@@ -68,5 +74,8 @@ class StreamCheck {
 
 // Makes the key from an image that passed the checks. The key must be absent. Takes the blocks' memory as it goes.
 Entry* adopt_stream(Keyspace& keyspace, const KeyRef& key, StreamImage&& image);
+// Adds one of several images to the stream at `entry`, or makes the absent key for null. The blocks and numbers must
+// have passed the checks. A group may span images, so this function checks the groups.
+Result<Entry*> extend_stream(Keyspace& keyspace, const KeyRef& key, Entry* entry, StreamImage&& image);
 
 }  // namespace guccho::store

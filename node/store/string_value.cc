@@ -5,6 +5,8 @@
 #include <cassert>
 #include <cstring>
 
+#include "node/base/copy.h"
+
 namespace guccho::store {
 
 namespace {
@@ -68,7 +70,17 @@ void StringValue::assign(std::string_view bytes) {
 void StringValue::assign_text(std::string_view bytes) {
   keyspace_.before_change(key_);
   Keyspace::Charge charge(keyspace_, key_.slot);
-  std::ranges::copy(bytes, reshape(bytes.size()).data());
+  before_write({0, size()});
+  copy_bytes(bytes, reshape(bytes.size()).data());
+}
+
+void StringValue::reserve(size_t size) {
+  assert(!entry_);
+  keyspace_.before_change(key_);
+  Keyspace::Charge charge(keyspace_, key_.slot);
+  void* data = keyspace_.allocator().allocate(size);
+  entry_ = keyspace_.create(key_, Type::kString, uint8_t(Repr::kRawExternal), sizeof(External));
+  entry_->set_external({data, 0, static_cast<uint32_t>(SlabAllocator::usable(size))});
 }
 
 // Makes the value plain text of `size` bytes, zero-padded or cut: inline while short, external from then on.
@@ -114,22 +126,32 @@ size_t StringValue::append(std::string_view tail) {
     assign(tail);
     return tail.size();
   }
-  if (tail.empty()) writable(0);  // plain text from now on, as after any append
+  if (tail.empty()) writable(0, {});  // plain text from now on, as after any append
   return set_range(size(), tail);
 }
 
 size_t StringValue::set_range(size_t offset, std::string_view bytes) {
   const size_t old_size = size();
   if (bytes.empty()) return old_size;
-  keyspace_.before_change(key_);
-  Keyspace::Charge charge(keyspace_, key_.slot);
-  const std::span<char> text = reshape(std::max(old_size, offset + bytes.size()));
-  std::ranges::copy(bytes, text.data() + offset);
+  const Range range{offset, bytes.size()};
+  const std::span<char> text = writable(offset + bytes.size(), {&range, 1});
+  copy_bytes(bytes, text.data() + offset);
   return text.size();
 }
 
+void StringValue::before_write(Range range) {
+  if (!entry_ || repr_of(*entry_) != Repr::kRawExternal || !SlabAllocator::is_mapped(entry_->external().capacity)) return;
+  keyspace_.before_bytes_change(entry_->external().data, range.offset, range.length);
+}
+
 std::span<char> StringValue::writable(size_t min_size) {
+  const Range whole{0, size()};
+  return writable(min_size, {&whole, 1});
+}
+
+std::span<char> StringValue::writable(size_t min_size, std::span<const Range> ranges) {
   keyspace_.before_change(key_);
+  for (const Range& range : ranges) before_write(range);
   Keyspace::Charge charge(keyspace_, key_.slot);
   return reshape(std::max(size(), min_size));
 }

@@ -37,6 +37,8 @@ class StringValue {
   void assign(std::string_view bytes);
   // Replaces the bytes, kept as plain text even where an integer or a short form could hold them (PFADD, PFMERGE).
   void assign_text(std::string_view bytes);
+  // Makes the absent key an empty string with room for `size` bytes, so that append() moves nothing up to that size.
+  void reserve(size_t size);
   // Adds at the end and returns the new size. Amortised constant time a byte: large strings double up to 1 MiB of
   // slack.
   size_t append(std::string_view tail);
@@ -46,8 +48,15 @@ class StringValue {
   // At least `min_size` writable bytes (padded with zeros) as plain text representation: SETBIT, BITFIELD, PFADD. The
   // span covers the whole value and is valid until the next change of the key.
   std::span<char> writable(size_t min_size);
+  // The same for a caller that writes only within `ranges`, so that a running snapshot copies no more of a big string.
+  struct Range {
+    size_t offset;
+    size_t length;
+  };
+  std::span<char> writable(size_t min_size, std::span<const Range> ranges);
 
  private:
+  void before_write(Range range);
   std::span<char> reshape(size_t size);
 
   Keyspace& keyspace_;

@@ -4,11 +4,14 @@
 #include "node/store/element_walk.h"
 #include "node/store/list_walk.h"
 #include "node/store/stream_parts.h"
+#include "node/store/string_walk.h"
 
 namespace guccho::store {
 
-std::unique_ptr<ValueWalk> ValueWalk::begin(uint64_t id, Slot slot, const Entry& entry, SnapshotSink& sink) {
+std::unique_ptr<ValueWalk> ValueWalk::begin(uint64_t id, Slot slot, const Entry& entry, SnapshotSink& sink, SlabAllocator& alloc) {
   switch (entry.type()) {
+    case Type::kString:
+      return std::make_unique<StringWalk>(id, slot, entry, sink, alloc);
     case Type::kList:
       return std::make_unique<ListWalk>(id, slot, entry, sink);
     case Type::kStream:

@@ -1,7 +1,7 @@
 // The walk of a snapshot through one big value, in parts: what Snapshot does with the keys of a slot, one level down.
 // What is about to change ahead of the walk is delivered, or kept for it, as it was at the cut: so a write to a big
 // value costs what it touches, and no turn of the loop serialises a value as a whole. By kind of value: element_walk.h
-// (hashes, sets, sorted sets), list_walk.h, stream_parts.h.
+// (hashes, sets, sorted sets), list_walk.h, stream_parts.h, string_walk.h.
 #pragma once
 
 #include <cstddef>
@@ -24,11 +24,14 @@ class ValueWalk {
   }
   // Whether the value is to be delivered in parts.
   static bool suits(const Entry& entry) {
-    return entry.is_external() && entry.external().is_structure() && is_big(*entry.external().structure());
+    if (!entry.is_external()) return false;
+    const External value = entry.external();
+    if (value.is_structure()) return is_big(*value.structure());
+    return entry.type() == Type::kString && SlabAllocator::is_mapped(value.size);
   }
   // Announces the value, which suits, to the sink. Changes of the structure come to the walk until it ends; the
   // structure outlives it, or says so by structure_gone().
-  static std::unique_ptr<ValueWalk> begin(uint64_t id, Slot slot, const Entry& entry, SnapshotSink& sink);
+  static std::unique_ptr<ValueWalk> begin(uint64_t id, Slot slot, const Entry& entry, SnapshotSink& sink, SlabAllocator& alloc);
 
   virtual ~ValueWalk() {
     if (structure_ != nullptr) structure_->set_walk(nullptr);
@@ -37,20 +40,23 @@ class ValueWalk {
   ValueWalk& operator=(const ValueWalk&) = delete;
 
   Slot slot() const { return slot_; }
-  // Null once it is gone.
+  // Null once it is gone, and for a string.
   const Structure* structure() const { return structure_; }
   // The walk has all that it still needs of it.
   void structure_gone() { structure_ = nullptr; }
 
   // Delivers about `budget_bytes` more, one part at least, and says about how many it were.
   virtual size_t step(size_t budget_bytes) = 0;
+  // For strings: see Keyspace::before_bytes_change(), and the memory of the parts that were copied.
+  virtual void before_bytes_change(const void* /*data*/, size_t /*offset*/, size_t /*length*/) {}
+  virtual size_t copied_bytes() const { return 0; }
   // Everything was delivered, and the end announced.
   bool done() const { return done_; }
 
  protected:
   ValueWalk(uint64_t id, Slot slot, const Entry& entry, SnapshotSink& sink)
-      : id_(id), sink_(sink), slot_(slot), structure_(entry.external().structure()) {
-    structure_->set_walk(this);
+      : id_(id), sink_(sink), slot_(slot), structure_(entry.external().is_structure() ? entry.external().structure() : nullptr) {
+    if (structure_ != nullptr) structure_->set_walk(this);
     sink_.begin_value(id_, entry);
   }
   void finish() {

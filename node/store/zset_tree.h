@@ -40,6 +40,8 @@ class ZsetTree final : public Structure {
   void change_score(ScoredItem* item, uint64_t member_hash, double score, SlabAllocator& alloc);
 
  private:
+  friend class ZsetLoader;
+
   ScoredItem* make_item(double score, std::string_view member, uint64_t member_hash, SlabAllocator& alloc);
 
   size_t item_bytes_ = 0;  // footprints of the items

@@ -10,6 +10,8 @@
 #include <cstring>
 #include <utility>
 
+#include "node/base/directory_sync.h"
+
 namespace guccho::supervise {
 
 std::unexpected<Error> system_error(const std::string& path) {
@@ -34,15 +36,11 @@ Status sync_directory_of(const std::string& path) {
   const size_t slash = path.rfind('/');
   const std::string directory = slash == path.npos ? "." : slash == 0 ? "/" : path.substr(0, slash);
   const Fd fd(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (fd.get() < 0 || ::fsync(fd.get()) != 0) return system_error(directory);
+  if (fd.get() < 0 || !fsync_directory(fd.get())) return system_error(directory);
   return {};
 }
 
-}  // namespace
-
-Result<std::string> read_file(const std::string& path) {
-  const Fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (fd.get() < 0) return system_error(path);
+Result<std::string> read_all(const Fd& fd, const std::string& path) {
   std::string text;
   char buffer[4096];
   for (;;) {
@@ -55,12 +53,20 @@ Result<std::string> read_file(const std::string& path) {
   }
 }
 
+}  // namespace
+
+Result<std::string> read_file(const std::string& path) {
+  const Fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  return fd.get() < 0 ? system_error(path) : read_all(fd, path);
+}
+
 Result<std::optional<std::string>> read_file_if_there(const std::string& path) {
-  auto text = read_file(path);
-  if (text) return std::optional(std::move(*text));
-  struct stat found {};
-  if (::stat(path.c_str(), &found) != 0 && (errno == ENOENT || errno == ENOTDIR)) return std::nullopt;
-  return std::unexpected(text.error());
+  // One call decides, since another process may make the file at any moment.
+  const Fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (fd.get() < 0 && (errno == ENOENT || errno == ENOTDIR)) return std::nullopt;
+  auto text = fd.get() < 0 ? system_error(path) : read_all(fd, path);
+  if (!text) return std::unexpected(text.error());
+  return std::optional(std::move(*text));
 }
 
 Status write_atomically(const std::string& path, std::string_view text, unsigned mode) {

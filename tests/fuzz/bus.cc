@@ -68,6 +68,8 @@ std::vector<std::string> bus_seeds() {
       {kUpdate, bus::UpdateBody{.config_epoch = ConfigEpoch(3), .node = id, .slots = slots}},
       {kModule, bus::ModuleBody{.module_id = 1, .type = 2, .payload = "payload"}},
       {kElectorate, bus::ElectorateBody{.version = 3, .founder = id, .value = voters}},
+      {kClaim, bus::ClaimBody{.claim = {.from = id, .to = id, .moved = slots->ranges()},
+                              .ledger = {{{ConfigEpoch(3), id, slots}}, {bus::Claim()}, {{id, id, CurrentEpoch(4)}}}}},
   };
   std::vector<std::string> seeds;
   for (const auto& [type, body] : messages) {

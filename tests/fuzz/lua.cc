@@ -14,7 +14,8 @@ struct Close {
 
 // The interpreter, with an empty stack.
 lua_State* interpreter() {
-  static const std::unique_ptr<lua_State, Close> lua(scripting::new_sandbox());
+  static scripting::Heap heap;
+  static const std::unique_ptr<lua_State, Close> lua(scripting::new_sandbox(heap));
   lua_settop(lua.get(), 0);
   lua_gc(lua.get(), LUA_GCSTEP, 100);
   return lua.get();

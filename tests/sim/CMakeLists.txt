@@ -1,5 +1,5 @@
 # The simulator. Without a sanitizer, its sources and the pure libraries that it drives are compiled with -O2 in every
-# preset: 500 seeds are minutes of work at -O1. A sanitized one plays a few seeds.
+# preset: 500 seeds are minutes of work at -O1.
 if(NOT GUCCHO_SANITIZE)
   set(GUCCHO_SIM_OPTIONS -O2)
 endif()
@@ -8,8 +8,9 @@ foreach(library guccho_base guccho_slots guccho_bus guccho_cluster)
 endforeach()
 
 guccho_library(guccho_sim
-  SOURCES check_data.cc check_electorate.cc check_slots.cc check_votes.cc checker.cc convergence.cc dataset.cc loss.cc
-          nemesis.cc network.cc options.cc process.cc replication_model.cc scenario.cc shape.cc trace.cc transport.cc world.cc
+  SOURCES check_data.cc check_electorate.cc check_slots.cc check_votes.cc checker.cc clients.cc convergence.cc dataset.cc
+          loss.cc move_faults.cc mover.cc moves.cc nemesis.cc network.cc options.cc plots.cc
+          process.cc replication_model.cc scenario.cc shape.cc trace.cc transport.cc world.cc
   DEPS guccho_cluster guccho_bus guccho_slots guccho_base fmt::fmt)
 target_compile_options(guccho_sim PRIVATE ${GUCCHO_SIM_OPTIONS})
 
@@ -18,14 +19,18 @@ guccho_executable(sim SOURCES main.cc DEPS guccho_sim Threads::Threads)
 # The mutants' copy of this folder builds `sim` alone.
 if(NOT GUCCHO_SIM_ONLY)
   guccho_test(sim_test SOURCES sim_test.cc DEPS guccho_sim)
-  add_test(NAME sim_500 COMMAND sim --seeds 1..500 --jobs 2)
-  add_test(NAME sim_replay COMMAND sim --seeds 1..20 --replay --jobs 2)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  add_test(NAME sim_mutants COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py)
-  set_tests_properties(sim_500 sim_mutants PROPERTIES PROCESSORS 2 TIMEOUT 900)
-  set_tests_properties(sim_replay PROPERTIES PROCESSORS 2)
-  # A sanitized build runs a few seeds; the mutants are built without sanitizers and prove nothing new there.
-  if(GUCCHO_SANITIZE)
-    set_tests_properties(sim_500 sim_mutants PROPERTIES DISABLED TRUE)
+  # A sanitized build plays only the few seeds of sim_test.
+  if(NOT GUCCHO_SANITIZE)
+    add_test(NAME sim_100 COMMAND sim --seeds 1..100 --jobs 2)
+    add_test(NAME sim_500 COMMAND sim --seeds 1..500 --jobs 2)
+    add_test(NAME sim_moves COMMAND sim --moves --seeds 1..1000 --jobs 2)
+    add_test(NAME sim_plots COMMAND sim --plots --seeds 1..70 --jobs 2)
+    # The simulator finds the losses of the switch that clusters with older members still use.
+    add_test(NAME sim_old_switch COMMAND sim --moves --old-switch --seeds 1..200 --jobs 2 --expect move_keeps_acknowledged)
+    add_test(NAME sim_replay COMMAND sim --seeds 1..20 --replay --jobs 2)
+    add_test(NAME sim_mutants COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py)
+    set_tests_properties(sim_100 sim_500 sim_moves sim_plots sim_old_switch sim_replay sim_mutants
+                         PROPERTIES PROCESSORS 2 TIMEOUT 900)
   endif()
 endif()

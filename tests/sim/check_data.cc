@@ -29,6 +29,8 @@ void Checker::note_safe_data() {
   for (int i = 0; i < world_.size(); ++i) {
     const Process& p = world_.process(i);
     const Process* primary = p.data.following().is_null() ? nullptr : world_.process_of(p.data.following());
+    // It may not have heard yet that its primary was replaced.
+    if (primary != nullptr && !primary->data.following().is_null()) primary = world_.process_of(primary->data.following());
     const int shard = primary == nullptr ? -1 : shard_of[static_cast<size_t>(primary->index())];
     if (shard < 0) continue;
     Shard& s = shards[static_cast<size_t>(shard)];
@@ -37,6 +39,9 @@ void Checker::note_safe_data() {
   }
   for (size_t shard = 0; shard < shards.size(); ++shard) {
     const Shard& s = shards[shard];
+    // The old primary may serve on while its successor restarts.
+    const auto winner = winners_.find(static_cast<int>(shard));
+    if (winner != winners_.end() && world_.process(winner->second).view() == nullptr) continue;
     if (s.primary == nullptr || s.two || s.followers == 0 || !s.primary->data.serves()) continue;
     if (world_.histories.contains(s.safe, safe_[shard])) safe_[shard] = s.safe;
   }
@@ -94,12 +99,16 @@ bool Checker::better_candidate(const Position& data, int node) const {
 void Checker::on_promoted(int node) {
   const Process& p = world_.process(node);
   if (p.view() == nullptr) return;
+  if (!p.data.has_copy() && !books(node).takeover_allowed) {
+    broken("no_copy_no_promotion", name(node) + " became a primary before it had finished a sync");
+  }
   int shard = world_.shard_owned_by(*p.view());
-  for (int s = 0; s < world_.shape().primaries && shard < 0; ++s) {
+  for (int s = 0; s < world_.shape().owners() && shard < 0; ++s) {
     const auto* owner = p.view()->owner_of(world_.key_slots(s).front());
     if (owner != nullptr && owner->id == p.data.following()) shard = s;
   }
   if (shard < 0) return;
+  winners_[shard] = node;
   const Position& safe = safe_[static_cast<size_t>(shard)];
   // While the primary has its data, nobody may take its place who lacks what was safe. When it has lost it, the best
   // that can be reached has to do.

@@ -13,8 +13,6 @@ void Checker::check_claims(int node, const cluster::View& view) {
   const uint64_t epoch = view.self().config_epoch.value;
   // Epoch 0 is every new node's: a claim in it is an administrator's assignment, not a decision of the cluster.
   if (epoch == 0) return;
-  const uint64_t generation = view.self().generation.generation.value;
-  if (first_epochs_.try_emplace({node, generation}, epoch).first->second != epoch) raised_.insert({node, epoch});
   auto& claims = claims_[epoch];
   SlotSet& mine = claims[node];
   for (uint16_t s = 0; s < kSlotCount; ++s) {
@@ -22,9 +20,6 @@ void Checker::check_claims(int node, const cluster::View& view) {
   }
   for (const auto& [by, slots] : claims) {
     if (by == node || !slots.intersects(mine)) continue;
-    // A primary resolves a collision without asking anybody, as in Redis, and may take the epoch of an election that is
-    // under way. That is one more collision; the check of convergence sees that it is resolved, too.
-    if (raised_.contains({node, epoch}) != raised_.contains({by, epoch})) continue;
     SlotSet both = slots;
     both &= mine;
     return broken("one_owner_per_epoch", name(node) + " and " + name(by) + " both own slots " + both.str() +
@@ -37,9 +32,22 @@ void Checker::cluster_formed() {
   for (int i = 0; i < world_.size(); ++i) check_claims(i, *world_.process(i).view());
 }
 
-bool Checker::gave_up(int node, const NodeId& owner, Slot slot) const {
+void Checker::note_claim(int node, const bus::UpdateBody& told) {
+  Claim& claim = books(node).claims_heard[index(told.node)];
+  if (told.config_epoch.value > claim.epoch) claim = {.epoch = told.config_epoch.value, .slots = told.slots};
+}
+
+bool Checker::gave_up(int node, const cluster::NodeView& owner, Slot slot) const {
+  // Its last claim may be older than the epoch in the view, which it may have told as a replica.
+  for (auto epoch = std::reverse_iterator(claims_.upper_bound(owner.config_epoch.value)); epoch != claims_.rend(); ++epoch) {
+    const auto claim = epoch->second.find(index(owner.id));
+    if (claim == epoch->second.end()) continue;
+    if (!claim->second.contains(slot)) return true;
+    break;
+  }
+  // Others may know of a claim before its owner does.
   const Books& b = books_[static_cast<size_t>(node)];
-  const auto it = b.claims_heard.find(index(owner));
+  const auto it = b.claims_heard.find(index(owner.id));
   return it != b.claims_heard.end() && (it->second.slots == nullptr || !it->second.slots->contains(slot));
 }
 
@@ -63,7 +71,7 @@ void Checker::check_rebinds(int node, const cluster::View& old, const cluster::V
     last_to = to;
     const auto& before = old.nodes[from];
     const auto& after = view.nodes[to];
-    if (before.id == after.id || after.config_epoch > before.config_epoch || gave_up(node, before.id, Slot(s)))
+    if (before.id == after.id || after.config_epoch > before.config_epoch || gave_up(node, before, Slot(s)))
       continue;
     return broken("rebind_needs_greater_epoch",
                   name(node) + " gives slot " + std::to_string(s) + " of " + name(index(before.id)) +

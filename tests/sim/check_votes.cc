@@ -55,7 +55,7 @@ bool Checker::fail_is_justified(int node, int suspect, const cluster::View& view
       continue;
     }
     const auto it = b.reports.find({voter, suspect});
-    if (it != b.reports.end() && world_.now() - it->second <= valid) ++count;
+    if (it != b.reports.end() && world_.process(node).last_step() - it->second <= valid) ++count;
   }
   return count >= voters.size() / 2 + 1;
 }
@@ -73,6 +73,9 @@ void Checker::check_failed_flags(int node, const cluster::View* old, const clust
       books(node).told_failed.erase(who);
     } else if (!fail_is_justified(node, who, view) && !fail_is_justified(node, who, *old)) {
       broken("fail_needs_majority", name(node) + " takes " + name(who) + " for failed without a majority");
+    } else {
+      // The same step may change the voters, before its FAIL messages leave.
+      books(node).told_failed.insert(who);
     }
   }
 }
@@ -84,7 +87,8 @@ void Checker::check_votes_got(int node, const cluster::View& old, const cluster:
   const auto it = b.acks_got.find(view.self().config_epoch.value);
   const auto votes = [&](const cluster::View& v, const std::vector<int>& voters) {
     return static_cast<size_t>(std::count_if(voters.begin(), voters.end(), [&](int voter) {
-      if (voter == node) return !v.electorate.primaries;  // a replica votes for itself on a list only
+      if (voter == node && !v.electorate.primaries) return true;  // a replica votes for itself on a list only
+      if (voter == node) voter = index(old.self().primary_id);    // it has taken that voter's place
       return it != b.acks_got.end() && it->second.contains(voter);
     }));
   };

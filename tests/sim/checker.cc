@@ -35,6 +35,12 @@ void Checker::on_receive(int node, const bus::Message& message) {
     const int failed = index(fail->failed);
     if (failed >= 0) books(node).told_failed.insert(failed);
   }
+  if (const auto* update = std::get_if<bus::UpdateBody>(&message.body)) note_claim(node, *update);
+  if (const auto* body = std::get_if<bus::ClaimBody>(&message.body)) {
+    for (const bus::UpdateBody& owner : body->ledger.owners) note_claim(node, owner);
+  }
+  const bus::Header& h = message.header;
+  note_claim(node, {.config_epoch = h.config_epoch, .node = h.primary.value_or(h.sender), .slots = h.slots});
   const auto* ping = std::get_if<bus::PingBody>(&message.body);
   if (ping == nullptr || sender < 0) return;
   Claim& claim = books(node).claims_heard[sender];

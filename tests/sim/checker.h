@@ -14,8 +14,10 @@
 //   lost_data_is_not_served      a primary that lost its data serves nothing while another node still has it
 //   data_not_wiped               no sync or flush destroys the last copy of what a whole shard held
 //   stale_replica_not_promoted   who becomes a primary holds what the whole shard held
+//   no_copy_no_promotion         a replica that has not finished a sync is promoted by an order only
 // Checked elsewhere: one_reply, state_readable, does_not_spin (process.cc), codec_round_trip (transport.cc),
-// gossip_discovers, cluster_forms, failover_happens, converges, replicated_data_kept (scenario.cc).
+// gossip_discovers, cluster_forms, failover_happens, converges, replicated_data_kept (scenario.cc), and those of
+// moves (clients.h, moves.h).
 #pragma once
 
 #include <cstdint>
@@ -102,7 +104,8 @@ class Checker {
   std::vector<int> voters_of(const cluster::View& view) const;
   std::vector<int> judges_of(const cluster::View& view) const;
   void check_claims(int node, const cluster::View& view);
-  bool gave_up(int node, const NodeId& owner, Slot slot) const;
+  void note_claim(int node, const bus::UpdateBody& told);
+  bool gave_up(int node, const cluster::NodeView& owner, Slot slot) const;
   void check_rebinds(int node, const cluster::View& old, const cluster::View& view);
   void check_electorate(int node, const cluster::View& view);
   void check_consecutive(const bus::VoterList& before, const bus::VoterList& after);
@@ -115,8 +118,7 @@ class Checker {
   std::vector<Books> books_;
   std::map<uint64_t, std::map<int, SlotSet>> claims_;            // config epoch -> claimant -> what it claimed in it
   std::map<std::pair<NodeId, uint64_t>, bus::VoterList> lists_;  // (founder, version)
-  std::map<std::pair<int, uint64_t>, uint64_t> first_epochs_;    // (primary, its data generation) -> config epoch
-  std::set<std::pair<int, uint64_t>> raised_;                    // (primary, a later config epoch of that generation)
+  std::map<int, int> winners_;  // by shard: the node that was promoted last
   std::vector<Position> safe_;                                   // by shard: what all its members held at one time
 };
 

@@ -33,7 +33,8 @@ std::string unwell(const World& world, const Process& p) {
                        static_cast<int>(view.down_reason), view.slots->assigned, view.slots_fail);
   }
   if (view.slots->assigned != kSlotCount) return fmt::format("knows owners of {} slots", view.slots->assigned);
-  if (view.self().slot_count == 0 && !p.data.in_sync()) return "owns no slot and follows nobody in sync";
+  const bool spare = world.shape().empty > 0 && view.self().is_primary();
+  if (view.self().slot_count == 0 && !p.data.in_sync() && !spare) return "owns no slot and follows nobody in sync";
   return {};
 }
 
@@ -97,7 +98,7 @@ int server_of(const World& world, int shard) {
 }
 
 std::string missing_data(World& world) {
-  for (int shard = 0; shard < world.shape().primaries; ++shard) {
+  for (int shard = 0; shard < world.shape().owners(); ++shard) {
     const int server = server_of(world, shard);
     if (server < 0) return fmt::format("nobody serves shard {}", shard);
     const Position& held = world.process(server).data.position();

@@ -32,6 +32,15 @@ Position Histories::common(const Position& a, const Position& b) const {
   return {x.history, std::min(x.offset, y.offset)};
 }
 
+Cells Histories::cells(const Position& p) const {
+  for (Position at = p;; at = {up(at).history, std::min(at.offset, up(at).offset)}) {
+    const auto& records = nodes_[at.history].cells;
+    const auto after = std::ranges::upper_bound(records, at.offset, {}, &std::pair<int64_t, Cells>::first);
+    if (after != records.begin()) return std::prev(after)->second;
+    if (nodes_[at.history].parent == at.history) return {};
+  }
+}
+
 bool Histories::contains(const Position& a, const Position& b) const {
   return b.empty() || common(a, b).offset == b.offset;
 }

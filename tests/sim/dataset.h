@@ -2,7 +2,10 @@
 // full sync from whom, and what is lost, without keeping any write.
 #pragma once
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 namespace guccho::sim {
@@ -17,6 +20,11 @@ struct Position {
   bool empty() const { return offset == 0; }
   friend bool operator==(const Position&, const Position&) = default;
 };
+
+// A cell is the content of one slot that moves. Its version names the last write to it; 0: it has no keys.
+inline constexpr size_t kCells = 12;
+using Version = uint32_t;
+using Cells = std::array<Version, kCells>;
 
 class Histories {
  public:
@@ -33,12 +41,17 @@ class Histories {
   // The longest data that both hold.
   Position common(const Position& a, const Position& b) const;
 
+  // The cells at a position. record() gives them from there on, at the end of a history.
+  Cells cells(const Position& p) const;
+  void record(const Position& p, const Cells& cells) { nodes_[p.history].cells.emplace_back(p.offset, cells); }
+
  private:
   struct Node {
     HistoryId parent = 0;
     int64_t forked_at = 0;  // offset in the parent; 0 for a root
     int shard = -1;
     uint32_t depth = 0;
+    std::vector<std::pair<int64_t, Cells>> cells = {};  // ascending by offset
   };
   Position up(const Position& p) const { return {nodes_[p.history].parent, nodes_[p.history].forked_at}; }
 

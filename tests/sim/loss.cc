@@ -26,8 +26,10 @@ bool Loss::happen() {
     world_.process(v.node).start(Process::Loaded::kNothing);
   }
   next_meet_ = world_.now();
-  return demand("gossip_discovers", [this] { return not_met(); }) &&
-         demand("new_nodes_are_attached", [this] { return not_attached(); });
+  if (!demand("gossip_discovers", [this] { return not_met(); })) return false;
+  // The first sync of a new node is the moment when a shard has the fewest copies.
+  if (!victims_.empty() && world_.rng.below(2) == 0) nemesis_.restart_primary_in_sync_of(victims_.front().node, 2s);
+  return demand("new_nodes_are_attached", [this] { return not_attached(); }) && world_.run_for(4s);
 }
 
 bool Loss::demand(const char* invariant, const std::function<std::string()>& why_not) {
@@ -151,8 +153,9 @@ std::string Loss::not_attached() {
   for (const Victim& v : victims_) {
     Process& p = world_.process(v.node);
     if (!p.data.following().is_null()) continue;
-    why = fmt::format("n{} is not attached to shard {}", v.node, v.shard);
     const int primary = server_of(world_, v.shard);
+    if (primary == v.node) continue;  // it synced and was elected between two looks
+    why = fmt::format("n{} is not attached to shard {}", v.node, v.shard);
     if (primary >= 0) p.request(request::Replicate{world_.process(primary).id()}, nullptr);
   }
   return why;

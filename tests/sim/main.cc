@@ -27,12 +27,13 @@ struct Totals {
   std::vector<Outcome> breaks;
   std::vector<Millis> killed;
   std::vector<Millis> silent;
+  MoveCounts moves;
 };
 
-void print_break(const Outcome& o, bool in_full) {
+void print_break(const Options& options, const Outcome& o, bool in_full) {
   if (in_full) fmt::print("{}{}", o.last_events, o.state);
-  fmt::print("BROKEN {}: {}\n  shape {}; again with: sim --seed {}\n", o.violation->invariant, o.violation->detail,
-             o.shape.str(), o.seed);
+  fmt::print("BROKEN {}: {}\n  shape {}; again with: sim --seed {}{}\n", o.violation->invariant, o.violation->detail,
+             o.shape.str(), o.seed, options.plots ? " --plots" : options.moves ? " --moves" : "");
 }
 
 void run_one(const Options& options, uint64_t seed, Totals& totals) {
@@ -46,8 +47,11 @@ void run_one(const Options& options, uint64_t seed, Totals& totals) {
   totals.simulated_seconds += o.simulated_seconds;
   totals.killed.insert(totals.killed.end(), o.killed_failovers.begin(), o.killed_failovers.end());
   totals.silent.insert(totals.silent.end(), o.silent_failovers.begin(), o.silent_failovers.end());
+  totals.moves.done += o.moves.done;
+  totals.moves.failed += o.moves.failed;
+  totals.moves.struck += o.moves.struck;
   if (!o.violation) return;
-  if (!options.expect) print_break(o, totals.breaks.size() < kMaxReported);
+  if (!options.expect) print_break(options, o, totals.breaks.size() < kMaxReported);
   totals.breaks.push_back(std::move(o));
 }
 
@@ -81,7 +85,7 @@ std::string summary(std::vector<Millis> times) {
 
 int verdict(const Options& options, const Totals& totals) {
   if (!options.expect) return totals.breaks.empty() ? 0 : 1;
-  for (const Outcome& o : totals.breaks) print_break(o, false);
+  for (const Outcome& o : totals.breaks) print_break(options, o, false);
   if (caught(options, totals)) return 0;
   fmt::print("{} was not broken\n", *options.expect);
   return 1;
@@ -94,8 +98,13 @@ int run(const Options& options) {
   const double wall = std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
   fmt::print("{} seeds, {} broken, {} events, {:.2f} simulated hours in {:.1f} s\n", totals.seeds, totals.breaks.size(),
              totals.events, totals.simulated_seconds / 3600, wall);
-  fmt::print("failovers in calm weather: process killed {}; silent host {}\n", summary(totals.killed),
-             summary(totals.silent));
+  if (options.moves) {
+    fmt::print("moves: {} done, {} failed or cancelled; {} switches met a fault\n", totals.moves.done,
+               totals.moves.failed, totals.moves.struck);
+  } else {
+    fmt::print("failovers in calm weather: process killed {}; silent host {}\n", summary(totals.killed),
+               summary(totals.silent));
+  }
   return verdict(options, totals);
 }
 

@@ -20,7 +20,7 @@ COPIED = ["cmake", "node/base", "node/slots", "node/bus", "node/cluster", "tests
 RUN_SECONDS = 20  # limit for one mutant's seeds
 
 TOP = """cmake_minimum_required(VERSION 3.25)
-project(guccho_mutants VERSION 0.1.0 LANGUAGES CXX)
+project(guccho_mutants LANGUAGES CXX)
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)

@@ -25,6 +25,7 @@ void Nemesis::one_fault() {
   };
   static constexpr Weighted kFaults[] = {
       {&Nemesis::restart_empty_at_once, 12},
+      {&Nemesis::restart_in_full_sync, 4},
       {&Nemesis::crash_everybody, 3},
       {&Nemesis::crash_in_write, 14},
       {&Nemesis::freeze, 12},
@@ -130,6 +131,30 @@ void Nemesis::restart_empty_at_once() {
   start_later(node, between(Millis(20), Millis(200)), Loaded::kNothing);
 }
 
+// A replica loses its data, and its primary is restarted while it fills the replica again.
+void Nemesis::restart_in_full_sync() {
+  const int node = any_node();
+  if (!world_.process(node).alive() || world_.process(node).data.following().is_null()) return;
+  world_.process(node).stop(false);
+  start_later(node, between(Millis(20), Millis(200)), Loaded::kNothing);
+  restart_primary_in_sync_of(node, Millis(2'000));
+}
+
+void Nemesis::restart_primary_in_sync_of(int replica, Micros patience) {
+  constexpr Millis kLookEvery{50};
+  const ReplicationModel& data = world_.process(replica).data;
+  const Process* primary = data.in_full_sync() ? world_.process_of(data.following()) : nullptr;
+  if (primary == nullptr) {
+    if (patience < kLookEvery) return;
+    return world_.after(kLookEvery, [=, this] { restart_primary_in_sync_of(replica, patience - kLookEvery); });
+  }
+  world_.after(between(Millis(0), Millis(700)), [this, node = primary->index()] {
+    world_.trace_event("restart in a full sync", node);
+    world_.process(node).stop(false);
+    start_later(node, between(Millis(20), Millis(300)), any_outcome());
+  });
+}
+
 void Nemesis::crash_everybody() {
   const auto outcome = rng_.below(2) == 0 ? Loaded::kComplete : Loaded::kNothing;
   for (int i = 0; i < world_.size(); ++i) {
@@ -167,6 +192,10 @@ void Nemesis::partition() {
   } else {
     for (int& s : side) s = static_cast<int>(rng_.below(2));
   }
+  split(side);
+}
+
+void Nemesis::split(const std::vector<int>& side) {
   world_.network.partition(side);
   world_.trace_event("partition", -1);
   world_.after(between(Millis(200), Millis(12'000)), [this, mine = ++network_faults_] {

@@ -1,6 +1,8 @@
 // The faults of a run: which, when, to whom and for how long, all from the seed.
 #pragma once
 
+#include <vector>
+
 #include "node/base/random.h"
 #include "tests/sim/world.h"
 
@@ -22,20 +24,29 @@ class Nemesis {
   // than three voters exist.
   void prove_death(int node);
 
- private:
-  void one_fault();
-  void crash(bool silent);
-  void restart_empty_at_once();
-  void crash_everybody();
-  void crash_in_write();
+  // Waits until `replica` is in a full sync, and restarts its primary during that sync or just after it. Nothing happens
+  // when no full sync begins within `patience`.
+  void restart_primary_in_sync_of(int replica, Micros patience);
+
+  // Single faults that lose no data.
   void break_disk();
   void freeze();
   void partition();
   void cut_one_way();
   void refuse();
   void bad_network();
-  void jump_clock();
   void manual_failover();
+  // `side[i]` is the side of node i.
+  void split(const std::vector<int>& side);
+
+ private:
+  void one_fault();
+  void crash(bool silent);
+  void restart_empty_at_once();
+  void restart_in_full_sync();
+  void crash_everybody();
+  void crash_in_write();
+  void jump_clock();
   void move();
 
   int any_node() { return static_cast<int>(rng_.below(static_cast<uint64_t>(world_.size()))); }

@@ -21,6 +21,9 @@ const char* const kUsage =
   --nodes N           members in all, up to 1000 (alone: one replica for each primary)
   --minutes M         simulated minutes with faults (default 1.5); the cluster must converge afterwards
   --jobs J            threads that share the seeds (default 1)
+  --moves             clients write while slots move, and faults aim at the moves
+  --plots             moves in written executions, one for each rule that chance hardly reaches
+  --old-switch        with --moves: the unconfirmed switch of clusters with older members, which loses writes
   --no-faults         a quiet world
   --no-codec          hand messages over without encoding them
   --trace             print every event
@@ -84,6 +87,9 @@ Status set_option(std::string_view name, std::string_view value, Options& o) {
 bool set_flag(std::string_view name, Options& o) {
   if (name == "--no-faults") return o.faults = false, true;
   if (name == "--no-codec") return o.codec = false, true;
+  if (name == "--moves") return o.moves = true;
+  if (name == "--plots") return o.moves = o.plots = true;
+  if (name == "--old-switch") return o.old_switch = true;
   if (name == "--trace") return o.trace = true;
   if (name == "--replay") return o.replay = true;
   if (name == "--help") return o.help = true;

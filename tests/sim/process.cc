@@ -19,7 +19,7 @@ struct Overloaded : Fs... {
 constexpr Micros kTickPeriod{100'000};
 // A core that wakes more often than this in one tick period would keep a processor busy.
 constexpr int kMaxTicks = 100;
-// Shorter stand-stills are no reason for anybody to suspect us (node/runtime/worker/absence.cc).
+// Shorter stand-stills are no reason for anybody to suspect us (node/runtime/state/fence.h).
 constexpr Millis kLeastAbsence{100};
 
 }  // namespace
@@ -98,12 +98,13 @@ void Process::thaw() {
   drain();
 }
 
-// As node/runtime/worker/absence.cc: the first thing that a process does when it runs again.
+// As node/runtime/state/fence.h: the first thing that a process does when it runs again.
 void Process::notice_absence() {
   const auto late = std::chrono::duration_cast<Millis>(world_.now() - frozen_since_);
   if (late <= std::max(kLeastAbsence, config_.node_timeout / 2) || view_ == nullptr) return;
   if (!view_->self().is_primary()) return;
   absence_ = ++absences_;
+  std::erase_if(inbox_, [](const cluster::Event& e) { return std::holds_alternative<cluster::WasAbsent>(e); });
   inbox_.push_front(cluster::WasAbsent{.number = absence_, .duration = late});
 }
 
@@ -133,6 +134,7 @@ void Process::request(cluster::Request request, OnReply on_reply) {
 
 void Process::handle(const cluster::Event& event) {
   handling_ = true;
+  last_step_ = world_.now();
   const uint32_t incarnation = incarnation_;
   if (const auto* received = std::get_if<cluster::MessageReceived>(&event)) {
     const auto& header = received->message->header;
@@ -247,6 +249,7 @@ void Process::apply_one(const cluster::Effect& effect) {
                    world_.trace_event(bus::name(header.type), index_, to, header.current_epoch.value,
                                       header.config_epoch.value, {}, minor);
                    world_.checker.on_send(index_, to, *e.message);
+                   if (world_.loses && world_.loses(index_, to, *e.message)) return;
                    world_.transport.send(index_, e.link, e.message);
                  },
                  [&](const OpenLink& e) { world_.transport.open(index_, e.link, e.ip); },
@@ -284,6 +287,7 @@ void Process::apply_one(const cluster::Effect& effect) {
 void Process::publish(const std::shared_ptr<const cluster::View>& view) {
   const auto old = std::exchange(view_, view);
   world_.checker.on_view(index_, old.get(), *view_);
+  if (world_.on_view) world_.on_view(index_, old.get());
 }
 
 void Process::drain() {

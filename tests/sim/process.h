@@ -37,6 +37,8 @@ class Process {
   Instant running_since() const { return running_since_; }
   // Its last thaw; nothing if it was never stopped.
   const std::optional<Instant>& last_thaw() const { return last_thaw_; }
+  // The effects of a step may come much later: they wait for the disk, and for a thaw.
+  Instant last_step() const { return last_step_; }
   // Stopped for so long that it may have been replaced, and not told yet that it was not: clients get no answer.
   bool fenced() const { return absence_ != 0; }
   // The view in force; null while the process is down or before its first view.
@@ -101,6 +103,7 @@ class Process {
   uint64_t absence_ = 0;   // number of the one that waits for its confirmation; 0: none
   uint64_t absences_ = 0;  // so far
   Instant running_since_{};
+  Instant last_step_{};
   std::optional<Instant> last_thaw_;
   bool host_silent_ = false;
   bool stop_at_write_ = false;

@@ -2,6 +2,7 @@
 #include "tests/sim/replication_model.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "node/cluster/generation.h"
 #include "tests/sim/process.h"
@@ -23,6 +24,7 @@ void ReplicationModel::load(Loaded outcome) {
   emptied_ = !before.empty() && outcome_ != Loaded::kComplete;
   if (outcome_ == Loaded::kNothing) {
     position_ = world_.histories.begin(-1);
+    has_copy_ = false;
   } else if (outcome_ == Loaded::kPartial) {
     position_.offset -= static_cast<int64_t>(world_.rng.below(static_cast<uint64_t>(position_.offset) / 2 + 1));
     // What is written from here on is another history than the one that was cut off.
@@ -57,6 +59,8 @@ void ReplicationModel::lose_for_good() {
 
 void ReplicationModel::follow(const NodeId& primary) {
   if (following_ == primary && state_ != State::kOff) return;
+  // The runtime ends a load before it turns to another primary.
+  if (state_ == State::kLoading) finish_load(attempt_, following_, peer_incarnation_);
   if (state_ == State::kOnline) down_since_ = world_.now();
   following_ = primary;
   state_ = State::kConnecting;
@@ -66,6 +70,7 @@ void ReplicationModel::follow(const NodeId& primary) {
 }
 
 void ReplicationModel::promote() {
+  has_copy_ = true;
   following_ = NodeId();
   state_ = State::kOff;
   ++attempt_;
@@ -78,6 +83,9 @@ void ReplicationModel::drop(const char* why) {
 }
 
 void ReplicationModel::drop_slots(const SlotSet& slots) {
+  for (size_t cell = 0; cell < kCells; ++cell) {
+    if (slots.contains(world_.slot_of_cell(cell))) set_cell(cell, 0);
+  }
   for (const Slot s : world_.key_slots(world_.histories.shard(position_))) {
     if (slots.contains(s)) return drop("drop slots");
   }
@@ -86,6 +94,25 @@ void ReplicationModel::drop_slots(const SlotSet& slots) {
 void ReplicationModel::pause(Instant until) {
   paused_until_ = until;
   report();
+}
+
+// --- cells ---
+
+Cells ReplicationModel::cells() const {
+  return world_.histories.cells(position_);
+}
+
+void ReplicationModel::set_cell(size_t cell, Version version) {
+  Cells now = cells();
+  if (std::exchange(now[cell], version) == version) return;
+  if (position_.empty()) position_ = world_.histories.begin(world_.shard_owned_by(*self_.view()));
+  ++position_.offset;
+  world_.histories.record(position_, now);
+  self_.post(status());
+}
+
+void ReplicationModel::catch_up() {
+  if (self_.running() && state_ == State::kOnline) pull();
 }
 
 // --- the periodic part ---
@@ -115,6 +142,7 @@ void ReplicationModel::write_some() {
   const int shard = world_.shard_owned_by(*self_.view());
   if (shard < 0 || paused_until_ || self_.view()->writes_paused) return;
   world_.checker.on_serve(self_.index(), shard);
+  has_copy_ = true;
   if (!world_.writes_on() || world_.rng.below(4) != 0) return;
   const bool was_empty = position_.empty();
   if (was_empty) position_ = world_.histories.begin(shard);
@@ -146,8 +174,9 @@ void ReplicationModel::pull() {
   if (world_.rng.below(4) == 0) return;  // lag
   if (!world_.histories.contains(from->data.position(), position_)) return link_down();
   const bool was_empty = position_.empty();
+  const Cells before = cells();
   position_ = from->data.position();
-  if (was_empty && !position_.empty()) self_.post(status());
+  if ((was_empty && !position_.empty()) || cells() != before) self_.post(status());
 }
 
 void ReplicationModel::link_down() {
@@ -194,8 +223,25 @@ void ReplicationModel::finish_full_sync(int index, uint32_t incarnation, uint32_
     next_connect_ = world_.now() + kConnectEvery;
     return;
   }
+  // The payload is here. A load that has begun ends whatever becomes of the primary.
   replace(from.data.position(), "full sync");
-  online(from);
+  state_ = State::kLoading;
+  has_copy_ = true;
+  report();
+  self_.post(cluster::DataDropped{});
+  world_.after(Micros(static_cast<int64_t>(world_.rng.below(400'000))),
+               [this, attempt, source = from.id(), incarnation] { finish_load(attempt, source, incarnation); });
+}
+
+void ReplicationModel::finish_load(uint32_t attempt, const NodeId& source, uint32_t incarnation) {
+  if (attempt != attempt_) return;
+  state_ = State::kOnline;
+  emptied_ = false;
+  peer_incarnation_ = incarnation;
+  last_interaction_ = world_.now();
+  down_since_.reset();
+  self_.post(cluster::SyncedFrom{source});
+  report();
 }
 
 void ReplicationModel::online(Process& from) {
@@ -203,6 +249,7 @@ void ReplicationModel::online(Process& from) {
                      static_cast<uint64_t>(position_.offset));
   state_ = State::kOnline;
   emptied_ = false;
+  has_copy_ = true;
   peer_incarnation_ = from.incarnation();
   last_interaction_ = world_.now();
   down_since_.reset();
@@ -217,6 +264,7 @@ void ReplicationModel::report() {
   cluster::ReplicationStatus status;
   status.offset = ReplOffset(position_.offset);
   status.link_up = state_ == State::kOnline;
+  status.full_sync = in_full_sync();
   status.writes_stopped = paused_until_.has_value();
   const Instant local = self_.local_now();
   status.last_interaction = local - (world_.now() - last_interaction_);
@@ -235,6 +283,10 @@ SlotSet ReplicationModel::non_empty() const {
   SlotSet slots;
   if (position_.empty()) return slots;
   for (const Slot s : world_.key_slots(world_.histories.shard(position_))) slots.insert(s);
+  const Cells held = cells();
+  for (size_t cell = 0; cell < kCells; ++cell) {
+    if (held[cell] != 0) slots.insert(world_.slot_of_cell(cell));
+  }
   return slots;
 }
 

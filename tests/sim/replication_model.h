@@ -24,11 +24,21 @@ class ReplicationModel {
   // Whom it follows, also while down; null: nobody.
   const NodeId& following() const { return following_; }
   bool in_sync() const { return state_ == State::kOnline; }
+  // Receives or loads a full sync.
+  bool in_full_sync() const { return state_ == State::kSyncing || state_ == State::kLoading; }
+  // Since it last was empty, it has finished a sync or served a shard.
+  bool has_copy() const { return has_copy_; }
   bool is_loaded() const { return loaded_; }
   // Started without (all of) its data, and has followed nobody since.
   bool was_emptied() const { return emptied_; }
   // Accepts writes for its slots, as a client would see it.
   bool serves() const;
+
+  Cells cells() const;
+  // A write of a primary.
+  void set_cell(size_t cell, Version version);
+  // A replica takes what its primary has, if its link allows that.
+  void catch_up();
 
   // Process life: load() when it starts, loaded() when loading has ended, process_ended() when it stopped.
   void load(Loaded outcome);
@@ -50,7 +60,7 @@ class ReplicationModel {
   cluster::DatasetStatus status() const;
 
  private:
-  enum class State { kOff, kConnecting, kSyncing, kOnline };
+  enum class State { kOff, kConnecting, kSyncing, kLoading, kOnline };
 
   Process* primary() const;
   bool reachable(const Process& peer) const;
@@ -59,6 +69,7 @@ class ReplicationModel {
   void connect();
   void begin_full_sync(Process& from);
   void finish_full_sync(int from, uint32_t incarnation, uint32_t attempt);
+  void finish_load(uint32_t attempt, const NodeId& source, uint32_t incarnation);
   void online(Process& from);
   void link_down();
   void report();
@@ -71,6 +82,7 @@ class ReplicationModel {
   NodeId following_;
   bool loaded_ = false;
   bool emptied_ = false;
+  bool has_copy_ = false;
   Loaded outcome_ = Loaded::kNothing;
   State state_ = State::kOff;
   uint32_t peer_incarnation_ = 0;  // of the primary's process that the link leads to

@@ -5,10 +5,12 @@
 
 #include <algorithm>
 #include <functional>
+#include <optional>
 #include <utility>
 
 #include "tests/sim/convergence.h"
 #include "tests/sim/loss.h"
+#include "tests/sim/moves.h"
 #include "tests/sim/nemesis.h"
 #include "tests/sim/world.h"
 
@@ -26,7 +28,7 @@ class Run {
   }
 
   Outcome go() {
-    const bool finished = form() && rage() && fall_one_by_one();
+    const bool finished = form() && (options_.moves ? move_slots() : rage() && fall_one_by_one());
     if (!finished && world_.ok()) world_.broken("runs_to_its_end", "the scenario stopped without a reason");
     out_.violation = world_.checker.violation();
     out_.last_events = world_.trace.last();
@@ -55,6 +57,7 @@ class Run {
   bool attach_replicas();
   bool form_lists();
   void meet_other_cluster();
+  bool move_slots();
   bool rage();
   bool settle();
   bool fall_one_by_one();
@@ -68,6 +71,7 @@ class Run {
   Options options_;
   World world_;
   Nemesis nemesis_;
+  std::optional<Moves> moves_;
   Outcome out_;
   std::vector<int> introducers_;  // who is asked to meet node i; -1: nobody
   bool joining_ = false;          // two clusters are to become one
@@ -178,7 +182,7 @@ bool Run::assign() {
     });
   }
   // Two administrators who gave one slot to two nodes: the epochs must settle it.
-  if (shape.primaries >= 2 && shape.second == 0 && world_.rng.below(4) == 0) {
+  if (shape.primaries >= 2 && shape.second == 0 && !options_.moves && world_.rng.below(4) == 0) {
     const auto primaries = static_cast<uint64_t>(world_.shape().primaries);
     const auto first = static_cast<int>(world_.rng.below(primaries));
     const auto second =
@@ -213,6 +217,13 @@ bool Run::attach_replicas() {
 }
 
 // --- faults, and the quiet after them ---
+
+bool Run::move_slots() {
+  moves_.emplace(world_, nemesis_, options_);
+  const bool finished = moves_->play();
+  out_.moves = moves_->counts();
+  return finished;
+}
 
 bool Run::rage() {
   world_.set_writes(true);

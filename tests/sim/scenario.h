@@ -12,6 +12,12 @@
 
 namespace guccho::sim {
 
+struct MoveCounts {
+  uint64_t done = 0;
+  uint64_t failed = 0;
+  uint64_t struck = 0;  // a fault came at the switch
+};
+
 struct Outcome {
   uint64_t seed = 0;
   Shape shape;
@@ -24,6 +30,7 @@ struct Outcome {
   // From the death of a primary to the moment when another node served its slots, in calm weather.
   std::vector<Millis> killed_failovers;  // the process died, its kernel refuses
   std::vector<Millis> silent_failovers;  // the machine died, or the process was stopped
+  MoveCounts moves;
 };
 
 Outcome run_seed(const Options& options, uint64_t seed);

@@ -28,9 +28,19 @@ Shape from_mixture(uint64_t seed) {
   return kMixture[0].shape;
 }
 
+// Two to seven primaries with up to two replicas, of which up to three begin without slots.
+Shape shape_for_moves(const Options& o, uint64_t seed) {
+  if (o.plots) return {.primaries = 4, .replicas = 1, .empty = 1};
+  constexpr int kReplicas[] = {1, 2, 1, 0, 1};
+  const int primaries = o.primaries.value_or(2 + static_cast<int>(seed % 6));
+  const int empty = static_cast<int>(seed / 30 % static_cast<uint64_t>(std::min(primaries, 4)));
+  return {.primaries = primaries, .replicas = o.replicas.value_or(kReplicas[seed % 5]), .empty = empty};
+}
+
 }  // namespace
 
 Shape choose_shape(const Options& o, uint64_t seed) {
+  if (o.moves) return shape_for_moves(o, seed);
   // 61 is coprime to 100: any hundred seeds in a row hold the whole mixture, spread evenly.
   Shape shape = from_mixture(seed * 61);
   if (o.primaries && o.replicas) return {*o.primaries, *o.replicas, o.apart};

@@ -13,6 +13,8 @@ struct Shape {
   int replicas = 1;  // of each primary
   // So many of the last shards are formed as a cluster of their own, which meets the other while faults rage; 0: none.
   int second = 0;
+  int empty = 0;  // so many of the last shards begin without slots
+  int owners() const { return primaries - empty; }
   int nodes() const { return primaries * (1 + replicas); }
   // Member numbers: primaries first, then the replicas round by round, so that node i follows primary i % primaries.
   int shard_of(int node) const { return node % primaries; }
@@ -22,7 +24,8 @@ struct Shape {
   int formed_with(int node) const { return (in_second(node) ? second : primaries - second) * (1 + replicas); }
   std::string str() const {
     const std::string apart = second > 0 ? ", " + std::to_string(second) + " of them apart" : "";
-    return std::to_string(primaries) + "x(1+" + std::to_string(replicas) + ")" + apart;
+    const std::string without = empty > 0 ? ", " + std::to_string(empty) + " of them without slots" : "";
+    return std::to_string(primaries) + "x(1+" + std::to_string(replicas) + ")" + apart + without;
   }
 };
 

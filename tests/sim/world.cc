@@ -56,6 +56,7 @@ void World::make_processes() {
   for (int i = 0; i < shape_.nodes(); ++i) {
     cluster::Config config;
     config.node_timeout = node_timeout_;
+    config.allow_replica_migration = !options_.moves;  // as under the operator
     config.announce.tcp_port = 6379;
     config.announce.bus_port = 16379;
     if (announce) config.announce.ip = address(i, 0);
@@ -125,24 +126,30 @@ void World::replace(int node) {
 
 SlotSet World::slots_of_shard(int shard) const {
   SlotSet slots;
-  const int first = shard * kSlotCount / shape_.primaries;
-  const int end = (shard + 1) * kSlotCount / shape_.primaries;
+  const int first = shard * kSlotCount / shape_.owners();
+  const int end = std::min<int>((shard + 1) * kSlotCount / shape_.owners(), kSlotCount);
   for (int s = first; s < end; ++s) slots.insert(Slot(static_cast<uint16_t>(s)));
   return slots;
 }
 
 std::vector<Slot> World::key_slots(int shard) const {
-  if (shard < 0) return {};
-  const auto first = static_cast<uint16_t>(shard * kSlotCount / shape_.primaries);
+  if (shard < 0 || shard >= shape_.owners()) return {};
+  const auto first = static_cast<uint16_t>(shard * kSlotCount / shape_.owners());
   return {Slot(first), Slot(static_cast<uint16_t>(first + 1)), Slot(static_cast<uint16_t>(first + 2))};
 }
 
 int World::shard_owned_by(const cluster::View& view) const {
   if (view.self().slot_count == 0) return -1;
-  for (int shard = 0; shard < shape_.primaries; ++shard) {
-    if (view.owns(Slot(static_cast<uint16_t>(shard * kSlotCount / shape_.primaries)))) return shard;
+  for (int shard = 0; shard < shape_.owners(); ++shard) {
+    if (view.owns(Slot(static_cast<uint16_t>(shard * kSlotCount / shape_.owners())))) return shard;
   }
   return -1;
+}
+
+Slot World::slot_of_cell(size_t cell) const {
+  constexpr size_t kBehindKeySlots = 10;
+  const auto owners = static_cast<size_t>(shape_.owners());
+  return Slot(static_cast<uint16_t>(cell % owners * kSlotCount / owners + kBehindKeySlots + cell));
 }
 
 Micros World::write_time() {

@@ -57,6 +57,8 @@ class World {
   std::vector<Slot> key_slots(int shard) const;
   // The shard whose slots the view's own node owns, -1 for none.
   int shard_owned_by(const cluster::View& view) const;
+  // Only these slots move.
+  Slot slot_of_cell(size_t cell) const;
 
   // --- what the seed chose ---
   Micros write_time();
@@ -88,6 +90,10 @@ class World {
   Histories histories;
   Transport transport;
   Checker checker;
+  // Messages for which this holds never arrive.
+  std::function<bool(int from, int to, const bus::Message&)> loses;
+  // For a scenario that keeps books of its own.
+  std::function<void(int node, const cluster::View* old)> on_view;
 
  private:
   void make_processes();

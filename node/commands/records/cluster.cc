@@ -45,6 +45,17 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .complexity = "O(1)",
     },
     {
+        .name = "cancelslotmigrations",
+        .handler = handlers::cluster_cancelslotmigrations,
+        .arity = 2,
+        .flags = kAdmin | kStale | kNoAsyncLoading,
+        .where = Where::kHome,
+        .since = "9.0.0",
+        .group = "cluster",
+        .summary = "Cancel all moves of hash slots from this node",
+        .complexity = "O(N) where N is the number of moves",
+    },
+    {
         .name = "count-failure-reports",
         .handler = handlers::cluster_count_failure_reports,
         .arity = 3,
@@ -155,6 +166,17 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .arguments = "slot/integer count/integer",
     },
     {
+        .name = "getslotmigrations",
+        .handler = handlers::cluster_getslotmigrations,
+        .arity = 2,
+        .flags = kAdmin | kStale | kNoAsyncLoading,
+        .where = Where::kHome,
+        .since = "9.0.0",
+        .group = "cluster",
+        .summary = "List the running and the recent moves of hash slots from and to this node",
+        .complexity = "O(N) where N is the number of listed moves",
+    },
+    {
         .name = "help",
         .handler = handlers::cluster_help,
         .arity = 2,
@@ -175,8 +197,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .group = "cluster",
         .summary = "An internal command for moving whole hash slots to a node",
         .complexity = "O(N) where N is the number of keys that were left behind in these slots",
-        .arguments = "step/oneof{begin/pure-token=BEGIN claim/pure-token=CLAIM end/pure-token=END} node-id/string "
-                     "token/string range/block?*{start-slot/integer end-slot/integer}",
+        .arguments = "step/string node-id/string token/string number/integer?*",
     },
     {
         .name = "info",
@@ -226,6 +247,19 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .complexity = "O(1)",
         .history = "4.0.0 Added the optional `cluster_bus_port` argument.",
         .arguments = "ip/string port/integer cluster_bus_port/integer@4.0.0?",
+    },
+    {
+        .name = "migrateslots",
+        .handler = handlers::cluster_migrateslots,
+        .arity = -4,
+        .flags = kAdmin | kStale | kNoAsyncLoading,
+        .where = Where::kHome,
+        .since = "9.0.0",
+        .group = "cluster",
+        .summary = "Move hash slots with their keys from this node to other primaries",
+        .complexity = "O(N) where N is the number of slots. The keys move in the background",
+        .arguments = "move/block*{slotsrange/pure-token=SLOTSRANGE range/block*{start-slot/integer end-slot/integer} "
+                     "node-id/string=NODE}",
     },
     {
         .name = "myid",

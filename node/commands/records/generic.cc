@@ -471,7 +471,6 @@ constexpr CommandSpec kRecords[] = {
         .name = "waitaof",
         .handler = handlers::waitaof,
         .arity = 4,
-        .flags = kNoScript,
         .categories = kCatConnection,
         .where = Where::kHome,
         .tips = "request_policy:all_shards response_policy:agg_min",

@@ -36,7 +36,7 @@ constexpr CommandSpec kCommandSubcommands[] = {
     {
         .name = "getkeys",
         .handler = handlers::command_getkeys,
-        .arity = -4,
+        .arity = -3,
         .flags = kLoading | kStale,
         .categories = kCatConnection,
         .where = Where::kHome,
@@ -48,7 +48,7 @@ constexpr CommandSpec kCommandSubcommands[] = {
     {
         .name = "getkeysandflags",
         .handler = handlers::command_getkeysandflags,
-        .arity = -4,
+        .arity = -3,
         .flags = kLoading | kStale,
         .categories = kCatConnection,
         .where = Where::kHome,

@@ -41,9 +41,9 @@ std::optional<Slot> only_slot_of(const cluster::Request& request) {
 
 Control::Control(Node& node, const cluster::PersistedState& persisted)
     : node_(node),
-      member_(cluster_config_of(*node.config(), node.bus_port()), persisted, Rng(random_seed())),
-      nodes_conf_(node.data_dir().file(node.config()->cluster_config_file)),
-      own_file_(node.data_dir().file(own_file(node.config()->cluster_config_file))) {
+      member_(cluster_config_of(*node.state().config(), node.bus_port()), persisted, Rng(random_seed())),
+      nodes_conf_(node.data_dir().file(node.state().config()->cluster_config_file)),
+      own_file_(node.data_dir().file(own_file(node.state().config()->cluster_config_file))) {
   poller_.add(wakeup_.fd(), EPOLLIN, wakeup_);
 }
 
@@ -52,7 +52,7 @@ Control::~Control() {
 }
 
 Status Control::listen() {
-  const auto config = node_.config();
+  const auto config = node_.state().config();
   Result<std::vector<int>> fds = net::listen_tcp(*config, node_.bus_port());
   if (!fds) return fail("cluster bus: " + fds.error().text);
   for (const int fd : *fds) ports_.emplace_back(std::make_unique<BusPort>(*this, fd))->start(poller_);
@@ -75,7 +75,8 @@ void Control::stop() {
   stopping_.store(true);
   wakeup_.notify();
   thread_.join();
-  for (auto& [id, done] : waiting_) done(fail("ERR The node is shutting down"), false);
+  for (auto& [id, done] : waiting_)
+    done(cluster::refuse(cluster::Refusal::Kind::kStopping, "ERR The node is shutting down"), false);
   waiting_.clear();
 }
 
@@ -85,11 +86,11 @@ void Control::run() {
     Instant due = last_tick_ + (now < watch_until_ ? kFailoverPeriod : kTickPeriod);
     if (wake_at_) due = std::min(due, *wake_at_);
     const auto wait = std::clamp(std::chrono::ceil<Millis>(due - now), Millis(0), kTickPeriod);
-    node_.notice_absence();  // the last turn may have waited for the disk
-    node_.control_sleeps_until(now + wait);
+    node_.state().notice_absence();  // the last turn may have waited for the disk
+    node_.state().fence.control_sleeps_until(now + wait);
     poller_.wait_then(wait, [this] {
-      node_.notice_absence();
-      node_.control_sleeps_until(monotonic_now());
+      node_.state().notice_absence();
+      node_.state().fence.control_sleeps_until(monotonic_now());
     });
     if (awaited_) go_on();
     take_posted();
@@ -101,8 +102,7 @@ void Control::run() {
       step(cluster::Tick{});
       close_silent_links();
       publish_links();
-      node_.tidy_after_clients();
-      node_.sample_statistics();
+      node_.diagnostics().sample_statistics();
     }
     closed_.clear();
   }
@@ -145,18 +145,21 @@ void Control::take_posted() {
   for (Request& r : requests) {
     if (refuse_role(r)) continue;
     // What the others do depends on the data.
-    if (node_.is_restoring() && !std::holds_alternative<cluster::request::Meet>(r.request)) {
-      r.done(fail("LOADING Redis is loading the dataset in memory"), false);
+    if (node_.files().is_restoring() && !std::holds_alternative<cluster::request::Meet>(r.request)) {
+      r.done(cluster::refuse(cluster::Refusal::Kind::kLoading, "LOADING Redis is loading the dataset in memory"),
+             false);
       continue;
     }
     check_disk();
     // Answers may depend on whether slots are empty.
     if (const std::optional<Slot> slot = only_slot_of(r.request)) {
-      node_.keys_in_slot(*slot) > 0 ? reported_non_empty_.insert(*slot) : reported_non_empty_.erase(*slot);
+      node_.state().workers.keys_in_slot(*slot) > 0 ? reported_non_empty_.insert(*slot)
+                                                    : reported_non_empty_.erase(*slot);
     } else {
-      reported_non_empty_ = node_.non_empty_slots();
+      reported_non_empty_ = node_.state().workers.non_empty_slots();
     }
-    step(cluster::DatasetStatus{reported_non_empty_, reported_databases_ = node_.uses_other_databases()});
+    step(cluster::DatasetStatus{reported_non_empty_,
+                                reported_databases_ = node_.state().workers.uses_other_databases()});
     if (std::holds_alternative<cluster::request::Failover>(r.request)) {
       watch_until_ = monotonic_now() + member_.config().manual_failover_timeout;
     }
@@ -170,14 +173,16 @@ void Control::take_posted() {
 bool Control::refuse_role(const Request& r) const {
   const auto* failover = std::get_if<cluster::request::Failover>(&r.request);
   if (failover == nullptr || failover->mode != cluster::request::Failover::Mode::kDefault) return false;
-  if (!node_.stop_requested()) return false;
-  r.done(fail("ERR This node is stopping and takes no primary's role, please use CLUSTER FAILOVER FORCE"), false);
+  if (!node_.state().shutdown.is_requested()) return false;
+  r.done(cluster::refuse(cluster::Refusal::Kind::kStopping,
+                         "ERR This node is stopping and takes no primary's role, please use CLUSTER FAILOVER FORCE"),
+         false);
   return true;
 }
 
 void Control::report_node_state() {
-  const SlotSet non_empty = node_.non_empty_slots();
-  const bool databases = node_.uses_other_databases();
+  const SlotSet non_empty = node_.state().workers.non_empty_slots();
+  const bool databases = node_.state().workers.uses_other_databases();
   if (non_empty != reported_non_empty_ || databases != reported_databases_) {
     reported_non_empty_ = non_empty;
     reported_databases_ = databases;
@@ -198,10 +203,10 @@ void Control::step(cluster::Event event) {
 // What a lone node does with a stranger depends on whether it has keys. So no write is acknowledged between this look
 // and the core's decision.
 void Control::count_keys_exactly() {
-  node_.set_loss_pending(true);
+  show_loss_pending(true);
   node_.run_exclusively([this] {
-    reported_non_empty_ = node_.non_empty_slots();
-    reported_databases_ = node_.uses_other_databases();
+    reported_non_empty_ = node_.state().workers.non_empty_slots();
+    reported_databases_ = node_.state().workers.uses_other_databases();
   });
   counting_keys_ = true;
   carry_out(
@@ -237,7 +242,7 @@ void Control::carry_out(cluster::Effects effects) {
   }
   // To the others and to our clients this is a disk that takes long.
   while (!receipt) {
-    const bool starting = node_.view() == nullptr;
+    const bool starting = node_.state().view() == nullptr;
     if (starting || stopping_.load()) {
       claim_saved_ = fail(receipt.error().text);
       return;
@@ -297,15 +302,15 @@ struct Control::Performer {
     c.promote([] {});
   }
   void operator()(const cluster::FlushData&) {
-    c.promote([this_ = &c] { this_->in_section([this_] { this_->node_.flush_and_log(); }, [] {}); });
+    c.promote([this_ = &c] { this_->in_section([this_] { this_->node_.files().flush_and_log(); }, [] {}); });
   }
   void operator()(const cluster::DropKeysInSlots& e) {
     Node& node = c.node_;
-    c.in_section([&node, slots = e.slots] { node.drop_keys(slots); }, [&node] { node.log_grew(); });
+    c.in_section([&node, slots = e.slots] { node.files().drop_keys(slots); }, [&node] { node.log_grew(); });
   }
   void operator()(const cluster::PauseWrites& e) {
     const auto pause = [&node = c.node_, until = e.until] {
-      node.pause_for_failover(wall_now() + std::chrono::ceil<Millis>(until - monotonic_now()));
+      node.state().pauses.pause_for_failover(wall_now() + std::chrono::ceil<Millis>(until - monotonic_now()));
     };
     // Inside the exclusive section no write is under way, so the offset reported next is final.
     c.in_section(pause, [this_ = &c, until = e.until] {
@@ -317,13 +322,18 @@ struct Control::Performer {
     });
   }
   void operator()(const cluster::ResumeWrites&) {
-    c.node_.pause_for_failover(UnixMillis());
-    for (uint16_t i = 0; i < c.node_.worker_count(); ++i) c.node_.worker(i).wake();
+    c.node_.state().pauses.pause_for_failover(UnixMillis());
+    c.node_.state().workers.wake_all();
     c.writes_stopped_ = false;
     c.watch_until_ = Instant();
   }
-  void operator()(const cluster::PresenceConfirmed& e) { c.node_.presence_confirmed(e.number); }
-  void operator()(const cluster::DeliverPublish& e) { c.node_.deliver_from_cluster(e.sharded, e.channel, e.message); }
+  void operator()(const cluster::PresenceConfirmed& e) {
+    c.node_.state().fence.confirm(e.number);
+    c.node_.state().workers.wake_all();
+  }
+  void operator()(const cluster::DeliverPublish& e) {
+    c.node_.state().channels.deliver_from_cluster(e.sharded, e.channel, e.message);
+  }
   void operator()(const cluster::LogLine& e) {
     switch (e.level) {
       case cluster::LogLevel::kDebug:
@@ -411,7 +421,7 @@ void Control::take_resolved() {
 
 void Control::open_link(const cluster::OpenLink& request) {
   if (!request.hostname.empty()) return resolve(request);
-  const auto config = node_.config();
+  const auto config = node_.state().config();
   Result<int> fd = net::connect_tcp(request.ip, request.bus_port, config->bind_source_addr);
   if (!fd) {
     const bool refused = errno == ECONNREFUSED;
@@ -419,7 +429,8 @@ void Control::open_link(const cluster::OpenLink& request) {
     return;
   }
   net::set_no_delay(*fd);
-  net::Stream stream = config->tls_cluster ? net::Stream::tls_client(*fd, *node_.tls()) : net::Stream::plain(*fd);
+  net::Stream stream =
+      config->tls_cluster ? net::Stream::tls_client(*fd, *node_.state().tls()) : net::Stream::plain(*fd);
   links_[request.link.value] = std::make_unique<Link>(*this, request.link, std::move(stream), true);
   link_count_.set(links_.size());
 }

@@ -48,7 +48,7 @@ class Control {
   void stop();
 
   // `done` runs on the control thread, exactly once (with an error when the node stops first).
-  using Done = std::function<void(const Result<std::string>& result, bool integer)>;
+  using Done = std::function<void(const cluster::Answer& result, bool integer)>;
   void submit(cluster::Request request, Done done);
   // Likewise, with nobody else's in between.
   void submit_together(std::vector<std::pair<cluster::Request, Done>> requests);
@@ -78,6 +78,8 @@ class Control {
   void step(cluster::Event event);
   void run_due();
   void count_keys_exactly();
+  // Raises or lowers the fence, while a view that takes slots away cannot be put in force.
+  void show_loss_pending(bool pending);
   void carry_out(cluster::Effects effects);
   void carry_out(const std::vector<cluster::Effect>& effects);
   void carry_out(const cluster::Effect& effect);

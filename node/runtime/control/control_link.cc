@@ -54,7 +54,7 @@ void Control::Link::send(std::string_view bytes) {
   out_.append(bytes);
   if (!connecting_) flush();
   if (dead() || out_.empty()) return;
-  const uint64_t limit = control_.node_.config()->cluster_link_sendbuf_limit;
+  const uint64_t limit = control_.node_.state().config()->cluster_link_sendbuf_limit;
   if (limit == 0 || out_.size() <= limit) return;
   control_.links_over_limit_.add();
   log::warning("Closing the bus link with {}: {} unsent bytes exceed cluster-link-sendbuf-limit", remote_ip_,
@@ -153,14 +153,14 @@ void Control::Link::lose(bool reset) {
 Control::BusPort::BusPort(Control& control, int fd) : net::Acceptor(fd, kAcceptsPerTurn), control_(control) {}
 
 void Control::BusPort::accepted(const net::Accepted& peer) {
-  const auto config = control_.node_.config();
+  const auto config = control_.node_.state().config();
   net::set_no_delay(peer.fd);
   // Nothing else ends the link of a host that went dark.
   if (config->tcp_keepalive.count() > 0) net::set_keepalive(peer.fd, config->tcp_keepalive);
   // Members of a cluster authenticate each other.
-  net::Stream stream = config->tls_cluster
-                           ? net::Stream::tls_server(peer.fd, *control_.node_.tls(), config::TlsAuthClients::kYes)
-                           : net::Stream::plain(peer.fd);
+  net::Stream stream = config->tls_cluster ? net::Stream::tls_server(peer.fd, *control_.node_.state().tls(),
+                                                                     config::TlsAuthClients::kYes)
+                                           : net::Stream::plain(peer.fd);
   const cluster::LinkId id(control_.next_inbound_++ | cluster::LinkId::kInbound);
   control_.links_[id.value] = std::make_unique<Link>(control_, id, std::move(stream), false);
   control_.link_count_.set(control_.links_.size());

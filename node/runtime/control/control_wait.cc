@@ -2,7 +2,7 @@
 // them a moment, and most are done by then. When they take longer, as a worker runs a long command or a script, the
 // thread goes on with the bus, lest others take this node for dead; what the core wants done after them waits for its
 // turn. Messages do not wait: what they say is on disk, and what workers must not do by it any more they do not, since
-// clients get no answers meanwhile (Node::fenced).
+// clients get no answers meanwhile (state/fence.h).
 #include <algorithm>
 #include <type_traits>
 #include <utility>
@@ -58,7 +58,7 @@ void Control::await(const std::function<void(Work done)>& begin, Work then, cons
 
 void Control::in_section(Work work, Work then, const Work& late) {
   const auto begin = [this, work = std::move(work)](const Work& done) {
-    node_.exclusive().request([work, done] {
+    node_.state().exclusive.request([work, done] {
       work();
       done();
     });
@@ -78,7 +78,7 @@ void Control::publish(std::shared_ptr<const cluster::View> view) {
     return settled();
   }
   const auto late = [this, takes_away = change.takes_away] {
-    if (takes_away) node_.set_loss_pending(true);
+    if (takes_away) show_loss_pending(true);
   };
   const auto pending = std::make_shared<PendingView>(view);
   const auto apply = [this, pending, view, change] {
@@ -105,7 +105,7 @@ void Control::update_loss() {
     if (!view && !pending) return;  // it is being put in force, and may be a loss: go_on() looks again
     pending |= view && takes_away(view);
   }
-  node_.set_loss_pending(pending);
+  show_loss_pending(pending);
 }
 
 void Control::put_off(const cluster::Effect& effect) {
@@ -145,6 +145,10 @@ void Control::go_on() {
     }
   }
   run_due();
+}
+
+void Control::show_loss_pending(bool pending) {
+  if (node_.state().fence.set_loss_pending(pending)) node_.state().workers.wake_all();
 }
 
 }  // namespace guccho::runtime

@@ -6,14 +6,17 @@
 #include <algorithm>
 
 #include "node/resp/reply_reader.h"
-#include "node/runtime/node.h"
 #include "node/runtime/router/client.h"
+#include "node/runtime/worker/rights.h"
+#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
 namespace {
 
 constexpr std::string_view kUnblockedReply = "-UNBLOCKED client unblocked via CLIENT UNBLOCK\r\n";
+// An interruption that ends the connection without a reply.
+constexpr std::string_view kClientClosed = "-ERR the client closed its connection\r\n";
 
 }  // namespace
 
@@ -29,11 +32,11 @@ Call Job::call_of_command(Slot at) const {
 }
 
 std::string Job::run_here(const commands::CommandSpec& command, std::span<const std::string_view> words) {
-  commands::Caller caller = worker.caller_of(*client);
+  commands::Caller caller = worker.dispatcher().caller_of(*client);
   caller.in_exec = true;  // nothing may be answered later
   caller.may_block = false;
   resp::Buffer out;
-  worker.execute(command, words, Slot(), caller, client, out);
+  worker.executor().execute(command, words, Slot(), caller, client, out);
   return std::string(out.view());
 }
 
@@ -47,7 +50,7 @@ void Job::send(Call& call, const cluster::NodeView& node) {
     call.lease = upstreams.lease(node.id, kind);
   Upstream& upstream = call.alone ? call.lease->upstream() : upstreams.shared(node, kind);
   call.node = node.id;
-  if (!upstream.ready(node)) return;
+  if (!upstream.ready(node)) return call.route.note_refused_connection(view(), node.id, upstream.refusal());
   set_counted(blocks && &node != &view().self());  // this node counts who waits at it
   if (client != nullptr) attach_rights(call.message, *client);
   if (missing_++ == 0) tickets_.clear();
@@ -79,7 +82,7 @@ Steps Job::at_owners(std::span<Call> calls) {
     const Instant began = jobs_.upstreams_.now();
     for (Call* call : open) {
       const cluster::NodeView* node = call->route.next_node(view());
-      const bool paused_here = node == &view().self() && worker.node().paused(worker.now(), call->message.writes);
+      const bool paused_here = node == &view().self() && worker.node().pauses.holds(worker.now(), call->message.writes);
       if (node != nullptr && !paused_here) send(*call, *node);
     }
     Suspension replies{*this};
@@ -144,8 +147,10 @@ void Job::answer(std::string_view reply) {
   Connection* c = take_client();
   if (c == nullptr) return;
   // Clients connect again after a closed connection, and take an error for the end.
-  if (blocks && reply == kUnblockedReply && worker.node().sends_clients_away()) return c->close_soon();
-  c->fill_reply(sequence, reply);
+  if (blocks && reply == kUnblockedReply && worker.node().shutdown.sends_clients_away()) return c->close_soon();
+  const bool is_last = blocks && reply == kClientClosed;
+  c->close_after_reply |= is_last;
+  c->fill_reply(sequence, is_last ? "" : reply);
 }
 
 void Job::answer_integer(int64_t number) {
@@ -173,7 +178,8 @@ std::string Job::failure(const Call& call) const {
 
 void Job::judge_again() {
   if (client == nullptr || client->user->unrestricted() || !interruption.empty()) return;
-  const std::string denial = worker.late_denial(worker.caller_of(*client), *spec, args, exec.get());
+  const std::string denial =
+      late_denial(worker.node(), worker.dispatcher().caller_of(*client), *spec, args, exec.get());
   if (!denial.empty()) interruption = "-" + denial + "\r\n";
 }
 
@@ -189,10 +195,22 @@ std::vector<Lease*> Job::waiting_leases() const {
 void Job::rights_changed() {
   if (!blocks) return;
   judge_again();
-  if (interruption.empty()) return;
+  if (!interruption.empty()) hang_up();
+}
+
+void Job::client_closed() {
+  if (!blocks || !interruption.empty()) return;
+  if (spec->keys.empty()) return client->close_soon();  // WAIT
+  interruption = kClientClosed;
+  hang_up();
+}
+
+// The other node answers the command if it need not wait, and else closes the connection.
+void Job::hang_up() {
+  worker.wake();
   for (Lease* lease : waiting_leases()) {
     lease->spoil();
-    lease->upstream().hang_up();
+    lease->upstream().hang_up_when_sent();
   }
 }
 

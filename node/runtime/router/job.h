@@ -104,6 +104,7 @@ class Job {
   std::string interruption;
   bool unblock(bool with_error);
   void rights_changed();
+  void client_closed();
 
  private:
   friend class Jobs;
@@ -111,6 +112,7 @@ class Job {
   void send(Call& call, const cluster::NodeView& node);
   bool prepare_retry(Call& call);
   void judge_again();
+  void hang_up();
   std::vector<Lease*> waiting_leases() const;
   Connection* take_client();
   void set_counted(bool counted);

@@ -3,9 +3,10 @@
 
 #include <algorithm>
 
-#include "node/runtime/node.h"
 #include "node/runtime/router/client.h"
 #include "node/runtime/router/replica_reads.h"
+#include "node/runtime/worker/rights.h"
+#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -98,7 +99,8 @@ Lanes::Attempt Lanes::try_send(Forward& f) {
   Connection& c = *f.client;
   if (f.parked && !c.user->unrestricted()) {
     const std::vector<std::string_view> args = decode(f.message.request);
-    const std::string denial = worker_.late_denial(worker_.caller_of(c), *commands::resolve(args), args, nullptr);
+    const std::string denial =
+        late_denial(worker_.node(), worker_.dispatcher().caller_of(c), *commands::resolve(args), args, nullptr);
     if (!denial.empty()) {
       fail(f, denial);
       return Attempt::kEnded;
@@ -107,14 +109,17 @@ Lanes::Attempt Lanes::try_send(Forward& f) {
   const cluster::View& view = *worker_.routes().view;
   const cluster::NodeView* node = f.route.next_node(view);
   // Here it is judged again after the pause, which the router's own connection would not do.
-  f.rests = node == nullptr || (node == &view.self() && worker_.node().paused(worker_.now(), f.message.writes));
+  f.rests = node == nullptr || (node == &view.self() && worker_.node().pauses.holds(worker_.now(), f.message.writes));
   if (f.rests) return Attempt::kWaits;
   Upstream& upstream = upstreams_.shared(*node, {Purpose::kCommands, c.resp, c.db});
   Load& load = loads_[f.route.slot().value];
   // Commands under way at another node come first.
   if (load.count > 0 && load.at != upstream.number()) return Attempt::kWaits;
   f.rests = !upstream.ready(*node);
-  if (f.rests) return Attempt::kWaits;
+  if (f.rests) {
+    f.route.note_refused_connection(view, node->id, upstream.refusal());
+    return Attempt::kWaits;
+  }
   ++load.count;
   load.at = upstream.number();
   attach_rights(f.message, c);

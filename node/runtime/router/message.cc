@@ -10,12 +10,12 @@
 namespace guccho::runtime {
 
 void Message::describe(Worker& worker, const commands::CommandSpec& spec, std::span<const std::string_view> args) {
-  writes |= has_effect(spec.plain ? spec.flags : worker.effective_flags(spec, args));
+  writes |= has_effect(spec.plain ? spec.flags : worker.scripts().effective_flags(spec, args));
   if (spec.plain) return;
   script |= commands::is_script_call(spec);
   checks_rights |= commands::checks_rights_itself(spec, args);
   if (!spec.name.starts_with("evalsha")) return;
-  if (const auto* known = worker.evaluator().by_sha(args[1])) scripts.push_back(known->script);
+  if (const auto* known = worker.scripts().evaluator().by_sha(args[1])) scripts.push_back(known->script);
 }
 
 size_t Message::write_to(resp::Buffer& out, bool asking) const {
@@ -57,7 +57,7 @@ Outcome::Outcome(const Message& message, std::string_view reply, std::string_vie
         "SORT; "
         "use the cluster port\r\n";
   }
-  refused_ = read_refusal(this->reply()).kind != Refusal::kNone;
+  refused_ = read_refusal(this->reply()).kind != RefusalKind::kNone;
   if (!refused_ && message.transaction && !reworded_.empty()) {
     reworded_.insert(1, "EXECABORT Transaction discarded because of: ");
   }

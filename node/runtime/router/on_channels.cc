@@ -4,9 +4,9 @@
 #include <set>
 
 #include "node/resp/reply_reader.h"
-#include "node/runtime/node.h"
 #include "node/runtime/router/procedures.h"
 #include "node/runtime/router/router.h"
+#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime::procedures {
 
@@ -24,7 +24,7 @@ int64_t sum_of_counts(std::span<const Call> calls) {
 
 void ask_older_nodes(const Job& job, std::span<Call> calls, const std::string& request) {
   for (Call& call : calls) {
-    if (job.view().find(call.node)->is_older) call.message.request = request;
+    if (job.view().find(call.node)->is_older()) call.message.request = request;
   }
 }
 
@@ -71,7 +71,7 @@ Steps count_patterns(Job& job) {
   std::vector<Call> calls = for_other_nodes(job, encode({"CLUSTER", "ROUTER", "PATTERNS"}));
   ask_older_nodes(job, calls, job.request);
   co_await job.at_nodes(calls, kNodePatience);
-  const std::vector<std::string> own = job.worker.node().pattern_names();
+  const std::vector<std::string> own = job.worker.node().channels.pattern_names();
   std::set<std::string_view> patterns(own.begin(), own.end());
   int64_t unnamed = 0;
   for (const Call& call : calls) {
@@ -84,7 +84,7 @@ Steps count_patterns(Job& job) {
 Steps spublish(Job& job) {
   std::vector<Call> counts = for_other_nodes(job, encode({"PUBSUB", "SHARDNUMSUB", job.args[1]}));
   co_await job.at_nodes(counts, kNodePatience);
-  const auto here = static_cast<int64_t>(job.worker.node().subscribers(true, job.args[1]));
+  const auto here = static_cast<int64_t>(job.worker.node().channels.subscribers(true, job.args[1]));
   Call call = job.call_of_command(job.slot);
   co_await job.at_owner(call);
   call.ok() ? job.answer_integer(here + sum_of_counts(counts)) : job.answer(call);

@@ -154,6 +154,42 @@ bool waits_for_ever(const commands::CommandSpec& spec, std::span<const std::stri
   return timeout.find_first_not_of("0.") == std::string_view::npos;
 }
 
+// XREAD's "$", and "+" at an empty stream, mean another entry each time that the command is sent. This puts the ID of
+// the stream's last entry in their place. `failed`: the job has its answer.
+Steps pin_stream_positions(Job& job, bool& failed) {
+  std::vector<commands::KeyPosition> keys;
+  if (!commands::find_keys(*job.spec, job.args, keys) || keys.empty()) co_return;
+  const size_t first_key = keys.front().index;
+  const auto is_block = [](std::string_view word) { return commands::equals_ignore_case("block", word); };
+  if (first_key + 2 * keys.size() != job.args.size()) co_return;
+  if (std::ranges::none_of(std::span(job.args).first(first_key), is_block)) co_return;
+  std::vector<size_t> positions;
+  std::vector<Call> calls;
+  for (size_t at = first_key + keys.size(); at < job.args.size(); ++at) {
+    if (job.args[at] != "$" && job.args[at] != "+") continue;
+    const std::string_view key = job.args[at - keys.size()];
+    positions.push_back(at);
+    calls.push_back(
+        {.message = {.request = encode({"XREVRANGE", key, "+", "-", "COUNT", "1"})}, .route = Route(key_slot(key))});
+  }
+  if (calls.empty()) co_return;
+  co_await job.at_owners(calls);
+  std::vector<std::string_view> args = job.args;
+  for (size_t i = 0; i < calls.size(); ++i) {
+    failed = calls[i].state != Call::State::kDone;
+    if (failed) co_return job.answer(calls[i]);
+    if (!calls[i].ok()) continue;  // XREAD gives its own error
+    resp::Elements entries(calls[i].reply);
+    if (entries.left() == 0) {
+      args[positions[i]] = "0-0";
+    } else if (args[positions[i]] == "$") {
+      args[positions[i]] = resp::text_of(resp::Elements(entries.next()).next());
+    }
+  }
+  job.request = encode(args);
+  job.args = decode(job.request);
+}
+
 // After the connection of a blocking write broke: asks the primary's successor for the receipt (worker/receipts.h).
 // Without one the call becomes kNotDone.
 Steps look_for_receipt(Job& job, Call& call, const std::string& receipt, Instant sent) {
@@ -196,7 +232,11 @@ Steps each_key(Job& job) {
 
 // It follows its slot, and its timeout begins again then.
 Steps blocking(Job& job) {
+  bool failed = false;
+  if (job.spec->name == "xread") co_await pin_stream_positions(job, failed);
+  if (failed) co_return;
   job.router.jobs().count_as_blocked(job);
+  if (job.client->client_closed()) job.worker.output().schedule(*job.client);  // which ends the wait
   job.endless = waits_for_ever(*job.spec, job.args);
   Call call = job.call_of_command(job.slot);
   call.alone = true;
@@ -212,7 +252,10 @@ Steps blocking(Job& job) {
     if (call.state != Call::State::kNotDone) break;
     call.route.forget_redirections();
   }
-  job.fail("UNCERTAIN the primary failed while the command waited; an element may have been taken and lost");
+  const cluster::NodeView* node = job.view().find(call.node);
+  const bool lives = node != nullptr && node->is_primary() && is_reachable(*node);
+  job.fail(fmt::format("UNCERTAIN {} while the command waited; an element may have been taken and lost",
+                       lives ? "the connection to the primary broke" : "the primary failed"));
 }
 
 }  // namespace guccho::runtime::procedures

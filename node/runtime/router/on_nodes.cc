@@ -1,28 +1,25 @@
-// INFO and CONFIG SET, and how all members are asked.
+// How a job asks all members, and the orders that each of them executes as they are.
 #include <fmt/core.h>
 
 #include <algorithm>
 
-#include "node/commands/text.h"
-#include "node/metrics/info.h"
-#include "node/metrics/standalone.h"
 #include "node/resp/reply_reader.h"
-#include "node/runtime/node.h"
 #include "node/runtime/router/procedures.h"
+#include "node/runtime/router/router.h"
 
 namespace guccho::runtime::procedures {
 
 namespace {
 
-// CONFIG SET with the directives that are about data and not about a node.
-std::vector<std::string_view> shared_part(std::span<const std::string_view> args) {
-  std::vector<std::string_view> request = {"CONFIG", "SET"};
-  for (size_t i = 2; i + 1 < args.size(); i += 2) {
-    for (const std::string_view name : {"maxmemory-policy", "notify-keyspace-events"}) {
-      if (commands::equals_ignore_case(name, args[i])) request.insert(request.end(), {name, args[i + 1]});
-    }
-  }
-  return request;
+// On the client's own connection, which the command may spare or close after its reply.
+Steps run_in_section(Job& job, Call& call) {
+  // The section runs it only while the client is there, and so long this job is.
+  job.worker.section().request({.client_id = job.client->id, .run = [&](Connection&) {
+                                  call.reply = job.run_here(*job.spec, job.args);
+                                  call.state = Call::State::kDone;
+                                  job.worker.post([&jobs = job.router.jobs()] { jobs.wake_sleepers(); });
+                                }});
+  while (call.state != Call::State::kDone) co_await job.sleep();
 }
 
 }  // namespace
@@ -36,50 +33,62 @@ std::vector<Call> for_other_nodes(const Job& job, const std::string& request) {
   return calls;
 }
 
-void answer_for_nodes(Job& job, std::span<const Call> calls, bool all) {
+// This node comes last, since the command may change its password for the others, or end the client and so the job.
+Steps others_then_here(Job& job, std::vector<Call>& calls, std::optional<Millis> patience) {
+  co_await job.at_nodes(calls, patience);
+  Call here{.message = {.request = job.request}, .purpose = Purpose::kQuestions, .node = job.view().self().id};
+  here.alone = job.spec->name == "save";
+  if (job.spec->where == commands::Where::kExclusive) {
+    co_await run_in_section(job, here);
+  } else {
+    co_await job.at_node(here, std::nullopt);
+  }
+  if (here.reply.empty()) here.reply = "-ERR The router could not ask its own node\r\n";
+  calls.push_back(std::move(here));
+}
+
+std::string missed_nodes(const Job& job, std::span<const Call> calls, bool all) {
   std::string missed;
   for (const Call& call : calls) {
     const cluster::NodeView* node = job.view().find(call.node);
-    if (call.ok() || node == nullptr || (!all && node->has(bus::kFlagFail))) continue;
-    missed += fmt::format("{} {} ({})", missed.empty() ? "" : ",", name_of(job.view(), call.node),
+    if (call.ok() || node == nullptr || (!all && node->has(bus::kFlagFail) && node->slot_count == 0)) continue;
+    missed += fmt::format("{}{} ({})", missed.empty() ? "" : ", ", name_of(job.view(), call.node),
                           call.reply.empty() ? "not reached" : resp::text_of(call.reply));
   }
-  missed.empty() ? job.answer("+OK\r\n") : job.fail("ERR It was done at all nodes but" + missed);
+  return missed;
 }
 
-// Clients ask it to learn whether the server is up. So it never fails: the sums lack a primary that does not answer.
-Steps info(Job& job) {
-  std::vector<Call> calls;
-  const std::string request = encode({"INFO", "memory", "keyspace"});
-  for (const Slot slot : job.worker.routes().shard_slots) {
-    calls.push_back(
-        {.message = {.request = request}, .purpose = Purpose::kQuestions, .node = job.view().owner_of(slot)->id});
+void answer_for_nodes(Job& job, std::span<const Call> calls, bool all, std::string_view reply) {
+  const std::string missed = missed_nodes(job, calls, all);
+  missed.empty() ? job.answer(reply) : job.fail("ERR It was done at all nodes but " + missed);
+}
+
+void answer_order(Job& job, std::span<const Call> calls, bool all) {
+  if (std::ranges::none_of(calls, &Call::ok)) return job.answer(calls.back().reply);
+  answer_for_nodes(job, calls, all, calls.back().reply);
+}
+
+Steps order(Job& job) {
+  std::vector<Call> calls = for_other_nodes(job, job.request);
+  // Other clients' questions must not wait behind a file that is being written.
+  for (Call& call : calls) call.alone = job.spec->name == "save";
+  co_await others_then_here(job, calls, std::nullopt);
+  // A failed node may come back with the users that it had.
+  answer_order(job, calls, job.spec->full_name.starts_with("acl|"));
+}
+
+// A backup job waits until it changes, so it is the time of the oldest file.
+Steps lastsave(Job& job) {
+  std::vector<Call> calls = for_other_nodes(job, job.request);
+  co_await others_then_here(job, calls, job.worker.config().router_max_wait + kNodePatience);
+  if (const std::string missed = missed_nodes(job, calls, false); !missed.empty()) {
+    co_return job.fail("ERR The time of the last save is not known of " + missed);
   }
-  co_await job.at_nodes(calls, kNodePatience);
-  std::vector<std::string_view> texts;
+  int64_t oldest = INT64_MAX;
   for (const Call& call : calls) {
-    if (call.ok()) texts.push_back(resp::text_of(call.reply));
+    if (call.ok()) oldest = std::min(oldest, resp::integer_of(call.reply));
   }
-  metrics::Snapshot snapshot = job.worker.node().measure();
-  metrics::show_as_standalone(snapshot);
-  metrics::sum_primaries(snapshot, texts);
-  resp::Buffer reply;
-  resp::ReplyWriter(reply, job.client->resp).verbatim("txt", metrics::info(snapshot, std::span(job.args).subspan(1)));
-  job.answer(reply.view());
-}
-
-bool sets_shared_directive(std::span<const std::string_view> args) {
-  return shared_part(args).size() > 2;
-}
-
-// This node first, so that no other one takes a part of what is wrong as a whole.
-Steps config_set(Job& job) {
-  Call here{.message = {.request = job.request}, .purpose = Purpose::kQuestions, .node = job.view().self().id};
-  co_await job.at_node(here, std::nullopt);
-  if (!here.ok()) co_return job.answer(here);
-  std::vector<Call> calls = for_other_nodes(job, encode(shared_part(job.args)));
-  co_await job.at_nodes(calls, std::nullopt);
-  answer_for_nodes(job, calls, false);
+  job.answer_integer(oldest);
 }
 
 }  // namespace guccho::runtime::procedures

@@ -7,16 +7,17 @@
 #include "node/base/log.h"
 #include "node/rdb/functions.h"
 #include "node/resp/reply_reader.h"
-#include "node/runtime/node.h"
 #include "node/runtime/router/procedures.h"
 #include "node/runtime/router/router.h"
+#include "node/runtime/worker/worker.h"
+#include "node/scripting/shebang.h"
 
 namespace guccho::runtime::procedures {
 
 namespace {
 
 void keep_script(Job& job, const Call& shown) {
-  if (shown.ok()) (void)job.worker.evaluator().by_body(resp::text_of(shown.reply));
+  if (shown.ok()) (void)job.worker.scripts().evaluator().by_body(resp::text_of(shown.reply));
 }
 
 const cluster::NodeView* other_primary(const cluster::View& view) {
@@ -30,26 +31,48 @@ Steps ask_source(Job& job, Call& source, std::string request) {
   co_await job.at_node(source, job.worker.config().router_max_wait);
 }
 
+// The command that brings a library of another primary here. Empty: this node has it, or a client's version of it.
+std::string request_to_copy(Job& job, const std::string& code) {
+  const Result<scripting::LibraryHead> head = scripting::parse_library_head(code);
+  if (!head) return {};
+  const scripting::LibrariesPtr own = job.worker.node().functions.current();
+  const auto found = own->by_name.find(head->name);
+  if (found == own->by_name.end()) return encode({"FUNCTION", "LOAD", code});
+  const std::string& own_code = found->second->code;
+  const bool is_old_copy = own_code != code && job.router.copying().libraries.contains(own_code);
+  return is_old_copy ? encode({"FUNCTION", "LOAD", "REPLACE", code}) : "";
+}
+
 // A replica gets them from its primary. Sets `done` unless it is to be tried again.
 Steps copy_libraries(Job& job, Call& source, bool& done) {
-  const auto needs_them = [&] {
-    return job.worker.routes().is_primary && job.worker.node().functions().current()->by_name.empty();
-  };
-  done = !needs_them();
-  if (done) co_return;
-  const std::string dump = encode({"FUNCTION", "DUMP"});
-  co_await ask_source(job, source, dump);
-  done = source.state == Call::State::kDone;
-  const std::string_view payload = resp::text_of(source.reply);
-  if (!source.ok() || !needs_them()) co_return;
-  const Result<std::vector<std::string>> codes = rdb::read_functions(rdb::payload_body(payload).value_or(""));
-  if (!codes || codes->empty()) co_return;
-  job.worker.node().functions().note_copies(*codes);
-  Call restore{.message = {.request = encode({"FUNCTION", "RESTORE", payload})}, .node = job.view().self().id};
-  co_await job.at_node(restore, std::nullopt);
-  done = restore.state == Call::State::kDone;
-  if (done)
-    log::notice("Copying the function libraries of node {}: {}", source.node.view(), resp::text_of(restore.reply));
+  // Clients may load libraries meanwhile, so each round that copied something is checked by another one.
+  constexpr int kRounds = 3;
+  ScriptCopying& copying = job.router.copying();
+  const bool may_lack_some =
+      copying.is_new_primary || !copying.libraries.empty() || job.worker.node().functions.current()->by_name.empty();
+  done = true;
+  bool changed = may_lack_some;
+  for (int round = 0; round < kRounds && std::exchange(changed, false) && job.worker.routes().is_primary; ++round) {
+    const std::string dump = encode({"FUNCTION", "DUMP"});
+    co_await ask_source(job, source, dump);
+    done = source.state == Call::State::kDone;
+    if (!source.ok()) co_return;
+    const Result<std::vector<std::string>> codes =
+        rdb::read_functions(rdb::payload_body(resp::text_of(source.reply)).value_or(""));
+    if (!codes) co_return;
+    for (const std::string& code : *codes) {
+      Call load{.message = {.request = request_to_copy(job, code)}, .node = job.view().self().id};
+      if (load.message.request.empty()) continue;
+      job.worker.node().functions.note_copies({&code, 1});
+      copying.libraries.insert(code);
+      co_await job.at_node(load, std::nullopt);
+      // ERR is the library's own fault. Other errors, such as OOM, pass.
+      done = load.ok() || load.reply.starts_with("-ERR");
+      if (!done) co_return;
+      changed |= load.ok();
+      log::notice("Copying a function library of node {}: {}", source.node.view(), resp::text_of(load.reply));
+    }
+  }
 }
 
 }  // namespace
@@ -75,7 +98,7 @@ Steps script_exists(Job& job) {
   if (!own.contains(":0")) co_return job.answer(own);
   std::vector<Call> calls = for_other_nodes(job, job.request);
   // An older node cannot hand its scripts out.
-  std::erase_if(calls, [&](const Call& call) { return job.view().find(call.node)->is_older; });
+  std::erase_if(calls, [&](const Call& call) { return job.view().find(call.node)->is_older(); });
   co_await job.at_nodes(calls, kNodePatience);
   std::vector<resp::Elements> answers(1, resp::Elements(own));
   for (const Call& call : calls) answers.emplace_back(call.reply);
@@ -112,7 +135,7 @@ Steps copy_scripts(Job& job) {
   constexpr size_t kMostScripts = 1000;
   const cluster::NodeView* primary = other_primary(job.view());
   if (primary == nullptr) co_return job.router.end_copying(false);
-  const bool shows_scripts = !primary->is_older;
+  const bool shows_scripts = !primary->is_older();
   Call source{.purpose = Purpose::kQuestions, .alone = true, .node = primary->id};
   bool done = false;
   co_await copy_libraries(job, source, done);

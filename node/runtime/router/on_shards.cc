@@ -5,9 +5,9 @@
 #include <numeric>
 
 #include "node/resp/reply_reader.h"
-#include "node/runtime/node.h"
 #include "node/runtime/router/procedures.h"
 #include "node/runtime/router/router.h"
+#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime::procedures {
 
@@ -134,7 +134,7 @@ Steps wait(Job& job) {
   for (const NodeId& id : nodes_written_to(job)) {
     const cluster::NodeView* node = job.view().find(id);
     // An older node waits for what this connection has seen, which an administrator's command moves to the log's end.
-    const std::string preface = node != nullptr && node->is_older ? encode({"SLOWLOG", "LEN"}) : "";
+    const std::string preface = node != nullptr && node->is_older() ? encode({"SLOWLOG", "LEN"}) : "";
     calls.push_back({.message = {.request = job.request}, .preface = preface, .alone = true, .node = id});
   }
   co_await job.at_nodes(calls, std::nullopt);
@@ -152,7 +152,7 @@ Steps wait(Job& job) {
   }
   if (lost) in_file = replicas = 0;
   if (lost || replicas != 0) {
-    job.client->note_logged(job.worker.node().replication_log().head());
+    job.client->note_logged(job.worker.node().log.head());
     job.client->routed = {.lost_writes = lost};
   }
   job.spec->name == "wait" ? job.answer_integer(replicas)

@@ -18,7 +18,8 @@ namespace {
 bool runs_here(const commands::CommandSpec& spec) {
   using commands::Scope;
   return spec.scope == Scope::kConnection || spec.scope == Scope::kNode || spec.scope == Scope::kRefused ||
-         spec.name.ends_with("subscribe") || spec.name == "info" || spec.full_name == "config|set";
+         spec.name.ends_with("subscribe") || spec.name == "info" || spec.name == "lastsave" ||
+         (spec.scope == Scope::kAllNodes && spec.has(commands::kAdmin));
 }
 
 bool runs_there(const commands::CommandSpec& spec) {
@@ -81,7 +82,7 @@ Steps answer_transaction(Job& job, Call& call) {
   if (!needs_section) co_return job.answer(complete_here(job, theirs));
   // It runs only while the client is there, and so long this job is.
   std::string reply;
-  job.worker.request_section(
+  job.worker.section().request(
       {.client_id = job.client->id, .run = [&](Connection&) { reply = complete_here(job, theirs); }});
   while (reply.empty()) co_await job.sleep();
   job.answer(reply);

@@ -32,16 +32,46 @@ Steps scan(Job& job);
 Steps keys(Job& job);
 
 // ---- on_nodes.cc ----
-Steps info(Job& job);
-Steps config_set(Job& job);
-// Whether a directive of this CONFIG SET is about data, and so goes to all nodes.
-bool sets_shared_directive(std::span<const std::string_view> args);
 // How long an answer waits for a node that it can do without.
 inline constexpr Millis kNodePatience{1000};
 // A question for each other member.
 std::vector<Call> for_other_nodes(const Job& job, const std::string& request);
-// Answers OK, or names the nodes that did not do it. Nodes that the cluster agreed to have failed count if `all`.
-void answer_for_nodes(Job& job, std::span<const Call> calls, bool all);
+// Sends the calls, then runs the client's command at this node and adds that as the last call.
+Steps others_then_here(Job& job, std::vector<Call>& calls, std::optional<Millis> patience);
+// The nodes whose calls are not ok(), each with the reason. Empty: none. A node without slots that the cluster agreed
+// to have failed counts only if `all`.
+std::string missed_nodes(const Job& job, std::span<const Call> calls, bool all);
+// Answers `reply`, or names the missed_nodes().
+void answer_for_nodes(Job& job, std::span<const Call> calls, bool all, std::string_view reply = "+OK\r\n");
+// For the calls of others_then_here(): as above with this node's reply, or with its error if no node did it.
+void answer_order(Job& job, std::span<const Call> calls, bool all);
+// The command as it is, at each node.
+Steps order(Job& job);
+Steps lastsave(Job& job);
+
+// ---- on_settings.cc ----
+Steps config_set(Job& job);
+// Whether a directive of this CONFIG SET is not about one node's address or files, and so goes to all nodes.
+bool sets_shared_directive(std::span<const std::string_view> args);
+// ACL SETUSER and DELUSER.
+Steps change_users(Job& job);
+
+// ---- on_clients.cc ----
+Steps list_clients(Job& job);
+// CLIENT KILL and UNBLOCK.
+Steps end_clients(Job& job);
+// Whether such a command names clients by IDs that mean nothing, or other clients, at other nodes.
+bool names_clients_here(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
+
+// ---- on_logs.cc ----
+// SLOWLOG and COMMANDLOG.
+Steps read_command_log(Job& job);
+Steps count_command_log(Job& job);
+Steps acl_log(Job& job);
+
+// ---- on_info.cc ----
+Steps info(Job& job);
+Steps role(Job& job);
 
 // ---- on_scripts.cc ----
 Steps script_load(Job& job);

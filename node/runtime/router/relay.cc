@@ -78,7 +78,7 @@ bool Relay::takes_from(const cluster::NodeView& node, const Topic& topic) const 
   // This node too: what the router read here on its own connection is not remembered for the client.
   if (!topic.kind) return tracks_ && node.slot_count != 0;
   if (!wanted_.contains(topic) || &node == &worker_.view().self()) return false;
-  if (!node.is_older) return true;
+  if (!node.is_older()) return true;
   return topic.kind == SubscriptionKind::kShard ? worker_.view().owner_of(key_slot(topic.name)) == &node
                                                 : node.slot_count != 0;
 }
@@ -162,10 +162,10 @@ void Relay::receive(const NodeId& node, std::string_view frame) {
   const std::string_view name = resp::text_of(parts.next());
   const std::string_view channel = what == "pmessage" ? resp::text_of(parts.next()) : name;
   const std::string_view message = resp::text_of(parts.next());
-  if (what == "smessage") return worker_.deliver_relayed(SubscriptionKind::kShard, name, channel, message);
+  if (what == "smessage") return worker_.pubsub().deliver_relayed(SubscriptionKind::kShard, name, channel, message);
   if (!is_event_channel(channel)) return;
-  worker_.deliver_relayed(what == "message" ? SubscriptionKind::kChannel : SubscriptionKind::kPattern, name, channel,
-                          message);
+  worker_.pubsub().deliver_relayed(what == "message" ? SubscriptionKind::kChannel : SubscriptionKind::kPattern, name,
+                                   channel, message);
 }
 
 }  // namespace guccho::runtime

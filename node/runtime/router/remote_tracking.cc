@@ -5,17 +5,17 @@
 
 #include "node/commands/scripting.h"
 #include "node/resp/reply_reader.h"
-#include "node/runtime/node.h"
+#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
 bool RemoteTracking::has_clients() const {
-  return std::ranges::any_of(worker_.tracking().clients, &Connection::router);
+  return std::ranges::any_of(worker_.tracker().state().clients, &Connection::router);
 }
 
 std::vector<Connection*> RemoteTracking::clients() const {
   std::vector<Connection*> all;
-  std::ranges::copy_if(worker_.tracking().clients, std::back_inserter(all), &Connection::router);
+  std::ranges::copy_if(worker_.tracker().state().clients, std::back_inserter(all), &Connection::router);
   return all;
 }
 
@@ -24,16 +24,17 @@ void RemoteTracking::remember(const Connection& c, const commands::CommandSpec& 
                               std::span<const std::string_view> args) {
   if (!c.tracking->remembers() || !(spec.has(commands::kReadonly) || commands::is_script_call(spec))) return;
   std::vector<std::string_view> keys;
-  worker_.collect_keys(spec, args, keys);
+  worker_.locator().collect_keys(spec, args, keys);
   for (const std::string_view key : keys) table_.add(key, {c.id, c.worker});
   const uint64_t limit = worker_.config().tracking_table_max_keys;
-  while (limit != 0 && table_.size() > limit / worker_.node().worker_count() + 1) tell_readers(table_.any_key());
+  while (limit != 0 && table_.size() > limit / worker_.node().workers.size() + 1) tell_readers(table_.any_key());
 }
 
 void RemoteTracking::tell_readers(std::string_view key) {
   for (const TrackingTable::Reader& reader : table_.take(key)) {
     Connection* c = worker_.find_connection(reader.client);
-    if (c != nullptr && c->tracking && !c->tracking->broadcast) worker_.send_invalidation(*c, {std::string(key)});
+    if (c != nullptr && c->tracking && !c->tracking->broadcast)
+      worker_.tracker().send_invalidation(*c, {std::string(key)});
   }
 }
 
@@ -41,20 +42,20 @@ void RemoteTracking::changed(std::string_view keys, bool here) {
   if (!keys.starts_with('*') && !here) return all_changed();
   std::vector<std::string_view> names;
   for (resp::Elements each(keys); each.left() != 0;) tell_readers(names.emplace_back(resp::text_of(each.next())));
-  if (here || worker_.tracking().prefixes.empty()) return;
+  if (here || worker_.tracker().state().prefixes.empty()) return;
   for (Connection* c : clients()) {
     std::vector<std::string> wanted;
     for (const std::string_view name : names) {
       const auto begins_it = [&](const std::string& prefix) { return name.starts_with(prefix); };
       if (std::ranges::any_of(c->tracking->prefixes, begins_it)) wanted.emplace_back(name);
     }
-    if (!wanted.empty()) worker_.send_invalidation(*c, wanted);
+    if (!wanted.empty()) worker_.tracker().send_invalidation(*c, wanted);
   }
 }
 
 void RemoteTracking::all_changed() {
   table_.clear();
-  for (Connection* c : clients()) worker_.send_invalidation(*c, {});
+  for (Connection* c : clients()) worker_.tracker().send_invalidation(*c, {});
 }
 
 }  // namespace guccho::runtime

@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "node/resp/reply_reader.h"
-#include "node/runtime/node.h"
 #include "node/runtime/router/procedures.h"
 #include "node/runtime/router/router.h"
+#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -25,13 +25,13 @@ bool has_applied(std::string_view of_replica, std::string_view of_primary) {
 const cluster::NodeView* ReplicaReads::replica_for(const Connection& c, Slot slot) const {
   const cluster::View& view = worker_.view();
   const cluster::NodeIndex primary = view.slots->owner[slot.value];
-  if (!view.cluster_ok || primary == cluster::kNoNode || view.nodes[primary].is_older) return nullptr;
+  if (!view.cluster_ok || primary == cluster::kNoNode || view.nodes[primary].is_older()) return nullptr;
   if (view.self().primary == primary) {
-    return worker_.node().link_to_primary_up() && !worker_.node().loading() ? &view.self() : nullptr;
+    return worker_.node().host.link_to_primary_up() && !worker_.node().loading() ? &view.self() : nullptr;
   }
   if (worker_.config().router_read_from == config::ReadFrom::kNearest) return nullptr;
   const auto is_usable = [&](const cluster::NodeView& n) {
-    return n.primary == primary && !n.is_older && is_reachable(n);
+    return n.primary == primary && !n.is_older() && is_reachable(n);
   };
   const auto count = static_cast<uint64_t>(std::ranges::count_if(view.nodes, is_usable));
   if (count == 0) return nullptr;

@@ -31,15 +31,25 @@ const cluster::NodeView* Route::next_node(const cluster::View& view) {
 
 bool Route::follow(const cluster::View& view, std::string_view refusal, const NodeId& from) {
   const RefusalReply read = read_refusal(refusal);
-  const bool redirects = read.kind == Refusal::kMoved || read.kind == Refusal::kAsk;
+  const bool redirects = read.kind == RefusalKind::kMoved || read.kind == RefusalKind::kAsk;
   refusal_ = redirects ? "" : resp::text_of(refusal);
   const cluster::NodeView* node = redirects ? named_node(view, read, view.find(from)) : nullptr;
   redirected_ = node != nullptr && node->id != from;
-  asks_ = redirected_ && read.kind == Refusal::kAsk;
+  asks_ = redirected_ && read.kind == RefusalKind::kAsk;
   if (!redirected_) return false;
   hint_ = node->id;
   // That we serve it ourselves we shall see in our own view.
   return ++hops_ <= kMaxHops && (asks_ || node != &view.self() || view.owns(slot_));
+}
+
+void Route::note_refused_connection(const cluster::View& view, const NodeId& node, std::string_view error) {
+  if (error.empty()) return;
+  // Clients know the first text. They would take NOAUTH and its kin for news about their own connection.
+  refusal_ =
+      error.starts_with("ERR max number of clients")
+          ? fmt::format("ERR max number of clients reached at {}; the command was not executed", name_of(view, node))
+          : fmt::format("CLUSTERDOWN The command was not executed, since {} refuses the router's connection: {}",
+                        name_of(view, node), error);
 }
 
 void Route::forget_redirections() {

@@ -23,6 +23,8 @@ class Route {
 
   // Takes note of a refusal. True: the next attempt need not wait.
   bool follow(const cluster::View& view, std::string_view refusal, const NodeId& from);
+  // Takes note of the error with which a node refused the router's connection.
+  void note_refused_connection(const cluster::View& view, const NodeId& node, std::string_view error);
   // After a wait the view counts again.
   void forget_redirections();
 

@@ -6,35 +6,49 @@
 #include "node/commands/permission.h"
 #include "node/commands/scope.h"
 #include "node/routing/cross_slot.h"
-#include "node/runtime/node.h"
 #include "node/runtime/router/client.h"
 #include "node/runtime/router/procedures.h"
+#include "node/runtime/worker/rights.h"
+#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
 using commands::CommandSpec;
 using commands::Reach;
 using commands::Scope;
+using commands::ScopeRule;
 
 namespace {
 
 constexpr std::pair<std::string_view, Procedure> kProcedures[] = {
+    {"acl|deluser", procedures::change_users},
+    {"acl|log", procedures::acl_log},
+    {"acl|setuser", procedures::change_users},
+    {"client|kill", procedures::end_clients},
+    {"client|list", procedures::list_clients},
+    {"client|unblock", procedures::end_clients},
+    {"commandlog|get", procedures::read_command_log},
+    {"commandlog|len", procedures::count_command_log},
     {"config|set", procedures::config_set},
     {"dbsize", procedures::dbsize},
     {"function|kill", procedures::kill},
     {"info", procedures::info},
     {"keys", procedures::keys},
+    {"lastsave", procedures::lastsave},
     {"pubsub|channels", procedures::list_channels},
     {"pubsub|numpat", procedures::count_patterns},
     {"pubsub|numsub", procedures::count_subscribers},
     {"pubsub|shardchannels", procedures::list_channels},
     {"pubsub|shardnumsub", procedures::count_subscribers},
     {"randomkey", procedures::randomkey},
+    {"role", procedures::role},
     {"scan", procedures::scan},
     {"script|exists", procedures::script_exists},
     {"script|flush", procedures::script_flush},
     {"script|kill", procedures::kill},
     {"script|load", procedures::script_load},
+    {"slowlog|get", procedures::read_command_log},
+    {"slowlog|len", procedures::count_command_log},
     {"spublish", procedures::spublish},
     {"wait", procedures::wait},
     {"waitaof", procedures::wait},
@@ -52,13 +66,29 @@ Procedure procedure_of(const CommandSpec& spec, std::span<const std::string_view
     if (name == spec.full_name) return procedure;
   }
   if (spec.scope == Scope::kAllShards) return procedures::write_to_all;
+  if (commands::scope_rule_of(spec) == ScopeRule::kOrder) return procedures::order;
   return spec.scope == Scope::kAnyShard || spec.scope == Scope::kOnePrimary ? procedures::whole : nullptr;
+}
+
+bool needs_the_bus(const CommandSpec& spec) {
+  return spec.name == "publish" || spec.name == "subscribe" || spec.name == "psubscribe";
 }
 
 std::string_view refusal_of(const CommandSpec& spec) {
   if (spec.group == "cluster") return commands::kNoClusterSupport;
   return "ERR This command is about the data of one node and is not served on the router port; send it to the cluster "
          "port of each node";
+}
+
+// While a slot moves key by key, some of its keys are at the target already.
+bool has_all_keys(const RouteTable& routes) {
+  const cluster::View& view = *routes.view;
+  if (routes.shard_slots.size() != 1 ||
+      !std::ranges::all_of(view.slots->migrating, &cluster::SlotTable::Moving::whole)) {
+    return false;
+  }
+  const cluster::NodeIndex owner = view.slots->owner[routes.shard_slots.front().value];
+  return owner == 0 || owner == view.self().primary;
 }
 
 }  // namespace
@@ -71,11 +101,20 @@ Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<
   const bool prepared = std::exchange(prepared_client_, 0) == c.id;
   const bool needs_all = spec.scope == Scope::kOnePrimary || (queueing && spec.scope == Scope::kAllShards);
   if (needs_all && worker_.routes().shard_slots.size() > 1) {
-    target = {.nowhere_whole = true, .error = std::string(routing::kNeedsOnePrimary)};
+    target = {.nowhere_whole = true, .refusal = Refusal::other(routing::kNeedsOnePrimary)};
+  }
+  if (worker_.view().forgotten && needs_the_bus(spec)) {
+    target = {.refusal = Refusal::other("CLUSTERDOWN This node was removed from the cluster; connect to another one")};
+    c.close_after_reply = true;
+    return Way::kHere;
+  }
+  if (const std::string_view error = refusal_by_rule(c, spec, args, queueing); !error.empty()) {
+    target = {.refusal = Refusal::other(error)};
+    return Way::kHere;
   }
   // In a transaction, the error of CLUSTER is a part of EXEC's reply.
   const bool refused = spec.scope == Scope::kRefused && !(queueing && spec.group == "cluster");
-  if (refused) target = {.error = std::string(refusal_of(spec))};
+  if (refused) target = {.refusal = Refusal::other(refusal_of(spec))};
   if (refused || (target.nowhere_whole && (queueing || spec.scope != Scope::kEachKey))) return Way::kHere;
   if (const Procedure first = prepared ? nullptr : preparation(c, spec, args, queueing)) {
     return prepare(c, first, spec, args, Slot());
@@ -89,12 +128,27 @@ Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<
   return c.has_outstanding() ? Way::kLater : Way::kAway;
 }
 
+// Empty: no rule of the command's row refuses it.
+std::string_view Router::refusal_by_rule(const Connection& c, const CommandSpec& spec,
+                                         std::span<const std::string_view> args, bool queueing) const {
+  const ScopeRule rule = commands::scope_rule_of(spec);
+  if (rule == ScopeRule::kOrder && queueing && leaves(c, spec, args, {})) {
+    return "ERR This command goes to all nodes of the cluster, which a transaction cannot do; send it outside of MULTI";
+  }
+  // All primaries have the same functions.
+  if (rule == ScopeRule::kWholeCopy && !c.replica_hello.functions_only && !has_all_keys(worker_.routes())) {
+    return "ERR This node has only a part of the cluster's keys, so the router port gives no copy; take one at the "
+           "cluster port of each primary";
+  }
+  return {};
+}
+
 // The job that must come before the command. Null: none.
 Procedure Router::preparation(const Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                               bool queueing) {
   if (spec.plain || worker_.routes().is_alone) return nullptr;
   if (spec.name.starts_with("evalsha") || spec.full_name == "script|show") {
-    const bool known = worker_.evaluator().by_sha(args[spec.parent != nullptr ? 2 : 1]) != nullptr;
+    const bool known = worker_.scripts().evaluator().by_sha(args[spec.parent != nullptr ? 2 : 1]) != nullptr;
     return known ? nullptr : procedures::fetch_script;
   }
   if (queueing) return nullptr;
@@ -136,11 +190,12 @@ bool Router::leaves(const Connection& c, const CommandSpec& spec, std::span<cons
       return routes.home_slot.has_value();
     case Scope::kAllNodes:
       if (routes.is_alone || procedure_of(spec, args, target.reach) == nullptr) return false;
-      if (spec.name == "info") return !routes.serves_all;
-      if (spec.name == "kill") return !worker_.node().busy_scripts().any();
+      if (spec.full_name.starts_with("client|")) return !procedures::names_clients_here(c, spec, args);
+      if (spec.name == "kill") return !worker_.node().busy_scripts.any();
       return spec.name != "set" || procedures::sets_shared_directive(args);
-    case Scope::kConnection:
     case Scope::kNode:
+      return spec.name == "role" && !routes.is_alone;
+    case Scope::kConnection:
     case Scope::kRefused:
       break;
   }
@@ -240,12 +295,12 @@ void Router::take_back(uint64_t client, uint64_t sequence, std::string_view requ
   std::unique_ptr<ExecJob> exec = exec_job_of(request);
   const std::vector<std::string_view> args = decode(request);
   const CommandSpec& spec = *commands::resolve(args);
-  const commands::Caller caller = worker_.caller_of(*c);
-  if (const std::string denial = worker_.late_denial(caller, spec, args, exec.get()); !denial.empty()) {
+  const commands::Caller caller = worker_.dispatcher().caller_of(*c);
+  if (const std::string denial = late_denial(worker_.node(), caller, spec, args, exec.get()); !denial.empty()) {
     return answer_error(*c, sequence, denial);
   }
-  if (!exec) return forward(*c, sequence, spec, args, worker_.find_target(caller, spec, args));
-  const Target target = worker_.find_target(caller, exec->queue, {});
+  if (!exec) return forward(*c, sequence, spec, args, worker_.locator().find_target(caller, spec, args));
+  const Target target = worker_.locator().find_target(caller, exec->queue, {});
   start_exec(procedures::exec, *c, sequence, std::move(exec), target);
 }
 
@@ -274,9 +329,11 @@ uint64_t Router::receivers_elsewhere(uint64_t client, std::string_view channel) 
 
 void Router::end_copying(bool done) {
   constexpr Millis kLongestPause{60'000};
+  copying_.runs = false;
   if (done) return;
-  next_copying_ = upstreams_.now() + copying_pause_;
-  copying_pause_ = std::min(2 * copying_pause_, kLongestPause);
+  copying_.wanted = true;
+  copying_.not_before = upstreams_.now() + copying_.pause;
+  copying_.pause = std::min(2 * copying_.pause, kLongestPause);
 }
 
 // ---- clients ----
@@ -298,6 +355,10 @@ void Router::send_away(uint64_t client) {
 
 void Router::rights_changed(const Connection& c) {
   if (Job* job = jobs_.of_client(c.id)) job->rights_changed();
+}
+
+void Router::client_closed(uint64_t client) {
+  if (Job* job = jobs_.of_client(client)) job->client_closed();
 }
 
 void Router::client_gone(uint64_t client) {
@@ -330,12 +391,23 @@ void Router::step() {
     return !worker_.find_connection(entry.first)->transaction.watches_elsewhere &&
            jobs_.of_client(entry.first) == nullptr;
   });
-  const bool has_met_primary = view.cluster_ok && view.size > (view.self().slot_count != 0 ? 1 : 0);
-  if (worker_.index() == 0 && worker_.config().router_port != 0 && has_met_primary &&
-      upstreams_.now() >= next_copying_) {
-    next_copying_ = Instant::max();
-    jobs_.start(procedures::copy_scripts, nullptr, 0);
+  if (worker_.index() == 0 && worker_.config().router_port != 0) copy_if_due(view);
+}
+
+// A new primary copies when it has met the cluster, and again with its first slots: a router that did not know it yet
+// may have loaded a library in between.
+void Router::copy_if_due(const cluster::View& view) {
+  const bool has_slots = view.self().slot_count != 0;
+  copying_.is_new_primary = view.self().is_primary() && (copying_.is_new_primary || !has_slots);
+  if (!std::exchange(copying_.had_slots, has_slots) && has_slots && copying_.is_new_primary) {
+    copying_.wanted = true;
+    copying_.not_before = {};
   }
+  const bool has_met_primary = view.cluster_ok && view.size > (has_slots ? 1 : 0);
+  if (!has_met_primary || !copying_.wanted || copying_.runs || upstreams_.now() < copying_.not_before) return;
+  copying_.wanted = false;
+  copying_.runs = true;
+  jobs_.start(procedures::copy_scripts, nullptr, 0);
 }
 
 }  // namespace guccho::runtime

@@ -27,6 +27,17 @@ struct RemoteWatch {
   bool asking = false;
 };
 
+// The state of procedures::copy_scripts.
+struct ScriptCopying {
+  bool wanted = true;
+  bool runs = false;
+  bool had_slots = false;
+  bool is_new_primary = false;  // it had no slots at some time since it became a primary
+  Instant not_before{};
+  Millis pause{100};
+  std::set<std::string> libraries;  // the texts that it has copied
+};
+
 class Router final : public Forwarder {
  public:
   explicit Router(Worker& worker) : worker_(worker) {}
@@ -47,6 +58,7 @@ class Router final : public Forwarder {
   bool unblock(uint64_t client, bool with_error) override;
   bool blocks(uint64_t client) const override;
   size_t blocked_count() const override { return jobs_.blocked_count(); }
+  void client_closed(uint64_t client) override;
   void client_gone(uint64_t client) override;
   void rights_changed(const Connection& c) override;
   void send_away(uint64_t client) override;
@@ -66,9 +78,12 @@ class Router final : public Forwarder {
   void proceed(Job& job);
   // The count holds for all PUBLISH to the channel that the connection can run now.
   void proceed_to_publish(Job& job, uint64_t receivers);
+  ScriptCopying& copying() { return copying_; }
   void end_copying(bool done);
 
  private:
+  std::string_view refusal_by_rule(const Connection& c, const commands::CommandSpec& spec,
+                                   std::span<const std::string_view> args, bool queueing) const;
   Procedure preparation(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                         bool queueing);
   Way prepare(Connection& c, Procedure procedure, const commands::CommandSpec& spec,
@@ -78,6 +93,7 @@ class Router final : public Forwarder {
   std::optional<Way> choose_replica(Connection& c, const commands::CommandSpec& spec,
                                     std::span<const std::string_view> args, Target& target);
   Way enter_lane(Connection& c);
+  void copy_if_due(const cluster::View& view);
   void forward(Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
                std::span<const std::string_view> args, const Target& target);
   void start(Procedure procedure, Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
@@ -104,8 +120,7 @@ class Router final : public Forwarder {
   Upstream* chosen_replica_ = nullptr;  // by choose(), for take()
   uint64_t seen_view_ = 0;
   Instant next_tick_{};
-  Instant next_copying_{};  // of procedures::copy_scripts
-  Millis copying_pause_{100};
+  ScriptCopying copying_;
 };
 
 }  // namespace guccho::runtime

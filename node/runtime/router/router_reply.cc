@@ -26,20 +26,21 @@ RefusalReply read_refusal(std::string_view reply) {
   if (reply.size() < 3 || reply.front() != '-') return {};
   const std::string_view text = reply.substr(1, reply.size() - 3);
   const std::string_view code = text.substr(0, text.find(' '));
-  if (std::ranges::find(kNotNowCodes, code) != kNotNowCodes.end()) return {.kind = Refusal::kNotNow};
+  if (std::ranges::find(kNotNowCodes, code) != kNotNowCodes.end()) return {.kind = RefusalKind::kNotNow};
   // A node's answer to those who waited when it stopped being a primary; CLIENT UNBLOCK has other words.
-  if (text.starts_with("UNBLOCKED force unblock")) return {.kind = Refusal::kNotNow};
+  if (text.starts_with("UNBLOCKED force unblock")) return {.kind = RefusalKind::kNotNow};
   const bool moved = code == "MOVED";
   if (!moved && code != "ASK") return {};
   // "MOVED 3999 127.0.0.1:6381"; an IPv6 address has colons of its own.
   const size_t address = text.rfind(' ');
   const size_t colon = text.rfind(':');
-  if (address == code.size() || colon == std::string_view::npos || colon < address) return {.kind = Refusal::kNotNow};
-  RefusalReply refusal{.kind = moved ? Refusal::kMoved : Refusal::kAsk,
+  if (address == code.size() || colon == std::string_view::npos || colon < address)
+    return {.kind = RefusalKind::kNotNow};
+  RefusalReply refusal{.kind = moved ? RefusalKind::kMoved : RefusalKind::kAsk,
                        .host = text.substr(address + 1, colon - address - 1)};
   const char* const end = text.data() + text.size();
   const auto [last, error] = std::from_chars(text.data() + colon + 1, end, refusal.port);
-  if (error != std::errc() || last != end || refusal.port == 0) return {.kind = Refusal::kNotNow};
+  if (error != std::errc() || last != end || refusal.port == 0) return {.kind = RefusalKind::kNotNow};
   return refusal;
 }
 

@@ -9,7 +9,7 @@
 
 namespace guccho::runtime {
 
-enum class Refusal : uint8_t {
+enum class RefusalKind : uint8_t {
   kNone,    // it was executed, or failed in a way that is the client's to know
   kMoved,   // not executed: another node serves the slot
   kAsk,     // not executed: another node has the keys, and serves this command after ASKING
@@ -17,7 +17,7 @@ enum class Refusal : uint8_t {
 };
 
 struct RefusalReply {
-  Refusal kind = Refusal::kNone;
+  RefusalKind kind = RefusalKind::kNone;
   std::string_view host;  // of MOVED and ASK; empty: the host that was asked
   uint16_t port = 0;
 };

@@ -8,9 +8,9 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
+#include "node/net/peer_login.h"
 #include "node/net/sockets.h"
 #include "node/resp/reply_reader.h"
-#include "node/runtime/node.h"
 #include "node/runtime/router/router_reply.h"
 #include "node/runtime/router/upstreams.h"
 #include "node/runtime/worker/worker.h"
@@ -26,16 +26,13 @@ constexpr Millis kConnectTimeout{1000};
 constexpr Millis kRetryPause{50};
 // After a node refused our password: an operator must act.
 constexpr Millis kGreetingPause{1000};
+constexpr std::string_view kReplyTooLarge =
+    "-OOM the command has run, but its reply does not fit the memory limit of the node that you are connected to\r\n";
 
 }  // namespace
 
 Upstream::Upstream(Worker& worker, Upstreams& pool, const NodeId& node, uint32_t number, UpstreamKind kind)
-    : worker_(worker),
-      pool_(pool),
-      node_(node),
-      number_(number),
-      kind_(kind),
-      framer_({.max_bulk = static_cast<int64_t>(worker.config().proto_max_bulk_len)}) {}
+    : worker_(worker), pool_(pool), node_(node), number_(number), kind_(kind) {}
 
 Upstream::~Upstream() {
   if (stream_.is_open()) worker_.poller().remove(stream_.fd());
@@ -61,16 +58,19 @@ bool Upstream::connect_to_self() {
   int ends[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends) != 0) return false;
   stream_ = net::Stream::plain(ends[0]);
-  worker_.adopt_internal(net::Stream::plain(ends[1]));
+  worker_.clients().adopt_internal(net::Stream::plain(ends[1]));
   return true;
 }
 
 bool Upstream::connect_to(const cluster::NodeView& node) {
   const config::Config& config = worker_.config();
-  const bool tls = node.tls_port != 0 && (config.tls_cluster || config.tls_replication || node.tcp_port == 0);
+  const auto login =
+      net::peer_login(config, net::LinkPurpose::kRouter, {node.tcp_port, node.tls_port, node.ports_confirmed});
+  if (!login) return false;
+  const bool tls = login->tls;
   const std::shared_ptr<const net::TlsContexts> contexts = tls ? worker_.node().tls() : nullptr;
   if (node.ip.empty() || (tls && !contexts)) return false;
-  Result<int> fd = net::connect_tcp(node.ip, tls ? node.tls_port : node.tcp_port, config.bind_source_addr);
+  Result<int> fd = net::connect_tcp(node.ip, login->port, config.bind_source_addr);
   if (!fd) return false;
   net::set_no_delay(*fd);
   stream_ = tls ? net::Stream::tls_client(*fd, *contexts) : net::Stream::plain(*fd);
@@ -85,15 +85,13 @@ void Upstream::greet(const cluster::NodeView& node, bool is_self) {
     resp::append_request(greeting_, std::span(words.begin(), words.size()));
     greeting_steps_.push_back(step);
   };
-  const config::Config& config = worker_.config();
-  const std::string& password = config.masterauth.empty() ? config.requirepass : config.masterauth;
-  if (!is_self && !config.masterauth.empty() && !config.masteruser.empty()) {
-    say(Greeting::kRequired, {"AUTH", config.masteruser, password});
-  } else if (!is_self && !password.empty()) {
-    say(Greeting::kRequired, {"AUTH", password});
+  const net::Credentials credentials = net::peer_credentials(worker_.config(), net::LinkPurpose::kRouter);
+  if (!is_self && credentials.password) {
+    resp::append_request(greeting_, credentials.auth_request());
+    greeting_steps_.push_back(Greeting::kRequired);
   }
   say(Greeting::kHello, {"HELLO", kind_.version == resp::Version::kResp3 ? "3" : "2"});
-  if (!node.is_older) say(Greeting::kMark, {"CLUSTER", "ROUTER", "HELLO"});
+  if (!node.is_older()) say(Greeting::kMark, {"CLUSTER", "ROUTER", "HELLO"});
   say(Greeting::kId, {"CLUSTER", "MYID"});
   if (kind_.db != Database()) say(Greeting::kRequired, {"SELECT", std::to_string(kind_.db.value)});
   if (kind_.purpose == Purpose::kReplicaReads) say(Greeting::kRequired, {"READONLY"});
@@ -102,7 +100,7 @@ void Upstream::greet(const cluster::NodeView& node, bool is_self) {
 // Ahead of the message, and not after a NOSCRIPT, so that later commands of a pipeline do not overtake it. Returns the
 // number of requests.
 size_t Upstream::give_scripts(const Message& message) {
-  const uint64_t generation = worker_.node().scripts().generation();
+  const uint64_t generation = worker_.node().scripts.generation();
   if (std::exchange(scripts_generation_, generation) != generation) given_scripts_.clear();
   // The node may have been told to forget them, and a transaction cannot be sent again after a NOSCRIPT inside it.
   if (message.transaction) {
@@ -136,8 +134,13 @@ void Upstream::flush_later() {
   if (!std::exchange(in_dirty_list_, true)) pool_.flush_later(*this);
 }
 
-void Upstream::hang_up() const {
-  shutdown(stream_.fd(), SHUT_WR);
+void Upstream::hang_up() {
+  stream_.end_output();
+}
+
+void Upstream::hang_up_when_sent() {
+  hangs_up_ = true;
+  flush_later();
 }
 
 void Upstream::flush() {
@@ -146,6 +149,7 @@ void Upstream::flush() {
   uint64_t ignored = 0;
   if (!write_from(greeting_, ignored)) return;
   if (greeting_steps_.empty() && !write_from(out_, sent_)) return;
+  if (out_.empty() && std::exchange(hangs_up_, false)) hang_up();
   // TLS says by itself which direction it waits for.
   const bool unsent = !greeting_.empty() || (greeting_steps_.empty() && !out_.empty());
   watch(stream_.is_tls() ? stream_.wants_write() : unsent);
@@ -167,9 +171,32 @@ bool Upstream::write_from(resp::Buffer& bytes, uint64_t& written) {
 }
 
 void Upstream::watch(bool writes) {
-  if (writes == watching_writes_) return;
-  watching_writes_ = writes;
-  worker_.poller().modify(stream_.fd(), EPOLLIN | (writes ? EPOLLOUT : 0u), *this);
+  if (std::exchange(watching_writes_, writes) != writes) update_interest();
+}
+
+void Upstream::update_interest() {
+  worker_.poller().modify(stream_.fd(), (waits_since_ == 0 ? EPOLLIN : 0u) | (watching_writes_ ? EPOLLOUT : 0u), *this);
+}
+
+// A long reply needs room here and in its client's output. Until there is some, the other node keeps the reply. A reply
+// that never fits is passed over. False: nothing is to be read now.
+bool Upstream::find_room() {
+  const size_t wanted = framer_.wanted();
+  if (wanted <= std::max(admitted_, Connection::kBigArgument) || in_.empty() || skipping_ || listener_) return true;
+  const size_t size = wanted < in_.size() + kReadChunk ? wanted + wanted / 4 : wanted + kReadChunk;
+  const uint64_t bytes = 2 * size - in_.size();
+  const uint64_t since = waits_since_ != 0 ? waits_since_ : nanos_now();
+  if (memory_limit() == 0 || worker_.memory_gate().promise_reply(reply_room_, bytes)) {
+    admitted_ = size;
+  } else if (worker_.memory_gate().judge_reply(bytes, since) == MemoryGate::Verdict::kRefuse) {
+    skipping_ = true;
+    in_.consume(framer_.drop(in_.size()));
+    in_.fit();
+  }
+  const bool goes_on = skipping_ || admitted_ == size;
+  awaited_.set(goes_on ? 0 : bytes);
+  if ((std::exchange(waits_since_, goes_on ? 0 : since) == 0) != goes_on) update_interest();
+  return goes_on;
 }
 
 void Upstream::on_events(uint32_t events) {
@@ -180,11 +207,13 @@ void Upstream::on_events(uint32_t events) {
     state_ = State::kOpen;
   }
   if ((events & EPOLLOUT) != 0 || (stream_.is_tls() && !(out_.empty() && greeting_.empty()))) flush();
+  if (state_ == State::kOpen && waits_since_ != 0 && (events & (EPOLLHUP | EPOLLERR)) != 0) return drain();
   if (state_ == State::kOpen && (events & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0) read();
 }
 
 void Upstream::read() {
   do {
+    if (!find_room()) return;
     size_t room = kReadChunk;
     if (framer_.wanted() > in_.size() + kReadChunk) room = framer_.wanted() - in_.size();
     char* into = in_.reserve(room);
@@ -192,6 +221,7 @@ void Upstream::read() {
     if (r.status == net::IoStatus::kWouldBlock) break;
     if (r.status != net::IoStatus::kDone) return lose(Millis(0));
     in_.commit(r.bytes);
+    reply_room_.shrink_to(reply_room_.bytes() - std::min(reply_room_.bytes(), r.bytes));
     take_replies();
     if (state_ != State::kOpen) return;
   } while (stream_.has_buffered_input());
@@ -212,9 +242,16 @@ void Upstream::drain() {
 void Upstream::take_replies() {
   while (!in_.empty()) {
     const resp::FrameStatus status = framer_.next(in_.view());
-    if (status == resp::FrameStatus::kNeedMore) return;
+    if (status == resp::FrameStatus::kNeedMore) {
+      if (skipping_) in_.consume(framer_.drop(in_.size()));
+      return;
+    }
     if (status == resp::FrameStatus::kError) return lose(kGreetingPause);
-    if (!framer_.is_push() || listener_) take_reply(in_.view().substr(0, framer_.size()));
+    admitted_ = 0;
+    reply_room_.release();
+    const std::string_view reply =
+        std::exchange(skipping_, false) ? kReplyTooLarge : in_.view().substr(0, framer_.size());
+    if (!framer_.is_push() || listener_) take_reply(reply);
     if (state_ != State::kOpen) return;
     in_.consume(framer_.size());
   }
@@ -248,22 +285,33 @@ void Upstream::take_greeting(std::string_view reply) {
       log::warning("The router may not ask node {} for its ID (grant its user +cluster|myid): {}", node_.view(), text);
   } else if (reply.starts_with('-') && !(step == Greeting::kId && marked_)) {
     log::warning("Node {} refuses the router's connection: {}", node_.view(), text);
-    return lose(step == Greeting::kId ? kRetryPause : kGreetingPause);  // BUSY and LOADING end by themselves
+    std::string refusal(text);
+    lose(step == Greeting::kId ? kRetryPause : kGreetingPause);  // BUSY and LOADING end by themselves
+    refusal_ = std::move(refusal);
+    return;
   } else if (step == Greeting::kId && !marked_ && text != node_.view()) {
     log::warning("The router means node {}, and another one answers there: {}", node_.view(), text);
     return lose(kGreetingPause);
   }
-  if (greeting_steps_.empty()) flush_later();
+  if (!greeting_steps_.empty()) return;
+  // The node is the one that was meant. One client's reply must not break the connection that all share.
+  framer_.set_limits(resp::kAnyReply);
+  refusal_.clear();
+  flush_later();
 }
 
 void Upstream::check(Instant now, const cluster::NodeView* node) {
   if (state_ == State::kClosed) return;
   const bool introduced = state_ == State::kOpen && greeting_steps_.empty();
-  if (!introduced && now >= connect_deadline_) return lose(kRetryPause);
+  const bool suspected = node == nullptr || node->has(bus::kFlagPfail) || !node->link_up;
+  // A node that answers on the bus is only busy, so its greeting may take as long as a command.
+  if (!introduced && now >= connect_deadline_ && (state_ == State::kConnecting || suspected)) return lose(kRetryPause);
   if (node == nullptr || node->has(bus::kFlagFail)) return lose(Millis(0));
   out_.shrink(kKeptRoom);
+  memory_.set(in_.capacity() + out_.capacity());
+  if (waits_since_ != 0) read();
+  if (state_ == State::kClosed) return;
   if (under_way_.empty()) return;
-  const bool suspected = node->has(bus::kFlagPfail) || !node->link_up;
   if (suspected && now >= under_way_.front().deadline) lose(kRetryPause);
 }
 
@@ -276,8 +324,13 @@ void Upstream::lose(Millis pause) {
   greeting_.clear();
   out_.clear();
   in_.clear();
-  framer_.reset();
+  framer_ = resp::ReplyFramer();
+  refusal_.clear();
   greeting_steps_.clear();
+  hangs_up_ = skipping_ = false;
+  admitted_ = waits_since_ = 0;
+  awaited_.set(0);
+  reply_room_.release();
   ++generation_;
   given_scripts_.clear();
   first_error_.clear();

@@ -7,6 +7,7 @@
 #include <functional>
 #include <set>
 
+#include "node/base/memory_limit.h"
 #include "node/base/time.h"
 #include "node/cluster/view.h"
 #include "node/net/poller.h"
@@ -60,8 +61,12 @@ class Upstream final : public EventHandler {
   bool is_marked() const { return marked_; }
   // What the other node calls this connection (CLIENT ID); 0 before it has answered the greeting.
   uint64_t remote_client() const { return greeting_steps_.empty() ? remote_client_ : 0; }
+  // The error with which the node refused the last attempt to connect. Empty: it did not.
+  const std::string& refusal() const { return refusal_; }
   // Sends nothing more, so that the other node closes the connection. What it has answered by then still arrives.
-  void hang_up() const;
+  void hang_up();
+  // The same, once the requests that it was given have left.
+  void hang_up_when_sent();
 
   // Connects if necessary; false: not now, the last attempt failed a moment ago.
   bool ready(const cluster::NodeView& node);
@@ -104,6 +109,8 @@ class Upstream final : public EventHandler {
   void take_greeting(std::string_view reply);
   void lose(Millis pause);
   void watch(bool writes);
+  void update_interest();
+  bool find_room();
 
   Worker& worker_;
   Upstreams& pool_;
@@ -115,11 +122,20 @@ class Upstream final : public EventHandler {
   net::Stream stream_;
   bool watching_writes_ = false;
   bool in_dirty_list_ = false;
+  bool hangs_up_ = false;
+  // Under a memory limit, of the reply that is arriving: the size that has room, and since when it waits for more.
+  size_t admitted_ = 0;
+  MemoryPromise reply_room_;
+  uint64_t waits_since_ = 0;  // by nanos_now(); 0: it does not wait
+  CountedMemory awaited_{MemoryUse::kAwaited};
+  bool skipping_ = false;
+  CountedMemory memory_{MemoryUse::kRouter};
   Instant not_before_{};        // of the next attempt to connect
   Instant connect_deadline_{};  // of the one under way, greeting included
   // Nothing else is sent before it was answered, by the node that is meant.
   resp::Buffer greeting_;
   std::deque<Greeting> greeting_steps_;  // still to be answered
+  std::string refusal_;
   bool marked_ = false;
   uint64_t remote_client_ = 0;
   std::set<scripting::Sha1> given_scripts_;

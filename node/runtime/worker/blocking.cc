@@ -6,7 +6,7 @@
 #include "node/base/clock.h"
 #include "node/base/log.h"
 #include "node/routing/routing.h"
-#include "node/runtime/node.h"
+#include "node/runtime/worker/rights.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
@@ -28,19 +28,24 @@ std::string timeout_reply(const BlockedCommand& command) {
   return std::string(out.view());
 }
 
+// For a command that ends without running again.
+void count_call(metrics::WorkerStats& stats, const BlockedCommand& command) {
+  stats.commands[command.spec->id].record(0);
+  stats.commands_processed.add();
+}
+
 }  // namespace
 
 // ---- beginning to wait ----
 
-bool Blocking::run(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
+void Blocking::run(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                    const commands::Caller& caller) {
   // Nothing is outstanding: a blocking command is a barrier.
   const ReplyPlace place{.worker = worker_.index(), .client = c.id, .sequence = c.next_sequence()};
-  if (execute(spec, args, slot, caller, &c, place, c.reply_target())) return true;
+  if (execute(spec, args, slot, caller, &c, place, c.reply_target())) return;
   c.reserve_reply();
   c.blocked_at = worker_.index();
   c.hold(Hold::kDrain);
-  return true;
 }
 
 bool Blocking::execute(const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
@@ -55,11 +60,11 @@ bool Blocking::execute(const CommandSpec& spec, std::span<const std::string_view
 // See receipts.h.
 bool Blocking::execute_with_receipt(const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                                     const commands::Caller& caller, commands::Session* session, resp::Buffer& out) {
-  if (caller.receipt == 0) return worker_.execute(spec, args, slot, caller, session, out);
+  if (caller.receipt == 0) return worker_.executor().execute(spec, args, slot, caller, session, out);
   LogBatch& log = worker_.log_batch();
   const size_t before = log.size();
   log.begin_unit(LogBatch::Wrap::kIfSeveral);
-  const bool answered = worker_.execute(spec, args, slot, caller, session, out);
+  const bool answered = worker_.executor().execute(spec, args, slot, caller, session, out);
   if (answered && log.size() != before) {
     const std::string number = std::to_string(caller.receipt);
     const std::string_view request[] = {"PING", number};
@@ -71,19 +76,19 @@ bool Blocking::execute_with_receipt(const CommandSpec& spec, std::span<const std
 
 // The section is held. The command keeps the keys of this worker.
 void Blocking::place_stand_ins(BlockedCommand& command) {
-  Node& node = worker_.node();
-  std::vector<std::vector<std::string>> keys(node.worker_count());
-  for (std::string& key : command.keys) keys[node.owner_of(key_slot(key))].push_back(std::move(key));
+  NodeState& node = worker_.node();
+  std::vector<std::vector<std::string>> keys(node.workers.size());
+  for (std::string& key : command.keys) keys[node.workers.owner_of(key_slot(key))].push_back(std::move(key));
   command.keys = std::exchange(keys[worker_.index()], {});
-  for (uint16_t i = 0; i < node.worker_count(); ++i) {
+  for (uint16_t i = 0; i < node.workers.size(); ++i) {
     if (keys[i].empty()) continue;
-    node.worker(i).blocked().add({.place = command.place,
-                                  .caller = {.db = command.caller.db},
-                                  .keys = std::move(keys[i]),
-                                  .type = command.type,
-                                  .when_gone = command.when_gone,
-                                  .needs_section = true,
-                                  .is_stand_in = true});
+    node.workers.at(i).blocked().add({.place = command.place,
+                                      .caller = {.db = command.caller.db},
+                                      .keys = std::move(keys[i]),
+                                      .type = command.type,
+                                      .when_gone = command.when_gone,
+                                      .needs_section = true,
+                                      .is_stand_in = true});
   }
 }
 
@@ -95,15 +100,15 @@ std::optional<BlockedClients::Ticket> Blocking::ticket_of(const ReplyPlace& plac
 // A stand-in that outlives its command serves nobody.
 BlockedCommand Blocking::remove(BlockedClients::Ticket ticket) {
   BlockedCommand command = blocked_.remove(ticket);
-  worker_.count_blocked();
+  worker_.clients().count_blocked();
   if (!command.needs_section || command.is_stand_in) return command;
-  Node& node = worker_.node();
-  for (uint16_t i = 0; i < node.worker_count(); ++i) {
+  NodeState& node = worker_.node();
+  for (uint16_t i = 0; i < node.workers.size(); ++i) {
     if (i == worker_.index()) continue;
-    const auto forget = [&other = node.worker(i).blocking(), place = command.place] {
+    const auto forget = [&other = node.workers.at(i).blocking(), place = command.place] {
       if (const auto stand_in = other.ticket_of(place)) other.remove(*stand_in);
     };
-    node.exclusive().inside() && !worker_.serves_busy() ? forget() : node.worker(i).post(forget);
+    node.exclusive.inside() && !worker_.serves_busy() ? forget() : node.workers.at(i).post(forget);
   }
   return command;
 }
@@ -133,10 +138,10 @@ void Blocking::block(const commands::Context& context, const commands::Block& bl
   const uint64_t room = (std::numeric_limits<uint64_t>::max() - command.since) / kNanosPerMilli;
   if (timeout != 0 && timeout < room) command.deadline = command.since + timeout * kNanosPerMilli;
   command.needs_section = context.caller.reach != commands::Reach::kSlot &&
-                          worker_.find_target(context.caller, context.spec, context.args).several_workers;
+                          worker_.locator().find_target(context.caller, context.spec, context.args).several_workers;
   if (command.needs_section) place_stand_ins(command);
   blocked_.add(std::move(command));
-  worker_.count_blocked();
+  worker_.clients().count_blocked();
 }
 
 // ---- being served ----
@@ -159,22 +164,22 @@ void Blocking::serve_waiters_of(const std::string& key) {
     const auto has_it = [&](store::Keyspace& data) { return data.find(name) != nullptr; };
     if (entry == nullptr && !blocked_.wanted_when_gone(key) && databases.sum(has_it) == 0) return;
     if (!command.when_gone && (entry == nullptr || entry->type() != command.type)) continue;
-    if (command.needs_section && !worker_.take_section()) {
-      put_off_.insert(key);
+    if (command.needs_section && !worker_.section().take()) {
+      deferred_keys_.insert(key);
       return;
     }
     command.is_stand_in ? serve_at_home(command.place) : serve(*ticket);
   }
 }
 
-void Blocking::retry_put_off() {
-  for (const std::string& key : std::exchange(put_off_, {})) blocked_.touch(key);
+void Blocking::retry_deferred() {
+  for (const std::string& key : std::exchange(deferred_keys_, {})) blocked_.touch(key);
 }
 
 void Blocking::serve_at_home(ReplyPlace place) {
-  Worker& home = worker_.node().worker(place.worker);
+  Worker& home = worker_.node().workers.at(place.worker);
   if (const auto ticket = home.blocking().ticket_of(place)) {
-    worker_.act_for(home, [&] { home.blocking().serve(*ticket); });
+    worker_.section().act_for(home, [&] { home.blocking().serve(*ticket); });
   }
 }
 
@@ -190,18 +195,17 @@ void Blocking::serve(BlockedClients::Ticket ticket) {
   const CommandSpec& spec = *command.spec;
   const std::vector<std::string_view> args(command.args.begin(), command.args.end());
   // Since it began to wait, its user's rules may have changed, too.
-  std::string refusal = worker_.denial(command.caller, spec, args, acl::LogContext::kTopLevel);
+  std::string refusal = denial(worker_.node(), command.caller, spec, args, acl::LogContext::kTopLevel);
   if (!refusal.empty()) refusal.insert(0, "NOPERM ");
-  if (refusal.empty()) refusal = worker_.node_refusal(spec.flags);
+  if (refusal.empty()) refusal = worker_.dispatcher().node_refusal(spec.flags);
   const bool is_served =
       command.caller.reach == commands::Reach::kSlot && worker_.routes().served.contains(command.slot);
   if (refusal.empty() && !is_served) {
-    refusal = worker_.why_no_longer(spec, args, command.caller);
+    refusal = worker_.locator().recheck_route(spec, args, command.caller).text;
     if (!refusal.empty() && command.caller.router) return send_elsewhere(ticket);
   }
   if (!refusal.empty()) {
-    worker_.stats().commands[spec.id].rejected.add();
-    worker_.stats().errors.record(refusal.substr(0, refusal.find(' ')));
+    count_refusal(worker_.stats(), &spec, Refusal::other(refusal));
     return end_block(ticket, error_reply(refusal));
   }
   served_reply_.clear();
@@ -215,7 +219,7 @@ void Blocking::serve(BlockedClients::Ticket ticket) {
 
 void Blocking::end_block(BlockedClients::Ticket ticket, std::string_view reply, ReplyBatch::Kind kind) {
   const BlockedCommand command = remove(ticket);
-  ReplyBatch& replies = worker_.replies_to(command.place.worker);
+  ReplyBatch& replies = worker_.mailbox().replies_to(command.place.worker);
   replies.bytes.append(reply);
   replies.headers.push_back({command.place.client, command.place.sequence, reply.size(), kind});
 }
@@ -224,8 +228,7 @@ void Blocking::time_out() {
   const uint64_t now = nanos_now();
   while (const auto ticket = blocked_.due(now)) {
     const BlockedCommand& command = *blocked_.find(*ticket);
-    worker_.stats().commands[command.spec->id].record(0);
-    worker_.stats().commands_processed.add();
+    count_call(worker_.stats(), command);
     end_block(*ticket, timeout_reply(command));
   }
 }
@@ -233,18 +236,26 @@ void Blocking::time_out() {
 bool Blocking::unblock(uint64_t client, bool with_error) {
   const auto ticket = blocked_.of_client(client);
   if (!ticket || blocked_.find(*ticket)->is_stand_in) return false;
-  end_block(*ticket, with_error ? error_reply(kByRequest) : timeout_reply(*blocked_.find(*ticket)));
+  const BlockedCommand& command = *blocked_.find(*ticket);
+  count_call(worker_.stats(), command);
+  if (with_error) {
+    worker_.stats().commands[command.spec->id].failed.add();
+    worker_.stats().errors.record(kByRequest);
+  }
+  end_block(*ticket, with_error ? error_reply(kByRequest) : timeout_reply(command));
   worker_.wake();  // the reply waits for the next turn
   return true;
 }
 
 void Blocking::end_client(uint64_t client) {
-  forget_client(client);
+  if (const auto ticket = blocked_.of_client(client)) remove(*ticket);
   blocked_.end(client);
 }
 
 void Blocking::forget_client(uint64_t client) {
-  if (const auto ticket = blocked_.of_client(client)) remove(*ticket);
+  const auto ticket = blocked_.of_client(client);
+  // A connection that its client has closed waits for this answer.
+  if (ticket && !blocked_.find(*ticket)->is_stand_in) end_block(*ticket, "", ReplyBatch::Kind::kLastReply);
   blocked_.forget(client);
 }
 
@@ -256,7 +267,7 @@ void Blocking::recheck(bool was_primary) {
     if (command.is_stand_in) continue;
     const std::string error = lost_role ? std::string(kUnblockedByRole) : why_not_here(command);
     if (error.empty()) continue;
-    worker_.stats().errors.record(error.substr(0, error.find(' ')));
+    worker_.stats().errors.record(error);
     if (command.caller.router) {
       send_elsewhere(ticket);
     } else {
@@ -279,7 +290,7 @@ void Blocking::send_elsewhere(BlockedClients::Ticket ticket) {
 std::string Blocking::why_not_here(const BlockedCommand& command) const {
   if (command.caller.reach != commands::Reach::kSlot) {
     const std::vector<std::string_view> args(command.args.begin(), command.args.end());
-    return worker_.find_target(command.caller, *command.spec, args).error;
+    return worker_.locator().find_target(command.caller, *command.spec, args).refusal.text;
   }
   const cluster::View& view = *worker_.routes().view;
   const auto is_slot = [&](const auto& moving) { return moving.slot == command.slot; };

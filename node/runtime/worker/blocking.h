@@ -8,7 +8,7 @@
 #include "node/commands/context.h"
 #include "node/runtime/worker/blocked_clients.h"
 #include "node/runtime/worker/connection.h"
-#include "node/runtime/worker/parcels.h"
+#include "node/runtime/worker/worker_message.h"
 
 namespace guccho::runtime {
 
@@ -19,9 +19,9 @@ class Blocking {
   BlockedClients& clients() { return blocked_; }
 
   // A command of a connection of this worker.
-  bool run(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
+  void run(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
            const commands::Caller& caller);
-  // As Worker::execute(). When the command waits, nothing is written, and its reply comes later to `place`.
+  // As Executor::execute(). When the command waits, nothing is written, and its reply comes later to `place`.
   bool execute(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                const commands::Caller& caller, commands::Session* session, const ReplyPlace& place, resp::Buffer& out);
   void block(const commands::Context& context, const commands::Block& block);
@@ -30,8 +30,8 @@ class Blocking {
 
   void serve_ready();
   // Keys are ready whose waiters need the exclusive section, which was refused.
-  bool has_put_off() const { return !put_off_.empty(); }
-  void retry_put_off();
+  bool has_deferred() const { return !deferred_keys_.empty(); }
+  void retry_deferred();
   void time_out();
   void recheck(bool was_primary);
   // CLIENT UNBLOCK; false when the client does not wait here.
@@ -58,7 +58,7 @@ class Blocking {
 
   Worker& worker_;
   BlockedClients blocked_;
-  std::set<std::string> put_off_;
+  std::set<std::string> deferred_keys_;
   const ReplyPlace* place_ = nullptr;  // of the command that runs and may wait
   bool blocked_now_ = false;
   bool serving_ = false;  // a waiting command runs again

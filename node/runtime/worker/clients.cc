@@ -1,22 +1,23 @@
-// A worker's connections: what they may take of the node, and their end.
+// Adopting connections, holding them to their limits, and ending them.
 //
 // maxmemory-clients is the node's, connections are a worker's. As in redis-server the largest client goes first. Each
-// worker publishes what its clients take and how large the largest is that may be closed, at least; whoever finds the
-// limit reached closes its own largest, or wakes the worker that has a larger one, which looks how large it is now and
+// worker publishes its clients' memory, and an upper bound of its largest client that may be closed. A worker that
+// finds the limit reached closes its own largest client, or wakes a worker with a larger one, which measures again and
 // does the same.
+#include "node/runtime/worker/clients.h"
+
 #include <algorithm>
 #include <vector>
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
 #include "node/commands/client_text.h"
-#include "node/migration/slot_moves.h"
-#include "node/replication/replication.h"
-#include "node/runtime/node.h"
+#include "node/commands/permission.h"
 #include "node/runtime/worker/client_memory.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
+
 namespace {
 
 // Unsent replies of a client that has yet to authenticate; redis-server's reply buffer, and the 1024 bytes behind it
@@ -28,7 +29,7 @@ constexpr uint64_t kEvictionPause = 100'000'000;
 constexpr Millis kRest{100};
 
 bool may_be_evicted(const Connection& c) {
-  return !c.no_evict && !c.closing();
+  return !c.no_evict && !c.closing() && !c.trusted_router;
 }
 
 }  // namespace
@@ -41,41 +42,104 @@ uint64_t client_memory_limit(const config::Config& config) {
   return limit == 0 ? 0 : std::max(limit, kLeast);
 }
 
-// ---- limits of one ----
+// ---- the beginning, and going on ----
 
-bool Worker::over_output_limit(Connection& c) const {
-  if (!c.authenticated && node_.password_required() && c.output_bytes() > kMostUnauthenticated) return true;
-  const bool subscriber = c.kind == commands::SessionKind::kPubsub;
-  const config::BufferLimit& limit = subscriber ? config_->client_output_pubsub : config_->client_output_normal;
-  return c.output_limit.exceeded(limit, c.output_bytes(), now_);
+void Clients::adopt(net::Stream stream, const net::Accepted& peer, bool router) {
+  auto connection = std::make_unique<Connection>(worker_, std::move(stream));
+  connection->id = node_.clients.next_id();
+  connection->worker = worker_.index();
+  connection->router = router;
+  if (router) connection->window = Connection::kFirstWindow;
+  connection->ipv6 = peer.local_ip.contains(':');
+  connection->created = connection->last_interaction = worker_.now();
+  const std::shared_ptr<const acl::Users> users = node_.users.current();
+  connection->user = users->default_user();
+  connection->authenticated = !users->password_required();
+  if (peer.is_unix) {
+    connection->address = worker_.config().unixsocket + ":0";
+    connection->local_address = connection->address;
+  } else {
+    connection->address = net::join_address(peer.ip, peer.port);
+    connection->local_address = net::join_address(peer.local_ip, peer.local_port);
+  }
+  worker_.stats().connections_received.add();
+  connections_.emplace(connection->id, std::move(connection));
+  worker_.stats().connected_clients.set(connections_.size() - internal_connections_);
 }
 
-void Worker::close_if_over_limit(Connection& c) {
+void Clients::adopt_internal(net::Stream stream) {
+  auto connection = std::make_unique<Connection>(worker_, std::move(stream));
+  connection->id = node_.clients.next_id();
+  connection->worker = worker_.index();
+  connection->internal = connection->authenticated = connection->no_evict = true;
+  connection->user =
+      acl::Users(commands::acl_rules(worker_.config())).default_user();  // the router has judged its clients
+  connection->address = "router";
+  connection->created = connection->last_interaction = worker_.now();
+  connections_.emplace(connection->id, std::move(connection));
+  ++internal_connections_;
+}
+
+void Clients::release_later(uint64_t client_id) {
+  worker_.post([this, client_id] {
+    if (Connection* waiting = find(client_id); waiting != nullptr) waiting->release();
+  });
+}
+
+void Clients::forward_later(uint64_t client_id, std::string request) {
+  worker_.post([this, client_id, request = std::move(request)] {
+    Connection* waiting = find(client_id);
+    if (waiting == nullptr) return;
+    waiting->hold(Hold::kDrain);
+    worker_.router().take_back(client_id, waiting->reserve_reply(), request);
+  });
+}
+
+void Clients::rebind_waiting(const Connection& c) {
+  const acl::UserRef user = c.user->unrestricted() ? nullptr : c.user;
+  if (c.blocked_at == worker_.index()) worker_.blocked().set_user(c.id, user);
+  if (c.worker == worker_.index()) worker_.router().rights_changed(c);
+  worker_.held().set_user(c.id, user);
+}
+
+// ---- limits of one ----
+
+bool Clients::over_output_limit(Connection& c) const {
+  if (!c.authenticated && node_.users.password_required() && c.output_bytes() > kMostUnauthenticated) return true;
+  const bool subscriber = c.kind == commands::SessionKind::kPubsub;
+  if (c.trusted_router && !subscriber) return false;
+  const config::BufferLimit& limit =
+      subscriber ? worker_.config().client_output_pubsub : worker_.config().client_output_normal;
+  return c.output_limit.exceeded(limit, c.output_bytes(), worker_.now());
+}
+
+void Clients::close_if_over_limit(Connection& c) {
   if (c.closing() || c.internal || !over_output_limit(c)) return;
   log::warning("Client id={} addr={} closed for overcoming of output buffer limits.", c.id, c.address);
-  stats_.output_limit_disconnections.add();
+  worker_.stats().output_limit_disconnections.add();
   c.close_soon();
 }
 
 // ---- the limit of all ----
 
-void Worker::count_memory(Connection& c) {
-  const size_t now = c.closing() ? 0 : c.memory();
-  // Before the sum, so that who finds the limit reached knows of the client that reached it.
+void Clients::count_memory(Connection& c) {
+  const size_t now = c.closing() || c.trusted_router ? 0 : c.memory();
+  // Before the sum, so that a worker that finds the limit reached knows of the client that reached it.
   if (may_be_evicted(c)) largest_client_.raise_to(now);
   const uint64_t others = client_memory_.load(std::memory_order_relaxed) - c.counted_memory;
   client_memory_.store(others + now, std::memory_order_release);
   c.counted_memory = now;
 }
 
-uint64_t Worker::memory_of_all_clients() const {
+uint64_t Clients::memory_of_all_clients() const {
   uint64_t sum = 0;
-  for (uint16_t i = 0; i < count_; ++i) sum += node_.worker(i).client_memory_.load(std::memory_order_acquire);
+  for (uint16_t i = 0; i < node_.workers.size(); ++i)
+    sum += node_.workers.at(i).clients().client_memory_.load(std::memory_order_acquire);
   return sum;
 }
 
-void Worker::evict_clients() {
-  const uint64_t limit = client_memory_limit(*config_);
+void Clients::evict() {
+  const uint64_t limit = client_memory_limit(worker_.config());
   if (limit == 0 || memory_of_all_clients() < limit || nanos_now() < evict_clients_not_before_) return;
   std::vector<Connection*> heap;
   for (const auto& [id, c] : connections_) {
@@ -87,11 +151,11 @@ void Worker::evict_clients() {
     largest_client_.set(heap.empty() ? 0 : heap.front()->counted_memory);
     Worker* larger = nullptr;
     uint64_t largest = largest_client_.value();
-    for (uint16_t i = 0; i < count_; ++i) {
-      Worker& w = node_.worker(i);
-      if (w.largest_client_.value() <= largest) continue;
+    for (uint16_t i = 0; i < node_.workers.size(); ++i) {
+      Worker& w = node_.workers.at(i);
+      if (w.clients().largest_client_.value() <= largest) continue;
       larger = &w;
-      largest = w.largest_client_.value();
+      largest = w.clients().largest_client_.value();
     }
     if (larger != nullptr) return larger->wake();
     if (heap.empty()) {
@@ -101,31 +165,32 @@ void Worker::evict_clients() {
     std::ranges::pop_heap(heap, {}, &Connection::counted_memory);
     Connection& c = *heap.back();
     heap.pop_back();
-    log::notice("Evicting client: {}", commands::describe_client(c, now_));
-    stats_.evicted_clients.add();
+    log::notice("Evicting client: {}", commands::describe_client(c, worker_.now()));
+    worker_.stats().evicted_clients.add();
     c.close_soon();
     count_memory(c);
-    if (c.in_flush_list) std::erase(flush_list_, &c);  // put off to the next turn, which it does not see
+    worker_.output().unschedule(c);  // its flush may wait for the next turn, which it does not see
   }
   largest_client_.set(heap.empty() ? 0 : heap.front()->counted_memory);
 }
 
 // ---- the timer's part ----
 
-void Worker::look_after_clients() {
+void Clients::look_after(bool once_a_second) {
   size_t input = 0;
   size_t output = 0;
   size_t buffers = 0;
   size_t subscribers = 0;
   size_t watching = 0;
   size_t largest = 0;
+  size_t all = 0;
   deferred_ = 0;
   std::vector<uint64_t> leaving;  // their next commands may run when they are answered
-  const bool away = node_.sends_clients_away();
-  const bool once_a_second = periodic_count_ % config_->hz == 0;
+  const bool away = node_.shutdown.sends_clients_away();
   for (const auto& [id, c] : connections_) {
     count_memory(*c);
     if (may_be_evicted(*c)) largest = std::max(largest, c->counted_memory);
+    all += c->trusted_router ? c->memory() : c->counted_memory;
     // CLUSTER commands, answered when they are on disk, do not wait for anything in redis-server.
     if (c->held() == Hold::kDeferred && c->last_command->group != "cluster") ++deferred_;
     if (c->kind == commands::SessionKind::kPubsub) ++subscribers;
@@ -134,82 +199,100 @@ void Worker::look_after_clients() {
     input = std::max(input, c->query_buffer_used + c->query_buffer_free);
     output = std::max(output, c->output_room());
     buffers += c->query_buffer_used + c->query_buffer_free + c->output_bytes();
-    if (away && now_ - c->last_interaction >= kRest) c->at_rest() ? c->close_soon() : leaving.push_back(id);
+    if (away && worker_.now() - c->last_interaction >= kRest) c->at_rest() ? c->close_soon() : leaving.push_back(id);
+    if (c->client_closed()) c->stop_waiting();
     if (!once_a_second) continue;
     c->shrink_buffers();
     close_if_over_limit(*c);
-    const bool idle_limit = config_->timeout.count() != 0 && c->kind == commands::SessionKind::kNormal && !c->of_router;
-    if (idle_limit && c->held() == Hold::kNone && now_ - c->last_interaction > config_->timeout) c->close_soon();
+    const bool idle_limit =
+        worker_.config().timeout.count() != 0 && c->kind == commands::SessionKind::kNormal && !c->of_router;
+    if (idle_limit && c->held() == Hold::kNone && worker_.now() - c->last_interaction > worker_.config().timeout)
+      c->close_soon();
   }
-  for (const uint64_t id : leaving) router_->send_away(id);
+  for (const uint64_t id : leaving) worker_.router().send_away(id);
   largest_client_.set(largest);
+  if (once_a_second || is_memory_tight()) spare_input_ = resp::Buffer();
+  connection_memory_.set(all + spare_input_.capacity());
   count_blocked();
-  stats_.pubsub_clients.set(subscribers);
-  stats_.watching_clients.set(watching);
-  stats_.clients_with_timeout.set(blocked().timed());
-  stats_.max_input_buffer.set(input);
-  stats_.max_output_buffer.set(output);
-  stats_.client_buffer_bytes.set(buffers);
+  worker_.stats().pubsub_clients.set(subscribers);
+  worker_.stats().watching_clients.set(watching);
+  worker_.stats().clients_with_timeout.set(worker_.blocked().timed());
+  worker_.stats().max_input_buffer.set(input);
+  worker_.stats().max_output_buffer.set(output);
+  worker_.stats().client_buffer_bytes.set(buffers);
 }
 
 // ---- clients that wait ----
 
-void Worker::forget_blocked(uint64_t client) {
-  std::erase_if(held_tasks_, [client](const HeldTask& held) {
-    return held.task.client_id == client && held.task.spec->has(commands::kBlocking);
-  });
-  held_clients_.erase(client);  // nothing more comes from it
-  blocking_.forget_client(client);
+void Clients::forget_blocked(uint64_t client) {
+  worker_.held().forget_client(client);
+  worker_.blocking().forget_client(client);
 }
 
 // The connection is about to be forgotten: so is its command, wherever it waits.
-void Worker::leave_blocked(const Connection& c) {
-  if (c.held() == Hold::kDeferred) node_.replication().forget_waiter(c.id);
-  if (c.router) router_->client_gone(c.id);
+void Clients::leave_blocked(const Connection& c) {
+  node_.host.client_gone(c.id, c.held() == Hold::kDeferred);
+  if (c.router) worker_.router().client_gone(c.id);
+  cancel_blocked(c);
+}
+
+void Clients::cancel_blocked(const Connection& c) {
   if (c.blocked_at == Connection::kNowhere) return;
-  if (c.blocked_at == index_) return forget_blocked(c.id);
-  outgoing_[c.blocked_at].gone.push_back(c.id);
-  wake();
+  c.blocked_at == worker_.index() ? forget_blocked(c.id) : worker_.mailbox().to(c.blocked_at).gone.push_back(c.id);
+  worker_.wake();
 }
 
-void Worker::count_blocked() {
-  // As in redis-server, who waits for the end of a pause counts as well.
-  stats_.blocked_clients.set(deferred_ + paused_.size() + blocked().size() + router_->blocked_count());
-  stats_.blocking_keys.set(blocked().keys());
-  stats_.blocking_keys_when_gone.set(blocked().keys_when_gone());
-}
-
-// Those who were served and whose connections live here go on with their next commands, which may serve others.
-void Worker::deliver_own_replies() {
-  while (outgoing_[index_].replies) {
-    const std::unique_ptr<ReplyBatch> batch = std::move(outgoing_[index_].replies);
-    deliver_replies(*batch);
-    finish_unit();
-  }
+void Clients::count_blocked() {
+  // As in redis-server, a client that waits for the end of a pause counts too.
+  worker_.stats().blocked_clients.set(deferred_ + worker_.held().paused_clients() + worker_.blocked().size() +
+                                      worker_.router().blocked_count());
+  worker_.stats().blocking_keys.set(worker_.blocked().keys());
+  worker_.stats().blocking_keys_when_gone.set(worker_.blocked().keys_when_gone());
 }
 
 // ---- the end ----
 
-void Worker::reap_connections() {
+void Clients::reap() {
   for (const uint64_t id : dead_) {
     const auto it = connections_.find(id);
     if (it == connections_.end()) continue;
-    if (it->second->kind == commands::SessionKind::kMonitor) node_.stop_monitor(*it->second);
-    if (it->second->subscriptions) leave_channels(*it->second);
-    if (it->second->tracking) leave_tracking(*it->second);
+    if (it->second->kind == commands::SessionKind::kMonitor) node_.channels.stop_monitor(*it->second);
+    if (it->second->subscriptions) worker_.pubsub().leave_channels(*it->second);
+    if (it->second->tracking) worker_.tracker().leave(*it->second);
     leave_blocked(*it->second);
-    node_.slot_moves().connection_closed(id);
+    it->second->resume_deferred();
+    node_.command_logs.client_closed(id, it->second->address, it->second->name);
     count_memory(*it->second);
     if (it->second->internal) {
       --internal_connections_;
+    } else if (it->second->counted_as_router) {
+      node_.clients.router_left();
     } else {
-      node_.client_left();
+      node_.clients.client_left();
     }
     connections_.erase(it);
   }
-  if (!dead_.empty()) stats_.connected_clients.set(connections_.size() - internal_connections_);
+  if (!dead_.empty()) worker_.stats().connected_clients.set(connections_.size() - internal_connections_);
   dead_.clear();
   dead_told_ = 0;
+}
+
+void Clients::tell_of_dead() {
+  for (; dead_told_ < dead_.size(); ++dead_told_) {
+    const Connection* c = find(dead_[dead_told_]);
+    if (c == nullptr || c->blocked_at == Connection::kNowhere || c->blocked_at == worker_.index()) continue;
+    worker_.mailbox().to(c->blocked_at).gone.push_back(c->id);
+  }
+}
+
+bool Clients::finish() {
+  worker_.held().refuse_paused_tasks();
+  std::vector<Connection*> clients;  // their commands may open internal connections
+  for (const auto& [id, c] : connections_) {
+    if (!c->internal) clients.push_back(c.get());
+  }
+  for (Connection* c : clients) c->stop_reading();
+  return std::ranges::none_of(clients, &Connection::owes_replies);
 }
 
 }  // namespace guccho::runtime

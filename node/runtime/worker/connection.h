@@ -12,7 +12,9 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "node/base/memory_limit.h"
 #include "node/commands/command.h"
 #include "node/commands/session.h"
 #include "node/net/output_limit.h"
@@ -22,6 +24,7 @@
 #include "node/resp/batch.h"
 #include "node/resp/buffer.h"
 #include "node/resp/parser.h"
+#include "node/runtime/worker/memory_gate.h"
 #include "node/runtime/worker/reply_order.h"
 #include "node/slots/slots.h"
 #include "node/store/key.h"
@@ -36,9 +39,9 @@ enum class Hold : uint8_t {
   kNone,
   kDrain,      // a barrier, or too many commands under way: until all outstanding replies are there
   kDeferred,   // a command's reply comes later (WAIT, CLUSTER ..., SHUTDOWN)
-  kExclusive,  // waits for the exclusive section, or for Worker::release_later()
-  kPaused,     // CLIENT PAUSE or a manual failover
-  kOutput,     // on the router port: until the client reads. Its input is still read, since it may write first
+  kExclusive,  // waits for the exclusive section, or for Clients::release_later()
+  kPaused,     // CLIENT PAUSE, a manual failover, or a lack of memory
+  kOutput,     // too much is unsent: until the client reads. Its input is still read, since it may write first
 };
 
 // Commands that were parsed together and are dispatched one by one.
@@ -65,14 +68,24 @@ class Connection final : public EventHandler, public commands::Session {
   // On the router port, where replies come from the memory of other nodes: no command runs while so much is unsent,
   // and so few are under way that replies of the recent size would take no more either.
   static constexpr size_t kMostRouted = 32 * 1024 * 1024;
+  // In place of proto-max-bulk-len, which the router's own node has applied.
+  static constexpr uint64_t kMostRoutedBulk = uint64_t{4} << 30;
   static constexpr uint32_t kFirstWindow = 32;
   static constexpr size_t kReadChunk = 16 * 1024;
   // A larger argument is read straight to its full size.
   static constexpr size_t kBigArgument = 32 * 1024;
+  // Read at a time while writers wait for memory.
+  static constexpr size_t kSmallRead = 2 * 1024;
   // Read in one turn of the loop otherwise: commands that run in one go. And written in one: a fast reader would hold
   // the worker until it has all of a large reply.
   static constexpr size_t kMostRead = 32 * 1024;
   static constexpr size_t kMostWritten = 256 * 1024;
+
+  // After a request of this size, the next ones are read in long stretches through the worker's spare buffer. Many
+  // short arguments gain nothing by that, and a request above kLongRead goes into a buffer of its own size.
+  static constexpr size_t kLongRequest = 8 * 1024;
+  static constexpr size_t kLongArgument = 256;  // on average
+  static constexpr size_t kLongRead = 320 * 1024;
 
   Connection(Worker& home, net::Stream stream);
   ~Connection() override;
@@ -112,6 +125,8 @@ class Connection final : public EventHandler, public commands::Session {
   void end_muted();
   // The reply for a reserved place.
   void fill_reply(uint64_t sequence, std::string_view bytes);
+  // The same from another worker, whose batch is not read again.
+  void take_reply(uint64_t sequence, std::string_view bytes);
   bool has_outstanding() const { return !pending_.empty(); }
   // The place that reserve_reply() would reserve now.
   uint64_t next_sequence() const { return pending_.next(); }
@@ -133,11 +148,27 @@ class Connection final : public EventHandler, public commands::Session {
   // Writes what can be written, about `most` bytes; the rest when the socket is reported ready again. False when the
   // connection is to be closed.
   bool flush(size_t most = kMostWritten);
+  bool is_output(const resp::Buffer& buffer) const { return &buffer == &out_; }
+  // The output has a gap for `bytes` before its last two bytes. With `may_write`, the socket takes as much as it can
+  // straight from `bytes`. Only the rest is copied.
+  void fill_gap(std::string_view bytes, bool may_write);
   bool wants_flush() const { return !out_.empty(); }
   void close_soon();
   // Nothing of this client is under way, as far as can be seen from here.
   bool at_rest() const;
   bool closing() const { return closing_; }
+
+  // ---- the client's end (connection_end.cc) ----
+  // The client has closed its side. Its commands still run.
+  bool client_closed() const { return client_closed_; }
+  // Ends a wait that nobody would see the end of. For a connection with client_closed().
+  void stop_waiting();
+  // The node stops: the commands that have arrived are the last ones.
+  void stop_reading();
+  // A command runs, or a reply has not left yet.
+  bool owes_replies() const;
+  // The command that Hold::kPaused keeps back is a blocking one.
+  bool paused_command_blocks = false;
 
   // The connection becomes a replica's: its stream leaves, with output that was not yet sent and input not yet read.
   net::Stream take_stream(std::string& unsent, std::string& unread);
@@ -149,6 +180,29 @@ class Connection final : public EventHandler, public commands::Session {
   size_t memory();
   void shrink_buffers();
 
+  // ---- under a memory limit (connection_memory.cc) ----
+  // When the next command first lacked memory, by nanos_now(): now, if it has not before.
+  uint64_t waits_for_memory_since();
+  MemoryGate::Verdict admit_transaction(const commands::CommandSpec& exec);
+  // Whether the command with this number had its room promised while it arrived. It does not wait for room again: the
+  // buffers of such commands may be all that keeps writers waiting.
+  bool was_admitted(uint64_t command) const {
+    return command == admitted_command_ && memory_pressure() != Pressure::kFull;
+  }
+  size_t query_bytes() const { return query_.size(); }
+  uint64_t promised_bytes() const { return request_room_.bytes(); }
+  // Commands from `sequence` on wait at worker `at` until this client has read (held_commands.h).
+  void note_deferred(uint16_t at, uint64_t sequence);
+  void resume_deferred();
+  // Frees the buffers that are empty.
+  void free_buffers();
+  // A held connection may read again once memory is less short.
+  void read_again();
+  // For `time`, the client has not read its replies, or has not gone on with a long request.
+  bool is_stalled(Millis time) const;
+  bool is_deadlocked(Millis time) const;
+  void close_for_memory(std::string_view why);
+
   // For WAIT: whether a command that may write came since note_logged(), and the end of the replication log then.
   bool wrote = false;
   int64_t written_until = 0;
@@ -159,7 +213,7 @@ class Connection final : public EventHandler, public commands::Session {
     wrote = false;
   }
 
-  // For AofWait. The output is `cleared` bytes that may leave, `waiting` bytes, and a rest that was not judged yet.
+  // For OutputGate. The output is `cleared` bytes that may leave, `waiting` bytes, and a rest that was not judged yet.
   struct Durability {
     size_t cleared = 0;
     size_t waiting = 0;
@@ -184,11 +238,12 @@ class Connection final : public EventHandler, public commands::Session {
   bool internal = false;
 
   // Bookkeeping of the worker.
+  bool counted_as_router = false;  // and not for maxclients
   bool in_flush_list = false;
   bool handed_over = false;  // commands to other workers since the last flush
   // By which routes the last of these were sent, or the last command of the router port that had to leave.
   uint64_t routes_version = 0;
-  bool flush_put_off = false;
+  bool flush_deferred = false;
   net::OutputLimit<UnixMillis> output_limit;
   size_t counted_memory = 0;  // of memory(), in the worker's sum
   replication::ReplicaHello replica_hello;
@@ -199,7 +254,25 @@ class Connection final : public EventHandler, public commands::Session {
 
  private:
   void read_input();
-  bool reads() const { return hold_ == Hold::kNone || hold_ == Hold::kOutput || query_.size() <= kReadChunk; }
+  void read_long_requests();
+  void consume_request(size_t bytes, size_t arguments);
+  // False: nothing came, or the connection has ended.
+  bool read_once(char* into, size_t most);
+  bool reads() const { return !input_ended_ && (hold_ == Hold::kNone || reads_while_held()); }
+  void place_reply(uint64_t sequence, std::string_view bytes, ReplyOrder::Source source);
+  // connection_memory.cc
+  bool reads_while_held() const;
+  bool waits_for_reader() const { return hold_ == Hold::kOutput || !deferred_.empty(); }
+  size_t most_output() const;
+  void admit_request();
+  resp::ParseStatus skip_request(const resp::ParserLimits& limits);
+  void end_large_request();
+  // False: the connection is closed.
+  bool make_room_for(size_t bytes);
+  // connection_end.cc
+  void note_hang_up(uint32_t events);
+  void end_input();
+  void end_output();
   // What was found already, then the rest of the buffer.
   void dispatch_all(Ahead& ahead);
   void update_interest();
@@ -217,8 +290,33 @@ class Connection final : public EventHandler, public commands::Session {
   Hold hold_ = Hold::kNone;
   uint32_t interest_ = 0;
   bool closing_ = false;
+  bool client_closed_ = false;  // the kernel may still have input
+  bool input_ended_ = false;    // query_ has the last byte
+  bool output_ended_ = false;   // replies are discarded
+  bool polled_ = true;
   bool processing_ = false;
   Ahead* ahead_ = nullptr;  // what look_ahead() found, until the next look at the buffer
+
+  bool sends_long_values_ = false;  // by its last request
+
+  size_t admitted_ = 0;  // the request that is arriving may grow to this size
+  MemoryPromise request_room_;
+  bool large_request_ = false;  // it has request_room_ until it is answered
+  bool skipping_ = false;       // it does not fit
+  const commands::CommandSpec* skipped_command_ = nullptr;
+  struct MemoryWait {
+    uint64_t command = 0;  // the count of commands before the one that waits
+    uint64_t since = 0;
+  };
+  MemoryWait memory_wait_;
+  struct Deferral {
+    uint16_t worker;
+    uint64_t sequence;
+  };
+  std::vector<Deferral> deferred_;
+  UnixMillis admitted_at_{};
+  uint64_t admitted_command_ = 0;
+  UnixMillis unsent_since_ = UnixMillis::max();  // the socket has taken nothing of the output since then
 };
 
 }  // namespace guccho::runtime

@@ -1,6 +1,8 @@
 // When a worker compacts its memory.
 #pragma once
 
+#include <vector>
+
 #include "node/store/keyspace.h"
 
 namespace guccho::runtime {
@@ -18,6 +20,9 @@ class Defragmenter {
   void step();
 
  private:
+  bool watch_memory_limit();
+  void step_thoroughly();
+
   Worker& worker_;
   store::Keyspace* keyspace_ = nullptr;  // the one that is compacted
   size_t looks_ = 0;
@@ -26,6 +31,11 @@ class Defragmenter {
   uint64_t next_step_ = 0;
   uint64_t rest_until_ = 0;  // compaction was in vain
   size_t held_before_walk_ = 0;
+  // Near the memory limit: a thorough walk is under way, and the holes that the last one left in each keyspace.
+  bool thorough_ = false;
+  size_t thorough_index_ = 0;
+  size_t used_before_walk_ = 0;
+  std::vector<size_t> settled_;
 };
 
 }  // namespace guccho::runtime

@@ -1,4 +1,5 @@
-// Eviction above maxmemory, over all workers.
+// Eviction above maxmemory, over all workers. Near the memory limit, MemoryKeeper::evict_to() stands for
+// maxmemory.
 //
 // Memory is the node's, keys are a worker's. As in redis-server the best of a few random keys is evicted: every worker
 // publishes how good its best sampled key is, and evicts as long as no other published a better one; then it asks that
@@ -11,13 +12,15 @@
 #include <optional>
 
 #include "node/base/clock.h"
-#include "node/runtime/node.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 namespace {
 
+// The limit may end between two looks at it, and must not read as 0 then.
+constexpr uint64_t kNoLimit = UINT64_MAX / 2;
 constexpr size_t kFreedAtOnce = 1024;
+constexpr size_t kEvictedInARow = 64;
 // How far writes may run ahead of evictions on other workers: a 64th of maxmemory, within these.
 constexpr uint64_t kMinSlack = uint64_t{64} << 10;
 constexpr uint64_t kMaxSlack = uint64_t{8} << 20;
@@ -66,19 +69,25 @@ size_t Eviction::evictable_keys() const {
   using Policy = config::MaxmemoryPolicy;
   const Policy policy = worker_.config().maxmemory_policy;
   const bool all = policy == Policy::kAllkeysLru || policy == Policy::kAllkeysLfu || policy == Policy::kAllkeysRandom;
-  return databases_.sum(all ? &store::Keyspace::keys : &store::Keyspace::keys_with_expiry);
+  return databases_.sum([all](const store::Keyspace& keyspace) { return keyspace.evictable_keys(!all); });
+}
+
+uint64_t Eviction::limit() const {
+  const uint64_t most = node_.memory_keeper.evict_to(worker_.config());
+  return most != 0 ? most : kNoLimit;
 }
 
 uint64_t Eviction::memory_limit_with_slack() const {
-  return worker_.config().maxmemory + std::clamp(worker_.config().maxmemory / 64, kMinSlack, kMaxSlack);
+  const uint64_t most = limit();
+  return most + std::clamp(most / 64, kMinSlack, kMaxSlack);
 }
 
 uint64_t Eviction::bytes_under_way() const {
   if (count_ == 1) return 0;
   uint64_t handed = 0;
   uint64_t taken = 0;
-  for (uint16_t i = 0; i < count_; ++i) handed += node_.worker(i).eviction().handed_bytes_.value();
-  for (uint16_t i = 0; i < count_; ++i) taken += node_.worker(i).eviction().taken_bytes_.value();
+  for (uint16_t i = 0; i < count_; ++i) handed += node_.workers.at(i).eviction().handed_bytes_.value();
+  for (uint16_t i = 0; i < count_; ++i) taken += node_.workers.at(i).eviction().taken_bytes_.value();
   return handed - std::min(handed, taken);  // what was handed over and done between the two sums is in the second only
 }
 
@@ -90,7 +99,7 @@ void Eviction::ask_to_evict() {
 bool Eviction::ask_all_to_evict() {
   bool possible = false;
   for (uint16_t i = 0; i < count_; ++i) {
-    Eviction& w = node_.worker(i).eviction();
+    Eviction& w = node_.workers.at(i).eviction();
     if (w.evictable_keys() == 0 && w.databases_.sum(&store::Keyspace::pending_frees) == 0) continue;
     possible = true;
     w.ask_to_evict();
@@ -99,19 +108,29 @@ bool Eviction::ask_all_to_evict() {
 }
 
 Eviction::Memory Eviction::ensure_memory() {
+  const uint64_t most = limit();
+  if (most == kNoLimit) return Memory::kEnough;
+  if (node_.memory_keeper.refuses_writes()) return Memory::kNone;
   const auto enough = [this](uint64_t used) {
     return used + bytes_under_way() <= memory_limit_with_slack() ? Memory::kEnough : Memory::kWait;
   };
-  uint64_t used = node_.used_memory();
-  if (used <= worker_.config().maxmemory) return enough(used);
-  if (node_.paused(worker_.now(), true))
+  uint64_t used = node_.workers.data_memory();
+  if (const uint64_t coming = used + bytes_under_way(); coming <= most) {
+    room_until_ = own_bytes() + (most - coming) / (2 * uint64_t{count_});
+    return Memory::kEnough;
+  }
+  if (used <= most) return enough(used);
+  if (node_.pauses.holds(worker_.now(), true))
     return Memory::kEnough;  // nothing is evicted; who writes now is let through by the pause
   const auto policy = eviction_policy(worker_.config().maxmemory_policy);
-  if (!policy) return Memory::kNone;
+  const auto without_eviction = [this](uint64_t bytes) {
+    return bytes <= node_.memory_keeper.data_limit(worker_.config()) ? Memory::kEnough : Memory::kNone;
+  };
+  if (!policy) return without_eviction(used);
   evict_here(*policy);
-  used = node_.used_memory();
-  if (used <= worker_.config().maxmemory) return enough(used);
-  if (!ask_all_to_evict()) return Memory::kNone;
+  used = node_.workers.data_memory();
+  if (used <= limit()) return enough(used);
+  if (!ask_all_to_evict()) return without_eviction(used);
   return enough(used) == Memory::kEnough ? Memory::kSoon : Memory::kWait;
 }
 
@@ -124,19 +143,21 @@ void Eviction::evict_here(store::EvictionPolicy policy) {
 }
 
 void Eviction::evict_until(store::EvictionPolicy policy, uint64_t end) {
-  for (;;) {
-    if (node_.used_memory() <= worker_.config().maxmemory) return;
+  // While clients wait for memory, a hand-over to another worker for each key would take too long.
+  const size_t in_a_row = is_memory_short() ? kEvictedInARow : 1;
+  for (size_t evicted = 0;;) {
+    if (node_.workers.data_memory() <= limit()) return;
     if (!databases_.free_step(kFreedAtOnce)) {
       const auto victim = sample_victim(policy);
       if (!victim) return;
-      if (count_ > 1) {
+      if (count_ > 1 && evicted++ % in_a_row == 0) {
         if (Eviction* other = better_place_to_evict(policy, victim->score)) return other->ask_to_evict();
       }
       const std::string_view request[] = {worker_.config().lazyfree_lazy_eviction ? "UNLINK" : "DEL", victim->key};
-      const Worker::InDatabase selected(worker_, victim->db);
+      const Executor::InDatabase selected(worker_.executor(), victim->db);
       databases_[victim->db].erase({victim->slot, victim->key});
-      worker_.replicate(request);
-      worker_.key_changed(victim->slot, victim->key, config::kNotifyEvicted, "evicted");
+      worker_.executor().replicate(request);
+      worker_.executor().key_changed(victim->slot, victim->key, config::kNotifyEvicted, "evicted");
       worker_.stats().evicted_keys.add();
     }
     if (nanos_now() > end) return ask_to_evict();
@@ -158,11 +179,11 @@ std::optional<Eviction::Victim> Eviction::sample_victim(store::EvictionPolicy po
 Eviction* Eviction::better_place_to_evict(store::EvictionPolicy policy, uint64_t own_score) {
   if (is_random(policy)) {
     size_t total = 0;
-    for (uint16_t i = 0; i < count_; ++i) total += node_.worker(i).eviction().evictable_keys();
+    for (uint16_t i = 0; i < count_; ++i) total += node_.workers.at(i).eviction().evictable_keys();
     if (total == 0) return nullptr;
     uint64_t drawn = own_score % total;  // a random number under this policy
     for (uint16_t i = 0; i < count_; ++i) {
-      Eviction& w = node_.worker(i).eviction();
+      Eviction& w = node_.workers.at(i).eviction();
       const size_t keys = w.evictable_keys();
       if (drawn < keys) return &w == this ? nullptr : &w;
       drawn -= keys;
@@ -172,7 +193,7 @@ Eviction* Eviction::better_place_to_evict(store::EvictionPolicy policy, uint64_t
   Eviction* best = nullptr;
   uint64_t best_score = own_score + kNoVictim + 1;
   for (uint16_t i = 0; i < count_; ++i) {
-    Eviction& w = node_.worker(i).eviction();
+    Eviction& w = node_.workers.at(i).eviction();
     const uint64_t score = w.score_.load(std::memory_order_relaxed);
     if (&w == this || w.evictable_keys() == 0) continue;
     if (score == kNoSample) return &w;
@@ -186,8 +207,7 @@ Eviction* Eviction::better_place_to_evict(store::EvictionPolicy policy, uint64_t
 void Eviction::evict_when_asked() {
   asked_.store(false);
   const auto policy = eviction_policy(worker_.config().maxmemory_policy);
-  if (!policy || worker_.config().maxmemory == 0 || !worker_.routes().is_primary || node_.paused(worker_.now(), true))
-    return;
+  if (!policy || limit() == kNoLimit || !worker_.routes().is_primary || node_.pauses.holds(worker_.now(), true)) return;
   evict_here(*policy);
 }
 
@@ -195,19 +215,19 @@ void Eviction::evict_when_asked() {
 // will be needed soon.
 void Eviction::watch_memory() {
   const auto policy = eviction_policy(worker_.config().maxmemory_policy);
-  if (!policy || worker_.config().maxmemory == 0 || !worker_.routes().is_primary) return;
-  const uint64_t used = node_.used_memory();
-  if (used > worker_.config().maxmemory) {
-    if (!node_.paused(worker_.now(), true)) ask_to_evict();
+  if (!policy || limit() == kNoLimit || !worker_.routes().is_primary) return;
+  const uint64_t used = node_.workers.data_memory();
+  if (used > limit()) {
+    if (!node_.pauses.holds(worker_.now(), true)) ask_to_evict();
     return;
   }
-  if (count_ == 1 || used < worker_.config().maxmemory - worker_.config().maxmemory / 8) return;
+  if (count_ == 1 || used < limit() - limit() / 8) return;
   (void)sample_victim(*policy);
 }
 
 void Eviction::release_waiters() {
-  const bool must_wait = worker_.config().maxmemory != 0 && worker_.routes().is_primary &&
-                         node_.used_memory() + bytes_under_way() > memory_limit_with_slack();
+  const bool must_wait = limit() != kNoLimit && worker_.routes().is_primary &&
+                         node_.workers.data_memory() + bytes_under_way() > memory_limit_with_slack();
   if (must_wait) {
     const bool evicting =
         worker_.config().maxmemory_policy != config::MaxmemoryPolicy::kNoEviction && ask_all_to_evict();

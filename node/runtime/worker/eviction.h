@@ -10,7 +10,7 @@
 
 namespace guccho::runtime {
 
-class Node;
+class NodeState;
 class Worker;
 
 class Eviction {
@@ -22,11 +22,14 @@ class Eviction {
     kNone   // nothing can be freed
   };
 
-  Eviction(Node& node, Worker& worker, dataset::Databases& databases, uint16_t workers)
+  Eviction(NodeState& node, Worker& worker, dataset::Databases& databases, uint16_t workers)
       : node_(node), worker_(worker), databases_(databases), count_(workers) {}
 
   // Before a command that needs memory.
   Memory ensure_memory();
+  // Whether ensure_memory() need not be asked: in this turn it found much room, and this worker has not used its share.
+  bool has_room() const { return own_bytes() < room_until_; }
+  void forget_room() { room_until_ = 0; }
   // Some worker found the node above maxmemory.
   bool is_asked() const { return asked_.load(); }
   void evict_when_asked();
@@ -42,11 +45,14 @@ class Eviction {
   // yet may become memory.
   void count_sent(size_t bytes) { handed_bytes_.add(bytes); }
   void count_done(size_t bytes) { taken_bytes_.add(bytes); }
+  // Of all workers. Any thread.
+  uint64_t bytes_under_way() const;
 
  private:
   static constexpr uint64_t kNoSample = 0;
   static constexpr uint64_t kNoVictim = 1;
 
+  uint64_t own_bytes() const { return databases_.sum(&store::Keyspace::used_bytes) + handed_bytes_.value(); }
   void evict_here(store::EvictionPolicy policy);
   void evict_until(store::EvictionPolicy policy, uint64_t end);
   void ask_to_evict();
@@ -57,13 +63,14 @@ class Eviction {
   };
   std::optional<Victim> sample_victim(store::EvictionPolicy policy);
   size_t evictable_keys() const;
+  uint64_t limit() const;
   uint64_t memory_limit_with_slack() const;
-  uint64_t bytes_under_way() const;
 
-  Node& node_;
+  NodeState& node_;
   Worker& worker_;
   dataset::Databases& databases_;
-  const uint16_t count_;  // of workers
+  const uint16_t count_;     // of workers
+  uint64_t room_until_ = 0;  // of own_bytes()
   std::vector<uint64_t> waiters_;
   std::atomic<bool> asked_{false};
   metrics::Counter handed_bytes_;

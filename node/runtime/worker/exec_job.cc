@@ -5,7 +5,7 @@
 #include "node/resp/parser.h"
 #include "node/resp/writer.h"
 #include "node/runtime/worker/exec_plan.h"
-#include "node/runtime/worker/parcels.h"
+#include "node/runtime/worker/worker_message.h"
 
 namespace guccho::runtime {
 

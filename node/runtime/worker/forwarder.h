@@ -4,8 +4,8 @@
 
 #include "node/commands/host.h"
 #include "node/runtime/worker/connection.h"
-#include "node/runtime/worker/parcels.h"
 #include "node/runtime/worker/target.h"
+#include "node/runtime/worker/worker_message.h"
 
 namespace guccho::runtime {
 
@@ -22,7 +22,7 @@ class Forwarder {
 
   virtual ~Forwarder() = default;
 
-  // For a command of the router port. `target` is that of the queue for EXEC. With kHere its error is the refusal.
+  // For a command of the router port. `target` is that of the queue for EXEC. With kHere its refusal holds.
   virtual Way choose(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                      Target& target, bool queueing) = 0;
   // Takes a command over and reserves its place in the reply order.
@@ -45,6 +45,8 @@ class Forwarder {
   virtual bool unblock(uint64_t client, bool with_error) = 0;
   virtual bool blocks(uint64_t client) const = 0;
   virtual size_t blocked_count() const = 0;
+  // The client sends no more: its command does not wait for other clients any longer.
+  virtual void client_closed(uint64_t client) = 0;
   virtual void client_gone(uint64_t client) = 0;
   virtual void rights_changed(const Connection& c) = 0;
   // This node ends soon: a client that waits at another one is to wait elsewhere.

@@ -1,8 +1,9 @@
-// Whether this node serves a command: by its slots, and while a slot moves by the keys that are here.
+// Finding the target of a command, and checking it again later.
+#include "node/runtime/worker/locate.h"
+
 #include <algorithm>
 
 #include "node/commands/scripting.h"
-#include "node/runtime/node.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
@@ -17,34 +18,49 @@ bool begins_with_hash_tag(std::string_view word) {
 
 }  // namespace
 
-Target Worker::find_target(const commands::Caller& caller, const commands::CommandSpec& spec,
-                           std::span<const std::string_view> args, std::optional<Slot> first_slot) {
+Target Locator::find_import_target(const commands::CommandSpec& spec, std::span<const std::string_view> args) {
+  if (!spec.has(commands::kWrite) || !commands::find_keys(spec, args, key_scratch_) || key_scratch_.empty()) {
+    return {.refusal = Refusal::other("ERR This connection only writes the keys of slots that arrive")};
+  }
+  const Slot slot = key_slot(args[key_scratch_.front().index]);
+  const auto is_in_slot = [&](const commands::KeyPosition& key) { return key_slot(args[key.index]) == slot; };
+  if (worker_.routes().arriving.contains(slot) && std::ranges::all_of(key_scratch_, is_in_slot)) return {.slot = slot};
+  return {.refusal = Refusal::other("ERR The key's slot is not arriving at this node")};
+}
+
+Target Locator::find_target(const commands::Caller& caller, const commands::CommandSpec& spec,
+                            std::span<const std::string_view> args, std::optional<Slot> first_slot) {
   if (spec.keys.empty()) return {};
-  if (spec.one_key && first_slot && routes_->served.contains(*first_slot)) return {.slot = first_slot};
-  KeySurvey survey(*routes_, count_, caller);
+  if (caller.importing) return find_import_target(spec, args);
+  if (spec.one_key && first_slot && worker_.routes().served.contains(*first_slot)) return {.slot = first_slot};
+  KeySurvey survey(worker_.routes(), node_.workers.size(), caller);
   survey.add_command(spec, args, key_scratch_);
   // The router splits it, so nobody would read the error.
   if (caller.router && !caller.in_exec && spec.scope == commands::Scope::kEachKey && survey.spans_primaries()) {
-    return {.slot = key_slot(args[1]), .reach = commands::Reach::kKeys, .nowhere_whole = true, .error = "CROSSSLOT"};
+    return {.slot = key_slot(args[1]),
+            .reach = commands::Reach::kKeys,
+            .nowhere_whole = true,
+            .refusal = Refusal::other("CROSSSLOT")};
   }
   if (caller.router && commands::is_script_call(spec)) {
     survey.add_any_slot();
     // Some frameworks declare no keys and pass them as arguments.
-    const auto passed = args.subspan(args[2] == "0" && !routes_->has_one_primary ? 3 : args.size());
+    const auto passed = args.subspan(args[2] == "0" && !worker_.routes().has_one_primary ? 3 : args.size());
     if (const auto key = std::ranges::find_if(passed, begins_with_hash_tag); key != passed.end()) survey.add_key(*key);
   }
-  return survey.target(!survey.is_all_served() && (effective_flags(spec, args) & commands::kWrite) != 0);
+  return survey.target(!survey.is_all_served() &&
+                       (worker_.scripts().effective_flags(spec, args) & commands::kWrite) != 0);
 }
 
-Target Worker::find_target(const commands::Caller& caller, std::span<const commands::QueuedCommand> queue,
-                           std::span<const commands::WatchedKey> watched) {
+Target Locator::find_target(const commands::Caller& caller, std::span<const commands::QueuedCommand> queue,
+                            std::span<const commands::WatchedKey> watched) {
   using commands::Scope;
-  KeySurvey survey(*routes_, count_, caller);
+  KeySurvey survey(worker_.routes(), node_.workers.size(), caller);
   bool writes = false;
   for (const commands::QueuedCommand& q : queue) {
     const std::vector<std::string_view> args = views_of(q);
     survey.add_command(*q.spec, args, key_scratch_);
-    writes |= (effective_flags(*q.spec, args) & commands::kWrite) != 0;
+    writes |= (worker_.scripts().effective_flags(*q.spec, args) & commands::kWrite) != 0;
     if (!caller.any_keys) continue;
     if (q.spec->scope == Scope::kAllShards || q.spec->scope == Scope::kOnePrimary) survey.add_all_slots();
     if (q.spec->scope == Scope::kAnyShard || commands::is_script_call(*q.spec)) survey.add_any_slot();
@@ -56,59 +72,62 @@ Target Worker::find_target(const commands::Caller& caller, std::span<const comma
 }
 
 // The keys are of one slot.
-std::string Worker::route_in_slot(const commands::Caller& caller, std::span<const std::string_view> keys,
-                                  uint32_t flags) {
+Refusal Locator::route_in_slot(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags) {
   const Slot slot = key_slot(keys.front());
-  Worker& owner = data_owner(slot);
-  const RouteTable& routes = owner.routes_version_ > routes_version_ ? *owner.routes_ : *routes_;
+  Worker& owner = worker_.data_owner(slot);
+  const RouteTable& routes = owner.routes_version() > worker_.routes_version() ? owner.routes() : worker_.routes();
   if (routes.served.contains(slot)) return {};
-  if (owner.leaving_.puts_off(slot, has_effect(flags))) return std::string(migration::kLeavingError);
+  const cluster::SlotTable::Moving* moving = routes.view->slots->migration_of(slot);
+  if (owner.leaving().puts_off(slot) || (moving != nullptr && moving->in_doubt)) {
+    return Refusal::other(migration::kLeavingError);
+  }
   routing::Query query{.slot = slot,
                        .writes = (flags & commands::kWrite) != 0,
                        .asking = caller.asking || (flags & commands::kAsking) != 0,
                        .readonly_connection = caller.readonly};
   for (const std::string_view key : keys) {
-    const bool here = owner.databases_[caller.db].find_live({slot, key}, now_, store::Touch::kNo) != nullptr;
+    const bool here = owner.databases()[caller.db].find_live({slot, key}, worker_.now(), store::Touch::kNo) != nullptr;
     ++(here ? query.keys_present : query.keys_missing);
     query.multiple_keys |= key != keys.front();
-    if (owner.leaving_.holds_back(key, here, has_effect(flags))) return std::string(migration::kLeavingError);
+    if (owner.leaving().holds_back(key, here, has_effect(flags))) return Refusal::other(migration::kLeavingError);
   }
   const routing::Decision decision = routing::route(*routes.view, query);
-  if (std::holds_alternative<routing::Serve>(decision)) return {};
-  if (std::holds_alternative<routing::Ask>(decision)) stats_.redirects_ask.add();
-  return routing::error_text(*routes.view, decision, {.tls = caller.tls, .ipv6 = caller.ipv6});
+  if (std::holds_alternative<routing::Ask>(decision)) worker_.stats().redirects_ask.add();
+  return Refusal::of(*routes.view, decision, {.tls = caller.tls, .ipv6 = caller.ipv6});
 }
 
-std::string Worker::route_keys(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags) {
+Refusal Locator::route_keys(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags) {
   if (keys.empty()) return {};
   if (caller.reach == commands::Reach::kSlot) return route_in_slot(caller, keys, flags);
-  const auto is_served = [&](const std::string_view& key) { return route_in_slot(caller, {&key, 1}, flags).empty(); };
-  return std::ranges::all_of(keys, is_served) ? "" : routing::error_text(*routes_->view, routing::TryAgain{}, {});
+  const auto is_served = [&](const std::string_view& key) { return !route_in_slot(caller, {&key, 1}, flags); };
+  return std::ranges::all_of(keys, is_served) ? Refusal()
+                                              : Refusal::of(*worker_.routes().view, routing::TryAgain{}, {});
 }
 
-void Worker::collect_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args,
-                          std::vector<std::string_view>& keys) {
+void Locator::collect_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                           std::vector<std::string_view>& keys) {
   if (spec.keys.empty() || !commands::find_keys(spec, args, key_scratch_)) return;
   for (const commands::KeyPosition& k : key_scratch_) keys.push_back(args[k.index]);
 }
 
-std::string Worker::route_by_keys(const commands::Caller& caller, const commands::CommandSpec& spec,
-                                  std::span<const std::string_view> args) {
+Refusal Locator::route_by_keys(const commands::Caller& caller, const commands::CommandSpec& spec,
+                               std::span<const std::string_view> args) {
   std::vector<std::string_view> keys;
   collect_keys(spec, args, keys);
-  return route_keys(caller, keys, effective_flags(spec, args));
+  return route_keys(caller, keys, worker_.scripts().effective_flags(spec, args));
 }
 
-std::string Worker::why_no_longer(const commands::CommandSpec& spec, std::span<const std::string_view> args,
-                                  const commands::Caller& caller) {
-  if (spec.keys.empty()) return !routes_->is_primary && spec.has(commands::kWrite) ? std::string(kReadonlyError) : "";
+Refusal Locator::recheck_route(const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                               const commands::Caller& caller) {
+  if (spec.keys.empty())
+    return !worker_.routes().is_primary && spec.has(commands::kWrite) ? Refusal::other(kReadonlyError) : Refusal();
   const Target target = find_target(caller, spec, args);
-  return target.route_at_owner ? route_by_keys(caller, spec, args) : target.error;
+  return target.route_at_owner ? route_by_keys(caller, spec, args) : target.refusal;
 }
 
-std::string Worker::why_no_longer(const ExecJob& job, const commands::Caller& caller) {
+Refusal Locator::recheck_route(const ExecJob& job, const commands::Caller& caller) {
   const Target target = find_target(caller, job.queue, {});
-  if (!target.error.empty()) return target.error;
+  if (target.refusal) return target.refusal;
   std::vector<std::string_view> keys;
   uint32_t flags = job.effect ? uint32_t{commands::kMayReplicate} : 0;
   for (const commands::QueuedCommand& q : job.queue) {
@@ -116,8 +135,8 @@ std::string Worker::why_no_longer(const ExecJob& job, const commands::Caller& ca
     flags |= q.spec->flags & commands::kWrite;
   }
   if (target.route_at_owner) return route_keys(caller, keys, flags);
-  if (target.slot || (flags & commands::kWrite) == 0 || routes_->is_primary) return {};
-  return "EXECABORT Transaction discarded because of: " + std::string(kReadonlyError);
+  if (target.slot || (flags & commands::kWrite) == 0 || worker_.routes().is_primary) return {};
+  return Refusal::other(exec_abort(kReadonlyError));
 }
 
 }  // namespace guccho::runtime

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <string>
 
+#include "node/base/copy.h"
+#include "node/base/memory_limit.h"
 #include "node/resp/writer.h"
 
 namespace guccho::runtime {
@@ -59,7 +61,7 @@ void LogBatch::begin_unit(Wrap wrap) {
 void LogBatch::end_unit() {
   if (--depth_ != 0 || unit_requests_ <= (wrap_ == Wrap::kAlways ? 0 : 1)) return;
   if (db_ != Database()) select(Database());
-  std::ranges::copy(resp::kMultiRequest, bytes_.open_gap(unit_begin_, resp::kMultiRequest.size()));
+  copy_bytes(resp::kMultiRequest, bytes_.open_gap(unit_begin_, resp::kMultiRequest.size()));
   bytes_.append(resp::kExecRequest);
 }
 
@@ -70,9 +72,8 @@ void LogBatch::empty_unit() {
 }
 
 void LogBatch::consume_finished() {
-  constexpr size_t kKeptRoom = size_t{1} << 20;
   bytes_.consume(finished().size());
-  bytes_.shrink(kKeptRoom);
+  bytes_.shrink(most_spare_bytes());
   unit_begin_ = 0;
   last_db_ = Database();
 }

@@ -29,6 +29,8 @@ class LogBatch {
   // All but the open unit.
   std::string_view finished() const { return bytes_.view().substr(0, depth_ == 0 ? size() : unit_begin_); }
   void consume_finished();
+  size_t memory() const { return bytes_.capacity(); }
+  void free_spare_room() { bytes_.shrink(0); }
 
  private:
   void select(Database db);

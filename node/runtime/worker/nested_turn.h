@@ -7,12 +7,12 @@
 //                      a script does. First in turn is what the turn outside had gathered: it has been read, so
 //                      nothing else would tell of it. The script's own connection, whose buffers the script uses, is
 //                      left alone
-//   tasks              are refused: those behind the script in its batch, and those of new parcels
+//   tasks              are refused: those behind the script in its batch, and those of new messages
 //   replies, messages  are delivered. Those for a connection that is in the middle of a command wait for it, in their
-//                      order (Worker::late_replies_)
+//                      order (TaskRunner::late_replies_)
 //   clients that left  are forgotten, so that nothing is taken for them: those of others here, and those of this worker
 //                      elsewhere. Their connections are closed by the turn outside
-//   replies held back  after an absence (absence.cc) leave once our slots are confirmed, unless they have changed
+//   replies held back  after an absence (output_gate.h) leave once our slots are confirmed, unless they have changed
 //   mail               runs; what would touch data asks Worker::serves_busy()
 //   all else           waits: who is served by a changed key, the primary's stream, snapshots, expiry, timers
 //
@@ -38,10 +38,8 @@ class NestedTurn {
   NestedTurn& operator=(const NestedTurn&) = delete;
 
  private:
-  void send_finished(uint16_t to);
-
   Worker& worker_;
-  std::vector<Parcel> outside_;  // handlers down the stack hold references into it
+  std::vector<WorkerMessage> outside_;  // handlers down the stack hold references into it
   const UnixMillis now_;
   const bool gathering_;
 };

@@ -1,13 +1,13 @@
-// Pub/sub on a worker and across the node: subscribing, publishing, keyspace events.
+// Subscribing, publishing and delivering.
+#include "node/runtime/worker/publish.h"
+
 #include <algorithm>
 
 #include "node/base/glob.h"
-#include "node/runtime/node.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
-using commands::Session;
 using commands::SessionKind;
 using commands::SubscriptionKind;
 
@@ -69,63 +69,41 @@ const NodeId& shard_of(const cluster::NodeView& n) {
 
 }  // namespace
 
+PubSub::PubSub(Worker& worker, NodeState& node)
+    : worker_(worker), node_(node), subscribers_(node.directory), relays_(node.relay_directory) {}
+
 // ---- subscribing ----
 
-void Node::subscribed(Session& session, SubscriptionKind kind, std::string_view name) {
-  auto& c = static_cast<Connection&>(session);
+void PubSub::subscribed(Connection& c, SubscriptionKind kind, std::string_view name) {
   if (c.kind == SessionKind::kNormal) c.kind = SessionKind::kPubsub;
-  Worker& w = c.home();
-  of_kind(w.subscriptions(), kind)[std::string(name)].insert(&c);
-  if (c.router) w.router().subscription_changed(kind, name, true);
-  SubscriptionDirectory& directory = c.of_router ? relay_directory_ : directory_;
-  if (kind == SubscriptionKind::kPattern) return directory.add_pattern(w.index(), name);
-  directory.add(kind == SubscriptionKind::kShard, w.index(), name);
+  of_kind(subscriptions_, kind)[std::string(name)].insert(&c);
+  if (c.router) worker_.router().subscription_changed(kind, name, true);
+  SubscriptionDirectory& directory = c.of_router ? node_.relay_directory : node_.directory;
+  if (kind == SubscriptionKind::kPattern) return directory.add_pattern(worker_.index(), name);
+  directory.add(kind == SubscriptionKind::kShard, worker_.index(), name);
 }
 
-void Node::unsubscribed(Session& session, SubscriptionKind kind, std::string_view name) {
-  auto& c = static_cast<Connection&>(session);
+void PubSub::unsubscribed(Connection& c, SubscriptionKind kind, std::string_view name) {
   if (c.kind == SessionKind::kPubsub && c.subscriptions->empty()) c.kind = SessionKind::kNormal;
-  Worker& w = c.home();
-  remove_from(of_kind(w.subscriptions(), kind), name, c);
-  if (c.router) w.router().subscription_changed(kind, name, false);
-  SubscriptionDirectory& directory = c.of_router ? relay_directory_ : directory_;
-  if (kind == SubscriptionKind::kPattern) return directory.remove_pattern(w.index(), name);
-  directory.remove(kind == SubscriptionKind::kShard, w.index(), name);
-}
-
-std::vector<std::string> Node::channels(bool sharded) {
-  return directory_.channels(sharded);
-}
-uint64_t Node::subscribers(bool sharded, std::string_view channel) {
-  return directory_.subscribers(sharded, channel);
-}
-uint64_t Node::patterns() {
-  return directory_.patterns().first->size();
-}
-
-std::vector<std::string> Node::pattern_names() {
-  const auto patterns = directory_.patterns().first;
-  std::vector<std::string> names;
-  for (const auto& pattern : *patterns) names.push_back(pattern->text);
-  return names;
-}
-
-uint64_t Node::receivers(std::string_view channel) {
-  std::vector<uint16_t> workers;
-  return DirectoryReader(directory_).receivers(false, channel, workers);
+  remove_from(of_kind(subscriptions_, kind), name, c);
+  if (c.router) worker_.router().subscription_changed(kind, name, false);
+  SubscriptionDirectory& directory = c.of_router ? node_.relay_directory : node_.directory;
+  if (kind == SubscriptionKind::kPattern) return directory.remove_pattern(worker_.index(), name);
+  directory.remove(kind == SubscriptionKind::kShard, worker_.index(), name);
 }
 
 // The connection is about to be forgotten.
-void Worker::leave_channels(Connection& c) {
+void PubSub::leave_channels(Connection& c) {
   commands::Subscriptions had = std::exchange(*c.subscriptions, {});
-  for (const std::string& name : had.channels) node_.unsubscribed(c, SubscriptionKind::kChannel, name);
-  for (const std::string& name : had.patterns) node_.unsubscribed(c, SubscriptionKind::kPattern, name);
-  for (const std::string& name : had.shard_channels) node_.unsubscribed(c, SubscriptionKind::kShard, name);
+  for (const std::string& name : had.channels) unsubscribed(c, SubscriptionKind::kChannel, name);
+  for (const std::string& name : had.patterns) unsubscribed(c, SubscriptionKind::kPattern, name);
+  for (const std::string& name : had.shard_channels) unsubscribed(c, SubscriptionKind::kShard, name);
 }
 
 // Shard channels whose slot has left this shard: their subscribers are told, and subscribe where the slot is now.
-void Worker::drop_foreign_shard_channels() {
-  const cluster::View& view = *routes_->view;
+void PubSub::drop_foreign_shard_channels() {
+  if (subscriptions_.shard_channels.empty()) return;
+  const cluster::View& view = *worker_.routes().view;
   std::vector<std::string> lost;
   for (const auto& [channel, receivers] : subscriptions_.shard_channels) {
     const cluster::NodeView* owner = view.owner_of(key_slot(channel));
@@ -136,7 +114,7 @@ void Worker::drop_foreign_shard_channels() {
     for (Connection* c : receivers) {
       if (c->router || c->of_router) continue;  // these get the messages of any shard
       c->subscriptions->shard_channels.erase(channel);
-      node_.unsubscribed(*c, SubscriptionKind::kShard, channel);
+      unsubscribed(*c, SubscriptionKind::kShard, channel);
       resp::Buffer out;
       resp::ReplyWriter reply(out, c->resp);
       reply.push(3);
@@ -146,18 +124,29 @@ void Worker::drop_foreign_shard_channels() {
       c->push_message(out.view());
     }
   }
-  if (!lost.empty()) wake();
+  if (!lost.empty()) worker_.wake();
+}
+
+// The cluster has forgotten this node. A closed connection tells a subscriber to subscribe again, at another node.
+void PubSub::close_subscribers() {
+  for (const auto& [id, c] : worker_.clients().all()) {
+    if (!c->subscriptions || c->of_router) continue;
+    if (c->subscriptions->channels.empty() && c->subscriptions->patterns.empty()) continue;
+    c->close_after_reply = true;
+    worker_.output().schedule(*c);
+  }
+  worker_.wake();
 }
 
 // ---- publishing ----
 
-uint64_t Worker::publish(bool sharded, std::string_view channel, std::string_view message) {
+uint64_t PubSub::publish(bool sharded, std::string_view channel, std::string_view message) {
   const uint64_t receivers = publish_here(sharded ? Origin::kHere : Origin::kBroadcast, sharded, channel, message);
-  node_.publish_to_cluster(*routes_->view, sharded, channel, message);
-  return receivers + (sharded ? 0 : router_->receivers_elsewhere(running_client_, channel));
+  publish_to_cluster(sharded, channel, message);
+  return receivers + (sharded ? 0 : worker_.router().receivers_elsewhere(worker_.executor().running_client(), channel));
 }
 
-uint64_t Worker::publish_here(Origin origin, bool sharded, std::string_view channel, std::string_view message) {
+uint64_t PubSub::publish_here(Origin origin, bool sharded, std::string_view channel, std::string_view message) {
   receivers_.clear();
   const uint64_t count = subscribers_.receivers(sharded, channel, receivers_);
   if (origin == Origin::kHere) relays_.receivers(sharded, channel, receivers_);
@@ -167,22 +156,56 @@ uint64_t Worker::publish_here(Origin origin, bool sharded, std::string_view chan
   receivers_.erase(repeated.begin(), repeated.end());
   const auto shared = std::make_shared<const PublishedMessage>(
       PublishedMessage{origin, sharded, std::string(channel), std::string(message)});
-  for (const uint16_t w : receivers_) (w == index_ ? own_messages_ : outgoing_[w].messages).push_back(shared);
+  for (const uint16_t w : receivers_)
+    (w == worker_.index() ? own_messages_ : worker_.mailbox().to(w).published).push_back(shared);
   return count;
 }
 
-void Worker::deliver_own_messages() {
-  if (serving_busy_) return;  // the script is not over
+void PubSub::publish_to_cluster(bool sharded, std::string_view channel, std::string_view message) {
+  const cluster::View& view = worker_.view();
+  const bool anybody = sharded
+                           ? std::ranges::any_of(view.nodes,
+                                                 [&](const cluster::NodeView& n) {
+                                                   return &n != &view.self() && shard_of(n) == shard_of(view.self());
+                                                 })
+                           : view.nodes.size() > 1;
+  if (!anybody) return;
+  node_.host.tell_core(
+      cluster::PublishToCluster{.sharded = sharded, .channel = std::string(channel), .message = std::string(message)});
+}
+
+void PubSub::notify_key_event(uint32_t event_class, std::string_view event, std::string_view key) {
+  const uint32_t wanted = worker_.config().notify_keyspace_events;
+  if ((wanted & event_class) == 0) return;
+  const Origin origin = worker_.routes().is_primary ? Origin::kHere : Origin::kCopy;
+  std::string channel;
+  if ((wanted & config::kNotifyKeyspace) != 0) {
+    channel.assign("__keyspace@").append(std::to_string(worker_.executor().database().value)).append("__:").append(key);
+    publish_here(origin, false, channel, event);
+  }
+  if ((wanted & config::kNotifyKeyevent) != 0) {
+    channel.assign("__keyevent@")
+        .append(std::to_string(worker_.executor().database().value))
+        .append("__:")
+        .append(event);
+    publish_here(origin, false, channel, key);
+  }
+}
+
+// ---- delivering ----
+
+void PubSub::deliver_own_messages() {
+  if (worker_.serves_busy()) return;  // the script is not over
   for (const auto& message : std::exchange(own_messages_, {})) deliver(*message);
 }
 
-void Worker::deliver(const PublishedMessage& m) {
+void PubSub::deliver(const PublishedMessage& m) {
   const auto& channels = m.sharded ? subscriptions_.shard_channels : subscriptions_.channels;
   if (const auto it = channels.find(m.channel); it != channels.end()) {
     Frames frames({m.sharded ? "smessage" : "message", m.channel, m.message});
-    if (m.sharded && config_->cluster_slot_stats_enabled) [[unlikely]] {
+    if (m.sharded && worker_.config().cluster_slot_stats_enabled) [[unlikely]] {
       const size_t bytes = frames.as(resp::Version::kResp2).size() * it->second.size();
-      stats_.slots.add(key_slot(m.channel).value, {.nanos = 0, .bytes_in = 0, .bytes_out = bytes});
+      worker_.stats().slots.add(key_slot(m.channel).value, {.nanos = 0, .bytes_in = 0, .bytes_out = bytes});
     }
     send(it->second, m.origin, std::move(frames));
   }
@@ -192,9 +215,7 @@ void Worker::deliver(const PublishedMessage& m) {
   }
 }
 
-// ---- the cluster ----
-
-void Worker::deliver_relayed(SubscriptionKind kind, std::string_view name, std::string_view channel,
+void PubSub::deliver_relayed(SubscriptionKind kind, std::string_view name, std::string_view channel,
                              std::string_view message) {
   const auto& subscribed = of_kind(subscriptions_, kind);
   const auto it = subscribed.find(name);
@@ -204,51 +225,6 @@ void Worker::deliver_relayed(SubscriptionKind kind, std::string_view name, std::
                       : Frames({kind == SubscriptionKind::kShard ? "smessage" : "message", channel, message});
   for (Connection* c : it->second) {
     if (c->router) c->push_message(frames.as(c->resp));
-  }
-}
-
-void Node::publish_to_cluster(const cluster::View& view, bool sharded, std::string_view channel,
-                              std::string_view message) {
-  const bool anybody = sharded
-                           ? std::ranges::any_of(view.nodes,
-                                                 [&](const cluster::NodeView& n) {
-                                                   return &n != &view.self() && shard_of(n) == shard_of(view.self());
-                                                 })
-                           : view.nodes.size() > 1;
-  if (!anybody) return;
-  tell_core(
-      cluster::PublishToCluster{.sharded = sharded, .channel = std::string(channel), .message = std::string(message)});
-}
-
-void Node::deliver_from_cluster(bool sharded, std::string channel, std::string message) {
-  std::vector<uint16_t> receivers;
-  DirectoryReader(directory_).receivers(sharded, channel, receivers);
-  if (receivers.empty()) return;
-  std::ranges::sort(receivers);
-  const auto repeated = std::ranges::unique(receivers);
-  receivers.erase(repeated.begin(), repeated.end());
-  const auto shared = std::make_shared<const PublishedMessage>(
-      PublishedMessage{sharded ? Origin::kCopy : Origin::kBroadcast, sharded, std::move(channel), std::move(message)});
-  for (const uint16_t w : receivers) {
-    Worker& to = worker(w);
-    to.post([&to, shared] { to.deliver(*shared); });
-  }
-}
-
-// ---- keyspace events ----
-
-void Worker::notify_key_event(uint32_t event_class, std::string_view event, std::string_view key) {
-  const uint32_t wanted = config_->notify_keyspace_events;
-  if ((wanted & event_class) == 0) return;
-  const Origin origin = routes_->is_primary ? Origin::kHere : Origin::kCopy;
-  std::string channel;
-  if ((wanted & config::kNotifyKeyspace) != 0) {
-    channel.assign("__keyspace@").append(std::to_string(db_.value)).append("__:").append(key);
-    publish_here(origin, false, channel, event);
-  }
-  if ((wanted & config::kNotifyKeyevent) != 0) {
-    channel.assign("__keyevent@").append(std::to_string(db_.value)).append("__:").append(event);
-    publish_here(origin, false, channel, key);
   }
 }
 

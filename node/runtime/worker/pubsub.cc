@@ -72,27 +72,29 @@ void SubscriptionDirectory::remove_pattern(uint16_t worker, std::string_view pat
 
 void SubscriptionDirectory::change_pattern(uint16_t worker, std::string_view pattern, bool add) {
   std::lock_guard lock(patterns_mutex_);
-  auto fresh = std::make_shared<Patterns>(*patterns_);
-  auto it = std::ranges::find_if(*fresh, [&](const auto& p) { return p->text == pattern; });
-  if (it == fresh->end()) {
-    if (!add) return;
-    fresh->push_back(std::make_shared<const Pattern>(Pattern{std::string(pattern), std::vector<uint32_t>(workers_)}));
-    it = std::prev(fresh->end());
-  }
-  auto changed = std::make_shared<Pattern>(**it);
+  auto it = patterns_.find(pattern);
+  if (it == patterns_.end() && !add) return;
+  auto changed = std::make_shared<Pattern>(
+      it != patterns_.end() ? *it->second : Pattern{std::string(pattern), std::vector<uint32_t>(workers_)});
   changed->counts[worker] += add ? 1u : -1u;
   if (std::ranges::all_of(changed->counts, [](uint32_t n) { return n == 0; })) {
-    fresh->erase(it);
+    patterns_.erase(it);
   } else {
-    *it = std::move(changed);
+    patterns_.insert_or_assign(std::string(pattern), std::move(changed));
   }
-  patterns_ = std::move(fresh);
+  pattern_list_.reset();
   patterns_version_.fetch_add(1, std::memory_order_release);
 }
 
 std::pair<std::shared_ptr<const SubscriptionDirectory::Patterns>, uint64_t> SubscriptionDirectory::patterns() const {
   std::lock_guard lock(patterns_mutex_);
-  return {patterns_, patterns_version_.load(std::memory_order_relaxed)};
+  if (!pattern_list_) {
+    Patterns list;
+    list.reserve(patterns_.size());
+    for (const auto& [text, pattern] : patterns_) list.push_back(pattern);
+    pattern_list_ = std::make_shared<const Patterns>(std::move(list));
+  }
+  return {pattern_list_, patterns_version_.load(std::memory_order_relaxed)};
 }
 
 uint64_t SubscriptionDirectory::matching(const Patterns& patterns, std::string_view channel,
@@ -116,8 +118,9 @@ std::vector<std::string> SubscriptionDirectory::channels(bool sharded) const {
 }
 
 metrics::PubsubPart SubscriptionDirectory::measure() const {
+  std::lock_guard lock(patterns_mutex_);
   return {.channels = space(false).channels.load(),
-          .patterns = patterns().first->size(),
+          .patterns = patterns_.size(),
           .shard_channels = space(true).channels.load()};
 }
 

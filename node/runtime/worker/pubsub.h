@@ -40,7 +40,7 @@ class LocalSubscriptions {
 };
 
 // Any thread. A channel costs its stripe's mutex for one look-up, and nothing at all while nobody subscribes to
-// anything; patterns are an immutable list that workers keep until it changes.
+// anything. Workers keep an immutable list of the patterns, which the first reader after a change makes anew.
 class SubscriptionDirectory {
  public:
   explicit SubscriptionDirectory(uint16_t workers) : workers_(workers) {}
@@ -85,7 +85,8 @@ class SubscriptionDirectory {
   const uint16_t workers_;
   std::array<Space, 2> spaces_;
   mutable std::mutex patterns_mutex_;
-  std::shared_ptr<const Patterns> patterns_ = std::make_shared<const Patterns>();
+  StringMap<std::shared_ptr<const Pattern>> patterns_;
+  mutable std::shared_ptr<const Patterns> pattern_list_;  // null: outdated
   std::atomic<uint64_t> patterns_version_{1};
 };
 

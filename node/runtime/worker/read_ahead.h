@@ -8,7 +8,7 @@
 
 #include "node/dataset/databases.h"
 #include "node/runtime/worker/connection.h"
-#include "node/runtime/worker/parcels.h"
+#include "node/runtime/worker/worker_message.h"
 
 namespace guccho::runtime {
 

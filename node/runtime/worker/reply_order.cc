@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/base/copy.h"
+
 namespace guccho::runtime {
 
 namespace {
@@ -33,40 +35,41 @@ void ReplyOrder::grow() {
   ring_ = std::move(larger);
 }
 
-bool ReplyOrder::fill(uint64_t place, std::string_view reply, resp::Buffer& out) {
+bool ReplyOrder::fill(uint64_t place, std::string_view reply, resp::Buffer& out, Source source) {
   if (place < first_ || place - first_ >= count_) return false;
   Place& p = at(place);
   if (p.done) return false;
   p.done = true;
   if (p.drop) reply = {};
   if (place == first_) {
-    leave(out, reply);
+    source == Source::kSpent ? out.pour(reply) : out.append(reply);
+    leave(out);
     return true;
   }
   filled_bytes_ += reply.size();
   if (reply.size() <= kInline) {
-    std::ranges::copy(reply, p.bytes.data());
+    copy_bytes(reply, p.bytes.data());
     p.size = static_cast<uint8_t>(reply.size());
   } else {
-    p.text = std::make_unique<std::string>(reply);
+    p.text = std::make_unique<resp::Buffer>(reply.size());
+    source == Source::kSpent ? p.text->pour(reply) : p.text->append(reply);
   }
   return false;
 }
 
-// The first place leaves with this reply, then what may follow it.
-void ReplyOrder::leave(resp::Buffer& out, std::string_view reply) {
-  out.append(reply);
+// The reply of the first place is in `out`. Appends the replies that may follow it.
+void ReplyOrder::leave(resp::Buffer& out) {
   for (;;) {
     ++first_;
     --count_;
     const size_t follow = count_ == 0 ? behind_.size() : static_cast<size_t>(at(first_).start - passed_);
-    out.append(behind_.view().substr(0, follow));
+    out.pour(behind_.view().substr(0, follow));
     behind_.consume(follow);
     passed_ += follow;
     if (count_ == 0 || !at(first_).done) return;
     Place& p = at(first_);
     filled_bytes_ -= p.reply().size();
-    out.append(p.reply());
+    out.pour(p.reply());
     p.text.reset();
   }
 }

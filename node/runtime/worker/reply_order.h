@@ -19,6 +19,9 @@ namespace guccho::runtime {
 
 class ReplyOrder {
  public:
+  // Whether the bytes of a reply are read again afterwards (see Buffer::pour).
+  enum class Source : uint8_t { kKept, kSpent };
+
   // No place is reserved: replies go straight to what is sent.
   bool empty() const { return count_ == 0; }
   // Places.
@@ -30,11 +33,12 @@ class ReplyOrder {
   resp::Buffer& behind() { return behind_; }
   // The next place; `drop`: the reply is to be thrown away when it comes.
   uint64_t reserve(bool drop);
+  uint64_t first() const { return first_; }
   // What reserve() would return.
   uint64_t next() const { return first_ + count_; }
   // The reply for a place. Places that are not reserved (any more), and those that have theirs, are passed over. True
   // when something could leave: it was appended to `out`, with what waited behind it.
-  bool fill(uint64_t place, std::string_view reply, resp::Buffer& out);
+  bool fill(uint64_t place, std::string_view reply, resp::Buffer& out, Source source = Source::kKept);
   // Gives memory back that only many places needed.
   void shrink();
 
@@ -42,18 +46,18 @@ class ReplyOrder {
   static constexpr size_t kInline = 36;
   struct Place {
     uint64_t start = 0;                 // of this place in behind_, counted from the first byte ever put there
-    std::unique_ptr<std::string> text;  // a longer reply
+    std::unique_ptr<resp::Buffer> text; // a longer reply
     bool done = false;
     bool drop = false;
     uint8_t size = 0;  // of a short one
     std::array<char, kInline> bytes;
 
-    std::string_view reply() const { return text ? std::string_view(*text) : std::string_view(bytes.data(), size); }
+    std::string_view reply() const { return text ? text->view() : std::string_view(bytes.data(), size); }
   };
 
   Place& at(uint64_t place) { return ring_[place & (ring_.size() - 1)]; }
   void grow();
-  void leave(resp::Buffer& out, std::string_view reply);
+  void leave(resp::Buffer& out);
 
   std::vector<Place> ring_;  // a power of two, or none
   uint64_t first_ = 0;       // the first place

@@ -14,8 +14,9 @@
 #include "node/base/log.h"
 #include "node/commands/host.h"
 #include "node/commands/permission.h"
-#include "node/runtime/node.h"
+#include "node/runtime/worker/rights.h"
 #include "node/runtime/worker/script_run.h"
+#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -47,9 +48,14 @@ uint32_t command_flags(uint32_t flags, uint32_t script) {
   return flags;
 }
 
+scripting::Origin origin_of(const commands::Caller& caller) {
+  return caller.from_primary ? scripting::Origin::kPrimary : scripting::Origin::kEval;
+}
+
 bool is_function(const CommandSpec& spec) {
   return spec.name.starts_with("fcall");
 }
+
 bool is_by_sha(const CommandSpec& spec) {
   return spec.name.starts_with("evalsha");
 }
@@ -58,12 +64,11 @@ bool is_by_sha(const CommandSpec& spec) {
 
 // ---- before it runs ----
 
-uint32_t Worker::effective_flags(const CommandSpec& spec, std::span<const std::string_view> args) {
+uint32_t ScriptRunner::effective_flags(const CommandSpec& spec, std::span<const std::string_view> args) {
   if (!spec.has(commands::kSkipMonitor) || !commands::is_script_call(spec)) return spec.flags;
   if (is_function(spec)) {
-    const scripting::LibrariesPtr libraries = node_.functions().current();
-    const auto it = libraries->functions.find(args[1]);
-    return it == libraries->functions.end() ? spec.flags : command_flags(spec.flags, it->second.info().flags);
+    const auto function = node_.functions.find(args[1]);
+    return function ? command_flags(spec.flags, function->info().flags) : spec.flags;
   }
   if (is_by_sha(spec)) {
     const scripting::Evaluator::Compiled* script = evaluator().by_sha(args[1]);
@@ -74,31 +79,34 @@ uint32_t Worker::effective_flags(const CommandSpec& spec, std::span<const std::s
   return head ? command_flags(spec.flags, head->flags) : spec.flags;
 }
 
-bool Worker::reaches_far(const commands::Caller& caller, commands::Reach reach, const CommandSpec& spec,
-                         std::span<const std::string_view> args) {
-  if (count_ == 1 || !commands::is_script_call(spec)) return false;
+bool ScriptRunner::may_write(const CommandSpec& spec, std::span<const std::string_view> args) {
+  return has_effect(effective_flags(spec, args));
+}
+
+bool ScriptRunner::reaches_far(const commands::Caller& caller, commands::Reach reach, const CommandSpec& spec,
+                               std::span<const std::string_view> args) {
+  if (node_.workers.size() == 1 || !commands::is_script_call(spec)) return false;
   if (reach != commands::Reach::kSlot) return true;
-  const bool doubts_new = caller.any_keys && routes_->has_one_primary;
+  const bool doubts_new = caller.any_keys && worker_.routes().has_one_primary;
   if (!node_.has_far_scripts() && !doubts_new) return false;
   const auto may = [&](const scripting::Habits& h) { return h.uses_undeclared_slots() || (doubts_new && h.is_new()); };
   if (is_function(spec)) {
-    const scripting::LibrariesPtr libraries = node_.functions().current();
-    const auto it = libraries->functions.find(args[1]);
-    return it != libraries->functions.end() && may(*it->second.library->habits);
+    const auto function = node_.functions.find(args[1]);
+    return function && may(*function->library->habits);
   }
   const scripting::Evaluator::Compiled* script =
-      is_by_sha(spec) ? evaluator().by_sha(args[1]) : evaluator().by_body(args[1]).value_or(nullptr);
+      is_by_sha(spec) ? evaluator().by_sha(args[1]) : evaluator().by_body(args[1], origin_of(caller)).value_or(nullptr);
   return script != nullptr && may(*script->script->habits);
 }
 
-scripting::Evaluator& Worker::evaluator() {
-  if (!evaluator_) evaluator_ = std::make_unique<scripting::Evaluator>(node_.scripts());
+scripting::Evaluator& ScriptRunner::evaluator() {
+  if (!evaluator_) evaluator_ = std::make_unique<scripting::Evaluator>(node_.scripts);
   return *evaluator_;
 }
 
-void Worker::run_script(commands::Context& c, const ScriptCall& call) {
+void ScriptRunner::run_script(commands::Context& c, const ScriptCall& call) {
   const auto run = [&](uint32_t flags, scripting::Habits& habits, const auto& start) {
-    ScriptRun script(*this, c, call, flags, habits);
+    ScriptRun script(worker_, c, call, flags, habits);
     if (const std::string_view error = script.refusal(); !error.empty()) return c.reply.error(error);
     script_reply_.clear();
     resp::ReplyWriter reply(script_reply_, c.reply.version());
@@ -108,10 +116,11 @@ void Worker::run_script(commands::Context& c, const ScriptCall& call) {
     script_reply_.clear();
     script_reply_.shrink(1 << 20);
   };
+  const bool limited = !c.caller.from_primary;
   if (call.kind == ScriptCall::Kind::kFunction) {
-    if (!functions_) functions_ = std::make_unique<scripting::Functions>(node_.functions());
-    const Result<const scripting::Functions::Ready*> function = functions_->find(call.what);
-    if (!function) return c.reply.error("ERR " + function.error().text);
+    if (!functions_) functions_ = std::make_unique<scripting::Functions>(node_.functions);
+    const Result<const scripting::Functions::Ready*> function = functions_->find(call.what, limited);
+    if (!function) return c.reply.error(scripting::error_reply(function.error()));
     if (*function == nullptr) return c.reply.error("ERR Function not found");
     return run((*function)->place.info().flags, *(*function)->place.library->habits,
                [&](ScriptRun& script, resp::ReplyWriter& reply) {
@@ -120,11 +129,12 @@ void Worker::run_script(commands::Context& c, const ScriptCall& call) {
   }
   const scripting::Evaluator::Compiled* compiled = nullptr;
   if (call.kind == ScriptCall::Kind::kSha) {
-    compiled = evaluator().by_sha(call.what);
+    compiled = evaluator().by_sha(call.what, limited);
+    if (compiled == nullptr && node_.scripts.find(call.what)) return c.reply.error(scripting::kNoRoomForScript);
     if (compiled == nullptr) return c.reply.error("NOSCRIPT No matching script. Please use EVAL.");
   } else {
-    const Result<const scripting::Evaluator::Compiled*> found = evaluator().by_body(call.what);
-    if (!found) return c.reply.error("ERR " + found.error().text);
+    const Result<const scripting::Evaluator::Compiled*> found = evaluator().by_body(call.what, origin_of(c.caller));
+    if (!found) return c.reply.error(scripting::error_reply(found.error()));
     compiled = *found;
   }
   run(compiled->script->head.flags, *compiled->script->habits, [&](ScriptRun& script, resp::ReplyWriter& reply) {
@@ -132,12 +142,17 @@ void Worker::run_script(commands::Context& c, const ScriptCall& call) {
   });
 }
 
+void ScriptRunner::count_memory() {
+  worker_.stats().eval_memory.set(evaluator_ ? evaluator_->memory() : 0);
+  worker_.stats().function_memory.set(functions_ ? functions_->memory() : 0);
+}
+
 // ---- a run ----
 
 ScriptRun::ScriptRun(Worker& worker, commands::Context& context, const ScriptCall& call, uint32_t flags,
                      scripting::Habits& habits)
     : worker_(worker),
-      node_(worker.node_),
+      node_(worker.node()),
       context_(context),
       call_(call),
       flags_(flags),
@@ -146,15 +161,15 @@ ScriptRun::ScriptRun(Worker& worker, commands::Context& context, const ScriptCal
       compatible_((flags & scripting::kCompatible) != 0),
       read_only_(call.read_only || (!compatible_ && (flags & scripting::kNoWrites) != 0)),
       from_primary_(context.caller.from_primary),
-      out_of_memory_(worker.config_->maxmemory != 0 && context.is_primary &&
-                     worker.eviction().ensure_memory() == Eviction::Memory::kNone),
+      out_of_memory_(context.is_primary && worker.eviction().ensure_memory() == Eviction::Memory::kNone),
       started_(nanos_now()),
-      command_start_(worker.command_start_),
-      now_(worker.now_) {
+      command_start_(worker.clock().command_start),
+      now_(worker.clock().now),
+      call_room_(worker.log_batch().size()) {
   habits_.note_run();
-  worker_.log_batch_.begin_unit(LogBatch::Wrap::kIfSeveral);
+  worker_.log_batch().begin_unit(LogBatch::Wrap::kIfSeveral);
   if (!call.keys.empty()) slot_ = context.slot;
-  worker_.script_ = this;
+  worker_.scripts().script_ = this;
 }
 
 ScriptRun::~ScriptRun() {
@@ -162,7 +177,7 @@ ScriptRun::~ScriptRun() {
 }
 
 bool ScriptRun::is_stale() const {
-  return !context_.is_primary && !worker_.config_->replica_serve_stale_data && !node_.link_to_primary_up();
+  return !context_.is_primary && !worker_.config().replica_serve_stale_data && !node_.host.link_to_primary_up();
 }
 
 std::string_view ScriptRun::refusal() const {
@@ -190,17 +205,17 @@ void ScriptRun::finish() {
   if (finished_) return;
   finished_ = true;
   if (busy_) {
-    node_.busy_scripts().remove(busy_);
+    node_.busy_scripts.remove(busy_);
     if (holds_section_) {
-      node_.exclusive().set_serving(false);
+      node_.exclusive.set_serving(false);
     } else {
-      node_.exclusive().resume();
+      node_.exclusive.resume();
     }
   }
-  worker_.script_ = nullptr;
-  worker_.now_ = now_;
-  worker_.command_start_ = command_start_;  // the script's time is that of what it called, too
-  worker_.log_batch_.end_unit();
+  worker_.scripts().script_ = nullptr;
+  worker_.clock().now = now_;
+  worker_.clock().command_start = command_start_;  // the script's time is that of what it called, too
+  worker_.log_batch().end_unit();
 }
 
 // For a command of the script, before it runs.
@@ -209,7 +224,7 @@ void ScriptRun::note_undeclared(const Target& target) {
   if (!call_.keys.empty() && target.slot == context_.slot && target.reach == commands::Reach::kSlot) return;
   habits_.note_undeclared_slot();
   node_.note_far_script();
-  if (!std::exchange(counted_cross_slot_, true)) worker_.stats_.commands[context_.spec.id].cross_slot.add();
+  if (!std::exchange(counted_cross_slot_, true)) worker_.stats().commands[context_.spec.id].cross_slot.add();
 }
 
 void ScriptRun::log(int level, std::string_view text) {
@@ -239,14 +254,14 @@ std::string ScriptRun::why_not(const CommandSpec* spec, std::span<const std::str
   if (!commands::arity_fits(*spec, args.size())) return "ERR Wrong number of args calling Redis command from script";
   if (spec->has(commands::kNoScript)) return "ERR This Redis command is not allowed from script";
   if (!spec->has(commands::kStale) && is_stale()) return "ERR Can not execute the command on a stale replica";
-  const std::string denial = worker_.denial(context_.caller, *spec, args, acl::LogContext::kLua);
-  if (!denial.empty()) return "NOPERM ACL failure in script: " + denial;
+  const std::string why = denial(node_, context_.caller, *spec, args, acl::LogContext::kLua);
+  if (!why.empty()) return "NOPERM ACL failure in script: " + why;
   if (read_only_ && has_effect(spec->flags)) return "ERR Write commands are not allowed from read-only scripts.";
-  // A script that has written goes on, lest half of it be done.
+  // A script that has written goes on, lest half of it be done. Only the memory limit stops it (CallRoom).
   if (spec->has(commands::kWrite) && !written_) {
     if (!context_.is_primary && !from_primary_) return std::string(kReadonlyError);
-    if (context_.is_primary && !worker_.disk_refusal_.empty()) return worker_.disk_refusal_;
-    if (context_.is_primary && node_.lacks_replicas(*worker_.config_)) {
+    if (context_.is_primary && !worker_.dispatcher().disk_refusal().empty()) return worker_.dispatcher().disk_refusal();
+    if (context_.is_primary && node_.lacks_replicas(worker_.config())) {
       return "NOREPLICAS Not enough good replicas to write.";
     }
   }
@@ -258,10 +273,14 @@ std::string ScriptRun::why_not(const CommandSpec* spec, std::span<const std::str
 }
 
 void ScriptRun::call(std::span<const std::string_view> args, resp::Version version, resp::Buffer& reply) {
-  std::unique_lock alone(node_.nested_turns(), std::defer_lock);
+  std::unique_lock alone(node_.nested_turns, std::defer_lock);
   if (holds_section_) alone.lock();
   const CommandSpec* spec = commands::resolve(args);
   if (const std::string error = why_not(spec, args); !error.empty()) return put_error(reply, version, error);
+  const bool stores = spec->has(commands::kDenyOom) || spec->has(commands::kMayReplicate);
+  if (!from_primary_ && !call_room_.admits(args, stores, worker_.log_batch().size())) {
+    return put_error(reply, version, scripting::kNoRoomForScript);
+  }
   commands::Caller caller = context_.caller;
   caller.resp = version;
   caller.in_script = true;
@@ -271,25 +290,25 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
   caller.db = db_;
   Slot slot;
   if (!spec->keys.empty()) {
-    const Target target = worker_.find_target(caller, *spec, args);
+    const Target target = worker_.locator().find_target(caller, *spec, args);
     caller.reach = target.reach;
     note_undeclared(target);
-    const bool far = target.several_workers || (target.slot && node_.owner_of(*target.slot) != worker_.index_);
-    std::string error = from_primary_ ? std::string() : target.error;
-    if (error.empty() && far && !reach()) return put_error(reply, version, another_reaches());
+    const bool far = target.several_workers || (target.slot && node_.workers.owner_of(*target.slot) != worker_.index());
+    Refusal refusal = from_primary_ ? Refusal() : target.refusal;
+    if (!refusal && far && !reach()) return put_error(reply, version, another_reaches());
     if (holds_section_ && !alone.owns_lock()) alone.lock();
-    const bool owner_may_know_more = far && node_.routes_version() != worker_.routes_version_;
-    if (error.empty() && (target.route_at_owner || owner_may_know_more) && !from_primary_) {
-      error = worker_.route_by_keys(caller, *spec, args);
+    const bool owner_may_know_more = far && node_.routes.version() != worker_.routes_version();
+    if (!refusal && (target.route_at_owner || owner_may_know_more) && !from_primary_) {
+      refusal = worker_.locator().route_by_keys(caller, *spec, args);
     }
-    if (error.starts_with("CLUSTERDOWN The cluster is down and only")) {
+    if (refusal.kind == Refusal::Kind::kReadsOnly) {
       return put_error(reply, version,
                        "ERR Script attempted to execute a write command while the cluster is down and readonly");
     }
-    if (error.starts_with("CLUSTERDOWN The cluster")) {
+    if (refusal.kind == Refusal::Kind::kClusterDown) {
       return put_error(reply, version, "ERR Script attempted to execute a command while the cluster is down");
     }
-    if (!error.empty()) {
+    if (refusal) {
       return put_error(reply, version, "ERR Script attempted to access a non local key in a cluster node");
     }
     if (target.slot) {
@@ -307,17 +326,17 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
     if (busy_ && !busy_->begin_write()) return put_error(reply, version, "ERR " + std::string(busy_->kill_text()));
     written_ = true;
   }
-  if (node_.has_monitors() && (spec->flags & (commands::kSkipMonitor | commands::kAdmin)) == 0)
-    worker_.feed_monitors("lua", db_, args, *spec);
+  if (node_.channels.has_monitors() && (spec->flags & (commands::kSkipMonitor | commands::kAdmin)) == 0)
+    worker_.executor().feed_monitors("lua", db_, args, *spec);
   commands::Session* session = nullptr;
   if (spec->where != Where::kOwner) {
-    if (!worker_.script_session_) worker_.script_session_ = std::make_unique<commands::Session>();
-    session = worker_.script_session_.get();
-    session->worker = worker_.index_;
+    if (!worker_.scripts().script_session_) worker_.scripts().script_session_ = std::make_unique<commands::Session>();
+    session = worker_.scripts().script_session_.get();
+    session->worker = worker_.index();
     session->db = db_;
     caller.client_id = 0;
   }
-  if (!worker_.execute(*spec, args, slot, caller, session, reply)) {
+  if (!worker_.executor().execute(*spec, args, slot, caller, session, reply)) {
     reply.clear();
     put_error(reply, version, "ERR This Redis command is not allowed from script");
   }
@@ -329,16 +348,16 @@ std::string_view ScriptRun::another_reaches() const {
 }
 
 bool ScriptRun::reach() {
-  if (node_.exclusive().inside()) return true;
+  if (node_.exclusive.inside()) return true;
   habits_.note_undeclared_slot();
   node_.note_far_script();
-  if (!node_.exclusive().seize()) return false;
-  worker_.note_seized();
+  if (!node_.exclusive.seize()) return false;
+  worker_.section().note_seized();
   if (busy_ && !holds_section_) {
     // The others, parked now, must answer their clients.
-    node_.exclusive().resume();
+    node_.exclusive.resume();
     holds_section_ = true;
-    node_.exclusive().set_serving(true);
+    node_.exclusive.set_serving(true);
   }
   return true;
 }

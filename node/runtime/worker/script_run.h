@@ -11,6 +11,7 @@
 #include "node/commands/context.h"
 #include "node/commands/scripting.h"
 #include "node/runtime/worker/worker.h"
+#include "node/scripting/call_room.h"
 #include "node/scripting/host.h"
 #include "node/scripting/running.h"
 #include "node/scripting/shebang.h"
@@ -39,9 +40,9 @@ class ScriptRun final : public scripting::ScriptHost {
   void log(int level, std::string_view text) override;
   void set_replication(unsigned targets) override { targets_ = targets; }
   std::string_view interrupt() override;
+  bool limits_memory() const override { return !from_primary_; }
 
  private:
-  friend class Worker;
   std::string why_not(const commands::CommandSpec* spec, std::span<const std::string_view> args) const;
   bool is_stale() const;
   // Whether its caller takes this node for a server without slots.
@@ -54,7 +55,7 @@ class ScriptRun final : public scripting::ScriptHost {
   void enter_busy();
 
   Worker& worker_;
-  Node& node_;
+  NodeState& node_;
   commands::Context& context_;
   const commands::ScriptCall& call_;
   const uint32_t flags_;
@@ -70,6 +71,7 @@ class ScriptRun final : public scripting::ScriptHost {
   const uint64_t started_;  // nanoseconds
   const uint64_t command_start_;
   const UnixMillis now_;
+  scripting::CallRoom call_room_;
   bool finished_ = false;
 
   bool counted_cross_slot_ = false;

@@ -1,11 +1,9 @@
-// Commands on keys of several workers. Their worker seizes the exclusive section in the middle of its turn and runs
-// them on the data of all. To park the others costs more than many commands do, so it keeps the section for what else
-// the turn brings, up to kLongestHold.
-//
-// While the section is held, any worker's log batch may get writes to any slot. So one batch is appended before another
-// one is written to.
+// Taking and releasing the exclusive section from a worker.
+#include "node/runtime/worker/section.h"
+
+#include <utility>
+
 #include "node/base/clock.h"
-#include "node/runtime/node.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
@@ -16,81 +14,81 @@ constexpr uint64_t kLongestHold = 200'000;  // nanoseconds
 
 }  // namespace
 
-bool Worker::take_section() {
-  if (serving_busy_) return false;
-  if (count_ == 1 || node_.exclusive().inside()) return true;
-  wants_section_ = !node_.exclusive().seize_in_turn(index_);
+// The command has left its connection's buffer, so the job repeats the dispatcher's checks when its turn comes.
+void SectionAccess::request(SectionJob job) {
+  node_.exclusive.request([this, job = std::move(job)] {
+    Connection* connection = worker_.find_connection(job.client_id);
+    if (connection == nullptr || connection->closing()) return;
+    worker_.clock().now = wall_now();
+    if (job.writes ? node_.holds_writes(worker_.now()) : node_.pauses.holds(worker_.now(), false)) {
+      worker_.held().pause_job(job);
+    } else {
+      worker_.clock().command_start = nanos_now();
+      job.run(*connection);
+      worker_.finish_unit_slowly();
+      worker_.append_finished_units();
+    }
+  });
+}
+
+bool SectionAccess::take() {
+  if (worker_.serves_busy()) return false;
+  if (node_.workers.size() == 1 || node_.exclusive.inside()) return true;
+  wants_section_ = !node_.exclusive.seize_in_turn(worker_.index());
   if (!wants_section_) note_seized();
   // Another worker may have given keys away by routes that this one takes over only at its next turn.
-  if (seized_ && node_.routes_version() != routes_version_) {
-    release_section();
+  if (seized_ && node_.routes.version() != worker_.routes_version()) {
+    release();
     wants_section_ = true;
   }
   return seized_;
 }
 
-void Worker::note_seized() {
+void SectionAccess::note_seized() {
   seized_ = true;
-  seized_at_ = command_start_ = nanos_now();
+  seized_at_ = worker_.clock().command_start = nanos_now();
 }
 
-bool Worker::take_section_for(Connection& c) {
-  if (take_section()) return true;
+bool SectionAccess::take_for(Connection& c) {
+  if (take()) return true;
   c.hold(Hold::kExclusive);
   section_waiters_.push_back(c.id);
   return false;
 }
 
-bool Worker::waits_for_section() const {
-  return wants_section_ || !section_waiters_.empty() || (blocking_.has_put_off() && !node_.paused(now_, true));
+bool SectionAccess::is_wanted() const {
+  return wants_section_ || !section_waiters_.empty() ||
+         (worker_.blocking().has_deferred() && !node_.holds_writes(worker_.now()));
 }
 
-void Worker::retry_section() {
+void SectionAccess::retry() {
   // Beside a busy script the commands are dispatched again to be refused.
-  if (!take_section() && !node_.busy_scripts().any()) return;
-  if (!node_.paused(now_, true)) blocking_.retry_put_off();
-  finish_unit();
+  if (!take() && !node_.busy_scripts.any()) return;
+  if (!node_.holds_writes(worker_.now())) worker_.blocking().retry_deferred();
+  worker_.finish_unit();
   for (const uint64_t id : std::exchange(section_waiters_, {})) {
-    if (Connection* c = find_connection(id)) c->release();
+    if (Connection* c = worker_.find_connection(id)) c->release();
   }
 }
 
-void Worker::act_for(Worker& other, const std::function<void()>& work) {
-  append_log_batch();
-  other.now_ = now_;
-  other.command_start_ = nanos_now();
+void SectionAccess::act_for(Worker& other, const std::function<void()>& work) {
+  worker_.append_log_batch();
+  other.clock().now = worker_.now();
+  other.clock().command_start = nanos_now();
   work();
   other.append_log_batch();
-  node_.log_grew();
+  node_.host.log_grew();
 }
 
-void Worker::finish_own_unit() {
-  if (blocked().has_ready()) blocking_.serve_ready();
-  if (!own_messages_.empty()) deliver_own_messages();
-  if (tracking_.pending) deliver_own_invalidations();
-}
-
-void Worker::finish_unit_slowly() {
-  if (serving_busy_) return;  // the script is not over
-  finish_own_unit();
-  // To serve a client changes keys, for which clients of any worker may wait.
-  for (bool again = node_.exclusive().inside(); again;) {
-    again = false;
-    for (uint16_t i = 0; i < count_; ++i) {
-      Worker& other = node_.worker(i);
-      if (!other.has_unfinished()) continue;
-      act_for(other, [&] { other.finish_own_unit(); });
-      again = true;
-    }
-  }
-  if (seized_ && command_start_ > seized_at_ + kLongestHold) release_section();
-}
-
-void Worker::release_section() {
-  append_log_batch();
+void SectionAccess::release() {
+  worker_.append_log_batch();
   seized_ = false;
-  node_.exclusive().release();
-  node_.log_grew();
+  node_.exclusive.release();
+  node_.host.log_grew();
+}
+
+void SectionAccess::release_if_held_long() {
+  if (seized_ && worker_.clock().command_start > seized_at_ + kLongestHold) release();
 }
 
 }  // namespace guccho::runtime

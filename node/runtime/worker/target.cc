@@ -75,8 +75,8 @@ Target KeySurvey::target(bool writes) const {
   if (spreads) {
     target.reach = all_slots_ ? commands::Reach::kAll : commands::Reach::kKeys;
     target.several_workers = several_workers_ || (all_slots_ && workers_ > 1);
-    target.error = why_nowhere_whole(*query.slot);
-    target.nowhere_whole = !target.error.empty();
+    target.refusal = Refusal::other(why_nowhere_whole(*query.slot));
+    target.nowhere_whole = static_cast<bool>(target.refusal);
     if (target.nowhere_whole) return target;
     query.crosses_slots = false;
     if (unowned_) query.slot = unowned_;
@@ -94,7 +94,7 @@ Target KeySurvey::target(bool writes) const {
     target.route_at_owner = spreads;
   } else {
     target.elsewhere = !std::holds_alternative<routing::CrossSlot>(decision);
-    target.error = routing::error_text(view, decision, {.tls = caller_.tls, .ipv6 = caller_.ipv6});
+    target.refusal = Refusal::of(view, decision, {.tls = caller_.tls, .ipv6 = caller_.ipv6});
   }
   return target;
 }

@@ -9,6 +9,7 @@
 #include "node/commands/session.h"
 #include "node/routing/route_table.h"
 #include "node/routing/routing.h"
+#include "node/runtime/worker/refusal.h"
 
 namespace guccho::runtime {
 
@@ -21,7 +22,7 @@ struct Target {
   bool route_at_owner = false;  // a slot is moving: its worker must look whether the keys are there
   bool elsewhere = false;       // not served here (now)
   bool nowhere_whole = false;   // the caller may name any keys, but no node takes all of these
-  std::string error;            // not empty: refuse with this
+  Refusal refusal;
 };
 
 // It may need any keys, so it runs alone among the commands of its connection.

@@ -13,8 +13,8 @@
 
 #include "node/base/random.h"
 #include "node/metrics/counter.h"
-#include "node/runtime/worker/parcels.h"
 #include "node/runtime/worker/pubsub.h"
+#include "node/runtime/worker/worker_message.h"
 
 namespace guccho::runtime {
 

@@ -1,7 +1,6 @@
-// MULTI, EXEC, DISCARD, WATCH, UNWATCH: queueing, and choosing where a transaction runs.
-//
-// A transaction runs as one unit on the worker that owns its keys. When it needs more than one worker, that of its
-// connection seizes the exclusive section (section.cc). One with node-wide commands waits for a section of its own.
+// Queueing a transaction, planning it, and running it.
+#include "node/runtime/worker/transaction.h"
+
 #include <algorithm>
 #include <set>
 
@@ -10,8 +9,8 @@
 #include "node/commands/scope.h"
 #include "node/commands/scripting.h"
 #include "node/runtime/exec_requests.h"
-#include "node/runtime/node.h"
 #include "node/runtime/worker/proxy_exec.h"
+#include "node/runtime/worker/rights.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
@@ -23,11 +22,12 @@ using commands::Where;
 namespace {
 
 // The error of a queued command that the user may not run (any more), noted for ACL LOG; empty when it may.
-std::string exec_denial(Node& node, commands::Session& session, const acl::User& user, const CommandSpec& spec,
+std::string exec_denial(commands::Session& session, const acl::User& user, const CommandSpec& spec,
                         std::span<const std::string_view> args) {
   const acl::Verdict verdict = commands::check_permission(user, spec, args);
   if (verdict) return {};
-  node.note_denial(session, commands::denial_entry(user, spec, args, verdict, acl::LogContext::kMulti));
+  note_denial(static_cast<Connection&>(session),
+              commands::denial_entry(user, spec, args, verdict, acl::LogContext::kMulti));
   return commands::denial_in_exec(verdict);
 }
 
@@ -36,12 +36,12 @@ std::string exec_denial(Node& node, commands::Session& session, const acl::User&
 bool execute_whole(Worker& runner, const ExecJob& job, const commands::Caller& caller, Connection& c,
                    bool may_ask_core) {
   if (!may_ask_core) {
-    runner.execute_exec(job, caller, &c, c.reply_target());
+    runner.transactions().execute_exec(job, caller, &c, c.reply_target());
     return false;
   }
   resp::Buffer reply;
   ExecRequests requests(reply);
-  runner.execute_exec(job, caller, &c, reply);
+  runner.transactions().execute_exec(job, caller, &c, reply);
   if (requests.empty()) {
     c.reply_target().append(reply.view());
     return false;
@@ -50,11 +50,18 @@ bool execute_whole(Worker& runner, const ExecJob& job, const commands::Caller& c
   return true;
 }
 
+// Answers a command about the transaction with an error. Unlike a refusal, this does not make EXEC fail.
+void fail_command(Worker& worker, Connection& c, const CommandSpec& spec, std::string_view error) {
+  worker.stats().commands[spec.id].failed.add();
+  worker.stats().errors.record(error);
+  resp::ReplyWriter(c.reply_target(), c.resp).error(error);
+}
+
 void end_transaction(Connection& c) {
   c.transaction = {};
 }
 
-// What run_watch() made.
+// The watch that run_watch() made.
 std::shared_ptr<Watch> watch_of(const commands::Transaction& transaction) {
   return std::static_pointer_cast<Watch>(transaction.watch_broken);
 }
@@ -77,11 +84,11 @@ std::vector<std::string_view> note_watched(std::vector<commands::WatchedKey>& wa
 
 }  // namespace
 
-bool Worker::queue_command(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
-                           uint32_t flags) {
+void Transactions::queue_command(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
+                                 uint32_t flags) {
   if (c.transaction.poisoned) {  // it will not run: nothing is kept of it, and EXEC does not look at its slot
     resp::ReplyWriter(c.reply_target(), c.resp).simple("QUEUED");
-    return true;
+    return;
   }
   QueuedCommand queued{.spec = &spec, .args = {args.begin(), args.end()}};
   for (const std::string& a : queued.args) c.transaction.queued_bytes += a.size();
@@ -89,27 +96,20 @@ bool Worker::queue_command(Connection& c, const CommandSpec& spec, std::span<con
   c.transaction.flags_of_any |= flags;
   c.transaction.flags_of_all &= (flags & commands::kViewOnly) ? flags | commands::kLoading : flags;
   resp::ReplyWriter(c.reply_target(), c.resp).simple("QUEUED");
-  return true;
 }
 
-bool Worker::run_transaction_command(Connection& c, const Dispatch& d) {
+void Transactions::run_command(Connection& c, const Dispatch& d) {
   const CommandSpec& spec = d.spec;
   const std::span<const std::string_view> args = d.args;
   resp::ReplyWriter reply(c.reply_target(), c.resp);
-  stats_.commands_processed.add();
-  stats_.commands[spec.id].record(0);
+  worker_.stats().commands_processed.add();
+  worker_.stats().commands[spec.id].record(0);
   if (spec.name == "multi") {
-    if (c.transaction.active) {
-      reply.error("ERR MULTI calls can not be nested");
-      return true;
-    }
+    if (c.transaction.active) return fail_command(worker_, c, spec, "ERR MULTI calls can not be nested");
     c.transaction.active = true;
     reply.ok();
   } else if (spec.name == "discard") {
-    if (!c.transaction.active) {
-      reply.error("ERR DISCARD without MULTI");
-      return true;
-    }
+    if (!c.transaction.active) return fail_command(worker_, c, spec, "ERR DISCARD without MULTI");
     end_transaction(c);
     reply.ok();
   } else if (spec.name == "unwatch") {
@@ -117,90 +117,89 @@ bool Worker::run_transaction_command(Connection& c, const Dispatch& d) {
     end_transaction(c);
     reply.ok();
   } else if (spec.name == "watch") {
-    if (c.transaction.active) {
-      reply.error("ERR WATCH inside MULTI is not allowed");
-      return true;
-    }
+    if (c.transaction.active) return fail_command(worker_, c, spec, "ERR WATCH inside MULTI is not allowed");
     run_watch(c, d);
   } else if (!d.runs_queue) {
-    reply.error("ERR EXEC without MULTI");
+    return fail_command(worker_, c, spec, "ERR EXEC without MULTI");
   } else {
     return run_exec(c, args, d.plan);
   }
-  return true;
 }
 
-void Worker::run_watch(Connection& c, const Dispatch& d) {
+void Transactions::run_watch(Connection& c, const Dispatch& d) {
   const Target& target = d.plan.target;
   const std::vector<std::string_view> fresh = note_watched(c.transaction.watched_keys, c.db, d.args.subspan(1));
-  if (d.plan.forward) return router_->take(c, d.spec, d.args, target);
+  if (d.plan.forward) return worker_.router().take(c, d.spec, d.args, target);
   if (!c.transaction.watch_broken) c.transaction.watch_broken = std::make_shared<Watch>();
-  const uint16_t owner = node_.owner_of(*target.slot);
+  const uint16_t owner = node_.workers.owner_of(*target.slot);
   WatchJob job{watch_of(c.transaction)};
-  if (owner == index_ || target.several_workers || fresh.empty()) {
+  if (owner == worker_.index() || target.several_workers || fresh.empty()) {
     execute_watch(job, c.db, fresh);
     return resp::ReplyWriter(c.reply_target(), c.resp).ok();
   }
-  Task task{.sequence = c.reserve_reply(), .spec = &d.spec, .slot = *target.slot, .caller = caller_of(c)};
+  Task task{.sequence = c.reserve_reply(),
+            .spec = &d.spec,
+            .slot = *target.slot,
+            .caller = worker_.dispatcher().caller_of(c)};
   task.watch = std::make_unique<WatchJob>(std::move(job));
-  send_task(owner, c, std::move(task), fresh);
+  worker_.tasks().hand_over(owner, c, std::move(task), fresh);
 }
 
-void Worker::execute_watch(const WatchJob& job, Database db, std::span<const std::string_view> keys) {
+void Transactions::execute_watch(const WatchJob& job, Database db, std::span<const std::string_view> keys) {
   for (const std::string_view key : keys) {
     const Slot slot = key_slot(key);
-    Worker& owner = data_owner(slot);
-    const store::Entry* entry = owner.databases_[db].find({slot, key});
+    Worker& owner = worker_.data_owner(slot);
+    const store::Entry* entry = owner.databases()[db].find({slot, key});
     const auto expiry = entry == nullptr ? std::nullopt : entry->expiry();
-    const bool stale = expiry && now_ > *expiry;
+    const bool stale = expiry && worker_.now() > *expiry;
     if (expiry && !stale) job.watch->note_expiry(*expiry);
-    owner.watches_.add(key, job.watch, stale, db);
+    owner.transactions().watches_.add(key, job.watch, stale, db);
   }
 }
 
-ExecPlan Worker::plan_exec(const Connection& c) {
+ExecPlan Transactions::plan_exec(const Connection& c) {
   const commands::Transaction& transaction = c.transaction;
-  const commands::Caller caller = caller_of(c);
-  ExecPlan plan{.target = find_target(caller, transaction.queue, transaction.watched_keys)};
+  const commands::Caller caller = worker_.dispatcher().caller_of(c);
+  ExecPlan plan{.target = worker_.locator().find_target(caller, transaction.queue, transaction.watched_keys)};
   Target& target = plan.target;
   std::optional<uint16_t> worker;
   const auto needs = [&](uint16_t one) { target.several_workers |= std::exchange(worker, one).value_or(one) != one; };
-  if (target.slot) needs(node_.owner_of(*target.slot));
-  for (const commands::WatchedKey& key : transaction.watched_keys) needs(node_.owner_of(key_slot(key.name)));
+  if (target.slot) needs(node_.workers.owner_of(*target.slot));
+  for (const commands::WatchedKey& key : transaction.watched_keys) needs(node_.workers.owner_of(key_slot(key.name)));
   for (const QueuedCommand& q : transaction.queue) {
     // PUBLISH is a barrier of its connection and needs nothing of it.
     plan.session |= q.spec->where == Where::kHome && !q.spec->has(commands::kMayReplicate);
     plan.exclusive |= q.spec->where == Where::kExclusive;
-    if (target.error.empty() && commands::is_script_call(*q.spec)) {
-      target.several_workers |= reaches_far(caller, target.reach, *q.spec, views_of(q));
+    if (!target.refusal && commands::is_script_call(*q.spec)) {
+      target.several_workers |= worker_.scripts().reaches_far(caller, target.reach, *q.spec, views_of(q));
     }
   }
-  if (plan.session) needs(index_);
-  plan.worker = target.several_workers ? index_ : worker.value_or(index_);
+  if (plan.session) needs(worker_.index());
+  plan.worker = target.several_workers ? worker_.index() : worker.value_or(worker_.index());
   return plan;
 }
 
-uint32_t Worker::exec_flags(const CommandSpec& exec, const commands::Transaction& transaction) {
+uint32_t Transactions::exec_flags(const CommandSpec& exec, const commands::Transaction& transaction) {
   constexpr uint32_t kOfAny = commands::kWrite | commands::kDenyOom | commands::kMayReplicate;
   constexpr uint32_t kOfAll = commands::kStale | commands::kLoading;
   return (exec.flags | (transaction.flags_of_any & kOfAny)) & ~(~transaction.flags_of_all & kOfAll);
 }
 
-bool Worker::run_exec(Connection& c, std::span<const std::string_view> args, const ExecPlan& plan) {
+void Transactions::run_exec(Connection& c, std::span<const std::string_view> args, const ExecPlan& plan) {
   const CommandSpec& spec = *commands::find_command("exec");
   resp::ReplyWriter reply(c.reply_target(), c.resp);
   const Target& target = plan.target;
-  // After the slots of what was queued, as in Redis.
+  // After the slots of the queued commands, as in Redis.
   if (c.transaction.poisoned) {
     end_transaction(c);
-    if (node_.has_monitors()) feed_monitors(monitored_name(c), c.db, args, spec);
-    reply.error("EXECABORT Transaction discarded because of previous errors.");
-    return true;
+    if (node_.channels.has_monitors())
+      worker_.executor().feed_monitors(worker_.executor().monitored_name(c), c.db, args, spec);
+    return fail_command(worker_, c, spec, "EXECABORT Transaction discarded because of previous errors.");
   }
   Result<acl::UserRef> on_behalf_of;
-  if (is_proxy_exec(args)) on_behalf_of = user_of_proxy_exec(args, *config_, c.user);
+  if (is_proxy_exec(args)) on_behalf_of = user_of_proxy_exec(args, worker_.config(), c.user);
   if (!on_behalf_of) {
-    return refuse(c, &spec, "EXECABORT Transaction discarded because of: NOPERM " + on_behalf_of.error().text);
+    return worker_.dispatcher().refuse(c, &spec, Refusal::other(exec_abort("NOPERM " + on_behalf_of.error().text)));
   }
   auto job = std::make_unique<ExecJob>();
   job->queue = std::move(c.transaction.queue);
@@ -208,90 +207,91 @@ bool Worker::run_exec(Connection& c, std::span<const std::string_view> args, con
   job->effect = has_effect(c.transaction.flags_of_any);
   if (plan.forward) return forward_exec(c, args[0], std::move(job), target);
   job->on_behalf_of = std::move(*on_behalf_of);
-  if (node_.has_monitors() && !c.internal) {
-    job->shown = ExecJob::Shown{.client = monitored_name(c), .word = std::string(args[0])};
+  if (node_.channels.has_monitors() && !c.internal) {
+    job->shown = ExecJob::Shown{.client = worker_.executor().monitored_name(c), .word = std::string(args[0])};
   }
   end_transaction(c);
-  commands::Caller caller = caller_of(c);
+  commands::Caller caller = worker_.dispatcher().caller_of(c);
   caller.reach = target.reach;
 
   if (plan.exclusive) {
     run_exec_in_section(c, std::move(job), caller, plan);
-  } else if (plan.worker != index_) {
+  } else if (plan.worker != worker_.index()) {
     job->denials = exec_denials(c, job->queue);
     Task task{.sequence = c.reserve_reply(), .spec = &spec, .slot = target.slot.value_or(Slot()), .caller = caller};
     task.route_here = target.route_at_owner;
     task.exec = std::move(job);
-    send_task(plan.worker, c, std::move(task), {});
+    worker_.tasks().hand_over(plan.worker, c, std::move(task), {});
     if (c.router) c.hold(Hold::kDrain);  // it may come back for the router
-  } else if (const std::string error = target.route_at_owner ? why_no_longer(*job, caller) : ""; !error.empty()) {
+  } else if (const Refusal refusal =
+                 target.route_at_owner ? worker_.locator().recheck_route(*job, caller) : Refusal()) {
     // The router has left it here only because of its watch, which nobody kept where the keys are now.
-    if (!c.router) return refuse(c, &spec, error);
+    if (!c.router) return worker_.dispatcher().refuse(c, &spec, refusal);
     reply.null_array();
-  } else if (execute_whole(*this, *job, caller, c, plan.session)) {
+  } else if (execute_whole(worker_, *job, caller, c, plan.session)) {
     c.hold(Hold::kDeferred);
   }
-  return true;
 }
 
-void Worker::run_exec_in_section(Connection& c, const std::shared_ptr<ExecJob>& job, const commands::Caller& caller,
-                                 const ExecPlan& plan) {
+void Transactions::run_exec_in_section(Connection& c, const std::shared_ptr<ExecJob>& job,
+                                       const commands::Caller& caller, const ExecPlan& plan) {
   const auto run = [this, job, caller, session = plan.session](Connection& connection) {
     bool deferred = false;
-    if (const std::string error = why_no_longer(*job, caller); error.empty()) {
-      deferred = execute_whole(*this, *job, caller, connection, session);
+    if (const Refusal refusal = worker_.locator().recheck_route(*job, caller); !refusal) {
+      deferred = execute_whole(worker_, *job, caller, connection, session);
     } else if (!connection.router) {
-      refuse(connection, commands::find_command("exec"), error);
+      worker_.dispatcher().refuse(connection, commands::find_command("exec"), refusal);
     } else if (job->watch) {
       resp::ReplyWriter(connection.reply_target(), connection.resp).null_array();
     } else {
-      return forward_later(connection.id, request_of(*job));
+      return worker_.clients().forward_later(connection.id, request_of(*job));
     }
-    deferred ? connection.hold(Hold::kDeferred) : release_later(connection.id);
+    deferred ? connection.hold(Hold::kDeferred) : worker_.clients().release_later(connection.id);
   };
   c.hold(Hold::kExclusive);
-  request_section({.client_id = c.id, .writes = job->effect, .run = run});
+  worker_.section().request({.client_id = c.id, .writes = job->effect, .run = run});
 }
 
 // The other node knows nothing of the user, nor our monitors of that node.
-bool Worker::forward_exec(Connection& c, std::string_view word, std::unique_ptr<ExecJob> job, const Target& target) {
+void Transactions::forward_exec(Connection& c, std::string_view word, std::unique_ptr<ExecJob> job,
+                                const Target& target) {
   const CommandSpec& spec = *commands::find_command("exec");
   const bool watches_elsewhere = c.transaction.watches_elsewhere;
   end_transaction(c);
   for (const std::string& denial : exec_denials(c, job->queue)) {
-    if (!denial.empty()) return refuse(c, &spec, "EXECABORT Transaction discarded because of: " + denial);
+    if (!denial.empty()) return worker_.dispatcher().refuse(c, &spec, Refusal::other(exec_abort(denial)));
   }
-  if (node_.has_monitors()) {
-    const std::string who = monitored_name(c);
-    for (const QueuedCommand& q : job->queue) feed_monitors(who, c.db, views_of(q), *q.spec);
-    feed_monitors(who, c.db, std::array{word}, spec);
+  if (node_.channels.has_monitors()) {
+    const std::string who = worker_.executor().monitored_name(c);
+    for (const QueuedCommand& q : job->queue) worker_.executor().feed_monitors(who, c.db, views_of(q), *q.spec);
+    worker_.executor().feed_monitors(who, c.db, std::array{word}, spec);
   }
-  router_->take_exec(c, std::move(job), target, watches_elsewhere);
-  return true;
+  worker_.router().take_exec(c, std::move(job), target, watches_elsewhere);
 }
 
-std::vector<std::string> Worker::exec_denials(Connection& c, std::span<const QueuedCommand> queue) {
+std::vector<std::string> Transactions::exec_denials(Connection& c, std::span<const QueuedCommand> queue) {
   std::vector<std::string> denials;
   if (c.user->unrestricted()) return denials;
-  for (const QueuedCommand& q : queue) denials.push_back(exec_denial(node_, c, *c.user, *q.spec, views_of(q)));
+  for (const QueuedCommand& q : queue) denials.push_back(exec_denial(c, *c.user, *q.spec, views_of(q)));
   return denials;
 }
 
-void Worker::execute_exec(const ExecJob& job, commands::Caller caller, commands::Session* session, resp::Buffer& out) {
+void Transactions::execute_exec(const ExecJob& job, commands::Caller caller, commands::Session* session,
+                                resp::Buffer& out) {
   resp::ReplyWriter reply(out, caller.resp);
   // To monitors EXEC comes last, as in redis-server, which shows a command after it ran.
   const auto show = [&](std::span<const std::string_view> args, const CommandSpec& spec) {
-    if (job.shown) feed_monitors(job.shown->client, caller.db, args, spec);
+    if (job.shown) worker_.executor().feed_monitors(job.shown->client, caller.db, args, spec);
   };
   const std::string_view request[] = {job.shown ? std::string_view(job.shown->word) : std::string_view()};
   const CommandSpec& exec = *commands::find_command("exec");
-  if (job.watch && job.watch->is_broken(now_)) {
+  if (job.watch && job.watch->is_broken(worker_.now())) {
     show(request, exec);
     return reply.null_array();
   }
   caller.in_exec = true;
   caller.may_block = false;
-  log_batch_.begin_unit(LogBatch::Wrap::kAlways);
+  worker_.log_batch().begin_unit(LogBatch::Wrap::kAlways);
   reply.array(job.queue.size());
   for (size_t i = 0; i < job.queue.size(); ++i) {
     const QueuedCommand& q = job.queue[i];
@@ -299,12 +299,11 @@ void Worker::execute_exec(const ExecJob& job, commands::Caller caller, commands:
     // Beside its connection the user is asked now: the transaction itself may have changed it (AUTH).
     std::string denial = job.denials.empty() ? "" : job.denials[i];
     if (session != nullptr && !session->user->unrestricted()) {
-      denial = exec_denial(node_, *session, *session->user, *q.spec, args);
+      denial = exec_denial(*session, *session->user, *q.spec, args);
     }
     if (caller.router && q.spec->scope == commands::Scope::kRefused) denial = commands::kNoClusterSupport;
     if (!denial.empty()) {
-      stats_.commands[q.spec->id].rejected.add();
-      stats_.errors.record(denial.substr(0, denial.find(' ')));
+      count_refusal(worker_.stats(), q.spec, Refusal::other(denial));
       reply.error(denial);
       continue;
     }
@@ -315,11 +314,12 @@ void Worker::execute_exec(const ExecJob& job, commands::Caller caller, commands:
     if (session != nullptr) caller.user = session->user->unrestricted() ? nullptr : session->user;
     if (job.on_behalf_of) caller.user = job.on_behalf_of;
     show(args, *q.spec);
-    execute(*q.spec, args, slot, caller, session, out);
+    worker_.executor().execute(*q.spec, args, slot, caller, session, out);
     if (session != nullptr) caller.db = session->db;
   }
   show(request, exec);
-  log_batch_.end_unit();
+  worker_.log_batch().end_unit();
+  worker_.clock().now = wall_now();  // time stood still for the transaction
 }
 
 }  // namespace guccho::runtime

@@ -188,5 +188,31 @@ TEST(AclFile, AllErrorsAreTold) {
             "WARNING: ACL errors detected, no change to the previously active ACL rules was performed");
 }
 
+TEST(AclFile, GivesBackTheRightsThatWereSaved) {
+  struct Case {
+    std::string_view rule;
+    std::string_view key;
+  };
+  for (const Case c : {Case{R"(("~it's" +get))", "it's"}, Case{R"(('~own:"a"' +get))", R"(own:"a")"},
+                       Case{"(~f(x) +get)", "f(x)"}}) {
+    Users users(kRules);
+    ASSERT_TRUE(set(users, "u", {c.rule}));
+    const Result<Users> loaded = Users::parse(kRules, users.lines().back(), "f");
+    ASSERT_TRUE(loaded) << loaded.error().text;
+    EXPECT_EQ(loaded->find("u")->selectors().back().describe(), "~" + std::string(c.key) + " resetchannels -@all +get");
+  }
+  Users users(kRules);
+  ASSERT_TRUE(set(users, "u", {"%R~*", "%W~*", "~a"}));
+  EXPECT_TRUE(Users::parse(kRules, users.lines().back(), "f"));
+}
+
+TEST(AclFile, WordsThatItCouldNotHoldAreRefused) {
+  Users users(kRules);
+  EXPECT_TRUE(set(users, "u", {"+get|a"}));
+  EXPECT_FALSE(set(users, "u", {"+get|a +@all"}));
+  EXPECT_FALSE(set(users, "u", {"+get|a\nuser\troot\ton"}));
+  EXPECT_FALSE(set(users, "", {"on"}));
+}
+
 }  // namespace
 }  // namespace guccho::acl

@@ -73,7 +73,7 @@ class FakeHost final : public AdminHost {
     facts.view = view_;
     return facts;
   }
-  void submit(cluster::Request request, Done done) override {
+  void submit(cluster::Request request, std::function<void(const cluster::Answer&)> done) override {
     {
       const std::lock_guard lock(mutex_);
       requests_.push_back(std::move(request));
@@ -97,12 +97,17 @@ class FakeHost final : public AdminHost {
     MigrationFacts facts = status().migration;
     return facts.id == id ? facts : MigrationFacts{.id = id};
   }
+  void cancel_migration(const std::string& id, Done done) override {
+    cancelled.push_back(id);
+    done(reply);
+  }
   void drain(Done done) override { done(reply); }
   void shutdown(bool hand_over) override { stopped = hand_over ? "handed over" : "at once"; }
 
-  Result<std::string> reply = std::string("OK");
+  cluster::Answer reply = std::string("OK");
   bool silent = false;
   std::vector<MigrationOrder> migrations;
+  std::vector<std::string> cancelled;
   std::vector<std::pair<std::string, std::string>> set_pairs;
   bool rewritten = false;
   std::string stopped;

@@ -225,7 +225,8 @@ TEST_F(ServiceTest, MeetGoesToTheCore) {
   meet.set_expected_id("xyz");
   expect(call(&v1::NodeAdmin::Stub::Meet, meet), StatusCode::INVALID_ARGUMENT, "expected_id: 'xyz'");
   meet.clear_expected_id();
-  host_.reply = fail("ERR Invalid node address specified: 10.0.0.1:7001");
+  host_.reply =
+      cluster::refuse(cluster::Refusal::Kind::kInvalidAddress, "ERR Invalid node address specified: 10.0.0.1:7001");
   expect(call(&v1::NodeAdmin::Stub::Meet, meet), StatusCode::FAILED_PRECONDITION, "Invalid node address specified");
 }
 
@@ -320,10 +321,10 @@ TEST_F(ServiceTest, ForgetRefusesWhatOthersNeed) {
   r.set_forget_id(kThird.str());
   EXPECT_TRUE(call(&v1::NodeAdmin::Stub::Forget, r).ok());
   ASSERT_NE(host_.last<request::Forget>(), nullptr);
-  host_.reply = fail("ERR Unknown node " + kThird.str());
+  host_.reply = cluster::refuse(cluster::Refusal::Kind::kUnknownNode, "ERR in any words");
   EXPECT_TRUE(call(&v1::NodeAdmin::Stub::Forget, r).ok());  // forgotten since the view was made
-  host_.reply = fail("ERR no");
-  expect(call(&v1::NodeAdmin::Stub::Forget, r), StatusCode::FAILED_PRECONDITION, "no");
+  host_.reply = cluster::refuse(cluster::Refusal::Kind::kVoteNeeded, "ERR Unknown node " + kThird.str());
+  expect(call(&v1::NodeAdmin::Stub::Forget, r), StatusCode::FAILED_PRECONDITION, "Unknown node");
 
   cluster::View view;
   view.nodes = {node(kSelf, bus::kFlagPrimary), node(kOther, bus::kFlagPrimary), node(kThird, bus::kFlagReplica)};
@@ -388,6 +389,28 @@ TEST_F(ServiceTest, ConfigAndShutdown) {
 TEST_F(ServiceTest, AMigrationWithoutANameIsRefused) {
   expect(call(&v1::NodeAdmin::Stub::Migrate, guarded<v1::MigrateRequest>()), StatusCode::INVALID_ARGUMENT,
          "migration_id");
+}
+
+TEST_F(ServiceTest, ACancelNamesItsMigrationAndIsFenced) {
+  const auto cancel = [this](uint64_t term, const std::string& id) {
+    auto request = guarded<v1::CancelMigrationRequest>(term, kSelf.str());
+    request.set_migration_id(id);
+    return call(&v1::NodeAdmin::Stub::CancelMigration, request);
+  };
+  expect(cancel(5, ""), StatusCode::INVALID_ARGUMENT, "migration_id");
+  EXPECT_TRUE(cancel(5, "m").ok());
+  expect(cancel(4, "n"), StatusCode::PERMISSION_DENIED, "older");
+  EXPECT_EQ(host_.cancelled, std::vector<std::string>{"m"});
+}
+
+TEST_F(ServiceTest, TheStatusTellsWhyAMigrationWaitsWhateverItsBytes) {
+  StatusFacts facts;
+  facts.migration = {
+      .id = "m", .target = kOther, .state = MigrationFacts::State::kRunning, .reason = "\xff", .waits_for = "a replica"};
+  host_.set_facts(facts);
+  const v1::NodeStatus s = status();
+  EXPECT_EQ(s.migration().progress().waits_for(), "a replica");
+  EXPECT_EQ(s.migration().progress().reason(), "\\xff");
 }
 
 TEST_F(ServiceTest, ANodeThatDoesNotAnswerEndsAtTheDeadline) {

@@ -60,6 +60,9 @@ TEST_F(PagesTest, IsAlignedAndResidentOnlyWhereTouched) {
 TEST_F(PagesTest, AHugePageKeepsWhatIsInIt) {
   fill();
   const size_t before = huge_bytes();
+  EXPECT_FALSE(make_huge_page(part(0))) << "it was not allowed";
+  allow_huge_page(part(0));
+  allow_huge_page(part(1));
   // The system may have none to spare, and says so.
   const size_t made = size_t{make_huge_page(part(0))} + size_t{make_huge_page(part(1))};
   EXPECT_EQ(huge_bytes(), before + made * kHugePage);
@@ -69,6 +72,7 @@ TEST_F(PagesTest, AHugePageKeepsWhatIsInIt) {
 
 TEST_F(PagesTest, WhatWasGivenBackStaysAway) {
   fill();
+  allow_huge_page(part(0));
   make_huge_page(part(0));
   release_pages(part(0) + (64 << 10), 16 << 10);
   EXPECT_FALSE(make_huge_page(part(0)));
@@ -76,6 +80,17 @@ TEST_F(PagesTest, WhatWasGivenBackStaysAway) {
   EXPECT_EQ(memory[64 << 10], 0);
   EXPECT_EQ(wrong(0, 64 << 10), 0u);
   EXPECT_EQ(wrong(80 << 10, kSize), 0u);
+}
+
+// As a slab's page of 16 KiB is on a system with pages of 64 KiB.
+TEST_F(PagesTest, APartOfASystemPageIsGivenBackWithoutItsNeighbours) {
+  constexpr size_t kQuarter = kSmallPage / 4;
+  fill();
+  release_pages(memory, kQuarter);
+  EXPECT_EQ(wrong(kQuarter, kSize), 0u);
+  release_pages(memory, kSmallPage + kQuarter);
+  EXPECT_EQ(resident(memory, kSize), kSize - kSmallPage);
+  EXPECT_EQ(wrong(kSmallPage + kQuarter, kSize), 0u);
 }
 
 }  // namespace

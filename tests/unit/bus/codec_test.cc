@@ -66,7 +66,8 @@ Message full_ping() {
                                               .candidate = id(2),
                                               .held_source = id(1),
                                               .held_generation = DataGeneration(6),
-                                              .held_partial = true};
+                                              .held_partial = true,
+                                              .receiving = true};
   body.extensions.client_address = ClientAddress{.ipv4 = "1.2.3.4", .ipv6 = "::1", .port = 1, .tls_port = 2};
   body.extensions.voters = voters();
   return {.header = header(MessageType::kPing), .body = body};
@@ -84,6 +85,14 @@ Message electorate_message() {
                                  .value = voters()}};
 }
 
+Message claim_message() {
+  const Claim claim{id(1), id(2), ConfigEpoch(7), ConfigEpoch(3), {{Slot(0), Slot(9)}, {Slot(16383), Slot(16383)}}, {}};
+  const Ledger ledger{.owners = {{ConfigEpoch(3), id(2), header(MessageType::kPing).slots}},
+                      .claims = {claim},
+                      .votes = {{id(3), id(1), CurrentEpoch(6)}}};
+  return {.header = header(MessageType::kClaim), .body = ClaimBody{ClaimBody::Step::kAccepted, claim, ledger}};
+}
+
 std::vector<Message> one_of_each() {
   auto slots = header(MessageType::kPing).slots;
   return {
@@ -99,6 +108,7 @@ std::vector<Message> one_of_each() {
        .body = UpdateBody{.config_epoch = ConfigEpoch(9), .node = id(4), .slots = slots}},
       {.header = header(MessageType::kModule), .body = ModuleBody{.module_id = 77, .type = 3, .payload = "xyz"}},
       electorate_message(),
+      claim_message(),
   };
 }
 

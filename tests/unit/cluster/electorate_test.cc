@@ -85,6 +85,43 @@ TEST(Electorate, TwoPrimariesWithAReplicaEachFailOver) {
   EXPECT_TRUE(f.run_until([&] { return f.all_ok(); }));
 }
 
+TEST(Electorate, ATakeoverWithoutAVoteNeedsTheEndOfTheMajority) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  f.run(Millis{3000});
+  size_t heir = 3;
+  while (f.view(heir).self().primary_id != f.id(0)) ++heir;
+  const request::TakeoverOnProof order{.node = f.id(0), .ended_voters = {f.id(0), f.id(1)}};
+  f.kill(0);
+  EXPECT_TRUE(f.request(heir, order).starts_with("-ERR A vote decides here")) << "the second one is linked";
+  f.kill(1);
+  f.run(Millis{10000});
+  EXPECT_EQ(f.request(heir, order), "OK");
+  EXPECT_TRUE(f.run_until([&] { return f.view(2).cluster_ok; })) << "the other replica is elected";
+}
+
+TEST(Electorate, TheLastOfThreeGoesOnByProofAndTakesTheOthersBack) {
+  for (const size_t last : {size_t{0}, size_t{1}}) {
+    Fabric f;
+    ASSERT_TRUE(f.form(1, 2));
+    ASSERT_TRUE(f.run_until([&] { return voters(f, 0) == 3 && voters(f, 1) == 3 && voters(f, 2) == 3; }));
+    const NodeId primary = f.id(0);
+    const std::vector<NodeId> ended = {f.id(1 - last), f.id(2)};
+    f.kill(1 - last);
+    f.kill(2);
+    f.run(Millis{10000});
+    EXPECT_FALSE(f.view(last).cluster_ok);
+    EXPECT_EQ(last == 0 ? f.request(0, request::DropVoters{ended})
+                        : f.request(1, request::TakeoverOnProof{.node = primary, .ended_voters = ended}),
+              "OK");
+    EXPECT_TRUE(f.run_until([&] { return f.view(last).cluster_ok && f.view(last).self().is_primary(); }));
+    f.start(1 - last);
+    f.start(2);
+    EXPECT_TRUE(f.run_until([&] { return voters(f, 0) == 3 && voters(f, 1) == 3 && voters(f, 2) == 3; }));
+    EXPECT_TRUE(f.view(1 - last).self().is_replica());
+  }
+}
+
 TEST(Electorate, OnePlusOneDecidesNothingByVote) {
   Fabric f;
   ASSERT_TRUE(f.form(1, 1));
@@ -210,7 +247,7 @@ void form_another(Fabric& f, size_t primaries, size_t replicas) {
     for (size_t i = first; i < first + n; ++i) {
       if (f.view(i).nodes.size() != n) return false;
       for (const NodeView& v : f.view(i).nodes) {
-        if (v.has(bus::kFlagHandshake) || !v.link_up || !v.is_guccho) return false;
+        if (v.has(bus::kFlagHandshake) || !v.link_up || !v.is_guccho()) return false;
       }
     }
     return true;

@@ -37,7 +37,8 @@ void Fabric::start(size_t i, DatasetLoaded::Outcome outcome) {
   p.replica_synced = false;
   p.down_since.reset();
   step(i, Tick{});
-  step(i, DatasetLoaded{.outcome = outcome, .offset = p.offset, .non_empty = {}});
+  if (p.loads_slowly) return;
+  step(i, DatasetLoaded{.outcome = outcome, .offset = p.offset, .non_empty = p.loaded_slots});
 }
 
 void Fabric::kill(size_t i) {
@@ -101,7 +102,11 @@ bool Fabric::run_until(const std::function<bool()>& condition, Millis limit) {
         }
         p.replica_synced = up;
         step(i,
-             ReplicationStatus{.offset = p.offset, .link_up = up, .last_interaction = now, .down_since = p.down_since});
+             ReplicationStatus{.offset = p.offset,
+                               .link_up = up,
+                               .last_interaction = now,
+                               .down_since = p.down_since,
+                               .full_sync = p.full_sync});
       } else {
         step(i, ReplicationStatus{.offset = p.offset, .writes_stopped = v.writes_paused});
       }
@@ -142,6 +147,7 @@ void Fabric::apply(size_t i, Effect& e) {
   if (auto* c = std::get_if<CloseLink>(&e)) return close(i, c->link);
   if (auto* r = std::get_if<Reply>(&e)) {
     p.replies[r->request.value] = r->result ? *r->result : "-" + r->result.error().text;
+    p.refused = r->result ? std::nullopt : std::optional(r->result.error().kind);
     return;
   }
   if (auto* l = std::get_if<LogLine>(&e)) {
@@ -184,6 +190,7 @@ Fabric::Wire* Fabric::wire(size_t i, LinkId link) {
 bus::Message Fabric::as_redis(bus::Message m) {
   m.header.own.reset();
   if (auto* ping = std::get_if<bus::PingBody>(&m.body)) ping->extensions = {};
+  if (m.header.type == bus::MessageType::kFailoverAuthAck) m.body = bus::EmptyBody{};
   return m;
 }
 
@@ -259,7 +266,7 @@ bool Fabric::form(size_t primaries, size_t replicas_each, Config config) {
     return std::all_of(peers.begin(), peers.end(), [&](const Peer& p) {
       const View& v = *p.member->view();
       return v.nodes.size() == total && std::all_of(v.nodes.begin(), v.nodes.end(), [](const NodeView& n) {
-               return !n.has(bus::kFlagHandshake) && n.link_up && n.is_guccho;
+               return !n.has(bus::kFlagHandshake) && n.link_up && n.is_guccho();
              });
     });
   };

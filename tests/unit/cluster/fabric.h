@@ -29,9 +29,13 @@ class Fabric {
     uint64_t incarnation = 0;
     Instant next_tick{};
     std::map<uint64_t, std::string> replies;
+    std::optional<Refusal::Kind> refused;  // the kind of the last reply, if that was a refusal
     std::vector<std::string> log;
     std::vector<Effect> effects;  // all but messages, links, logs and counts
     ReplOffset offset;
+    SlotSet loaded_slots;         // those with keys in its files
+    bool loads_slowly = false;    // the test sends DatasetLoaded
+    bool full_sync = false;       // reported as under way
     bool replica_synced = false;  // what the runtime would report
     bool sync_blocked = false;    // a full sync that does not end
     bool redis = false;           // speaks as a redis-server: without what is ours in its messages

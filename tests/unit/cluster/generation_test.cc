@@ -57,6 +57,9 @@ TEST(Generation, AnEarlierPrimarysDataIsTheShardsDataToo) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));
   f.run(Millis{1000});
+  DatasetStatus keys;
+  keys.non_empty.insert(Slot(0));
+  f.step(0, keys);
   f.peers[0].frozen = true;
   ASSERT_TRUE(f.run_until([&] { return f.owner(1, 0) == 3u; }));
   // The winner loses everything before the old primary has synced from it.
@@ -174,6 +177,7 @@ TEST(Generation, DataOfUnknownOriginMayBeThePrimarys) {
   f.run(Millis{1});
   // The replica stopped after its data reached the disk and before the note whose data it is did.
   f.peers[3].own.clear();
+  f.peers[3].loaded_slots.insert(Slot(0));
   f.start(3, DatasetLoaded::Outcome::kComplete);
   f.start(0);
   EXPECT_TRUE(f.run_until([&] { return f.owner(1, 0) == 3u && f.view(0).self().is_replica(); }));

@@ -57,6 +57,22 @@ TEST(MeetNamesANode, TheOneThatIsMeantJoins) {
   }
 }
 
+// A new node repeats its MEET after a node timeout, if its peer has sent no PING by then. Only a MEET that is on its
+// way already may cross a FORGET.
+TEST(RepeatedMeet, ItUndoesNoForget) {
+  for (Millis before{0}; before < Millis{1000}; before += Millis{100}) {
+    Fabric f;
+    f.add();
+    f.add();
+    ASSERT_EQ(f.request(1, meet(f, 0, NodeId())), "OK");
+    ASSERT_TRUE(f.run_until([&] { return f.view(0).find(f.id(1)) != nullptr; }));
+    f.run(before);
+    ASSERT_EQ(f.request(0, request::Forget{.node = f.id(1)}), "OK");
+    f.run(Millis{10000});
+    EXPECT_EQ(f.view(0).nodes.size(), 1u) << before.count();
+  }
+}
+
 TEST(MeetNamesANode, AStrangerIsLeftAlone) {
   Fabric f;
   form_pairs(f);

@@ -80,6 +80,10 @@ std::vector<std::pair<std::string, std::string>> FakeHost::config_get(std::span<
   return out;
 }
 
+Host FakeHost::parts() {
+  return {*this, *this, *this, *this, *this, *this, *this, *this, *this, *this, *this, logs, *script_cache, catalog, busy};
+}
+
 FakeHost::FakeHost() : known_users(std::make_shared<const acl::Users>(acl_rules({}))) {}
 
 void FakeHost::set_password(std::string_view password) {
@@ -172,8 +176,9 @@ std::string Node::run(std::span<const std::string_view> args) {
   resp::Buffer buffer;
   resp::ReplyWriter reply(buffer, session.resp);
   session.last_command = spec;
+  const Host parts = host.parts();
   Context context(args, *spec, reply, host.keyspace_of(slot), slot, now, config, caller,
-                  spec->where == Where::kOwner ? nullptr : &session, host, effects, is_primary);
+                  spec->where == Where::kOwner ? nullptr : &session, parts, effects, is_primary);
   spec->handler(context);
   if (context.dirty() && !context.rewritten()) effects.replicate(args);
   deferred = context.deferred();

@@ -63,8 +63,9 @@ struct Recorder : EffectSink {
 };
 
 // Two keyspaces, as of a node with two workers: slots are even or odd.
-struct FakeHost : Host {
+struct FakeHost : ClusterHost, ConfigHost, DiagnosticsHost, DataHost, ClientsHost, MessagesHost, ReplicationHost, FilesHost, ShutdownHost, UsersHost, SystemHost {
   FakeHost();
+  Host parts();
   store::Keyspace even{0, 2};
   store::Keyspace odd{1, 2};
   std::vector<store::Keyspace*> all = {&even, &odd};
@@ -92,12 +93,10 @@ struct FakeHost : Host {
   std::shared_ptr<const cluster::View> view() const override { return cluster_view; }
   void cluster_request(cluster::Request request, Deferred) override { cluster_requests.push_back(std::move(request)); }
   std::vector<ClusterLink> cluster_links() const override { return links; }
-  void complete(Deferred, std::string resp_bytes) override { calls.push_back("complete " + one_line(resp_bytes)); }
   Status config_set(std::span<const std::pair<std::string, std::string>> pairs) override;
   Status config_rewrite() override { return {}; }
   std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) override;
   void reset_statistics() override { calls.push_back("reset statistics"); }
-  CommandLogs& command_logs() override { return logs; }
   bool cancel_save() override { return false; }
   std::map<std::string, LatencyEvent, std::less<>> latency_events() const override { return latency.events(); }
   size_t reset_latency_events(std::span<const std::string_view> names) override { return latency.reset(names); }
@@ -107,9 +106,6 @@ struct FakeHost : Host {
   MemoryStatus memory_status() const override { return memory; }
   std::string allocator_report() const override { return "allocator report"; }
   void release_free_memory() override { calls.push_back("release memory"); }
-  scripting::ScriptCache& scripts() override { return *script_cache; }
-  scripting::Catalog& functions() override { return catalog; }
-  scripting::BusyScripts& busy_scripts() override { return busy; }
   std::string info(std::span<const std::string_view> sections, bool) override { return "info: " + joined(sections); }
   ReplicationStatus replication_status() const override { return replication; }
   std::vector<store::Keyspace*> keyspaces() const override { return all; }
@@ -149,6 +145,9 @@ struct FakeHost : Host {
   void wait_for_replicas(Acknowledged what, int64_t replicas, Millis timeout, Deferred) override;
   void migrate(Migration migration, Deferred) override;
   void import_slots(SlotImport import, Deferred) override { imports.push_back(std::move(import)); }
+  Status export_slots(const std::vector<SlotExport>&) override { return {}; }
+  bool cancel_exports() override { return false; }
+  std::vector<SlotMigration> slot_migrations() const override { return {}; }
   void replication_command(Session&, Context& context) override { calls.push_back("repl " + joined(context.args)); }
   void shutdown(const ShutdownOptions& options, Deferred) override;
   bool abort_shutdown() override { return shutting_down; }

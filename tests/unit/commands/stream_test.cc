@@ -175,6 +175,48 @@ TEST(Streams, TimesOfConsumersAndEntries) {
   EXPECT_EQ(node.run("XPENDING s g - + 5"), "*1|*4|$3|1-0|$4|idle|:0|:1|");
 }
 
+// "entries-read" and "lag" of the only group.
+std::string progress(Node& node) {
+  const std::string info = node.run("XINFO GROUPS s");
+  return info.substr(info.find("entries-read"));
+}
+
+void add_four_and_read_one(Node& node) {
+  for (const char* id : {"1", "2", "3", "4"}) node.run(std::string("XADD s ") + id + " f v");
+  node.run("XGROUP CREATE s g 0");
+  node.run("XREADGROUP GROUP g c COUNT 1 STREAMS s >");
+}
+
+TEST(Streams, AGroupCountsAnUnreadEntryThatWasDeleted) {
+  Node node;
+  add_four_and_read_one(node);
+  node.run("XDEL s 2");
+  node.run("XREADGROUP GROUP g c COUNT 1 STREAMS s >");
+  EXPECT_EQ(progress(node), "entries-read|$-1|$3|lag|$-1|");
+  node.run("XREADGROUP GROUP g c STREAMS s >");
+  EXPECT_EQ(progress(node), "entries-read|:4|$3|lag|:0|");
+}
+
+TEST(Streams, AGroupCountsWhatATrimTookFromIt) {
+  Node node;
+  add_four_and_read_one(node);
+  node.run("XTRIM s MAXLEN 1");
+  EXPECT_EQ(progress(node), "entries-read|:1|$3|lag|:1|");
+  node.run("XREADGROUP GROUP g c STREAMS s >");
+  EXPECT_EQ(progress(node), "entries-read|:4|$3|lag|:0|");
+}
+
+// Files of earlier versions have such counters.
+TEST(Streams, AWrongCounterIsRightAgainAtTheLastEntry) {
+  Node node;
+  add_four_and_read_one(node);
+  node.run("XGROUP SETID s g 4 ENTRIESREAD 2");
+  EXPECT_EQ(progress(node), "entries-read|:2|$3|lag|:2|");
+  node.run("XADD s 5 f v");
+  node.run("XREADGROUP GROUP g c STREAMS s >");
+  EXPECT_EQ(progress(node), "entries-read|:5|$3|lag|:0|");
+}
+
 TEST(Streams, Resp3) {
   Node node;
   node.session.resp = resp::Version::kResp3;

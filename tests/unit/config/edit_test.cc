@@ -1,6 +1,7 @@
 // CONFIG GET and SET; the error texts were taken from redis-server 7.0.15.
 #include "node/config/edit.h"
 
+#include <arpa/inet.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -163,6 +164,21 @@ TEST(ConfigSet, Sensitive) {
   EXPECT_TRUE(is_sensitive("MASTERAUTH"));
   EXPECT_FALSE(is_sensitive("port"));
   EXPECT_FALSE(is_sensitive("foo"));
+}
+
+TEST(ConfigSet, TakesTheAddressesForClientsThatTheSystemTakes) {
+  for (const char* text : {"10.0.0.1", "255.255.255.255", "0.0.0.0", "banana", "1.2.3", "1.2.3.4.5", "1.2.3.256", "1.2.3.",
+                           "01.2.3.4", "-1.2.3.4", "1.2.3.4 ", "::", "::1", "fe80::", "1:2:3:4:5:6:7:8", "1:2:3:4:5:6:7::",
+                           "1:2:3:4::5:6:7:8", "1:2:3:4:5:6:7", "::ffff:1.2.3.4", "1:2:3:4:5:6:1.2.3.4", "1.2.3.4::",
+                           "::1.2.3.4:5", "1::2::3", ":::", ":1::", "::1:", "12345::", "g::", "[::1]", "fe80::1%eth0"}) {
+    for (const auto& [name, family] :
+         {std::pair{"cluster-announce-client-ipv4", AF_INET}, {"cluster-announce-client-ipv6", AF_INET6}}) {
+      in6_addr ignored{};
+      EXPECT_EQ(set(Config(), Pairs{{name, text}}, false).has_value(), inet_pton(family, text, &ignored) == 1)
+          << name << " " << text;
+    }
+  }
+  EXPECT_TRUE(set(Config(), Pairs{{"cluster-announce-client-ipv4", ""}}, false));
 }
 
 }  // namespace

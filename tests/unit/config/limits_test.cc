@@ -28,7 +28,7 @@ TEST(Limits, Table) {
        2.0,
        4096,
        8,
-       2,
+       1,
        3072},
       {"version 1 without limits",
        {.cpu_cfs_quota_us = "-1\n", .cpu_cfs_period_us = "100000\n", .memory_limit_in_bytes = "9223372036854771712\n"},
@@ -38,7 +38,8 @@ TEST(Limits, Table) {
        3,
        0},
       {"garbage", {.cpu_max = "a b", .memory_max = "-5"}, {}, {}, 0, 1, 0},
-      {"many CPUs", {}, {}, {}, 500, 128, 0},
+      {"many CPUs", {}, {}, {}, 500, 16, 0},
+      {"little memory for many CPUs", {.memory_max = "268435456"}, {}, 1u << 28, 64, 4, 201326592},
   };
   for (const Case& c : cases) {
     const ContainerLimits limits = container_limits(c.files);
@@ -48,6 +49,15 @@ TEST(Limits, Table) {
     EXPECT_EQ(config.io_threads, c.io_threads) << c.name;
     EXPECT_EQ(config.maxmemory, c.maxmemory) << c.name;
   }
+}
+
+TEST(Limits, KernelMemoryLeavesOutWhatTheKernelCanTakeBack) {
+  const KernelMemory memory = kernel_memory(
+      "anon 9000000\nfile 8000000\nkernel 700000\nkernel_stack 1\npagetables 20\nsock 5000\nshmem 300\n"
+      "slab_reclaimable 600000\nslab_unreclaimable 4000\n");
+  EXPECT_EQ(memory.sockets, 5000u);
+  EXPECT_EQ(memory.other, 4321u);
+  EXPECT_EQ(kernel_memory("").other, 0u);
 }
 
 }  // namespace

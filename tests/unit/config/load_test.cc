@@ -416,5 +416,18 @@ TEST(Load, HelpNamesEveryEffectiveDirective) {
   EXPECT_THAT(help, Not(HasSubstr("jemalloc-bg-thread")));
 }
 
+TEST(Load, SaveWithoutArgumentsAddsNoPoint) {
+  const Result<Loaded> alone = load_text("dbfilename dump.rdb\nsave\n");
+  ASSERT_TRUE(alone) << error_of(alone);
+  EXPECT_TRUE(alone->config.save.empty());
+  EXPECT_EQ(load_text("save 10 1\nsave\n")->config.save, (std::vector<SavePoint>{{Seconds(10), 1}}));
+}
+
+TEST(Load, AWrongAddressForClientsIsNamedAndStopsNoStart) {
+  const Result<Loaded> r = load_text("cluster-announce-client-ipv4 redis.example\ncluster-announce-client-ipv6 ::1\n");
+  ASSERT_TRUE(r) << error_of(r);
+  EXPECT_THAT(r->warnings, ElementsAre(HasSubstr("cluster-announce-client-ipv4: Invalid IPv4 address")));
+}
+
 }  // namespace
 }  // namespace guccho::config

@@ -103,5 +103,14 @@ TEST(Rewrite, ItsOwnOutputIsAFixedPoint) {
   EXPECT_EQ(rewrite(once, c), once);
 }
 
+TEST(Rewrite, UsersAreReadBackWordForWord) {
+  const std::vector<std::string> lines = {R"(user o'neil ~it's:* ~own:"a" ~back\slash)", R"(user b ("~it's" +get))"};
+  const Config c = loaded(rewrite("user old on\n", Config(), {}, lines));
+  ASSERT_EQ(c.users.size(), 2u);
+  EXPECT_EQ(c.users[0].name, "o'neil");
+  EXPECT_EQ(c.users[0].rules, (std::vector<std::string>{"~it's:*", R"(~own:"a")", R"(~back\slash)"}));
+  EXPECT_EQ(c.users[1].rules, (std::vector<std::string>{R"(("~it's")", "+get)"}));
+}
+
 }  // namespace
 }  // namespace guccho::config

@@ -71,6 +71,8 @@ Snapshot busy_snapshot() {
   w.commands[0].record(2000);
   w.commands[1].record(700);
   w.errors.record("WRONGTYPE");
+  w.errors.record("Недостаточный");  // 26 bytes, of which 23 have room
+  w.errors.record("caf\xe9");
   w.loop_latency.record(20'000);
   w.loop_latency.record(2'000'000'000);
   s.databases[0].keys = 7;
@@ -86,6 +88,8 @@ TEST(Prometheus, Exposition) {
   EXPECT_THAT(text, HasSubstr("\n# TYPE redis_commands_total counter\nredis_commands_total{cmd=\"get\"} 1\n"));
   EXPECT_THAT(text, HasSubstr("redis_commands_total{cmd=\"config|get\"} 1\n"));
   EXPECT_THAT(text, HasSubstr("\nredis_errors_total{err=\"WRONGTYPE\"} 1\n"));
+  EXPECT_THAT(text, HasSubstr("\nredis_errors_total{err=\"Недостаточн\"} 1\n"));
+  EXPECT_THAT(text, HasSubstr("\nredis_errors_total{err=\"caf\\\\xe9\"} 1\n"));
   EXPECT_THAT(text, HasSubstr("\nredis_db_keys{db=\"db0\"} 7\n"));
   EXPECT_THAT(text, HasSubstr("\nredis_connected_slaves 1\n"));
   EXPECT_THAT(text, HasSubstr("redis_connected_slave_offset_bytes{slave_ip=\"127.0.0.1\",slave_port=\"7001\","

@@ -36,24 +36,18 @@ TEST(LeavingKeys, HoldsBackWhatIsGoneAndInTheEndWrites) {
   EXPECT_FALSE(keys.holds_back("b", kHere, kWrites));
 }
 
-TEST(LeavingKeys, PutsOffWritesThenEverythingOfSlotsThatLeave) {
+TEST(LeavingKeys, PutsOffTheSlotsThatLeave) {
   LeavingKeys keys;
   SlotSet slots;
   slots.insert(Slot(5));
-  EXPECT_FALSE(keys.puts_off(Slot(5), kWrites));
+  EXPECT_FALSE(keys.puts_off(Slot(5)));
 
-  keys.put_off(slots, LeavingKeys::Held::kWrites);
-  EXPECT_TRUE(keys.puts_off(Slot(5), kWrites));
-  EXPECT_FALSE(keys.puts_off(Slot(5), !kWrites));
-  EXPECT_FALSE(keys.puts_off(Slot(6), kWrites));
+  keys.put_off(slots);
+  EXPECT_TRUE(keys.puts_off(Slot(5)));
+  EXPECT_FALSE(keys.puts_off(Slot(6)));
 
-  keys.put_off(slots, LeavingKeys::Held::kAll);
-  EXPECT_TRUE(keys.puts_off(Slot(5), kWrites));
-  EXPECT_TRUE(keys.puts_off(Slot(5), !kWrites));
-  EXPECT_FALSE(keys.puts_off(Slot(6), !kWrites));
-
-  keys.put_off({}, LeavingKeys::Held::kWrites);
-  EXPECT_FALSE(keys.puts_off(Slot(5), kWrites));
+  keys.put_off({});
+  EXPECT_FALSE(keys.puts_off(Slot(5)));
   EXPECT_TRUE(keys.empty());
 }
 

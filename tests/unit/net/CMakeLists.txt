@@ -1,3 +1,3 @@
 guccho_test(net_test
-  SOURCES output_limit_test.cc
+  SOURCES output_limit_test.cc peer_login_test.cc
   DEPS guccho_net)

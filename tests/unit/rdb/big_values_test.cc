@@ -343,6 +343,46 @@ TEST_P(BigValueUnderWrites, AnEmptyStreamWithManyPendingEntries) {
   expect_nothing_left();
 }
 
+TEST_P(BigValueUnderWrites, AString) {
+  constexpr size_t kSize = 2'200'000;
+  std::string bytes(kSize, 'a');
+  for (size_t at = 0; at < kSize; at += 1000) bytes[at] = static_cast<char>('b' + rng.below(20));
+  keyspace.set_string(key, bytes);
+  const auto value = [&] { return store::StringValue(keyspace, key, keyspace.find(key)); };
+  begin();
+  value().set_range(kSize - 1, "written ahead of the walk, and past the end");
+  EXPECT_LT(keyspace.snapshot_overhead() + sink->made(), 100'000u) << "a write costs the part that it touches";
+  int turn = 0;
+  const int steps = finish([&] {
+    value().set_range(rng.below(kSize), std::string(rng.below(70'000), 'X'));
+    if (++turn == 5) value().append(std::string(3'000'000, 'Y'));  // the value may move
+    if (turn != 15) return;
+    if (GetParam() % 4 == 0) keyspace.erase(key);
+    if (GetParam() % 4 == 1) keyspace.set_string(key, std::string(kSize, 'Z'));
+    if (GetParam() % 4 == 2) std::ranges::fill(value().writable(0), 'W');
+    if (GetParam() % 4 == 3) keyspace.flush_all();
+    while (keyspace.free_step(1000)) {
+    }
+  });
+  EXPECT_GT(steps, 30);
+  EXPECT_EQ(keyspace.snapshot_overhead() + keyspace.bytes_kept_for_snapshot(), 0u);
+  expect_the_cut();
+  expect_nothing_left();
+}
+
+// Else eviction would see no gain, and go on until the cache is empty.
+TEST_P(BigValueUnderWrites, ADeletedValueIsCountedAsTheSnapshots) {
+  make_list();
+  const size_t bytes = keyspace.memory_usage(*keyspace.find(key));
+  begin();
+  if (GetParam() % 2 == 0) keyspace.snapshot_step(5000);
+  GetParam() % 4 < 2 ? void(keyspace.erase(key)) : keyspace.flush_all();
+  EXPECT_GE(keyspace.bytes_kept_for_snapshot(), bytes);
+  finish([] {});
+  EXPECT_EQ(keyspace.bytes_kept_for_snapshot(), 0u);
+  expect_nothing_left();
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, BigValueUnderWrites, testing::Range<uint64_t>(1, 9));
 
 }  // namespace

@@ -122,6 +122,18 @@ TEST(ReplyFramer, LimitsDepthLinesStringsAndElements) {
   EXPECT_EQ(frame("*5\r\n"), FrameStatus::kError);
 }
 
+TEST(ReplyFramer, TakesAnyLineAndDepthOfATrustedServerInPieces) {
+  std::string reply;
+  for (int i = 0; i < 1000; ++i) reply += "*1\r\n";
+  reply += "-" + std::string(200'000, 'x') + "\r\n";
+  ReplyFramer framer(kAnyReply);
+  for (size_t size = 1; size < reply.size(); ++size) {
+    ASSERT_EQ(framer.next(std::string_view(reply).substr(0, size)), FrameStatus::kNeedMore) << size;
+  }
+  ASSERT_EQ(framer.next(reply), FrameStatus::kReply);
+  EXPECT_EQ(framer.size(), reply.size());
+}
+
 TEST(ReplyFramer, ResetForgetsAPartialReply) {
   ReplyFramer framer;
   ASSERT_EQ(framer.next("*2\r\n:1\r\n"), FrameStatus::kNeedMore);

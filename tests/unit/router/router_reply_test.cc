@@ -10,40 +10,40 @@ namespace {
 
 struct ReplyCase {
   std::string reply;
-  Refusal kind;
+  RefusalKind kind;
   std::string host;
   uint16_t port = 0;
 };
 
 TEST(RouterReply, TellsRefusalsFromAnswers) {
   const ReplyCase cases[] = {
-      {"+OK\r\n", Refusal::kNone, ""},
-      {"$5\r\nMOVED\r\n", Refusal::kNone, ""},
-      {"-ERR value is not an integer or out of range\r\n", Refusal::kNone, ""},
-      {"-NOREPLICAS Not enough good replicas to write.\r\n", Refusal::kNone, ""},
-      {"-UNCERTAIN anything\r\n", Refusal::kNone, ""},
-      {"-MOVEDX 1 a:1\r\n", Refusal::kNone, ""},
-      {"-\r\n", Refusal::kNone, ""},
-      {"-MOVED 3999 127.0.0.1:6381\r\n", Refusal::kMoved, "127.0.0.1", 6381},
-      {"-ASK 3999 127.0.0.1:6381\r\n", Refusal::kAsk, "127.0.0.1", 6381},
-      {"-MOVED 3999 ::1:6381\r\n", Refusal::kMoved, "::1", 6381},
-      {"-MOVED 3999 node.example:7\r\n", Refusal::kMoved, "node.example", 7},
-      {"-MOVED 3999 :6381\r\n", Refusal::kMoved, "", 6381},
-      {"-CLUSTERDOWN The cluster is down\r\n", Refusal::kNotNow, ""},
-      {"-CLUSTERDOWN Hash slot not served\r\n", Refusal::kNotNow, ""},
-      {"-LOADING Redis is loading the dataset in memory\r\n", Refusal::kNotNow, ""},
-      {"-MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.\r\n", Refusal::kNotNow, ""},
-      {"-READONLY You can't write against a read only replica.\r\n", Refusal::kNotNow, ""},
-      {"-TRYAGAIN Multiple keys request during rehashing of slot\r\n", Refusal::kNotNow, ""},
+      {"+OK\r\n", RefusalKind::kNone, ""},
+      {"$5\r\nMOVED\r\n", RefusalKind::kNone, ""},
+      {"-ERR value is not an integer or out of range\r\n", RefusalKind::kNone, ""},
+      {"-NOREPLICAS Not enough good replicas to write.\r\n", RefusalKind::kNone, ""},
+      {"-UNCERTAIN anything\r\n", RefusalKind::kNone, ""},
+      {"-MOVEDX 1 a:1\r\n", RefusalKind::kNone, ""},
+      {"-\r\n", RefusalKind::kNone, ""},
+      {"-MOVED 3999 127.0.0.1:6381\r\n", RefusalKind::kMoved, "127.0.0.1", 6381},
+      {"-ASK 3999 127.0.0.1:6381\r\n", RefusalKind::kAsk, "127.0.0.1", 6381},
+      {"-MOVED 3999 ::1:6381\r\n", RefusalKind::kMoved, "::1", 6381},
+      {"-MOVED 3999 node.example:7\r\n", RefusalKind::kMoved, "node.example", 7},
+      {"-MOVED 3999 :6381\r\n", RefusalKind::kMoved, "", 6381},
+      {"-CLUSTERDOWN The cluster is down\r\n", RefusalKind::kNotNow, ""},
+      {"-CLUSTERDOWN Hash slot not served\r\n", RefusalKind::kNotNow, ""},
+      {"-LOADING Redis is loading the dataset in memory\r\n", RefusalKind::kNotNow, ""},
+      {"-MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.\r\n", RefusalKind::kNotNow, ""},
+      {"-READONLY You can't write against a read only replica.\r\n", RefusalKind::kNotNow, ""},
+      {"-TRYAGAIN Multiple keys request during rehashing of slot\r\n", RefusalKind::kNotNow, ""},
       // Redirections that cannot be understood were still not executed.
-      {"-MOVED\r\n", Refusal::kNotNow, ""},
-      {"-MOVED 3999\r\n", Refusal::kNotNow, ""},
-      {"-MOVED 127.0.0.1:6381\r\n", Refusal::kNotNow, ""},
-      {"-MOVED 3999 127.0.0.1\r\n", Refusal::kNotNow, ""},
-      {"-MOVED 3999 127.0.0.1:\r\n", Refusal::kNotNow, ""},
-      {"-MOVED 3999 127.0.0.1:0\r\n", Refusal::kNotNow, ""},
-      {"-MOVED 3999 127.0.0.1:70000\r\n", Refusal::kNotNow, ""},
-      {"-ASK 3999 127.0.0.1:63x\r\n", Refusal::kNotNow, ""},
+      {"-MOVED\r\n", RefusalKind::kNotNow, ""},
+      {"-MOVED 3999\r\n", RefusalKind::kNotNow, ""},
+      {"-MOVED 127.0.0.1:6381\r\n", RefusalKind::kNotNow, ""},
+      {"-MOVED 3999 127.0.0.1\r\n", RefusalKind::kNotNow, ""},
+      {"-MOVED 3999 127.0.0.1:\r\n", RefusalKind::kNotNow, ""},
+      {"-MOVED 3999 127.0.0.1:0\r\n", RefusalKind::kNotNow, ""},
+      {"-MOVED 3999 127.0.0.1:70000\r\n", RefusalKind::kNotNow, ""},
+      {"-ASK 3999 127.0.0.1:63x\r\n", RefusalKind::kNotNow, ""},
   };
   for (const ReplyCase& c : cases) {
     const RefusalReply r = read_refusal(c.reply);
@@ -82,7 +82,7 @@ TEST(RouterReply, FindsTheNamedNodeByAnyOfItsAddresses) {
   view.nodes[2].client.port = 30002;
 
   const auto named = [&](std::string_view host, uint16_t port, const cluster::NodeView* asked = nullptr) {
-    const cluster::NodeView* node = named_node(view, {.kind = Refusal::kMoved, .host = host, .port = port}, asked);
+    const cluster::NodeView* node = named_node(view, {.kind = RefusalKind::kMoved, .host = host, .port = port}, asked);
     return node == nullptr ? -1 : static_cast<int>(node - view.nodes.data());
   };
   EXPECT_EQ(named("10.0.0.1", 6379), 0);

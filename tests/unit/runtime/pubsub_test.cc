@@ -4,15 +4,16 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <ctime>
 
 namespace guccho::runtime {
 namespace {
 
-using Workers = std::vector<uint16_t>;
+using Indexes = std::vector<uint16_t>;
 
 struct Found {
   uint64_t count;
-  Workers workers;
+  Indexes workers;
   friend bool operator==(const Found&, const Found&) = default;
 };
 
@@ -88,6 +89,18 @@ TEST(SubscriptionDirectory, AListOnceTakenStaysAsItWas) {
   EXPECT_EQ(old->size(), 1u);
   EXPECT_EQ(old->front()->counts, std::vector<uint32_t>{1});
   EXPECT_GT(d.patterns_version(), version);
+}
+
+// This takes some milliseconds of CPU time, and a thousand times more if each change copies all patterns.
+TEST(SubscriptionDirectory, APatternCostsNoMoreAmongMany) {
+  constexpr int kPatterns = 40'000;
+  SubscriptionDirectory d(1);
+  const std::clock_t begin = std::clock();
+  for (int i = 0; i < kPatterns; ++i) d.add_pattern(0, "user:" + std::to_string(i) + ":*");
+  EXPECT_EQ(matching(d, "user:7:news"), (Found{1, {0}}));
+  for (int i = 0; i < kPatterns; ++i) d.remove_pattern(0, "user:" + std::to_string(i) + ":*");
+  EXPECT_EQ(d.measure().patterns, 0u);
+  EXPECT_LT(std::clock() - begin, 8 * CLOCKS_PER_SEC);
 }
 
 }  // namespace guccho::runtime

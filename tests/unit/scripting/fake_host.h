@@ -30,6 +30,7 @@ struct FakeHost : ScriptHost {
   std::vector<std::string> calls;              // with the RESP version in front
   std::vector<std::string> logs;
   unsigned targets = 3;
+  bool limited = true;
   int ticks = 0;
   int end_at_tick = 0;  // 0: never
   std::string end_text = "ended by the host";
@@ -51,6 +52,7 @@ struct FakeHost : ScriptHost {
   void log(int level, std::string_view text) override {
     logs.push_back(std::to_string(level) + " " + std::string(text));
   }
+  bool limits_memory() const override { return limited; }
   void set_replication(unsigned t) override { targets = t; }
   std::string_view interrupt() override {
     return ++ticks >= end_at_tick && end_at_tick != 0 ? std::string_view(end_text) : std::string_view();
@@ -59,8 +61,10 @@ struct FakeHost : ScriptHost {
 
 // One interpreter; the reply on one line, without the part of an error that names the script.
 struct Scripts {
+  explicit Scripts(RoomCheck has_room = has_room_for) : cache(has_room), evaluator(cache, has_room) {}
+
   ScriptCache cache;
-  Evaluator evaluator{cache};
+  Evaluator evaluator;
   FakeHost host;
 
   std::string raw(std::string_view body, std::vector<std::string_view> keys = {},

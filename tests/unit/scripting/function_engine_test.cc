@@ -3,6 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <ctime>
+#include <limits>
+
 #include "tests/unit/scripting/fake_host.h"
 
 namespace guccho::scripting {
@@ -116,6 +120,62 @@ TEST(Functions, ReplacingAndRemoving) {
   EXPECT_EQ(node.call("g"), "not found");
   node.catalog.flush();
   EXPECT_EQ(node.call("f"), "not found");
+}
+
+std::string library_of(const std::string& library, const std::string& function, int result) {
+  return code("redis.register_function('" + function + "', function() return " + std::to_string(result) + " end)", library);
+}
+
+TEST(Functions, NamesIgnoreCase) {
+  Node node;
+  node.load(library_of("one", "addUser", 1));
+  EXPECT_EQ(node.call("adduser"), ":1|");
+  EXPECT_EQ(node.call("addUser"), ":1|");
+  const std::string twin = library_of("two", "ADDUSER", 2);
+  EXPECT_EQ(node.load(twin), "! Function ADDUSER already exists");
+  EXPECT_FALSE(node.catalog.restore({&twin, 1}, Catalog::OnCollision::kReplace, false));
+  EXPECT_EQ(node.load(library_of("one", "ADDUSER", 3), Catalog::OnCollision::kReplace), "one");
+  EXPECT_EQ(node.call("addUser"), ":3|");
+}
+
+TEST(Functions, TwinsOfEarlierVersionsKeepWorking) {
+  const std::string codes[] = {library_of("one", "addUser", 1), library_of("two", "ADDUSER", 2)};
+  Node from_file;
+  for (const std::string& each : codes) EXPECT_TRUE(from_file.catalog.load(each, Catalog::OnCollision::kRefuse, false));
+  Node from_payload;
+  EXPECT_TRUE(from_payload.catalog.restore(codes, Catalog::OnCollision::kRefuse, false));
+  Node from_cluster;
+  from_cluster.catalog.note_copies(codes);
+  for (const std::string& each : codes) from_cluster.load(each);
+  for (Node* node : {&from_file, &from_payload, &from_cluster}) {
+    EXPECT_EQ(node->call("addUser") + node->call("ADDUSER") + node->call("adduser"), ":1|:2|not found");
+    EXPECT_EQ(node->load(library_of("two", "ADDUSER", 3), Catalog::OnCollision::kReplace), "two");
+    EXPECT_EQ(node->call("ADDUSER"), ":3|");
+    node->catalog.remove("two");
+    EXPECT_EQ(node->call("ADDUSER"), ":1|");
+  }
+}
+
+// By CPU time, and by the best of several rounds: other processes and Lua's collector change neither much.
+TEST(Functions, ALoadCostsTheSameBesideManyLibraries) {
+  Node node;
+  int loaded = 0;
+  const auto best_of = [&](int rounds) {
+    std::clock_t best = std::numeric_limits<std::clock_t>::max();
+    for (int round = 0; round < rounds; ++round) {
+      const std::clock_t begin = std::clock();
+      for (int i = 0; i < 20; ++i) {
+        const std::string name = "f" + std::to_string(++loaded);
+        node.load(library_of(name, name, 1));
+        EXPECT_EQ(node.call(name), ":1|");
+      }
+      best = std::min(best, std::clock() - begin);
+    }
+    return best;
+  };
+  const std::clock_t beside_few = best_of(10);
+  best_of(150);
+  EXPECT_LT(best_of(10), 10 * (beside_few + 1));
 }
 
 }  // namespace

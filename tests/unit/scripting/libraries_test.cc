@@ -87,7 +87,50 @@ TEST(Libraries, GarbageIsRefused) {
   }
 }
 
-TEST(Libraries, FromPackages) {
+// As in Redis 8. The setting ends with its script.
+TEST(Libraries, JsonArraysThatStayArrays) {
+  expect({
+      {R"(cjson.decode_array_with_array_mt(true) return cjson.encode(cjson.decode('[[], {}, [1]]')))", "$11|[[],{},[1]]|"},
+      {"return cjson.encode(cjson.decode('[]'))", "$2|{}|"},
+      {"return cjson.encode(setmetatable({}, {__is_cjson_array = true}))", "$2|[]|"},
+  });
+}
+
+TEST(Libraries, Json) {
+  expect({
+      {R"(return cjson.encode('a"\\/\b\t\n\f\r\0\31\127\200'):sub(1, -3))", R"($36|"a\"\\\/\b\t\n\f\r\u0000\u001f\u007f|)"},
+      {"return cjson.encode({0.1, 1e20, 1/3, 2^53, {}, true, cjson.null})",
+       "$60|[0.1,1e+20,0.33333333333333,9.007199254741e+15,{},true,null]|"},
+      {"return cjson.encode({{[3] = 1}, {[0] = 1}, {[1.5] = 1}, {[2^40] = 1}})",
+       R"($53|[[null,null,1],{"0":1},{"1.5":1},{"1099511627776":1}]|)"},
+      {"cjson.encode_sparse_array(true) return cjson.encode({[100] = 1})", R"($9|{"100":1}|)"},
+      {"cjson.encode_invalid_numbers(true) return cjson.encode({1/0, -1/0, 0/0})", "$14|[inf,-inf,nan]|"},
+      {"return {cjson.encode_invalid_numbers('null'), cjson.encode(1/0)}", "*2|$4|null|$4|null|"},
+      {"return cjson.encode(1/0)", "-ERR user_script:1: Cannot serialise number: must not be NaN or Inf"},
+      {"return cjson.encode({[true] = 1})",
+       "-ERR user_script:1: Cannot serialise boolean: table key must be a number or string"},
+      {"local t = {} t[1] = t return cjson.encode(t)", "-ERR user_script:1: Cannot serialise, excessive nesting (1001)"},
+      {"local own = cjson.new() own.encode_number_precision(2) return {own.encode(1/3), cjson.encode(0.125)}",
+       "*2|$4|0.33|$5|0.125|"},
+      {"return (pcall(cjson.encode_number_precision, 15))", "$-1|"},
+      {R"(return cjson.decode([["\u0041\u00e9\u20ac\ud83d\ude00\/\t"]]))", "$12|A\u00e9\u20ac\U0001f600/\t|"},
+      {"return cjson.decode(' [0x10, +1, 007, 1e2, [], {}] ')", "*6|:16|:1|:7|:100|*0|*0|"},
+      {"cjson.decode_invalid_numbers(false) return cjson.decode('[007]')",
+       "-ERR user_script:1: Expected value but found invalid number at character 2"},
+      {R"(return cjson.decode([["a\ud83d"]]))",
+       "-ERR user_script:1: Expected value but found invalid unicode escape code at character 3"},
+      {R"(return cjson.decode([[{"a\]]))",
+       "-ERR user_script:1: Expected object key string but found invalid escape code at character 4"},
+      {R"(return cjson.decode([[{"a" 1}]]))", "-ERR user_script:1: Expected colon but found T_NUMBER at character 6"},
+      {"return cjson.decode('[1}')", "-ERR user_script:1: Expected comma or array end but found T_OBJ_END at character 3"},
+      {"return cjson.decode('1 x')", "-ERR user_script:1: Expected the end but found invalid token at character 3"},
+      {"return cjson.decode(('['):rep(2000))",
+       "-ERR user_script:1: Found too many nested data structures (1001) at character 1001"},
+      {"cjson.decode_max_depth(2^31 - 1) return (pcall(cjson.decode, ('['):rep(1000000)))", "$-1|"},
+  });
+}
+
+TEST(Libraries, JsonAndBits) {
   expect({
       {"return cjson.encode({1, 2, {a = 1}})", "$13|[1,2,{\"a\":1}]|"},
       {"return cjson.decode('{\"a\":[1,2,{\"b\":null}]}').a[3].b == cjson.null", ":1|"},

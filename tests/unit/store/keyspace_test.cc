@@ -93,6 +93,15 @@ TEST_F(OneKeyspace, IntegersOfEveryWidth) {
   }
 }
 
+TEST_F(OneKeyspace, ALongValueOfTheSameSizeTakesTheOldPlace) {
+  const void* place = keyspace.set_string(key("k"), std::string(5000, 'a'), Ttl::at(at(5)))->external().data;
+  const Entry* entry = keyspace.set_string(key("k"), std::string(5000, 'b'), Ttl::at(at(9)));
+  EXPECT_EQ(entry->external().data, place);
+  EXPECT_EQ(entry->expiry(), at(9));
+  EXPECT_EQ(text("k"), std::string(5000, 'b'));
+  EXPECT_FALSE(keyspace.set_string(key("k"), std::string(5000, 'c'))->has_expiry());
+}
+
 TEST_F(OneKeyspace, SetFromItsOwnOldValue) {
   for (const size_t size : {size_t{5}, size_t{200}, size_t{5000}}) {
     const std::string value(size, 'x');

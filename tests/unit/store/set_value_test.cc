@@ -169,6 +169,7 @@ struct PartsSink : SnapshotSink {
   }
   void list_block(uint64_t, const ListBlock&) override { ADD_FAILURE() << "there is no list"; }
   void stream_block(uint64_t, const StreamId&, std::string_view) override { ADD_FAILURE() << "there is no stream"; }
+  void string_part(uint64_t, std::string_view) override { ADD_FAILURE() << "there is no big string"; }
   void end_value(uint64_t) override { ++ended; }
 };
 

@@ -65,7 +65,8 @@ TEST_F(SlabTest, RandomLifetimesKeepContentsApart) {
   }
   for (const Block& block : live) alloc.free(block.data, block.size);
   EXPECT_EQ(alloc.used(), 0u);
-  EXPECT_LE(alloc.held(), SlabAllocator::kMaxResidentFree * SlabAllocator::kPageSize);
+  alloc.release_free();
+  EXPECT_LE(alloc.held(), 4 * system_page_size());
 }
 
 TEST_F(SlabTest, EmptyPagesServeAnotherClass) {
@@ -103,6 +104,41 @@ TEST_F(SlabTest, MovingOutOfSparsePagesGivesThemBack) {
   EXPECT_EQ(alloc.used(), 0u);
 }
 
+TEST_F(SlabTest, AThoroughWalkEmptiesPagesThatAreNearlyFull) {
+  Rng rng(5);
+  std::vector<void*> objects;
+  for (int i = 0; i < 200000; ++i) objects.push_back(alloc.allocate(64));
+  for (size_t i = objects.size() - 1; i > 0; --i) std::swap(objects[i], objects[rng.below(i + 1)]);
+  for (; objects.size() > 165000; objects.pop_back()) alloc.free(objects.back(), 64);
+  alloc.set_thorough(true);
+  for (void*& object : objects) {
+    if (alloc.sparse(object, 64)) alloc.free(std::exchange(object, alloc.allocate(64)), 64);
+  }
+  alloc.release_free();
+  if (system_page_size() <= SlabAllocator::kPageSize) {
+    EXPECT_LT(alloc.held(), alloc.used() * 105 / 100);
+  }
+}
+
+// A page of such a kernel holds four of the allocator's.
+TEST(SlabWithPagesOf64KiB, GivesAPageBackOnlyWhenAllOfItIsFree) {
+  constexpr size_t kPage = SlabAllocator::kPageSize;
+  SlabAllocator alloc(SlabAllocator::Backing::kPages, 4 * kPage);
+  std::vector<char*> objects;
+  for (size_t i = 0; i < 39 * kPage / 1024; ++i) {
+    objects.push_back(static_cast<char*>(std::memset(alloc.allocate(1024), 'x', 1024)));
+  }
+  const auto stays = [](const char* object) { return reinterpret_cast<uintptr_t>(object) / kPage % 8 == 1; };
+  for (char* object : objects) {
+    if (!stays(object)) alloc.free(object, 1024);
+  }
+  alloc.release_free();
+  EXPECT_EQ(alloc.held(), (39 - 5 * 4) * kPage);
+  for (const char* object : objects) EXPECT_TRUE(!stays(object) || (object[0] == 'x' && object[1023] == 'x'));
+  for (size_t i = 0; i < 34 * kPage / 1024; ++i) alloc.allocate(1024);
+  EXPECT_EQ(alloc.held(), 39 * kPage);
+}
+
 TEST_F(SlabTest, TellsOfPartsThatAreFullUnlessSomethingOfThemWentBack) {
   constexpr size_t kPage = SlabAllocator::kPageSize;
   std::vector<void*> objects;
@@ -131,7 +167,7 @@ TEST_F(SlabTest, ReallocateKeepsTheContents) {
   char* data = static_cast<char*>(alloc.allocate(3));
   std::memcpy(data, "abc", 3);
   size_t size = 3;
-  for (size_t next : {8u, 9u, 1000u, 1024u, 1025u, 100000u, 2000u, 17u, 3u}) {
+  for (size_t next : {8u, 9u, 1000u, 1024u, 1025u, 100000u, 3000000u, 9000000u, 2000u, 17u, 3u}) {
     data = static_cast<char*>(alloc.reallocate(data, size, next));
     size = next;
     ASSERT_EQ(std::memcmp(data, "abc", 3), 0);

@@ -364,6 +364,41 @@ TEST(Stream, CountersEndAtTheGreatestInteger) {
   });
 }
 
+// Entry n has the ID n-0, so a group that stands at n-0 has passed n entries.
+TEST(Stream, ALagIsTrueOrUnknown) {
+  for (uint64_t seed = 1; seed <= 300; ++seed) {
+    Rng rng(seed);
+    Keyspace keyspace(0, 1);
+    StreamValue value(keyspace, {key_slot("s"), "s"}, nullptr);
+    value.create();
+    value.change([&](Stream& s, SlabAllocator& a) {
+      const std::string_view texts[] = {"f", "v"};
+      StreamGroup& group = *s.add_group("g", a);
+      const auto unread = [&] { return StreamWalk(s, {group.last_id.ms + 1, 0}, StreamId::max()); };
+      bool passed_a_hole = false;  // since the counter was last known
+      for (int step = 0; step < 100; ++step) {
+        StreamEntry entry;
+        if (const uint64_t choice = rng.next() % 20; choice < 10) {
+          s.append({s.last_id.ms + 1, 0}, texts, keyspace.packed_limits(), a);
+        } else if (choice < 17) {
+          if (unread().next(entry)) s.advance(group, entry.id);
+        } else if (choice < 19) {
+          s.erase({1 + rng.next() % (s.last_id.ms + 1), 0}, a);
+        } else {
+          s.trim({.by = StreamTrim::By::kMaxLength, .max_length = rng.next() % 4, .min_id = {}}, a);
+        }
+        int64_t left = 0;
+        for (StreamWalk walk = unread(); walk.next(entry);) ++left;
+        const bool is_counted = group.entries_read != StreamGroup::kUnknown;
+        passed_a_hole = (passed_a_hole && !is_counted) || s.max_deleted_id > group.last_id;
+        ASSERT_TRUE(!is_counted || group.entries_read == static_cast<int64_t>(group.last_id.ms)) << seed;
+        const bool may_be_unknown = passed_a_hole && group.last_id != s.last_id;
+        ASSERT_EQ(s.lag(group).value_or(may_be_unknown ? left : -1), left) << seed;
+      }
+    });
+  }
+}
+
 // A million consumers in the order that is worst to insert: in a row, not each at the front of all before it.
 TEST(Stream, ManyConsumersOfAnImageInAnyOrder) {
   constexpr int kConsumers = 1'000'000;

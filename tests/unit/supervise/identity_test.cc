@@ -113,6 +113,8 @@ TEST(PresenceOf, AProbeThatFailsProvesNothing) {
 TEST(ReadFileIfThere, IsNothingOnlyWhereThereIsCertainlyNone) {
   EXPECT_EQ(*read_file_if_there("/no/such/file"), std::nullopt);
   EXPECT_TRUE(read_file_if_there("/proc/self/stat")->has_value());
+  // UBSan opens a pipe to check a type that it meets for the first time, so the first error is made with descriptors.
+  EXPECT_FALSE(read_file_if_there("/proc"));
   const NoDescriptors none;
   EXPECT_FALSE(read_file_if_there("/proc/self/stat"));
 }

@@ -1,0 +1,26 @@
+// How allocators and buffers announce that the process grows, so that it is measured before it reaches its limit.
+#pragma once
+
+#include <cstddef>
+
+namespace guccho {
+
+// The calling thread takes about `bytes` more. An estimate will do: it only decides when to measure.
+void note_growth(size_t bytes);
+
+// Decides whether a buffer of its thread may grow.
+class GrowthGuard {
+ public:
+  // `buffer` is to take `bytes` more, so that `wanted` more bytes of content fit. Refuses by an exception.
+  virtual void before_growth(const void* buffer, size_t wanted, size_t bytes) = 0;
+
+ protected:
+  ~GrowthGuard() = default;
+};
+
+// For the calling thread.
+void set_growth_guard(GrowthGuard* guard);
+// Asks the thread's guard, if it has one.
+void ask_growth_guard(const void* buffer, size_t wanted, size_t bytes);
+
+}  // namespace guccho

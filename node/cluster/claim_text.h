@@ -1,0 +1,21 @@
+// A claim as one line of text, for the node's own file and for the target's reply to the source:
+//   <from id> <to id> <epoch> <kept epoch> <moved slots> <kept slots>
+// A list of slots looks like "0-99,200-200"; "-" is the empty list.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/bus/message.h"
+
+namespace guccho::cluster {
+
+std::string print_claim(const bus::Claim& claim);
+std::optional<bus::Claim> parse_claim(std::string_view text);
+
+std::string print_slot_list(const std::vector<SlotRange>& ranges);
+std::optional<std::vector<SlotRange>> parse_slot_list(std::string_view text);
+
+}  // namespace guccho::cluster

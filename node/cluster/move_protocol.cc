@@ -1,0 +1,114 @@
+// The order of the steps, and their times.
+#include "node/cluster/move_protocol.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace guccho::cluster {
+namespace {
+
+using Hold = MoveStep::Hold;
+using Kind = MoveStep::Kind;
+
+constexpr Millis kSlice{20};
+constexpr Millis kRest{1};
+constexpr Millis kPoll{50};
+// Commands wait so long for the voters. Then they are refused, so that their connections can serve other slots.
+constexpr Millis kVotersWait{2000};
+constexpr Millis kFirstSwitch{25};
+constexpr Millis kLongestHold{60'000};
+// A sync that takes longer is repeated a few times, since the next one has less to wait for.
+constexpr Millis kQuickSync{5};
+constexpr int kSlowSyncs = 3;
+constexpr uint64_t kSmallBacklog = uint64_t{256} << 10;
+constexpr int kFreeSetbacks = 10;
+// Above this much memory writes wait, and twice as long for each further step.
+constexpr uint64_t kFreeMemory = uint64_t{8} << 20;
+constexpr uint64_t kMemoryStep = uint64_t{2} << 20;
+
+Micros grown(Micros time, uint64_t steps, int64_t percent) {
+  for (; steps > 0 && time < kLongestHold; --steps) time += time * percent / 100;
+  return std::min<Micros>(time, kLongestHold);
+}
+
+}  // namespace
+
+MoveProtocol::MoveProtocol(Instant now) : step_{.until = now + kPoll}, step_began_(now), switch_time_(kFirstSwitch) {}
+
+void MoveProtocol::advance(Instant now, const StepResult& result) {
+  step_ = next(now, result);
+  step_began_ = now;
+}
+
+MoveStep MoveProtocol::next(Instant now, const StepResult& result) {
+  const bool done = result.kind == StepResult::Kind::kDone;
+  const bool failed = result.kind == StepResult::Kind::kFailed;
+  if (step_.kind < Kind::kHandOver && (failed || cancelled_)) return {.kind = Kind::kAbort};
+  switch (step_.kind) {
+    case Kind::kOpen:
+      return done ? send_step(now) : MoveStep{.until = now + kPoll};
+    case Kind::kSend:
+      if (step_.hold != Hold::kAll) return after_send(now, result);
+      return done ? MoveStep{Kind::kPrepare, Hold::kAll, step_.until} : give_up_switch(now);
+    case Kind::kRest:
+      return send_step(now);
+    case Kind::kSave:
+      saved_ = done;
+      return send_step(now);
+    case Kind::kSync:
+      return after_sync(now, done);
+    case Kind::kPrepare:
+      // An offer that is late says little: the target may have lost its copy since.
+      if (!done || now > step_.until + kPoll) return give_up_switch(now);
+      return {Kind::kHandOver, Hold::kAll, now + kVotersWait};
+    case Kind::kHandOver:
+      if (done || failed) return {.kind = done ? Kind::kFinish : Kind::kLeave};
+      return {Kind::kHandOver, Hold::kNone, now + kVotersWait};
+    case Kind::kFinish:
+    case Kind::kAbort:
+    case Kind::kLeave:
+    case Kind::kEnd:
+      break;
+  }
+  return {.kind = Kind::kEnd};
+}
+
+MoveStep MoveProtocol::send_step(Instant now) const {
+  if (throttle_ == Micros(0)) return {Kind::kSend, Hold::kNone, now + kSlice};
+  return {Kind::kSend, Hold::kWrites, now + throttle_};
+}
+
+MoveStep MoveProtocol::after_send(Instant now, const StepResult& result) {
+  pace(result);
+  if (result.scanned && !saved_) return {Kind::kSave, Hold::kNone, now + kSlice};
+  if (result.scanned && !result.blocked && (replicas_lag_ || result.backlog <= kSmallBacklog)) {
+    return {Kind::kSync, Hold::kNone, now + kPoll};
+  }
+  return step_.hold == Hold::kWrites ? MoveStep{Kind::kRest, Hold::kNone, now + kRest} : send_step(now);
+}
+
+// Writers are not slowed down for a switch that has to wait anyway.
+void MoveProtocol::pace(const StepResult& result) {
+  throttle_ = Micros(0);
+  if (result.blocked) return;
+  if (result.memory > kFreeMemory) throttle_ = grown(kSlice, (result.memory - kFreeMemory) / kMemoryStep, 100);
+  if (!saved_ || replicas_lag_ || result.backlog <= kSmallBacklog) return last_backlog_.reset();
+  if (last_backlog_ && result.backlog >= *last_backlog_) ++setbacks_;
+  last_backlog_ = result.backlog;
+  if (setbacks_ < kFreeSetbacks) return;
+  throttle_ = std::max(throttle_, grown(kSlice, static_cast<uint64_t>(setbacks_ - kFreeSetbacks), 25));
+}
+
+MoveStep MoveProtocol::after_sync(Instant now, bool done) {
+  const bool lagged = std::exchange(replicas_lag_, !done);
+  const auto took = std::chrono::duration_cast<Micros>(now - step_began_);
+  if (!done || ((lagged || took > kQuickSync) && ++slow_syncs_ <= kSlowSyncs)) return send_step(now);
+  return {Kind::kSend, Hold::kAll, now + std::max(switch_time_, 2 * took)};
+}
+
+MoveStep MoveProtocol::give_up_switch(Instant now) {
+  switch_time_ = grown(switch_time_, 1, 50);
+  return {Kind::kRest, Hold::kNone, now + kRest};
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,42 @@
+// The server and the version that a member runs, as the headers of its bus messages tell them.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "node/bus/message.h"
+
+namespace guccho::cluster {
+
+struct PeerVersion {
+  enum class Server : uint8_t {
+    kUnknown,  // the member has sent nothing since this process started
+    kRedis,    // or Valkey before 8.0, whose messages are the same
+    kValkey,
+    kGuccho,
+  };
+
+  Server server = Server::kUnknown;
+  // Of Guccho only. The dialect says which messages and commands the member knows; the release is for administrators.
+  uint8_t dialect = 0;
+  bus::Release release = {};
+
+  bool is_known() const { return server != Server::kUnknown; }
+  bool is_guccho() const { return server == Server::kGuccho; }
+  bool is_valkey() const { return server == Server::kValkey; }
+  // The member is known to lack the features of bus::OwnHeader::kOneServerVersion.
+  bool is_older() const { return is_known() && dialect < bus::OwnHeader::kOneServerVersion; }
+  bool knows_claims() const { return dialect >= bus::OwnHeader::kClaimVersion; }
+  // A silent member does not count: its silence must not switch the confirmation of claims off.
+  bool lacks_claims() const { return is_known() && !knows_claims(); }
+
+  friend bool operator==(const PeerVersion&, const PeerVersion&) = default;
+};
+
+PeerVersion own_version();
+PeerVersion sender_version(const bus::Header& header);
+
+// "guccho-0.2.0"; "guccho" for a release that does not tell its number; "redis", "valkey" or "unknown".
+std::string print_version(const PeerVersion& version);
+
+}  // namespace guccho::cluster

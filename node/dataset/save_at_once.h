@@ -1,0 +1,13 @@
+// Writing all keys while the node stands still, as DEBUG RELOAD does.
+#pragma once
+
+#include "node/dataset/host.h"
+#include "node/rdb/writer.h"
+
+namespace guccho::dataset {
+
+// Inside the exclusive section: writes all keys and the end of the stream. The caller has the turn in the queue of
+// snapshots, and its snapshot is given up.
+void write_keys_at_once(Host& node, rdb::StreamWriter& writer, const rdb::WriteOptions& options);
+
+}  // namespace guccho::dataset

@@ -1,0 +1,55 @@
+// How a primary at its memory limit treats replicas that are behind.
+//
+// The log keeps every write that a replica still needs. Writers wait for a replica that makes progress, so each full
+// sync ends however fast they write. A replica that takes nothing is let go. Above the ceiling, the last one is let go
+// too.
+#include <algorithm>
+
+#include "node/base/memory_limit.h"
+#include "node/replication/host.h"
+#include "node/replication/replica_feed.h"
+#include "node/replication/replication.h"
+
+namespace guccho::replication {
+namespace {
+
+// Shorter than the wait of writers (memory::kLongestWait): a frozen replica that is in sync costs them no error.
+constexpr Millis kSilentOnline{3000};
+// Longer than that wait: a full sync is given up only after writes were refused.
+constexpr Millis kSilentInSync{8000};
+
+bool is_silent(const ReplicaFeed& feed, Instant now) {
+  // A replica acknowledges each second even when it reads nothing. While it loads, its newlines show that it works.
+  if (feed.state == ReplicaFeed::State::kOnline) return now - feed.last_written > kSilentOnline;
+  return now - std::max(feed.last_written, feed.last_acknowledged) > kSilentInSync;
+}
+
+}  // namespace
+
+// Redis' default of client-output-buffer-limit would end every full sync that takes longer than 256 MB of writes.
+bool Replication::is_left_to_memory_limit(const ReplicaFeed& feed, Instant now) const {
+  static const config::BufferLimit usual = config::Config().client_output_replica;
+  return memory_limit() != 0 && node_.config()->client_output_replica == usual && !is_silent(feed, now);
+}
+
+void Replication::relieve_memory(Instant now) {
+  oplog::ReplicationLog& log = node_.replication_log();
+  if (!is_memory_full()) full_since_ = now;
+  if (!is_memory_tight() || !log.active()) return;
+  if (is_memory_short()) {
+    const auto much = static_cast<int64_t>(memory_lines().band / 2);
+    ReplicaFeed* last = nullptr;
+    for (const auto& f : feeds_) {
+      const bool is_behind = fed_ - f->position > much;
+      if (f->dead || !f->needs_log() || (!is_behind && f->state != ReplicaFeed::State::kTransfer)) continue;
+      if (is_silent(*f, now)) f->fail("it takes nothing, and the memory limit leaves no more room for its writes");
+      if (is_behind && (last == nullptr || f->position < last->position)) last = f.get();
+    }
+    // A short burst of other memory is no reason.
+    if (last != nullptr && now - full_since_ > Millis(200))
+      last->fail("the memory limit leaves no room for its writes");
+  }
+  log.trim(needed_from());
+}
+
+}  // namespace guccho::replication

@@ -1,0 +1,36 @@
+// The node's listening sockets for clients: opened at the start, opened anew by CONFIG SET port, tls-port, router-port
+// and bind. The bus stays where it was opened: peers know it, and redis-server leaves it there too.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "node/base/result.h"
+#include "node/config/config.h"
+#include "node/runtime/listener.h"
+
+namespace guccho::runtime {
+
+class Node;
+class NodeState;
+
+class Ports {
+ public:
+  Ports(Node& node, NodeState& state) : node_(node), state_(state) {}
+
+  // At the start. The bus is among them.
+  Status open();
+  // Inside the exclusive section: worker 0 begins to accept.
+  void start();
+  // Inside the exclusive section: listens where `fresh` says. The error is CONFIG SET's.
+  Status reopen(const config::Config& old, const config::Config& fresh);
+  // On worker 0, or when it has ended.
+  void close() { listeners_.clear(); }
+
+ private:
+  Node& node_;
+  NodeState& state_;
+  std::vector<std::unique_ptr<Listener>> listeners_;
+};
+
+}  // namespace guccho::runtime

@@ -1,0 +1,32 @@
+// The commands of replication: REPLCONF and PSYNC of a replica, WAIT and ROLE of a client.
+#pragma once
+
+#include <string_view>
+
+#include "node/commands/host.h"
+#include "node/runtime/worker/receipts.h"
+
+namespace guccho::runtime {
+
+class Node;
+class NodeState;
+
+class ReplicaCommands final : public commands::ReplicationHost {
+ public:
+  ReplicaCommands(Node& node, NodeState& state) : node_(node), state_(state) {}
+
+  commands::ReplicationStatus replication_status() const override;
+  void wait_for_replicas(commands::Acknowledged what, int64_t replicas, Millis timeout,
+                         commands::Deferred reply_to) override;
+  void replication_command(commands::Session& session, commands::Context& context) override;
+  bool may_have_taken(uint32_t receipt, Millis within) const override;
+  // As dataset::Host::note_receipt().
+  void note_receipt(std::string_view text);
+
+ private:
+  Node& node_;
+  NodeState& state_;
+  Receipts receipts_;
+};
+
+}  // namespace guccho::runtime

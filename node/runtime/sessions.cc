@@ -1,0 +1,61 @@
+// Listing, closing, pausing and unblocking clients.
+#include "node/runtime/sessions.h"
+
+#include "node/base/clock.h"
+#include "node/replication/replication.h"
+#include "node/runtime/node.h"
+
+namespace guccho::runtime {
+
+using commands::Session;
+
+void Sessions::for_each_session(const std::function<void(Session&)>& visit) {
+  for (auto& w : state_.workers.all()) {
+    for (auto& [id, c] : w->clients().all()) {
+      if (c->closing() || c->internal) continue;
+      c->update_usage();
+      c->blocked = c->held() == Hold::kDeferred || c->held() == Hold::kPaused || w->router().blocks(id) ||
+                   (c->blocked_at != Connection::kNowhere && state_.workers.at(c->blocked_at).blocked().of_client(id));
+      visit(*c);
+    }
+  }
+  link_sessions_ = node_.replication().sessions();
+  for (Session& s : link_sessions_) visit(s);
+}
+
+void Sessions::close_session(Session& session, bool after_reply) {
+  if (session.kind == commands::SessionKind::kReplica || session.kind == commands::SessionKind::kPrimary) {
+    return node_.replication().end_session(session.id);
+  }
+  auto& c = static_cast<Connection&>(session);
+  c.home().wake();
+  if (!after_reply) {
+    // At once, and not when its own worker hears of it: a killed client must not take an element.
+    if (c.blocked_at != Connection::kNowhere) state_.workers.at(c.blocked_at).blocking().end_client(c.id);
+    return c.close_soon();
+  }
+  c.close_after_reply = true;
+  c.home().output().schedule(c);
+}
+
+void Sessions::pause_clients(UnixMillis until, bool all) {
+  state_.pauses.pause_by_command(wall_now(), until, all);
+}
+
+void Sessions::unpause_clients() {
+  state_.pauses.unpause_by_command();
+  for (auto& w : state_.workers.all()) {
+    w->post([&worker = *w] {
+      if (!worker.serves_busy()) worker.held().release_paused();  // else its timer does, after the script
+    });
+  }
+}
+
+bool Sessions::unblock(uint64_t client_id, bool with_error) {
+  for (auto& w : state_.workers.all()) {
+    if (w->blocking().unblock(client_id, with_error) || w->router().unblock(client_id, with_error)) return true;
+  }
+  return node_.replication().unblock(client_id, with_error);
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,110 @@
+// Checking a new configuration, and putting it in force in all parts.
+#include "node/runtime/settings.h"
+
+#include <algorithm>
+
+#include "node/base/encoding.h"
+#include "node/base/log.h"
+#include "node/config/directives.h"
+#include "node/config/edit.h"
+#include "node/machine/machine.h"
+#include "node/replication/replication.h"
+#include "node/runtime/control/cluster_config.h"
+#include "node/runtime/control/control.h"
+#include "node/runtime/node.h"
+
+namespace guccho::runtime {
+
+Status Settings::reload_tls() {
+  Result<std::shared_ptr<const net::TlsContexts>> contexts = net::load_tls(*state_.config());
+  if (!contexts) return fail(contexts.error().text);
+  state_.set_tls(*contexts);
+  return {};
+}
+
+Status Settings::config_set(std::span<const std::pair<std::string, std::string>> pairs) {
+  std::vector<std::pair<std::string_view, std::string_view>> views(pairs.begin(), pairs.end());
+  const auto old = state_.config();
+  Result<config::Config> changed = config::set(*old, views, false);
+  if (!changed) return fail(changed.error().text);
+  auto fresh = std::make_shared<const config::Config>(std::move(*changed));
+  if (fresh->appendonly != old->appendonly && node_.files().is_restoring()) {
+    return fail(config::set_failed("appendonly", "the files are being loaded"));
+  }
+  if (fresh->maxclients > old->maxclients) {
+    if (const uint32_t room = machine::make_room_for_clients(fresh->maxclients); room < fresh->maxclients) {
+      return fail(config::set_failed("maxclients",
+                                     "The operating system is not able to handle the specified number of clients, "
+                                     "try with " +
+                                         std::to_string(room)));
+    }
+  }
+  std::shared_ptr<const net::TlsContexts> contexts = state_.tls();
+  if (net::wants_tls(*fresh)) {
+    // Certificates are read again on any change of theirs, also under the same name.
+    const bool touched = std::any_of(pairs.begin(), pairs.end(), [](const auto& p) {
+      return config::find_directive(p.first)->name.starts_with("tls-");  // p.first: in any case of letters
+    });
+    if (touched) {
+      Result<std::shared_ptr<const net::TlsContexts>> read = net::load_tls(*fresh);
+      if (!read) return fail(config::set_failed(pairs.front().first, read.error().text));
+      contexts = *read;
+    }
+  }
+  if (Status s = node_.ports().reopen(*old, *fresh); !s) return s;
+  state_.set_tls(contexts);
+  put_in_force(fresh);
+  return {};
+}
+
+void Settings::put_in_force(const std::shared_ptr<const config::Config>& config) {
+  const auto old = state_.config();
+  state_.set_config(config);
+  if (config->requirepass != old->requirepass) node_.users().set_requirepass(*config);
+  for (auto& w : state_.workers.all()) w->set_config(config);
+  node_.persistence().reconfigure(*old, *config);
+  if (old->appendonly && !config->appendonly) {
+    node_.replication().aof_ended();
+    state_.host.tell_core(cluster::FilesEnded{});
+  }
+  if (config->loglevel != old->loglevel) log::set_level(static_cast<log::Level>(config->loglevel));
+  log::set_format(static_cast<log::Format>(config->log_format),
+                  static_cast<log::TimeFormat>(config->log_timestamp_format));
+  cluster::Config fresh = cluster_config_of(*config, node_.bus_port());
+  if (fresh != cluster_config_of(*old, node_.bus_port()))
+    node_.control().post(cluster::ConfigChanged{std::move(fresh)});
+}
+
+config::Config Settings::shown_config() const {
+  config::Config shown = *state_.config();
+  shown.cluster_enabled |= !state_.routes.current().first->is_alone;
+  return shown;
+}
+
+Status Settings::config_rewrite() {
+  if (node_.options().config_file.empty()) return fail("ERR The server is running without a config file");
+  Result<std::string> old = node_.data_dir().read(node_.options().config_file);
+  if (old) old = text_of_file(*old);
+  // A file that cannot be read must not be replaced, since its content would be lost.
+  if (!old && node_.data_dir().exists(node_.options().config_file)) {
+    log::warning("CONFIG REWRITE failed: {}", old.error().text);
+    return fail("ERR Rewriting config file: " + old.error().text);
+  }
+  const auto config = state_.config();
+  // With an aclfile users are saved there.
+  const std::vector<std::string> users =
+      config->aclfile.empty() ? node_.users().config_lines() : std::vector<std::string>();
+  const std::string text = config::rewrite(old ? *old : std::string(), shown_config(), node_.options().defaults, users);
+  if (Status s = node_.data_dir().replace(node_.options().config_file, text); !s) {
+    log::warning("CONFIG REWRITE failed: {}", s.error().text);
+    return fail("ERR Rewriting config file: " + s.error().text);
+  }
+  log::notice("CONFIG REWRITE executed with success.");
+  return {};
+}
+
+std::vector<std::pair<std::string, std::string>> Settings::config_get(std::span<const std::string_view> patterns) {
+  return config::get(shown_config(), patterns);
+}
+
+}  // namespace guccho::runtime

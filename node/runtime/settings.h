@@ -1,0 +1,37 @@
+// The configuration in force: CONFIG GET, SET and REWRITE, and the certificates.
+#pragma once
+
+#include <memory>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "node/commands/host.h"
+#include "node/config/config.h"
+
+namespace guccho::runtime {
+
+class Node;
+class NodeState;
+
+class Settings final : public commands::ConfigHost {
+ public:
+  Settings(Node& node, NodeState& state) : node_(node), state_(state) {}
+
+  Status config_set(std::span<const std::pair<std::string, std::string>> pairs) override;
+  Status config_rewrite() override;
+  std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) override;
+  // Reads the files of the tls-* directives.
+  Status reload_tls();
+
+ private:
+  void put_in_force(const std::shared_ptr<const config::Config>& config);
+  // The configuration as CONFIG GET and CONFIG REWRITE show it.
+  config::Config shown_config() const;
+
+  Node& node_;
+  NodeState& state_;
+};
+
+}  // namespace guccho::runtime

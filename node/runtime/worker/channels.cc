@@ -1,0 +1,109 @@
+// Each call goes to the workers that it concerns, or to the node's directory of subscriptions.
+#include "node/runtime/worker/channels.h"
+
+#include <algorithm>
+
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+
+using commands::Session;
+using commands::SubscriptionKind;
+
+// ---- subscriptions ----
+
+void Channels::subscribed(Session& session, SubscriptionKind kind, std::string_view name) {
+  auto& c = static_cast<Connection&>(session);
+  c.home().pubsub().subscribed(c, kind, name);
+}
+
+void Channels::unsubscribed(Session& session, SubscriptionKind kind, std::string_view name) {
+  auto& c = static_cast<Connection&>(session);
+  c.home().pubsub().unsubscribed(c, kind, name);
+}
+
+std::vector<std::string> Channels::channels(bool sharded) {
+  return node_.directory.channels(sharded);
+}
+
+uint64_t Channels::subscribers(bool sharded, std::string_view channel) {
+  return node_.directory.subscribers(sharded, channel);
+}
+
+uint64_t Channels::patterns() {
+  return node_.directory.patterns().first->size();
+}
+
+std::vector<std::string> Channels::pattern_names() {
+  const auto patterns = node_.directory.patterns().first;
+  std::vector<std::string> names;
+  for (const auto& pattern : *patterns) names.push_back(pattern->text);
+  return names;
+}
+
+uint64_t Channels::receivers(std::string_view channel) {
+  std::vector<uint16_t> workers;
+  return DirectoryReader(node_.directory).receivers(false, channel, workers);
+}
+
+void Channels::deliver_from_cluster(bool sharded, std::string channel, std::string message) {
+  std::vector<uint16_t> receivers;
+  DirectoryReader(node_.directory).receivers(sharded, channel, receivers);
+  if (receivers.empty()) return;
+  std::ranges::sort(receivers);
+  const auto repeated = std::ranges::unique(receivers);
+  receivers.erase(repeated.begin(), repeated.end());
+  using Origin = PublishedMessage::Origin;
+  const auto shared = std::make_shared<const PublishedMessage>(
+      PublishedMessage{sharded ? Origin::kCopy : Origin::kBroadcast, sharded, std::move(channel), std::move(message)});
+  for (const uint16_t w : receivers) {
+    Worker& to = node_.workers.at(w);
+    to.post([&to, shared] { to.pubsub().deliver(*shared); });
+  }
+}
+
+// ---- client-side caching ----
+
+void Channels::start_tracking(commands::Session& session) {
+  auto& c = static_cast<Connection&>(session);
+  c.home().tracker().state().clients.insert(&c);
+  for (auto& w : node_.workers.all()) {
+    for (const std::string& prefix : c.tracking->prefixes) {
+      std::vector<uint32_t>& counts = w->tracker().state().prefixes[prefix];
+      counts.resize(node_.workers.size());
+      ++counts[c.home().index()];
+    }
+    w->tracker().state().count();
+  }
+}
+
+void Channels::stop_tracking(commands::Session& session) {
+  auto& c = static_cast<Connection&>(session);
+  c.home().tracker().leave(c);
+}
+
+// ---- monitors ----
+
+void Channels::start_monitor(Session& session) {
+  session.kind = commands::SessionKind::kMonitor;
+  monitors_.fetch_add(1);
+}
+
+void Channels::stop_monitor(Session& session) {
+  session.kind = commands::SessionKind::kNormal;
+  monitors_.fetch_sub(1);
+}
+
+void Channels::feed_monitors(const std::string& line) {
+  auto shared = std::make_shared<const std::string>(line);
+  for (auto& w : node_.workers.all()) {
+    Worker* worker = w.get();
+    worker->post([worker, shared] {
+      for (auto& [id, c] : worker->clients().all()) {
+        if (c->kind == commands::SessionKind::kMonitor) c->push_output(*shared);
+      }
+    });
+  }
+}
+
+}  // namespace guccho::runtime

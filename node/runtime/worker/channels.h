@@ -1,0 +1,41 @@
+// Subscriptions, client-side caching and monitors across all workers, as commands and the cluster bus reach them.
+#pragma once
+
+#include <atomic>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/commands/host.h"
+
+namespace guccho::runtime {
+
+class NodeState;
+
+class Channels final : public commands::MessagesHost {
+ public:
+  explicit Channels(NodeState& node) : node_(node) {}
+
+  void subscribed(commands::Session& session, commands::SubscriptionKind kind, std::string_view name) override;
+  void unsubscribed(commands::Session& session, commands::SubscriptionKind kind, std::string_view name) override;
+  std::vector<std::string> channels(bool sharded) override;
+  uint64_t subscribers(bool sharded, std::string_view channel) override;
+  uint64_t patterns() override;
+  std::vector<std::string> pattern_names() override;
+  uint64_t receivers(std::string_view channel) override;
+  void start_tracking(commands::Session& session) override;
+  void stop_tracking(commands::Session& session) override;
+  void start_monitor(commands::Session& session) override;
+  void stop_monitor(commands::Session& session) override;
+
+  bool has_monitors() const { return monitors_.load(std::memory_order_relaxed) > 0; }
+  void feed_monitors(const std::string& line);
+  // A message of another node, to our subscribers. The control thread.
+  void deliver_from_cluster(bool sharded, std::string channel, std::string message);
+
+ private:
+  NodeState& node_;
+  std::atomic<int> monitors_{0};
+};
+
+}  // namespace guccho::runtime

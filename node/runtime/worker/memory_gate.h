@@ -1,0 +1,139 @@
+// A worker's part in keeping the node within its memory limit: which commands run, wait or are refused.
+// docs/memory.md has the rules.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "node/base/growth.h"
+#include "node/base/memory_limit.h"
+#include "node/base/relaxed.h"
+#include "node/commands/command.h"
+#include "node/commands/context.h"
+#include "node/resp/buffer.h"
+#include "node/store/keyspace.h"
+
+namespace guccho::runtime {
+
+class Connection;
+class Worker;
+
+inline constexpr std::string_view kNoRoomToWrite = "OOM command not allowed when the node is at its memory limit.";
+inline constexpr std::string_view kNoRoomForRequest = "OOM the request does not fit the node's memory limit.";
+inline constexpr std::string_view kNoRoomForReply = "OOM the reply does not fit the node's memory limit.";
+
+// Leaves a command's handler when its reply cannot grow. The command has changed nothing.
+struct ReplyTooLarge {
+  uint64_t bytes;  // at least
+};
+
+class MemoryGate final : public GrowthGuard {
+ public:
+  enum class Verdict : uint8_t { kGo, kWait, kRefuse };
+
+  explicit MemoryGate(Worker& worker) : worker_(worker) {}
+
+  // For a command with these flags, while the pressure is kHold or more.
+  Verdict judge_write(uint32_t flags) const;
+  void hold_writer(Connection& c, uint32_t flags);
+
+  // A request of `size` bytes is arriving, of which `present` are there. On kGo, `promise` has the room for all its
+  // copies. On kWait, the connection is held.
+  Verdict admit_request(Connection& c, const commands::CommandSpec* spec, uint64_t size, uint64_t present,
+                        MemoryPromise& promise);
+  // From this size on, a request keeps its room until it is answered, and evictions make room for it.
+  static uint64_t large_request() { return memory_lines().band / 8; }
+
+  // For a reply of `bytes` that has waited since `since`, by nanos_now().
+  Verdict judge_reply(uint64_t bytes, uint64_t since) const;
+  bool promise_reply(MemoryPromise& promise, uint64_t bytes) const {
+    return promise.take(bytes, line_of(Waiter::Kind::kReply, bytes));
+  }
+  // False: the command is to be refused.
+  bool hold_for_reply(Connection& c, uint64_t bytes);
+
+  // The command that runs, while it lives.
+  class Running {
+   public:
+    Running(const commands::CommandSpec& spec, const commands::Caller& caller, const resp::Buffer& out,
+            const store::Keyspace& data)
+        : outer_(std::exchange(running_, this)),
+          caller_(caller),
+          spec_(spec),
+          out_(out),
+          mark_(out.size()),
+          data_(data),
+          changes_(data.change_count()) {}
+    ~Running() { running_ = outer_; }
+    Running(const Running&) = delete;
+    Running& operator=(const Running&) = delete;
+
+   private:
+    friend class MemoryGate;
+    const Running* const outer_;
+    const commands::Caller& caller_;
+    const commands::CommandSpec& spec_;
+    const resp::Buffer& out_;
+    const size_t mark_;
+    const store::Keyspace& data_;
+    const uint64_t changes_;
+  };
+  void before_growth(const void* buffer, size_t wanted, size_t bytes) override;
+
+  // ---- the worker's loop ----
+  bool has_waiters() const { return !waiters_.empty(); }
+  // Thousands of clients may begin a request that then has to wait.
+  bool reads_little() const { return memory_pressure() >= Pressure::kHold || has_waiters(); }
+  bool needs_turn() const {
+    return memory_pressure() != Pressure::kNone || seen_ != Pressure::kNone || has_waiters() ||
+           reply_room_.bytes() != 0;
+  }
+  void turn();
+  // About ten times a second.
+  void look_after_memory(bool once_a_second);
+
+  // ---- for the account; any thread ----
+  uint64_t queue_bytes() const { return queue_bytes_.get(); }
+  uint64_t largest_value() const { return largest_value_.get(); }
+  // Fragmentation that compaction could not remove.
+  uint64_t settled_holes() const { return settled_holes_.get(); }
+  void set_settled_holes(uint64_t bytes) { settled_holes_.set(bytes); }
+
+ private:
+  struct Waiter {
+    enum class Kind : uint8_t { kWrite, kWriteRequest, kReadRequest, kReply };
+    Kind kind = Kind::kWrite;
+    uint64_t client = 0;
+    uint32_t flags = 0;
+    uint64_t bytes = 0;
+    uint64_t since = 0;
+    bool evicts = false;
+  };
+
+  void hold(Connection& c, const Waiter& waiter);
+  uint64_t line_of(Waiter::Kind kind, uint64_t bytes) const;
+  uint64_t room_at_rest(uint64_t line) const;
+  bool may_evict_for(uint64_t bytes) const;
+  bool may_be_refused(const Running& command) const;
+  bool is_ready(const Waiter& waiter) const;
+  void release_waiters();
+  void give_back();
+  void close_hoarding_clients();
+
+  Worker& worker_;
+  // Of the thread, since in the exclusive section one thread runs the commands of any worker.
+  static inline thread_local const Running* running_ = nullptr;
+  MemoryPromise reply_room_;  // until the next growth, or the end of the turn
+  std::vector<Waiter> waiters_;
+  CountedMemory awaited_{MemoryUse::kAwaited};
+  Pressure seen_ = Pressure::kNone;
+  uint64_t next_look_ = 0;
+  uint64_t next_give_back_ = 0;
+  Relaxed<uint64_t> queue_bytes_;
+  Relaxed<uint64_t> largest_value_;
+  Relaxed<uint64_t> settled_holes_;
+};
+
+}  // namespace guccho::runtime

@@ -1,0 +1,101 @@
+// The state that the workers share with each other and with the node's other threads. Any thread, unless a member's own
+// header says otherwise.
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <shared_mutex>
+#include <utility>
+
+#include "node/commands/command_log.h"
+#include "node/config/config.h"
+#include "node/net/tls.h"
+#include "node/oplog/replication_log.h"
+#include "node/replication/dialect.h"
+#include "node/runtime/exclusive.h"
+#include "node/runtime/huge_pages.h"
+#include "node/runtime/memory_keeper.h"
+#include "node/runtime/state/client_count.h"
+#include "node/runtime/state/fence.h"
+#include "node/runtime/state/latency_log.h"
+#include "node/runtime/state/pauses.h"
+#include "node/runtime/state/routes.h"
+#include "node/runtime/state/shutdown_state.h"
+#include "node/runtime/state/slot_hold.h"
+#include "node/runtime/state/user_registry.h"
+#include "node/runtime/worker/channels.h"
+#include "node/runtime/worker/host.h"
+#include "node/runtime/worker/pubsub.h"
+#include "node/runtime/worker/workers.h"
+#include "node/scripting/catalog.h"
+#include "node/scripting/running.h"
+#include "node/scripting/script_cache.h"
+
+namespace guccho::runtime {
+
+class NodeState {
+ public:
+  // Workers::create() makes the workers, once the host is whole.
+  NodeState(const config::Config& config, WorkerHost& host);
+
+  std::shared_ptr<const config::Config> config() const { return config_.load(); }
+  void set_config(std::shared_ptr<const config::Config> config) { config_.store(std::move(config)); }
+  std::shared_ptr<const net::TlsContexts> tls() const { return tls_.load(); }
+  void set_tls(std::shared_ptr<const net::TlsContexts> contexts) { tls_.store(std::move(contexts)); }
+  // Clients are answered LOADING.
+  bool loading() const { return loading_.load(std::memory_order_relaxed); }
+  void set_loading(bool loading) { loading_.store(loading); }
+  // The view that tools see.
+  std::shared_ptr<const cluster::View> view() const;
+
+  // Whether min-replicas-to-write refuses writes.
+  bool lacks_replicas(const config::Config& config) const {
+    return config.counts_good_replicas() && host.good_replicas() < config.min_replicas_to_write;
+  }
+  // Whether some writes wait: for a pause, or for a move of slots from this node.
+  bool holds_writes(UnixMillis now) const {
+    return pauses.holds(now, true) || (slot_hold.holds(now, true) && slot_hold.is_at_source());
+  }
+  // Raises the fence if the control thread is so late that peers may suspect this node.
+  void notice_absence();
+  // Whether some script was seen to touch keys of several workers: only then are scripts looked up before they run.
+  bool has_far_scripts() const { return far_scripts_.load(std::memory_order_relaxed); }
+  void note_far_script() { far_scripts_.store(true, std::memory_order_relaxed); }
+
+  WorkerHost& host;
+  Pauses pauses;
+  SlotHold slot_hold;
+  Fence fence;
+  ShutdownState shutdown;
+  Routes routes;
+  UserRegistry users;
+  ClientCount clients;
+  LatencyLog latency;
+  commands::CommandLogs command_logs;
+  SubscriptionDirectory directory;
+  SubscriptionDirectory relay_directory;  // the subscriptions of other nodes' routers, which count as no subscribers
+  Channels channels{*this};
+  oplog::ReplicationLog log;
+  replication::LogDialect log_dialect;
+  scripting::ScriptCache scripts;
+  scripting::Catalog functions;
+  scripting::BusyScripts busy_scripts;
+  // While a script takes long, turns within its turn share this lock (nested_turn.h). The script takes it alone to
+  // touch other workers' data.
+  std::shared_mutex nested_turns;
+  HugePages huge_pages;
+  MemoryKeeper memory_keeper{*this};
+  ExclusiveSection exclusive;
+  Workers workers;
+
+ private:
+  std::atomic<std::shared_ptr<const config::Config>> config_;
+  std::atomic<std::shared_ptr<const net::TlsContexts>> tls_;
+  std::atomic<bool> loading_{true};
+  std::atomic<bool> far_scripts_{false};
+};
+
+// The users that `requirepass` alone gives.
+acl::Users default_users(const config::Config& config);
+
+}  // namespace guccho::runtime

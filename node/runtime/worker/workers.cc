@@ -1,0 +1,205 @@
+// Making the workers, reaching their clients, and counting and removing the keys of all of them.
+#include "node/runtime/worker/workers.h"
+
+#include <algorithm>
+
+#include "node/base/clock.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+namespace {
+
+// Breaks the watches in one database on the keys that `holder` has.
+void break_watches(Worker& worker, Database watched, Database holder) {
+  store::Keyspace* data = worker.databases().find(holder);
+  if (data == nullptr) return;
+  worker.transactions().watches().touch_existing(
+      [&](std::string_view key) {
+        return data->find({key_slot(key), key}) != nullptr;
+      },
+      watched);
+}
+
+}  // namespace
+
+using commands::Deferred;
+
+Workers::Workers(NodeState& node, uint16_t count) : node_(node), count_(count) {}
+
+Workers::~Workers() = default;
+
+void Workers::create(const std::function<std::unique_ptr<Forwarder>(Worker&)>& make_router) {
+  std::vector<Mailbox*> mailboxes;
+  for (uint16_t i = 0; i < count_; ++i) {
+    Worker& worker = *workers_.emplace_back(std::make_unique<Worker>(node_, i, count_));
+    worker.set_router(make_router(worker));
+    worker.set_config(node_.config());
+    mailboxes.push_back(&worker.mailbox());
+  }
+  for (Mailbox* mailbox : mailboxes) mailbox->connect(mailboxes);
+}
+
+void Workers::destroy() {
+  workers_.clear();
+}
+
+void Workers::wake_all() {
+  for (auto& w : workers_) w->wake();
+}
+
+void Workers::complete(Deferred reply_to, std::string resp_bytes) {
+  Worker& w = at(reply_to.worker);
+  w.post([&w, id = reply_to.client_id, bytes = std::move(resp_bytes)] {
+    Connection* c = w.find_connection(id);
+    if (c == nullptr || c->closing()) return;
+    if (bytes.starts_with('-')) w.stats().errors.record(std::string_view(bytes).substr(1));
+    c->push_output(bytes);
+    c->release();
+  });
+}
+
+void Workers::end_wait_by_role(Deferred reply_to) {
+  Worker& w = at(reply_to.worker);
+  w.post([&w, id = reply_to.client_id] {
+    Connection* c = w.find_connection(id);
+    if (c == nullptr || c->closing()) return;
+    w.stats().errors.record("UNBLOCKED");
+    c->close_after_reply = true;
+    c->push_output("-" + std::string(kUnblockedByRole) + "\r\n");
+    c->release();
+  });
+}
+
+Millis Workers::slowest_turn_age() const {
+  const uint64_t now = nanos_now();
+  uint64_t age = 0;
+  for (const auto& w : workers_) age = std::max(age, now - std::min(now, w->last_turn_nanos()));
+  return Millis(int64_t(age / 1'000'000));
+}
+
+// ---- counting ----
+
+std::vector<store::Keyspace*> Workers::keyspaces() const {
+  std::vector<store::Keyspace*> out;
+  for (const auto& w : workers_) {
+    for (const auto& keyspace : w->databases().all()) out.push_back(keyspace.get());
+  }
+  return out;
+}
+
+std::vector<store::Keyspace*> Workers::keyspaces(Database db) const {
+  std::vector<store::Keyspace*> out;
+  for (const auto& w : workers_) {
+    if (store::Keyspace* keyspace = w->databases().find(db)) out.push_back(keyspace);
+  }
+  return out;
+}
+
+uint64_t Workers::key_count() const {
+  uint64_t sum = 0;
+  for (const auto& w : workers_) sum += w->databases().sum(&store::Keyspace::keys);
+  return sum;
+}
+
+uint64_t Workers::used_memory() const {
+  uint64_t sum = size() * Worker::kBaseMemory;
+  for (const auto& w : workers_) sum += w->databases().sum(&store::Keyspace::used_bytes);
+  return sum;
+}
+
+uint64_t Workers::data_memory() const {
+  const auto data = [](const store::Keyspace& k) {
+    const size_t used = k.used_bytes();
+    return used - std::min(used, k.bytes_kept_for_snapshot());
+  };
+  uint64_t sum = size() * Worker::kBaseMemory;
+  for (const auto& w : workers_) sum += w->databases().sum(data);
+  return sum;
+}
+
+uint64_t Workers::keys_in_slot(Slot slot) const {
+  return workers_[owner_of(slot)]->databases().sum([slot](const store::Keyspace& k) { return k.slot_keys(slot); });
+}
+
+uint64_t Workers::keys_in_slot(Slot slot, Database db) const {
+  const store::Keyspace* keyspace = workers_[owner_of(slot)]->databases().find(db);
+  return keyspace != nullptr ? keyspace->slot_keys(slot) : 0;
+}
+
+uint64_t Workers::bytes_in_slot(Slot slot) const {
+  return workers_[owner_of(slot)]->databases().sum([slot](const store::Keyspace& k) { return k.slot_bytes(slot); });
+}
+
+bool Workers::uses_other_databases() const {
+  bool uses = false;
+  for (const auto& w : workers_) {
+    w->databases().for_each([&](Database db, const store::Keyspace& k) { uses |= db != Database() && k.keys() != 0; });
+  }
+  return uses;
+}
+
+SlotSet Workers::non_empty_slots() const {
+  SlotSet slots;
+  for (const store::Keyspace* keyspace : keyspaces()) {
+    if (keyspace->keys() == 0) continue;
+    for (Slot slot(static_cast<uint16_t>(keyspace->worker())); slot.value < kSlotCount; slot.value += count_) {
+      if (keyspace->slot_keys(slot) != 0) slots.insert(slot);
+    }
+  }
+  return slots;
+}
+
+// ---- changing many keys ----
+
+store::Keyspace& Workers::keyspace_of(Slot slot, Database db) {
+  return at(owner_of(slot)).databases()[db];
+}
+
+void Workers::swap_databases(Database a, Database b) {
+  for (auto& w : workers_) w->databases().exchange(a, b);
+}
+
+void Workers::flush_all() {
+  all_keys_go();
+  for (store::Keyspace* keyspace : keyspaces()) keyspace->flush_all();
+}
+
+void Workers::drop_keys(const SlotSet& slots) {
+  slots.for_each([this](Slot slot) {
+    Worker& w = at(owner_of(slot));
+    w.databases().for_each([&](Database db, store::Keyspace& keyspace) {
+      keyspace.for_each_in_slot(slot,
+                                [&](const store::Entry& e) { w.announce_drop(db, std::array{std::string(e.key())}); });
+      keyspace.flush_slot(slot);
+    });
+  });
+  for (auto& w : workers_) {
+    w->append_log_batch();
+    w->wake();  // who read the keys is told
+  }
+}
+
+void Workers::all_keys_go() {
+  for (auto& w : workers_) w->databases().for_each([&](Database db, store::Keyspace&) { break_watches(*w, db, db); });
+  many_keys_change();
+}
+
+void Workers::databases_change(Database a, Database b) {
+  for (auto& w : workers_) {
+    for (const Database watched : {a, b}) {
+      for (const Database holder : {a, b}) break_watches(*w, watched, holder);
+    }
+  }
+  many_keys_change();
+}
+
+void Workers::many_keys_change() {
+  node_.host.keys_removed();
+  for (auto& w : workers_) {
+    if (!w->blocked().empty()) w->blocked().touch_all();
+    w->tracker().all_keys_changed();
+    w->wake();
+  }
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,53 @@
+// The scenario of --moves: clients write while an operator moves cells between the shards, several moves at once, and
+// faults aim at the switches. Afterwards:
+//
+//   moves_settle    the views agree, no claim is open, and each cell is served
+//   no_copy_stays   a target has removed the copies of the moves that failed
+//   move_ends       a move in calm weather succeeds
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "tests/sim/clients.h"
+#include "tests/sim/move_faults.h"
+#include "tests/sim/mover.h"
+#include "tests/sim/plots.h"
+#include "tests/sim/scenario.h"
+
+namespace guccho::sim {
+
+class Moves {
+ public:
+  Moves(World& world, Nemesis& nemesis, const Options& options)
+      : world_(world), options_(options), clients_(world), faults_(world, nemesis, clients_) {}
+
+  // False when an invariant broke.
+  bool play();
+  const MoveCounts& counts() const { return counts_; }
+
+ private:
+  bool rage();
+  void operate();
+  void attach_strays();
+  void reap();
+  bool is_free(int node) const;
+  std::shared_ptr<Mover> begin_move(bool with_faults);
+  std::string unsettled() const;
+  std::string leftover() const;
+  std::string last_move(std::shared_ptr<Mover>& move);
+  bool demand(const char* invariant, const std::function<std::string()>& why_not);
+
+  World& world_;
+  const Options& options_;
+  Clients clients_;
+  MoveFaults faults_;
+  Plots plots_{world_, clients_};
+  std::vector<std::shared_ptr<Mover>> movers_;
+  MoveCounts counts_;
+  bool scaling_ = !options_.plots;
+};
+
+}  // namespace guccho::sim

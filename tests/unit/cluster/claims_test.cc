@@ -1,0 +1,196 @@
+// Claims as text, and the orders around one. The simulator has the executions with faults.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "node/cluster/claim_text.h"
+#include "node/cluster/whole_slots.h"
+#include "tests/unit/cluster/fabric.h"
+
+namespace guccho::cluster {
+namespace {
+
+const SlotSet kClaimed = SlotSet::of(std::vector<SlotRange>{{Slot(5), Slot(9)}, {Slot(20), Slot(20)}});
+
+// Node 0 has the slots, and node 1 with its replica 4 gets them.
+std::string offer(Fabric& f) {
+  EXPECT_EQ(f.request(0, request::LeaveSlots{kClaimed, f.id(1)}), kConfirmedSwitch);
+  EXPECT_EQ(f.request(1, request::ExpectSlots{kClaimed, f.id(0)}), "OK");
+  return f.request(1, request::OfferClaim{{f.id(4)}});
+}
+
+void stand(Fabric& f, size_t replica) {
+  EXPECT_EQ(f.request(replica, request::Failover{request::Failover::Mode::kForce}), "OK");
+}
+
+bool elect(Fabric& f, size_t replica) {
+  stand(f, replica);
+  return f.run_until([&] { return f.view(replica).self().is_primary(); });
+}
+
+bool follows(const Fabric& f, size_t observer, size_t replica, size_t primary) {
+  return f.view(observer).find(f.id(replica))->primary_id == f.id(primary);
+}
+
+// A message that comes late, or on another link than the sender's other messages.
+void hear(Fabric& f, size_t node, bus::Header header, bus::MessageType type, bus::Body body) {
+  header.type = type;
+  f.step(node, MessageReceived{.link = LinkId(LinkId::kInbound + 100'000),
+                               .message = std::make_shared<const bus::Message>(std::move(header), std::move(body)),
+                               .remote_ip = "10.9.9.9",
+                               .local_ip = f.peers[node].ip});
+}
+
+size_t join(Fabric& f) {
+  const size_t node = f.add();
+  f.request(0, request::Meet{.ip = f.peers[node].ip, .port = 7000, .bus_port = 17000});
+  f.run(Millis(3000));
+  return node;
+}
+
+TEST(Claims, TextIsReadBackOrRefused) {
+  Rng rng(1);
+  const bus::Claim claim{rng.node_id(), rng.node_id(), ConfigEpoch(9), ConfigEpoch(3), kClaimed.ranges(), {}};
+  const std::string text = print_claim(claim);
+  EXPECT_EQ(parse_claim(text), claim);
+  for (size_t size = 0; size < text.size(); ++size) EXPECT_FALSE(parse_claim(text.substr(0, size))) << size;
+  for (const char* bad : {"", "5", "9-5", "5-9,9-10", "5-16384", "a-b"}) EXPECT_FALSE(parse_slot_list(bad)) << bad;
+}
+
+TEST(Claims, TheTargetOffersNoneWithoutEachReplica) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  ASSERT_EQ(f.request(1, request::ExpectSlots{kClaimed, f.id(0)}), "OK");
+  f.kill(4);
+  f.run(Millis(5000));
+  f.request(1, request::OfferClaim{});
+  EXPECT_EQ(f.peers[1].refused, Refusal::Kind::kUndecided);
+}
+
+TEST(Claims, BothSidesRememberAnOpenOneAcrossARestart) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  const auto claim = parse_claim(offer(f));
+  ASSERT_TRUE(claim);
+  f.partition({0, 3});
+  f.step(0, ClientRequest{RequestId(1000), request::HandOver{claim.value_or(bus::Claim())}});
+  for (const size_t node : {size_t{0}, size_t{1}}) {
+    f.kill(node);
+    f.start(node, DatasetLoaded::Outcome::kComplete);
+  }
+  EXPECT_TRUE(f.view(0).slots->migration_of(Slot(5))->in_doubt);
+  EXPECT_TRUE(f.view(1).slots->import_of(Slot(5))->in_doubt);
+  f.request(0, request::SetSlotNode{Slot(5), f.id(2)});
+  EXPECT_EQ(f.peers[0].refused, Refusal::Kind::kSlotMoving);
+  f.request(1, request::BumpEpoch{});
+  EXPECT_EQ(f.peers[1].refused, Refusal::Kind::kUndecided);
+
+  f.partition({});
+  EXPECT_TRUE(f.run_until([&f] { return f.owner(0, 5) == 1 && f.owner(1, 5) == 1 && f.owner(3, 5) == 1; }));
+  EXPECT_TRUE(f.view(1).slots->importing.empty());
+}
+
+TEST(Claims, ARestartedTargetWaitsForTheReplicaOfItsPredecessor) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 2));
+  f.partition({1, 7});
+  ASSERT_TRUE(elect(f, 4));
+  f.kill(4);
+  f.start(4, DatasetLoaded::Outcome::kComplete);
+  f.partition({7});
+  ASSERT_TRUE(f.run_until([&f] { return follows(f, 4, 1, 4); }));
+  ASSERT_EQ(f.request(4, request::ExpectSlots{kClaimed, f.id(0)}), "OK");
+  for (int restarts = 0; restarts < 2; ++restarts) {
+    EXPECT_EQ(std::ranges::count(f.view(4).shard_peers, f.id(7)), 1) << restarts;
+    f.kill(4);
+    f.start(4, DatasetLoaded::Outcome::kComplete);
+  }
+}
+
+TEST(Claims, AReplacedTargetFollowsItsSuccessorAndDeletesNothing) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  const size_t target = join(f);
+  const size_t replica = join(f);
+  ASSERT_EQ(f.request(replica, request::Replicate{f.id(target)}), "OK");
+  f.run(Millis(3000));
+  ASSERT_EQ(f.request(0, request::LeaveSlots{kClaimed, f.id(target)}), kConfirmedSwitch);
+  ASSERT_EQ(f.request(target, request::ExpectSlots{kClaimed, f.id(0)}), "OK");
+  const auto claim = parse_claim(f.request(target, request::OfferClaim{{f.id(replica)}}));
+  ASSERT_TRUE(claim);
+  f.partition({target});
+  f.step(0, ClientRequest{RequestId(1000), request::HandOver{claim.value_or(bus::Claim())}});
+  ASSERT_TRUE(f.run_until([&] { return f.owner(0, 5) == replica; }));
+
+  f.peers[target].effects.clear();
+  f.partition({});
+  EXPECT_TRUE(f.run_until([&] { return follows(f, target, target, replica); }));
+  EXPECT_TRUE(std::ranges::none_of(f.peers[target].effects,
+                                   [](const Effect& e) { return std::holds_alternative<DropKeysInSlots>(e); }));
+}
+
+TEST(Claims, AVoterWithAPossibleSuccessorElectsNobodyUntilTheOutcomeIsKnown) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  stand(f, 3);
+  f.kill(3);
+  f.run(Millis(100));
+  f.kill(1);
+  EXPECT_FALSE(f.run_until([&f] { return f.view(4).self().is_primary(); }, Millis(5000)));
+  EXPECT_TRUE(f.logged(4, "VoterInDoubt"));
+  f.start(3, DatasetLoaded::Outcome::kComplete);
+  EXPECT_TRUE(f.run_until([&f] { return f.view(4).self().is_primary(); }));
+}
+
+TEST(Claims, AVoterCountsAgainOnceItsSilentCandidateIsForgotten) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  const NodeId candidate = f.id(3);
+  stand(f, 3);
+  f.kill(3);
+  f.run(Millis(100));
+  f.kill(1);
+  ASSERT_TRUE(f.run_until([&f] { return f.logged(4, "VoterInDoubt"); }));
+  ASSERT_EQ(f.request(0, request::Forget{candidate}), "OK");
+  EXPECT_TRUE(f.run_until([&f] { return f.view(4).self().is_primary(); }));
+}
+
+TEST(Claims, AChangeOfTheVoterListHandsOpenVotesOn) {
+  Fabric f;
+  ASSERT_TRUE(f.form(2, 1));
+  f.run(Millis(5000));
+  f.partition({3});
+  stand(f, 2);
+  f.kill(2);
+  f.run(Millis(100));
+  f.partition({});
+  f.run(Millis(2000));
+  ASSERT_FALSE(f.peers[3].own.contains("optional-vote"));
+  join(f);
+  EXPECT_TRUE(f.run_until([&f] { return f.peers[3].own.contains("optional-vote"); }));
+}
+
+TEST(Claims, ALateHeartbeatOfACandidateDoesNotUndoItsElection) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  stand(f, 3);
+  const bus::Header as_candidate = f.peers[3].sent.back().header;
+  ASSERT_TRUE(as_candidate.primary);
+  ASSERT_TRUE(f.run_until([&f] { return f.owner(1, 0) == 3; }));
+  hear(f, 1, as_candidate, bus::MessageType::kPong, bus::PingBody{});
+  EXPECT_EQ(f.owner(1, 0), 3);
+}
+
+TEST(Claims, AReplacedPrimaryLendsItsSlotsNotTheEpochOfItsSuccessor) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  const ConfigEpoch own_epoch = f.view(0).self().config_epoch;
+  f.partition({1});
+  ASSERT_TRUE(elect(f, 3));
+  ASSERT_TRUE(f.run_until([&f] { return f.peers[0].sent.back().header.primary.has_value(); }));
+  hear(f, 1, f.peers[0].sent.back().header, bus::MessageType::kFail, bus::FailBody{f.id(5)});
+  EXPECT_EQ(f.view(1).find(f.id(0))->config_epoch, own_epoch);
+}
+
+}  // namespace
+}  // namespace guccho::cluster

@@ -1,0 +1,1 @@
+guccho_test(memory_test SOURCES budget_test.cc DEPS guccho_memory)

@@ -1,0 +1,66 @@
+// When replies leave, and how connections end.
+#include "tests/unit/runtime/rig.h"
+
+namespace guccho::runtime::testing {
+namespace {
+
+class OutputGateTest : public Rig {
+ protected:
+  // The write has run at worker 1, and the fence is up before its reply has left worker 0.
+  Client write_before_the_fence() {
+    Client client = connect(0);
+    client.write("SET a 1");
+    turn(0);
+    turn(1);
+    node.fence.set_loss_pending(true);
+    settle();
+    EXPECT_EQ(client.read(), "");
+    return client;
+  }
+};
+
+TEST_F(OutputGateTest, AReplyLeavesWhenTheFenceFalls) {
+  const Client client = write_before_the_fence();
+  node.fence.set_loss_pending(false);
+  settle();
+  EXPECT_EQ(client.read(), "+OK|");
+}
+
+TEST_F(OutputGateTest, AReplyNeverLeavesIfSlotsWereLost) {
+  const Client client = write_before_the_fence();
+  give_away("a");
+  node.fence.set_loss_pending(false);
+  settle();
+  EXPECT_EQ(client.read(), "closed");
+}
+
+TEST_F(OutputGateTest, RepliesOfBothWorkersLeaveInOneWrite) {
+  const Client client = connect(0);
+  EXPECT_EQ(ask(client, "GET b;GET a"), "$-1|$-1|");
+  EXPECT_EQ(worker(0).stats().writes.value(), 1U);
+}
+
+using ClientsTest = Rig;
+
+TEST_F(ClientsTest, AClientThatLeavesTakesNoElement) {
+  uint64_t id = 0;
+  {
+    const Client waiting = connect(0);
+    id = waiting.id;
+    EXPECT_EQ(ask(waiting, "BLPOP a 0"), "");
+  }
+  settle();
+  EXPECT_EQ(gone, std::vector<uint64_t>{id});
+  EXPECT_EQ(ask(connect(1), "RPUSH a x;LLEN a"), ":1|:1|");
+}
+
+TEST_F(ClientsTest, AReplyAboveTheOutputLimitClosesItsClientOnly) {
+  const Client other = connect(0);
+  EXPECT_EQ(ask(other, "SETRANGE b 50000 x"), ":50001|");
+  configure([](config::Config& config) { config.client_output_normal.hard = 1000; });
+  EXPECT_EQ(ask(connect(0), "GET b"), "closed");
+  EXPECT_EQ(ask(other, "STRLEN b"), ":50001|");
+}
+
+}  // namespace
+}  // namespace guccho::runtime::testing
