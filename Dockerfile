@@ -11,7 +11,7 @@ RUN ./dev deps build \
 
 FROM ${BASE}
 ARG PACKAGES="libgrpc++1.51 libprotobuf32 libprometheus-cpp-core1.0 libcpprest2.10 \
-      libfmt9 libspdlog1.10 libyaml-cpp0.7 libre2-9 liblzf1 libssl3 liblua5.1-0 lua-cjson lua-bitop"
+      libfmt9 libspdlog1.10 libyaml-cpp0.7 libre2-9 liblzf1 libssl3 liblua5.1-0 lua-bitop redis-tools"
 RUN apt-get update -q \
  && apt-get install -y -q --no-install-recommends ${PACKAGES} \
  && rm -rf /var/lib/apt/lists/*
@@ -20,7 +20,7 @@ RUN echo 'guccho:x:10001:10001::/data:/usr/sbin/nologin' >>/etc/passwd \
  && echo 'guccho:x:10001:' >>/etc/group \
  && install -d -o 10001 -g 10001 /data
 COPY --from=build /src/build/release/bin/guccho-node /src/build/release/bin/guccho-operator /src/build/release/bin/guccho \
-     /usr/local/bin/
+     /src/deploy/image/guccho-cli /usr/local/bin/
 # Not by name, since Kubernetes takes only a number as proof that it is not root.
 USER 10001:10001
 WORKDIR /data

@@ -1,10 +1,11 @@
 """The demo: a cluster forms, real clients load it with a real data set, one primary is killed and one frozen under them, and
 every record is read back. Exit status 0 only if nothing was wrong that had been acknowledged and replicated, and the cluster
 ended healthy with 3 primaries and 3 replicas. Before that, all nodes of a cluster with an AOF are killed at once.
-Started by `./dev run [--keep]`."""
+Started by `./dev run [--keep] [--verbose]`."""
 
 import argparse
 import bisect
+import collections
 import os
 import signal
 import sys
@@ -30,18 +31,35 @@ FORM_SECONDS, HEAL_SECONDS, FINISH_SECONDS = 60, 60, 120
 STALL_SECONDS = 30
 PROGRESS_SECONDS = 2.0
 BATCH = 500            # keys read at once at the end
+KEPT_DETAILS = 60      # lines that a failed run shows without --verbose
 
 
 class Story:
     """Lines with the time since the beginning."""
 
-    def __init__(self):
-        self._begin, self._lock = time.monotonic(), threading.Lock()
+    def __init__(self, verbose):
+        self._begin, self._lock, self._verbose = time.monotonic(), threading.Lock(), verbose
+        self._untold = collections.deque(maxlen=KEPT_DETAILS)
+
+    def _lines(self, text):
+        return [f"[{time.monotonic() - self._begin:5.1f} s] {line}" if line else "" for line in text.splitlines() or [""]]
 
     def tell(self, text=""):
         with self._lock:
-            for line in text.splitlines() or [""]:
-                print(f"[{time.monotonic() - self._begin:6.1f} s] {line}" if line else "", flush=True)
+            print(*self._lines(text), sep="\n", flush=True)
+
+    def detail(self, text):
+        """Told with --verbose, or when the demo fails."""
+        if self._verbose:
+            self.tell(text)
+        else:
+            with self._lock:
+                self._untold.extend(self._lines(text))
+
+    def tell_last_details(self):
+        with self._lock:
+            if self._untold:
+                print("the last lines that --verbose shows:", *self._untold, sep="\n", flush=True)
 
 
 def percentile(values, share):
@@ -62,11 +80,25 @@ class Failure:
 
 
 class Demo:
-    def __init__(self, keep):
-        self._keep, self._story = keep, Story()
-        self._world = World(RESOURCE, lambda line: self._story.tell(f"    operator: {line}"))
+    def __init__(self, keep, story):
+        self._keep, self._story = keep, story
+        self._world = World(RESOURCE, self._operator_says)
         self._failures = []
         self._problems = []  # what makes the demo fail
+
+    def _operator_says(self, line):
+        self._story.detail(f"    operator: {line}")
+
+    def _tell_shards(self, world, state):
+        """One line a shard; the whole table is a detail."""
+        nodes = world.status()[1]
+        self._story.tell(state)
+        for primary in (node for node in nodes if node.role == "primary"):
+            shard = primary.place.partition("-")[0]
+            replicas = [f"replica {node.place} (port {node.port})" for node in nodes
+                        if node.role == "replica" and node.place.partition("-")[0] == shard]
+            self._story.tell(f"  slots {primary.slots:12} {', '.join([f'primary {primary.place} (port {primary.port})', *replicas])}")
+        self._story.detail(world.table())
 
     def run(self):
         tell = self._story.tell
@@ -81,7 +113,7 @@ class Demo:
             if not self._world.wait_ready(FORM_SECONDS):
                 tell(self._world.table())
                 raise SystemExit(f"the cluster did not form within {FORM_SECONDS} s")
-            tell(f"the cluster is ready\n{self._world.table()}")
+            self._tell_shards(self._world, "the cluster is ready")
             self._load(records)
             left_up = self._keep
         finally:
@@ -97,6 +129,7 @@ class Demo:
                 else:
                     tell("everything is stopped, nothing is left running")
         if self._problems:
+            self._story.tell_last_details()
             tell("FAILED: " + "; ".join(self._problems))
             return 1
         tell("PASSED: every acknowledged and replicated record was there and right, and the cluster ended healthy with 3+3")
@@ -105,11 +138,12 @@ class Demo:
     def _all_at_once(self):
         tell = self._story.tell
         tell(f"Guccho demo, part 1: data outlives its processes ({os.path.relpath(DURABLE, ROOT)})")
-        world = World(DURABLE, lambda line: tell(f"    operator: {line}"))
+        world = World(DURABLE, self._operator_says)
         try:
             world.up()
             if not world.wait_ready(FORM_SECONDS):
                 raise SystemExit(f"the cluster did not form within {FORM_SECONDS} s\n{world.table()}")
+            self._tell_shards(world, "the cluster is ready, and each node has an append-only file")
             self._problems += kill_all(world, "always", 0, tell) + kill_all(world, "everysec", 1, tell)
         finally:
             if left := world.down():
@@ -122,8 +156,7 @@ class Demo:
         addresses = [(node.host, node.port, node.router_port) for node in nodes]
         self._watermarks = Watermarks([(host, port) for host, port, _ in addresses])
         load = self._workload
-        tell(f"{load.writers} writers and {2 * READERS_PER_PORT} readers begin, half of them redis-py's cluster client on the "
-             f"{CLUSTER}, half its plain client on the {ROUTER}")
+        tell(f"{load.writers} writers and {2 * READERS_PER_PORT} readers of redis-py begin, half on the {CLUSTER}, half on the {ROUTER}")
         self._watermarks.start()
         load.start(addresses)
         begin = time.monotonic()
@@ -142,10 +175,10 @@ class Demo:
             reports = load.finish(FINISH_SECONDS)
             self._watermarks.stop()
         seconds = time.monotonic() - begin
-        tell("all written; waiting for the cluster to be healthy with 3+3")
+        self._story.detail("all written; waiting for the cluster to be healthy with 3+3")
         if not self._world.wait_ready(HEAL_SECONDS):
             self._problems.append("the cluster did not end healthy with 3+3")
-        tell(self._world.table())
+        self._tell_shards(self._world, "all records are written; the cluster is now")
         lost, wrong = self._read_back(records, addresses)
         self._summary(load, records, reports, lost, wrong, seconds)
 
@@ -161,8 +194,8 @@ class Demo:
             elif now - moved > STALL_SECONDS:
                 raise SystemExit(f"nothing was written for {STALL_SECONDS} s\n{self._world.table()}")
             if now - last >= PROGRESS_SECONDS:
-                self._story.tell(f"{load.written():7,} written ({(load.written() - written) / (now - last):5,.0f}/s), "
-                                 f"{load.read():7,} read back and compared ({(load.read() - read) / (now - last):5,.0f}/s)")
+                self._story.detail(f"{load.written():7,} written ({(load.written() - written) / (now - last):5,.0f}/s), "
+                                   f"{load.read():7,} read back and compared ({(load.read() - read) / (now - last):5,.0f}/s)")
                 last, written, read = now, load.written(), load.read()
 
     def _fail(self, number):
@@ -199,7 +232,7 @@ class Demo:
 
     def _read_back(self, records, addresses):
         """Reads every record from the cluster; returns the indexes of the missing and of the wrong."""
-        self._story.tell("reading every record back")
+        self._story.detail("reading every record back")
         client = RedisCluster(startup_nodes=[ClusterNode(host, port) for host, port, _ in addresses], socket_timeout=10)
         lost, wrong = [], []
         for first in range(0, len(records), BATCH):
@@ -222,7 +255,7 @@ class Demo:
 
     def _summary(self, load, records, reports, lost, wrong, seconds):
         from redis.crc import key_slot
-        tell = self._story.tell
+        tell, detail = self._story.tell, self._story.detail
         starts = sorted(self._watermarks.marks)
 
         def shard_of(index):
@@ -236,29 +269,28 @@ class Demo:
         unwritten = [index for index in range(len(records)) if not acknowledged[index]]
         wrong_reads = [entry for report in reports for entry in report.wrong]
 
-        tell("")
-        tell(f"Summary of {seconds:.0f} s under load")
+        tell(f"Result of {seconds:.0f} s under load, after every record was read back")
         for failure in self._failures:
             if failure.heir:
                 write = self._first_write_after(load, records, failure, shard_of)
                 shown = f"{write * 1000:.0f} ms" if write else "none seen"
                 tell(f"  {failure.signal.name} of {failure.node.place}: {failure.heir.place} took over after "
                      f"{failure.took * 1000:.0f} ms; first write in its slots after {shown}")
-        tell(f"  {'':13} {'calls':>8} {'op/s':>7} {'p50 ms':>7} {'p99 ms':>7} {'p99.9':>7} {'max ms':>8}")
+        detail(f"  {'':13} {'calls':>8} {'op/s':>7} {'p50 ms':>7} {'p99 ms':>7} {'p99.9':>7} {'max ms':>8}")
         for port in (CLUSTER, ROUTER):
             for kind in ("write", "read"):
                 of_kind = [report for report in reports if (report.port, report.kind) == (port, kind)]
                 latencies = [latency * 1000 for report in of_kind for latency in report.latencies]
                 rate = sum(len(report.latencies) / (report.end - report.begin) for report in of_kind)
-                tell(f"  {port[:7]} {kind:5} {len(latencies):8,} {rate:7,.0f} {percentile(latencies, .5):7.2f} "
-                     f"{percentile(latencies, .99):7.2f} {percentile(latencies, .999):7.1f} {percentile(latencies, 1):8.1f}")
+                detail(f"  {port[:7]} {kind:5} {len(latencies):8,} {rate:7,.0f} {percentile(latencies, .5):7.2f} "
+                       f"{percentile(latencies, .99):7.2f} {percentile(latencies, .999):7.1f} {percentile(latencies, 1):8.1f}")
         for port in (CLUSTER, ROUTER):
             errors = sum((report.errors for report in reports if report.port == port), start=type(reports[0].errors)())
             shown = ", ".join(f"{times} x {name}" for name, times in errors.most_common()) or "none"
             losses = [sum(load.port_of_record(index) == port for index in indexes)
                       for indexes in (lost_replicated, lost_unreplicated, wrong)]
-            tell(f"  {port}: refused or uncertain, then tried again: {shown}; lost although replicated {losses[0]}, "
-                 f"lost before replication {losses[1]}, wrong {losses[2]}")
+            tell(f"  {port}: lost although replicated {losses[0]}, lost before replication {losses[1]}, wrong {losses[2]}\n"
+                 f"    refused or uncertain, then tried again: {shown}")
         if wrong or wrong_reads:
             self._problems.append(f"{len(wrong)} records and {len(wrong_reads)} reads were wrong")
         if lost_replicated:
@@ -281,10 +313,16 @@ class Demo:
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--keep", action="store_true", help="leave the cluster running")
+    parser.add_argument("--verbose", action="store_true", help="also show the operator's log, the progress and the latencies")
     arguments = parser.parse_args()
     # Ended from outside, it ends the cluster in order too.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("demo: ended by SIGTERM"))
-    return Demo(arguments.keep).run()
+    story = Story(arguments.verbose)
+    try:
+        return Demo(arguments.keep, story).run()
+    except (Exception, SystemExit):
+        story.tell_last_details()
+        raise
 
 
 if __name__ == "__main__":

@@ -79,8 +79,10 @@ def build(out: Path, name: str) -> None:
     with tempfile.TemporaryDirectory(prefix="image.", dir=out.parent) as work:
         stripped = {}
         for inside, source in image.files.items():
-            stripped[inside] = Path(work) / Path(source).name
-            subprocess.run(["strip", "-o", stripped[inside], ROOT / source], check=True)
+            is_program = source.startswith("build/")
+            stripped[inside] = Path(work) / Path(source).name if is_program else ROOT / source
+            if is_program:
+                subprocess.run(["strip", "-o", stripped[inside], ROOT / source], check=True)
         programs = Path(work) / "programs.tar"
         archive.layer(programs, stripped)
         archive.write(out, name, image.config, [(base, known_digest(base)), (programs, archive.digest(programs))])

@@ -1,5 +1,5 @@
 # The operator for `kubectl apply --server-side -f`, made from deploy/helm/guccho-operator by deploy/manifests/render.sh.
-# Put the image that your nodes can pull in place of guccho:0.1.0.
+# Put the image that your nodes can pull in place of guccho:0.2.0.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -13,7 +13,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -58,6 +58,9 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - jsonPath: .status.conditions[?(@.type=="Progressing")].reason
+      name: Change
+      type: string
     name: v1
     schema:
       openAPIV3Schema:
@@ -155,6 +158,7 @@ spec:
                 items:
                   properties:
                     name:
+                      description: The name of the Secret.
                       maxLength: 253
                       minLength: 1
                       type: string
@@ -172,16 +176,20 @@ spec:
                   Kubernetes.
                 properties:
                   firstMetricsPort:
+                    description: The metrics port of the first node. Without it, nodes
+                      have none.
                     format: int32
                     maximum: 65535
                     minimum: 1
                     type: integer
                   firstPort:
+                    description: The cluster port of the first node.
                     format: int32
                     maximum: 55535
                     minimum: 1
                     type: integer
                   firstRouterPort:
+                    description: The router port of the first node.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -201,6 +209,7 @@ spec:
                 type: boolean
               persistence:
                 default: {}
+                description: The files that nodes keep, and their storage.
                 properties:
                   mode:
                     default: none
@@ -217,7 +226,21 @@ spec:
                     type: string
                   storage:
                     default: {}
+                    description: The claim of each node.
                     properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: Annotations for the claims. Not used locally.
+                        maxProperties: 100
+                        type: object
+                      labels:
+                        additionalProperties:
+                          maxLength: 63
+                          type: string
+                        description: Labels for the claims. Not used locally.
+                        maxProperties: 100
+                        type: object
                       reclaimPolicy:
                         description: What becomes of the claims when the RedisCluster
                           is deleted; Retain unless given. The claims of nodes that
@@ -233,6 +256,8 @@ spec:
                         pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                         x-kubernetes-int-or-string: true
                       storageClassName:
+                        description: Without it, the default class. It is fixed once
+                          a claim is bound.
                         maxLength: 253
                         type: string
                     type: object
@@ -247,6 +272,13 @@ spec:
                     description: 'true: a pod stays Pending rather than beside another
                       one of its shard, on machines with an equal topologyKey.'
                     type: boolean
+                  spread:
+                    description: 'true: the pods of all shards are spread over machines
+                      and zones, and the operator moves a replica''s pod when that
+                      takes a majority of the voters off one machine. A change restarts
+                      the pods. Without it: status.spread, which is true unless the
+                      first release made the cluster.'
+                    type: boolean
                   topologyKey:
                     default: kubernetes.io/hostname
                     description: The label of machines that `required` is about.
@@ -256,6 +288,7 @@ spec:
                 type: object
               podDisruptionBudget:
                 default: {}
+                description: Limits on evictions.
                 properties:
                   enabled:
                     default: true
@@ -269,19 +302,23 @@ spec:
                   used locally.'
                 properties:
                   metadata:
+                    description: Metadata of the pods.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
+                        description: A change restarts the pods.
                         maxProperties: 100
                         type: object
                       labels:
                         additionalProperties:
                           type: string
+                        description: A change restarts the pods.
                         maxProperties: 100
                         type: object
                     type: object
                   spec:
+                    description: Any fields of a PodSpec.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                 type: object
@@ -302,29 +339,82 @@ spec:
                 type: integer
               resources:
                 default: {}
+                description: The resources of each node's container.
                 properties:
                   limits:
+                    description: The most that a node may use.
                     properties:
                       cpu:
+                        description: A node starts one worker for each CPU.
                         pattern: ^[0-9]+(\.[0-9]+)?m?$
                         x-kubernetes-int-or-string: true
                       memory:
+                        description: The node stays within it, and data may take three
+                          quarters.
                         pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                         x-kubernetes-int-or-string: true
                     type: object
                   requests:
+                    description: The resources that the scheduler sets aside.
                     properties:
                       cpu:
+                        description: Without a CPU limit, a node starts one worker
+                          for each CPU.
                         pattern: ^[0-9]+(\.[0-9]+)?m?$
                         x-kubernetes-int-or-string: true
                       memory:
+                        description: Without it, the limit.
                         pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                         x-kubernetes-int-or-string: true
                     type: object
                 type: object
+              service:
+                description: Metadata for the Service that applications connect to.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: Annotations for the Service NAME, which applications
+                      connect to. Not used locally.
+                    maxProperties: 100
+                    type: object
+                  labels:
+                    additionalProperties:
+                      maxLength: 63
+                      type: string
+                    description: Labels for the Service NAME, which applications connect
+                      to. Not used locally.
+                    maxProperties: 100
+                    type: object
+                type: object
+              slotMoves:
+                description: How slots move in a scaling or a rebalance. A change
+                  restarts no pod.
+                properties:
+                  balanceBy:
+                    description: 'What a scaling or a rebalance evens out between
+                      the shards: the number of slots, which is the default, or the
+                      bytes of their keys. A change alone moves no slot.'
+                    enum:
+                    - slots
+                    - memory
+                    type: string
+                  bytesPerSecond:
+                    description: The most that a primary copies to another one in
+                      a second, such as 50Mi. Without it, or with 0, there is no limit.
+                    pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|Ki|Mi|Gi|Ti)?$
+                    x-kubernetes-int-or-string: true
+                type: object
               updateStrategy:
                 default: {}
+                description: How a changed spec reaches the nodes.
                 properties:
+                  allowPause:
+                    description: 'For shards without replicas that keep their files
+                      on a claim. true: the node restarts from its files, and its
+                      slots are not served meanwhile. Otherwise the operator adds
+                      a replica for the time of the restart.'
+                    type: boolean
                   type:
                     default: RollingUpdate
                     description: 'RollingUpdate: nodes are restarted one at a time,
@@ -350,8 +440,12 @@ spec:
                 (1 + replicasPerPrimary)
               rule: self.primaries * (1 + self.replicasPerPrimary) <= 1000
           status:
+            default:
+              observedGeneration: -1
             properties:
               conditions:
+                description: The troubleshooting page of the manual has an entry for
+                  each type.
                 items:
                   properties:
                     lastTransitionTime:
@@ -383,23 +477,130 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              extraReplicaInShard:
+                description: This shard has one more replica while one of its nodes
+                  restarts or moves.
+                format: int32
+                minimum: 0
+                type: integer
               image:
+                description: The image that applies while spec.image is absent.
                 type: string
+              losses:
+                description: The shards that went on with less data than they had
+                  held, or may have held, in the last 24 hours.
+                items:
+                  properties:
+                    keysAfter:
+                      description: At its first look afterwards.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    keysBefore:
+                      description: At the operator's last look.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    message:
+                      description: The same in words.
+                      type: string
+                    noticed:
+                      description: When the operator saw it.
+                      format: date-time
+                      type: string
+                    reason:
+                      description: As in the condition DataLost.
+                      type: string
+                    shard:
+                      description: The number of the shard.
+                      format: int32
+                      minimum: 0
+                      type: integer
+                    time:
+                      description: When it happened.
+                      format: date-time
+                      type: string
+                  required:
+                  - shard
+                  - time
+                  - reason
+                  type: object
+                type: array
               moves:
                 description: Slots that are to move between shards; absent when every
                   slot is where it shall be.
                 properties:
                   began:
+                    description: When the moves began.
                     format: date-time
                     type: string
                   expectedEnd:
+                    description: By the pace so far. Absent while a move fails or
+                      waits, and once the time has passed.
                     format: date-time
                     type: string
+                  orders:
+                    description: The moves that run or have failed, one for each pair
+                      of nodes.
+                    items:
+                      properties:
+                        bytesPerSecond:
+                          description: The limit of the move.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        failures:
+                          description: How many attempts in a row have failed.
+                          format: int32
+                          maximum: 1000000
+                          minimum: 0
+                          type: integer
+                        generation:
+                          description: Of the spec that asked for the move.
+                          format: int64
+                          type: integer
+                        id:
+                          description: Names the running move in the source's log.
+                          type: string
+                        reason:
+                          description: Why the last attempt failed.
+                          type: string
+                        retryAt:
+                          description: The earliest time of the next attempt.
+                          format: date-time
+                          type: string
+                        source:
+                          description: The node that gives slots.
+                          pattern: ^[0-9a-f]{40}$
+                          type: string
+                        target:
+                          description: The node that takes them.
+                          pattern: ^[0-9a-f]{40}$
+                          type: string
+                        waitingSince:
+                          description: Since when it stands still.
+                          format: date-time
+                          type: string
+                      required:
+                      - source
+                      - target
+                      type: object
+                    type: array
+                  receivers:
+                    description: The shards that got slots in this division by memory.
+                      They give none in it.
+                    items:
+                      format: int32
+                      minimum: 0
+                      type: integer
+                    type: array
                   slotsLeft:
+                    description: Slots that have not moved yet.
                     format: int32
                     minimum: 0
                     type: integer
                   slotsTotal:
+                    description: Slots to move in all.
                     format: int32
                     minimum: 0
                     type: integer
@@ -409,48 +610,97 @@ spec:
                 - began
                 type: object
               nodes:
+                description: Each node as it last answered. The operator remembers
+                  its nodes by this list.
                 items:
                   properties:
                     boot:
+                      description: The boot ID of that machine.
+                      type: string
+                    endNoticed:
+                      description: When the operator first knew of that end.
+                      format: date-time
                       type: string
                     ended:
+                      description: The proof that the process has ended.
                       enum:
                       - ProcessReaped
                       - ContainerTerminated
                       - StorageDeleted
                       - MachineDeleted
                       type: string
+                    ending:
+                      description: Why the operator ends this process.
+                      type: string
                     generation:
+                      description: Names the data that it holds.
                       format: int64
                       type: integer
                     id:
+                      description: As in CLUSTER NODES.
                       pattern: ^[0-9a-f]{40}$
                       type: string
                     inSync:
+                      description: It has the data of its shard.
                       type: boolean
-                    machine:
+                    keys:
+                      description: When it last served slots.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    lastEnd:
+                      description: Why the previous process in this pod's place ended.
+                      properties:
+                        reason:
+                          type: string
+                        restarts:
+                          format: int32
+                          maximum: 1000000000
+                          minimum: 0
+                          type: integer
+                        time:
+                          format: date-time
+                          type: string
+                      type: object
+                    lastLoss:
+                      description: The time of the last loss that it told of.
+                      format: date-time
                       type: string
+                    machine:
+                      description: Where that process ran.
+                      type: string
+                    maxmemoryLowered:
+                      description: The operator has shrunk this cache for a rollout.
+                      type: boolean
                     ordinal:
+                      description: Its place in the shard, whatever its role.
                       format: int32
                       minimum: 0
                       type: integer
+                    restartDue:
+                      description: The annotation guccho.io/restart means this process.
+                      type: boolean
                     role:
                       enum:
                       - primary
                       - replica
                       type: string
                     run:
+                      description: Names its last process.
                       type: string
                     shard:
+                      description: Its pod is NAME-SHARD-ORDINAL.
                       format: int32
                       minimum: 0
                       type: integer
                     slots:
+                      description: The ranges that it owns.
                       type: string
                     volume:
                       description: The uid of its PersistentVolumeClaim.
                       type: string
                     zone:
+                      description: The zone of its machine.
                       type: string
                   required:
                   - id
@@ -463,9 +713,13 @@ spec:
                 - id
                 x-kubernetes-list-type: map
               observedGeneration:
+                description: The metadata.generation that this status is about; -1
+                  until an operator has looked.
                 format: int64
                 type: integer
               phase:
+                description: Ready only when the cluster serves, every node is well,
+                  and the whole spec is in force.
                 enum:
                 - Initializing
                 - Reconciling
@@ -473,10 +727,39 @@ spec:
                 - Degraded
                 - Failed
                 type: string
+              podMove:
+                description: The last attempt to move a replica's pod to another machine.
+                properties:
+                  began:
+                    format: date-time
+                    type: string
+                  excess:
+                    format: int32
+                    type: integer
+                  machines:
+                    type: string
+                  ordinal:
+                    format: int32
+                    minimum: 0
+                    type: integer
+                  over:
+                    type: boolean
+                  run:
+                    type: string
+                  shard:
+                    format: int32
+                    minimum: 0
+                    type: integer
+                required:
+                - shard
+                - ordinal
+                type: object
               primaries:
+                description: Nodes that own slots.
                 format: int32
                 type: integer
               readyInstances:
+                description: Primaries that serve and replicas in sync.
                 format: int32
                 type: integer
               rebalanced:
@@ -484,15 +767,27 @@ spec:
                   that was carried out.
                 type: string
               replicas:
+                description: Nodes that follow a primary.
                 format: int32
                 type: integer
+              restarted:
+                description: The last value of the annotation guccho.io/restart that
+                  the operator took up.
+                type: string
               selector:
+                description: The labels of the primaries, for autoscalers.
                 type: string
               shards:
+                description: Among how many the slots are divided.
                 format: int32
                 minimum: 0
                 type: integer
+              spread:
+                description: The value that applies while spec.placement.spread is
+                  absent.
+                type: boolean
               version:
+                description: The release that applies while spec.version is absent.
                 type: string
             type: object
         required:
@@ -514,7 +809,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 rules:
   - apiGroups: ['']
     resources: [nodes]
@@ -527,7 +822,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 rules:
   - apiGroups: [guccho.io]
     resources: [redisclusters]
@@ -543,7 +838,7 @@ rules:
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: ['']
     resources: [persistentvolumeclaims]
-    verbs: [list, watch, patch, delete]
+    verbs: [list, watch, create, patch, delete]  # create: only as a dry run, to learn why a claim is refused
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch, delete]
@@ -555,6 +850,40 @@ rules:
     resources: [events]
     verbs: [create]
 ---
+# Kubernetes adds these rules to its roles admin and edit, which may create any pod in their namespace anyway.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: guccho-system-guccho-operator-edit
+  labels:
+    app.kubernetes.io/name: guccho-operator
+    app.kubernetes.io/instance: guccho-operator
+    app.kubernetes.io/version: "0.2.0"
+    rbac.authorization.k8s.io/aggregate-to-admin: 'true'
+    rbac.authorization.k8s.io/aggregate-to-edit: 'true'
+rules:
+  - apiGroups: [guccho.io]
+    resources: [redisclusters]
+    verbs: [create, update, patch, delete, deletecollection]
+  - apiGroups: [guccho.io]
+    resources: [redisclusters/scale]
+    verbs: [update, patch]
+---
+# And these to view, which admin and edit include.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: guccho-system-guccho-operator-view
+  labels:
+    app.kubernetes.io/name: guccho-operator
+    app.kubernetes.io/instance: guccho-operator
+    app.kubernetes.io/version: "0.2.0"
+    rbac.authorization.k8s.io/aggregate-to-view: 'true'
+rules:
+  - apiGroups: [guccho.io]
+    resources: [redisclusters, redisclusters/scale, redisclusters/status]
+    verbs: [get, list, watch]
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
@@ -562,7 +891,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: guccho-system-guccho-operator-machines}
 subjects:
   - kind: ServiceAccount
@@ -576,7 +905,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: guccho-system-guccho-operator}
 subjects:
   - kind: ServiceAccount
@@ -592,7 +921,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -607,7 +936,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -621,7 +950,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: guccho-operator-lease}
 subjects:
   - kind: ServiceAccount
@@ -636,7 +965,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: guccho-system-guccho-operator-machines}
 subjects:
   - kind: ServiceAccount
@@ -651,7 +980,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   replicas: 1
   selector:
@@ -667,17 +996,15 @@ spec:
       serviceAccountName: guccho-operator
       securityContext:
         runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: operator
-          image: guccho:0.1.0
+          image: guccho:0.2.0
           imagePullPolicy: IfNotPresent
           command: [guccho-operator]
           args:
             - --backend=kubernetes
-            - --node-image=guccho:0.1.0
+            - --node-image=guccho:0.2.0
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
@@ -695,8 +1022,8 @@ spec:
             limits:
               memory: 256Mi
             requests:
-              cpu: 50m
-              memory: 64Mi
+              cpu: 100m
+              memory: 128Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

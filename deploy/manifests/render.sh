@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../helm"
 cat <<END
 # The operator for \`kubectl apply --server-side -f\`, made from deploy/helm/guccho-operator by deploy/manifests/render.sh.
-# Put the image that your nodes can pull in place of guccho:0.1.0.
+# Put the image that your nodes can pull in place of guccho:$(cat ../../version.txt).
 apiVersion: v1
 kind: Namespace
 metadata:

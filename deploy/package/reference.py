@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Makes the pages commands, compatibility, directives and metrics of docs/ from the node's own tables.
+"""Makes the reference pages of docs/ from the tables of the node and the operator, and from the CRD.
 
   reference.py BUILT_PROGRAMS OUT
 """
@@ -10,7 +10,9 @@ import sys
 import tomllib
 from pathlib import Path
 
+import operator_reference
 from generate import read_help
+from markdown_table import code, row
 
 DIRECTIVES = """# Directives
 
@@ -38,14 +40,6 @@ METRICS = """# Metrics
 `./dev docs` makes this page from the node's table. INFO and `/metrics` on the `metrics-port` print the same measurements.
 Names that begin with `redis_` are those of redis_exporter. A field without a description means what it means in Redis.
 """
-
-
-def row(*cells: str) -> str:
-    return "| " + " | ".join(cell.replace("|", r"\|") for cell in cells) + " |\n"
-
-
-def code(text: str) -> str:
-    return f"`{text}`" if text else ""
 
 
 def directives(built: Path) -> str:
@@ -105,3 +99,4 @@ if __name__ == "__main__":
     Path(sys.argv[2], "commands.md").write_text(commands(Path(sys.argv[1])))
     Path(sys.argv[2], "directives.md").write_text(directives(Path(sys.argv[1])))
     Path(sys.argv[2], "metrics.md").write_text(metrics(Path(sys.argv[1])))
+    operator_reference.write_pages(Path(sys.argv[1]), Path(sys.argv[2], "kubernetes"))

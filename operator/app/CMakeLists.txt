@@ -8,6 +8,7 @@ guccho_library(guccho_operator_app
   SOURCES
     commands.cc down.cc in_cluster.cc look.cc operator_metrics.cc options.cc run.cc screen.cc state_path.cc
     status_json.cc table.cc up.cc
+    live_table.cc metrics_table.cc resource_file.cc terminal.cc
   DEPS guccho_operator_engine guccho_operator_plan guccho_operator_local guccho_operator_kubernetes guccho_operator_nodes
        guccho_prometheus CLI11::CLI11 nlohmann_json::nlohmann_json)
 guccho_executable(guccho SOURCES guccho.cc DEPS guccho_operator_app)

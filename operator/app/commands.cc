@@ -8,10 +8,12 @@
 #include <cstdio>
 
 #include "operator/app/look.h"
+#include "operator/app/resource_file.h"
 #include "operator/app/run.h"
 #include "operator/app/state_path.h"
 #include "operator/app/status_json.h"
 #include "operator/app/table.h"
+#include "operator/app/terminal.h"
 #include "operator/backend/local/admission.h"
 #include "operator/backend/local/local_backend.h"
 #include "operator/backend/local/local_store.h"
@@ -19,6 +21,7 @@
 #include "operator/model/parse.h"
 #include "operator/model/print.h"
 #include "operator/plan/capacity.h"
+#include "operator/plan/wording.h"
 
 namespace guccho::ops::app {
 namespace {
@@ -30,6 +33,7 @@ struct Seen {
   local::StateDir state;
   RedisCluster cluster;
   Observed observed;
+  bool shut_down = false;  // by `guccho down`
 };
 
 Result<Seen> see(const Where& where) {
@@ -42,28 +46,44 @@ Result<Seen> see(const Where& where) {
   auto observed = look(*state, *nodes, kLookTimeout);
   if (!observed) return std::unexpected(observed.error());
   (*cluster)->status = plan(*observed, **cluster, wall_clock()).status;
-  return Seen{std::move(*state), std::move(**cluster), std::move(*observed)};
+  // A cluster looks the same while its operator has started no node yet.
+  const bool shut_down = local::is_shut_down(*state) && !state->has_leader();
+  return Seen{std::move(*state), std::move(**cluster), std::move(*observed), shut_down};
 }
 
-void print(const std::string& text) {
-  std::fputs(text.c_str(), stdout);
+// One line, which may quote users' text.
+void print(std::string_view line) {
+  std::puts(printable(line).c_str());
+}
+
+// As print(), but on a terminal it breaks a long line between words.
+void print_folded(std::string_view line) {
+  const auto terminal = terminal_size();
+  for (const std::string& part : folded(printable(line), terminal ? terminal->columns : SIZE_MAX)) print(part);
+}
+
+int say_that_it_is_down(const RedisCluster& cluster) {
+  const bool keeps_files = cluster.spec.persistence.mode != PersistenceMode::kNone;
+  print_folded(fmt::format("{}: Down, by `guccho down`; `guccho up` starts it again{}", cluster.key.name,
+                           keeps_files ? " from its files" : ", empty"));
+  return 0;
 }
 
 void say_if_no_operator(const local::StateDir& state) {
-  if (!state.has_leader()) print("  no operator runs: changes and repairs wait until `guccho up` starts one\n");
+  if (!state.has_leader()) print_folded("  no operator runs: changes and repairs wait until `guccho up` starts one");
 }
 
 void warn_of_cross_slot_use(const Plan& next, const RedisCluster& cluster) {
   const Condition* use = next.status.condition("CrossSlotCommands");
-  if (use != nullptr && cluster.spec.primaries > 1) print(fmt::format("warning: {}\n", use->message));
+  if (use != nullptr && cluster.spec.primaries > 1) print(fmt::format("warning: {}", use->message));
 }
 
 int print_plan(const Observed& observed, const RedisCluster& cluster) {
   const Plan next = plan(observed, cluster, wall_clock());
   warn_of_cross_slot_use(next, cluster);
-  for (const Step& step : next.steps) print(describe(step) + "\n");
-  for (const Hold& hold : next.holds) print(fmt::format("held back: {}: {}\n", hold.name, hold.message));
-  if (next.steps.empty() && next.holds.empty()) print("nothing is to be done\n");
+  for (const Step& step : next.steps) print(Wording(observed, cluster).step(step));
+  for (const Hold& hold : next.holds) print(fmt::format("held back: {}: {}", hold.name, hold.message));
+  if (next.steps.empty() && next.holds.empty()) print("nothing is to be done");
   return 0;
 }
 
@@ -73,6 +93,16 @@ std::string refusal_of(const Plan& plan) {
   const Condition* blocked = plan.status.condition("ScaleInBlocked");
   if (!blocked || blocked->status != ConditionStatus::kTrue || blocked->reason != kNotEnoughMemory) return {};
   return fmt::format("{}: {}: {}", blocked->type, blocked->reason, blocked->message);
+}
+
+// The resource with these options in its spec. The schema judges it, as it would a file.
+Result<RedisCluster> with_options(RedisCluster cluster, const MoveOptions& options) {
+  SlotMovesSpec& moves = cluster.spec.slot_moves;
+  if (!options.bytes_per_second.empty()) moves.bytes_per_second = printable(options.bytes_per_second);
+  for (const BalanceBy measure : {BalanceBy::kSlots, BalanceBy::kMemory}) {
+    if (options.balance_by == to_string(measure)) moves.balance_by = measure;
+  }
+  return parse_resource(to_json(cluster));
 }
 
 // KILL, SIGKILL or 9. 0 when it is none of those that a node can be sent.
@@ -103,26 +133,26 @@ int run(const StatusCommand& command) {
   if (!seen) return complain(seen.error().text);
   const auto rows = rows_of(seen->observed, seen->cluster.status);
   if (command.json) {
-    print(status_json(seen->cluster, rows) + "\n");
+    std::puts(status_json(seen->cluster, rows, seen->shut_down).c_str());
     return 0;
   }
-  if (local::is_shut_down(seen->state)) {
-    print(seen->cluster.key.name + ": Down, by `guccho down`; `guccho up` starts it again, empty\n");
-    return 0;
-  }
-  for (const std::string& line : summary_lines(seen->cluster)) print(line + "\n");
+  if (seen->shut_down) return say_that_it_is_down(seen->cluster);
+  for (const std::string& line : summary_lines(seen->cluster)) print_folded(line);
   say_if_no_operator(seen->state);
-  if (const std::string line = moves_line(seen->cluster.status); !line.empty()) print(line + "\n");
-  print("\n" + table_text(rows));
+  if (const std::string line = moves_line(seen->cluster.status); !line.empty()) print_folded(line);
+  print("");
+  const auto terminal = terminal_size();
+  for (const std::string& line : table_lines(rows, terminal ? terminal->columns : SIZE_MAX)) print_folded(line);
   return 0;
 }
 
 int run(const PlanCommand& command) {
   if (command.file.empty()) {
     const auto seen = see(command.where);
-    return seen ? print_plan(seen->observed, seen->cluster) : complain(seen.error().text);
+    if (!seen) return complain(seen.error().text);
+    return seen->shut_down ? say_that_it_is_down(seen->cluster) : print_plan(seen->observed, seen->cluster);
   }
-  const auto wanted = local_resource_of_file(command.file);
+  const auto wanted = read_local_resource(command.file);
   if (!wanted) return complain(wanted.error().text, kBadUsage);
   if (auto meant = check_name(command.where, wanted->key.name); !meant) return complain(meant.error().text);
   const Where where{.state = command.where.state, .name = wanted->key.name};
@@ -130,6 +160,7 @@ int run(const PlanCommand& command) {
   auto seen = see(where);
   if (!seen) return complain(seen.error().text);
   if (wanted->key != seen->cluster.key) return complain(fmt::format("{} is {}", command.file, wanted->key.str()));
+  if (seen->shut_down) return say_that_it_is_down(seen->cluster);
   seen->cluster.spec = wanted->spec;
   return print_plan(seen->observed, seen->cluster);
 }
@@ -140,18 +171,17 @@ int run(const Scale& command) {
   RedisCluster wanted = seen->cluster;
   if (command.replicas_per_primary) wanted.spec.replicas_per_primary = *command.replicas_per_primary;
   if (command.primaries) wanted.spec.primaries = *command.primaries;
-  // Judged by the schema, as a file would be.
-  const auto valid = parse_resource(to_json(wanted));
+  const auto valid = with_options(wanted, command.moves);
   if (!valid) return complain(valid.error().text, kBadUsage);
   if (auto ok = local::admissible(valid->spec); !ok) return complain(ok.error().text);
   if (command.primaries) {
-    const Plan next = plan(seen->observed, wanted, wall_clock());
+    const Plan next = plan(seen->observed, *valid, wall_clock());
     if (const std::string refused = refusal_of(next); !refused.empty()) return complain(refused);
     warn_of_cross_slot_use(next, wanted);
   }
   const auto applied = local::apply(seen->state, *valid);
   if (!applied) return complain(applied.error().text);
-  print(fmt::format("{}: {} primaries with {} replicas each are asked for now (generation {})\n", applied->key.name,
+  print(fmt::format("{}: {} primaries with {} replicas each are asked for now (generation {})", applied->key.name,
                     applied->spec.primaries, applied->spec.replicas_per_primary, applied->generation));
   say_if_no_operator(seen->state);
   return 0;
@@ -160,13 +190,17 @@ int run(const Scale& command) {
 int run(const Rebalance& command) {
   auto seen = see(command.where);
   if (!seen) return complain(seen.error().text);
-  RedisCluster wanted = seen->cluster;
-  wanted.rebalance = time_text(wall_clock());  // one that was not there before
-  const auto applied = local::apply(seen->state, wanted);
+  auto wanted = with_options(seen->cluster, command.moves);
+  if (!wanted) return complain(wanted.error().text, kBadUsage);
+  wanted->rebalance = time_text(wall_clock());  // one that was not there before
+  const auto applied = local::apply(seen->state, *wanted);
   if (!applied) return complain(applied.error().text);
-  const auto moves = plan(seen->observed, wanted, wall_clock()).status.moves;
-  print(fmt::format("{}: {} slots are to move until all {} primaries have the same number\n", applied->key.name,
-                    moves ? moves->slots_left : 0, applied->spec.primaries));
+  if (seen->shut_down) return say_that_it_is_down(*applied);
+  const auto moves = plan(seen->observed, *wanted, wall_clock()).status.moves;
+  const bool by_memory = applied->spec.slot_moves.balance_by == BalanceBy::kMemory;
+  print(fmt::format("{}: {} slots are to move until all {} primaries have {}", applied->key.name,
+                    moves ? moves->slots_left : 0, applied->spec.primaries,
+                    by_memory ? "about the same amount of data" : "the same number"));
   say_if_no_operator(seen->state);
   return 0;
 }
@@ -191,7 +225,7 @@ int run(const Kill& command) {
     return complain(fmt::format("{} does not run: {}", row.place.str(), row.state));
   }
   if (::kill(process->pid, number) != 0) return complain(fmt::format("process {} cannot be signalled", process->pid));
-  print(fmt::format("signal {} sent to process {}: {} {} {}\n", number, process->pid, row.place.str(),
+  print(fmt::format("signal {} sent to process {}: {} {} {}", number, process->pid, row.place.str(),
                     row.id.substr(0, 8), row.role));
   return 0;
 }
@@ -203,8 +237,8 @@ int run(const List&) {
     // The stored status is as old as the last operator.
     const auto seen = see(where);
     std::string_view phase = "unreadable";
-    if (seen) phase = local::is_shut_down(seen->state) ? "Down" : to_string(seen->cluster.status.phase);
-    print(fmt::format("{}  {}  {}\n", name, phase, state ? state->path() : ""));
+    if (seen) phase = seen->shut_down ? "Down" : to_string(seen->cluster.status.phase);
+    print(fmt::format("{}  {}  {}", name, phase, state ? state->path() : ""));
   }
   return 0;
 }

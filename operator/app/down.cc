@@ -1,15 +1,16 @@
 // `guccho down`: ends the operator, then every node in an orderly way, then the supervisors.
 #include <fmt/format.h>
+#include <strings.h>
 #include <unistd.h>
 
 #include <chrono>
 #include <cstdio>
 #include <optional>
-#include <string_view>
 #include <thread>
 
 #include "operator/app/run.h"
 #include "operator/app/state_path.h"
+#include "operator/app/terminal.h"
 #include "operator/backend/local/local_backend.h"
 
 namespace guccho::ops::app {
@@ -30,11 +31,14 @@ bool wait_until(std::chrono::seconds limit, auto done) {
 }
 
 bool agreed(const std::string& question) {
-  std::fputs((question + " [y/N] ").c_str(), stdout);
+  std::fputs((printable(question) + " [y/N] ").c_str(), stdout);
   std::fflush(stdout);
-  char answer[8] = {};
-  if (!std::fgets(answer, sizeof answer, stdin)) return false;
-  return answer == std::string_view("y\n") || answer == std::string_view("yes\n");
+  char line[256] = {};
+  if (!std::fgets(line, sizeof line, stdin)) return false;
+  std::string answer = line;
+  answer.erase(answer.find_last_not_of(" \t\r\n") + 1);
+  answer.erase(0, answer.find_first_not_of(" \t"));
+  return ::strcasecmp(answer.c_str(), "y") == 0 || ::strcasecmp(answer.c_str(), "yes") == 0;
 }
 
 std::string still_running(const local::StateDir& state) {
@@ -111,7 +115,7 @@ int run(const Down& command) {
   }
   const auto done = finish(*state, command.purge);
   if (!done) return complain(done.error().text);
-  std::puts(done->c_str());
+  std::puts(printable(*done).c_str());
   return 0;
 }
 

@@ -1,5 +1,6 @@
 // guccho-operator on Kubernetes: the engine over the API server, until a signal ends it. The clusters go on without it.
 #include <fmt/format.h>
+#include <malloc.h>
 #include <signal.h>
 #include <unistd.h>
 
@@ -9,6 +10,7 @@
 #include <thread>
 
 #include "node/base/log.h"
+#include "node/base/version.h"
 #include "node/metrics/http_pages.h"
 #include "operator/app/operator_metrics.h"
 #include "operator/app/run.h"
@@ -17,11 +19,18 @@
 #include "operator/backend/kubernetes/kubernetes_backend.h"
 #include "operator/backend/nodes/grpc_node_admin.h"
 #include "operator/engine/engine.h"
+#include "operator/engine/log_lines.h"
 
 namespace guccho::ops::app {
 namespace {
 
 constexpr int kThreads = 8;  // so many clusters are looked after at once
+// An admission webhook may take 30 s, and the API server gives up on a write after 34 s.
+constexpr Millis kWriteTimeout{35'000};
+// Up to this number, connections to all nodes fit into the memory that the chart requests.
+constexpr size_t kManyClusters = 40;
+// glibc would make eight heaps for each core of the machine, and each would keep the memory of its busiest moment.
+constexpr int kHeaps = 2;
 
 std::string environment(const char* name) {
   const char* value = std::getenv(name);
@@ -35,19 +44,18 @@ std::string own_name() {
   return name;
 }
 
-void report(const ObjectKey& key, const Outcome& outcome) {
-  if (!outcome.error.empty()) log::warning("{}: {}", key.str(), outcome.error);
-}
-
 }  // namespace
 
 int run(const InCluster& options) {
   log::set_role('O');
+  ::mallopt(M_ARENA_MAX, kHeaps);
   auto config = kube::find_config(options.kubeconfig);
   if (!config) return complain(config.error().text, kBadUsage);
   std::string own_namespace = environment("POD_NAMESPACE");
   if (own_namespace.empty()) own_namespace = config->namespace_name;
   const std::string server = config->server;
+  // The HTTP library reads all of the system's authorities for each call, before ours replace them.
+  if (!config->authorities.empty()) ::setenv("SSL_CERT_FILE", "/dev/null", /*overwrite=*/1);
   auto client = kube::make_client(*config);
   if (!client) return complain(client.error().text, kBadUsage);
 
@@ -60,7 +68,8 @@ int run(const InCluster& options) {
 
   OperatorMetrics metrics;
   kube::KubernetesStore store(**client, options.namespaces);
-  kubernetes::KubernetesBackend backend(**client, store, options.namespaces);
+  kubernetes::KubernetesBackend backend(**client, store, options.namespaces,
+                                        {.allow_pod_template = options.allow_pod_template});
   const auto nodes = make_grpc_node_admin();
   const SystemClock clock;
   const ObjectKey lease{options.lease_namespace.empty() ? own_namespace : options.lease_namespace, options.lease_name};
@@ -91,10 +100,14 @@ int run(const InCluster& options) {
       {{"/metrics", [&] { return Page{.text = metrics.text(), .type = "text/plain; version=0.0.4"}; }}});
   if (!scraped) return complain("--metrics-port: " + scraped.error().text);
 
-  log::notice("guccho-operator {} at {}, Lease {}", GUCCHO_VERSION, server, lease.str());
-  Engine engine({store, backend, *nodes, leadership, clock}, {.release = {.image = options.node_image}},
+  log::notice("guccho-operator {} at {}, Lease {}", release_version(), server, lease.str());
+  Engine engine({store, backend, *nodes, leadership, clock},
+                {.release = {.image = options.node_image},
+                 .write_timeout = kWriteTimeout,
+                 .log_events = true,
+                 .idle_watch_above = kManyClusters},
                 [&](const ObjectKey& key, const Outcome& outcome) {
-                  report(key, outcome);
+                  log_outcome(key, outcome);
                   const auto cluster = store.get(key, {});
                   metrics.add_round(key, outcome, cluster && *cluster ? &(*cluster)->spec : nullptr);
                 });

@@ -1,4 +1,4 @@
-// What Prometheus is told about the operator and about the clusters that it keeps.
+// The operator's metrics for Prometheus: about the operator itself, and about the clusters that it keeps.
 #pragma once
 
 #include <memory>
@@ -8,21 +8,21 @@
 
 namespace guccho::ops::app {
 
-// Safe to call from several threads.
+// Safe to call from several threads. Only the leader reports on clusters, since a standby does not look at them.
 class OperatorMetrics {
  public:
   OperatorMetrics();
   ~OperatorMetrics();
 
   void set_leading(bool leading);
-  // After a round for this cluster; `spec` as far as it could be read.
+  // Call it after each round. `spec` is null if the resource could not be read.
   void add_round(const ObjectKey& cluster, const Outcome& outcome, const RedisClusterSpec* spec);
   // In Prometheus' text format.
   std::string text() const;
 
  private:
-  struct Families;
-  std::unique_ptr<Families> families_;
+  struct State;
+  std::unique_ptr<State> state_;
 };
 
 }  // namespace guccho::ops::app

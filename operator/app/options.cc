@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "node/base/spelling.h"
+#include "node/base/version.h"
 
 namespace guccho::ops::app {
 namespace {
@@ -18,7 +19,7 @@ constexpr const char* kFooter =
     "Exit status: 0 done, 1 failed, 2 wrong usage or a file that is refused.";
 
 std::string version_of(std::string_view program) {
-  return fmt::format("{} {}", program, GUCCHO_VERSION);
+  return fmt::format("{} {}", program, release_version());
 }
 
 void add_where(CLI::App& command, Where& where) {
@@ -28,12 +29,20 @@ void add_where(CLI::App& command, Where& where) {
 
 void add_up(CLI::App& command, Up& up) {
   add_where(command, up.where);
-  command.add_option("-f,--file", up.file, "RedisCluster resource, YAML or JSON (default: the one last given)")
+  command.add_option("-f,--file", up.file, "RedisCluster resource, YAML or JSON; - is standard input (default: the one last given)")
       ->type_name("FILE");
   command
       .add_option("--node-program", up.node_program,
                   "guccho-node to run (default: the one beside this program, else the last one)")
       ->type_name("FILE");
+}
+
+void add_moves(CLI::App& command, MoveOptions& moves) {
+  command.add_option("--bytes-per-second", moves.bytes_per_second, "limit of each move from now on, such as 50Mi; 0: none")
+      ->type_name("QUANTITY");
+  command.add_option("--balance-by", moves.balance_by, "what is evened out from now on: slots or memory")
+      ->check(CLI::IsMember({"slots", "memory"}).description(""))
+      ->type_name("MEASURE");
 }
 
 void add_in_cluster(CLI::App& command, InCluster& options) {
@@ -44,6 +53,8 @@ void add_in_cluster(CLI::App& command, InCluster& options) {
   add("--kubeconfig", options.kubeconfig, "how to reach the API server (default: the pod's service account)", "FILE");
   add("--namespace", options.namespaces, "keep the RedisClusters of this namespace only; may be repeated", "NAME");
   add("--node-image", options.node_image, "image of nodes whose RedisCluster names none", "IMAGE");
+  add("--allow-pod-template", options.allow_pod_template,
+      "false: refuse spec.podTemplate, by which the author of a RedisCluster can create any pod", "BOOL");
   add("--lease-namespace", options.lease_namespace, "where the Lease is that the leader holds (default: the pod's)",
       "NAME");
   add("--lease-name", options.lease_name, "its name", "NAME");
@@ -112,10 +123,12 @@ void add_commands(CLI::App& app, Values& values) {
   scale->add_option("--replicas-per-primary", values.scale.replicas_per_primary, "replicas of each primary")
       ->type_name("N");
   scale->add_option("--primaries", values.scale.primaries, "primaries that share the slots")->type_name("N");
+  add_moves(*scale, values.scale.moves);
   scale->require_option(1, 0);
 
-  add_where(*app.add_subcommand("rebalance", "divide the slots evenly among the primaries, once"),
-            values.rebalance.where);
+  auto* rebalance = app.add_subcommand("rebalance", "divide the slots evenly among the primaries, once");
+  add_where(*rebalance, values.rebalance.where);
+  add_moves(*rebalance, values.rebalance.moves);
 
   auto* kill = app.add_subcommand("kill", "send a signal to a node's process");
   add_where(*kill, values.kill.where);

@@ -30,13 +30,20 @@ struct PlanCommand {
   Where where;
   std::string file;  // empty: the resource of the state directory
 };
+// Changes of spec.slotMoves; empty: the field stays.
+struct MoveOptions {
+  std::string bytes_per_second;
+  std::string balance_by;
+};
 struct Scale {
   Where where;
   std::optional<int> replicas_per_primary;
   std::optional<int> primaries;
+  MoveOptions moves;
 };
 struct Rebalance {
   Where where;
+  MoveOptions moves;
 };
 struct Kill {
   Where where;
@@ -72,6 +79,7 @@ struct InCluster {
   std::string lease_namespace;          // empty: the pod's own
   std::string lease_name = "guccho-operator";
   std::string node_image;  // of clusters that name none
+  bool allow_pod_template = true;  // whether a RedisCluster may have spec.podTemplate
   uint16_t metrics_port = 9402;
   uint16_t health_port = 9403;
 };

@@ -7,9 +7,7 @@
 #include <cstdio>
 #include <filesystem>
 
-#include "node/supervise/files.h"
-#include "operator/backend/local/admission.h"
-#include "operator/model/parse.h"
+#include "operator/app/terminal.h"
 
 namespace guccho::ops::app {
 
@@ -19,23 +17,8 @@ int run(const Print& command) {
 }
 
 int complain(const std::string& text, int exit_status) {
-  std::fputs(fmt::format("guccho: {}\n", text).c_str(), stderr);
+  std::fputs(fmt::format("guccho: {}\n", printable(text)).c_str(), stderr);
   return exit_status;
-}
-
-Result<RedisCluster> local_resource_of_file(const std::string& file) {
-  auto text = supervise::read_file(file);
-  if (!text) return std::unexpected(text.error());
-  auto cluster = parse_manifest(*text);
-  if (!cluster) return fail(fmt::format("{}: {}", file, cluster.error().text));
-  auto& password_file = cluster->spec.auth.password_file;
-  if (!password_file.empty()) {
-    std::error_code error;
-    const auto base = std::filesystem::absolute(file, error).parent_path();
-    password_file = (base / password_file).lexically_normal().string();
-  }
-  if (auto ok = local::admissible(cluster->spec); !ok) return fail(fmt::format("{}: {}", file, ok.error().text));
-  return cluster;
 }
 
 Result<std::string> find_node_program(const std::string& given, const std::string& former) {

@@ -2,6 +2,7 @@
 #include "operator/app/status_json.h"
 
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "node/supervise/identity.h"
 #include "operator/model/print.h"
@@ -42,11 +43,21 @@ ordered_json moves_json(const std::optional<Moves>& moves) {
           {"expectedEnd", moves->expected_end ? ordered_json(time_text(*moves->expected_end)) : ordered_json(nullptr)}};
 }
 
+// The planner takes nodes that were ended on purpose for failed ones.
+Condition after_shutdown(const Condition& planned) {
+  static const std::set<std::string> kStillValid = {"DataLost", "Paused"};
+  static const std::set<std::string> kFalse = {"Ready", "Degraded", "Progressing", "Reconciling", "Stalled"};
+  if (kStillValid.contains(planned.type)) return planned;
+  const auto status = kFalse.contains(planned.type) ? ConditionStatus::kFalse : ConditionStatus::kUnknown;
+  return {planned.type, status, "ShutDown", "`guccho down` ended the nodes", planned.last_transition};
+}
+
 }  // namespace
 
-std::string status_json(const RedisCluster& cluster, const std::vector<Row>& rows) {
+std::string status_json(const RedisCluster& cluster, const std::vector<Row>& rows, bool shut_down) {
   ordered_json conditions = ordered_json::object();
-  for (const Condition& condition : cluster.status.conditions) {
+  for (const Condition& planned : cluster.status.conditions) {
+    const Condition condition = shut_down ? after_shutdown(planned) : planned;
     conditions[condition.type] = {
         {"status", to_string(condition.status)}, {"reason", condition.reason}, {"message", condition.message}};
   }
@@ -54,14 +65,15 @@ std::string status_json(const RedisCluster& cluster, const std::vector<Row>& row
   for (const Row& row : rows) nodes.push_back(node_json(row));
   const Condition* ready = cluster.status.condition("Ready");
   const ordered_json out = {{"name", cluster.key.name},
-                            {"phase", to_string(cluster.status.phase)},
+                            {"phase", shut_down ? "Down" : to_string(cluster.status.phase)},
                             {"ready", ready && ready->status == ConditionStatus::kTrue},
                             {"generation", cluster.generation},
                             {"observedGeneration", cluster.status.observed_generation},
                             {"moves", moves_json(cluster.status.moves)},
                             {"conditions", std::move(conditions)},
                             {"nodes", std::move(nodes)}};
-  return out.dump(2);
+  // Messages may quote any bytes.
+  return out.dump(2, ' ', /*ensure_ascii=*/true, ordered_json::error_handler_t::replace);
 }
 
 }  // namespace guccho::ops::app

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "operator/app/terminal.h"
 #include "operator/model/print.h"
 
 namespace guccho::ops::app {
@@ -55,7 +56,7 @@ Row row_of(const Instance& instance, const Observed& observed, const RedisCluste
   const auto found = observed.nodes.find(instance.id);
   if (found == observed.nodes.end()) {
     if (const NodeSummary* old = remembered_at(memory, instance.id)) row.id = old->id.str();
-    row.state = std::holds_alternative<Running>(instance.life) ? "silent" : describe(instance.life);
+    row.state = std::holds_alternative<Running>(instance.life) ? "silent" : printable(describe(instance.life));
     return row;
   }
   const NodeStatus& status = found->second;
@@ -86,6 +87,13 @@ Cells cells_of(const Row& row) {
       row.in_sync,     address_text(row.endpoints), row.state};
 }
 
+// Reconciling is for programs, and may say the same as Progressing.
+bool repeats_progress(const RedisClusterStatus& status, const Condition& condition) {
+  const Condition* progress = status.condition("Progressing");
+  return condition.type == "Reconciling" && progress && progress->status == ConditionStatus::kTrue &&
+         progress->message == condition.message;
+}
+
 }  // namespace
 
 std::vector<Row> rows_of(const Observed& observed, const RedisClusterStatus& memory) {
@@ -94,7 +102,7 @@ std::vector<Row> rows_of(const Observed& observed, const RedisClusterStatus& mem
   return rows;
 }
 
-std::string table_text(const std::vector<Row>& rows, size_t width) {
+std::vector<std::string> table_lines(const std::vector<Row>& rows, size_t width) {
   std::vector<Cells> lines(1);
   std::ranges::copy(kHeadings, lines[0].begin());
   for (const Row& row : rows) lines.push_back(cells_of(row));
@@ -107,14 +115,14 @@ std::string table_text(const std::vector<Row>& rows, size_t width) {
     for (const size_t one : widths) needed += one == 0 ? 0 : one + 2;
     if (needed - 2 > width) widths[column] = 0;
   }
-  std::string out;
+  std::vector<std::string> out;
   for (const Cells& line : lines) {
     std::string text;
     for (size_t i = 0; i < line.size(); ++i) {
       if (widths[i] != 0) text += fmt::format("{:<{}}  ", line[i], widths[i]);
     }
     text.erase(text.find_last_not_of(' ') + 1);
-    out += text + '\n';
+    out.push_back(std::move(text));
   }
   return out;
 }
@@ -131,19 +139,23 @@ std::vector<std::string> summary_lines(const RedisCluster& cluster) {
     const bool wanted = std::ranges::find(kWanted, condition.type) != kWanted.end();
     // All instances of a local cluster run on one machine, as asked for.
     if (condition.type == "PlacementLimited" || wanted == (condition.status == ConditionStatus::kTrue)) continue;
-    out.push_back(fmt::format("  {} {}: {}: {}", condition.type, to_string(condition.status), condition.reason,
-                              condition.message));
+    if (repeats_progress(status, condition)) continue;
+    out.push_back(printable(fmt::format("  {} {}: {}: {}", condition.type, to_string(condition.status),
+                                        condition.reason, condition.message)));
   }
   return out;
 }
 
+std::string clock_text(UnixMillis time) {
+  return time_text(time).substr(11, 8);
+}
+
 std::string moves_line(const RedisClusterStatus& status) {
   if (!status.moves) return {};
-  const auto clock = [](UnixMillis time) { return time_text(time).substr(11, 8); };
   const Moves& moves = *status.moves;
-  const std::string end = moves.expected_end ? ", until about " + clock(*moves.expected_end) : "";
+  const std::string end = moves.expected_end ? ", until about " + clock_text(*moves.expected_end) : "";
   return fmt::format("  {} of {} slots are still to move since {}{} (UTC)", moves.slots_left, moves.slots_total,
-                     clock(moves.began), end);
+                     clock_text(moves.began), end);
 }
 
 std::vector<std::string> changes(const std::vector<Row>& before, const std::vector<Row>& after) {

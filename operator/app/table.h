@@ -27,12 +27,15 @@ struct Row {
 // `memory`: what the operator last said, for the ids of silent nodes.
 std::vector<Row> rows_of(const Observed& observed, const RedisClusterStatus& memory);
 
-// Headings and one line a row, each ending with a newline; columns as wide as needed. To fit into `width`, the columns
-// that matter least are left out.
-std::string table_text(const std::vector<Row>& rows, size_t width = SIZE_MAX);
+// The headings, and one line a row; columns as wide as needed. To fit into `width`, the columns that matter least are
+// left out.
+std::vector<std::string> table_lines(const std::vector<Row>& rows, size_t width = SIZE_MAX);
 
 // "demo: Ready, 3 primaries, 3 replicas, 6 of 6 instances ready" and the conditions that a person should know.
 std::vector<std::string> summary_lines(const RedisCluster& cluster);
+
+// "10:20:30", in UTC.
+std::string clock_text(UnixMillis time);
 
 // "  3000 of 6554 slots are still to move since 10:20:30, until about 10:21:05 (UTC)"; empty when none are.
 std::string moves_line(const RedisClusterStatus& status);

@@ -10,9 +10,11 @@
 
 #include "node/base/log.h"
 #include "operator/app/look.h"
+#include "operator/app/resource_file.h"
 #include "operator/app/run.h"
 #include "operator/app/screen.h"
 #include "operator/app/state_path.h"
+#include "operator/app/terminal.h"
 #include "operator/backend/local/local_backend.h"
 #include "operator/backend/local/local_store.h"
 #include "operator/backend/nodes/grpc_node_admin.h"
@@ -66,7 +68,8 @@ class LogLines final : public Screen {
   }
   void event(const Event& event) override {
     const bool bad = event.severity == Event::Severity::kWarning;
-    log::write(bad ? log::Level::kWarning : log::Level::kNotice, fmt::format("{}: {}", event.reason, event.message));
+    log::write(bad ? log::Level::kWarning : log::Level::kNotice,
+               printable(fmt::format("{}: {}", event.reason, event.message)));
   }
 
  private:
@@ -113,7 +116,7 @@ std::string watch(const local::StateDir& state, const sigset_t& signals, News& n
 int operate(const Up& command, Screen& screen) {
   std::optional<RedisCluster> from_file;
   if (!command.file.empty()) {
-    auto cluster = local_resource_of_file(command.file);
+    auto cluster = read_local_resource(command.file);
     if (!cluster) return complain(cluster.error().text, kBadUsage);
     if (auto meant = check_name(command.where, cluster->key.name); !meant) {
       return complain(meant.error().text, kBadUsage);
@@ -154,6 +157,7 @@ int operate(const Up& command, Screen& screen) {
     std::jthread worker([&](std::stop_token stop) { engine.run(1, stop); });
     why = watch(*state, signals, news, screen);
   }
+  for (const Event& event : news.take_events()) screen.event(event);
   std::fputs(fmt::format("guccho: {}\n", why).c_str(), stderr);
   return 0;
 }

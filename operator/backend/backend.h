@@ -48,6 +48,11 @@ class Backend {
   virtual Answer ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
                               const CallContext& call) = 0;
 
+  // The next pod of this shard must start on this machine; empty: on any. Running pods stay where they are.
+  virtual Answer steer(const ObjectKey& /*cluster*/, int /*shard*/, const std::string& /*machine*/, const CallContext& /*call*/) {
+    return Answer::refused("this world has one machine");
+  }
+
   // Ends this incarnation in an orderly way and starts the place again with the newest revision given for its shard.
   // Conflict if another incarnation runs by now.
   virtual Answer restart(const ObjectKey& cluster, InstanceId id, const Incarnation& incarnation,

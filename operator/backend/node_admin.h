@@ -29,6 +29,7 @@ struct MigrationOrder {
   std::string id;  // the same again is the same migration
   std::vector<SlotRange> slots;
   NodeId target;
+  uint64_t bytes_per_second = 0;  // 0: no limit
   friend bool operator==(const MigrationOrder&, const MigrationOrder&) = default;
 };
 
@@ -43,6 +44,9 @@ class NodeAdmin {
   // Asks all of them at the same time; the whole takes at most the call's timeout. One result for each, in order; an
   // error is silence and means nothing else.
   virtual std::vector<Result<NodeStatus>> status(std::span<const NodeRef> nodes, const CallContext& call) = 0;
+
+  // Frees the connection to a node that is not asked for a while. The next call makes a new one.
+  virtual void disconnect(const NodeRef& /*node*/) {}
 
   virtual Result<std::vector<std::string>> capabilities(const NodeRef& node, const CallContext& call) = 0;
 
@@ -69,6 +73,8 @@ class NodeAdmin {
                             const CallContext& call) = 0;
   // Accepted once the migration is recorded; how far it is, the status tells. Refused while another one runs at either side.
   virtual Answer migrate(const NodeRef& node, const MigrationOrder& order, const CallContext& call) = 0;
+  // Accepted also when it is too late; the status tells the outcome.
+  virtual Answer cancel_migration(const NodeRef& node, const std::string& id, const CallContext& call) = 0;
   virtual Answer drain(const NodeRef& node, const CallContext& call) = 0;
   virtual Answer shutdown(const NodeRef& node, bool hand_over, const CallContext& call) = 0;
 };

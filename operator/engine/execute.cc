@@ -21,6 +21,7 @@ class Executor {
   Answer operator()(const EnsureShard& s) {
     return backend_.ensure_shard(cluster_, s.shard, s.size, s.revision, call_);
   }
+  Answer operator()(const Steer& s) { return backend_.steer(cluster_.key, s.shard, s.machine, call_); }
   Answer operator()(const RemoveHighest& s) {
     return backend_.remove_highest(cluster_.key, s.place, s.incarnation, call_);
   }
@@ -48,11 +49,20 @@ class Executor {
               [&](const NodeRef& ref) { return nodes_.failover(ref, s.mode, s.proof ? &*s.proof : nullptr, call_); });
   }
   Answer operator()(const MoveSlots& s) {
-    return on(s.at, [&](const NodeRef& ref) { return nodes_.migrate(ref, {s.id, s.slots, s.target.node}, call_); });
+    const MigrationOrder order{s.id, s.slots, s.target.node, s.bytes_per_second};
+    return on(s.at, [&](const NodeRef& ref) { return nodes_.migrate(ref, order, call_); });
+  }
+  Answer operator()(const CancelMove& s) {
+    return on(s.at, [&](const NodeRef& ref) { return nodes_.cancel_migration(ref, s.id, call_); });
   }
   Answer operator()(const Forget& s) {
     return on(s.at,
               [&](const NodeRef& ref) { return nodes_.forget(ref, s.node, s.proof ? &*s.proof : nullptr, call_); });
+  }
+  Answer operator()(const SetMaxmemory& s) {
+    return on(s.at, [&](const NodeRef& ref) {
+      return nodes_.set_config(ref, {{"maxmemory", std::to_string(s.bytes)}, {"maxmemory-policy", s.policy}}, call_);
+    });
   }
 
  private:
@@ -82,7 +92,10 @@ Observed ask_nodes(World world, NodeAdmin& nodes, const CallContext& call) {
   }
   auto answers = nodes.status(refs, call);
   for (size_t i = 0; i < answers.size() && i < places.size(); ++i) {
-    if (!answers[i]) continue;
+    if (!answers[i]) {
+      observed.errors.emplace(places[i], answers[i].error().text);
+      continue;
+    }
     // An address may be another run's by now: that one is not who was asked.
     const Instance* asked = observed.world.find(places[i]);
     if (!asked->incarnation.value.starts_with(answers[i]->instance)) continue;

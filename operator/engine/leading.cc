@@ -19,7 +19,7 @@ constexpr int kMaxSilent = 3;
 Answer Reconciler::tell_term(const Observed& observed, const RedisCluster& cluster, State& state, FencingTerm term,
                              std::stop_token stop) {
   if (state.world_told != term) {
-    const Answer told = parts_.backend.accept_term(cluster, term, {options_.call_timeout, stop});
+    const Answer told = parts_.backend.accept_term(cluster, term, write_call(stop));
     if (!told.ok()) return {told.kind, "the world was not told who leads: " + told.reason};
     state.world_told = term;
     state.not_tellable.clear();

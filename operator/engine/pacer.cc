@@ -11,6 +11,8 @@ Millis Pacer::patience(const Step& step) {
   if (std::holds_alternative<Restart>(step)) return Millis(5000);
   if (std::holds_alternative<Meet>(step)) return Millis(1500);
   if (std::holds_alternative<EnsureShard>(step) || std::holds_alternative<RemoveHighest>(step)) return Millis(1000);
+  if (std::holds_alternative<SetMaxmemory>(step)) return Millis(1000);
+  if (std::holds_alternative<CancelMove>(step)) return Millis(1000);
   return Millis(0);
 }
 

@@ -26,6 +26,8 @@ void resolve_release(RedisCluster& cluster, const Release& own) {
   RedisClusterStatus& status = cluster.status;
   const bool of_first_release = status.version.empty() && status.observed_generation > 0;
   const std::string before = of_first_release ? std::string(kFirstVersion) : status.version;
+  // A world without images has one machine.
+  if (before.empty()) status.spread = !own.image.empty();
   status.version = !spec.version.empty() ? spec.version : !before.empty() ? before : own.version;
   // Once the spec names no image any more, the nodes go back to this one. Nodes that never had an image keep none.
   const bool none_to_go_back_to = status.image.empty() && !spec.image.empty();

@@ -3,13 +3,14 @@
 
 #include <string>
 
+#include "node/base/version.h"
 #include "operator/model/redis_cluster.h"
 
 namespace guccho::ops {
 
 // What an operator gives to new clusters.
 struct Release {
-  std::string version = GUCCHO_VERSION;
+  std::string version{release_version()};
   std::string image;  // of a node of that version; empty: this world has no images
 };
 

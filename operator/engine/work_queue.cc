@@ -11,7 +11,8 @@ void WorkQueue::add(const ObjectKey& key, Instant now) {
     item.changed_in_work = true;
     return;
   }
-  const Instant soonest = item.failures == 0 ? now : now + kChangedAfterFailure;
+  item.added = true;
+  const Instant soonest = item.failures == 0 ? std::max(now, item.paced) : now + kChangedAfterFailure;
   item.due = item.due ? std::min(*item.due, soonest) : soonest;
 }
 
@@ -29,6 +30,7 @@ std::optional<ObjectKey> WorkQueue::take(Instant now) {
   Item& item = items_[*first];
   item.in_work = true;
   item.changed_in_work = false;
+  item.paced = std::max(item.paced, now - kBurst * kPace) + kPace;
   return *first;
 }
 
@@ -44,17 +46,20 @@ void WorkQueue::done(const ObjectKey& key, std::optional<Instant> again, Instant
   Item& item = items_[key];
   item.in_work = false;
   item.failures = 0;
-  item.due = item.changed_in_work ? std::optional(now) : again;
+  item.added = item.changed_in_work;
+  item.due = item.changed_in_work ? std::optional(std::max(now, item.paced)) : again;
   if (!item.due) items_.erase(key);
 }
 
-void WorkQueue::failed(const ObjectKey& key, Instant now) {
+void WorkQueue::failed(const ObjectKey& key, Instant now, std::optional<Instant> latest) {
   Item& item = items_[key];
   item.in_work = false;
+  item.added = true;  // the change that it was taken for is not dealt with
   // 2^8 x 200 ms is beyond the longest wait.
   const Millis wait = std::min(kFirstBackoff * (1 << std::min(item.failures, 8)), kLongestBackoff);
   ++item.failures;
   item.due = now + (item.changed_in_work ? std::min(wait, kChangedAfterFailure) : wait);
+  if (latest) item.due = std::min(*item.due, *latest);
 }
 
 }  // namespace guccho::ops

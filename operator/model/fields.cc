@@ -1,6 +1,7 @@
 // Reading the fields; print.cc writes them.
 #include "operator/model/fields.h"
 
+#include <algorithm>
 #include <array>
 #include <string>
 #include <utility>
@@ -9,6 +10,12 @@
 
 namespace guccho::ops {
 namespace {
+
+// Anybody with the right may write a status, and the planner counts on from its numbers. No cluster has more shards
+// than slots.
+int bounded(int number) {
+  return number < kSlotCount ? number : kSlotCount;
+}
 
 using nlohmann::json;
 
@@ -53,11 +60,26 @@ PersistenceSpec persistence_of(const json& in) {
                   .reclaim_policy = text_at(in.at("storage"), "reclaimPolicy")}};
 }
 
+std::map<std::string, std::string> texts_at(const json& object, const char* field) {
+  return object.value(field, std::map<std::string, std::string>());
+}
+
+ExtraMetadata metadata_of(const json& in) {
+  return {.labels = texts_at(in, "labels"), .annotations = texts_at(in, "annotations")};
+}
+
 LocalSpec local_of(const json& in) {
   return {.host = in.at("host"),
           .first_port = in.value("firstPort", uint16_t{0}),
           .first_router_port = in.value("firstRouterPort", uint16_t{0}),
           .first_metrics_port = in.value("firstMetricsPort", uint16_t{0})};
+}
+
+SlotMovesSpec slot_moves_of(const json& in) {
+  SlotMovesSpec out{.bytes_per_second = text_at(in, "bytesPerSecond"), .balance_by = std::nullopt};
+  if (in.contains("balanceBy"))
+    out.balance_by = named(in, "balanceBy", std::array{BalanceBy::kSlots, BalanceBy::kMemory});
+  return out;
 }
 
 RedisClusterSpec spec_of(const json& spec) {
@@ -78,8 +100,13 @@ RedisClusterSpec spec_of(const json& spec) {
   out.auth = {.secret_name = text_at(spec.at("auth"), "secretName"),
               .password_file = text_at(spec.at("auth"), "passwordFile")};
   out.local = local_of(spec.at("local"));
-  out.placement = {.topology_key = spec.at("placement").at("topologyKey"),
-                   .required = spec.at("placement").at("required")};
+  const json& placement = spec.at("placement");
+  out.placement = {.topology_key = placement.at("topologyKey"), .required = placement.at("required")};
+  if (placement.contains("spread")) out.placement.spread = placement.at("spread").get<bool>();
+  out.slot_moves = slot_moves_of(spec.value("slotMoves", json::object()));
+  out.allow_pause = spec.at("updateStrategy").value("allowPause", false);
+  out.service_metadata = metadata_of(spec.value("service", json::object()));
+  out.claim_metadata = metadata_of(spec.at("persistence").at("storage"));
   out.disruption_budget = spec.at("podDisruptionBudget").at("enabled");
   out.update_strategy =
       named(spec.at("updateStrategy"), "type", std::array{UpdateStrategy::kRollingUpdate, UpdateStrategy::kOnDelete});
@@ -112,9 +139,43 @@ std::optional<Evidence> evidence_at(const json& object, const char* field) {
   return std::nullopt;
 }
 
+std::optional<UnixMillis> optional_time_at(const json& object, const char* field) {
+  const auto time = parse_time(text_at(object, field));
+  return time ? std::optional(*time) : std::nullopt;
+}
+
+Result<ShardLoss> loss_of(const json& in) {
+  const auto time = time_at(in, "time");
+  if (!time) return fail("status.losses.time: " + time.error().text);
+  return ShardLoss{.shard = in.at("shard"),
+                   .time = *time,
+                   .noticed = optional_time_at(in, "noticed").value_or(*time),
+                   .reason = in.at("reason"),
+                   .message = text_at(in, "message"),
+                   .keys_before = in.value("keysBefore", uint64_t{0}),
+                   .keys_after = in.value("keysAfter", uint64_t{0})};
+}
+
+std::optional<LastEnd> last_end_of(const json& node) {
+  const auto in = node.find("lastEnd");
+  if (in == node.end()) return std::nullopt;
+  return LastEnd{.reason = text_at(*in, "reason"),
+                 .at = optional_time_at(*in, "time").value_or(UnixMillis()),
+                 .restarts = in->value("restarts", 0)};
+}
+
+PodMove pod_move_of(const json& in) {
+  return {.place = {.shard = bounded(in.at("shard")), .ordinal = bounded(in.at("ordinal"))},
+          .run = {text_at(in, "run")},
+          .began = optional_time_at(in, "began").value_or(UnixMillis()),
+          .machines = text_at(in, "machines"),
+          .excess = in.value("excess", 0),
+          .over = in.value("over", false)};
+}
+
 NodeSummary node_of(const json& in) {
   return NodeSummary{.id = *NodeId::parse(in.at("id").get_ref<const std::string&>()),
-                     .instance = {.shard = in.at("shard"), .ordinal = in.at("ordinal")},
+                     .instance = {.shard = bounded(in.at("shard")), .ordinal = bounded(in.at("ordinal"))},
                      .role = named(in, "role", std::array{Role::kPrimary, Role::kReplica}),
                      .zone = text_at(in, "zone"),
                      .slots = text_at(in, "slots"),
@@ -124,13 +185,34 @@ NodeSummary node_of(const json& in) {
                      .machine = text_at(in, "machine"),
                      .boot = text_at(in, "boot"),
                      .volume = text_at(in, "volume"),
-                     .ended = evidence_at(in, "ended")};
+                     .ended = evidence_at(in, "ended"),
+                     .keys = in.value("keys", uint64_t{0}),
+                     .last_loss = optional_time_at(in, "lastLoss"),
+                     .maxmemory_lowered = in.value("maxmemoryLowered", false),
+                     .restart_due = in.value("restartDue", false),
+                     .ending = text_at(in, "ending"),
+                     .last_end = last_end_of(in),
+                     .end_noticed = optional_time_at(in, "endNoticed")};
+}
+
+MoveOrder move_order_of(const json& in) {
+  return {.source = *NodeId::parse(in.at("source").get_ref<const std::string&>()),
+          .target = *NodeId::parse(in.at("target").get_ref<const std::string&>()),
+          .id = text_at(in, "id"),
+          .generation = in.value("generation", int64_t{0}),
+          .bytes_per_second = in.value("bytesPerSecond", uint64_t{0}),
+          .waiting_since = optional_time_at(in, "waitingSince"),
+          .failures = in.value("failures", 0),
+          .reason = text_at(in, "reason"),
+          .retry_at = optional_time_at(in, "retryAt")};
 }
 
 Result<Moves> moves_of(const json& in) {
   const auto began = time_at(in, "began");
   if (!began) return fail("status.moves.began: " + began.error().text);
   Moves out{.slots_left = in.at("slotsLeft"), .slots_total = in.at("slotsTotal"), .began = *began, .expected_end = {}};
+  for (const json& order : in.value("orders", json::array())) out.orders.push_back(move_order_of(order));
+  for (const json& shard : in.value("receivers", json::array())) out.receivers.push_back(shard);
   if (!in.contains("expectedEnd")) return out;
   const auto end = time_at(in, "expectedEnd");
   if (!end) return fail("status.moves.expectedEnd: " + end.error().text);
@@ -152,19 +234,29 @@ Result<RedisClusterStatus> status_of(const json& in) {
   out.phase =
       named(in, "phase",
             std::array{Phase::kInitializing, Phase::kReconciling, Phase::kReady, Phase::kDegraded, Phase::kFailed});
-  out.observed_generation = in.value("observedGeneration", int64_t{0});
-  out.shards = in.value("shards", 0);
+  // The schema's default is -1, for deployment tools.
+  out.observed_generation = std::max(in.value("observedGeneration", int64_t{0}), int64_t{0});
+  out.shards = bounded(in.value("shards", 0));
   out.primaries = in.value("primaries", 0);
   out.replicas = in.value("replicas", 0);
   out.ready_instances = in.value("readyInstances", 0);
   out.selector = text_at(in, "selector");
   out.version = text_at(in, "version");
   out.image = text_at(in, "image");
+  out.spread = in.value("spread", false);
   out.rebalanced = text_at(in, "rebalanced");
+  out.restarted = text_at(in, "restarted");
+  if (in.contains("extraReplicaInShard")) out.extra_replica = bounded(in.at("extraReplicaInShard"));
+  if (in.contains("podMove")) out.pod_move = pod_move_of(in.at("podMove"));
   if (in.contains("moves")) {
     auto moves = moves_of(in.at("moves"));
     if (!moves) return std::unexpected(moves.error());
     out.moves = *moves;
+  }
+  for (const json& part : in.value("losses", json::array())) {
+    auto loss = loss_of(part);
+    if (!loss) return std::unexpected(loss.error());
+    out.losses.push_back(std::move(*loss));
   }
   for (const json& part : in.value("conditions", json::array())) {
     auto condition = condition_of(part);
@@ -184,6 +276,8 @@ Result<RedisCluster> cluster_of(const json& admitted) {
   out.generation = metadata.value("generation", int64_t{1});
   out.deleting = metadata.contains("deletionTimestamp");
   out.rebalance = text_at(metadata.value("annotations", json::object()), kRebalanceAnnotation);
+  out.restart = text_at(metadata.value("annotations", json::object()), kRestartAnnotation);
+  out.labels = texts_at(metadata, "labels");
   out.spec = spec_of(admitted.at("spec"));
   if (admitted.contains("status")) {
     auto status = status_of(admitted.at("status"));

@@ -12,6 +12,7 @@ namespace guccho::ops {
 
 // The annotation that RedisCluster::rebalance is.
 inline constexpr const char* kRebalanceAnnotation = "guccho.io/rebalance";
+inline constexpr const char* kRestartAnnotation = "guccho.io/restart";
 
 Result<RedisCluster> cluster_of(const nlohmann::json& admitted);
 Result<RedisClusterStatus> status_of(const nlohmann::json& admitted);

@@ -100,6 +100,11 @@ struct Instance {
   std::string volume;     // the uid of the claim that holds its files beyond the pod's end; empty: none
   bool evicting = false;  // the world wants to take this place away soon
   bool ready = true;      // the world sends clients there
+  bool keeps_files = true;     // its files outlive a restart by the operator
+  bool absent = false;         // its pod is not there; the next one gets its shard's newest revision
+  bool crash_loop = false;     // its last processes ended soon after their start
+  bool restart_asked = false;  // by `kubectl rollout restart`, after this pod was made
+  std::string last_end;        // why the previous process in this pod ended, in CamelCase; empty: none did, or unknown
   friend bool operator==(const Instance&, const Instance&) = default;
 };
 
@@ -109,6 +114,8 @@ struct EndedRun {
   NodeId node;
   Incarnation incarnation;
   Evidence evidence = Evidence::kProcessReaped;
+  // The proof is only that its machine's record was deleted. Such a machine may still run.
+  bool presumed = false;
   friend bool operator==(const EndedRun&, const EndedRun&) = default;
 };
 
@@ -140,6 +147,13 @@ struct World {
   std::vector<EndedRun> ended;
   // The newest revision that was given to each shard: what a place of it gets that starts now.
   std::map<int, std::string> revisions;
+  // The memory limit of a node that starts by the present spec, in bytes. 0: the world enforces none.
+  uint64_t memory_limit = 0;
+  bool has_pods = false;                  // places are pods, and people know them by the pods' names
+  std::vector<InstanceId> unused_claims;  // places that do not exist, and whose claim may hold data
+  // Machines that could take a pod, ascending. Listed only while the cluster's placement is limited.
+  std::vector<std::string> open_machines;
+  std::map<int, std::string> steered;  // shards whose next pod must start on this machine
   std::vector<Trouble> troubles;
   std::shared_ptr<const AdminCredentials> credentials;  // null: the admin services need none
   UnixMillis at{};

@@ -65,6 +65,10 @@ std::string_view to_string(PullPolicy policy) {
   return "?";
 }
 
+std::string_view to_string(BalanceBy measure) {
+  return measure == BalanceBy::kMemory ? "memory" : "slots";
+}
+
 std::string_view to_string(UpdateStrategy strategy) {
   return strategy == UpdateStrategy::kOnDelete ? "OnDelete" : "RollingUpdate";
 }

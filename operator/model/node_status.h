@@ -2,11 +2,13 @@
 // (proto/guccho/admin/v1/admin.proto) in types of our own, so that nothing here needs gRPC.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "node/base/time.h"
 #include "node/base/types.h"
 #include "node/slots/slots.h"
 #include "operator/model/instance.h"
@@ -53,7 +55,26 @@ struct Migration {
   uint64_t keys_moved = 0;
   uint64_t bytes_moved = 0;
   std::string reason;  // why it ended early
+  std::string waits_for = {};  // why it stands still; empty: it does not
+
+  int slots_left() const { return static_cast<int>(slots_total - std::min(slots_moved, slots_total)); }
   friend bool operator==(const Migration&, const Migration&) = default;
+};
+
+// The limits of a node's data, and the data's place.
+struct NodeMemory {
+  uint64_t limit = 0;      // of its container; 0: none, or unknown
+  uint64_t maxmemory = 0;  // 0: none
+  bool evicts_any_key = false;
+  std::vector<uint64_t> slot_bytes;  // for each slot that it owns, ascending
+};
+
+// The last time that a node began to serve slots with less than its shard had held, or may have held.
+struct NodeLoss {
+  enum class Kind { kRestartedEmpty, kRestartedFromFiles, kPromotedEmpty, kPromotedOutOfSync };
+  Kind kind = Kind::kRestartedEmpty;
+  UnixMillis at{};            // by the node's clock
+  uint64_t missed_bytes = 0;  // of the replication stream, at least; 0: not known
 };
 
 struct NodeStatus {
@@ -72,6 +93,12 @@ struct NodeStatus {
   bool loading = false;
   uint64_t keys = 0;
   uint64_t used_memory = 0;  // bytes
+  std::optional<NodeMemory> memory;  // older nodes do not tell
+  std::optional<NodeLoss> last_loss;  // likewise
+  uint64_t foreign_keys = 0;          // of a primary: keys in slots that another node owns
+  std::string persistence;            // the mode that it runs with, as the spec names it; older nodes do not tell
+  bool takes_ended_voters = false;    // it understands ProofOfDeath::ended_voters
+  bool cancels_migrations = false;
   ReplOffset offset;
   ReplicationLink link = ReplicationLink::kNone;
   bool in_sync = false;  // true for a primary
@@ -107,6 +134,8 @@ struct ProofOfDeath {
   NodeId node;
   Incarnation incarnation;
   Evidence evidence = Evidence::kProcessReaped;
+  // Voters that have ended too, so many that the others are no majority. `node` is among them if it votes.
+  std::vector<NodeId> ended_voters = {};
   friend bool operator==(const ProofOfDeath&, const ProofOfDeath&) = default;
 };
 

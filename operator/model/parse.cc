@@ -38,26 +38,30 @@ const Schema& schema() {
 
 // JSON objects with a repeated key are refused as in YAML, instead of the last one winning.
 Result<json> json_of_json(std::string_view text) {
-  std::vector<std::set<std::string>> keys;
+  std::vector<std::set<std::string>> keys(kMaxDepth + 2);  // of the open object at each depth
   std::string repeated;
   bool deep = false;
+  // This pass keeps no value. For each object that it kept, the library would search the whole list around it.
   const json::parser_callback_t watch = [&](int depth, json::parse_event_t event, json& parsed) {
     deep |= depth > kMaxDepth;
-    if (event == json::parse_event_t::object_start) keys.emplace_back();
-    if (event == json::parse_event_t::object_end) keys.pop_back();
-    if (event == json::parse_event_t::key && !keys.back().insert(parsed.get<std::string>()).second) {
+    if (deep) return false;
+    const auto level = static_cast<size_t>(depth);
+    if (event == json::parse_event_t::object_start) keys[level + 1].clear();
+    if (event == json::parse_event_t::key && !keys[level].insert(parsed.get<std::string>()).second) {
       repeated = parsed.get<std::string>();
     }
-    return !deep;  // or what is read would have to be walked, and freed, as deep
+    return false;
   };
   try {
-    json value = json::parse(text, watch);
+    const json nothing = json::parse(text, watch);
     if (deep) return fail(fmt::format("nested deeper than {}", kMaxDepth));
     if (!repeated.empty()) return fail(repeated + ": given twice");
-    return value;
+    return json::parse(text);
   } catch (const json::parse_error& e) {
     const auto before = text.substr(0, std::min(text.size(), e.byte));
     return fail(fmt::format("line {}: not valid JSON", 1 + std::ranges::count(before, '\n')));
+  } catch (const json::out_of_range&) {
+    return fail("a number is too large");
   }
 }
 

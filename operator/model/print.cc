@@ -26,6 +26,11 @@ json quantities_json(const Quantities& in) {
   return out;
 }
 
+void put(json& object, const ExtraMetadata& metadata) {
+  if (!metadata.labels.empty()) object["labels"] = metadata.labels;
+  if (!metadata.annotations.empty()) object["annotations"] = metadata.annotations;
+}
+
 json spec_json(const RedisClusterSpec& spec) {
   json out = {{"primaries", spec.primaries}, {"replicasPerPrimary", spec.replicas_per_primary}};
   put(out, "version", spec.version);
@@ -39,6 +44,7 @@ json spec_json(const RedisClusterSpec& spec) {
   put(storage, "size", spec.persistence.storage.size);
   put(storage, "storageClassName", spec.persistence.storage.storage_class);
   put(storage, "reclaimPolicy", spec.persistence.storage.reclaim_policy);
+  put(storage, spec.claim_metadata);
   out["persistence"] = {{"mode", to_string(spec.persistence.mode)}, {"storage", storage}};
   out["resources"] = {{"requests", quantities_json(spec.resources.requests)},
                       {"limits", quantities_json(spec.resources.limits)}};
@@ -46,8 +52,14 @@ json spec_json(const RedisClusterSpec& spec) {
   put(out["auth"], "secretName", spec.auth.secret_name);
   put(out["auth"], "passwordFile", spec.auth.password_file);
   out["placement"] = {{"topologyKey", spec.placement.topology_key}, {"required", spec.placement.required}};
+  if (spec.placement.spread) out["placement"]["spread"] = *spec.placement.spread;
+  const SlotMovesSpec& moves = spec.slot_moves;
+  if (!moves.bytes_per_second.empty()) out["slotMoves"]["bytesPerSecond"] = moves.bytes_per_second;
+  if (moves.balance_by) out["slotMoves"]["balanceBy"] = to_string(*moves.balance_by);
+  if (spec.service_metadata != ExtraMetadata()) put(out["service"], spec.service_metadata);
   out["podDisruptionBudget"] = {{"enabled", spec.disruption_budget}};
   out["updateStrategy"] = {{"type", to_string(spec.update_strategy)}};
+  if (spec.allow_pause) out["updateStrategy"]["allowPause"] = true;
   if (!spec.pod_template.empty()) out["podTemplate"] = json::parse(spec.pod_template);
   out["paused"] = spec.paused;
   out["local"] = json::object();
@@ -80,12 +92,45 @@ json node_json(const NodeSummary& in) {
   put(out, "boot", in.boot);
   put(out, "volume", in.volume);
   if (in.ended) out["ended"] = field_text(*in.ended);
+  if (in.end_noticed) out["endNoticed"] = time_text(*in.end_noticed);
+  if (in.keys != 0) out["keys"] = in.keys;
+  if (in.last_loss) out["lastLoss"] = time_text(*in.last_loss);
+  if (in.maxmemory_lowered) out["maxmemoryLowered"] = true;
+  if (in.restart_due) out["restartDue"] = true;
+  put(out, "ending", in.ending);
+  if (const auto& end = in.last_end) {
+    out["lastEnd"] = {{"reason", end->reason}, {"time", time_text(end->at)}, {"restarts", end->restarts}};
+  }
+  return out;
+}
+
+json pod_move_json(const PodMove& in) {
+  return {{"shard", in.place.shard}, {"ordinal", in.place.ordinal}, {"run", in.run.value}, {"began", time_text(in.began)},
+          {"machines", in.machines}, {"excess", in.excess},         {"over", in.over}};
+}
+
+json loss_json(const ShardLoss& in) {
+  return {{"shard", in.shard},     {"time", time_text(in.time)},   {"noticed", time_text(in.noticed)}, {"reason", in.reason},
+          {"message", in.message}, {"keysBefore", in.keys_before}, {"keysAfter", in.keys_after}};
+}
+
+json move_order_json(const MoveOrder& in) {
+  json out = {{"source", in.source.str()}, {"target", in.target.str()}};
+  put(out, "id", in.id);
+  if (in.generation != 0) out["generation"] = in.generation;
+  if (in.bytes_per_second != 0) out["bytesPerSecond"] = in.bytes_per_second;
+  if (in.waiting_since) out["waitingSince"] = time_text(*in.waiting_since);
+  if (in.failures != 0) out["failures"] = in.failures;
+  put(out, "reason", in.reason);
+  if (in.retry_at) out["retryAt"] = time_text(*in.retry_at);
   return out;
 }
 
 json moves_json(const Moves& in) {
   json out = {{"slotsLeft", in.slots_left}, {"slotsTotal", in.slots_total}, {"began", time_text(in.began)}};
   if (in.expected_end) out["expectedEnd"] = time_text(*in.expected_end);
+  for (const MoveOrder& order : in.orders) out["orders"].push_back(move_order_json(order));
+  if (!in.receivers.empty()) out["receivers"] = in.receivers;
   return out;
 }
 
@@ -96,8 +141,13 @@ json status_json(const RedisClusterStatus& status) {
               {"selector", status.selector}};
   put(out, "version", status.version);
   put(out, "image", status.image);
+  if (status.spread) out["spread"] = true;
   if (status.moves) out["moves"] = moves_json(*status.moves);
   put(out, "rebalanced", status.rebalanced);
+  put(out, "restarted", status.restarted);
+  if (status.extra_replica) out["extraReplicaInShard"] = *status.extra_replica;
+  if (status.pod_move) out["podMove"] = pod_move_json(*status.pod_move);
+  for (const ShardLoss& loss : status.losses) out["losses"].push_back(loss_json(loss));
   out["conditions"] = json::array();
   out["nodes"] = json::array();
   for (const Condition& condition : status.conditions) out["conditions"].push_back(condition_json(condition));
@@ -176,7 +226,9 @@ std::string to_json(const RedisCluster& cluster) {
   put(metadata, "uid", cluster.uid);
   put(metadata, "resourceVersion", cluster.version);
   metadata["generation"] = cluster.generation;
-  if (!cluster.rebalance.empty()) metadata["annotations"] = {{kRebalanceAnnotation, cluster.rebalance}};
+  if (!cluster.rebalance.empty()) metadata["annotations"][kRebalanceAnnotation] = cluster.rebalance;
+  if (!cluster.restart.empty()) metadata["annotations"][kRestartAnnotation] = cluster.restart;
+  if (!cluster.labels.empty()) metadata["labels"] = cluster.labels;
   const json out = {{"apiVersion", kApiVersion},
                     {"kind", kKind},
                     {"metadata", metadata},

@@ -30,6 +30,13 @@ struct ObjectKey {
 enum class PersistenceMode { kNone, kSnapshot, kLog };
 std::string_view to_string(PersistenceMode mode);
 
+// Labels and annotations that the user wants on one kind of the cluster's objects.
+struct ExtraMetadata {
+  std::map<std::string, std::string> labels;
+  std::map<std::string, std::string> annotations;
+  friend bool operator==(const ExtraMetadata&, const ExtraMetadata&) = default;
+};
+
 struct StorageSpec {
   std::string size;           // Kubernetes quantity; a local directory has no size
   std::string storage_class;  // empty: the world's default
@@ -75,6 +82,7 @@ struct LocalSpec {
 struct PlacementSpec {
   std::string topology_key = "kubernetes.io/hostname";
   bool required = false;  // a pod that would sit beside another one of its shard stays Pending
+  std::optional<bool> spread = std::nullopt;  // see spreads_pods()
   friend bool operator==(const PlacementSpec&, const PlacementSpec&) = default;
 };
 
@@ -83,6 +91,17 @@ std::string_view to_string(PullPolicy policy);
 
 enum class UpdateStrategy { kRollingUpdate, kOnDelete };
 std::string_view to_string(UpdateStrategy strategy);
+
+// What a division of the slots evens out.
+enum class BalanceBy { kSlots, kMemory };
+std::string_view to_string(BalanceBy measure);
+
+// No part of a revision.
+struct SlotMovesSpec {
+  std::string bytes_per_second;         // Kubernetes quantity; empty or 0: no limit
+  std::optional<BalanceBy> balance_by;  // none: by slots
+  friend bool operator==(const SlotMovesSpec&, const SlotMovesSpec&) = default;
+};
 
 struct RedisClusterSpec {
   int primaries = 0;
@@ -98,8 +117,12 @@ struct RedisClusterSpec {
   AuthSpec auth;
   LocalSpec local;
   PlacementSpec placement;
+  SlotMovesSpec slot_moves;
   bool disruption_budget = true;  // one for each shard
   UpdateStrategy update_strategy = UpdateStrategy::kRollingUpdate;
+  bool allow_pause = false;        // a shard without replicas may restart from its files, and serves nothing meanwhile
+  ExtraMetadata service_metadata;  // spec.service
+  ExtraMetadata claim_metadata;    // spec.persistence.storage
   std::string pod_template;  // JSON object, merged over the pods that the operator makes; empty: none
   bool paused = false;       // the operator looks and reports, and changes nothing
 
@@ -124,6 +147,14 @@ struct Condition {
   friend bool operator==(const Condition&, const Condition&) = default;
 };
 
+// Why the process in a place last ended.
+struct LastEnd {
+  std::string reason;  // CamelCase: OOMKilled, Error, Rollout, Moved, PodReplaced, ...
+  UnixMillis at{};     // when the operator saw the next process
+  int restarts = 0;    // of this place, as far as the operator saw them
+  friend bool operator==(const LastEnd&, const LastEnd&) = default;
+};
+
 struct NodeSummary {
   NodeId id;
   InstanceId instance;
@@ -138,7 +169,30 @@ struct NodeSummary {
   std::string boot;
   std::string volume;             // see Instance
   std::optional<Evidence> ended;  // that run certainly ended
+  uint64_t keys = 0;              // when it last served slots: the measure of a loss
+  std::optional<UnixMillis> last_loss;  // the time of the last loss that it told of, so that each counts once
+  bool maxmemory_lowered = false;       // by the operator, for this run: a cache shrinks before its rollout
+  bool restart_due = false;             // the annotation guccho.io/restart means this run
+  std::string ending = {};              // why the operator ends this run: the next LastEnd::reason
+  std::optional<LastEnd> last_end = {};
+  std::optional<UnixMillis> end_noticed = {};  // when the operator first knew of its end; none once it answers again
   friend bool operator==(const NodeSummary&, const NodeSummary&) = default;
+};
+
+// The last order to move slots between two nodes, while it runs or after it has failed.
+struct MoveOrder {
+  static constexpr int kMostFailures = 1'000'000;
+
+  NodeId source;
+  NodeId target;
+  std::string id = {};     // of its migration; empty: it has ended
+  int64_t generation = 0;  // of the spec that it was given for; 0: not known
+  uint64_t bytes_per_second = 0;
+  std::optional<UnixMillis> waiting_since = {};
+  int failures = 0;         // in a row
+  std::string reason = {};  // of the last failure
+  std::optional<UnixMillis> retry_at = {};
+  friend bool operator==(const MoveOrder&, const MoveOrder&) = default;
 };
 
 // Slots that are to move between shards.
@@ -146,12 +200,39 @@ struct Moves {
   int slots_left = 0;
   int slots_total = 0;  // since the moves began
   UnixMillis began{};
-  std::optional<UnixMillis> expected_end;  // once some slots have moved
+  std::optional<UnixMillis> expected_end;  // once some slots have moved, and while the moves keep their pace
+  std::vector<MoveOrder> orders = {};
+  // The shards that a division by memory has sent slots to, ascending. They give none, so that the division ends.
+  std::vector<int> receivers = {};
   friend bool operator==(const Moves&, const Moves&) = default;
 };
 
+// A shard went on with less than it had held, or may have held.
+struct ShardLoss {
+  int shard = 0;
+  UnixMillis time{};
+  UnixMillis noticed{};  // by the operator
+  std::string reason;    // CamelCase
+  std::string message;
+  uint64_t keys_before = 0;  // at the operator's last look
+  uint64_t keys_after = 0;   // at its first look afterwards
+  friend bool operator==(const ShardLoss&, const ShardLoss&) = default;
+};
+
+// The last attempt to get a replica's pod onto another machine. A failed one stays, so that it is not repeated at once.
+struct PodMove {
+  InstanceId place;
+  Incarnation run;  // that is to end
+  UnixMillis began{};
+  std::string machines;  // a hash of the machines that could take it
+  int excess = 0;        // voters too many on single machines, before the move
+  bool over = false;
+  friend bool operator==(const PodMove&, const PodMove&) = default;
+};
+
 // What the operator last said. It is also the planner's only memory: which node lived where, and whether the cluster
-// was ever formed, and into how many shards. Discrete facts only, so that it is written only when something happened.
+// was ever formed, and into how many shards. Apart from the counts of keys it has discrete facts only, so that it is
+// written when something happened.
 struct RedisClusterStatus {
   Phase phase = Phase::kInitializing;
   int64_t observed_generation = 0;
@@ -165,8 +246,13 @@ struct RedisClusterStatus {
   // What absent fields of the spec mean for this cluster, resolved once, so that a newer operator restarts nothing.
   std::string version;
   std::string image;
+  bool spread = false;
   std::optional<Moves> moves;  // none: every slot is where it shall be
   std::string rebalanced;      // the last value of RedisCluster::rebalance that was carried out
+  std::string restarted;       // the last value of RedisCluster::restart that was taken up
+  std::optional<int> extra_replica;  // this shard has one more replica for a while, so that it never has one copy
+  std::optional<PodMove> pod_move;
+  std::vector<ShardLoss> losses;  // the newest first; one for each shard at most
   std::vector<Condition> conditions;
   // Also of nodes that are silent, and of removed places until they are forgotten everywhere and their storage is gone.
   std::vector<NodeSummary> nodes;
@@ -182,9 +268,17 @@ struct RedisCluster {
   int64_t generation = 1;  // grows with each change of the spec
   bool deleting = false;   // its removal was asked for
   std::string rebalance;   // annotation guccho.io/rebalance: a value that was not there before asks for an even spread
+  std::string restart;     // annotation guccho.io/restart: a new value asks for a restart of every node
+  std::map<std::string, std::string> labels;
   RedisClusterSpec spec;
   RedisClusterStatus status;
 };
+
+// Whether the pods of all shards are spread over machines and zones. Clusters of older releases must ask for it, since
+// it changes their pods.
+inline bool spreads_pods(const RedisCluster& cluster) {
+  return cluster.spec.placement.spread.value_or(cluster.status.spread);
+}
 
 // A name of all that a node process is started with apart from its place and addresses: equal text, no restart needed.
 // 16 hexadecimal characters.

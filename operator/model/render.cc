@@ -52,6 +52,7 @@ int64_t quantity_millis(std::string_view quantity) {
   const std::string number(quantity.substr(0, quantity.size() - suffix->text.size()));
   // Saturates: above 9.2 PB a limit means nothing.
   const double millis = std::strtod(number.c_str(), nullptr) * suffix->factor;
+  if (!(millis > 0)) return 0;  // a podTemplate has passed no schema
   return millis >= 9.2e18 ? int64_t{9'200'000'000'000'000'000} : static_cast<int64_t>(millis);
 }
 
@@ -60,6 +61,14 @@ Directives node_directives(const RedisClusterSpec& spec) {
   out.emplace_back("cluster-enabled", "yes");
   for (auto& directive : persistence_directives(spec.persistence.mode)) out.push_back(std::move(directive));
   return out;
+}
+
+Directives request_directives(const RedisClusterSpec& spec) {
+  const ResourcesSpec& r = spec.resources;
+  if (r.requests.cpu.empty() || !r.limits.cpu.empty() || spec.config.contains("io-threads")) return {};
+  int64_t workers = std::min<int64_t>((quantity_millis(r.requests.cpu) + 999) / 1000, 16);
+  if (!r.limits.memory.empty()) workers = std::min(workers, quantity_millis(r.limits.memory) / 1000 / (64 << 20));
+  return {{"io-threads", fmt::format("{}", std::max<int64_t>(workers, 1))}};
 }
 
 Directives limit_directives(const RedisClusterSpec& spec) {
@@ -87,9 +96,10 @@ std::string later_fields(const RedisClusterSpec& spec) {
   }
   for (const std::string& secret : spec.image_pull_secrets) text += fmt::format("imagePullSecret {}\n", secret);
   if (spec.local.first_metrics_port != 0) text += fmt::format("firstMetricsPort {}\n", spec.local.first_metrics_port);
-  if (spec.placement != defaults.placement) {
+  if (spec.placement.topology_key != defaults.placement.topology_key || spec.placement.required) {
     text += fmt::format("placement {} {}\n", spec.placement.topology_key, spec.placement.required);
   }
+  if (spec.placement.spread.value_or(false)) text += "spread\n";
   if (!spec.pod_template.empty()) text += fmt::format("podTemplate {}\n", spec.pod_template);
   return text;
 }
@@ -110,6 +120,7 @@ std::string revision_of(const RedisCluster& cluster) {
   RedisClusterSpec spec = cluster.spec;
   if (spec.version.empty()) spec.version = cluster.status.version;
   if (spec.image.empty()) spec.image = cluster.status.image;
+  spec.placement.spread = spreads_pods(cluster);
   return revision_of(spec);
 }
 

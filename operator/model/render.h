@@ -16,6 +16,10 @@ using Directives = std::vector<std::pair<std::string, std::string>>;
 // operator decides wins: of two equal directives redis.conf takes the last.
 Directives node_directives(const RedisClusterSpec& spec);
 
+// io-threads from spec.resources.requests.cpu, when there is no CPU limit: a node cannot read its request, and would
+// start a worker for each CPU of the machine. The caps are the node's own: 16, and one for each 64 MiB of the limit.
+Directives request_directives(const RedisClusterSpec& spec);
+
 // io-threads and maxmemory from spec.resources.limits, for a world without containers (in a container the node reads
 // its own limits). Those that spec.config sets are left out; nothing for limits that are not given. maxmemory is three
 // quarters of the limit, as the node itself does it.

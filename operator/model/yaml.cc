@@ -2,6 +2,7 @@
 #include "operator/model/yaml.h"
 
 #include <fmt/format.h>
+#include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
@@ -9,7 +10,9 @@
 #include <cmath>
 #include <initializer_list>
 #include <limits>
+#include <map>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <utility>
 
@@ -80,6 +83,84 @@ json json_of_scalar(const YAML::Node& node) {
   return number_of(text).value_or(json(text));
 }
 
+// Ends yaml-cpp's parser at the limits, before it builds a tree that takes 500 bytes for each value. An exception is the
+// only way to do that.
+class Limits final : public YAML::EventHandler {
+ public:
+  struct Exceeded {
+    std::string text;
+  };
+
+  void OnDocumentStart(const YAML::Mark&) override {}
+  void OnDocumentEnd() override {}
+  void OnNull(const YAML::Mark&, YAML::anchor_t) override { add(); }
+  void OnAlias(const YAML::Mark&, YAML::anchor_t) override { add(); }
+  void OnScalar(const YAML::Mark&, const std::string&, YAML::anchor_t, const std::string&) override { add(); }
+  void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {
+    open(mark, false);
+  }
+  void OnMapStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {
+    open(mark, true);
+  }
+  void OnSequenceEnd() override { open_.pop_back(); }
+  void OnMapEnd() override { open_.pop_back(); }
+
+ private:
+  struct Collection {
+    bool is_map = false;
+    size_t nodes = 0;
+  };
+
+  void add() {
+    const bool is_key = !open_.empty() && open_.back().is_map && open_.back().nodes++ % 2 == 0;
+    if (!is_key && ++values_ > kMaxValues) throw Exceeded{fmt::format("more than {} values", kMaxValues)};
+  }
+  void open(const YAML::Mark& mark, bool is_map) {
+    add();
+    open_.push_back({.is_map = is_map});
+    // Up to twice the limit, the converter refuses the text, and names the field.
+    if (open_.size() <= 2 * kMaxDepth) return;
+    throw Exceeded{fmt::format("line {}: nested deeper than {}", mark.line + 1, kMaxDepth)};
+  }
+
+  std::vector<Collection> open_;
+  size_t values_ = 0;
+};
+
+// A part has somewhat more than kMaxValues characters that can begin a token. It ends at a comma if it can, since a
+// cut within quotes is an error.
+size_t end_of_part(std::string_view text, size_t begin) {
+  constexpr std::string_view kIndicators = ",:[]{}\"'?&*!";
+  constexpr size_t kSlack = 100;
+  size_t seen = 0;
+  for (size_t at = begin; at < text.size(); ++at) {
+    if (kIndicators.contains(text[at])) ++seen;
+    if (seen > kMaxValues + (text[at] == ',' ? kSlack : 2 * kSlack)) return at + 1;
+  }
+  return text.size();
+}
+
+// yaml-cpp keeps all tokens of a collection in brackets, at 300 bytes an entry, before it reports the first one. So the
+// text is checked in growing parts, each with a bounded number of new tokens. Most texts have one part.
+Status check_limits(std::string_view text) {
+  std::optional<int> error_at;
+  for (size_t end = 0; end < text.size();) {
+    end = end_of_part(text, end);
+    std::istringstream part{std::string(text.substr(0, end))};
+    try {
+      Limits limits;
+      for (YAML::Parser parser(part); parser.HandleNextDocument(limits);) {
+      }
+    } catch (const Limits::Exceeded& exceeded) {
+      return fail(exceeded.text);
+    } catch (const YAML::Exception& error) {
+      // An error that the cut causes moves with the cut.
+      if (end == text.size() || std::exchange(error_at, error.mark.pos) == error.mark.pos) throw;
+    }
+  }
+  return {};
+}
+
 // Counts what it makes, so that a few nested aliases cannot become gigabytes.
 class Converter {
  public:
@@ -136,11 +217,16 @@ class Converter {
 
   Result<json> convert_map(const YAML::Node& node, Lines& lines) {
     json map = json::object();
+    std::map<std::string, YamlDocument> merged;
     for (const auto& entry : node) {
       Lines part{.key = {}, .line = entry.first.Mark().line + 1, .parts = {}};
       if (!entry.first.IsScalar()) return fail_at(part, "a key must be plain text");
       const std::string& key = part.key = entry.first.Scalar();
       if (auto ok = count(key); !ok) return std::unexpected(ok.error());
+      if (key == "<<" && entry.first.Tag() != "!") {
+        if (auto ok = merge(entry.second, part, map, merged); !ok) return std::unexpected(ok.error());
+        continue;
+      }
       if (map.contains(key)) {
         path_.push_back(key);
         return fail_at(part, "given twice");
@@ -149,7 +235,38 @@ class Converter {
       if (!value) return value;
       map[key] = std::move(*value);
     }
+    for (auto& [key, field] : merged) {
+      if (map.contains(key)) continue;
+      map[key] = std::move(field.value);
+      lines.parts.push_back(std::move(field.lines));
+    }
     return map;
+  }
+
+  // The merge key, `<<: *common` or `<<: [*first, *second]`. Of a list, the first mapping that has a field wins.
+  // `given` has the fields that stand before the key.
+  Status merge(const YAML::Node& node, Lines lines, const json& given, std::map<std::string, YamlDocument>& merged) {
+    path_.push_back(lines.key);
+    auto value = convert(node, lines);
+    if (!value) return std::unexpected(value.error());
+    std::map<std::string, YamlDocument> brought;
+    const bool several = value->is_array();
+    for (size_t i = several ? value->size() : 1; i-- > 0;) {
+      json& source = several ? value->at(i) : *value;
+      if (!source.is_object()) return fail_at(lines, "the merge key takes a mapping, or a list of mappings");
+      for (Lines& field : several ? lines.parts.at(i).parts : lines.parts) {
+        const std::string key = field.key;
+        brought[key] = {.value = std::move(source[key]), .lines = std::move(field)};
+      }
+    }
+    // By YAML's rules the given field wins, but kubectl lets the later one win.
+    for (const auto& [key, field] : brought) {
+      if (!given.contains(key) || given.at(key) == field.value) continue;
+      return fail_at(lines, fmt::format("kubectl would let this merge replace {}: put the merge key first", key));
+    }
+    for (auto& [key, field] : brought) merged[key] = std::move(field);
+    path_.pop_back();
+    return {};
   }
 
   std::vector<std::string> path_;  // of the value that is being converted
@@ -157,22 +274,28 @@ class Converter {
   size_t bytes_ = 0;
 };
 
-// What looks right in an editor and is wrong. The reader may notice it only in the next line. `number` counts from 0.
-std::string unseen_cause(std::string_view text, int number) {
-  std::string_view before;
-  std::string_view line;
-  for (int i = 0; i <= number; ++i) {
-    const size_t end = std::min(text.find('\n'), text.size());
-    before = std::exchange(line, text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  for (const std::string_view each : {line, before}) {
-    const int at = each == line ? number + 1 : number;
-    const std::string_view indentation = each.substr(0, each.find_first_not_of(" \t"));
-    if (indentation.contains('\t')) return fmt::format(" (line {} begins with a tab: indent by spaces)", at);
-    if (each.contains("\u00A0")) return fmt::format(" (line {} has a no-break space: type a plain one)", at);
-  }
+// A mistake that looks right in an editor, or that came along with copied text. `number` counts from 1.
+std::string mistake_in_line(std::string_view text, int number) {
+  for (int i = 1; i < number && !text.empty(); ++i) text.remove_prefix(std::min(text.find('\n'), text.size() - 1) + 1);
+  const std::string_view line = text.substr(0, text.find('\n'));
+  const std::string_view indentation = line.substr(0, line.find_first_not_of(" \t"));
+  const std::string_view words = line.substr(indentation.size());
+  if (indentation.contains('\t')) return "begins with a tab: indent by spaces";
+  if (line.contains("\u00A0")) return "has a no-break space: type a plain one";
+  if (words.starts_with("```")) return "is a Markdown fence: take it out";
+  if (words.starts_with("//")) return "begins with //, which is no comment in YAML or JSON";
   return "";
+}
+
+std::string describe_error(const YAML::Exception& error, std::string_view text) {
+  if (error.msg == YAML::ErrorMsg::EOF_IN_SCALAR) return "a quote is opened and never closed";
+  const int number = error.mark.line + 1;
+  // The reader may notice a mistake only in the next line, or later if it is in the first one.
+  for (const int suspect : {number, std::max(number - 1, 1), 1}) {
+    const std::string mistake = mistake_in_line(text, suspect);
+    if (!mistake.empty()) return fmt::format("line {}: {} (line {} {})", number, error.msg, suspect, mistake);
+  }
+  return fmt::format("line {}: {}", number, error.msg);
 }
 
 }  // namespace
@@ -199,6 +322,9 @@ int Lines::line_of(std::string_view text) const {
 Result<std::vector<YamlDocument>> documents_of_yaml(std::string_view text) {
   if (text.size() > kMaxBytes) return fail(fmt::format("larger than {} bytes", kMaxBytes));
   try {
+    // Without the last line break, since yaml-cpp lets that close an open quote.
+    const std::string_view trimmed = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
+    if (auto ok = check_limits(trimmed); !ok) return std::unexpected(ok.error());
     std::vector<YamlDocument> out;
     Converter converter;
     for (const YAML::Node& node : YAML::LoadAll(std::string(text))) {
@@ -211,7 +337,7 @@ Result<std::vector<YamlDocument>> documents_of_yaml(std::string_view text) {
     }
     return out;
   } catch (const YAML::Exception& e) {
-    return fail(fmt::format("line {}: {}{}", e.mark.line + 1, e.msg, unseen_cause(text, e.mark.line)));
+    return fail(describe_error(e, text));
   }
 }
 

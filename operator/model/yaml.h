@@ -28,7 +28,7 @@ struct YamlDocument {
 
 // The documents of a text in UTF-8 that are not empty: at most 3 MiB (what an API server takes) and 100,000 values in
 // all, aliases counted as often as they are used. Plain yes, no, on and off are booleans (YAML 1.1). A key that is
-// given twice is an error.
+// given twice is an error. The merge key `<<` adds the fields of other mappings.
 Result<std::vector<YamlDocument>> documents_of_yaml(std::string_view text);
 
 // Of exactly one document.

@@ -2,30 +2,49 @@
 // checks its own conditions on this one observation, so that the order of the parts does not matter for safety.
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "operator/plan/death.h"
 #include "operator/plan/picture.h"
 
 namespace guccho::ops {
+
+// A loss of data that a step of this plan accepts.
+struct AcceptedLoss {
+  int shard = 0;
+  Hold what;
+  uint64_t keys_left = 0;
+};
 
 struct Draft {
   std::vector<Step> steps;
   std::vector<Hold> holds;
   std::optional<Hold> scale_in_blocked;
   std::optional<Hold> scale_out_blocked;
+  std::optional<Hold> rebalance_blocked;
   // Slots whose data is gone with its last storage; they are given to an empty node.
   std::optional<Hold> data_lost;
-  // The same loss, where a replica without data takes the slots over: the cluster stays formed.
-  std::optional<Hold> empty_heir;
+  // Those losses, and the promotions of replicas that were not in sync, after which the cluster stays formed.
+  std::vector<AcceptedLoss> losses;
   // Why and how the number of shards changes, or the division of the slots.
   std::optional<Hold> scaling;
   std::optional<int> slots_to_move;  // as far as it was counted
   bool divided = false;              // a division that was asked for is complete
+  std::set<NodeId> in_stuck_move;    // sources and targets of moves that have waited for long
   // A node that cannot be restarted without a loss; others may go on.
   std::optional<Hold> rollout_blocked;
   std::optional<std::string> rollout_waits;  // for what, in words
+  std::map<NodeId, bool> maxmemory_lowered;  // of the nodes where that changes
+  // For the next status. These four begin as the last one has them.
+  std::optional<int> extra_replica;
+  std::optional<PodMove> pod_move;
+  std::vector<MoveOrder> move_orders;
+  std::vector<int> receivers;
+  bool majority_order_due = false;  // the ended voters are not forgotten before that order, which names them
 
   void add(Step step) { steps.push_back(std::move(step)); }
   void hold(std::string name, std::string message) { holds.push_back({std::move(name), std::move(message)}); }
@@ -46,6 +65,15 @@ std::optional<std::string> foreign(const Picture& picture, const Member& member)
 // takeover.cc: proof of death promotes a replica where too few can vote, or where no replica stands for election.
 void take_over(const Picture& picture, Draft& draft, UnixMillis now);
 
+// The replica that would take this dead primary's place; null: none is fit for it.
+const Member* heir_of(const Picture& picture, const Death& death);
+// Adds the step, and the loss if the replica was not in sync.
+void promote(const Picture& picture, const Death& death, const Member& heir, FailoverMode mode, Draft& draft);
+
+// majority.cc: so many voters have ended that the others can elect nobody. True while that is so.
+bool replace_lost_majority(const Picture& picture, Draft& draft, UnixMillis now);
+inline constexpr const char* kMajorityLost = "MajorityLost";  // the reason of its losses
+
 // handover.cc: whoever the world wants to take away soon is no primary by then.
 void leave_evicted(const Picture& picture, Draft& draft);
 
@@ -53,6 +81,8 @@ void leave_evicted(const Picture& picture, Draft& draft);
 void spread_primaries(const Picture& picture, Draft& draft);
 // Which machine's end would not, in words.
 std::optional<std::string> majority_on_one_machine(const Picture& picture);
+// pod_moves.cc: where hand-overs cannot do that, a replica's pod goes to another machine.
+void move_pods(const Picture& picture, Draft& draft, UnixMillis now);
 
 // rollout.cc: a changed revision reaches every node. After all others, since it waits for what they do.
 void roll_out(const Picture& picture, Draft& draft);
@@ -61,13 +91,31 @@ std::optional<Hold> rollout_pending(const Picture& picture, const Draft& draft);
 
 // scaling.cc: fewer replicas; storage that removed places left.
 void shrink_replicas(const Picture& picture, Draft& draft);
+// move_orders.cc: the outcome of earlier orders to move slots. Before all parts that wait for moves.
+void follow_move_orders(const Picture& picture, Draft& draft, UnixMillis now);
 // moves.cc: slots follow the number of primaries.
-void move_slots(const Picture& picture, Draft& draft);
+void move_slots(const Picture& picture, Draft& draft, UnixMillis now);
 // empty_shards.cc: shards that are not asked for and have no slots any more.
 void remove_empty_shards(const Picture& picture, Draft& draft);
 
+// losses.cc: the losses that are to be shown now, the newest first, and their words.
+std::vector<ShardLoss> losses_of(const Picture& picture, const Draft& draft, UnixMillis now);
+std::string describe_losses(const std::vector<ShardLoss>& losses);
+// How long a loss is shown, so that a person sees it and old news does not stay for ever.
+inline constexpr Millis kDataLostShown = std::chrono::hours(24);
+
 // status.cc
 RedisClusterStatus make_status(const Picture& picture, const Draft& draft, UnixMillis now);
+// status_nodes.cc
+std::vector<NodeSummary> nodes_of(const Picture& picture, const Draft& draft, UnixMillis now);
+// status_ready.cc: the conditions Ready and SlotsAssigned, without their times.
+Condition readiness(const Picture& picture);
+Condition slot_assignment(const Picture& picture);
+// status_change.cc: why only a person can bring the spec into force, given the other conditions of the new status.
+std::optional<Hold> stall_of(const Picture& picture, const Draft& draft, const RedisClusterStatus& status, UnixMillis now);
+// news.cc: failovers and restarts between the last status and this one.
+std::vector<News> news_of(const Picture& picture, const RedisClusterStatus& status);
+std::map<InstanceId, LastEnd> last_ends_of(const Picture& picture, const RedisClusterStatus& status, UnixMillis now);
 // status_moves.cc
 void put_moves(const Picture& picture, const Draft& draft, UnixMillis now, RedisClusterStatus& out);
 std::map<InstanceId, Role> roles_of(const Picture& picture);

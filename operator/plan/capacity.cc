@@ -1,56 +1,113 @@
-// Memory in use against maxmemory.
+// Memory in use against maxmemory and the container's limit.
 #include "operator/plan/capacity.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "node/config/fields.h"
 #include "operator/model/render.h"
-#include "operator/plan/picture.h"
 
 namespace guccho::ops {
 namespace {
 
-// Of maxmemory: the rest is for what clients write meanwhile, and for shards whose slots hold more than others'.
-constexpr double kUsable = 0.9;
+// Beside its data a node needs this much, and an eighth of its limit for buffers and snapshots.
+constexpr uint64_t kEmptyNode = uint64_t{32} << 20;
 
-uint64_t maxmemory_of(const RedisClusterSpec& spec) {
+uint64_t room_within(uint64_t limit) {
+  const uint64_t rest = limit - limit / 8;
+  return rest - std::min(rest, kEmptyNode);
+}
+
+uint64_t wanted_maxmemory(const RedisClusterSpec& spec, uint64_t limit) {
   if (const auto given = spec.config.find("maxmemory"); given != spec.config.end()) {
-    return config::parse_memory(given->second).value_or(0);
+    std::string_view text = given->second;
+    // redis.conf takes a value in quotes too.
+    if (text.size() > 2 && (text.front() == '"' || text.front() == '\'')) text = text.substr(1, text.size() - 2);
+    return config::parse_memory(text).value_or(0);
   }
+  if (limit != 0) return limit / 4 * 3;
   for (const auto& [name, value] : limit_directives(spec)) {
     if (name == "maxmemory") return config::parse_memory(value).value_or(0);
   }
   return 0;
 }
 
-bool evicts_any_key(const RedisClusterSpec& spec) {
-  const auto policy = spec.config.find("maxmemory-policy");
-  return policy != spec.config.end() && policy->second.starts_with("allkeys");
-}
-
-double mib(uint64_t bytes) {
-  return static_cast<double>(bytes) / (1 << 20);
-}
-
 }  // namespace
 
-std::optional<Hold> too_full_for(const Picture& picture, int primaries) {
-  const uint64_t limit = maxmemory_of(picture.desired.spec);
-  if (limit == 0 || evicts_any_key(picture.desired.spec)) return std::nullopt;
-  uint64_t used = 0;
-  int holders = 0;
-  for (const Member& member : picture.members) {
-    if (!member.answers() || !picture.owns_slots(member.id)) continue;
-    used += member.status->used_memory;
-    ++holders;
+std::string mib_text(uint64_t bytes) {
+  return fmt::format("{:.1f} MiB", static_cast<double>(bytes) / (1 << 20));
+}
+
+uint64_t Room::bytes() const {
+  return std::min(maxmemory == 0 ? UINT64_MAX : maxmemory, limit == 0 ? UINT64_MAX : room_within(limit));
+}
+
+std::string Room::str() const {
+  return fmt::format("{} (maxmemory {}{})", mib_text(bytes()), maxmemory == 0 ? "0" : mib_text(maxmemory),
+                     limit == 0 ? "" : ", memory limit " + mib_text(limit));
+}
+
+Room wanted_room(const Picture& picture) {
+  const uint64_t limit = picture.observed.world.memory_limit;
+  return {.maxmemory = wanted_maxmemory(picture.desired.spec, limit), .limit = limit};
+}
+
+std::optional<Room> told_room(const Member& member) {
+  const std::optional<NodeMemory>& memory = member.status->memory;
+  return memory ? std::optional(Room{memory->maxmemory, memory->limit}) : std::nullopt;
+}
+
+Room room_of_shard(const Picture& picture, const Member& primary) {
+  const std::optional<NodeMemory>& memory = primary.status->memory;
+  if (wants_a_cache(picture) && (!memory || memory->evicts_any_key)) return {};
+  const std::string revision = revision_of(picture.desired);
+  std::vector<const Member*> holders = picture.followers(primary.id);
+  std::erase_if(holders, [](const Member* follower) { return !follower->wanted; });
+  holders.push_back(&primary);
+  std::vector<Room> rooms;
+  for (const Member* holder : holders) {
+    const std::optional<Room> told = told_room(*holder);
+    if (told) rooms.push_back(*told);
+    if (!told || !holder->instance || holder->instance->revision != revision) rooms.push_back(wanted_room(picture));
   }
-  const double room = static_cast<double>(limit) * primaries * kUsable;
-  if (static_cast<double>(used) <= room) return std::nullopt;
-  return Hold{
-      kNotEnoughMemory,
-      fmt::format(
-          "{} primaries use {:.1f} MiB together, and {} with maxmemory {:.1f} MiB each have room for {:.1f} MiB",
-          holders, mib(used), primaries, mib(limit), room / (1 << 20))};
+  return std::ranges::min(rooms, {}, &Room::bytes);
+}
+
+std::string wanted_policy(const Picture& picture) {
+  const auto& directives = picture.desired.spec.config;
+  const auto given = directives.find("maxmemory-policy");
+  if (given == directives.end()) return "noeviction";
+  std::string policy;
+  for (const char ch : given->second) {
+    if (ch != '"' && ch != '\'' && ch != ' ') policy += ch >= 'A' && ch <= 'Z' ? static_cast<char>(ch - 'A' + 'a') : ch;
+  }
+  return policy;
+}
+
+bool wants_a_cache(const Picture& picture) {
+  return wanted_policy(picture).starts_with("allkeys-");
+}
+
+bool has_lowered_maxmemory(const Picture& picture, const Member& member) {
+  const NodeSummary* before = picture.remembered(member.id);
+  return before && before->maxmemory_lowered && member.instance && before->run == member.instance->incarnation;
+}
+
+uint64_t bytes_in(const Member& owner, const SlotSet& slots) {
+  const NodeStatus& status = *owner.status;
+  const size_t told = status.memory ? status.memory->slot_bytes.size() : 0;
+  size_t owned = 0;
+  size_t chosen = 0;
+  uint64_t bytes = 0;
+  for (const SlotRange& range : status.slots) {
+    for (uint32_t slot = range.first.value; slot <= range.last.value; ++slot, ++owned) {
+      if (!slots.contains(Slot(static_cast<uint16_t>(slot)))) continue;
+      ++chosen;
+      if (owned < told) bytes += status.memory->slot_bytes[owned];
+    }
+  }
+  return told == owned || owned == 0 ? bytes : status.used_memory * chosen / owned;
 }
 
 }  // namespace guccho::ops

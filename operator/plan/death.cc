@@ -1,8 +1,6 @@
 // Proof of death, put together from what the world says and what the status remembers.
 #include "operator/plan/death.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 namespace guccho::ops {
@@ -52,10 +50,10 @@ bool was_in_sync(const Picture& picture, const Member& follower) {
   const NodeSummary* before = picture.remembered(follower.id);
   if (!before || before->role != Role::kReplica || !before->in_sync) return false;
   const bool restarted = follower.instance && before->run != follower.instance->incarnation;
-  if (!restarted) return true;
-  // Without files, whatever a restarted replica holds came from a sync since its start.
+  // A full sync that failed leaves a replica without data too.
   const bool holds_data = follower.status->keys != 0 || follower.status->generation.value != 0;
-  return holds_data && picture.desired.spec.persistence.mode == PersistenceMode::kNone;
+  // Without files, whatever a restarted replica holds came from a sync since its start.
+  return holds_data && (!restarted || picture.desired.spec.persistence.mode == PersistenceMode::kNone);
 }
 
 bool known_to_anyone(const Picture& picture, const NodeId& id) {
@@ -72,7 +70,8 @@ std::optional<Death> death_of(const Picture& picture, const NodeId& id) {
   if (!before) return std::nullopt;
   const auto end = end_of(picture, *before);
   if (!end || may_be_back(picture.at(before->instance), end->incarnation)) return std::nullopt;
-  return Death{*end, proves_loss(end->evidence)};
+  const auto is_presumed = [&](const EndedRun& run) { return run.node == id && run.presumed; };
+  return Death{*end, proves_loss(end->evidence), std::ranges::any_of(picture.observed.world.ended, is_presumed)};
 }
 
 std::string first_unheard(const Picture& picture) {
@@ -84,8 +83,7 @@ std::string first_unheard(const Picture& picture) {
     if (place && place->instance && !place->answers()) continue;
     if (node.slots.empty() && !known_to_anyone(picture, node.id)) continue;
     if (end_of(picture, node)) continue;
-    return fmt::format("{} ({}) does not answer, and nothing proves that it ended", node.id.view().substr(0, 8),
-                       node.instance.str());
+    return picture.words.node(node.id) + " does not answer, and nothing proves that it ended";
   }
   return "";
 }

@@ -13,6 +13,7 @@ struct Death {
   ProofOfDeath proof;
   // What it held is gone too, so that whatever a replica has is better than nothing.
   bool data_gone = false;
+  bool presumed = false;  // see EndedRun
 };
 
 // The end of this node's last known run, from the world or as it was proven before; or, of a node that answers, that it

@@ -36,7 +36,7 @@ std::optional<Hold> still_needed(const Picture& picture, const Member& member) {
     if (status.role == Role::kReplica) {  // what it holds is its primary's
       if (!is_only_replica(picture, member)) return std::nullopt;
       return Hold{"NoSyncedReplica", fmt::format("{} follows {}, which has no other replica in sync", member.str(),
-                                                 status.primary.view())};
+                                                 picture.words.node(status.primary))};
     }
     if (status.keys == 0) return std::nullopt;
     return Hold{"HoldsKeys", fmt::format("{} still holds {} keys", member.str(), status.keys)};

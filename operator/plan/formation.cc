@@ -43,7 +43,7 @@ void ensure_places(const Picture& picture, Draft& draft) {
     // A newcomer runs what its shard runs; the rollout brings another revision to all of them in turn.
     const auto present = given.find(shard);
     const std::string revision = present == given.end() ? revision_of(picture.desired) : present->second;
-    draft.add(EnsureShard{shard, picture.size, revision});
+    draft.add(EnsureShard{shard, picture.size_of(shard), revision});
   }
 }
 
@@ -64,6 +64,11 @@ void assign_slots(const Picture& picture, Draft& draft) {
     }
     const ConfigEpoch epoch(taker->status->config_epoch.value == 0 ? static_cast<uint64_t>(shard) + 1 : 0);
     draft.add(AssignSlots{taker->at(), free.ranges(), epoch});
+    if (picture.formed_before) {
+      const Hold what{"SlotsWithoutOwner",
+                      fmt::format("nobody held slots {} any more; {} took them without data", free.str(), taker->str())};
+      draft.losses.push_back({shard, what, taker->status->keys});
+    }
   }
   if (picture.formed_before) {
     draft.data_lost =

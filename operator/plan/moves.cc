@@ -5,30 +5,14 @@
 
 #include <algorithm>
 #include <set>
-#include <tuple>
 
-#include "node/base/crc.h"
 #include "operator/plan/behaviours.h"
 #include "operator/plan/capacity.h"
-#include "operator/plan/layout.h"
+#include "operator/plan/division.h"
+#include "operator/plan/move_orders.h"
 
 namespace guccho::ops {
 namespace {
-
-// What one order moves at most. Nothing calls a migration back, so that it is small enough to end within seconds: 64
-// MiB at a fifth of a network of 1 Gbit/s, and each group of slots costs its new owner a write to disk.
-constexpr size_t kMostSlots = 512;
-constexpr uint64_t kMostBytes = uint64_t{64} << 20;
-
-// Who takes part in the division: the primary of each shard that stays, and whoever else of ours owns slots.
-struct Party {
-  int shard = 0;
-  const Member* member = nullptr;  // null: nobody there can take slots yet
-  bool stays = false;
-  int owned = 0;
-  int size = 0;  // once the migration that runs has ended
-  int goal = 0;
-};
 
 struct Obstacle {
   Hold hold;
@@ -41,36 +25,56 @@ SlotSet set_of(const std::vector<SlotRange>& ranges) {
   return set;
 }
 
+Hold no_room(const Member& taker, uint64_t coming, const Room& room, std::string_view more) {
+  const uint64_t own = taker.status->used_memory;
+  return {kNotEnoughMemory,
+          fmt::format("{} would hold {}: {} of its own and {} from other shards. Its shard has room for {}{}",
+                      taker.str(), mib_text(own + coming), mib_text(own), mib_text(coming), room.str(), more)};
+}
+
 class Mover {
  public:
-  Mover(const Picture& picture, Draft& draft) : picture_(picture), draft_(draft) {}
+  Mover(const Picture& picture, Draft& draft, UnixMillis now)
+      : picture_(picture), draft_(draft), now_(now), division_(picture, draft.receivers) {
+    leaving_ = std::ranges::any_of(parties_, [&](const Party& p) { return p.shard >= picture.desired.spec.primaries; });
+    runs_ = std::ranges::any_of(parties_, [](const Party& p) { return p.member && p.member->running_migration(); });
+  }
 
   void plan() {
-    list_parties();
-    set_goals();
-    int left = 0;
-    for (const Party& party : parties_) left += std::max(0, party.owned - party.goal);
-    draft_.slots_to_move = left;
-    const std::optional<Hold> full =
-        leaving_ ? too_full_for(picture_, picture_.desired.spec.primaries) : std::optional<Hold>();
+    const int left = division_.slots_left();
+    draft_.slots_to_move = slots_to_show(left);
+    // While a migration runs, its keys count at both ends.
+    const std::optional<Hold> full = leaving_ && !runs_ ? too_full_at_the_end() : std::nullopt;
+    const Party* unweighed = division_.unweighed();
     if (full) {
       draft_.scale_in_blocked = full;
     } else {
       finish_open();
-      order_moves();
+      if (unweighed == nullptr) order_moves();
+      if (auto obstacle = unweighed != nullptr ? unfit(*unweighed) : std::nullopt) note(std::move(*obstacle));
     }
-    draft_.divided = left == 0 && !runs_ && open_.empty() && picture_.views_equal;
+    cancel_outdated_orders();
+    if (unweighed == nullptr) drop_needless_orders();
+    draft_.divided = left == 0 && unweighed == nullptr && !runs_ && open_.empty() && picture_.views_equal;
     if (!draft_.divided) report(left);
   }
 
  private:
-  void list_parties();
-  void set_goals();
+  bool by_memory() const { return picture_.desired.spec.slot_moves.balance_by == BalanceBy::kMemory; }
+  int slots_to_show(int left) const;
   void finish_open();
   void order_moves();
+  SlotSet next_order(const Party& giver, const Party& taker) const;
   void order(const Member& source, const Member& target, const SlotSet& slots);
-  SlotSet choose(const Party& giver, const Party& taker) const;
+  int slots_wanted_by(const MoveOrder& order) const;
+  void cancel_outdated_orders();
+  void drop_needless_orders();
+  std::optional<Hold> too_full_at_the_end() const;
+  std::optional<Hold> too_full_with(const Member& giver, const Member& taker, const SlotSet& slots) const;
   bool idle(const Member& member) const { return !picture_.migrates(member.id) && !busy_.contains(member.id); }
+  bool may_order(const Member& source, const Member& target) const {
+    return idle(source) && idle(target) && !must_pause(draft_, source.id, target.id, now_);
+  }
   std::optional<Obstacle> unfit(const Party& party) const;
   std::optional<Obstacle> unfit_to_take(const Party& party) const;
   std::optional<Obstacle> missing_replicas(const Member& primary) const;
@@ -78,11 +82,14 @@ class Mover {
   void note(Obstacle obstacle) {
     if (!obstacle_) obstacle_ = std::move(obstacle);
   }
+  std::optional<Hold> blocker() const;
   void report(int left);
 
   const Picture& picture_;
   Draft& draft_;
-  std::vector<Party> parties_;
+  const UnixMillis now_;
+  const Division division_;
+  const std::vector<Party>& parties_ = division_.parties();
   std::set<NodeId> busy_;  // with an order of this plan
   SlotSet open_;           // slots that an earlier migration left open
   bool leaving_ = false;   // slots of a shard that is not asked for
@@ -90,49 +97,17 @@ class Mover {
   std::optional<Obstacle> obstacle_;
 };
 
-void Mover::list_parties() {
-  const int asked = picture_.desired.spec.primaries;
-  std::set<const Member*> staying;
-  for (int shard = 0; shard < asked; ++shard) {
-    const Member* primary = picture_.primary_of(shard);
-    parties_.push_back({.shard = shard, .member = primary, .stays = true});
-    staying.insert(primary);
-  }
-  for (const Member& member : picture_.members) {
-    if (!picture_.owns_slots(member.id) || staying.contains(&member)) continue;
-    parties_.push_back({.shard = member.place.shard, .member = &member});
-    leaving_ = leaving_ || member.place.shard >= asked;
-  }
-  for (Party& party : parties_) {
-    if (party.member) party.owned = static_cast<int>(picture_.slots_of(party.member->id).size());
-    party.size = party.owned;
-  }
-}
-
-void Mover::set_goals() {
-  const auto party_of = [&](const NodeId& id) {
-    return std::ranges::find_if(parties_, [&](const Party& party) { return party.member && party.member->id == id; });
-  };
-  for (Party& source : parties_) {
-    if (!source.member || !source.member->answers()) continue;
-    const auto& migration = source.member->status->migration;
-    if (!migration || migration->state != Migration::State::kRunning) continue;
-    runs_ = true;
-    const int moving = static_cast<int>(migration->slots_total) - static_cast<int>(migration->slots_moved);
-    const int arriving = std::clamp(moving, 0, source.owned);
-    const auto target = party_of(migration->target);
-    if (target == parties_.end()) continue;
-    source.size -= arriving;
-    target->size += arriving;
-  }
-  std::vector<int> sizes;
-  int total = 0;
-  for (const Party& party : parties_) {
-    total += party.size;
-    if (party.stays) sizes.push_back(party.size);  // these come first
-  }
-  const std::vector<int> goals = even_sizes(sizes, total);
-  for (size_t i = 0; i < goals.size(); ++i) parties_[i].goal = goals[i];
+// The count of a division by memory changes with every write. The status gets a new one only when slots have moved.
+int Mover::slots_to_show(int left) const {
+  const RedisClusterStatus& memory = picture_.memory;
+  if (!by_memory() || !memory.moves) return left;
+  if (division_.unweighed() != nullptr) return memory.moves->slots_left;
+  if (memory.moves->slots_left == 0 || memory.observed_generation != picture_.desired.generation) return left;
+  const bool none_moved = std::ranges::all_of(parties_, [&](const Party& party) {
+    const NodeSummary* before = party.member != nullptr ? picture_.remembered(party.member->id) : nullptr;
+    return party.slots.str() == (before != nullptr ? before->slots : "");
+  });
+  return none_moved ? memory.moves->slots_left : left;
 }
 
 // A slot that is open has keys in two places, so that it comes before all others: to where it was on its way.
@@ -147,7 +122,7 @@ void Mover::finish_open() {
       if (!party.member || party.member == &target) continue;
       SlotSet slots = importing;
       slots &= picture_.slots_of(party.member->id);
-      if (slots.empty() || !idle(target) || !idle(*party.member)) continue;
+      if (slots.empty() || !may_order(*party.member, target)) continue;
       if (auto obstacle = unfit(party)) {
         note(std::move(*obstacle));
       } else {
@@ -158,18 +133,8 @@ void Mover::finish_open() {
 }
 
 void Mover::order_moves() {
-  std::vector<const Party*> givers, takers;
-  for (const Party& party : parties_) {
-    if (party.size > party.goal) givers.push_back(&party);
-    if (party.size < party.goal) takers.push_back(&party);
-  }
-  // The highest shard that leaves is emptied first, since shards are removed from the highest; then who has most to
-  // give.
-  std::ranges::sort(givers, {}, [](const Party* p) {
-    return std::tuple(p->stays, p->stays ? 0 : -p->shard, p->goal - p->size, p->shard);
-  });
-  std::ranges::sort(takers, {}, [](const Party* p) { return std::tuple(p->size - p->goal, p->shard); });
-  for (const Party* giver : givers) {
+  const std::vector<const Party*> takers = division_.takers();
+  for (const Party* giver : division_.givers()) {
     if (auto obstacle = unfit(*giver)) {
       note(std::move(*obstacle));
       continue;
@@ -180,43 +145,101 @@ void Mover::order_moves() {
         note(std::move(*obstacle));
         continue;
       }
-      if (!idle(*taker->member)) continue;
-      const SlotSet slots = choose(*giver, *taker);
+      if (!may_order(*giver->member, *taker->member)) continue;
+      const SlotSet slots = next_order(*giver, *taker);
       if (slots.empty()) continue;
+      if (auto full = too_full_with(*giver->member, *taker->member, slots)) {
+        note({std::move(*full), false});
+        continue;
+      }
       order(*giver->member, *taker->member, slots);
       break;
     }
   }
 }
 
+// The most slots that keep to the order's limit and to the target's room, and at least one.
+SlotSet Mover::next_order(const Party& giver, const Party& taker) const {
+  const OrderLimit limit = order_limit(picture_, *giver.member, *taker.member);
+  SlotSet slots = division_.choose(giver, taker, open_, limit.slots);
+  if (slots.empty()) return slots;
+  const uint64_t room = room_of_shard(picture_, *taker.member).bytes();
+  const uint64_t most_bytes = std::min(limit.bytes, room - std::min(room, taker.member->status->used_memory));
+  if (bytes_in(*giver.member, slots) <= most_bytes) return slots;
+  size_t fitting = 1;
+  for (size_t too_many = slots.size(); fitting + 1 < too_many;) {
+    const size_t count = (fitting + too_many) / 2;
+    const bool fits = bytes_in(*giver.member, division_.choose(giver, taker, open_, count)) <= most_bytes;
+    (fits ? fitting : too_many) = count;
+  }
+  return division_.choose(giver, taker, open_, fitting);
+}
+
 void Mover::order(const Member& source, const Member& target, const SlotSet& slots) {
-  // The same order again, as after a lost answer, has the same name; one that follows another migration has a new one.
-  const NodeStatus& status = *source.status;
-  const std::string text = fmt::format("{} {} {} {}", status.process, status.migration ? status.migration->id : "",
-                                       target.id.view(), slots.str());
-  draft_.add(MoveSlots{source.at(), target.at(), slots.ranges(), fmt::format("{:016x}", crc64(0, text))});
+  order_move(picture_, source, target, slots, draft_);
+  std::vector<int>& receivers = draft_.receivers;
+  if (by_memory() && std::ranges::count(receivers, target.place.shard) == 0) {
+    receivers.insert(std::ranges::upper_bound(receivers, target.place.shard), target.place.shard);
+  }
   busy_.insert(source.id);
   busy_.insert(target.id);
   runs_ = true;
 }
 
-// The giver keeps its lowest slots.
-SlotSet Mover::choose(const Party& giver, const Party& taker) const {
-  SlotSet movable = picture_.slots_of(giver.member->id);
-  const uint64_t bytes_each = std::max<uint64_t>(1, giver.member->status->used_memory / movable.size());
-  const size_t count = std::min({static_cast<size_t>(taker.goal - taker.size), kMostSlots,
-                                 static_cast<size_t>(std::max<uint64_t>(1, kMostBytes / bytes_each))});
-  movable -= open_;
-  int kept = static_cast<int>(movable.size()) - (giver.size - giver.goal);
-  SlotSet spare;
-  movable.for_each([&](Slot slot) {
-    if (kept-- <= 0) spare.insert(slot);
-  });
-  SlotSet takers;
-  for (const Party& party : parties_) {
-    if (party.member && party.size < party.goal) takers |= picture_.slots_of(party.member->id);
+// How many slots the division could move between the nodes of this order.
+int Mover::slots_wanted_by(const MoveOrder& order) const {
+  const Party* source = division_.party_of(order.source);
+  const Party* target = division_.party_of(order.target);
+  if (source == nullptr || target == nullptr) return 0;
+  return std::max(0, std::min(source->owned - source->goal, target->goal - target->owned));
+}
+
+// An order of an earlier spec goes on unless most of its slots would have to come back, or it copies at another rate.
+void Mover::cancel_outdated_orders() {
+  for (const MoveOrder& order : draft_.move_orders) {
+    const Migration* running = running_migration_of(picture_, order);
+    if (running == nullptr || order.generation == picture_.desired.generation || !is_operators(order)) continue;
+    const Member& source = *picture_.by_id(order.source);
+    const Party* target = division_.party_of(order.target);
+    const bool judged = division_.unweighed() == nullptr || target == nullptr || !target->stays;
+    const bool unwanted = judged && slots_wanted_by(order) * 2 < running->slots_left();
+    const bool other_rate = order.bytes_per_second != wanted_rate(picture_) && running->waits_for.empty();
+    if (source.status->cancels_migrations && (unwanted || other_rate)) {
+      draft_.add(CancelMove{source.at(), order.target, order.id});
+    }
   }
-  return next_slots(spare, count, picture_.slots_of(taker.member->id), takers);
+}
+
+// A failure matters no more once its nodes have no slots to exchange, as after a failover.
+void Mover::drop_needless_orders() {
+  std::erase_if(draft_.move_orders, [&](const MoveOrder& order) {
+    if (division_.party_of(order.source) == nullptr) return true;
+    return order.id.empty() && slots_wanted_by(order) == 0 && open_.empty();
+  });
+}
+
+// A scale-in that cannot end does not begin.
+std::optional<Hold> Mover::too_full_at_the_end() const {
+  std::vector<uint64_t> coming;
+  for (size_t i = 0; i < parties_.size(); ++i) {
+    const Party& party = parties_[i];
+    if (party.size >= party.goal || !party.member || !party.member->answers()) continue;
+    const Room room = room_of_shard(picture_, *party.member);
+    if (room.bytes() == UINT64_MAX) continue;
+    if (coming.empty()) coming = division_.bytes_to_come();
+    if (coming[i] == 0 || party.member->status->used_memory + coming[i] <= room.planned_bytes()) continue;
+    return no_room(*party.member, coming[i], room,
+                   fmt::format(", and a change may fill {} of that", mib_text(room.planned_bytes())));
+  }
+  return std::nullopt;
+}
+
+// No order makes its target evict keys or refuse writes, whatever the slots move for.
+std::optional<Hold> Mover::too_full_with(const Member& giver, const Member& taker, const SlotSet& slots) const {
+  const Room room = room_of_shard(picture_, taker);
+  const uint64_t coming = bytes_in(giver, slots);
+  if (coming == 0 || taker.status->used_memory + coming <= room.bytes()) return std::nullopt;
+  return no_room(taker, coming, room, "");
 }
 
 // Why this node can neither give nor take slots now.
@@ -281,6 +304,16 @@ Obstacle Mover::nobody_in(int shard) const {
   return {{"NotThereYet", fmt::format("shard {} has no primary yet", shard)}, true};
 }
 
+// A failure counts also during the next attempt, so that the condition keeps its age.
+std::optional<Hold> Mover::blocker() const {
+  if (!runs_ && obstacle_ && !obstacle_->passes) return obstacle_->hold;
+  for (const MoveOrder& order : draft_.move_orders) {
+    if (auto wait = wait_of(picture_, order, now_)) return wait;
+  }
+  const auto worst = std::ranges::max_element(draft_.move_orders, {}, &MoveOrder::failures);
+  return worst == draft_.move_orders.end() ? std::nullopt : failure_of(picture_, *worst);
+}
+
 void Mover::report(int left) {
   const int asked = picture_.desired.spec.primaries;
   const bool grows = std::ranges::any_of(parties_, [](const Party& p) { return p.stays && p.owned == 0; }) ||
@@ -290,27 +323,24 @@ void Mover::report(int left) {
   std::string message = left > 0         ? "slots move to other shards"
                         : !open_.empty() ? fmt::format("slots {} are open", open_.str())
                                          : "the nodes are yet to agree who owns each slot";
-  if (!runs_ && obstacle_) {
+  if (const std::optional<Hold> blocked = blocker()) {
+    message = "slots wait: " + blocked->message;
+    std::optional<Hold>& condition = leaving_ ? draft_.scale_in_blocked
+                                     : grows  ? draft_.scale_out_blocked
+                                              : draft_.rebalance_blocked;
+    if (!condition) condition = blocked;
+  } else if (!runs_ && obstacle_) {
     message = "slots wait: " + obstacle_->hold.message;
-    if (!obstacle_->passes) {
-      if (leaving_) {
-        draft_.scale_in_blocked = obstacle_->hold;
-      } else if (grows) {
-        draft_.scale_out_blocked = obstacle_->hold;
-      } else {
-        draft_.hold(obstacle_->hold.name, obstacle_->hold.message);
-      }
-    }
   }
   draft_.scaling = Hold{reason, std::move(message)};
 }
 
 }  // namespace
 
-void move_slots(const Picture& picture, Draft& draft) {
+void move_slots(const Picture& picture, Draft& draft, UnixMillis now) {
   // A place that is not seen may hold slots, and slots without an owner get one first.
   if (!picture.reshaping || !picture.observed.world.complete || !picture.unowned().empty()) return;
-  Mover(picture, draft).plan();
+  Mover(picture, draft, now).plan();
 }
 
 }  // namespace guccho::ops

@@ -42,16 +42,13 @@ bool all_assigned(const Observed& observed) {
 
 }  // namespace
 
-std::string Member::str() const {
-  return id.is_null() ? place.str() : fmt::format("{} ({})", place.str(), id.view().substr(0, 8));
-}
-
 Picture::Picture(const Observed& observed_in, const RedisCluster& desired_in)
-    : observed(observed_in), desired(desired_in), memory(desired_in.status) {
+    : observed(observed_in), desired(desired_in), memory(desired_in.status), words(observed_in, desired_in) {
   const Condition* formed = memory.condition("ClusterFormed");
   formed_before = formed && formed->status == ConditionStatus::kTrue;
   shards = shards_to_have();
   size = desired.spec.shard_size();
+  if (!formed_before) take_in_earlier_nodes();
   reshaping = shall_reshape();
   place_members();
   claim_slots();
@@ -73,6 +70,24 @@ int Picture::shards_to_have() const {
   return std::max(now, memory.shards > 0 ? memory.shards : asked);
 }
 
+// Nodes that start from retained storage may know owners of slots that have no place in the spec. Every place with
+// storage starts then, and the cluster takes the spec's shape once it is whole.
+void Picture::take_in_earlier_nodes() {
+  std::set<NodeId> answered;
+  for (const auto& [place, status] : observed.nodes) answered.insert(status.id);
+  const auto misses_an_owner = [&](const auto& entry) {
+    return std::ranges::any_of(entry.second.peers,
+                               [&](const PeerView& peer) { return !peer.slots.empty() && !answered.contains(peer.id); });
+  };
+  if (std::ranges::none_of(observed.nodes, misses_an_owner)) return;
+  std::vector<InstanceId> places = observed.world.unused_claims;
+  for (const Instance& instance : observed.world.instances) places.push_back(instance.id);
+  for (const InstanceId place : places) {
+    shards = std::max(shards, place.shard + 1);
+    size = std::max(size, place.ordinal + 1);
+  }
+}
+
 // What is and what is asked for decide, never the direction of an earlier change. An uneven division that nobody asked
 // to change is left alone: an administrator may have made it.
 bool Picture::shall_reshape() const {
@@ -85,7 +100,7 @@ bool Picture::shall_reshape() const {
 void Picture::place_members() {
   std::set<InstanceId> places;
   for (int shard = 0; shard < shards; ++shard) {
-    for (int ordinal = 0; ordinal < size; ++ordinal) places.insert({shard, ordinal});
+    for (int ordinal = 0; ordinal < size_of(shard); ++ordinal) places.insert({shard, ordinal});
   }
   for (const Instance& instance : observed.world.instances) places.insert(instance.id);
 
@@ -93,7 +108,8 @@ void Picture::place_members() {
   for (const auto& [place, status] : observed.nodes) answered.insert(status.id);
   for (const InstanceId place : places) {
     Member member{.place = place, .instance = observed.world.find(place), .status = nullptr, .id = {}, .wanted = false};
-    member.wanted = place.shard < shards && place.ordinal < size;
+    member.wanted = place.shard < shards && place.ordinal < size_of(place.shard);
+    member.name = words.place(place);
     if (const auto it = observed.nodes.find(place); it != observed.nodes.end()) {
       member.status = &it->second;
       member.id = it->second.id;
@@ -108,8 +124,8 @@ void Picture::place_members() {
   for (const Member& member : members) {
     if (!member.answers()) continue;
     by_id_.emplace(member.id, &member);
-    const auto& migration = member.status->migration;
-    if (!migration || migration->state != Migration::State::kRunning) continue;
+    const Migration* migration = member.running_migration();
+    if (!migration) continue;
     migrating_.insert(member.id);
     migrating_.insert(migration->target);
   }
@@ -286,13 +302,21 @@ const NodeSummary* Picture::remembered(const NodeId& id) const {
   return it == memory.nodes.end() ? nullptr : &*it;
 }
 
+bool Picture::restart_asked(const Member& member) const {
+  if (member.instance == nullptr || member.instance->absent) return false;
+  if (member.instance->restart_asked) return true;
+  const NodeSummary* before = remembered(member.id);
+  if (before == nullptr || before->run != member.instance->incarnation) return false;
+  return before->restart_due || (restart_is_new() && formed_before);
+}
+
 std::string Picture::first_silence() const {
   std::string silence = silence_among(/*needed=*/true);
   return silence.empty() ? silence_among(/*needed=*/false) : silence;
 }
 
 std::string Picture::silence_among(bool needed) const {
-  if (!observed.world.complete) return "the world that runs the nodes did not answer completely";
+  if (!observed.world.complete) return "the operator has no complete list of the nodes";
   for (const Member& member : members) {
     if ((member.wanted && !member.joining) != needed) continue;
     if (!member.instance) {
@@ -301,7 +325,8 @@ std::string Picture::silence_among(bool needed) const {
     }
     const Life& life = member.instance->life;
     // Whoever never ran knows nothing either.
-    const bool never_ran = std::holds_alternative<Pending>(life) && member.id.is_null();
+    const bool has_ended = std::ranges::count(observed.world.ended, member.id, &EndedRun::node) != 0;
+    const bool never_ran = std::holds_alternative<Pending>(life) && (member.id.is_null() || has_ended);
     if (!member.wanted && (std::holds_alternative<Gone>(life) || never_ran)) continue;
     if (!member.answers()) return fmt::format("{} does not answer ({})", member.str(), describe(life));
     if (member.status->loading) return member.str() + " is loading its data";

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "operator/plan/plan.h"
+#include "operator/plan/wording.h"
 
 namespace guccho::ops {
 
@@ -18,12 +19,17 @@ struct Member {
   NodeId id;                           // as it answered, else as remembered; null: not known
   bool wanted = false;                 // the cluster shall have this place
   bool joining = false;                // of a shard that is to get its first slots: nobody depends on it yet
+  std::string name = {};               // as the user knows the place
 
   bool answers() const { return status != nullptr; }
   // Answers and has read its data: can take part.
   bool usable() const { return status && !status->loading; }
+  // The migration that runs from this node; null: none does, or the node is silent.
+  const Migration* running_migration() const {
+    return status && status->migration && status->migration->state == Migration::State::kRunning ? &*status->migration : nullptr;
+  }
   NodeAt at() const { return {place, id}; }
-  std::string str() const;  // "0-1 (3f2a91c0)"
+  const std::string& str() const { return name; }
 };
 
 class Picture {
@@ -35,10 +41,12 @@ class Picture {
   const Observed& observed;
   const RedisCluster& desired;
   const RedisClusterStatus& memory;  // what the last round said
+  const Wording words;
 
   // The shape to have now. A shard beyond those that are asked for is one of them until its last slot has left.
   int shards = 0;
   int size = 0;  // instances a shard
+  int size_of(int shard) const { return size + (memory.extra_replica == shard ? 1 : 0); }
 
   std::vector<Member> members;  // all places, wanted or present, ascending
 
@@ -78,6 +86,10 @@ class Picture {
   // The answering members that have this node in their table, but for itself.
   std::vector<const Member*> knowing(const NodeId& id) const;
   const NodeSummary* remembered(const NodeId& id) const;
+  // Whether a person asked for a restart of the run in this place.
+  bool restart_asked(const Member& member) const;
+  // The annotation guccho.io/restart has a value that no earlier round took up.
+  bool restart_is_new() const { return !desired.restart.empty() && desired.restart != memory.restarted; }
   // First place that cannot be heard, and why, in words: a wanted one, and if none of any. Empty: every place answers, apart
   // from those whose process has certainly ended. What everything irreversible asks is first_unheard() (death.h).
   std::string first_silence() const;
@@ -85,6 +97,7 @@ class Picture {
  private:
   std::string silence_among(bool needed) const;
   int shards_to_have() const;
+  void take_in_earlier_nodes();
   bool shall_reshape() const;
   void place_members();
   void claim_slots();

@@ -15,17 +15,21 @@ constexpr Millis kWaitGuarding{1000};  // only the operator notices a death
 constexpr Millis kWaitSettled{5000};
 
 // Two places that answer with one identity: a copied data directory. Nothing said by either can be told apart.
-std::optional<std::string> same_identity(const Observed& observed) {
+std::optional<std::string> same_identity(const Picture& picture) {
   std::map<NodeId, InstanceId> seen;
-  for (const auto& [place, status] : observed.nodes) {
+  for (const auto& [place, status] : picture.observed.nodes) {
     const auto [it, fresh] = seen.emplace(status.id, place);
-    if (!fresh) return fmt::format("{} and {} are both node {}", it->second.str(), place.str(), status.id.view());
+    if (fresh) continue;
+    return fmt::format("{} and {} are both node {}: delete the storage of the copy", picture.words.place(it->second),
+                       picture.words.place(place), status.id.view());
   }
   return std::nullopt;
 }
 
 Millis wait_for(const Plan& plan) {
-  if (!plan.steps.empty() || plan.status.phase != Phase::kReady) return kWaitBusy;
+  const bool stalled = plan.status.condition("Stalled")->status == ConditionStatus::kTrue;
+  if (!plan.steps.empty() || (plan.status.phase != Phase::kReady && !stalled)) return kWaitBusy;
+  if (stalled) return kWaitGuarding;
   const Condition* guarded = plan.status.condition("NoAutomaticFailover");
   return guarded && guarded->status == ConditionStatus::kTrue ? kWaitGuarding : kWaitSettled;
 }
@@ -35,11 +39,17 @@ Millis wait_for(const Plan& plan) {
 Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now) {
   const Picture picture(observed, desired);
   Draft draft;
+  draft.extra_replica = desired.status.extra_replica;
+  draft.pod_move = desired.status.pod_move;
+  if (const std::optional<Moves>& moves = desired.status.moves) {
+    draft.move_orders = moves->orders;
+    if (desired.status.observed_generation == desired.generation) draft.receivers = moves->receivers;
+  }
   if (desired.deleting) {
     draft.hold("Deleting", "the resource is being deleted");
   } else if (desired.spec.paused) {
     draft.hold("Paused", "spec.paused is set: nothing is changed");
-  } else if (const auto twice = same_identity(observed)) {
+  } else if (const auto twice = same_identity(picture)) {
     draft.hold("SameIdentity", *twice);
   } else {
     take_over(picture, draft, now);
@@ -48,22 +58,26 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
     forget_gone(picture, draft);
     assign_slots(picture, draft);
     attach_replicas(picture, draft);
+    follow_move_orders(picture, draft, now);
     shrink_replicas(picture, draft);
-    move_slots(picture, draft);
+    move_slots(picture, draft, now);
     remove_empty_shards(picture, draft);
     leave_evicted(picture, draft);
     roll_out(picture, draft);
     spread_primaries(picture, draft);
+    move_pods(picture, draft, now);
   }
   for (const Trouble& trouble : observed.world.troubles) draft.hold(trouble.reason, trouble.message);
   if (const auto failing = failing_files(picture)) draft.hold(failing->name, failing->message);
   Plan out;
   out.status = make_status(picture, draft, now);
+  out.news = news_of(picture, out.status);
+  out.last_ends = last_ends_of(picture, out.status, now);
   out.roles = roles_of(picture);
   out.steps = std::move(draft.steps);
   out.holds = std::move(draft.holds);
   for (const auto& blocked :
-       {draft.scale_in_blocked, draft.scale_out_blocked, draft.data_lost, draft.rollout_blocked}) {
+       {draft.scale_in_blocked, draft.scale_out_blocked, draft.rebalance_blocked, draft.data_lost, draft.rollout_blocked}) {
     if (blocked) out.holds.push_back(*blocked);
   }
   out.wait = wait_for(out);

@@ -15,10 +15,18 @@
 
 namespace guccho::ops {
 
+// An order to move slots that its source refused, or did not answer.
+struct RefusedMove {
+  std::string id;
+  std::string reason;
+};
+
 struct Observed {
   World world;
   // The answers of the nodes that were asked. One that is missing is silence: unknown, nothing else.
   std::map<InstanceId, NodeStatus> nodes;
+  std::map<InstanceId, std::string> errors = {};  // why a node that was asked gave no answer
+  std::map<NodeId, RefusedMove> refused_moves = {};  // by source, where that was the fate of its last order
 };
 
 // Something that would be done but must not be now, with its name and its reason.
@@ -28,14 +36,26 @@ struct Hold {
   friend bool operator==(const Hold&, const Hold&) = default;
 };
 
+// Something that happened to the cluster since the last round, for an event.
+struct News {
+  bool warning = false;
+  std::string reason;  // CamelCase
+  std::string message;
+};
+
 struct Plan {
   // Carried out in order. None depends on the effect of another, so that a refused one does not hold up the rest.
   std::vector<Step> steps;
   std::vector<Hold> holds;
+  std::vector<News> news;
   RedisClusterStatus status;
   std::map<InstanceId, Role> roles;  // of the nodes that answered
+  std::map<InstanceId, LastEnd> last_ends;  // also of a restart that is under way
   Millis wait{};                     // when to look again if nothing wakes us
 };
+
+// "Shard 0 at 2024-05-01T10:20:30.000Z: ... It had 200 keys at the last look, and went on with 0."
+std::string describe(const ShardLoss& loss);
 
 // The resource's own status is the memory of earlier rounds (which node lived where, was it formed). `now` dates
 // conditions, and tells their age. O(nodes^2), the size of all views.

@@ -108,7 +108,7 @@ std::string follower_in_any_view(const Picture& picture, const NodeId& id) {
     if (!viewer.answers()) continue;
     const auto follows = [&](const PeerView& peer) { return peer.role == Role::kReplica && peer.primary == id; };
     const auto found = std::ranges::find_if(viewer.status->peers, follows);
-    if (found != viewer.status->peers.end()) return found->id.str();
+    if (found != viewer.status->peers.end()) return picture.words.node(found->id);
   }
   return {};
 }
@@ -123,6 +123,10 @@ const Member* who_sees_it_well(const std::vector<const Member*>& knowing, const 
   return found == knowing.end() ? nullptr : *found;
 }
 
+std::string forget_by_hand(const Picture& picture, const NodeId& id) {
+  return picture.words.command_for_all(picture.knowing(id).front()->place, fmt::format("CLUSTER FORGET {}", id.view()));
+}
+
 // At every node that knows it, once all answer and nobody follows it. For one that owns slots it takes the proof that
 // what it held is gone.
 void forget_everywhere(const Picture& picture, const NodeId& id, const std::optional<Death>& death, Draft& draft) {
@@ -130,26 +134,29 @@ void forget_everywhere(const Picture& picture, const NodeId& id, const std::opti
   for (const Member& member : picture.members) {
     if (member.answers() && member.status->peer(id)) knowing.push_back(&member);
   }
-  if (knowing.empty()) return;
+  if (knowing.empty() || draft.majority_order_due) return;
+  const std::string name = picture.words.node(id);
   if (const std::string silence = first_unheard(picture); !silence.empty()) {
-    return draft.hold("NodeSilent", fmt::format("{} is not forgotten: {}", id.view(), silence));
+    return draft.hold("NodeSilent", fmt::format("{} is not forgotten: {}", name, silence));
   }
   if (const std::string follower = follower_in_any_view(picture, id); !follower.empty()) {
-    return draft.hold("StillFollowed", fmt::format("{} is not forgotten: {} follows it", id.view(), follower));
+    return draft.hold("StillFollowed", fmt::format("{} is not forgotten: {} follows it", name, follower));
   }
   std::optional<ProofOfDeath> proof;
   if (picture.owns_slots(id)) {
     if (!death || !death->data_gone) {
       return draft.hold("DataMayExist", fmt::format("{} ended and owns slots {}: nothing proves that its data is gone",
-                                                    id.view(), picture.slots_of(id).str()));
+                                                    name, picture.slots_of(id).str()));
     }
     if (const Member* viewer = who_sees_it_well(knowing, id)) {
       return draft.hold("NotFailedYet",
-                        fmt::format("{} is not forgotten: {} does not see it fail", id.view(), viewer->str()));
+                        fmt::format("{} is not forgotten: {} does not see it fail", name, viewer->str()));
     }
     proof = death->proof;
     draft.data_lost = Hold{"StorageLost", fmt::format("{} is gone with its storage, and no replica held its slots {}",
-                                                      id.view(), picture.slots_of(id).str())};
+                                                      name, picture.slots_of(id).str())};
+    // Only a remembered node has a proof.
+    draft.losses.push_back({picture.remembered(id)->instance.shard, *draft.data_lost, 0});
   }
   for (const Member* member : knowing) draft.add(Forget{member->at(), id, proof});
 }
@@ -221,19 +228,28 @@ void forget_gone(const Picture& picture, Draft& draft) {
     if (const auto death = death_of(picture, old.id)) {
       forget_everywhere(picture, old.id, death, draft);
     } else if (known_to_anyone(picture, old.id)) {
-      draft.hold("MayStillRun", fmt::format("{} of {} is not forgotten: nothing proves that it ended", old.id.view(),
-                                            old.instance.str()));
+      draft.hold("MayStillRun", picture.words.node(old.id) + " is not forgotten: nothing proves that it ended");
     }
   }
   for (const PeerView* stranger : failed_strangers(picture)) {
     if (another_answers_at(picture, *stranger)) {
       forget_everywhere(picture, stranger->id, /*death=*/std::nullopt, draft);
-    } else {
+    } else if (!picture.owns_slots(stranger->id)) {
       draft.hold("UnknownMember",
-                 fmt::format("{} at {}:{} has failed and is none of this resource's nodes: forget it by "
-                             "hand if it will not come back",
-                             stranger->id.view(), stranger->host, stranger->port));
+                 fmt::format("{} at {}:{} has failed and is none of this resource's nodes. If it will not come back: {}",
+                             stranger->id.view(), stranger->host, stranger->port, forget_by_hand(picture, stranger->id)));
     }
+  }
+  // While a place is silent or missing, the owner may be the node there.
+  if (!picture.all_wanted_answer) return;
+  for (const auto& [owner, slots] : picture.owned()) {
+    const auto viewers = picture.knowing(owner);
+    if (picture.by_id(owner) || picture.remembered(owner) || !picture.followers(owner).empty()) continue;
+    if (viewers.empty() || who_sees_it_well(viewers, owner)) continue;
+    draft.hold("UnknownOwner",
+               fmt::format("node {} owns slots {}, and no storage of this resource has it. Bring its storage back. To "
+                           "give up the keys of these slots for ever instead: {}",
+                           owner.view(), slots.str(), forget_by_hand(picture, owner)));
   }
 }
 

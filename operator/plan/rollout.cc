@@ -1,6 +1,6 @@
 // Rollout: nodes that run another revision than asked for are restarted, one at a time in the whole cluster, shard by
 // shard. In each shard the replicas come first, each in sync again before the next; then one of them takes the
-// primary's role, and the old primary is the last.
+// primary's role, and the old primary is the last. A shard without replicas gets one for that time.
 #include "operator/plan/rollout.h"
 
 #include <fmt/format.h>
@@ -19,31 +19,27 @@ bool is_partly(std::string_view revision, std::string_view wanted) {
   return revision.size() > wanted.size() && revision.starts_with(wanted) && revision[wanted.size()] == '+';
 }
 
-// The size that a shard has now: a smaller one would be refused, a greater one is the part of ensure_places().
-int present_size(const Picture& picture, int shard) {
-  int size = 0;
-  for (const Member& member : picture.members) {
-    if (member.instance && member.place.shard == shard) size = std::max(size, member.place.ordinal + 1);
-  }
-  return size;
+bool runs_revision(const Member& member, const std::string& revision) {
+  return member.instance->revision == revision || is_partly(member.instance->revision, revision);
 }
 
-Restart restart_of(const Picture& picture, const Member& member, const std::string& revision) {
-  return {member.at(), member.instance->incarnation, present_size(picture, member.place.shard), revision};
+Restart renewal_of(const Picture& picture, const Member& member, const std::string& revision) {
+  const Restart::Why why = runs_revision(member, revision) ? Restart::Why::kAsked : Restart::Why::kRollout;
+  return restart_of(picture, member, revision, why);
 }
 
-// Its process does not run, and never answered since it was started: perhaps it cannot run by its revision at all.
-bool never_ready(const Picture& picture, const Member& member) {
-  if (member.answers()) return false;
-  const Life& life = member.instance->life;
-  if (!std::holds_alternative<Gone>(life) && !std::holds_alternative<Pending>(life)) return false;
-  return std::ranges::none_of(picture.memory.nodes, [&](const NodeSummary& node) {
-    return node.instance == member.place && node.run == member.instance->incarnation;
-  });
+// A node that crashed in a pod of the new revision may crash again, and must not be all that its shard has by then.
+bool crashed_lately(const Picture& picture, const Member& member) {
+  constexpr Millis kWatched = std::chrono::minutes(1);
+  if (!member.instance || member.instance->last_end.empty()) return false;
+  const NodeSummary* before = picture.remembered(member.id);
+  if (!before || before->run != member.instance->incarnation) return true;
+  return before->last_end && picture.observed.world.at - before->last_end->at < kWatched;
 }
 
 // Why a node may not be ended now, in words: something else is under way or amiss. `candidate` itself need not be well.
-std::optional<std::string> unrest(const Picture& picture, const Rollout& rollout, const Member* candidate) {
+std::optional<std::string> unrest(const Picture& picture, const Rollout& rollout, const Draft& draft,
+                                  const Member* candidate) {
   if (std::string silence = first_unheard(picture); !silence.empty()) return silence;
   for (const Member& member : picture.members) {
     if (!member.answers()) continue;
@@ -52,12 +48,17 @@ std::optional<std::string> unrest(const Picture& picture, const Rollout& rollout
     if (&member == candidate) continue;
     // One that is behind is not waited for: perhaps its revision keeps it from being ready.
     const bool renewed = std::ranges::find(rollout.behind, &member) == rollout.behind.end();
-    if (member.wanted && member.instance && !member.instance->ready && renewed) return member.str() + " is not ready yet";
+    if (member.wanted && member.instance && !member.instance->ready && renewed)
+      return member.str() + " is not ready yet";
+    if (member.wanted && renewed && crashed_lately(picture, member))
+      return member.str() + " has crashed in the last minute";
     const NodeStatus& status = *member.status;
-    if (!status.migrating.empty() || !status.importing.empty() || picture.migrates(member.id))
-      return member.str() + " moves slots";
-    if (status.awaiting_data) return member.str() + " waits for who has its data";
+    const bool moves = !status.migrating.empty() || !status.importing.empty() || picture.migrates(member.id);
+    if (moves && !draft.in_stuck_move.contains(member.id)) return member.str() + " moves slots";
+    if (status.awaiting_data) return member.str() + " waits for the node that has its data";
     if (!member.wanted || picture.owns_slots(member.id)) continue;
+    // A new shard's primary has no slots yet, and may get none before the rollout has brought it more memory.
+    if (member.joining && picture.primary_of(member.place.shard) == &member) continue;
     if (status.role == Role::kPrimary || !status.in_sync) return member.str() + " is not in sync";
   }
   return candidate ? std::nullopt : not_formed(picture);
@@ -74,72 +75,142 @@ const Member* ailing(const Picture& picture, const Rollout& rollout) {
   return found == rollout.behind.end() ? nullptr : *found;
 }
 
-// What a place gets that starts next in these shards, where nobody is restarted for it: nodes that run it already, or
-// that a person restarts.
+// The revision of the next pod in shards where no node is restarted for it: the nodes run it already, or a person
+// restarts them, or a pod is missing that its present revision may keep from being made.
 void give_revision(const Picture& picture, const Rollout& rollout, bool also_behind, Draft& draft) {
   for (const auto& [shard, given] : picture.observed.world.revisions) {
-    if (shard >= picture.shards || given == rollout.revision || is_partly(given, rollout.revision)) continue;
+    if (given == rollout.revision || is_partly(given, rollout.revision)) continue;
+    const bool lacks_a_pod = std::ranges::any_of(picture.members, [&](const Member& member) {
+      return member.place.shard == shard && member.instance && member.instance->absent;
+    });
+    if (shard >= picture.shards && !lacks_a_pod) continue;
     const bool behind =
         std::ranges::any_of(rollout.behind, [&](const Member* member) { return member->place.shard == shard; });
     const int size = present_size(picture, shard);
-    if (size > 0 && (also_behind || !behind)) draft.add(EnsureShard{shard, size, rollout.revision});
+    if (size > 0 && (also_behind || !behind || lacks_a_pod)) draft.add(EnsureShard{shard, size, rollout.revision});
   }
 }
 
+// The resource allows the pause, and the next run loads all that this one writes.
+bool may_restart_from_files(const Picture& picture, const Member& primary) {
+  const RedisClusterSpec& spec = picture.desired.spec;
+  return spec.allow_pause && spec.persistence.mode != PersistenceMode::kNone && primary.instance->keeps_files &&
+         primary.status->persistence == to_string(spec.persistence.mode) && primary.status->persistence_error.empty();
+}
+
+// It starts with the wanted revision, so that the old node stays as it is until the new one has shown that it runs.
+void add_replica_for(const Picture& picture, int shard, const std::string& revision, Draft& draft) {
+  const World& world = picture.observed.world;
+  const bool last_one_leaves =
+      picture.memory.extra_replica ||
+      std::ranges::any_of(picture.members, [](const Member& m) { return m.instance && !m.wanted; }) ||
+      std::ranges::count(world.left_storage, InstanceId{shard, picture.size}, &StorageInfo::place);
+  const auto given = world.revisions.find(shard);
+  if (last_one_leaves) {
+    draft.rollout_waits = "a replica that is no longer needed leaves first";
+  } else if (given != world.revisions.end() && given->second != revision && !is_partly(given->second, revision)) {
+    draft.add(EnsureShard{shard, picture.size, revision});
+  } else {
+    draft.extra_replica = shard;
+    draft.rollout_waits = fmt::format("shard {} gets a replica for the time of its restart", shard);
+  }
+}
+
+// The extra replica leaves once the shard's own nodes are renewed and have the data again.
+void release_extra_replica(const Picture& picture, const Rollout& rollout, Draft& draft) {
+  if (!draft.extra_replica || (draft.pod_move && !draft.pod_move->over)) return;
+  const int shard = *draft.extra_replica;
+  const Member* extra = picture.at({shard, picture.size});
+  const bool extra_serves = extra && picture.owns_slots(extra->id);
+  const bool needed = std::ranges::any_of(picture.members, [&](const Member& member) {
+    if (member.place.shard != shard || member.place.ordinal >= picture.size || !member.wanted) return false;
+    if (std::ranges::count(rollout.behind, &member) != 0) return picture.size == 1;
+    return extra_serves && !(member.usable() && member.status->role == Role::kReplica && member.status->in_sync);
+  });
+  if (!needed) draft.extra_replica.reset();
+}
+
 // The next one of a shard whose replicas are up to date, or which has none. False: it must be left as it is.
-bool renew_primary(const Picture& picture, const Member& primary, const std::string& revision, Draft& draft) {
-  const auto renewed = [&](const Member& member) {
-    return member.instance->revision == revision || is_partly(member.instance->revision, revision);
-  };
+bool renew_primary(const Picture& picture, const Rollout& rollout, const Member& primary, Draft& draft) {
+  const auto renewed = [&](const Member& member) { return std::ranges::count(rollout.behind, &member) == 0; };
   if (const Member* heir = successor_of(picture, primary, renewed)) {
     draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});
     return true;
   }
-  // Nothing proves that this run has files, or that they outlive its pod. With replicas that are no successors, it
-  // waits for these.
-  if (primary.status->keys == 0 && picture.followers(primary.id).empty()) {
-    draft.add(restart_of(picture, primary, revision));
-    return true;
+  if (!picture.followers(primary.id).empty() || picture.size_of(primary.place.shard) > 1) {
+    if (!draft.rollout_blocked) {
+      draft.rollout_blocked =
+          Hold{"NoSyncedReplica", fmt::format("{} is not restarted until a replica that stays on its "
+                                              "machine is in sync",
+                                              primary.str())};
+    }
+    return false;
   }
-  if (!draft.rollout_blocked) {
-    draft.rollout_blocked = Hold{
-        "NoSyncedReplica", fmt::format("{} holds {} keys and no replica in sync has them: a restart could lose them. "
-                                       "Set replicasPerPrimary to 1 or more",
-                                       primary.str(), primary.status->keys)};
+  if (primary.status->keys == 0 || may_restart_from_files(picture, primary)) {
+    draft.add(renewal_of(picture, primary, rollout.revision));
+  } else {
+    add_replica_for(picture, primary.place.shard, rollout.revision, draft);
   }
-  return false;
+  return true;
 }
 
 // Replicas before their primary.
 void renew_next(const Picture& picture, const Rollout& rollout, Draft& draft) {
-  std::map<int, std::vector<const Member*>> shards;
-  for (const Member* member : rollout.behind) shards[member->place.shard].push_back(member);
-  for (const auto& [shard, members] : shards) {
-    const auto replica = std::ranges::find_if(members, [&](const Member* m) { return !picture.owns_slots(m->id); });
-    if (replica != members.end()) return draft.add(restart_of(picture, **replica, rollout.revision));
-    if (renew_primary(picture, *members.front(), rollout.revision, draft)) return;
+  std::map<std::pair<bool, int>, std::vector<const Member*>> shards;
+  for (const Member* member : rollout.behind) {
+    const int shard = member->place.shard;
+    shards[{picture.memory.extra_replica != shard, shard}].push_back(member);
   }
+  for (const auto& [order, members] : shards) {
+    const auto replica = std::ranges::find_if(members, [&](const Member* m) { return !picture.owns_slots(m->id); });
+    if (replica != members.end()) return draft.add(renewal_of(picture, **replica, rollout.revision));
+    if (renew_primary(picture, rollout, *members.front(), draft)) return;
+  }
+}
+
+// The world knows from the spec alone that it would refuse every step, and refusals would slow the rounds down.
+bool is_refused(const Picture& picture, const Rollout& rollout, Draft& draft) {
+  for (const Trouble& trouble : picture.observed.world.troubles) {
+    const bool by_spec =
+        (trouble.type == "ConfigInvalid" && trouble.reason == "Refused") || trouble.reason == "NotAllowed";
+    if (!by_spec) continue;
+    if (!rollout.behind.empty()) draft.rollout_blocked = Hold{trouble.type, trouble.message};
+    return true;
+  }
+  return false;
 }
 
 std::string places(const std::vector<const Member*>& members) {
   std::string text;
-  for (const Member* member : members) text += (text.empty() ? "" : ", ") + member->place.str();
+  for (const Member* member : members) text += (text.empty() ? "" : ", ") + member->str();
   return text;
 }
 
 }  // namespace
+
+int present_size(const Picture& picture, int shard) {
+  int size = 0;
+  for (const Member& member : picture.members) {
+    if (member.instance && member.place.shard == shard) size = std::max(size, member.place.ordinal + 1);
+  }
+  return size;
+}
+
+Restart restart_of(const Picture& picture, const Member& member, const std::string& revision, Restart::Why why) {
+  return {member.at(), member.instance->incarnation, present_size(picture, member.place.shard), revision, why};
+}
 
 Rollout rollout_of(const Picture& picture) {
   Rollout out{.revision = revision_of(picture.desired), .total = 0, .behind = {}, .partly = {}};
   for (const Member& member : picture.members) {
     if (!member.wanted || !member.instance) continue;
     ++out.total;
-    const std::string& runs = member.instance->revision;
-    if (runs.empty()) continue;  // nothing ran here yet: it begins with what its shard was given
-    if (is_partly(runs, out.revision)) {
-      out.partly.push_back(&member);
-    } else if (runs != out.revision) {
+    // Nothing runs here: the next process begins with what its shard was given.
+    if (member.instance->revision.empty() || member.instance->absent) continue;
+    if (!runs_revision(member, out.revision) || picture.restart_asked(member)) {
       out.behind.push_back(&member);
+    } else if (member.instance->revision != out.revision) {
+      out.partly.push_back(&member);
     }
   }
   return out;
@@ -147,25 +218,21 @@ Rollout rollout_of(const Picture& picture) {
 
 void roll_out(const Picture& picture, Draft& draft) {
   if (!picture.observed.world.complete) return;
-  const Rollout rollout = rollout_of(picture);
+  Rollout rollout = rollout_of(picture);
   const bool by_hand = picture.desired.spec.update_strategy == UpdateStrategy::kOnDelete;
-  give_revision(picture, rollout, by_hand, draft);
-  if (by_hand) return;
-  bool some_never_ran = false;
-  for (const Member* member : rollout.behind) {
-    if (!never_ready(picture, *member)) continue;
-    draft.add(restart_of(picture, *member, rollout.revision));
-    some_never_ran = true;
-  }
-  if (rollout.behind.empty() || some_never_ran) return;
+  const bool fits = !is_refused(picture, rollout, draft) && make_room_for(picture, rollout, draft);
+  if (fits) give_revision(picture, rollout, by_hand, draft);
+  if (by_hand) std::erase_if(rollout.behind, [&](const Member* member) { return !picture.restart_asked(*member); });
+  release_extra_replica(picture, rollout, draft);
+  if (!fits || (!by_hand && replace_stuck(picture, rollout, draft)) || rollout.behind.empty()) return;
   if (!draft.steps.empty()) {
     draft.rollout_waits = "other steps come first";
     return;
   }
-  if (const Member* member = ailing(picture, rollout); member && !unrest(picture, rollout, member)) {
-    return draft.add(restart_of(picture, *member, rollout.revision));
+  if (const Member* member = ailing(picture, rollout); member && !unrest(picture, rollout, draft, member)) {
+    return draft.add(renewal_of(picture, *member, rollout.revision));
   }
-  if (auto why = unrest(picture, rollout, nullptr)) {
+  if (auto why = unrest(picture, rollout, draft, nullptr)) {
     draft.rollout_waits = std::move(*why);
     return;
   }
@@ -177,12 +244,14 @@ std::optional<Hold> rollout_pending(const Picture& picture, const Draft& draft) 
   if (rollout.behind.empty() && rollout.partly.empty()) return std::nullopt;
   if (rollout.behind.empty()) {
     const std::string missing = rollout.partly.front()->instance->revision.substr(rollout.revision.size() + 1);
-    return Hold{"WaitsForStop", fmt::format("{} run it but for what cannot change while others run ({})",
+    return Hold{"WaitsForStop", fmt::format("{} run the spec, but for a part that changes only when no node runs ({})",
                                             places(rollout.partly), missing)};
   }
   const std::string progress =
       fmt::format("{} of {} restarted", rollout.total - static_cast<int>(rollout.behind.size()), rollout.total);
-  if (picture.desired.spec.update_strategy == UpdateStrategy::kOnDelete) {
+  if (picture.desired.spec.update_strategy == UpdateStrategy::kOnDelete && !draft.rollout_blocked &&
+      !draft.rollout_waits &&
+      std::ranges::none_of(rollout.behind, [&](const Member* member) { return picture.restart_asked(*member); })) {
     return Hold{"OnDelete",
                 fmt::format("{}; these wait for somebody to restart them: {}", progress, places(rollout.behind))};
   }

@@ -4,18 +4,29 @@
 #include <string>
 #include <vector>
 
-#include "operator/plan/picture.h"
+#include "operator/plan/behaviours.h"
 
 namespace guccho::ops {
 
 struct Rollout {
   std::string revision;               // what every place shall run
   int total = 0;                      // places that stay and exist
-  std::vector<const Member*> behind;  // of those: run another one
+  std::vector<const Member*> behind;  // of those: run another one, or a person asked for their restart
   // Run it as far as their world could give it while others run: the name of its revision goes on with "+" and what is
   // missing. A restart would not change that.
   std::vector<const Member*> partly;
 };
 Rollout rollout_of(const Picture& picture);
+
+// The size that a shard has now: a smaller one would be refused, a greater one is the part of ensure_places().
+int present_size(const Picture& picture, int shard);
+Restart restart_of(const Picture& picture, const Member& member, const std::string& revision, Restart::Why why);
+
+// rollout_stuck.cc: nodes that cannot run by their revision get the wanted one out of turn. True if some do.
+bool replace_stuck(const Picture& picture, const Rollout& rollout, Draft& draft);
+
+// rollout_memory.cc: whether the data fits into nodes of the new revision. If not, the draft says why, or has the steps
+// that shrink a cache, and no shard may be given that revision yet.
+bool make_room_for(const Picture& picture, const Rollout& rollout, Draft& draft);
 
 }  // namespace guccho::ops

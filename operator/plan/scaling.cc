@@ -24,14 +24,18 @@ std::optional<Hold> retire(const Picture& picture, const Member& leaving, Draft&
   const auto block = [&](const char* name, const std::string& why) {
     return Hold{name, fmt::format("{} stays: {}", leaving.str(), why)};
   };
-  const bool dead = std::holds_alternative<Gone>(leaving.instance->life);
+  // A pod that never started has no process either.
+  const bool never_started = std::holds_alternative<Pending>(leaving.instance->life) &&
+                             (leaving.id.is_null() || death_of(picture, leaving.id));
+  const bool dead = std::holds_alternative<Gone>(leaving.instance->life) || never_started;
   if (std::holds_alternative<Terminating>(leaving.instance->life)) return std::nullopt;  // on its way
   if (!leaving.answers() && !dead) {
     return block("NodeSilent", fmt::format("it does not answer ({})", describe(leaving.instance->life)));
   }
   if (const std::string silence = first_unheard(picture); !silence.empty()) return block("NodeSilent", silence);
   if (picture.owns_slots(leaving.id)) {
-    if (picture.migrates(leaving.id)) return std::nullopt;  // no other one is ordered before it hands its role over
+    // No other move is ordered before it hands its role over.
+    if (picture.migrates(leaving.id) && !draft.in_stuck_move.contains(leaving.id)) return std::nullopt;
     const Member* heir = leaving.answers() ? successor_in(picture, leaving) : nullptr;
     if (!heir) return block("NoSyncedReplica", "it is the primary, and no replica that stays is in sync");
     draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});
@@ -61,7 +65,7 @@ void release_left_storage(const Picture& picture, Draft& draft) {
   for (const StorageInfo& storage : picture.observed.world.left_storage) {
     const InstanceId place = storage.place;
     const bool of_a_shard = place.shard >= picture.shards || picture.to_be_remade(place.shard);
-    if (storage.state != StorageState::kPresent || (!of_a_shard && place.ordinal < picture.size)) continue;
+    if (storage.state != StorageState::kPresent || (!of_a_shard && place.ordinal < picture.size_of(place.shard))) continue;
     bool known = false;
     bool remembered = false;
     for (const NodeSummary& node : picture.memory.nodes) {
@@ -71,7 +75,7 @@ void release_left_storage(const Picture& picture, Draft& draft) {
     }
     if (known || (of_a_shard && !remembered)) continue;
     draft.add(
-        ReleaseStorage{storage.id, fmt::format("place {} was removed and every node forgot its node", place.str())});
+        ReleaseStorage{storage.id, fmt::format("{} was removed, and every node has forgotten it", picture.words.place(place))});
   }
 }
 

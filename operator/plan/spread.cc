@@ -1,7 +1,10 @@
-// Primaries vote. If one machine has so many of them that the others are no majority, its end leaves nobody who can elect
-// their replicas: then primaries hand their role to replicas on other machines.
+// Primaries vote. If one machine has so many of them that the others are no majority, its end leaves nobody who can
+// elect their replicas: then primaries hand their role to replicas on other machines.
+#include "operator/plan/spread.h"
+
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <deque>
 #include <set>
 
@@ -12,41 +15,17 @@
 namespace guccho::ops {
 namespace {
 
-// Below this number of primaries all members vote, whatever their role.
-constexpr size_t kPrimariesThatVote = 3;
+// Fewer decide nothing by vote. With fewer primaries, all members vote.
+constexpr size_t kFewestVoters = 3;
 
-struct Machines {
-  std::map<std::string, std::vector<const Member*>> primaries;
-  size_t total = 0;
-  // So many may end with one machine: the others are a majority.
-  size_t most() const { return (total - 1) / 2; }
-  size_t on(const std::string& machine) const {
-    const auto found = primaries.find(machine);
-    return found == primaries.end() ? 0 : found->second.size();
-  }
-};
-
-// Nothing when it does not matter, or when some machine is not known.
-std::optional<Machines> machines_of(const Picture& picture) {
-  Machines out;
-  for (const Member& member : picture.members) {
-    if (!picture.owns_slots(member.id)) continue;
-    if (!member.instance || member.instance->host_name.empty()) return std::nullopt;
-    out.primaries[member.instance->host_name].push_back(&member);
-    ++out.total;
-  }
-  if (out.total < kPrimariesThatVote) return std::nullopt;
-  return out;
-}
-
-// The shortest chain of hand-overs that leads from this machine to one that may have more. The last of them is done first,
-// so that no machine ever gets too many; the next plan finds a shorter chain.
-const Member* last_heir(const Picture& picture, const Machines& machines, const std::string& from) {
+// The shortest chain of hand-overs that leads from this machine to one that may have more. The last of them is done
+// first, so that no machine ever gets too many; the next plan finds a shorter chain.
+const Member* last_heir(const Picture& picture, const VoterPlacement& machines, const std::string& from) {
   std::set<std::string> seen = {from};
   std::deque<std::string> queue = {from};
   for (; !queue.empty(); queue.pop_front()) {
-    const auto here = machines.primaries.find(queue.front());
-    if (here == machines.primaries.end()) continue;
+    const auto here = machines.by_machine.find(queue.front());
+    if (here == machines.by_machine.end()) continue;
     for (const Member* primary : here->second) {
       const auto elsewhere = [&](const Member& replica) {
         return !replica.instance->host_name.empty() && !seen.contains(replica.instance->host_name);
@@ -64,27 +43,55 @@ const Member* last_heir(const Picture& picture, const Machines& machines, const 
 
 }  // namespace
 
+size_t VoterPlacement::on(const std::string& machine) const {
+  const auto found = by_machine.find(machine);
+  return found == by_machine.end() ? 0 : found->second.size();
+}
+
+size_t VoterPlacement::excess() const {
+  size_t sum = 0;
+  for (const auto& [machine, voters] : by_machine) sum += voters.size() - std::min(voters.size(), most());
+  return sum;
+}
+
+std::optional<VoterPlacement> placement_of_voters(const Picture& picture) {
+  VoterPlacement out;
+  out.all_vote = picture.owned().size() < kFewestVoters;
+  for (const Member& member : picture.members) {
+    const bool stays = member.wanted && member.place.ordinal < picture.size;
+    if (!(out.all_vote ? stays : picture.owns_slots(member.id))) continue;
+    if (!member.instance || member.instance->host_name.empty()) return std::nullopt;
+    out.by_machine[member.instance->host_name].push_back(&member);
+    ++out.total;
+  }
+  if (out.total < kFewestVoters) return std::nullopt;
+  return out;
+}
+
 std::optional<std::string> majority_on_one_machine(const Picture& picture) {
-  const auto machines = machines_of(picture);
-  if (!machines) return std::nullopt;
-  for (const auto& [machine, primaries] : machines->primaries) {
-    if (primaries.size() <= machines->most()) continue;
-    return fmt::format("{} of {} primaries run on {}: if it fails, too few are left to elect their replicas",
-                       primaries.size(), machines->total, machine);
+  const auto placement = placement_of_voters(picture);
+  if (!placement) return std::nullopt;
+  for (const auto& [machine, voters] : placement->by_machine) {
+    if (voters.size() <= placement->most()) continue;
+    return fmt::format("{} of {} {} run on {}: if it fails, too few are left to elect {}", voters.size(),
+                       placement->total, placement->all_vote ? "voting nodes" : "primaries", machine,
+                       placement->all_vote ? "a replica" : "their replicas");
   }
   return std::nullopt;
 }
 
+bool is_at_peace(const Picture& picture, const Draft& draft) {
+  if (!draft.steps.empty() || !picture.formed_before || picture.reshaping || not_formed(picture)) return false;
+  return picture.desired.spec.update_strategy == UpdateStrategy::kOnDelete || rollout_of(picture).behind.empty();
+}
+
 void spread_primaries(const Picture& picture, Draft& draft) {
-  // Only in peace: a hand-over for the sake of a fault that may come must not meet one that is there.
-  if (!draft.steps.empty() || !picture.formed_before || picture.reshaping || not_formed(picture)) return;
-  const bool rolls_out = picture.desired.spec.update_strategy != UpdateStrategy::kOnDelete;
-  if (rolls_out && !rollout_of(picture).behind.empty()) return;
-  const auto machines = machines_of(picture);
-  if (!machines) return;
-  for (const auto& [machine, primaries] : machines->primaries) {
-    if (primaries.size() <= machines->most()) continue;
-    if (const Member* heir = last_heir(picture, *machines, machine)) {
+  const auto placement = placement_of_voters(picture);
+  if (!placement || placement->all_vote || placement->excess() == 0) return;
+  if (picture.memory.extra_replica || !is_at_peace(picture, draft)) return;
+  for (const auto& [machine, primaries] : placement->by_machine) {
+    if (primaries.size() <= placement->most()) continue;
+    if (const Member* heir = last_heir(picture, *placement, machine)) {
       return draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});
     }
   }

@@ -5,13 +5,9 @@
 #include <set>
 
 #include "operator/plan/behaviours.h"
-#include "operator/plan/death.h"
 
 namespace guccho::ops {
 namespace {
-
-// How long DataLost stays True after a loss, so that a person sees it and old news does not stay for ever.
-constexpr Millis kDataLostShown = std::chrono::hours(24);
 
 // Why something is not as asked for: the first reason, in the order of the places. Nothing: it is.
 using Reason = std::optional<Hold>;
@@ -38,27 +34,30 @@ class StatusMaker {
     out_.version = memory_.version;
     out_.image = memory_.image;
     out_.selector = fmt::format("guccho.io/cluster={},guccho.io/role=primary", picture_.desired.key.name);
-    list_nodes();
-    count();
-    const Reason unready = not_ready();
+    out_.spread = memory_.spread;
+    out_.restarted = picture_.restart_is_new() ? picture_.desired.restart : memory_.restarted;
+    out_.extra_replica = draft_.extra_replica;
+    out_.pod_move = draft_.pod_move;
+    out_.nodes = nodes_of(picture_, draft_, now_);
+    Condition ready = readiness(picture_);
+    count(ready.status == ConditionStatus::kUnknown);
+    const Reason unready = ready.status == ConditionStatus::kTrue ? Reason() : make(ready.reason, ready.message);
     const auto unformed = not_formed(picture_);
     const bool formed = picture_.formed_before ? !draft_.data_lost : !unformed && !unready;
     out_.shards = shards(formed);
     const Reason degraded = formed ? is_degraded(unformed) : std::nullopt;
     const Reason progress = progressing(formed, unformed);
-    put("Ready", !unready && formed,
-        unready  ? *unready
-        : formed ? make("AllSlotsServed", "every slot is served")
-                 : make("NotFormed", unformed.value_or("")));
-    put("Progressing", bool(progress), progress.value_or(make("Settled", "nothing is to be done")));
+    if (!unready && !formed) ready = {"Ready", ConditionStatus::kFalse, "NotFormed", unformed.value_or("")};
+    put(std::move(ready));
     put("Degraded", bool(degraded), degraded.value_or(make("AsAskedFor", "every instance does what it shall")));
     put("ClusterFormed", formed,
         formed ? make("EveryViewAgrees", "every node sees the same cluster")
                : make("Forming", unformed.value_or("verifying")));
-    put_slots();
+    put(slot_assignment(picture_));
     put_failover();
     put_hold("ScaleInBlocked", draft_.scale_in_blocked);
     put_hold("ScaleOutBlocked", draft_.scale_out_blocked);
+    if (draft_.rebalance_blocked) put("RebalanceBlocked", true, *draft_.rebalance_blocked);
     put_placement();
     put_data_lost();
     put_revision();
@@ -66,8 +65,9 @@ class StatusMaker {
     put_troubles();
     if (const auto failing = failing_files(picture_)) put("PersistenceFailing", true, *failing);
     if (const auto use = cross_slot_use(picture_)) put("CrossSlotCommands", true, *use);
+    put_foreign_keys();
     put_moves(picture_, draft_, now_, out_);
-    out_.phase = phase(formed, bool(unready), bool(degraded), bool(progress));
+    put_change(formed, unready ? unready : degraded, progress);
     return std::move(out_);
   }
 
@@ -77,27 +77,25 @@ class StatusMaker {
                                     is_true ? ConditionStatus::kTrue : ConditionStatus::kFalse, why.name, why.message,
                                     now_));
   }
+  void put(Condition c) {
+    out_.conditions.push_back(dated(memory_, std::move(c.type), c.status, std::move(c.reason), std::move(c.message), now_));
+  }
   void put_hold(std::string type, const std::optional<Hold>& hold) {
     put(std::move(type), bool(hold), hold.value_or(make("NotBlocked", "")));
   }
 
   int shards(bool formed) const;
-  void list_nodes();
-  NodeSummary summary_of(const Member& member) const;
-  bool in_sync_of(const Member& member) const;
-  void count();
-  Reason not_ready() const;
+  void count(bool unreachable);
   Reason is_degraded(const std::optional<std::string>& unformed) const;
   Reason progressing(bool formed, const std::optional<std::string>& unformed) const;
-  void put_slots();
   void put_failover();
   void put_placement();
   void put_data_lost();
   void put_revision();
   void put_paused();
   void put_troubles();
-  std::optional<Hold> fresh_loss() const;
-  Phase phase(bool formed, bool unready, bool degraded, bool progress) const;
+  void put_foreign_keys();
+  void put_change(bool formed, const Reason& unwell, Reason progress);
 
   const Picture& picture_;
   const Draft& draft_;
@@ -106,78 +104,13 @@ class StatusMaker {
   RedisClusterStatus out_;
 };
 
-// A replica whose primary is silent keeps what was last said of it: its link is down because of the primary, and
-// whether it held everything is what a take-over asks.
-bool StatusMaker::in_sync_of(const Member& member) const {
-  if (member.status->role == Role::kPrimary) return !member.status->awaiting_data;
-  const Member* primary = picture_.by_id(member.status->primary);
-  const bool primary_has_its_data = primary && !primary->status->awaiting_data;
-  return primary_has_its_data ? member.status->in_sync : was_in_sync(picture_, member);
-}
-
-NodeSummary StatusMaker::summary_of(const Member& member) const {
-  const NodeSummary* before = picture_.remembered(member.id);
-  // While it waits for who has its data, what it held is not forgotten: only that tells a loss.
-  const bool keep = member.status->awaiting_data && before;
-  const Instance* instance = member.instance;
-  return {.id = member.id,
-          .instance = member.place,
-          .role = member.status->role,
-          .zone = instance ? instance->zone : "",
-          .slots = picture_.owns_slots(member.id) ? picture_.slots_of(member.id).str() : "",
-          .in_sync = in_sync_of(member),
-          .generation = keep ? before->generation : member.status->generation,
-          .run = instance ? instance->incarnation : Incarnation(),
-          .machine = instance ? instance->host_name : "",
-          .boot = instance ? instance->boot : "",
-          .volume = instance ? instance->volume : "",
-          .ended = std::nullopt};
-}
-
 int StatusMaker::shards(bool formed) const {
   const bool assigns =
       std::ranges::any_of(draft_.steps, [](const Step& step) { return std::holds_alternative<AssignSlots>(step); });
   return memory_.shards > 0 || picture_.formed_before || formed || assigns ? picture_.shards : 0;
 }
 
-void StatusMaker::list_nodes() {
-  std::set<NodeId> listed;
-  for (const Member& member : picture_.members) {
-    if (member.answers() && listed.insert(member.id).second) out_.nodes.push_back(summary_of(member));
-  }
-  // Nodes of earlier rounds that are silent, or that someone still knows, or whose storage is still there.
-  const bool all_heard = first_unheard(picture_).empty();
-  std::vector<NodeSummary> kept;
-  for (const NodeSummary& old : memory_.nodes) {
-    if (listed.contains(old.id)) continue;
-    const Member* place = picture_.at(old.instance);
-    const bool place_is_its = place && place->instance && !place->answers();
-    const bool known = known_to_anyone(picture_, old.id);
-    const auto& left = picture_.observed.world.left_storage;
-    const bool stored = std::ranges::find(left, old.instance, &StorageInfo::place) != left.end() && !place;
-    const auto death = death_of(picture_, old.id);
-    const bool may_serve = !death && !old.slots.empty();
-    // Whoever is silent may know it: nothing is dropped before everyone answered.
-    if (!all_heard || place_is_its || known || stored || may_serve) {
-      kept.push_back(old);
-      if (death) {
-        kept.back().run = death->proof.incarnation;
-        // Stays proven, also when the world forgets it.
-        if (is_final(death->proof.evidence)) kept.back().ended = death->proof.evidence;
-      }
-      // What the others say about its slots: it may have lost them since.
-      if (picture_.owns_slots(old.id)) {
-        kept.back().slots = picture_.slots_of(old.id).str();
-      } else if (picture_.unowned().empty()) {
-        kept.back().slots.clear();
-      }
-    }
-  }
-  out_.nodes.insert(out_.nodes.begin(), kept.begin(), kept.end());
-  std::ranges::stable_sort(out_.nodes, {}, &NodeSummary::instance);
-}
-
-void StatusMaker::count() {
+void StatusMaker::count(bool unreachable) {
   for (const Member& member : picture_.members) {
     if (!member.answers()) continue;
     const bool primary = member.status->role == Role::kPrimary;
@@ -187,32 +120,10 @@ void StatusMaker::count() {
         primary ? picture_.owns_slots(member.id) && !member.status->awaiting_data : member.status->in_sync;
     if (member.wanted && member.usable() && ready) ++out_.ready_instances;
   }
-}
-
-// Why not every slot is served.
-Reason StatusMaker::not_ready() const {
-  if (const SlotSet unowned = picture_.unowned(); !unowned.empty()) {
-    return make("SlotsNotAssigned", fmt::format("{} slots have no owner", unowned.size()));
-  }
-  for (const auto& [owner, slots] : picture_.owned()) {
-    const Member* member = picture_.by_id(owner);
-    if (!member) {
-      return make("OwnerSilent", fmt::format("{}, owner of slots {}, does not answer", owner.view(), slots.str()));
-    }
-    if (member->status->loading) return make("OwnerLoading", fmt::format("{} loads its data", member->str()));
-    if (member->status->awaiting_data) {
-      return make("OwnerWithoutData", fmt::format("{} came back without its data and waits for a replica to take over "
-                                                  "slots {}",
-                                                  member->str(), slots.str()));
-    }
-  }
-  for (const Member& member : picture_.members) {
-    if (member.wanted && member.usable() && !member.status->cluster_ok && picture_.owns_slots(member.id)) {
-      return make("ClusterDown", fmt::format("{} sees the cluster as down", member.str()));
-    }
-  }
-  if (!picture_.views_agree) return make("ViewsDiffer", "the nodes do not agree yet who owns each slot");
-  return std::nullopt;
+  if (!unreachable) return;
+  // An autoscaler reads these, and the nodes may well serve.
+  out_.primaries = std::max(out_.primaries, memory_.primaries);
+  out_.replicas = std::max(out_.replicas, memory_.replicas);
 }
 
 Reason StatusMaker::is_degraded(const std::optional<std::string>& unformed) const {
@@ -234,25 +145,32 @@ Reason StatusMaker::is_degraded(const std::optional<std::string>& unformed) cons
 
 Reason StatusMaker::progressing(bool formed, const std::optional<std::string>& unformed) const {
   if (draft_.scaling) return draft_.scaling;
-  if (!draft_.steps.empty()) return make(std::string(name_of(draft_.steps[0])), describe(draft_.steps[0]));
+  if (!draft_.steps.empty()) return make(std::string(name_of(draft_.steps[0])), picture_.words.step(draft_.steps[0]));
   if (!formed) return make("Forming", draft_.holds.empty() ? unformed.value_or("verifying") : draft_.holds[0].message);
   // Only the next plan goes on from a formation that was just seen to be complete.
   if (const int asked = picture_.desired.spec.primaries; asked > picture_.shards) {
     return make("ScalingOut", fmt::format("{} of {} shards are there", picture_.shards, asked));
+  }
+  if (!picture_.formed_before && picture_.desired.spec.primaries < picture_.shards) {
+    return make("ScalingIn", "the shards beyond spec.primaries are removed next");
   }
   for (const Member& member : picture_.members) {
     if (member.instance && !member.wanted && member.place.shard < picture_.shards && !draft_.scale_in_blocked) {
       return make("ScalingIn", member.str() + " is being removed");
     }
   }
+  if (picture_.desired.spec.paused) return std::nullopt;
+  const Reason pending = rollout_pending(picture_, draft_);
+  if (pending && !draft_.rollout_blocked && (pending->name == "Waiting" || pending->name == "RollingOut")) {
+    return make("RollingOut", pending->message);
+  }
+  if (draft_.pod_move && !draft_.pod_move->over) {
+    return make("MovingPod", picture_.words.place(draft_.pod_move->place) + " moves to another machine");
+  }
+  if (memory_.extra_replica && !draft_.rollout_blocked) {
+    return make("ExtraReplica", fmt::format("shard {} has one more replica for a while", *memory_.extra_replica));
+  }
   return std::nullopt;
-}
-
-void StatusMaker::put_slots() {
-  const SlotSet unowned = picture_.unowned();
-  put("SlotsAssigned", unowned.empty(),
-      unowned.empty() ? make("AllAssigned", "every slot has an owner")
-                      : make("Unassigned", fmt::format("{} slots have no owner", unowned.size())));
 }
 
 void StatusMaker::put_failover() {
@@ -282,6 +200,11 @@ void StatusMaker::put_placement() {
     }
     if (own.size() == 1 && !limited) {
       limited = make("SameMachine", fmt::format("all instances of shard {} run on {}", shard, *own.begin()));
+      if (picture_.observed.world.has_pods) {
+        limited->message += fmt::format(". Once another machine has room: kubectl delete pod -n {} -l guccho.io/cluster={},"
+                                        "guccho.io/shard={},guccho.io/role=replica",
+                                        picture_.desired.key.namespace_name, picture_.desired.key.name, shard);
+      }
     }
   }
   if (auto majority = limited ? std::nullopt : majority_on_one_machine(picture_)) {
@@ -290,28 +213,10 @@ void StatusMaker::put_placement() {
   put("PlacementLimited", bool(limited), limited.value_or(make("NotLimited", "")));
 }
 
-// A loss that this plan accepts, or a primary that still owns its slots but whose data does not continue what it held.
-std::optional<Hold> StatusMaker::fresh_loss() const {
-  if (draft_.data_lost) return draft_.data_lost;
-  if (draft_.empty_heir) return draft_.empty_heir;
-  for (const Member& member : picture_.members) {
-    if (!member.answers() || member.status->role != Role::kPrimary || member.status->awaiting_data) continue;
-    const NodeSummary* before = picture_.remembered(member.id);
-    const bool was_owner = before && before->role == Role::kPrimary && !before->slots.empty();
-    if (!was_owner || before->generation.value == 0 || member.status->base <= before->generation) continue;
-    if (!picture_.owns_slots(member.id)) continue;
-    if (picture_.desired.spec.persistence.mode != PersistenceMode::kNone && member.status->keys != 0) {
-      return make("RestartedFromFiles", member.str() + " serves what its files held, which may lack its last writes");
-    }
-    return make("RestartedEmpty", fmt::format("{} was restarted without what it held, and no replica had it; "
-                                              "persistence is {}",
-                                              member.str(), to_string(picture_.desired.spec.persistence.mode)));
-  }
-  return std::nullopt;
-}
-
 void StatusMaker::put_data_lost() {
-  if (auto loss = fresh_loss()) return put("DataLost", true, *loss);
+  out_.losses = losses_of(picture_, draft_, now_);
+  if (!out_.losses.empty()) return put("DataLost", true, make(out_.losses[0].reason, describe_losses(out_.losses)));
+  // An older operator wrote the condition alone.
   const Condition* before = memory_.condition("DataLost");
   if (before && before->status == ConditionStatus::kTrue && now_ - before->last_transition < kDataLostShown) {
     out_.conditions.push_back(*before);
@@ -341,11 +246,36 @@ void StatusMaker::put_troubles() {
   }
 }
 
-Phase StatusMaker::phase(bool formed, bool unready, bool degraded, bool progress) const {
-  const bool blocked = draft_.scale_in_blocked || draft_.scale_out_blocked;
-  if (!formed) return Phase::kInitializing;
-  if (unready || degraded) return Phase::kDegraded;
-  return progress || blocked ? Phase::kReconciling : Phase::kReady;
+// Deployment tools wait while Reconciling is true, and fail at Stalled. So at most one of the two is true.
+void StatusMaker::put_change(bool formed, const Reason& unwell, Reason progress) {
+  const Reason stall = stall_of(picture_, draft_, out_, now_);
+  // The world refuses this step each round.
+  if (stall && progress && progress->name == "EnsureShard") progress.reset();
+  Reason open = progress ? progress : unwell;
+  for (const Reason& blocked : {draft_.scale_in_blocked, draft_.scale_out_blocked, draft_.rollout_blocked}) {
+    if (!open) open = blocked;
+  }
+  const Reason pending = rollout_pending(picture_, draft_);
+  const Hold settled = make("Settled", "nothing is to be done");
+  const Hold why = stall.value_or(open.value_or(pending.value_or(settled)));
+  out_.conditions.insert(out_.conditions.begin() + 1,
+                         dated(memory_, "Progressing", progress ? ConditionStatus::kTrue : ConditionStatus::kFalse,
+                               progress.value_or(why).name, progress.value_or(why).message, now_));
+  put("Reconciling", open && !stall, why);
+  put("Stalled", bool(stall), stall.value_or(make("NotStalled", "")));
+  out_.phase = !formed ? Phase::kInitializing : unwell ? Phase::kDegraded : open || stall ? Phase::kReconciling : Phase::kReady;
+}
+
+// Commands cannot reach these keys, and a restore or a move by hand has left them behind.
+void StatusMaker::put_foreign_keys() {
+  for (const Member& member : picture_.members) {
+    if (!member.usable() || member.status->foreign_keys == 0 || !picture_.views_equal || picture_.reshaping) continue;
+    const NodeStatus& status = *member.status;
+    if (picture_.migrates(member.id) || !status.migrating.empty() || !status.importing.empty()) continue;
+    return put("ForeignKeys", true,
+               make("SlotsOfOthers", fmt::format("{} holds {} keys in slots that other nodes own: no client can read them",
+                                                 member.str(), status.foreign_keys)));
+  }
 }
 
 // What one wanted member sees of another, as far as it is not as it should be.

@@ -33,6 +33,11 @@ void put_moves(const Picture& picture, const Draft& draft, UnixMillis now, Redis
   } else {
     out.moves = draft.slots_to_move ? progress_of(memory.moves, *draft.slots_to_move, now) : memory.moves;
   }
+  if (!out.moves) return;
+  out.moves->orders = draft.move_orders;
+  out.moves->receivers = draft.receivers;
+  const bool blocked = draft.scale_in_blocked || draft.scale_out_blocked || draft.rebalance_blocked;
+  if (blocked || (out.moves->expected_end && *out.moves->expected_end < now)) out.moves->expected_end.reset();
 }
 
 }  // namespace guccho::ops

@@ -39,6 +39,7 @@ struct Describe {
   std::string operator()(const EnsureShard& s) const {
     return fmt::format("have {} instances in shard {} (revision {})", s.size, s.shard, s.revision);
   }
+  std::string operator()(const Steer& s) const { return fmt::format("steer shard {} to '{}'", s.shard, s.machine); }
   std::string operator()(const RemoveHighest& s) const { return fmt::format("remove instance {}", s.place.str()); }
   std::string operator()(const RemoveShard& s) const { return fmt::format("remove shard {}", s.shard); }
   std::string operator()(const Restart& s) const {
@@ -62,15 +63,20 @@ struct Describe {
   std::string operator()(const MoveSlots& s) const {
     return fmt::format("move slots {} from {} to {}", words(s.slots), words(s.at), words(s.target));
   }
+  std::string operator()(const CancelMove& s) const { return fmt::format("cancel move {} at {}", s.id, words(s.at)); }
   std::string operator()(const Forget& s) const {
     std::string text = fmt::format("forget {} at {}", short_id(s.node), words(s.at));
     if (s.proof) text += fmt::format(", since its data is gone ({})", to_string(s.proof->evidence));
     return text;
   }
+  std::string operator()(const SetMaxmemory& s) const {
+    return fmt::format("set maxmemory {} and maxmemory-policy {} at {}", s.bytes, s.policy, words(s.at));
+  }
 };
 
 struct Name {
   std::string_view operator()(const EnsureShard&) const { return "EnsureShard"; }
+  std::string_view operator()(const Steer&) const { return "Steer"; }
   std::string_view operator()(const RemoveHighest&) const { return "RemoveHighest"; }
   std::string_view operator()(const RemoveShard&) const { return "RemoveShard"; }
   std::string_view operator()(const Restart&) const { return "Restart"; }
@@ -80,7 +86,9 @@ struct Name {
   std::string_view operator()(const Replicate&) const { return "Replicate"; }
   std::string_view operator()(const Failover&) const { return "Failover"; }
   std::string_view operator()(const MoveSlots&) const { return "MoveSlots"; }
+  std::string_view operator()(const CancelMove&) const { return "CancelMove"; }
   std::string_view operator()(const Forget&) const { return "Forget"; }
+  std::string_view operator()(const SetMaxmemory&) const { return "SetMaxmemory"; }
 };
 
 }  // namespace

@@ -27,6 +27,12 @@ struct EnsureShard {
   std::string revision;
   friend bool operator==(const EnsureShard&, const EnsureShard&) = default;
 };
+// The next pod of this shard must start on this machine. Empty: on any.
+struct Steer {
+  int shard = 0;
+  std::string machine;
+  friend bool operator==(const Steer&, const Steer&) = default;
+};
 struct RemoveHighest {
   InstanceId place;
   Incarnation incarnation;
@@ -39,10 +45,12 @@ struct RemoveShard {
 };
 // Ends a process in an orderly way, so that its place starts again with this revision.
 struct Restart {
+  enum class Why { kRollout, kCannotRun, kAsked, kMove };
   NodeAt at;
   Incarnation incarnation;
   int size = 0;  // of its shard
   std::string revision;
+  Why why = Why::kRollout;
   friend bool operator==(const Restart&, const Restart&) = default;
 };
 struct ReleaseStorage {
@@ -78,7 +86,15 @@ struct MoveSlots {
   NodeAt target;
   std::vector<SlotRange> slots;
   std::string id;  // the same again is the same migration
+  uint64_t bytes_per_second = 0;  // 0: no limit
   friend bool operator==(const MoveSlots&, const MoveSlots&) = default;
+};
+// Ends a running MoveSlots. The source keeps the slots, unless the switch is under way.
+struct CancelMove {
+  NodeAt at;
+  NodeId target;
+  std::string id;
+  friend bool operator==(const CancelMove&, const CancelMove&) = default;
 };
 struct Forget {
   NodeAt at;
@@ -87,10 +103,19 @@ struct Forget {
   friend bool operator==(const Forget&, const Forget&) = default;
 };
 
-using Step = std::variant<EnsureShard, RemoveHighest, RemoveShard, Restart, ReleaseStorage, Meet, AssignSlots, Replicate,
-                          Failover, MoveSlots, Forget>;
+// Sets maxmemory and maxmemory-policy of a running node.
+struct SetMaxmemory {
+  NodeAt at;
+  uint64_t bytes = 0;  // 0: none
+  std::string policy;
+  friend bool operator==(const SetMaxmemory&, const SetMaxmemory&) = default;
+};
 
-// "assign slots 0-5460 to 0-0 (3f2a91c0)": one line, for people; equal steps give equal text.
+using Step = std::variant<EnsureShard, RemoveHighest, RemoveShard, Restart, ReleaseStorage, Meet, AssignSlots, Replicate,
+                          Failover, MoveSlots, Forget, SetMaxmemory, Steer, CancelMove>;
+
+// "assign slots 0-5460 to 0-0 (3f2a91c0)": one line with all that tells the step from others. wording.h has the words
+// for people.
 std::string describe(const Step& step);
 // "AssignSlots": the name of the kind, the reason of its event.
 std::string_view name_of(const Step& step);

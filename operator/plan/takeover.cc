@@ -19,15 +19,6 @@ bool votes_decide(const Picture& picture, const NodeId& owner) {
                              [](const Member* follower) { return follower->status->electorate.can_decide; });
 }
 
-// Primaries vote, and so many of them certainly ended that those who are left are no majority.
-bool voters_are_lost(const Picture& picture) {
-  const auto ended = [&](const auto& owner) {
-    return !picture.by_id(owner.first) && death_of(picture, owner.first).has_value();
-  };
-  const auto dead = static_cast<size_t>(std::ranges::count_if(picture.owned(), ended));
-  return picture.owned().size() >= 3 && (picture.owned().size() - dead) * 2 <= picture.owned().size();
-}
-
 // Whether a node of this shard holds keys and follows no owner yet, such as a former primary that has just restarted.
 bool has_unattached_copy(const Picture& picture, int shard) {
   return std::ranges::any_of(picture.members, [&](const Member& member) {
@@ -42,6 +33,22 @@ bool is_worth_promoting(const Picture& picture, const Member& follower) {
   return !picture.by_id(follower.status->primary) && first_unheard(picture).empty() &&
          !has_unattached_copy(picture, follower.place.shard);
 }
+
+// A replica does not stand for election with old data, since its primary may come back with more. Data that was in sync
+// also counts as old after the time that cluster-replica-validity-factor allows. Only the operator knows that the
+// primary's data is gone, or that the replica has waited for a majority all that time.
+bool needs_force(const Picture& picture, const Death& death, const Member& heir, UnixMillis now) {
+  if (picture.by_id(death.proof.node)) return false;
+  const bool last_copy = death.data_gone && first_unheard(picture).empty();
+  if (!was_in_sync(picture, heir)) return last_copy;
+  const Condition* ready = picture.memory.condition("Ready");
+  if (!ready || ready->status != ConditionStatus::kFalse || now - ready->last_transition < kElectionTime) return false;
+  return last_copy || std::ranges::any_of(picture.memory.losses, [&](const ShardLoss& loss) {
+           return loss.reason == kMajorityLost && loss.time >= ready->last_transition;
+         });
+}
+
+}  // namespace
 
 // The follower with the most data, of those that were in sync when their primary was last heard. Once the primary's
 // data is gone, the others count too.
@@ -64,47 +71,35 @@ const Member* heir_of(const Picture& picture, const Death& death) {
   return best;
 }
 
-// A replica does not stand for election with old data, since its primary may come back with more. Data that was in sync
-// also counts as old after the time that cluster-replica-validity-factor allows. Only the operator knows that the
-// primary's data is gone.
-bool needs_force(const Picture& picture, const Death& death, const Member& heir, UnixMillis now) {
-  if (!death.data_gone || picture.by_id(death.proof.node) || !first_unheard(picture).empty()) return false;
-  if (!was_in_sync(picture, heir)) return true;
-  const Condition* ready = picture.memory.condition("Ready");
-  return ready && ready->status == ConditionStatus::kFalse && now - ready->last_transition >= kElectionTime;
-}
-
 void promote(const Picture& picture, const Death& death, const Member& heir, FailoverMode mode, Draft& draft) {
   draft.add(Failover{heir.at(), mode, death.proof});
-  if (heir.status->keys != 0 || was_in_sync(picture, heir)) return;
-  draft.empty_heir =
-      Hold{"StorageLost", fmt::format("{} is gone with its storage, and {} takes slots {} without data",
-                                      death.proof.node.view(), heir.str(), picture.slots_of(death.proof.node).str())};
+  if (was_in_sync(picture, heir)) return;
+  const std::string primary = picture.words.node(death.proof.node);
+  const std::string slots = picture.slots_of(death.proof.node).str();
+  const Hold what =
+      heir.status->keys == 0
+          ? Hold{"StorageLost",
+                 fmt::format("{} is gone with its storage, and {} takes slots {} without data", primary, heir.str(), slots)}
+          : Hold{"PromotedOutOfSync", fmt::format("{} has lost its data, and {} takes slots {}. It was not in sync, and may "
+                                                  "lack the last writes",
+                                                  primary, heir.str(), slots)};
+  const NodeSummary* before = picture.remembered(death.proof.node);
+  draft.losses.push_back({before ? before->instance.shard : heir.place.shard, what, heir.status->keys});
 }
 
-}  // namespace
-
 void take_over(const Picture& picture, Draft& draft, UnixMillis now) {
-  if (!picture.observed.world.complete) return;
+  if (!picture.observed.world.complete || replace_lost_majority(picture, draft, now)) return;
   for (const auto& [owner, slots] : picture.owned()) {
     const auto death = death_of(picture, owner);
     if (!death || picture.followers(owner).empty()) continue;
     const Member* heir = heir_of(picture, *death);
     if (votes_decide(picture, owner)) {
-      if (!heir) continue;
-      if (!voters_are_lost(picture)) {
-        if (needs_force(picture, *death, *heir, now)) promote(picture, *death, *heir, FailoverMode::kForce, draft);
-        continue;
-      }
-      draft.hold("VotersLost",
-                 fmt::format("{}, owner of slots {}, is dead, and too few primaries are left to elect {}: "
-                             "send it CLUSTER FAILOVER TAKEOVER",
-                             owner.view(), slots.str(), heir->str()));
+      if (heir && needs_force(picture, *death, *heir, now)) promote(picture, *death, *heir, FailoverMode::kForce, draft);
     } else if (heir) {
       promote(picture, *death, *heir, FailoverMode::kTakeover, draft);
     } else {
-      draft.hold("NoHeir", fmt::format("{}, owner of slots {}, is dead, and no replica of it was in sync", owner.view(),
-                                       slots.str()));
+      draft.hold("NoHeir", fmt::format("{}, owner of slots {}, is dead, and no replica of it was in sync",
+                                       picture.words.node(owner), slots.str()));
     }
   }
 }

@@ -16,9 +16,17 @@ crds:
 # Whose RedisClusters are kept. Empty: those of all namespaces.
 watchNamespaces: []
 
+# With spec.podTemplate, the author of a RedisCluster can create any pod in its namespace. false refuses that field.
+allowPodTemplate: true
+
+# The Lease that the leader holds. Empty: releases in one namespace share a Lease if their watchNamespaces overlap, and have one
+# each if not. Releases in different namespaces must not watch the same namespace.
+leaseName: ''
+
 replicas: 1  # one leads, the others stand by
+# Enough for 1,000 Nodes and 100 clusters of six pods.
 resources:
-  requests: {cpu: 50m, memory: 64Mi}
+  requests: {cpu: 100m, memory: 128Mi}
   limits: {memory: 256Mi}
 nodeSelector: {}
 tolerations: []
@@ -30,6 +38,8 @@ priorityClassName: ''
 rbac:
   # Reading machines tells that a lost pod certainly ended. Without it a shard of two nodes waits for a person then.
   nodes: true
+  # Lets the roles admin and edit manage RedisClusters, and view read them.
+  aggregate: true
 
 serviceAccount:
   create: true

@@ -32,6 +32,7 @@ spec:
         - {name: Reason, type: string, priority: 1, jsonPath: '.status.conditions[?(@.type=="Ready")].reason'}
         - {name: Version, type: string, priority: 1, jsonPath: .status.version}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+        - {name: Change, type: string, jsonPath: '.status.conditions[?(@.type=="Progressing")].reason'}
       schema:
         openAPIV3Schema:
           type: object
@@ -99,7 +100,7 @@ spec:
                     type: object
                     required: [name]
                     properties:
-                      name: {type: string, minLength: 1, maxLength: 253}
+                      name: {type: string, minLength: 1, maxLength: 253, description: The name of the Secret.}
                 config:
                   type: object
                   maxProperties: 200
@@ -140,6 +141,7 @@ spec:
                     - rule: self.all(k, k.matches('^[a-z][a-z0-9-]*$'))
                       message: directive names are lower-case letters, digits and dashes
                 persistence:
+                  description: The files that nodes keep, and their storage.
                   type: object
                   default: {}
                   properties:
@@ -153,6 +155,7 @@ spec:
                         time to time and before an orderly end. log: the append-only file, synced each second unless
                         config.appendfsync says otherwise.
                     storage:
+                      description: The claim of each node.
                       type: object
                       default: {}
                       properties:
@@ -162,29 +165,67 @@ spec:
                           description: >-
                             Given when the cluster is made, each node gets a PersistentVolumeClaim of this size, which
                             can grow later. Without it the files end with the pod. Not used locally.
-                        storageClassName: {type: string, maxLength: 253}
+                        storageClassName:
+                          type: string
+                          maxLength: 253
+                          description: Without it, the default class. It is fixed once a claim is bound.
                         reclaimPolicy:
                           type: string
                           enum: [Retain, Delete]
                           description: >-
                             What becomes of the claims when the RedisCluster is deleted; Retain unless given. The
                             claims of nodes that a scale-in removed are deleted either way.
+                        labels:
+                          type: object
+                          maxProperties: 100
+                          additionalProperties: {type: string, maxLength: 63}
+                          description: Labels for the claims. Not used locally.
+                        annotations:
+                          type: object
+                          maxProperties: 100
+                          additionalProperties: {type: string}
+                          description: Annotations for the claims. Not used locally.
+                service:
+                  description: Metadata for the Service that applications connect to.
+                  type: object
+                  properties:
+                    labels:
+                      type: object
+                      maxProperties: 100
+                      additionalProperties: {type: string, maxLength: 63}
+                      description: Labels for the Service NAME, which applications connect to. Not used locally.
+                    annotations:
+                      type: object
+                      maxProperties: 100
+                      additionalProperties: {type: string}
+                      description: Annotations for the Service NAME, which applications connect to. Not used locally.
                 resources:
+                  description: The resources of each node's container.
                   type: object
                   default: {}
                   properties:
                     requests:
+                      description: The resources that the scheduler sets aside.
                       type: object
                       properties:
-                        cpu: {x-kubernetes-int-or-string: true, pattern: '^[0-9]+(\.[0-9]+)?m?$'}
+                        cpu:
+                          x-kubernetes-int-or-string: true
+                          pattern: '^[0-9]+(\.[0-9]+)?m?$'
+                          description: Without a CPU limit, a node starts one worker for each CPU.
                         memory:
+                          description: Without it, the limit.
                           x-kubernetes-int-or-string: true
                           pattern: '^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$'
                     limits:
+                      description: The most that a node may use.
                       type: object
                       properties:
-                        cpu: {x-kubernetes-int-or-string: true, pattern: '^[0-9]+(\.[0-9]+)?m?$'}
+                        cpu:
+                          x-kubernetes-int-or-string: true
+                          pattern: '^[0-9]+(\.[0-9]+)?m?$'
+                          description: A node starts one worker for each CPU.
                         memory:
+                          description: The node stays within it, and data may take three quarters.
                           x-kubernetes-int-or-string: true
                           pattern: '^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$'
                 auth:
@@ -227,7 +268,30 @@ spec:
                       description: >-
                         true: a pod stays Pending rather than beside another one of its shard, on machines with an equal
                         topologyKey.
+                    spread:
+                      type: boolean
+                      description: >-
+                        true: the pods of all shards are spread over machines and zones, and the operator moves a
+                        replica's pod when that takes a majority of the voters off one machine. A change restarts the
+                        pods. Without it: status.spread, which is true unless the first release made the cluster.
+                slotMoves:
+                  description: How slots move in a scaling or a rebalance. A change restarts no pod.
+                  type: object
+                  properties:
+                    bytesPerSecond:
+                      x-kubernetes-int-or-string: true
+                      pattern: '^[0-9]+(\.[0-9]+)?(k|M|G|T|Ki|Mi|Gi|Ti)?$'
+                      description: >-
+                        The most that a primary copies to another one in a second, such as 50Mi. Without it, or with 0,
+                        there is no limit.
+                    balanceBy:
+                      type: string
+                      enum: [slots, memory]
+                      description: >-
+                        What a scaling or a rebalance evens out between the shards: the number of slots, which is the
+                        default, or the bytes of their keys. A change alone moves no slot.
                 podDisruptionBudget:
+                  description: Limits on evictions.
                   type: object
                   default: {}
                   properties:
@@ -238,6 +302,7 @@ spec:
                         One budget for each shard. false: draining machines may end a shard's last copy. Not used
                         locally.
                 updateStrategy:
+                  description: How a changed spec reaches the nodes.
                   type: object
                   default: {}
                   properties:
@@ -248,6 +313,12 @@ spec:
                       description: >-
                         RollingUpdate: nodes are restarted one at a time, replicas first. OnDelete: a changed node waits
                         until somebody deletes its pod.
+                    allowPause:
+                      type: boolean
+                      description: >-
+                        For shards without replicas that keep their files on a claim. true: the node restarts from its
+                        files, and its slots are not served meanwhile. Otherwise the operator adds a replica for the time
+                        of the restart.
                 podTemplate:
                   type: object
                   description: >-
@@ -255,12 +326,21 @@ spec:
                     is called node. Not used locally.
                   properties:
                     metadata:
+                      description: Metadata of the pods.
                       type: object
                       properties:
-                        labels: {type: object, maxProperties: 100, additionalProperties: {type: string}}
-                        annotations: {type: object, maxProperties: 100, additionalProperties: {type: string}}
+                        labels:
+                          type: object
+                          maxProperties: 100
+                          additionalProperties: {type: string}
+                          description: A change restarts the pods.
+                        annotations:
+                          type: object
+                          maxProperties: 100
+                          additionalProperties: {type: string}
+                          description: A change restarts the pods.
                     # A PodSpec: written out it would be larger than all else here. The API server judges the pods.
-                    spec: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                    spec: {type: object, x-kubernetes-preserve-unknown-fields: true, description: Any fields of a PodSpec.}
                 paused:
                   type: boolean
                   default: false
@@ -279,35 +359,122 @@ spec:
                         An address of this machine, on which all nodes listen. Another one than a loopback address wants
                         auth.passwordFile, or protected-mode 'no' in config.
                     # The bus listens on the client port plus 10000.
-                    firstPort: {type: integer, format: int32, minimum: 1, maximum: 55535}
-                    firstRouterPort: {type: integer, format: int32, minimum: 1, maximum: 65535}
-                    firstMetricsPort: {type: integer, format: int32, minimum: 1, maximum: 65535}
+                    firstPort:
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 55535
+                      description: The cluster port of the first node.
+                    firstRouterPort:
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 65535
+                      description: The router port of the first node.
+                    firstMetricsPort:
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 65535
+                      description: The metrics port of the first node. Without it, nodes have none.
             status:
               type: object
+              # Deployment tools take a resource without a status for finished.
+              default: {observedGeneration: -1}
               properties:
-                phase: {type: string, enum: [Initializing, Reconciling, Ready, Degraded, Failed]}
-                observedGeneration: {type: integer, format: int64}
-                shards: {type: integer, format: int32, minimum: 0}
-                primaries: {type: integer, format: int32}
-                replicas: {type: integer, format: int32}
-                readyInstances: {type: integer, format: int32}
-                selector: {type: string}
-                # What absent fields of the spec mean for this cluster.
-                version: {type: string}
-                image: {type: string}
+                phase:
+                  type: string
+                  enum: [Initializing, Reconciling, Ready, Degraded, Failed]
+                  description: Ready only when the cluster serves, every node is well, and the whole spec is in force.
+                observedGeneration:
+                  type: integer
+                  format: int64
+                  description: The metadata.generation that this status is about; -1 until an operator has looked.
+                shards: {type: integer, format: int32, minimum: 0, description: Among how many the slots are divided.}
+                primaries: {type: integer, format: int32, description: Nodes that own slots.}
+                replicas: {type: integer, format: int32, description: Nodes that follow a primary.}
+                readyInstances: {type: integer, format: int32, description: Primaries that serve and replicas in sync.}
+                selector: {type: string, description: 'The labels of the primaries, for autoscalers.'}
+                version: {type: string, description: The release that applies while spec.version is absent.}
+                image: {type: string, description: The image that applies while spec.image is absent.}
+                spread: {type: boolean, description: The value that applies while spec.placement.spread is absent.}
+                restarted:
+                  type: string
+                  description: The last value of the annotation guccho.io/restart that the operator took up.
+                extraReplicaInShard:
+                  type: integer
+                  format: int32
+                  minimum: 0
+                  description: This shard has one more replica while one of its nodes restarts or moves.
+                podMove:
+                  type: object
+                  description: The last attempt to move a replica's pod to another machine.
+                  required: [shard, ordinal]
+                  properties:
+                    shard: {type: integer, format: int32, minimum: 0}
+                    ordinal: {type: integer, format: int32, minimum: 0}
+                    run: {type: string}
+                    began: {type: string, format: date-time}
+                    machines: {type: string}
+                    excess: {type: integer, format: int32}
+                    over: {type: boolean}
                 moves:
                   type: object
                   description: Slots that are to move between shards; absent when every slot is where it shall be.
                   required: [slotsLeft, slotsTotal, began]
                   properties:
-                    slotsLeft: {type: integer, format: int32, minimum: 0}
-                    slotsTotal: {type: integer, format: int32, minimum: 0}
-                    began: {type: string, format: date-time}
-                    expectedEnd: {type: string, format: date-time}
+                    slotsLeft: {type: integer, format: int32, minimum: 0, description: Slots that have not moved yet.}
+                    slotsTotal: {type: integer, format: int32, minimum: 0, description: Slots to move in all.}
+                    began: {type: string, format: date-time, description: When the moves began.}
+                    expectedEnd:
+                      type: string
+                      format: date-time
+                      description: By the pace so far. Absent while a move fails or waits, and once the time has passed.
+                    orders:
+                      type: array
+                      description: The moves that run or have failed, one for each pair of nodes.
+                      items:
+                        type: object
+                        required: [source, target]
+                        properties:
+                          source: {type: string, pattern: '^[0-9a-f]{40}$', description: The node that gives slots.}
+                          target: {type: string, pattern: '^[0-9a-f]{40}$', description: The node that takes them.}
+                          id: {type: string, description: Names the running move in the source's log.}
+                          generation: {type: integer, format: int64, description: Of the spec that asked for the move.}
+                          bytesPerSecond: {type: integer, format: int64, minimum: 0, description: The limit of the move.}
+                          waitingSince: {type: string, format: date-time, description: Since when it stands still.}
+                          failures:
+                            type: integer
+                            format: int32
+                            minimum: 0
+                            maximum: 1000000
+                            description: How many attempts in a row have failed.
+                          reason: {type: string, description: Why the last attempt failed.}
+                          retryAt: {type: string, format: date-time, description: The earliest time of the next attempt.}
+                    receivers:
+                      type: array
+                      description: The shards that got slots in this division by memory. They give none in it.
+                      items: {type: integer, format: int32, minimum: 0}
                 rebalanced:
                   type: string
                   description: The last value of the annotation guccho.io/rebalance that was carried out.
+                losses:
+                  type: array
+                  description: >-
+                    The shards that went on with less data than they had held, or may have held, in the last 24 hours.
+                  items:
+                    type: object
+                    required: [shard, time, reason]
+                    properties:
+                      shard: {type: integer, format: int32, minimum: 0, description: The number of the shard.}
+                      time: {type: string, format: date-time, description: When it happened.}
+                      noticed: {type: string, format: date-time, description: When the operator saw it.}
+                      reason: {type: string, description: As in the condition DataLost.}
+                      message: {type: string, description: The same in words.}
+                      keysBefore: {type: integer, format: int64, minimum: 0, description: At the operator's last look.}
+                      keysAfter: {type: integer, format: int64, minimum: 0, description: At its first look afterwards.}
                 conditions:
+                  description: The troubleshooting page of the manual has an entry for each type.
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
@@ -321,6 +488,7 @@ spec:
                       message: {type: string, maxLength: 32768}
                       lastTransitionTime: {type: string, format: date-time}
                 nodes:
+                  description: Each node as it last answered. The operator remembers its nodes by this list.
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [id]
@@ -328,17 +496,37 @@ spec:
                     type: object
                     required: [id, shard, ordinal, role]
                     properties:
-                      id: {type: string, pattern: '^[0-9a-f]{40}$'}
-                      shard: {type: integer, format: int32, minimum: 0}
-                      ordinal: {type: integer, format: int32, minimum: 0}
+                      id: {type: string, pattern: '^[0-9a-f]{40}$', description: As in CLUSTER NODES.}
+                      shard: {type: integer, format: int32, minimum: 0, description: Its pod is NAME-SHARD-ORDINAL.}
+                      ordinal:
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        description: Its place in the shard, whatever its role.
                       role: {type: string, enum: [primary, replica]}
-                      zone: {type: string}
-                      slots: {type: string}
-                      inSync: {type: boolean}
-                      generation: {type: integer, format: int64}
+                      zone: {type: string, description: The zone of its machine.}
+                      slots: {type: string, description: The ranges that it owns.}
+                      inSync: {type: boolean, description: It has the data of its shard.}
+                      generation: {type: integer, format: int64, description: Names the data that it holds.}
                       # The node's last run and where that was: what a proof of its end is about.
-                      run: {type: string}
-                      machine: {type: string}
-                      boot: {type: string}
+                      run: {type: string, description: Names its last process.}
+                      machine: {type: string, description: Where that process ran.}
+                      boot: {type: string, description: The boot ID of that machine.}
                       volume: {type: string, description: The uid of its PersistentVolumeClaim.}
-                      ended: {type: string, enum: [ProcessReaped, ContainerTerminated, StorageDeleted, MachineDeleted]}
+                      ended:
+                        type: string
+                        enum: [ProcessReaped, ContainerTerminated, StorageDeleted, MachineDeleted]
+                        description: The proof that the process has ended.
+                      endNoticed: {type: string, format: date-time, description: When the operator first knew of that end.}
+                      keys: {type: integer, format: int64, minimum: 0, description: When it last served slots.}
+                      lastLoss: {type: string, format: date-time, description: The time of the last loss that it told of.}
+                      maxmemoryLowered: {type: boolean, description: The operator has shrunk this cache for a rollout.}
+                      restartDue: {type: boolean, description: The annotation guccho.io/restart means this process.}
+                      ending: {type: string, description: Why the operator ends this process.}
+                      lastEnd:
+                        type: object
+                        description: Why the previous process in this pod's place ended.
+                        properties:
+                          reason: {type: string}
+                          time: {type: string, format: date-time}
+                          restarts: {type: integer, format: int32, minimum: 0, maximum: 1000000000}

@@ -6,3 +6,6 @@ metadata:
 spec:
   primaries: 3
   replicasPerPrimary: 1
+  resources:
+    requests: {cpu: 100m}
+    limits: {memory: 256Mi}

@@ -13,6 +13,7 @@ spec:
     cluster-require-full-coverage: 'no'
   resources:
     limits: {cpu: 2, memory: 512Mi}
+  slotMoves: {bytesPerSecond: 50Mi, balanceBy: memory}
   local:
     firstPort: 7100
     firstRouterPort: 7200

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <stdexcept>
 
 namespace guccho::ops {
 namespace {
@@ -39,9 +40,10 @@ void FakeWorld::begin(Place& place) {
   Instance& instance = place.instance;
   instance.incarnation = Incarnation{fmt::format("start-{}/0", ++starts_)};
   instance.life = Running{};
-  instance.revision = place.revision;
+  if (!pods) instance.revision = place.revision;
   instance.storage.state = StorageState::kPresent;
-  if (bad_revisions.contains(place.revision)) return end(place, "exited with 1");
+  place.age = 0;
+  if (bad_revisions.contains(instance.revision)) return end(place, "exited with 1");
   nodes_.start(instance.id, instance.endpoints, instance.incarnation, place.disk ? &*place.disk : nullptr);
 }
 
@@ -54,6 +56,7 @@ void FakeWorld::end(Place& place, const std::string& detail) {
 
 void FakeWorld::step() {
   now_ += Millis(100);
+  nodes_.persistence = to_string(resource_.spec.persistence.mode);
   if (!faults.stale) before_ = look();
   for (auto it = places_.begin(); it != places_.end();) {
     Place& place = it->second;
@@ -61,15 +64,19 @@ void FakeWorld::step() {
       ++it;
       continue;
     }
-    end(place, "removed");
-    left_.push_back(place.instance.storage);
+    pods ? end_pod(place) : end(place, "removed");
+    if (!pods || pods->claims) left_.push_back(place.instance.storage);
     if (place.disk) left_disks_[place.instance.storage.id] = *place.disk;
     it = places_.erase(it);
   }
   for (auto& [id, place] : places_) {
     const bool idle =
         std::holds_alternative<Gone>(place.instance.life) || std::holds_alternative<Pending>(place.instance.life);
-    if (idle && !place.down) begin(place);
+    if (idle && !place.down && (!pods || schedule(place))) begin(place);
+    if (!idle && pods && pods->short_lived.contains(place.instance.revision) && ++place.age > 1) {
+      end(place, "OOMKilled");
+      place.instance.crash_loop = true;
+    }
   }
   nodes_.step();
 }
@@ -132,6 +139,11 @@ World FakeWorld::look() const {
     world.instances.push_back(place.instance);
     world.revisions[id.shard] = place.revision;
   }
+  if (!pods) return world;
+  world.has_pods = true;
+  world.open_machines.assign(pods->machines.begin(), pods->machines.end());
+  world.steered = steered_;
+  for (const StorageInfo& left : left_) world.unused_claims.push_back(left.place);
   return world;
 }
 
@@ -151,6 +163,7 @@ std::vector<EndedRun> FakeWorld::ended_runs(const World& world, const RedisClust
 
 Result<World> FakeWorld::observe(const RedisCluster& cluster, const CallContext& call) {
   if (call.stop.stop_requested()) return fail("stopped");
+  if (faults.observe_throws) throw std::runtime_error("a library threw: \xff");
   if (dead() || faults.observe_fails) return fail("the world does not answer");
   World world = faults.stale && before_ ? *before_ : look();
   for (Instance& instance : world.instances) {
@@ -195,6 +208,7 @@ Answer FakeWorld::ensure_shard(const RedisCluster& cluster, int shard, int size,
       const std::string storage = cluster.key.name + "/" + id.str();
       place.instance.id = id;
       place.instance.life = Pending{"its supervisor is starting"};
+      place.instance.absent = pods.has_value();
       place.instance.storage = {.id = storage, .place = id, .state = StorageState::kPresent};
       place.instance.endpoints = {.host = "127.0.0.1", .admin = "fake:" + id.str()};
       move_ports(id);
@@ -205,12 +219,20 @@ Answer FakeWorld::ensure_shard(const RedisCluster& cluster, int shard, int size,
   });
 }
 
+Answer FakeWorld::steer(const ObjectKey&, int shard, const std::string& machine, const CallContext&) {
+  return perform(fmt::format("steer {} {}", shard, machine), [&] {
+    steered_[shard] = machine;
+    if (machine.empty()) steered_.erase(shard);
+    return Answer::accepted();
+  });
+}
+
 Answer FakeWorld::restart(const ObjectKey&, InstanceId id, const Incarnation& incarnation, const CallContext&) {
   return perform("restart " + id.str(), [&] {
     const auto it = places_.find(id);
     if (it == places_.end()) return Answer::conflict("no such place");
     if (it->second.instance.incarnation != incarnation) return Answer::conflict("another incarnation runs");
-    end(it->second, "restarted");
+    pods ? end_pod(it->second) : end(it->second, "restarted");
     return Answer::accepted();
   });
 }
@@ -357,6 +379,10 @@ Answer FakeWorld::set_config(const NodeRef&, const std::map<std::string, std::st
 
 Answer FakeWorld::migrate(const NodeRef& node, const MigrationOrder& order, const CallContext&) {
   return on_node(node, "migrate", [&](SimNode& n) { return nodes_.migrate(n, order); });
+}
+
+Answer FakeWorld::cancel_migration(const NodeRef& node, const std::string& id, const CallContext&) {
+  return on_node(node, "cancel migration", [&](SimNode& n) { return nodes_.cancel_migration(n, id); });
 }
 
 Answer FakeWorld::drain(const NodeRef&, const CallContext&) {

@@ -22,6 +22,7 @@ struct Faults {
   std::set<InstanceId> unknown;  // their life is Unknown and their nodes are silent
   bool stale = false;            // observe() answers with the world of before the last change
   bool observe_fails = false;
+    bool observe_throws = false;
   int lose_every = 0;   // each n-th act happens but is not answered; 0: none
   int drop_every = 0;   // each n-th act does not happen and is not answered; 0: none
   int dies_after = -1;  // so many acts succeed, then nothing works any more; -1: never
@@ -38,6 +39,7 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   // One round: processes start and end, nodes gossip.
   void step();
   UnixMillis now() const { return now_; }
+  void skip(Millis time) { now_ += time; }  // nothing happens meanwhile
 
   void put_resource(const RedisCluster& cluster);
   RedisCluster& resource() { return resource_; }
@@ -56,6 +58,25 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   void end_unseen(InstanceId place);
   void evict(InstanceId place, bool soon) { places_.at(place).instance.evicting = soon; }
   std::set<std::string> bad_revisions;  // a process that is started with one of them ends at once
+
+  // fake_pods.cc: places as pods, which a scheduler puts on machines.
+  struct Pods {
+    bool claims = false;                // else a pod's files end with it
+    std::set<std::string> machines;     // that take new pods
+    std::set<std::string> unschedulable;  // revisions whose pods stay Pending
+    std::set<std::string> refused;      // revisions whose pods are not made, as under a quota
+    std::set<std::string> short_lived;  // revisions whose nodes answer and are then killed, again and again
+  };
+  std::optional<Pods> pods;
+  void delete_pod(InstanceId place);
+  // A person scales a StatefulSet; 0 deletes it. Claims stay.
+  void scale_by_hand(int shard, int size);
+  void restart_by_hand(int shard);
+  // It is switched off and marked out of service: its pods are gone, and their claims wait for it.
+  void lose_machine(const std::string& machine);
+  const Instance& instance(InstanceId place) const { return places_.at(place).instance; }
+  Answer steer(const ObjectKey& cluster, int shard, const std::string& machine, const CallContext& call) override;
+
   int acts() const { return acts_; }
   // Every act that happened, as text, in order.
   const std::vector<std::string>& journal() const { return journal_; }
@@ -98,6 +119,7 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   Answer set_config(const NodeRef& node, const std::map<std::string, std::string>& values,
                     const CallContext& call) override;
   Answer migrate(const NodeRef& node, const MigrationOrder& order, const CallContext& call) override;
+  Answer cancel_migration(const NodeRef& node, const std::string& id, const CallContext& call) override;
   Answer drain(const NodeRef& node, const CallContext& call) override;
   Answer shutdown(const NodeRef& node, bool hand_over, const CallContext& call) override;
 
@@ -142,6 +164,8 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
     std::string revision;  // to be started with
     bool down = false;
     bool removing = false;
+    int age = 0;            // steps since its process started
+    std::string bound_to;  // the machine that has its claim, after that was lost
   };
 
   // Runs `act` unless a fault is due, and decides what the caller hears of it.
@@ -155,12 +179,17 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   void begin(Place& place);
   void end(Place& place, const std::string& detail);
   World look() const;
+  // False: no process can start there now.
+  bool schedule(Place& place);
+  std::string machine_for(InstanceId place) const;
+  void end_pod(Place& place);
   InstanceId place_of(const std::string& admin) const;
   int size_of(int shard) const;
 
   SimNodes nodes_;
   std::map<InstanceId, Place> places_;
   std::vector<StorageInfo> left_;
+  std::map<int, std::string> steered_;
   std::map<std::string, SimDisk> left_disks_;
   std::optional<World> before_;  // what a stale observation shows
   RedisCluster resource_;

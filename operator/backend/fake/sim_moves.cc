@@ -29,6 +29,8 @@ bool SimNodes::takes_part_in_migration(const NodeId& id) const {
 }
 
 Answer SimNodes::migrate(SimNode& node, const MigrationOrder& order) {
+  move_orders.push_back(order);
+  if (!move_faults.refusal.empty()) return Answer::refused(move_faults.refusal);
   if (runs(node) && node.migration->id == order.id) return Answer::accepted();
   if (node.state.role != Role::kPrimary) return Answer::conflict("this node is a replica");
   const auto view = node.state.peers.find(order.target);
@@ -52,6 +54,18 @@ Answer SimNodes::migrate(SimNode& node, const MigrationOrder& order) {
   return Answer::accepted();
 }
 
+Answer SimNodes::cancel_migration(SimNode& node, const std::string& id) {
+  if (runs(node) && node.migration->id == id) roll_back(node, "cancelled");
+  return Answer::accepted();
+}
+
+void SimNodes::roll_back(SimNode& source, const std::string& reason) {
+  source.migration->state = Migration::State::kRolledBack;
+  source.migration->reason = reason;
+  if (SimNode* target = find_running(source.migration->target)) target->importing -= source.migrating;
+  source.migrating.clear();
+}
+
 void SimNodes::open_next(SimNode& source, SimNode& target) {
   size_t count = 0;
   source.leaving.for_each([&](Slot slot) {
@@ -69,6 +83,9 @@ void SimNodes::move_slots(SimNode& source) {
     migration.reason = "the target or this node is no primary any more";
     return;
   }
+  if (!move_faults.failure.empty()) return roll_back(source, move_faults.failure);
+  migration.waits_for = move_faults.wait;
+  if (!migration.waits_for.empty()) return;
   const SlotSet moving = source.migrating;
   give(source, *target, moving);
   source.leaving -= moving;

@@ -200,6 +200,7 @@ void SimNodes::replicate_data(SimNode& node) {
   const bool reachable = primary && view != node.state.peers.end() && view->second.linked && !primary->awaiting_data;
   node.in_sync = reachable;
   if (!reachable) return;
+  node.may_stand = true;
   node.state.keys = primary->state.keys;
   node.state.held_data = node.state.keys > 0;
   node.offset = primary->offset;
@@ -227,6 +228,7 @@ bool SimNodes::majority_alive(const SimNode& node) const {
 
 void SimNodes::vote(SimNode& replica) {
   if (replica.state.role != Role::kReplica || !can_decide(replica) || !majority_alive(replica)) return;
+  if (replica.state.keys == 0 && !replica.may_stand) return;
   const auto view = replica.state.peers.find(replica.state.primary);
   if (view == replica.state.peers.end() || view->second.slots.empty()) return;
   // Each epoch elects once: whoever was elected for these slots already, heard of here or not, has had the votes.
@@ -250,7 +252,7 @@ ConfigEpoch SimNodes::new_epoch() const {
   return ConfigEpoch(newest + 1);
 }
 
-void SimNodes::promote(SimNode& replica, const NodeId& old_primary) {
+void SimNodes::promote(SimNode& replica, NodeId old_primary) {
   const auto view = replica.state.peers.find(old_primary);
   if (view == replica.state.peers.end()) return;
   replica.state.slots = view->second.slots;
@@ -272,6 +274,9 @@ std::optional<NodeStatus> SimNodes::status(InstanceId place) const {
   NodeStatus out;
   out.id = node.state.id;
   out.version = "0.1.0";
+  out.persistence = persistence;
+  out.takes_ended_voters = true;
+  out.cancels_migrations = true;
   out.process = node.incarnation.value;
   out.role = node.state.role;
   out.primary = node.state.primary;
@@ -342,7 +347,9 @@ Answer SimNodes::failover(SimNode& node, FailoverMode mode, const ProofOfDeath* 
   }
   if (mode == FailoverMode::kForce && proof) {
     // A simulated replica stands whatever its data's age, so vote() holds the election.
-    return proof->node == node.state.primary ? Answer::accepted() : Answer::conflict("the proof is about another node");
+    if (proof->node != node.state.primary) return Answer::conflict("the proof is about another node");
+    node.may_stand = true;
+    return Answer::accepted();
   }
   SimNode* primary = find_running(node.state.primary);
   if (!primary) return Answer::refused("its primary does not answer");

@@ -41,6 +41,7 @@ struct SimNode {
   bool running = true;
   bool frozen = false;  // SIGSTOP: neither answers nor gossips
   bool in_sync = false;
+  bool may_stand = false;  // for election without keys: it has synced in this run, or it was forced
   bool awaiting_data = false;
   bool loading = false;
   int64_t offset = 0;
@@ -82,9 +83,20 @@ class SimNodes {
   Answer failover(SimNode& node, FailoverMode mode, const ProofOfDeath* proof);
   Answer forget(SimNode& node, const NodeId& forgotten, const ProofOfDeath* proof);
   Answer migrate(SimNode& node, const MigrationOrder& order);
+  Answer cancel_migration(SimNode& node, const std::string& id);
+
+  // While one of these is not empty, every migration is refused, fails or waits with that text.
+  struct MoveFaults {
+    std::string refusal;
+    std::string failure;
+    std::string wait;
+  };
+  MoveFaults move_faults;
+  std::vector<MigrationOrder> move_orders;  // all that nodes were given
 
   // Whether a primary that gave its last slot away becomes a replica of who got it (cluster-allow-replica-migration).
   bool drained_primaries_follow = true;
+  std::string persistence;  // the mode that all nodes tell
   // How often a slot went from one node to another by a migration.
   uint64_t slots_moved() const { return slots_moved_; }
 
@@ -97,9 +109,10 @@ class SimNodes {
   void replicate_data(SimNode& node);
   void settle_lost_data(SimNode& node);
   void vote(SimNode& replica);
-  void promote(SimNode& replica, const NodeId& old_primary);
+  void promote(SimNode& replica, NodeId old_primary);
   void rebind_slots(SimNode& node);
   void move_slots(SimNode& source);
+  void roll_back(SimNode& source, const std::string& reason);
   void open_next(SimNode& source, SimNode& target);
   void give(SimNode& source, SimNode& target, const SlotSet& slots);
   void tell_replicas(const SimNode& primary, const SimNode& peer);

@@ -79,7 +79,8 @@ Certificate begin_certificate(EVP_PKEY* key, const std::string& name, int days, 
   BN_to_ASN1_INTEGER(number, X509_get_serialNumber(out.get()));
   BN_free(number);
   X509_set_version(out.get(), X509_VERSION_3);
-  const long today = static_cast<long>(std::chrono::duration_cast<std::chrono::seconds>(now.time_since_epoch()).count());
+  const long today =
+      static_cast<long>(std::chrono::duration_cast<std::chrono::seconds>(now.time_since_epoch()).count());
   ASN1_TIME_set(X509_getm_notBefore(out.get()), today - kEarlierSeconds);
   ASN1_TIME_set(X509_getm_notAfter(out.get()), today + days * kDaySeconds);
   X509_set_pubkey(out.get(), key);
@@ -88,26 +89,73 @@ Certificate begin_certificate(EVP_PKEY* key, const std::string& name, int days, 
   return out;
 }
 
+Certificate read_certificate(const std::string& pem) {
+  return Certificate(PEM_read_bio_X509(reader(pem).get(), nullptr, nullptr, nullptr));
+}
+
+// Without a callback, OpenSSL would ask the terminal for the passphrase of an encrypted key.
+Key read_key(const std::string& pem) {
+  const auto no_passphrase = [](char*, int, int, void*) { return -1; };
+  return Key(PEM_read_bio_PrivateKey(reader(pem).get(), nullptr, no_passphrase, nullptr));
+}
+
+// Null unless the key belongs to it.
+Certificate certificate_with_key(const KeyPair& pair) {
+  Certificate certificate = read_certificate(pair.certificate);
+  const Key key = read_key(pair.key);
+  const bool whole = certificate && key && X509_check_private_key(certificate.get(), key.get()) == 1;
+  ERR_clear_error();
+  return whole ? std::move(certificate) : nullptr;
+}
+
+Result<KeyPair> sign_authority(X509* own, EVP_PKEY* key) {
+  X509_set_issuer_name(own, X509_get_subject_name(own));
+  if (!add_extension(own, own, NID_basic_constraints, "critical,CA:TRUE") ||
+      !add_extension(own, own, NID_key_usage, "critical,keyCertSign,cRLSign") ||
+      !add_extension(own, own, NID_subject_key_identifier, "hash") || X509_sign(own, key, EVP_sha256()) == 0) {
+    return failure("cannot sign it");
+  }
+  return in_pem(own, key);
+}
+
 }  // namespace
 
 Result<KeyPair> make_authority(const std::string& cluster_name, UnixMillis now) {
+  constexpr size_t kLongestCommonName = 64;
   const Key key(EVP_EC_gen("P-256"));
   if (!key) return failure("cannot make a key");
-  const Certificate own = begin_certificate(key.get(), fmt::format("guccho {}", cluster_name), kAuthorityDays, now);
+  const std::string name = fmt::format("guccho {}", cluster_name).substr(0, kLongestCommonName);
+  const Certificate own = begin_certificate(key.get(), name, kAuthorityDays, now);
   if (!own) return failure("cannot make it");
-  X509_set_issuer_name(own.get(), X509_get_subject_name(own.get()));
-  if (!add_extension(own.get(), own.get(), NID_basic_constraints, "critical,CA:TRUE") ||
-      !add_extension(own.get(), own.get(), NID_key_usage, "critical,keyCertSign,cRLSign") ||
-      !add_extension(own.get(), own.get(), NID_subject_key_identifier, "hash") ||
-      X509_sign(own.get(), key.get(), EVP_sha256()) == 0) {
-    return failure("cannot sign it");
-  }
-  return in_pem(own.get(), key.get());
+  return sign_authority(own.get(), key.get());
+}
+
+Result<KeyPair> renew_authority(const KeyPair& authority, UnixMillis now) {
+  const Certificate old = read_certificate(authority.certificate);
+  const Key key = read_key(authority.key);
+  if (!old || !key) return failure("the authority cannot be read");
+  const Certificate own = begin_certificate(key.get(), "guccho", kAuthorityDays, now);
+  if (!own || X509_set_subject_name(own.get(), X509_get_subject_name(old.get())) != 1) return failure("cannot make it");
+  return sign_authority(own.get(), key.get());
+}
+
+bool is_authority(const KeyPair& pair) {
+  const Certificate own = certificate_with_key(pair);
+  return own && X509_check_ca(own.get()) == 1;
+}
+
+bool is_certified(const KeyPair& pair, const KeyPair& authority, const std::string& name) {
+  const Certificate own = certificate_with_key(pair);
+  const Certificate issuer = read_certificate(authority.certificate);
+  const bool certified = own && issuer && X509_verify(own.get(), X509_get0_pubkey(issuer.get())) == 1 &&
+                         X509_check_host(own.get(), name.data(), name.size(), 0, nullptr) == 1;
+  ERR_clear_error();
+  return certified;
 }
 
 Result<KeyPair> make_certificate(const KeyPair& authority, const std::string& name, UnixMillis now) {
-  const Certificate issuer(PEM_read_bio_X509(reader(authority.certificate).get(), nullptr, nullptr, nullptr));
-  const Key issuer_key(PEM_read_bio_PrivateKey(reader(authority.key).get(), nullptr, nullptr, nullptr));
+  const Certificate issuer = read_certificate(authority.certificate);
+  const Key issuer_key = read_key(authority.key);
   if (!issuer || !issuer_key) return failure("the authority cannot be read");
   const Key key(EVP_EC_gen("P-256"));
   if (!key) return failure("cannot make a key");
@@ -126,7 +174,7 @@ Result<KeyPair> make_certificate(const KeyPair& authority, const std::string& na
 }
 
 Result<UnixMillis> end_of_certificate(const std::string& certificate) {
-  const Certificate read(PEM_read_bio_X509(reader(certificate).get(), nullptr, nullptr, nullptr));
+  const Certificate read = read_certificate(certificate);
   if (!read) return failure("it cannot be read");
   tm end{};
   if (ASN1_TIME_to_tm(X509_get0_notAfter(read.get()), &end) != 1) return failure("its end cannot be read");

@@ -7,6 +7,7 @@
 #include <chrono>
 
 #include "operator/backend/kubernetes/naming.h"
+#include "operator/backend/kubernetes/trimming.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -14,54 +15,110 @@ namespace {
 // A machine renews its Lease every 10 s.
 constexpr Millis kLeaseInterval{10'000};
 constexpr Millis kLeaseTimeout{2'000};
-
-kube::ReflectorOptions ours(const kube::ResourceKind& kind, const std::vector<std::string>& namespaces,
-                            std::function<void(const kube::Change&)> changed = {}) {
-  return {.kind = kind,
-          .namespaces = namespaces,
-          .labels = fmt::format("{}={}", kManagedByLabel, kManager),
-          .changed = std::move(changed)};
-}
+// Pods and Nodes carry the proofs that a failover waits for, so a dead watch of these must show soon.
+constexpr std::chrono::seconds kUrgentRenewal{30};
+// The record of a cluster without a round for this long is dropped: it was deleted, or another operator leads.
+constexpr Millis kRecordKept = std::chrono::hours(1);
 
 }  // namespace
 
 UnixMillis wall_clock() {
-  return std::chrono::time_point_cast<Millis>(UnixMillis(
-      std::chrono::duration_cast<Millis>(std::chrono::system_clock::now().time_since_epoch())));
+  return std::chrono::time_point_cast<Millis>(
+      UnixMillis(std::chrono::duration_cast<Millis>(std::chrono::system_clock::now().time_since_epoch())));
 }
 
 bool owned_by(const json& object, const RedisCluster& cluster) {
-  const json references = object.at("metadata").value("ownerReferences", json::array());
-  return std::ranges::any_of(references,
-                             [&](const json& reference) { return reference.value("uid", "") == cluster.uid; });
+  const json& metadata = object.at("metadata");
+  const auto references = metadata.find("ownerReferences");
+  return references != metadata.end() && std::ranges::any_of(*references, [&](const json& reference) {
+           return reference.value("uid", "") == cluster.uid;
+         });
 }
 
 ObjectKey cluster_of(const json& object) {
-  const json labels = object.at("metadata").value("labels", json::object());
-  return {object.at("metadata").value("namespace", ""), labels.value(kClusterLabel, "")};
+  return {object.at("metadata").value("namespace", ""), kube::label_of(object, kClusterLabel)};
 }
 
 Copies::Copies(kube::Client& client, const std::vector<std::string>& namespaces,
                std::function<void(const ObjectKey&)> changed)
     : client_(client),
       changed_(std::move(changed)),
-      stateful_sets_(client, ours(kube::kStatefulSets, namespaces,
-                                  [this](const kube::Change& change) {
-                                    changed_(cluster_of(change.after ? *change.after : *change.before));
-                                  })),
-      secrets_(client, ours(kube::kSecrets, namespaces)),
-      services_(client, ours(kube::kServices, namespaces)),
-      budgets_(client, ours(kube::kDisruptionBudgets, namespaces)),
-      claims_(client, ours(kube::kClaims, namespaces)),
-      machines_(client, {.kind = kube::kNodes, .namespaces = {}, .labels = {}, .changed = {}}),
-      pods_(client, ours(kube::kPods, namespaces, [this](const kube::Change& change) {
-              const json& pod = change.after ? *change.after : *change.before;
-              {
-                const std::lock_guard lock(mutex_);
-                history_.saw_pod(pod);
-              }
-              changed_(cluster_of(pod));
-            })) {}
+      stateful_sets_(client, options_for(kube::kStatefulSets, namespaces)),
+      secrets_(client, options_for(kube::kSecrets, namespaces)),
+      services_(client, options_for(kube::kServices, namespaces)),
+      budgets_(client, options_for(kube::kDisruptionBudgets, namespaces)),
+      claims_(client, options_for(kube::kClaims, namespaces)),
+      machines_(client, machine_options()),
+      pods_(client, pod_options(namespaces)) {}
+
+kube::ReflectorOptions Copies::options_for(const kube::ResourceKind& kind, const std::vector<std::string>& namespaces) {
+  return {.kind = kind,
+          .namespaces = namespaces,
+          .labels = fmt::format("{}={}", kManagedByLabel, kManager),
+          .changed = [this](const kube::Change& change) { wake_owners(change); },
+          .index_label = kClusterLabel};
+}
+
+kube::ReflectorOptions Copies::pod_options(const std::vector<std::string>& namespaces) {
+  kube::ReflectorOptions options = options_for(kube::kPods, namespaces);
+  options.trim = trimmed_pod;
+  options.renewal = kUrgentRenewal;
+  options.changed = [this](const kube::Change& change) {
+    const json& pod = change.after ? *change.after : *change.before;
+    {
+      const std::lock_guard lock(mutex_);
+      record_of(cluster_of(pod)).history.saw_pod(pod);
+    }
+    wake_owners(change);
+  };
+  return options;
+}
+
+kube::ReflectorOptions Copies::machine_options() {
+  return {.kind = kube::kNodes,
+          .changed = [this](const kube::Change& change) { machine_changed(change); },
+          .trim = trimmed_node,
+          .renewal = kUrgentRenewal};
+}
+
+// An edit of the label takes an object from one cluster and gives it to another.
+void Copies::wake_owners(const kube::Change& change) {
+  std::set<ObjectKey> clusters;
+  if (change.before) clusters.insert(cluster_of(*change.before));
+  if (change.after) clusters.insert(cluster_of(*change.after));
+  for (const ObjectKey& cluster : clusters) changed_(cluster);
+}
+
+void Copies::machine_changed(const kube::Change& change) {
+  const bool concerns_all = change.after && admits_more_pods(change.before.get(), *change.after);
+  std::vector<ObjectKey> clusters;
+  {
+    const std::lock_guard lock(mutex_);
+    snapshot_.reset();
+    for (const auto& [cluster, record] : records_) {
+      if (concerns_all || record.machines.contains(change.key.name)) clusters.push_back(cluster);
+    }
+  }
+  for (const ObjectKey& cluster : clusters) changed_(cluster);
+}
+
+Copies::ClusterRecord& Copies::record_of(const ObjectKey& cluster) const {
+  const UnixMillis now = wall_clock();
+  if (now - swept_ > kRecordKept) {
+    swept_ = now;
+    std::erase_if(records_, [&](const auto& entry) { return now - entry.second.used > kRecordKept; });
+  }
+  const auto [entry, is_new] = records_.try_emplace(cluster);
+  if (is_new) entry->second.used = now;
+  return entry->second;
+}
+
+std::shared_ptr<const Copies::Machines> Copies::machines() const {
+  if (snapshot_) return snapshot_;
+  auto made = std::make_shared<Machines>();
+  for (const kube::Object& machine : machines_.list()) made->emplace(kube::key_of(*machine).name, *machine);
+  return snapshot_ = std::move(made);
+}
 
 Status Copies::fresh() const {
   for (const auto* copy : {&stateful_sets_, &pods_, &secrets_, &services_, &budgets_}) {
@@ -71,18 +128,14 @@ Status Copies::fresh() const {
 }
 
 std::vector<kube::Object> Copies::stateful_sets(const RedisCluster& cluster) const {
-  std::vector<kube::Object> out;
-  for (const kube::Object& set : stateful_sets_.list(cluster.key.namespace_name)) {
-    if (cluster_of(*set) == cluster.key && owned_by(*set, cluster)) out.push_back(set);
-  }
+  std::vector<kube::Object> out = stateful_sets_.with_label(cluster.key.namespace_name, cluster.key.name);
+  std::erase_if(out, [&](const kube::Object& set) { return !owned_by(*set, cluster); });
   return out;
 }
 
 std::vector<json> Copies::claims(const ObjectKey& cluster) const {
   std::vector<json> out;
-  for (const kube::Object& claim : claims_.list(cluster.namespace_name)) {
-    if (cluster_of(*claim) == cluster) out.push_back(*claim);
-  }
+  for (const kube::Object& claim : claims_.with_label(cluster.namespace_name, cluster.name)) out.push_back(*claim);
   return out;
 }
 
@@ -90,47 +143,67 @@ Objects Copies::objects(const RedisCluster& cluster) const {
   Objects out;
   out.complete = fresh().has_value();
   for (const kube::Object& set : stateful_sets(cluster)) out.stateful_sets.push_back(*set);
-  for (const kube::Object& pod : pods_.list(cluster.key.namespace_name)) {
+  std::set<std::string> used_machines;
+  for (const NodeSummary& node : cluster.status.nodes) used_machines.insert(node.machine);
+  for (const kube::Object& pod : pods_.with_label(cluster.key.namespace_name, cluster.key.name)) {
     const json annotations = pod->at("metadata").value("annotations", json::object());
-    if (cluster_of(*pod) == cluster.key && annotations.value(kOwnerAnnotation, "") == cluster.uid) {
-      out.pods.push_back(*pod);
-    }
+    if (annotations.value(kOwnerAnnotation, "") != cluster.uid) continue;
+    out.pods.push_back(*pod);
+    used_machines.insert(pod->at("spec").value("nodeName", ""));
   }
   if (claims_.fresh()) out.claims = claims(cluster.key);
+  // One lock for both, so that each change of a Node is in the snapshot or wakes the cluster.
+  const std::lock_guard lock(mutex_);
+  ClusterRecord& record = record_of(cluster.key);
+  record.machines = std::move(used_machines);
+  record.used = wall_clock();
   // The right to read machines is optional: without it their part stays unknown.
-  if (machines_.fresh()) {
-    out.machines.emplace();
-    for (const kube::Object& machine : machines_.list()) out.machines->emplace(kube::key_of(*machine).name, *machine);
+  if (machines_.fresh()) out.machines = machines();
+  return out;
+}
+
+// A pod whose cluster label was edited still runs, so it must not count as missing.
+std::vector<json> Copies::existing_pods(const RedisCluster& cluster) const {
+  const std::string& namespace_name = cluster.key.namespace_name;
+  std::vector<json> out;
+  for (const kube::Object& pod : pods_.with_label(namespace_name, cluster.key.name)) out.push_back(*pod);
+  for (const NodeSummary& node : cluster.status.nodes) {
+    const kube::Object pod = pods_.get({namespace_name, pod_name(cluster.key.name, node.instance)});
+    if (pod && cluster_of(*pod) != cluster.key) out.push_back(*pod);
   }
   return out;
 }
 
 History Copies::history(const RedisCluster& cluster, const Objects& objects) {
+  std::unique_lock lock(mutex_);
   const UnixMillis now = wall_clock();
-  std::vector<json> pods;
-  for (const kube::Object& pod : pods_.list()) pods.push_back(*pod);
-  std::vector<std::string> in_question;
-  {
-    const std::lock_guard lock(mutex_);
-    if (pods_.fresh()) history_.saw_all(pods, now);
-    history_.miss_pods_of(cluster, objects, now);
-    if (now - asked_ >= kLeaseInterval) {
-      asked_ = now;
-      in_question = history_.machines_in_question();
-    }
+  History& history = record_of(cluster.key).history;
+  if (pods_.fresh()) history.saw_all(existing_pods(cluster), now);
+  history.miss_pods_of(cluster, objects, now);
+  for (const std::string& machine : history.machines_in_question()) {
+    // Only the Lease of a Ready machine proves anything. A dead one would cost calls for a day.
+    if (!objects.machines || !objects.machines->contains(machine)) continue;
+    if (!is_ready_node(objects.machines->at(machine))) continue;
+    lock.unlock();
+    const MachineLease lease = lease_of(machine);
+    lock.lock();
+    if (!lease.version.empty()) record_of(cluster.key).history.saw_machine_lease(machine, lease.version, lease.read);
   }
-  ask_machines(in_question);
-  const std::lock_guard lock(mutex_);
-  return history_;
+  return record_of(cluster.key).history;
 }
 
-void Copies::ask_machines(const std::vector<std::string>& machines) {
-  for (const std::string& machine : machines) {
-    const auto lease = client_.get(kube::kLeases, {"kube-node-lease", machine}, {kLeaseTimeout, {}});
-    if (!lease) continue;  // silence proves nothing
+// All clusters share one read in each interval.
+Copies::MachineLease Copies::lease_of(const std::string& machine) {
+  const UnixMillis now = wall_clock();
+  {
     const std::lock_guard lock(mutex_);
-    history_.saw_machine_lease(machine, kube::version_of(*lease), wall_clock());
+    std::erase_if(leases_, [&](const auto& entry) { return now - entry.second.read >= kLeaseInterval; });
+    const auto [known, is_new] = leases_.try_emplace(machine, MachineLease{.read = now});
+    if (!is_new) return known->second;
   }
+  const auto lease = client_.get(kube::kLeases, {"kube-node-lease", machine}, {kLeaseTimeout, {}});
+  const std::lock_guard lock(mutex_);
+  return leases_[machine] = {.version = lease ? kube::version_of(*lease) : "", .read = now};
 }
 
 }  // namespace guccho::ops::kubernetes

@@ -2,7 +2,10 @@
 #pragma once
 
 #include <functional>
+#include <map>
+#include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,7 +17,8 @@ namespace guccho::ops::kubernetes {
 class Copies {
  public:
   // `changed` is called, from threads of the watches, with the name of a cluster in whose world something happened.
-  Copies(kube::Client& client, const std::vector<std::string>& namespaces, std::function<void(const ObjectKey&)> changed);
+  Copies(kube::Client& client, const std::vector<std::string>& namespaces,
+         std::function<void(const ObjectKey&)> changed);
 
   // An error when something may be missing here: then absence means nothing.
   Status fresh() const;
@@ -29,19 +33,42 @@ class Copies {
   // With what the cluster's status tells of pods that are gone.
   History history(const RedisCluster& cluster, const Objects& objects);
 
+  // Each is indexed by the cluster's name: see Reflector::with_label().
   const kube::Reflector& secrets() const { return secrets_; }
   const kube::Reflector& services() const { return services_; }
   const kube::Reflector& budgets() const { return budgets_; }
   const kube::Reflector& pods() const { return pods_; }
 
  private:
-  void ask_machines(const std::vector<std::string>& machines);
+  using Machines = std::map<std::string, json>;
+  struct ClusterRecord {
+    History history;
+    std::set<std::string> machines;  // of its pods and in its status: a change of one wakes the cluster
+    UnixMillis used{};
+  };
+  struct MachineLease {
+    std::string version;  // empty: it could not be read
+    UnixMillis read{};
+  };
+
+  kube::ReflectorOptions options_for(const kube::ResourceKind& kind, const std::vector<std::string>& namespaces);
+  kube::ReflectorOptions pod_options(const std::vector<std::string>& namespaces);
+  kube::ReflectorOptions machine_options();
+  void wake_owners(const kube::Change& change);
+  void machine_changed(const kube::Change& change);
+  // These three need the lock.
+  ClusterRecord& record_of(const ObjectKey& cluster) const;
+  std::shared_ptr<const Machines> machines() const;
+  std::vector<json> existing_pods(const RedisCluster& cluster) const;
+  MachineLease lease_of(const std::string& machine);
 
   kube::Client& client_;
   const std::function<void(const ObjectKey&)> changed_;
-  std::mutex mutex_;
-  History history_;       // guarded by mutex_
-  UnixMillis asked_{};    // when the machines' Leases were last read; guarded by mutex_
+  mutable std::mutex mutex_;  // guards the next four
+  mutable std::map<ObjectKey, ClusterRecord> records_;
+  mutable UnixMillis swept_{};                        // when unused records were last dropped
+  mutable std::shared_ptr<const Machines> snapshot_;  // null: a Node changed since the last one was made
+  std::map<std::string, MachineLease> leases_;        // by machine
   kube::Reflector stateful_sets_;
   kube::Reflector secrets_;
   kube::Reflector services_;

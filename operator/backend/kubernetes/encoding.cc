@@ -9,8 +9,9 @@ namespace guccho::ops::kubernetes {
 
 std::string to_base64(std::string_view bytes) {
   std::string out((bytes.size() + 2) / 3 * 4 + 1, '\0');
-  const int size = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(out.data()),
-                                   reinterpret_cast<const unsigned char*>(bytes.data()), static_cast<int>(bytes.size()));
+  const int size =
+      EVP_EncodeBlock(reinterpret_cast<unsigned char*>(out.data()),
+                      reinterpret_cast<const unsigned char*>(bytes.data()), static_cast<int>(bytes.size()));
   out.resize(static_cast<size_t>(size));
   return out;
 }
@@ -21,7 +22,8 @@ std::optional<std::string> from_base64(std::string_view text) {
                                    reinterpret_cast<const unsigned char*>(text.data()), static_cast<int>(text.size()));
   if (size < 0) return std::nullopt;
   // OpenSSL counts the bytes that the padding stands for.
-  const auto padding = std::min<std::ptrdiff_t>(2, std::ranges::count(text.substr(text.size() - std::min<size_t>(2, text.size())), '='));
+  const auto padding =
+      std::min<std::ptrdiff_t>(2, std::ranges::count(text.substr(text.size() - std::min<size_t>(2, text.size())), '='));
   out.resize(static_cast<size_t>(size) - static_cast<size_t>(padding));
   return out;
 }

@@ -4,13 +4,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
-#include "operator/backend/kubernetes/belongings.h"
-#include "operator/backend/kubernetes/encoding.h"
+#include "node/base/clock.h"
+#include "node/base/crc.h"
+#include "operator/backend/kubernetes/json_path.h"
+#include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/rendering.h"
+#include "operator/backend/kubernetes/steering.h"
 #include "operator/backend/kubernetes/template_check.h"
+#include "operator/backend/kubernetes/upkeep/credentials.h"
+#include "operator/backend/kubernetes/upkeep/revisions.h"
+#include "operator/backend/kubernetes/upkeep/shard_pods.h"
+#include "operator/backend/kubernetes/upkeep/stateful_sets.h"
 #include "operator/backend/kubernetes/volumes.h"
 #include "operator/model/render.h"
 
@@ -18,77 +24,172 @@ namespace guccho::ops::kubernetes {
 namespace {
 
 constexpr Millis kEventTimeout{1000};
+// Certificates and old configurations are due by the clock.
+constexpr Millis kLongestWithoutPass = std::chrono::minutes(10);
+// The engine repeats a refused step sooner. After this time it no longer wants the step.
+constexpr Millis kRefusalShown = std::chrono::minutes(2);
+constexpr Millis kDeletedClusterKept = std::chrono::minutes(10);
 
-int size_of(const json& set) {
-  return set.at("spec").value("replicas", 1);
+// All that the result of a pass depends on, apart from the time and from objects that are in no copy.
+struct PassInputs {
+  RedisClusterSpec spec;
+  std::map<std::string, std::string> labels;
+  std::string revision;
+  uint64_t nodes = 0;
+  uint64_t objects = 0;
+  uint64_t user_secret = 0;
+  friend bool operator==(const PassInputs&, const PassInputs&) = default;
+};
+
+uint64_t checksum_of_nodes(const RedisClusterStatus& status) {
+  uint64_t sum = 0;
+  for (const NodeSummary& node : status.nodes) sum = crc64(crc64(sum, node.id.view()), node.volume);
+  return sum;
 }
 
-std::string revision_in(const json& set) {
-  const json metadata = set.at("spec").at("template").value("metadata", json::object());
-  return metadata.value("annotations", json::object()).value(kRevisionAnnotation, "");
-}
-
-uint64_t term_in(const json& set) {
-  const std::string text = set.at("metadata").value("annotations", json::object()).value(kTermAnnotation, "");
-  uint64_t term = 0;
-  std::from_chars(text.data(), text.data() + text.size(), term);
-  return term;
+// For a pass that gave up on its way.
+Answer failure_of(const Upkeep& upkeep) {
+  if (!upkeep.answer().ok()) return upkeep.answer();
+  if (!upkeep.troubles().empty()) return Answer::refused(upkeep.troubles().front().message);
+  return Answer::conflict("an object changed meanwhile");
 }
 
 std::vector<Trouble> troubles_of_spec(const RedisClusterSpec& spec) {
   std::vector<Trouble> out;
+  if (auto invalid = invalid_metadata(spec)) out.push_back(std::move(*invalid));
   if (spec.resources.limits.memory.empty() && !spec.config.contains("maxmemory")) {
-    out.push_back({"NoMemoryLimit", "NoLimit",
-                   "spec.resources.limits.memory is not set: nothing bounds the keys, and a machine that runs out of memory "
-                   "ends these pods first"});
+    out.push_back(
+        {"NoMemoryLimit", "NoLimit",
+         "spec.resources.limits.memory is not set: nothing bounds the keys, and a machine that runs out of memory "
+         "ends these pods first"});
   }
   // A request that is not set is the limit.
   if (spec.resources.requests.cpu.empty() && spec.resources.limits.cpu.empty()) {
-    out.push_back({"NoCpuRequest", "NoRequest",
-                   "spec.resources.requests.cpu is not set: on a busy machine other pods run first, and clients of these "
-                   "wait"});
+    out.push_back(
+        {"NoCpuRequest", "NoRequest",
+         "spec.resources.requests.cpu is not set: on a busy machine other pods run first, and clients of these "
+         "wait"});
   }
   return out;
 }
 
 }  // namespace
 
-KubernetesBackend::KubernetesBackend(kube::Client& client, kube::KubernetesStore& store,
-                                     const std::vector<std::string>& namespaces)
-    : client_(client), store_(store), copies_(client, namespaces, [&store](const ObjectKey& key) { store.touch(key); }) {}
+struct KubernetesBackend::Basis {
+  struct Refusal {
+    Trouble trouble;
+    Instant at;
+  };
 
-KubernetesBackend::Basis KubernetesBackend::basis_of(const ObjectKey& cluster) {
+  std::string uid;
+  Instant used{};  // guarded by the backend's mutex
+
+  // Of the last look: a change since then makes an act a Conflict.
+  std::map<int, kube::Object> shards;
+  std::map<InstanceId, Incarnation> places;
+
+  // For this revision of the spec.
+  std::string revision;
+  std::optional<ConfigProblem> config_problem;
+  std::map<int, Refusal> refusals;  // by shard
+
+  kube::Object authority;  // the Secret that the credentials were read from
+  std::shared_ptr<const AdminCredentials> credentials;
+
+  // Of the last pass.
+  UpkeepMemory memory;
+  PassInputs inputs;
+  Instant next_pass{};
+  Answer answer;
+  std::vector<Trouble> troubles;
+
+  void judge(const RedisCluster& cluster) {
+    std::string present = revision_of(cluster);
+    if (present == revision) return;
+    revision = std::move(present);
+    config_problem = kubernetes::config_problem(cluster);
+    refusals.clear();
+  }
+
+  Answer refuse(int shard, Trouble trouble) {
+    refusals[shard] = {std::move(trouble), monotonic_now()};
+    return Answer::refused(refusals[shard].trouble.message);
+  }
+
+  // The last ones stay while their Secret is made again.
+  void read_credentials(const RedisCluster& cluster, const ClusterObjects& objects) {
+    const kube::Object found = find_named(objects.secrets, authority_secret(cluster));
+    if (!found || found == authority || ownership_of(*found, cluster) != Ownership::kOurs) return;
+    authority = found;
+    credentials = credentials_in(*found);
+  }
+
+  std::vector<Trouble> all_troubles(const RedisCluster& cluster, const ClusterObjects& objects,
+                                    const KubernetesOptions& options) {
+    std::vector<Trouble> out = troubles;
+    if (auto refusal = refusal_of_source(cluster, config_problem, objects, options)) out.push_back(*refusal);
+    if (auto suspected = suspected_config(cluster, config_problem, objects)) out.push_back(*suspected);
+    std::erase_if(refusals, [](const auto& refusal) { return monotonic_now() - refusal.second.at > kRefusalShown; });
+    for (const auto& [shard, refusal] : refusals) out.push_back(refusal.trouble);
+    return out;
+  }
+};
+
+KubernetesBackend::KubernetesBackend(kube::Client& client, kube::KubernetesStore& store,
+                                     const std::vector<std::string>& namespaces, const KubernetesOptions& options)
+    : client_(client),
+      store_(store),
+      options_(options),
+      copies_(client, namespaces, [&store](const ObjectKey& key) { store.touch(key); }),
+      user_secrets_(client, namespaces, [&store](const std::string& namespace_name) {
+        for (const ObjectKey& key : store.list({}).value_or(std::vector<ObjectKey>())) {
+          if (key.namespace_name == namespace_name) store.touch(key);
+        }
+      }) {}
+
+std::shared_ptr<KubernetesBackend::Basis> KubernetesBackend::basis_of(const ObjectKey& cluster) {
+  const Instant now = monotonic_now();
   const std::lock_guard lock(mutex_);
+  if (!bases_.contains(cluster)) {
+    std::erase_if(bases_, [&](const auto& entry) {
+      return now - entry.second->used > kDeletedClusterKept && !store_.object(entry.first);
+    });
+    bases_[cluster] = std::make_shared<Basis>();
+  }
+  bases_[cluster]->used = now;
   return bases_[cluster];
 }
 
-void KubernetesBackend::change_basis(const ObjectKey& cluster, const std::function<void(Basis&)>& change) {
-  const std::lock_guard lock(mutex_);
-  change(bases_[cluster]);
+std::shared_ptr<KubernetesBackend::Basis> KubernetesBackend::basis_of(const RedisCluster& cluster) {
+  std::shared_ptr<Basis> basis = basis_of(cluster.key);
+  if (basis->uid != cluster.uid) {
+    const std::lock_guard lock(mutex_);
+    *basis = {.uid = cluster.uid, .used = basis->used, .memory = {.term = basis->memory.term}};
+  }
+  basis->judge(cluster);
+  return basis;
 }
 
 Result<World> KubernetesBackend::observe(const RedisCluster& cluster, const CallContext&) {
   if (auto ok = copies_.fresh(); !ok) return std::unexpected(ok.error());
-  const Objects objects = copies_.objects(cluster);
+  // The labelled objects first: a pod that is adopted in between is then in both.
+  const ClusterObjects labelled = objects_of(copies_, cluster);
+  Objects objects = copies_.objects(cluster);
+  if (has_unadopted_pod(labelled, cluster)) objects.complete = false;
   if (objects.have_volumes() && !objects.claims) {
     const Status fresh = copies_.claims_are_fresh();
     return fail(fresh ? "the claims were not listed yet" : fresh.error().text);
   }
   const History history = copies_.history(cluster, objects);
   World world = world_of(cluster, objects, history, wall_clock());
-  world.credentials = Belongings::credentials(copies_, cluster);
-  change_basis(cluster.key, [&](Basis& basis) {
-    basis.shards.clear();
-    for (const kube::Object& set : copies_.stateful_sets(cluster)) {
-      if (const auto shard = number_after(cluster.key.name, kube::key_of(*set).name)) basis.shards[*shard] = set;
-    }
-    basis.places.clear();
-    for (const Instance& instance : world.instances) basis.places[instance.id] = instance.incarnation;
-    world.troubles = basis.troubles;
-    if (!basis.refusal.empty() && basis.refused_revision == revision_of(cluster)) {
-      world.troubles.push_back({"PodTemplateInvalid", "PodsRefused", basis.refusal});
-    }
-  });
+  world.memory_limit = memory_limit_of(cluster.spec);
+  const std::shared_ptr<Basis> basis = basis_of(cluster);
+  basis->read_credentials(cluster, labelled);
+  world.credentials = basis->credentials;
+  basis->shards = labelled.sets;
+  basis->places.clear();
+  for (const Instance& instance : world.instances) basis->places[instance.id] = instance.incarnation;
+  world.troubles = basis->all_troubles(cluster, labelled, options_);
   for (const auto& more :
        {troubles_of_spec(cluster.spec), troubles_of_storage(cluster.spec.persistence, objects.stateful_sets),
         troubles_of(cluster, objects)}) {
@@ -99,10 +200,15 @@ Result<World> KubernetesBackend::observe(const RedisCluster& cluster, const Call
 
 // Each StatefulSet then has a version that no earlier operator has seen, so that its acts are conflicts.
 Answer KubernetesBackend::accept_term(const RedisCluster& cluster, FencingTerm term, const CallContext& call) {
-  change_basis(cluster.key, [&](Basis& basis) { basis.term = term; });
+  // Another operator may have led since the last pass.
+  if (const std::shared_ptr<Basis> basis = basis_of(cluster); basis->memory.term != term) {
+    basis->memory = {.term = term};
+    basis->next_pass = {};
+  }
   for (const kube::Object& set : copies_.stateful_sets(cluster)) {
     const uint64_t seen = term_in(*set);
-    if (seen > term.value) return Answer::fenced(fmt::format("StatefulSet {} was led by term {}", kube::key_of(*set).name, seen));
+    if (seen > term.value)
+      return Answer::fenced(fmt::format("StatefulSet {} was led by term {}", kube::key_of(*set).name, seen));
     if (seen == term.value) continue;
     const json change = {{"metadata",
                           {{"resourceVersion", kube::version_of(*set)},
@@ -116,84 +222,139 @@ Answer KubernetesBackend::accept_term(const RedisCluster& cluster, FencingTerm t
 
 Answer KubernetesBackend::maintain(const RedisCluster& cluster, const CallContext& call) {
   if (auto ok = copies_.fresh(); !ok) return Answer::unanswered(ok.error().text);
-  Belongings belongings(client_, copies_, cluster, call);
-  const Answer answer = belongings.maintain();
-  change_basis(cluster.key, [&](Basis& basis) {
-    basis.troubles = belongings.troubles();
-    basis.kept = belongings.kept();
-  });
-  return answer;
+  const std::shared_ptr<Basis> basis = basis_of(cluster);
+  const ClusterObjects objects = objects_of(copies_, cluster);
+  const std::string& users_secret = cluster.spec.auth.secret_name;
+  PassInputs inputs{
+      .spec = cluster.spec,
+      .labels = cluster.labels,
+      .revision = basis->revision,
+      .nodes = checksum_of_nodes(cluster.status),
+      .objects = objects.fingerprint(),
+      .user_secret = users_secret.empty() ? 0 : user_secrets_.stamp({cluster.key.namespace_name, users_secret})};
+  if (inputs == basis->inputs && monotonic_now() < basis->next_pass) {
+    // After a pass without an answer, the engine must get on to the nodes.
+    return basis->answer.kind == Answer::Kind::kRefused ? basis->answer : Answer::accepted();
+  }
+  Upkeep upkeep({client_, store_, user_secrets_, platform_, options_}, cluster, objects, basis->memory, call);
+  upkeep.run();
+  basis->inputs = std::move(inputs);
+  basis->answer = upkeep.answer();
+  basis->troubles = upkeep.troubles();
+  basis->next_pass = monotonic_now() + (upkeep.due() == Upkeep::Due::kNever   ? kLongestWithoutPass
+                                        : upkeep.due() == Upkeep::Due::kLater ? options_.recheck
+                                                                              : Millis(0));
+  return basis->answer;
 }
 
 Answer KubernetesBackend::ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
                                        const CallContext& call) {
-  const Basis basis = basis_of(cluster.key);
-  if (const std::string missing = Belongings::missing(copies_, basis.kept, cluster); !missing.empty()) {
-    return Answer::conflict(missing);
-  }
-  const auto found = basis.shards.find(shard);
-  if (found != basis.shards.end()) {
+  const std::shared_ptr<Basis> basis = basis_of(cluster);
+  const ClusterObjects objects = objects_of(copies_, cluster);
+  Upkeep upkeep({client_, store_, user_secrets_, platform_, options_}, cluster, objects, basis->memory, call);
+  if (const std::string missing = missing_secret(upkeep); !missing.empty()) return Answer::conflict(missing);
+  if (const auto found = basis->shards.find(shard); found != basis->shards.end()) {
     const json& present = *found->second;
-    if (size < size_of(present)) {
-      return Answer::refused(fmt::format("shard {} has {} places", shard, size_of(present)));
+    if (size < replicas_of(present)) {
+      return Answer::refused(fmt::format("shard {} has {} places", shard, replicas_of(present)));
     }
-    if (revision_in(present) == revision) {
-      if (size == size_of(present)) return Answer::accepted();
-      json changed = present;
-      changed["spec"]["replicas"] = size;
-      return replace(cluster.key, shard, std::move(changed), call);
-    }
-  }
-  // The configuration first: a pod that does not find it does not start.
-  const json config = as_stored(config_secret(cluster, revision));
-  auto stored = client_.create_or_get(kube::kSecrets, config, call);
-  if (!stored) return kube::answer_of(stored.error());
-  if (!owned_by(stored->object, cluster)) {
-    return Answer::refused(fmt::format("Secret {} does not belong to this RedisCluster", kube::key_of(config).name));
-  }
-  RedisCluster as_made = cluster;
-  if (!basis.shards.empty()) {
-    const json& model = *(found != basis.shards.end() ? found : basis.shards.begin())->second;
-    as_made.spec.persistence.storage = storage_in_force(cluster.spec.persistence.storage, model);
-  }
-  json wanted = stateful_set(as_made, shard, size, revision);
-  wanted["metadata"]["annotations"][kTermAnnotation] = std::to_string(basis.term.value);
-  if (const Answer checked = check_pods(cluster.key, wanted, revision, call); !checked.ok()) return checked;
-  if (found != basis.shards.end()) {
-    json changed = *found->second;
+    if (revision_in(template_of(present)) != revision) return give_revision(upkeep, *basis, shard, size, revision);
+    if (size == replicas_of(present)) return Answer::accepted();
+    json changed = present;
     changed["spec"]["replicas"] = size;
-    changed["spec"]["template"] = wanted["spec"]["template"];
-    return replace(cluster.key, shard, std::move(changed), call);
+    return replace(*basis, shard, std::move(changed), call);
   }
-  auto made = client_.create(kube::kStatefulSets, std::move(wanted), call);
-  if (!made) return kube::answer_of(made.error());
-  change_basis(cluster.key, [&](Basis& now) { now.shards[shard] = kube::object_of(std::move(*made)); });
-  return Answer::accepted();
+  const auto other = upkeep.find(kube::kStatefulSets, {}, shard_name(cluster.key.name, shard));
+  if (!other) return failure_of(upkeep);
+  if (*other) {
+    // The next pass adopts it, or names it in a condition.
+    if (basis->memory.taken_shards.insert(shard).second) basis->next_pass = {};
+    if (upkeep.may_use(kube::kStatefulSets, **other)) {
+      return Answer::conflict(fmt::format("StatefulSet {} exists already", object_name(**other)));
+    }
+    return failure_of(upkeep);
+  }
+  Answer given = give_revision(upkeep, *basis, shard, size, revision);
+  if (given.kind != Answer::Kind::kRefused) return given;
+  // A wrong spec must not keep a shard down, so the shard gets a revision that the cluster has run.
+  const std::string earlier = earlier_revision(upkeep, revision);
+  return !earlier.empty() && give_revision(upkeep, *basis, shard, size, earlier).ok() ? Answer::accepted() : given;
 }
 
-Answer KubernetesBackend::check_pods(const ObjectKey& cluster, const json& wanted, const std::string& revision,
+Answer KubernetesBackend::give_revision(Upkeep& upkeep, Basis& basis, int shard, int size,
+                                        const std::string& revision) {
+  const RedisCluster source = source_of(upkeep, revision).value_or(upkeep.cluster);
+  if (const auto refusal = refusal_of_source(upkeep, source)) return Answer::refused(refusal->message);
+  const json* present = basis.shards.contains(shard) ? basis.shards[shard].get() : nullptr;
+  auto wanted = render_set(upkeep, source, shard, size, revision, present);
+  if (!wanted) return failure_of(upkeep);
+  // While a pod is missing, any other revision is worth a try.
+  const std::vector<kube::Object> pods = upkeep.objects.pods_of(shard);
+  const bool whole = present && !pods.empty() && std::cmp_greater_equal(pods.size(), replicas_of(*present));
+  const auto behind = std::ranges::find_if(pods, [&](const auto& pod) { return revision_in(*pod) != revision; });
+  const auto refused_before = basis.refusals.extract(shard);
+  Answer checked = check_pods(basis, shard, *wanted, whole && behind != pods.end() ? *behind : nullptr, upkeep.call);
+  // The status goes on to say why the spec's own revision was refused.
+  if (revision != basis.revision && refused_before) basis.refusals[shard] = refused_before.mapped();
+  if (!checked.ok()) return checked;
+  // The configuration first: a pod that does not find it does not start.
+  if (!keep_configuration(upkeep, revision, source)) return failure_of(upkeep);
+  if (present) return replace(basis, shard, std::move(*wanted), upkeep.call);
+  auto made = client_.create(kube::kStatefulSets, std::move(*wanted), upkeep.call);
+  if (made) {
+    basis.shards[shard] = kube::object_of(std::move(*made));
+    return Answer::accepted();
+  }
+  upkeep.failed(made.error());
+  return upkeep.troubles().empty() ? kube::answer_of(made.error()) : basis.refuse(shard, upkeep.troubles().back());
+}
+
+Answer KubernetesBackend::check_pods(Basis& basis, int shard, const json& set, const kube::Object& predecessor,
                                      const CallContext& call) {
-  const auto refusal = refusal_of_pods(client_, wanted, call);
-  change_basis(cluster, [&](Basis& basis) {
-    basis.refused_revision = revision;
-    basis.refusal = refusal.value_or("");
-  });
-  return refusal ? Answer::refused(*refusal) : Answer::accepted();
+  basis.refusals.erase(shard);
+  const auto refusal = refusal_of_pod(client_, set, object_name(set) + "-dry-run", call);
+  if (!refusal) return Answer::accepted();
+  if (!is_quota_refusal(*refusal)) return basis.refuse(shard, {"PodTemplateInvalid", "PodsRefused", *refusal});
+  if (!predecessor) return Answer::accepted();
+  // The copy of a pod need not have its whole spec.
+  const auto pod = client_.get(kube::kPods, kube::key_of(*predecessor), call);
+  if (!pod) return kube::answer_of(pod.error());
+  if (fits_in_place_of(*refusal, *pod)) return Answer::accepted();
+  return basis.refuse(shard, {"QuotaExceeded", "ChangeRefused",
+                              fmt::format("a successor of pod {} would not fit the quota, so no pod is restarted. "
+                                          "Raise the quota, or lower spec.resources: {}",
+                                          object_name(*pod), *refusal)});
 }
 
-Answer KubernetesBackend::replace(const ObjectKey& cluster, int shard, json changed, const CallContext& call) {
+Answer KubernetesBackend::replace(Basis& basis, int shard, json changed, const CallContext& call) {
   auto done = client_.replace(kube::kStatefulSets, std::move(changed), call);
   if (!done) return kube::answer_of(done.error());
-  change_basis(cluster, [&](Basis& basis) { basis.shards[shard] = kube::object_of(std::move(*done)); });
+  basis.shards[shard] = kube::object_of(std::move(*done));
   return Answer::accepted();
+}
+
+Answer KubernetesBackend::steer(const ObjectKey& cluster, int shard, const std::string& machine,
+                                const CallContext& call) {
+  const std::shared_ptr<Basis> basis = basis_of(cluster);
+  const auto found = basis->shards.find(shard);
+  if (found == basis->shards.end()) return Answer::conflict(fmt::format("shard {} has no StatefulSet", shard));
+  json changed = *found->second;
+  steer_to(changed["spec"]["template"], machine);
+  return replace(*basis, shard, std::move(changed), call);
 }
 
 Answer KubernetesBackend::restart(const ObjectKey& cluster, InstanceId id, const Incarnation& incarnation,
                                   const CallContext& call) {
   const ObjectKey key{cluster.namespace_name, pod_name(cluster.name, id)};
   const kube::Object pod = copies_.pods().get(key);
-  if (!pod || incarnation_of(*pod) != incarnation) {
-    return Answer::conflict(fmt::format("another run is in {}", id.str()));
+  if (!pod || !is_same_container(incarnation_of(*pod), incarnation)) {
+    return Answer::conflict(fmt::format("another run is in pod {}", key.name));
+  }
+  const std::shared_ptr<Basis> basis = basis_of(cluster);
+  const auto set = basis->shards.find(id.shard);
+  if (set == basis->shards.end()) return Answer::conflict(fmt::format("pod {} has no StatefulSet", key.name));
+  if (member_at(node_status_in(*pod), {"state"}).contains("running")) {
+    if (Answer checked = check_pods(*basis, id.shard, *set->second, pod, call); !checked.ok()) return checked;
   }
   const auto removed = client_.remove(kube::kPods, key, {.uid = run_name(incarnation).uid}, call);
   return removed ? Answer::accepted() : kube::answer_of(removed.error());
@@ -201,30 +362,31 @@ Answer KubernetesBackend::restart(const ObjectKey& cluster, InstanceId id, const
 
 Answer KubernetesBackend::remove_highest(const ObjectKey& cluster, InstanceId highest, const Incarnation& incarnation,
                                          const CallContext& call) {
-  const Basis basis = basis_of(cluster);
-  const auto found = basis.shards.find(highest.shard);
-  if (found == basis.shards.end() || highest.ordinal >= size_of(*found->second)) return Answer::accepted();
-  if (highest.ordinal != size_of(*found->second) - 1) return Answer::refused("not the highest of its shard");
-  const auto place = basis.places.find(highest);
-  if (place == basis.places.end() || place->second != incarnation) {
-    return Answer::conflict(fmt::format("another run is in {}", highest.str()));
+  const std::shared_ptr<Basis> basis = basis_of(cluster);
+  const auto found = basis->shards.find(highest.shard);
+  if (found == basis->shards.end() || highest.ordinal >= replicas_of(*found->second)) return Answer::accepted();
+  if (highest.ordinal != replicas_of(*found->second) - 1) return Answer::refused("not the highest of its shard");
+  const auto place = basis->places.find(highest);
+  if (place == basis->places.end() || place->second != incarnation) {
+    return Answer::conflict(fmt::format("another run is in pod {}", pod_name(cluster.name, highest)));
   }
   json changed = *found->second;
   changed["spec"]["replicas"] = highest.ordinal;
-  return replace(cluster, highest.shard, std::move(changed), call);
+  return replace(*basis, highest.shard, std::move(changed), call);
 }
 
 Answer KubernetesBackend::remove_shard(const ObjectKey& cluster, int shard, const CallContext& call) {
-  const Basis basis = basis_of(cluster);
-  if (!basis.shards.empty() && basis.shards.rbegin()->first > shard) return Answer::refused("not the highest shard");
-  const auto found = basis.shards.find(shard);
-  if (found == basis.shards.end()) return Answer::accepted();
+  const std::shared_ptr<Basis> basis = basis_of(cluster);
+  if (!basis->shards.empty() && basis->shards.rbegin()->first > shard) return Answer::refused("not the highest shard");
+  const auto found = basis->shards.find(shard);
+  if (found == basis->shards.end()) return Answer::accepted();
   const json& set = *found->second;
   const auto removed = client_.remove(
       kube::kStatefulSets, kube::key_of(set),
-      {.uid = set.at("metadata").value("uid", ""), .version = kube::version_of(set), .propagation = "Background"}, call);
+      {.uid = set.at("metadata").value("uid", ""), .version = kube::version_of(set), .propagation = "Background"},
+      call);
   if (!removed && removed.error().kind != kube::Failure::kNotFound) return kube::answer_of(removed.error());
-  change_basis(cluster, [&](Basis& now) { now.shards.erase(shard); });
+  basis->shards.erase(shard);
   return Answer::accepted();
 }
 
@@ -258,7 +420,8 @@ Answer KubernetesBackend::set_roles(const ObjectKey& cluster, const std::map<Ins
     if (!pod) continue;
     const json labels = pod->at("metadata").value("labels", json::object());
     if (labels.value(kRoleLabel, "") == to_string(role)) continue;
-    const json change = {{"metadata", {{"uid", pod->at("metadata").at("uid")}, {"labels", {{kRoleLabel, to_string(role)}}}}}};
+    const json change = {
+        {"metadata", {{"uid", pod->at("metadata").at("uid")}, {"labels", {{kRoleLabel, to_string(role)}}}}}};
     const auto done = client_.patch(kube::kPods, key, change, call);
     if (!done && done.error().kind != kube::Failure::kNotFound) return kube::answer_of(done.error());
   }

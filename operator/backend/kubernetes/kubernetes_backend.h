@@ -2,8 +2,9 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <mutex>
-#include <set>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,19 +12,29 @@
 #include "operator/backend/kubernetes/api/client.h"
 #include "operator/backend/kubernetes/api/store.h"
 #include "operator/backend/kubernetes/copies.h"
+#include "operator/backend/kubernetes/options.h"
+#include "operator/backend/kubernetes/platform.h"
+#include "operator/backend/kubernetes/user_secrets.h"
 
 namespace guccho::ops::kubernetes {
+
+class Upkeep;
 
 class KubernetesBackend final : public Backend {
  public:
   // No namespaces: all. The client and the store must outlive it.
-  KubernetesBackend(kube::Client& client, kube::KubernetesStore& store, const std::vector<std::string>& namespaces);
+  KubernetesBackend(kube::Client& client, kube::KubernetesStore& store, const std::vector<std::string>& namespaces,
+                    const KubernetesOptions& options = {});
 
   Result<World> observe(const RedisCluster& cluster, const CallContext& call) override;
   Answer accept_term(const RedisCluster& cluster, FencingTerm term, const CallContext& call) override;
+  // Calls the API server only when the resource or one of its objects changed, or a trouble stands. For a paused
+  // cluster it only renews certificates.
   Answer maintain(const RedisCluster& cluster, const CallContext& call) override;
   Answer ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
                       const CallContext& call) override;
+  // Refused when the API server would not make the successor of a pod that runs.
+  Answer steer(const ObjectKey& cluster, int shard, const std::string& machine, const CallContext& call) override;
   Answer restart(const ObjectKey& cluster, InstanceId id, const Incarnation& incarnation,
                  const CallContext& call) override;
   Answer remove_highest(const ObjectKey& cluster, InstanceId highest, const Incarnation& incarnation,
@@ -37,28 +48,28 @@ class KubernetesBackend final : public Backend {
   void emit(const ObjectKey& cluster, const Event& event) override;
 
  private:
-  // What the acts on a cluster are based on: a change since then makes them a Conflict.
-  struct Basis {
-    std::map<int, kube::Object> shards;
-    std::map<InstanceId, Incarnation> places;
-    std::vector<Trouble> troubles;  // of the last maintain()
-    std::set<std::string> kept;     // by it
-    std::string refused_revision;   // whose pods the API server would not make
-    std::string refusal;            // why
-    FencingTerm term;
-  };
-  Basis basis_of(const ObjectKey& cluster);
-  void change_basis(const ObjectKey& cluster, const std::function<void(Basis&)>& change);
-  // Refused, and remembered for the status, when the API server would not make the pods that this StatefulSet wants.
-  Answer check_pods(const ObjectKey& cluster, const json& wanted, const std::string& revision, const CallContext& call);
+  // All that is kept about one cluster between calls. Only that cluster's thread uses it.
+  struct Basis;
+  std::shared_ptr<Basis> basis_of(const ObjectKey& cluster);
+  // A new one if the resource was deleted and made again.
+  std::shared_ptr<Basis> basis_of(const RedisCluster& cluster);
+
+  // Stores the shard's StatefulSet with this revision, unless no pod could be made from it.
+  Answer give_revision(Upkeep& upkeep, Basis& basis, int shard, int size, const std::string& revision);
+  // Refused, and remembered for the status, when the API server would not make a pod of `set` in the place of
+  // `predecessor`. Without a predecessor a quota is no reason, since no pod is lost.
+  Answer check_pods(Basis& basis, int shard, const json& set, const kube::Object& predecessor, const CallContext& call);
   // Stores the StatefulSet as changed; Conflict if it is not the one of the basis any more.
-  Answer replace(const ObjectKey& cluster, int shard, json changed, const CallContext& call);
+  Answer replace(Basis& basis, int shard, json changed, const CallContext& call);
 
   kube::Client& client_;
   kube::KubernetesStore& store_;
+  const KubernetesOptions options_;
   Copies copies_;
+  Platform platform_{client_};
+  UserSecrets user_secrets_;
   std::mutex mutex_;
-  std::map<ObjectKey, Basis> bases_;  // guarded by mutex_
+  std::map<ObjectKey, std::shared_ptr<Basis>> bases_;  // guarded by mutex_
 };
 
 }  // namespace guccho::ops::kubernetes

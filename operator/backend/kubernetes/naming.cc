@@ -25,6 +25,19 @@ std::optional<int> number_after(std::string_view prefix, std::string_view name) 
   return error == std::errc() && stop == end && number >= 0 ? std::optional(number) : std::nullopt;
 }
 
+std::optional<InstanceId> place_of_pod(std::string_view cluster, std::string_view name) {
+  const std::string_view set = name.substr(0, name.rfind('-'));
+  const auto shard = number_after(cluster, set);
+  const auto ordinal = number_after(set, name);
+  return shard && ordinal ? std::optional(InstanceId{*shard, *ordinal}) : std::nullopt;
+}
+
+std::string_view image_tag(std::string_view image) {
+  image = image.substr(0, image.find('@'));
+  const size_t colon = image.find_last_of(":/");  // a colon before the last slash is a port's
+  return colon == image.npos || image[colon] == '/' ? std::string_view() : image.substr(colon + 1);
+}
+
 std::string nodes_service_name(std::string_view cluster) {
   return fmt::format("{}-nodes", cluster);
 }
@@ -39,6 +52,19 @@ std::string admin_secret_name(std::string_view cluster) {
 }
 std::string authority_secret_name(std::string_view cluster) {
   return fmt::format("{}-admin-ca", cluster);
+}
+std::string name_beside(std::string_view users_secret, std::string name) {
+  if (name == users_secret) name += "-guccho";
+  return name;
+}
+std::string nodes_auth_secret(const RedisCluster& cluster) {
+  return name_beside(cluster.spec.auth.secret_name, auth_secret_name(cluster.key.name));
+}
+std::string nodes_admin_secret(const RedisCluster& cluster) {
+  return name_beside(cluster.spec.auth.secret_name, admin_secret_name(cluster.key.name));
+}
+std::string authority_secret(const RedisCluster& cluster) {
+  return name_beside(cluster.spec.auth.secret_name, authority_secret_name(cluster.key.name));
 }
 std::string config_secret_name(std::string_view cluster, std::string_view revision) {
   return fmt::format("{}-config-{}", cluster, revision);

@@ -1,5 +1,5 @@
-// Names, labels and ports of all that a cluster consists of on Kubernetes. What a release wrote is found again by them: they
-// never change.
+// Names, labels and ports of all that a cluster consists of on Kubernetes. What a release wrote is found again by them:
+// they never change.
 #pragma once
 
 #include <cstdint>
@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "operator/model/instance.h"
+#include "operator/model/redis_cluster.h"
 
 namespace guccho::ops::kubernetes {
 
@@ -23,6 +23,23 @@ inline constexpr const char* kRoleLabel = "guccho.io/role";
 inline constexpr const char* kRevisionAnnotation = "guccho.io/revision";  // of a pod and of a StatefulSet's template
 inline constexpr const char* kOwnerAnnotation = "guccho.io/owner";        // of a pod: the uid of its RedisCluster
 inline constexpr const char* kTermAnnotation = "guccho.io/term";          // the greatest that led this StatefulSet
+// The keys of the user's labels and annotations that the operator added to this object, with commas between them.
+inline constexpr const char* kAddedLabelsAnnotation = "guccho.io/added-labels";
+inline constexpr const char* kAddedAnnotationsAnnotation = "guccho.io/added-annotations";
+// Of a configuration Secret: the resource that it was rendered from, and a checksum of its file.
+inline constexpr const char* kSourceAnnotation = "guccho.io/source";
+inline constexpr const char* kChecksumAnnotation = "guccho.io/checksum";
+// Of a claim: the size and the class that the operator asked for, with a blank between them.
+inline constexpr const char* kStorageAnnotation = "guccho.io/storage";
+// Of a StatefulSet: when the operator saw that the API server takes its missing pod again.
+inline constexpr const char* kRetriedAnnotation = "guccho.io/retried";
+// Of a template and its pods, by `kubectl rollout restart`.
+inline constexpr const char* kRestartedAtAnnotation = "kubectl.kubernetes.io/restartedAt";
+
+// Follows the revision of a pod that was made from an edited template and cannot start.
+inline constexpr const char* kEditedSuffix = "-edited";
+// Of a StatefulSet's template while its next pod must start on one machine: that machine.
+inline constexpr const char* kSteerAnnotation = "guccho.io/next-machine";
 
 // Every pod has an address of its own, so that all have the same ports.
 inline constexpr uint16_t kPort = 6379;
@@ -41,6 +58,10 @@ std::string shard_name(std::string_view cluster, int shard);
 std::string pod_name(std::string_view cluster, InstanceId place);
 // The number behind the last dash of a name that begins with `prefix` and a dash; nothing for any other name.
 std::optional<int> number_after(std::string_view prefix, std::string_view name);
+// The place of a pod of this name; nothing for any other name.
+std::optional<InstanceId> place_of_pod(std::string_view cluster, std::string_view name);
+// "0.2.0" of "registry:5000/guccho:0.2.0"; empty: the image has no tag.
+std::string_view image_tag(std::string_view image);
 
 // "shop-nodes": the headless Service that gives pods their names.
 std::string nodes_service_name(std::string_view cluster);
@@ -51,6 +72,12 @@ std::string auth_secret_name(std::string_view cluster);
 // "shop-admin": the certificates of the nodes' admin service. "shop-admin-ca": the authority and the operator's own.
 std::string admin_secret_name(std::string_view cluster);
 std::string authority_secret_name(std::string_view cluster);
+// `name`, or "NAME-guccho" if the user's Secret has that name.
+std::string name_beside(std::string_view users_secret, std::string name);
+// The names of those three Secrets for this resource, whose spec.auth.secretName may be one of the usual ones.
+std::string nodes_auth_secret(const RedisCluster& cluster);
+std::string nodes_admin_secret(const RedisCluster& cluster);
+std::string authority_secret(const RedisCluster& cluster);
 // "shop-config-REVISION": what nodes of that revision are started with. Never changed once it is there.
 std::string config_secret_name(std::string_view cluster, std::string_view revision);
 

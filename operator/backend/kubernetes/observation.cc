@@ -79,6 +79,24 @@ UnixMillis time_at(const json& object, std::initializer_list<const char*> path, 
   return time ? *time : otherwise;
 }
 
+// Kubernetes says CrashLoopBackOff only for a part of each pause.
+bool is_in_crash_loop(const json& container, UnixMillis now) {
+  constexpr Millis kRecent = std::chrono::minutes(10);
+  if (text(container, {"state", "waiting", "reason"}) == "CrashLoopBackOff") return true;
+  return has(container, "terminated") &&
+         now - time_at(container, {"lastState", "terminated", "finishedAt"}, now - kRecent) < kRecent;
+}
+
+std::set<std::string> taints_of(const json& machine) {
+  std::set<std::string> keys;
+  const json& taints = part(machine, {"spec", "taints"});
+  if (!taints.is_array()) return keys;
+  for (const json& taint : taints) {
+    if (text(taint, {"effect"}) != "PreferNoSchedule") keys.insert(text(taint, {"key"}));
+  }
+  return keys;
+}
+
 // Why a pod whose container never ran does not run it.
 std::string waiting_for(const json& pod) {
   std::string reason = text(node_container(pod), {"state", "waiting", "reason"});
@@ -124,33 +142,85 @@ class Reader {
     World world;
     world.complete = objects_.complete;
     world.at = now_;
+    world.has_pods = true;
     std::map<InstanceId, const json*> places;
     for (const json& set : objects_.stateful_sets) {
       const auto shard = number_after(cluster_.key.name, text(set, {"metadata", "name"}));
       if (!shard) continue;
       const json& replicas = part(set, {"spec", "replicas"});
       for (int i = 0; replicas.is_number() && i < replicas.get<int>(); ++i) places[{*shard, i}] = nullptr;
-      world.revisions[*shard] =
-          text(set, {"spec", "template", "metadata", "annotations", kRevisionAnnotation});
+      world.revisions[*shard] = text(set, {"spec", "template", "metadata", "annotations", kRevisionAnnotation});
+      const json& annotations = part(set, {"spec", "template", "metadata", "annotations"});
+      restarted_at_[*shard] = text(annotations, {kRestartedAtAnnotation});
+      if (annotations.contains(kSteerAnnotation)) world.steered[*shard] = text(annotations, {kSteerAnnotation});
     }
     for (const json& pod : objects_.pods) {
-      if (const auto place = place_of(pod)) places[*place] = &pod;
+      if (const auto place = place_of(text(pod, {"metadata", "name"}))) places[*place] = &pod;
     }
-    for (const auto& [place, pod] : places) world.instances.push_back(pod ? running(place, *pod) : missing(place, world.revisions[place.shard]));
+    for (const auto& [place, pod] : places)
+      world.instances.push_back(pod ? running(place, *pod) : missing(place, world.revisions[place.shard]));
     for (const NodeSummary& node : cluster_.status.nodes) {
-      if (const auto evidence = end_of(node)) world.ended.push_back({node.id, node.run, *evidence});
+      if (const auto evidence = end_of(node)) world.ended.push_back({node.id, node.run, *evidence, is_presumed(node)});
       const json* claim = claim_at(node.instance);
       if (places.contains(node.instance) || !claim || text(*claim, {"metadata", "uid"}) != node.volume) continue;
       const bool goes = part(*claim, {"metadata"}).contains("deletionTimestamp");
       world.left_storage.push_back(
           {node.volume, node.instance, goes ? StorageState::kReleasing : StorageState::kPresent});
     }
+    world.unused_claims = unused_claims(world);
+    const Condition* limited = cluster_.status.condition("PlacementLimited");
+    if (limited && limited->status == ConditionStatus::kTrue) world.open_machines = open_machines(world);
     return world;
   }
 
  private:
-  std::optional<InstanceId> place_of(const json& pod) const {
-    const std::string name = text(pod, {"metadata", "name"});
+  std::vector<InstanceId> unused_claims(const World& world) const {
+    std::vector<InstanceId> out;
+    if (!objects_.claims || !has_volumes_) return out;
+    for (const json& claim : *objects_.claims) {
+      const std::string name = text(claim, {"metadata", "name"});
+      if (!name.starts_with(kClaimPrefix) || text(claim, {"status", "phase"}) != "Bound") continue;
+      const auto place = place_of(name.substr(kClaimPrefix.size()));
+      if (place && !world.find(*place) && !part(claim, {"metadata"}).contains("deletionTimestamp"))
+        out.push_back(*place);
+    }
+    return out;
+  }
+
+  // Our pods tolerate the taints of the machines that they run on. The scheduler has the last word.
+  std::vector<std::string> open_machines(const World& world) const {
+    std::vector<std::string> out;
+    if (!objects_.machines) return out;
+    std::set<std::string> tolerated;
+    for (const Instance& instance : world.instances) {
+      if (const json* host = machine(instance.host_name)) tolerated.merge(taints_of(*host));
+    }
+    for (const auto& [name, host] : *objects_.machines) {
+      const bool open =
+          text(condition(host, "Ready"), {"status"}) == "True" && part(host, {"spec", "unschedulable"}) != true;
+      if (open && std::ranges::includes(tolerated, taints_of(host))) out.push_back(name);
+    }
+    return out;
+  }
+
+  // A reboot can set a pod's count of restarts back. A run that would get an earlier one's name is named by its boot
+  // too.
+  Incarnation run_in(InstanceId place, const json& pod, const std::string& boot) const {
+    Incarnation plain = incarnation_of(pod);
+    Incarnation by_boot{fmt::format("{}@{}", plain.value, boot)};
+    for (const NodeSummary& node : cluster_.status.nodes) {
+      if (node.instance != place || !is_same_container(node.run, plain)) continue;
+      return boot.empty() || node.boot.empty() || node.boot == boot ? node.run : by_boot;
+    }
+    return plain;
+  }
+
+  bool is_presumed(const NodeSummary& node) const {
+    const std::string uid = run_name(node.run).uid;
+    return !by_uid_.contains(uid) && !history_.terminated(uid) && !machine(node.machine);
+  }
+
+  std::optional<InstanceId> place_of(const std::string& name) const {
     const size_t dash = name.rfind('-');
     if (dash == name.npos) return std::nullopt;
     const auto shard = number_after(cluster_.key.name, name.substr(0, dash));
@@ -177,7 +247,6 @@ class Reader {
   Instance running(InstanceId place, const json& pod) const {
     Instance out;
     out.id = place;
-    out.incarnation = incarnation_of(pod);
     out.host_name = text(pod, {"spec", "nodeName"});
     const json* host = machine(out.host_name);
     out.life = life_of(pod, host, now_);
@@ -191,6 +260,14 @@ class Reader {
       out.boot = text(*host, {"status", "nodeInfo", "bootID"});
       out.evicting = part(*host, {"spec", "unschedulable"}) == true;
     }
+    out.incarnation = run_in(place, pod, out.boot);
+    out.keeps_files = has_volumes_;
+    out.crash_loop = is_in_crash_loop(node_container(pod), now_);
+    out.last_end = text(node_container(pod), {"lastState", "terminated", "reason"});
+    if (out.last_end == "Unknown" || out.incarnation != incarnation_of(pod)) out.last_end = "MachineRestarted";
+    const auto asked = restarted_at_.find(place.shard);
+    out.restart_asked = asked != restarted_at_.end() && !asked->second.empty() &&
+                        asked->second != text(pod, {"metadata", "annotations", kRestartedAtAnnotation});
     return out;
   }
 
@@ -200,6 +277,7 @@ class Reader {
     out.id = place;
     out.life = Pending{"its pod is not there yet"};
     out.ready = false;
+    out.absent = true;
     out.revision = revision;
     for (const NodeSummary& node : cluster_.status.nodes) {
       if (node.instance != place || node.run.value.empty()) continue;
@@ -229,7 +307,8 @@ class Reader {
     const RunName run = run_name(node.run);
     if (const auto found = by_uid_.find(run.uid); found != by_uid_.end()) {
       const json& pod = *found->second;
-      const bool over = restarts_of(pod) > run.restarts || termination(node_container(pod)) != nullptr;
+      const bool over =
+          restarts_of(pod) != run.restarts || termination(node_container(pod)) != nullptr || was_booted_since(node);
       return over ? std::optional(Evidence::kContainerTerminated) : std::nullopt;
     }
     if (!objects_.complete) return std::nullopt;
@@ -238,11 +317,15 @@ class Reader {
     if (!objects_.machines || node.machine.empty()) return std::nullopt;
     const json* host = machine(node.machine);
     if (!host || is_out_of_service(*host)) return Evidence::kMachineDeleted;
-    const std::string boot = text(*host, {"status", "nodeInfo", "bootID"});
-    const bool booted_since = !node.boot.empty() && !boot.empty() && boot != node.boot;
     const bool ready = text(condition(*host, "Ready"), {"status"}) == "True";
-    if (booted_since || (ready && history_.outlived(run.uid, node.machine))) return Evidence::kStorageDeleted;
+    if (was_booted_since(node) || (ready && history_.outlived(run.uid, node.machine))) return Evidence::kStorageDeleted;
     return std::nullopt;
+  }
+
+  bool was_booted_since(const NodeSummary& node) const {
+    const json* host = machine(node.machine);
+    const std::string boot = host ? text(*host, {"status", "nodeInfo", "bootID"}) : "";
+    return !node.boot.empty() && !boot.empty() && boot != node.boot;
   }
 
   static bool is_out_of_service(const json& host) {
@@ -258,6 +341,7 @@ class Reader {
   const UnixMillis now_;
   const bool has_volumes_ = objects_.have_volumes();
   std::map<std::string, const json*> by_uid_;
+  std::map<int, std::string> restarted_at_;  // by shard: its last `kubectl rollout restart`
 };
 
 }  // namespace
@@ -279,6 +363,12 @@ RunName run_name(const Incarnation& incarnation) {
   return out;
 }
 
+bool is_same_container(const Incarnation& one, const Incarnation& other) {
+  const RunName a = run_name(one);
+  const RunName b = run_name(other);
+  return a.uid == b.uid && a.restarts == b.restarts;
+}
+
 World world_of(const RedisCluster& cluster, const Objects& objects, const History& history, UnixMillis now) {
   return Reader(cluster, objects, history, now).read();
 }
@@ -291,8 +381,8 @@ bool is_cordoned(const Objects& objects, const std::string& machine) {
   return found != objects.machines->end() && part(found->second, {"spec", "unschedulable"}) == true;
 }
 
-// A primary on a machine that is cordoned, while no other machine has its data. Its budget refuses the eviction, and whoever
-// drains the machine sees only that.
+// A primary on a machine that is cordoned, while no other machine has its data. Its budget refuses the eviction, and
+// whoever drains the machine sees only that.
 std::optional<Trouble> blocked_drain(const RedisCluster& cluster, const Objects& objects) {
   for (const NodeSummary& primary : cluster.status.nodes) {
     if (primary.slots.empty() || primary.ended || !is_cordoned(objects, primary.machine)) continue;
@@ -330,6 +420,14 @@ std::vector<Trouble> troubles_of(const RedisCluster& cluster, const Objects& obj
     if (reason == "CreateContainerConfigError" || reason == "RunContainerError" || reason == "CreateContainerError") {
       add("PodNotStarted", reason, pod, text(waiting, {"message"}));
     }
+    if (const json* ended = termination(node_container(pod)); ended && reason == "CrashLoopBackOff") {
+      const bool memory = text(*ended, {"reason"}) == "OOMKilled";
+      add("PodCrashing", memory ? "OOMKilled" : "CrashLoopBackOff", pod,
+          fmt::format("its node ends again and again ({}). {}", words_of(*ended),
+                      memory ? "Raise spec.resources.limits.memory"
+                             : fmt::format("Read why: kubectl logs --previous -n {} {}", cluster.key.namespace_name,
+                                           text(pod, {"metadata", "name"}))));
+    }
     const json& scheduled = condition(pod, "PodScheduled");
     if (text(scheduled, {"status"}) == "False") {
       add("PodUnschedulable", text(scheduled, {"reason"}), pod, text(scheduled, {"message"}));
@@ -357,8 +455,8 @@ Millis grace_in(const json& pod_spec) {
 void History::saw_pod(const json& pod) {
   Pod& entry = pods_[text(pod, {"metadata", "uid"})];
   entry.machine = text(pod, {"spec", "nodeName"});
-  // A container that only crashed is started again by a machine that does not hear of the pod's deletion. The machine's last
-  // word about a pod that it ended is a terminated container and a final phase.
+  // A container that only crashed is started again by a machine that does not hear of the pod's deletion. The machine's
+  // last word about a pod that it ended is a terminated container and a final phase.
   const std::string phase = text(pod, {"status", "phase"});
   entry.terminated = has(node_container(pod), "terminated") && (phase == "Succeeded" || phase == "Failed");
   entry.grace = grace_in(part(pod, {"spec"}));
@@ -393,8 +491,9 @@ void History::miss_pods_of(const RedisCluster& cluster, const Objects& objects, 
   for (const NodeSummary& node : cluster.status.nodes) {
     if (node.run.value.empty() || node.machine.empty()) continue;
     const std::string uid = run_name(node.run).uid;
-    const bool present = std::ranges::any_of(
-        objects.pods, [&](const json& pod) { return text(pod, {"metadata", "uid"}) == uid; });
+    const bool present = std::ranges::any_of(objects.pods, [&](const json& pod) {
+      return text(pod, {"metadata", "uid"}) == uid;
+    });
     if (!present) pods_.try_emplace(uid, Pod{node.machine, /*terminated=*/false, grace, now});
   }
 }

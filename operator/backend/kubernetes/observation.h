@@ -1,7 +1,7 @@
 // From the objects of Kubernetes to the planner's World: who runs where, and which earlier runs certainly ended. Pure.
 //
 // What counts as the end of a run, since everything else may still serve clients:
-//   its container is seen terminated, or its pod runs a later container
+//   its container is seen terminated, or its pod runs another container, or its machine was booted since
 //   its pod is gone, and the container was last seen terminated
 //   its pod is gone, and its machine was booted since, or has no Node object, or the taint "out-of-service"
 //   its pod is gone, and its machine is Ready and has renewed its Lease for the pod's grace period and a minute since
@@ -9,6 +9,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -38,7 +39,8 @@ class History {
   bool terminated(const std::string& uid) const;
   // Machines whose Lease could prove something.
   std::vector<std::string> machines_in_question() const;
-  // True when the machine renewed its Lease for so long after this pod went missing that its container cannot run any more.
+  // True when the machine renewed its Lease for so long after this pod went missing that its container cannot run any
+  // more.
   bool outlived(const std::string& uid, const std::string& machine) const;
 
  private:
@@ -60,16 +62,16 @@ struct Objects {
   bool complete = false;  // every list below is whole
   std::vector<json> stateful_sets;
   std::vector<json> pods;
-  std::optional<std::map<std::string, json>> machines;  // Node objects by name; nothing: no right to read them
-  std::optional<std::vector<json>> claims;              // nothing: not known
+  std::shared_ptr<const std::map<std::string, json>> machines;  // trimmed Nodes by name; null: no right to read them
+  std::optional<std::vector<json>> claims;                      // nothing: not known
 
   bool have_volumes() const;
 };
 
 World world_of(const RedisCluster& cluster, const Objects& objects, const History& history, UnixMillis now);
 
-// What in the pods keeps the cluster from being as asked for, for the status: images that cannot be had, no machine with
-// room. And what keeps a machine from being drained: a shard's only copy on it.
+// What in the pods keeps the cluster from being as asked for, for the status: images that cannot be had, no machine
+// with room. And what keeps a machine from being drained: a shard's only copy on it.
 std::vector<Trouble> troubles_of(const RedisCluster& cluster, const Objects& objects);
 
 // The pod's uid, and how often its container was started before.
@@ -79,5 +81,7 @@ struct RunName {
 };
 Incarnation incarnation_of(const json& pod);
 RunName run_name(const Incarnation& incarnation);
+// By pod and count of restarts, whatever the boot.
+bool is_same_container(const Incarnation& one, const Incarnation& other);
 
 }  // namespace guccho::ops::kubernetes

@@ -10,11 +10,11 @@
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/rendering.h"
 #include "operator/backend/kubernetes/volumes.h"
+#include "operator/model/render.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
 
-constexpr int kUser = 10001;  // of the image; a pod under the rules of `restricted` must name it
 constexpr int kDefaultShutdownTimeout = 10;
 constexpr int kShortestGracePeriod = 30;
 
@@ -29,6 +29,7 @@ int grace_period(const RedisClusterSpec& spec) {
   }
   constexpr int kLastSave = 120;
   const int saving = spec.persistence.mode == PersistenceMode::kSnapshot ? kLastSave : 0;
+  shutdown = std::clamp(shutdown, 0, std::numeric_limits<int>::max() / 2);
   return std::max(kShortestGracePeriod, shutdown + kLingerSeconds + 5) + saving;
 }
 
@@ -36,8 +37,8 @@ json environment() {
   const auto field = [](const char* name, const char* path) {
     return json{{"name", name}, {"valueFrom", {{"fieldRef", {{"apiVersion", "v1"}, {"fieldPath", path}}}}}};
   };
-  return json::array({field("POD_IP", "status.podIP"), field("POD_NAME", "metadata.name"),
-                      field("GUCCHO_INSTANCE", "metadata.uid")});
+  return json::array(
+      {field("POD_IP", "status.podIP"), field("POD_NAME", "metadata.name"), field("GUCCHO_INSTANCE", "metadata.uid")});
 }
 
 json ports() {
@@ -75,36 +76,38 @@ json container(const RedisCluster& cluster) {
   const RedisClusterSpec& spec = cluster.spec;
   const std::string host_name =
       fmt::format("$(POD_NAME).{}.{}.svc", nodes_service_name(cluster.key.name), cluster.key.namespace_name);
-  return {{"name", "node"},
-          {"image", spec.image.empty() ? cluster.status.image : spec.image},
-          {"imagePullPolicy", to_string(spec.image_pull_policy)},
-          {"command", {"guccho-node"}},
-          {"args",
-           {fmt::format("{}/{}", kConfigPath, kConfigFile), "--cluster-announce-ip", "$(POD_IP)",
-            "--cluster-announce-hostname", host_name}},
-          {"env", environment()},
-          {"ports", ports()},
-          {"resources", quantities(spec.resources)},
-          // To kill a primary costs what only its memory holds, so that only one that is stuck for a minute is.
-          {"livenessProbe", probe("/live", 10, 6)},
-          // When a primary dies, its replicas are not ready until one took over. That must not empty the Service.
-          {"readinessProbe", probe("/ready", 2, 2)},
-          {"securityContext",
-           {{"allowPrivilegeEscalation", false},
-            {"readOnlyRootFilesystem", true},
-            {"capabilities", {{"drop", {"ALL"}}}}}},
-          {"volumeMounts",
-           {mount("data", kDataPath, false), mount("config", kConfigPath, true), mount("auth", kAuthPath, true),
-            mount("admin", kAdminPath, true)}}};
+  return {
+      {"name", "node"},
+      {"image", spec.image.empty() ? cluster.status.image : spec.image},
+      {"imagePullPolicy", to_string(spec.image_pull_policy)},
+      {"command", {"guccho-node"}},
+      {"args",
+       {fmt::format("{}/{}", kConfigPath, kConfigFile), "--cluster-announce-ip", "$(POD_IP)",
+        "--cluster-announce-hostname", host_name}},
+      {"env", environment()},
+      {"ports", ports()},
+      {"resources", quantities(spec.resources)},
+      // To kill a primary costs what only its memory holds, so that only one that is stuck for a minute is.
+      {"livenessProbe", probe("/live", 10, 6)},
+      // When a primary dies, its replicas are not ready until one took over. That must not empty the Service.
+      {"readinessProbe", probe("/ready", 2, 2)},
+      {"securityContext",
+       {{"allowPrivilegeEscalation", false}, {"readOnlyRootFilesystem", true}, {"capabilities", {{"drop", {"ALL"}}}}}},
+      {"volumeMounts",
+       {mount("data", kDataPath, false), mount("config", kConfigPath, true), mount("auth", kAuthPath, true),
+        mount("admin", kAdminPath, true)}}};
 }
 
-json volumes(const RedisCluster& cluster, const std::string& revision) {
+json volumes(const RedisCluster& cluster, const std::string& revision, PodUser user) {
   const std::string& name = cluster.key.name;
-  const auto from_secret = [](const char* volume, const std::string& secret_name) {
-    return json{{"name", volume}, {"secret", {{"secretName", secret_name}, {"defaultMode", 0440}}}};
+  // A platform may give the pod no group, as OpenShift's `anyuid` does. The files then belong to root.
+  const int mode = user == PodUser::kOfImage ? 0440 : 0444;
+  const auto from_secret = [&](const char* volume, const std::string& secret_name) {
+    return json{{"name", volume}, {"secret", {{"secretName", secret_name}, {"defaultMode", mode}}}};
   };
-  json out = json::array({from_secret("config", config_secret_name(name, revision)),
-                          from_secret("auth", auth_secret_name(name)), from_secret("admin", admin_secret_name(name))});
+  json out =
+      json::array({from_secret("config", config_secret_name(name, revision)),
+                   from_secret("auth", nodes_auth_secret(cluster)), from_secret("admin", nodes_admin_secret(cluster))});
   if (cluster.spec.persistence.storage.size.empty())
     out.insert(out.begin(), json{{"name", "data"}, {"emptyDir", json::object()}});
   return out;
@@ -125,33 +128,61 @@ json affinity(const RedisCluster& cluster, int shard) {
   return {{"podAntiAffinity", rules}};
 }
 
-json pod_spec(const RedisCluster& cluster, int shard, const std::string& revision) {
+// The pods of all shards keep apart too. The scheduler adds these wishes to those above, so they are weak enough that
+// a shard's two copies do not meet on an empty machine: small weights, and a maxSkew that flattens the score.
+// Zones are an anti-affinity only, since a constraint on zones would switch both off where machines name no zone.
+void spread_over_machines(const RedisCluster& cluster, json& spec) {
+  const json all = {{"matchLabels", {{kClusterLabel, cluster.key.name}}}};
+  spec["topologySpreadConstraints"] = json::array({json{{"maxSkew", 5},
+                                                        {"topologyKey", "kubernetes.io/hostname"},
+                                                        {"whenUnsatisfiable", "ScheduleAnyway"},
+                                                        {"labelSelector", all}}});
+  json& wishes = spec["affinity"]["podAntiAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"];
+  for (const auto& [weight, key] :
+       {std::pair(5, "kubernetes.io/hostname"), std::pair(3, "topology.kubernetes.io/zone")}) {
+    wishes.push_back({{"weight", weight}, {"podAffinityTerm", {{"labelSelector", all}, {"topologyKey", key}}}});
+  }
+}
+
+json pod_spec(const RedisCluster& cluster, int shard, const std::string& revision, PodUser user) {
   json out = {{"terminationGracePeriodSeconds", grace_period(cluster.spec)},
               {"automountServiceAccountToken", false},
               {"enableServiceLinks", false},
               {"securityContext",
                {{"runAsNonRoot", true},
-                {"runAsUser", kUser},
-                {"runAsGroup", kUser},
-                {"fsGroup", kUser},
                 {"fsGroupChangePolicy", "OnRootMismatch"},
                 {"seccompProfile", {{"type", "RuntimeDefault"}}}}},
               {"affinity", affinity(cluster, shard)},
               {"containers", json::array({container(cluster)})},
-              {"volumes", volumes(cluster, revision)}};
+              {"volumes", volumes(cluster, revision, user)}};
+  if (user == PodUser::kOfImage) {
+    for (const char* field : {"runAsUser", "runAsGroup", "fsGroup"}) out["securityContext"][field] = kImageUser;
+  }
+  if (spreads_pods(cluster)) spread_over_machines(cluster, out);
   for (const std::string& name : cluster.spec.image_pull_secrets) out["imagePullSecrets"].push_back({{"name", name}});
   return out;
 }
 
 }  // namespace
 
-json stateful_set(const RedisCluster& cluster, int shard, int size, const std::string& revision) {
+uint64_t memory_limit_of(const RedisClusterSpec& spec) {
+  const json node = {{"name", "node"}, {"resources", quantities(spec.resources)}};
+  json pod = {{"spec", {{"containers", json::array({node})}}}};
+  if (!spec.pod_template.empty()) pod = merged(std::move(pod), json::parse(spec.pod_template));
+  // The merge keeps the node's container first, unless the template has put something else in place of the list.
+  const json::json_pointer path("/spec/containers/0/resources/limits/memory");
+  if (!pod.contains(path)) return 0;
+  const json& limit = pod.at(path);
+  return static_cast<uint64_t>(quantity_millis(limit.is_string() ? limit.get<std::string>() : limit.dump()) / 1000);
+}
+
+json stateful_set(const RedisCluster& cluster, int shard, int size, const std::string& revision, PodUser user) {
   const std::string number = std::to_string(shard);
   json labels = labels_of(cluster);
   labels[kShardLabel] = number;
   const json annotations = {{kRevisionAnnotation, revision}, {kOwnerAnnotation, cluster.uid}};
   json pods = {{"metadata", {{"labels", labels}, {"annotations", annotations}}},
-               {"spec", pod_spec(cluster, shard, revision)}};
+               {"spec", pod_spec(cluster, shard, revision, user)}};
   if (!cluster.spec.pod_template.empty()) pods = merged(std::move(pods), json::parse(cluster.spec.pod_template));
   // What the operator finds its pods by is its own, whatever the template says.
   pods["metadata"]["labels"].update(labels);

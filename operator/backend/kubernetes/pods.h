@@ -16,6 +16,9 @@ inline constexpr const char* kAdminPath = "/etc/guccho/admin";
 inline constexpr const char* kConfigFile = "node.conf";
 inline constexpr const char* kAuthFile = "auth.conf";
 
+// A pod under the rules of `restricted` must name its user.
+inline constexpr int kImageUser = 10001;
+
 // How long a stopping node still answers, until no Service names it any more.
 inline constexpr int kLingerSeconds = 5;
 

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 
 #include "node/base/words.h"
 #include "operator/backend/kubernetes/naming.h"
@@ -15,6 +16,17 @@ namespace {
 
 json port(const char* name, uint16_t number) {
   return {{"name", name}, {"port", number}, {"targetPort", name}, {"protocol", "TCP"}};
+}
+
+// The password may be one that the user chose while the resource named a Secret.
+std::string escaped_for_uri(std::string_view password) {
+  std::string out;
+  for (const char letter : password) {
+    const auto byte = static_cast<unsigned char>(letter);
+    const bool plain = std::isalnum(byte) != 0 || std::string_view("-._~").contains(letter);
+    out += plain ? std::string(1, letter) : fmt::format("%{:02X}", byte);
+  }
+  return out;
 }
 
 }  // namespace
@@ -30,7 +42,7 @@ json labels_of(const RedisCluster& cluster) {
 json metadata_of(const RedisCluster& cluster, const std::string& name) {
   // Kubernetes deletes what has this owner when the RedisCluster is gone, whether or not an operator runs. To hold the
   // deletion up would need a right that nothing else here needs.
-  const json owner = {{"apiVersion", kApiVersion}, {"kind", kKind},          {"name", cluster.key.name},
+  const json owner = {{"apiVersion", kApiVersion}, {"kind", kKind},      {"name", cluster.key.name},
                       {"uid", cluster.uid},        {"controller", true}, {"blockOwnerDeletion", false}};
   return {{"name", name},
           {"namespace", cluster.key.namespace_name},
@@ -53,6 +65,7 @@ json config_secret(const RedisCluster& cluster, const std::string& revision) {
   };
   // Values of the spec are as redis.conf writes them, several words included.
   for (const auto& [name, value] : node_directives(cluster.spec)) line(name, value);
+  for (const auto& [name, value] : request_directives(cluster.spec)) line(name, value);
   // Of two equal directives the last is taken: what follows is the operator's.
   line("dir", kDataPath);
   line("port", std::to_string(kPort));
@@ -79,19 +92,18 @@ json auth_secret(const RedisCluster& cluster, std::string_view password) {
     const std::string quoted = quote_word(password);
     text = fmt::format("requirepass {}\nmasterauth {}\n", quoted, quoted);
   }
-  return secret(cluster, auth_secret_name(cluster.key.name), {{kAuthFile, text}});
+  return secret(cluster, nodes_auth_secret(cluster), {{kAuthFile, text}});
 }
 
 json app_secret(const RedisCluster& cluster, std::string_view password) {
   const std::string host = fmt::format("{}.{}.svc", cluster.key.name, cluster.key.namespace_name);
-  // A password that is made here needs no escapes in a URI.
   return secret(cluster, app_secret_name(cluster.key.name),
                 {{"host", host},
                  {"port", std::to_string(kRouterPort)},
                  {"cluster-port", std::to_string(kPort)},
                  {"username", "default"},
                  {"password", password},
-                 {"uri", fmt::format("redis://default:{}@{}:{}", password, host, kRouterPort)}});
+                 {"uri", fmt::format("redis://default:{}@{}:{}", escaped_for_uri(password), host, kRouterPort)}});
 }
 
 json service(const RedisCluster& cluster) {
@@ -115,16 +127,16 @@ json nodes_service(const RedisCluster& cluster) {
             {"ports", json::array({port("redis", kPort), port("bus", kBusPort), port("metrics", kMetricsPort)})}}}};
 }
 
-json disruption_budget(const RedisCluster& cluster, int shard) {
+json disruption_budget(const RedisCluster& cluster, int shard, int size) {
   json metadata = metadata_of(cluster, shard_name(cluster.key.name, shard));
   metadata["labels"][kShardLabel] = std::to_string(shard);
-  return {{"apiVersion", "policy/v1"},
-          {"kind", "PodDisruptionBudget"},
-          {"metadata", metadata},
-          {"spec",
-           {{"minAvailable", std::max(1, cluster.spec.replicas_per_primary)},
-            {"selector",
-             {{"matchLabels", {{kClusterLabel, cluster.key.name}, {kShardLabel, std::to_string(shard)}}}}}}}};
+  return {
+      {"apiVersion", "policy/v1"},
+      {"kind", "PodDisruptionBudget"},
+      {"metadata", metadata},
+      {"spec",
+       {{"minAvailable", std::max(1, size - 1)},
+        {"selector", {{"matchLabels", {{kClusterLabel, cluster.key.name}, {kShardLabel, std::to_string(shard)}}}}}}}};
 }
 
 }  // namespace guccho::ops::kubernetes

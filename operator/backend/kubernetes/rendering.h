@@ -1,5 +1,5 @@
-// From a RedisCluster to the objects of Kubernetes that it consists of. Pure: the same resource gives the same objects, byte
-// for byte, so that a newer operator restarts no pod; golden files of the last release hold it to that.
+// From a RedisCluster to the objects of Kubernetes that it consists of. Pure: the same resource gives the same objects,
+// byte for byte, so that a newer operator restarts no pod; golden files of the last release hold it to that.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -13,8 +13,15 @@ namespace guccho::ops::kubernetes {
 
 using nlohmann::json;
 
+// OpenShift gives each namespace its own users and groups, and refuses a pod that names others.
+enum class PodUser { kOfImage, kOfPlatform };
+
 // The StatefulSet of one shard. Its pods run `revision`, whose configuration is in config_secret().
-json stateful_set(const RedisCluster& cluster, int shard, int size, const std::string& revision);
+json stateful_set(const RedisCluster& cluster, int shard, int size, const std::string& revision,
+                  PodUser user = PodUser::kOfImage);
+
+// The memory limit of the node's container in those pods, in bytes; a podTemplate may set it too. 0: none.
+uint64_t memory_limit_of(const RedisClusterSpec& spec);
 
 // node.conf for all nodes of a revision, but for the password and the pod's own address.
 json config_secret(const RedisCluster& cluster, const std::string& revision);
@@ -28,13 +35,14 @@ json service(const RedisCluster& cluster);
 // Every node, ready or not: nodes find each other by its names.
 json nodes_service(const RedisCluster& cluster);
 
-// At most so many pods of a shard may be evicted that one copy of its data stays, and never a shard's only copy.
-json disruption_budget(const RedisCluster& cluster, int shard);
+// One of a shard's `size` pods may be evicted at a time, and never its only one.
+json disruption_budget(const RedisCluster& cluster, int shard, int size);
 
 // A Secret of this cluster that holds what `data` says: text, not yet in base64.
 json secret(const RedisCluster& cluster, const std::string& name, const json& data);
 
-// `change` merged over `base`: objects by key, lists of objects by their `name`, everything else replaced; null removes.
+// `change` merged over `base`: objects by key, lists of objects by their `name`, everything else replaced; null
+// removes.
 json merged(json base, const json& change);
 
 // True when `present` has all that `wanted` says; what the API server added by itself is no difference.

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "node/base/encoding.h"
+#include "node/base/version.h"
 #include "node/base/words.h"
 #include "node/config/load.h"
 #include "node/supervise/files.h"
@@ -60,8 +61,8 @@ std::array<uint64_t, 3> numbers_of(std::string_view version) {
 
 // Nodes run the one program that is installed. A resource that was made with an older release may name that one.
 Status check_version(const RedisClusterSpec& spec) {
-  if (spec.version.empty() || numbers_of(spec.version) <= numbers_of(GUCCHO_VERSION)) return {};
-  return fail(fmt::format("spec.version: {} is not installed: this is {}", spec.version, GUCCHO_VERSION));
+  if (spec.version.empty() || numbers_of(spec.version) <= numbers_of(release_version())) return {};
+  return fail(fmt::format("spec.version: {} is not installed: this is {}", spec.version, release_version()));
 }
 
 // Every node reads the same file, so that all would want the one port, and all but the first could not start.

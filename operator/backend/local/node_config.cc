@@ -16,6 +16,7 @@ std::string node_config(const RedisClusterSpec& spec, const std::string& data_di
     out += fmt::format("{} {}\n", name, value.empty() ? "\"\"" : value);
   }
   for (const auto& [name, value] : limit_directives(spec)) out += fmt::format("{} {}\n", name, value);
+  for (const auto& [name, value] : request_directives(spec)) out += fmt::format("{} {}\n", name, value);
   // Each node would take the limit of a container around them all for its own.
   static const uint64_t of_all = machine::defaults_of_this_machine().maxmemory;
   if (of_all != 0 && spec.resources.limits.memory.empty() && !spec.config.contains("maxmemory")) {

@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <sstream>
 
+#include "node/base/encoding.h"
 #include "node/supervise/lines.h"
 #include "operator/backend/local/node_config.h"
 #include "operator/model/parse.h"
@@ -253,7 +254,7 @@ void StateDir::append_event(const Event& event) const {
   if (fd.get() < 0) return;
   const std::string line =
       fmt::format("{} {} {}: {}\n", time_text(event.at),
-                  event.severity == Event::Severity::kWarning ? "Warning" : "Normal", event.reason, event.message);
+                  event.severity == Event::Severity::kWarning ? "Warning" : "Normal", event.reason, printable(event.message));
   const ssize_t written = ::write(fd.get(), line.data(), line.size());
   (void)written;  // events are for people; a full disk is reported by what matters
 }

@@ -7,7 +7,9 @@
 
 #include <atomic>
 #include <chrono>
+#include <condition_variable>
 #include <mutex>
+#include <thread>
 #include <utility>
 
 #include "guccho/admin/v1/admin.grpc.pb.h"
@@ -18,7 +20,6 @@ namespace {
 
 namespace wire = admin::v1;
 
-constexpr size_t kMaxTargets = 4096;
 constexpr int kReconnectMillis = 100;
 
 // A context with the call's deadline, cancelled when a stop is requested meanwhile.
@@ -57,8 +58,16 @@ std::unexpected<Error> silence(const NodeRef& node, const grpc::Status& status) 
   return fail(fmt::format("{}: {}", node.admin, status.error_message()));
 }
 
+// An address that went to a node of another cluster is reached with that one's credentials, on a channel of its own.
+std::string channel_key(const NodeRef& node) {
+  const AdminCredentials* secret = node.credentials.get();
+  return secret ? node.admin + '\n' + secret->authority + secret->certificate : node.admin;
+}
+
 class GrpcNodeAdmin final : public NodeAdmin {
  public:
+  explicit GrpcNodeAdmin(ChannelLifetimes lifetimes) : lifetimes_(lifetimes) {}
+
   void set_term(FencingTerm term) override {
     uint64_t known = term_.load();
     while (known < term.value && !term_.compare_exchange_weak(known, term.value)) {
@@ -66,6 +75,11 @@ class GrpcNodeAdmin final : public NodeAdmin {
   }
 
   std::vector<Result<NodeStatus>> status(std::span<const NodeRef> nodes, const CallContext& call) override;
+
+  void disconnect(const NodeRef& node) override {
+    const std::lock_guard lock(mutex_);
+    targets_.erase(channel_key(node));
+  }
 
   Result<std::vector<std::string>> capabilities(const NodeRef& node, const CallContext& call) override {
     wire::CapabilitiesResponse response;
@@ -141,7 +155,14 @@ class GrpcNodeAdmin final : public NodeAdmin {
     request.set_migration_id(order.id);
     to_proto(order.slots, request.mutable_slots());
     request.set_target_id(order.target.str());
+    request.set_bytes_per_second(order.bytes_per_second);
     return mutate(&Stub::Migrate, request, node, call);
+  }
+
+  Answer cancel_migration(const NodeRef& node, const std::string& id, const CallContext& call) override {
+    wire::CancelMigrationRequest request;
+    request.set_migration_id(id);
+    return mutate(&Stub::CancelMigration, request, node, call);
   }
 
   Answer drain(const NodeRef& node, const CallContext& call) override {
@@ -157,7 +178,14 @@ class GrpcNodeAdmin final : public NodeAdmin {
  private:
   using Stub = wire::NodeAdmin::Stub;
 
+  struct Target {
+    std::shared_ptr<grpc::Channel> channel;
+    std::shared_ptr<Stub> stub;
+    std::chrono::steady_clock::time_point used;
+  };
+
   std::shared_ptr<Stub> stub(const NodeRef& node);
+  void close_unused_channels(const std::stop_token& stop);
 
   template <class Request>
   Answer mutate(grpc::Status (Stub::*method)(grpc::ClientContext*, const Request&, wire::MutationResponse*),
@@ -170,19 +198,44 @@ class GrpcNodeAdmin final : public NodeAdmin {
   }
 
   std::atomic<uint64_t> term_{0};
+  const ChannelLifetimes lifetimes_;
   std::mutex mutex_;
-  std::map<std::string, std::shared_ptr<Stub>> stubs_;  // by address and credentials
+  std::map<std::string, Target> targets_;  // by address and credentials; guarded by mutex_
+  std::jthread closer_{[this](const std::stop_token& stop) { close_unused_channels(stop); }};
 };
+
+// A call that is under way keeps its channel until it ends.
+void GrpcNodeAdmin::close_unused_channels(const std::stop_token& stop) {
+  std::condition_variable_any never;
+  std::unique_lock lock(mutex_);
+  while (!never.wait_for(lock, stop, lifetimes_.unconnected, [&] { return stop.stop_requested(); })) {
+    const auto now = std::chrono::steady_clock::now();
+    std::erase_if(targets_, [&](const auto& entry) {
+      const Target& target = entry.second;
+      const bool connected = target.channel->GetState(/*try_to_connect=*/false) == GRPC_CHANNEL_READY;
+      return now - target.used > (connected ? lifetimes_.connected : lifetimes_.unconnected);
+    });
+  }
+}
 
 std::shared_ptr<wire::NodeAdmin::Stub> GrpcNodeAdmin::stub(const NodeRef& node) {
   const AdminCredentials* secret = node.credentials.get();
-  // An address that went to a node of another cluster is reached with that one's credentials, on a channel of its own.
-  const std::string key = secret ? node.admin + '\n' + secret->authority + secret->certificate : node.admin;
+  const std::string key = channel_key(node);
   const std::lock_guard lock(mutex_);
-  if (const auto found = stubs_.find(key); found != stubs_.end()) return found->second;
-  if (stubs_.size() >= kMaxTargets) stubs_.clear();  // calls under way keep theirs
+  const auto now = std::chrono::steady_clock::now();
+  // A failed channel refuses calls at once, and between calls gRPC looks at its sockets only every 5 s. So its next
+  // TLS handshake could never end in time. A new channel connects during the call.
+  if (const auto found = targets_.find(key);
+      found != targets_.end() && found->second.channel->GetState(false) != GRPC_CHANNEL_TRANSIENT_FAILURE) {
+    found->second.used = now;
+    return found->second.stub;
+  }
   grpc::ChannelArguments arguments;
-  // gRPC's own back-off grows to two minutes; a node that was restarted is to be seen at once.
+  // Some platforms set https_proxy in every pod. That proxy leads out of the cluster and cannot reach a pod.
+  arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
+  arguments.SetInt(GRPC_ARG_ENABLE_CHANNELZ, 0);  // statistics that nobody reads take memory in each channel
+  arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);  // or it would inherit the failed channel's back-off
+  // gRPC's own back-off grows to two minutes, and a connection that breaks during a call waits for it.
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, kReconnectMillis);
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, kReconnectMillis);
   auto credentials = grpc::InsecureChannelCredentials();
@@ -191,7 +244,7 @@ std::shared_ptr<wire::NodeAdmin::Stub> GrpcNodeAdmin::stub(const NodeRef& node) 
     arguments.SetSslTargetNameOverride(secret->server_name);
   }
   const auto channel = grpc::CreateCustomChannel(node.admin, credentials, arguments);
-  return stubs_[key] = wire::NodeAdmin::NewStub(channel);
+  return (targets_[key] = {channel, wire::NodeAdmin::NewStub(channel), now}).stub;
 }
 
 std::vector<Result<NodeStatus>> GrpcNodeAdmin::status(std::span<const NodeRef> nodes, const CallContext& call) {
@@ -235,8 +288,8 @@ std::vector<Result<NodeStatus>> GrpcNodeAdmin::status(std::span<const NodeRef> n
 
 }  // namespace
 
-std::unique_ptr<NodeAdmin> make_grpc_node_admin() {
-  return std::make_unique<GrpcNodeAdmin>();
+std::unique_ptr<NodeAdmin> make_grpc_node_admin(ChannelLifetimes lifetimes) {
+  return std::make_unique<GrpcNodeAdmin>(lifetimes);
 }
 
 }  // namespace guccho::ops

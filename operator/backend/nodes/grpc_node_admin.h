@@ -1,5 +1,5 @@
-// NodeAdmin over gRPC: the client of proto/guccho/admin/v1/admin.proto. Today's targets are Unix sockets in the nodes'
-// data directories, guarded by the file system.
+// NodeAdmin over gRPC: the client of proto/guccho/admin/v1/admin.proto. Its targets are Unix sockets in the nodes' data
+// directories, or pods, with mutual TLS.
 #pragma once
 
 #include <memory>
@@ -8,8 +8,13 @@
 
 namespace guccho::ops {
 
-// Connections are made when first needed and kept; one that broke is tried again with the next call, at most every
-// 100 ms. At most 4096 targets are kept; beyond that all connections are made anew.
-std::unique_ptr<NodeAdmin> make_grpc_node_admin();
+// How long a channel stays after its last call. gRPC dials a dead address for as long as its channel exists.
+struct ChannelLifetimes {
+  Millis connected{60'000};
+  Millis unconnected{3'000};
+};
+
+// Connections are made when first needed, and never through a proxy. One that broke is made again by the next call.
+std::unique_ptr<NodeAdmin> make_grpc_node_admin(ChannelLifetimes lifetimes = {});
 
 }  // namespace guccho::ops

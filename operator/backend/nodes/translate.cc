@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace guccho::ops {
 namespace {
 
@@ -92,7 +94,25 @@ Migration migration_of(const wire::Migration& message, Reader& read) {
   out.keys_moved = progress.keys_moved();
   out.bytes_moved = progress.bytes_moved();
   out.reason = progress.reason();
+  out.waits_for = progress.waits_for();
   return out;
+}
+
+NodeMemory memory_of(const wire::Memory& in) {
+  return {.limit = in.limit(),
+          .maxmemory = in.maxmemory(),
+          .evicts_any_key = in.evicts_any_key(),
+          .slot_bytes = {in.slot_bytes().begin(), in.slot_bytes().end()}};
+}
+
+NodeLoss loss_of(const wire::DataLoss& in) {
+  using Kind = NodeLoss::Kind;
+  // A kind of a later version is a loss too.
+  const Kind kind = in.kind() == wire::DataLoss::KIND_RESTARTED_EMPTY        ? Kind::kRestartedEmpty
+                    : in.kind() == wire::DataLoss::KIND_RESTARTED_FROM_FILES ? Kind::kRestartedFromFiles
+                    : in.kind() == wire::DataLoss::KIND_PROMOTED_EMPTY       ? Kind::kPromotedEmpty
+                                                                             : Kind::kPromotedOutOfSync;
+  return {.kind = kind, .at = UnixMillis(Millis(in.unix_millis())), .missed_bytes = in.missed_bytes()};
 }
 
 }  // namespace
@@ -115,6 +135,12 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message) {
   out.loading = message.loading();
   out.keys = message.keys();
   out.used_memory = message.used_memory();
+  if (message.has_memory()) out.memory = memory_of(message.memory());
+  if (message.has_last_loss()) out.last_loss = loss_of(message.last_loss());
+  out.foreign_keys = message.foreign_keys();
+  out.persistence = message.persistence();
+  out.takes_ended_voters = std::ranges::count(message.capabilities(), "ended-voters") != 0;
+  out.cancels_migrations = std::ranges::count(message.capabilities(), "cancel-migration") != 0;
   out.offset = ReplOffset(message.replication_offset());
   out.link = link_of(message.link());
   out.in_sync = message.in_sync();
@@ -159,6 +185,7 @@ wire::ProofOfDeath to_proto(const ProofOfDeath& proof) {
   out.set_node_id(proof.node.str());
   out.set_incarnation(proof.incarnation.value);
   out.set_evidence(std::string(to_string(proof.evidence)));
+  for (const NodeId& voter : proof.ended_voters) out.add_ended_voter_ids(voter.str());
   return out;
 }
 

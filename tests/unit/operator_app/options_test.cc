@@ -5,6 +5,8 @@
 
 #include <vector>
 
+#include "node/base/version.h"
+
 namespace guccho::ops::app {
 namespace {
 
@@ -65,14 +67,14 @@ TEST(Guccho, HelpAndVersionEverywhere) {
     EXPECT_EQ(print.exit_status, 0);
     EXPECT_THAT(print.text, HasSubstr("Usage: guccho"));
   }
-  EXPECT_EQ(std::get<Print>(parse({"--version"})).text, "guccho " GUCCHO_VERSION "\n");
+  EXPECT_EQ(std::get<Print>(parse({"--version"})).text, "guccho " + std::string(release_version()) + "\n");
 }
 
 TEST(KubectlGuccho, SaysThatItCannotYet) {
   const auto print = std::get<Print>(parse({"status"}, "/usr/local/bin/kubectl-guccho"));
   EXPECT_EQ(print.exit_status, kFailed);
   EXPECT_THAT(print.text, HasSubstr("does not talk to Kubernetes"));
-  EXPECT_EQ(std::get<Print>(parse({"--version"}, "kubectl-guccho")).text, "kubectl-guccho " GUCCHO_VERSION "\n");
+  EXPECT_EQ(std::get<Print>(parse({"--version"}, "kubectl-guccho")).text, "kubectl-guccho " + std::string(release_version()) + "\n");
 }
 
 TEST(GucchoOperator, BackendIsCheckedByName) {
@@ -80,6 +82,12 @@ TEST(GucchoOperator, BackendIsCheckedByName) {
   EXPECT_EQ(std::get<Print>(parse_guccho_operator(3, wrong.data())).exit_status, kBadUsage);
   const std::vector<const char*> right = {"guccho-operator", "--backend", "local", "-f", "a.yaml"};
   EXPECT_EQ(std::get<OperatorOptions>(parse_guccho_operator(5, right.data())).up.file, "a.yaml");
+}
+
+TEST(GucchoOperator, PodTemplatesAreAllowedUnlessForbidden) {
+  const std::vector<const char*> words = {"guccho-operator", "--backend=kubernetes", "--allow-pod-template=false"};
+  EXPECT_TRUE(std::get<InCluster>(parse_guccho_operator(2, words.data())).allow_pod_template);
+  EXPECT_FALSE(std::get<InCluster>(parse_guccho_operator(3, words.data())).allow_pod_template);
 }
 
 }  // namespace

@@ -43,10 +43,11 @@ Observed pair() {
 }
 
 TEST(Table, AHealthyPair) {
-  EXPECT_EQ(table_text(rows_of(pair(), {})),
-            "NODE  ID        ROLE            SLOTS     KEYS  IN SYNC  ADDRESS                      STATE\n"
-            "0-0   aaaaaaaa  primary         0-99 200  12    yes      127.0.0.1:7000, router 7400  serving\n"
-            "0-1   bbbbbbbb  replica of 0-0            12    yes      127.0.0.1:7001, router 7401  following\n");
+  EXPECT_THAT(
+      table_lines(rows_of(pair(), {})),
+      ElementsAre("NODE  ID        ROLE            SLOTS     KEYS  IN SYNC  ADDRESS                      STATE",
+                  "0-0   aaaaaaaa  primary         0-99 200  12    yes      127.0.0.1:7000, router 7400  serving",
+                  "0-1   bbbbbbbb  replica of 0-0            12    yes      127.0.0.1:7001, router 7401  following"));
 }
 
 TEST(Table, StatesOfNodesThatAreNotWell) {
@@ -113,6 +114,13 @@ TEST(Summary, ShowsWhatIsNotAsItShouldBe) {
       summary_lines(cluster),
       ElementsAre("demo: Degraded, 1 of 1 primaries, 0 of 1 replicas, 1 of 2 instances ready",
                   "  Degraded True: InstanceSilent: 0-1 is silent", "  SlotsAssigned False: Unassigned: 1 slot"));
+}
+
+TEST(Summary, TellsTheProgressOnce) {
+  RedisCluster cluster;
+  cluster.status.conditions = {{"Progressing", ConditionStatus::kTrue, "ScalingOut", "1 of 2 shards", {}},
+                               {"Reconciling", ConditionStatus::kTrue, "ScalingOut", "1 of 2 shards", {}}};
+  EXPECT_THAT(summary_lines(cluster), ElementsAre(testing::_, "  Progressing True: ScalingOut: 1 of 2 shards"));
 }
 
 }  // namespace

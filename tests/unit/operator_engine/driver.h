@@ -66,6 +66,10 @@ class Driver {
     std::string text = last.error + "\n";
     for (const std::string& act : world.journal()) text += act + "\n";
     if (!last.plan) return text;
+    for (const NodeSummary& node : last.plan->status.nodes) {
+      text += node.instance.str() + " " + std::string(to_string(node.role)) + " [" + node.slots + "]; ";
+    }
+    text += "\n";
     for (const Hold& hold : last.plan->holds) text += hold.name + ": " + hold.message + "\n";
     for (const Condition& c : last.plan->status.conditions) {
       text += c.type + " " + std::string(to_string(c.status)) + " " + c.reason + ": " + c.message + "\n";

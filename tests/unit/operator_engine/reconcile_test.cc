@@ -339,6 +339,35 @@ TEST(Status, IsWrittenOnChangeOnlyAndNotTooOften) {
   EXPECT_EQ(d.world.status_writes(), writes);
 }
 
+TEST(Status, CountsOfKeysAloneAreWrittenOnceAMinute) {
+  Driver d(cluster_of(1, 1));
+  ASSERT_TRUE(d.settle());
+  for (int i = 0; i < 4; ++i) d.last = d.round();
+  const int writes = d.world.status_writes();
+  for (int i = 0; i < 650; ++i) {
+    d.world.nodes().write(1);
+    d.last = d.round();
+  }
+  EXPECT_EQ(d.world.status_writes(), writes + 1);
+  EXPECT_GT(d.world.resource().status.nodes[0].keys, 500u);
+}
+
+TEST(Round, AnExceptionIsTheResourcesErrorUntilItsCauseIsGone) {
+  Driver d(cluster_of(1, 1));
+  ASSERT_TRUE(d.settle());
+  d.world.faults.observe_throws = true;
+  for (int i = 0; i < 5; ++i) d.last = d.round();
+  EXPECT_TRUE(d.last.failed);
+  const RedisClusterStatus& stored = d.world.resource().status;
+  ASSERT_NE(stored.condition("ReconcileFailed"), nullptr);
+  EXPECT_EQ(stored.condition("ReconcileFailed")->message, "the operator failed on this resource: a library threw: ?");
+  EXPECT_EQ(stored.phase, Phase::kFailed);
+  EXPECT_EQ(stored.nodes.size(), 2u);
+  d.world.faults.observe_throws = false;
+  ASSERT_TRUE(d.settle());
+  EXPECT_EQ(d.status().condition("ReconcileFailed"), nullptr);
+}
+
 TEST(Status, WhatWaitsIsWrittenAtACleanStop) {
   Driver d(cluster_of(1, 0));
   for (int i = 0; i < 3; ++i) d.last = d.round();  // the second assigns slots and writes that first

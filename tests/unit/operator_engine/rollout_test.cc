@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "node/base/version.h"
 #include "tests/unit/operator_engine/driver.h"
 
 namespace guccho::ops {
@@ -48,20 +49,22 @@ TEST(Rollout, ReachesEveryNodeOnceAndKeepsEveryKey) {
 }
 
 TEST(Rollout, AnUpgradeOfTheOperatorRestartsNobody) {
-  RedisCluster cluster = cluster_of(3, 1);
-  cluster.spec.version.clear();
-  auto d = with_keys(cluster);
-  EXPECT_EQ(d->status().version, GUCCHO_VERSION);
-  EngineOptions newer = Driver::kOptions;
-  newer.release = {.version = "9.9.9", .image = "guccho:9.9.9"};
-  const int acts = d->world.acts();
   // With the status that it left, and with one of the first release, which named no version.
-  for (const std::string& left : {d->status().version, std::string()}) {
-    d->world.resource().status.version = left;
+  for (const bool of_first_release : {false, true}) {
+    RedisCluster cluster = cluster_of(3, 1);
+    cluster.spec.version = of_first_release ? "0.1.0" : "";
+    auto d = with_keys(cluster);
+    const std::string version(of_first_release ? "0.1.0" : release_version());
+    EXPECT_EQ(d->status().version, version);
+    d->world.resource().spec.version.clear();
+    if (of_first_release) d->world.resource().status.version.clear();
+    EngineOptions newer = Driver::kOptions;
+    newer.release = {.version = "9.9.9", .image = "guccho:9.9.9"};
+    const int acts = d->world.acts();
     d->reconciler = std::make_unique<Reconciler>(Parts{d->world, d->world, d->world, d->world, d->clock}, newer);
     for (int i = 0; i < 50; ++i) d->last = d->round();
     EXPECT_EQ(d->world.acts(), acts) << d->story();
-    EXPECT_EQ(d->status().version, "0.1.0");
+    EXPECT_EQ(d->status().version, version);
     EXPECT_EQ(d->condition("RolloutPending"), ConditionStatus::kFalse);
   }
 }
@@ -75,21 +78,6 @@ TEST(Rollout, ABadRevisionStopsAtTheFirstNodeAndTheNextOneHealsIt) {
   EXPECT_EQ(d->condition("Ready"), ConditionStatus::kTrue);
   EXPECT_EQ(d->condition("RolloutPending"), ConditionStatus::kTrue);
   d->world.resource().spec.config["hz"] = "20";
-  for (int i = 0; i < 3000 && !(d->settled() && d->condition("RolloutPending") == ConditionStatus::kFalse); ++i) {
-    d->last = d->round();
-  }
-  EXPECT_EQ(d->condition("RolloutPending"), ConditionStatus::kFalse) << d->story();
-  for (const SimNode* node : d->world.nodes().all()) EXPECT_EQ(node->state.keys, 7u);
-}
-
-TEST(Rollout, WithoutReplicasItIsHeldBackUntilThereAreSome) {
-  auto d = with_keys(cluster_of(3, 0));
-  const int before = restarts(d->world);
-  d->world.resource().spec.config["hz"] = "20";
-  for (int i = 0; i < 100; ++i) d->last = d->round();
-  EXPECT_EQ(restarts(d->world), before);
-  EXPECT_EQ(d->condition("RolloutBlocked"), ConditionStatus::kTrue);
-  d->world.resource().spec.replicas_per_primary = 1;
   for (int i = 0; i < 3000 && !(d->settled() && d->condition("RolloutPending") == ConditionStatus::kFalse); ++i) {
     d->last = d->round();
   }

@@ -213,7 +213,7 @@ TEST(Primaries, FewerAreRefusedWithFiguresWhenTheyCannotHoldTheKeys) {
   for (int i = 0; i < 30; ++i) d.watched_round();
   EXPECT_EQ(d.world.nodes().slots_moved(), 0u);
   EXPECT_EQ(d.status().condition("ScaleInBlocked")->reason, "NotEnoughMemory");
-  EXPECT_THAT(d.status().condition("ScaleInBlocked")->message, HasSubstr("4 primaries use 3.8 MiB together"));
+  EXPECT_THAT(d.status().condition("ScaleInBlocked")->message, HasSubstr("would hold 1.9 MiB"));
   d.ask(4);
   ASSERT_TRUE(d.watched_settle()) << d.story();
   d.expect_shape(4, 1);

@@ -62,6 +62,17 @@ TEST(Certificates, EndWhenTheySay) {
   EXPECT_FALSE(make_certificate({"no", "certificate"}, "guccho-node", kNow));
 }
 
+TEST(Certificates, AnAuthorityAndItsRenewalAcceptEachOthers) {
+  const auto old = make_authority(std::string(104, 'n'), kNow);
+  ASSERT_TRUE(old);
+  const UnixMillis later = kNow + std::chrono::days(kAuthorityDays - kRenewAuthorityWithDaysLeft);
+  const auto renewed = renew_authority(*old, later);
+  ASSERT_TRUE(renewed);
+  EXPECT_EQ(*end_of_certificate(renewed->certificate) - later, std::chrono::days(kAuthorityDays));
+  EXPECT_TRUE(verifies(*old, *make_certificate(*renewed, "guccho-node", later), X509_PURPOSE_SSL_CLIENT, later));
+  EXPECT_TRUE(verifies(*renewed, *make_certificate(*old, "guccho-node", later), X509_PURPOSE_SSL_SERVER, later));
+}
+
 TEST(Passwords, AreLongAndDiffer) {
   std::set<std::string> seen;
   for (int i = 0; i < 100; ++i) {

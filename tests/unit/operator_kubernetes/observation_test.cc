@@ -24,10 +24,10 @@ json ended_container(int restarts = 0) {
 }
 
 json pod(const std::string& name, const std::string& uid, const json& container, const std::string& machine = "m1") {
-  return {{"metadata", {{"name", name}, {"uid", uid}, {"annotations", {{kRevisionAnnotation, "r1"}}}}},
-          {"spec", {{"nodeName", machine}, {"terminationGracePeriodSeconds", 30}}},
-          {"status",
-           {{"phase", "Running"}, {"podIP", "10.0.0.7"}, {"containerStatuses", json::array({json(container)})}}}};
+  return {
+      {"metadata", {{"name", name}, {"uid", uid}, {"annotations", {{kRevisionAnnotation, "r1"}}}}},
+      {"spec", {{"nodeName", machine}, {"terminationGracePeriodSeconds", 30}}},
+      {"status", {{"phase", "Running"}, {"podIP", "10.0.0.7"}, {"containerStatuses", json::array({json(container)})}}}};
 }
 
 json machine(bool ready, const std::string& boot = "boot-1") {
@@ -40,6 +40,12 @@ json machine(bool ready, const std::string& boot = "boot-1") {
                                              {"lastTransitionTime", "2026-01-01T00:00:00Z"}}})}}}};
 }
 
+std::shared_ptr<const std::map<std::string, json>> only(const std::string& name, const json& node) {
+  auto machines = std::make_shared<std::map<std::string, json>>();
+  machines->emplace(name, node);
+  return machines;
+}
+
 // A shard of one place whose node ran as uid-1/0 on m1 when it was last heard.
 struct Scene {
   Scene() {
@@ -47,11 +53,10 @@ struct Scene {
     cluster.status.nodes = {
         {.id = kNode, .instance = {0, 0}, .run = {"uid-1/0"}, .machine = "m1", .boot = "boot-1", .ended = {}}};
     objects.complete = true;
-    objects.machines = {{"m1", machine(true)}};
-    objects.stateful_sets = {json{{"metadata", {{"name", "shop-0"}}},
-                                  {"spec",
-                                   {{"replicas", 1},
-                                    {"template", {{"metadata", {{"annotations", {{kRevisionAnnotation, "r2"}}}}}}}}}}};
+    objects.machines = only("m1", machine(true));
+    objects.stateful_sets = {json{
+        {"metadata", {{"name", "shop-0"}}},
+        {"spec", {{"replicas", 1}, {"template", {{"metadata", {{"annotations", {{kRevisionAnnotation, "r2"}}}}}}}}}}};
   }
   World look() const { return world_of(cluster, objects, history, kNow); }
   Life life() const { return look().instances.at(0).life; }
@@ -94,7 +99,7 @@ TEST(Observation, ARunningPod) {
 TEST(Observation, FilesOnAVolumeEndOnlyWithThatVeryClaim) {
   Scene scene;
   scene.cluster.status.nodes[0].volume = "claim-1";
-  scene.objects.machines->clear();
+  scene.objects.machines = only("m2", machine(true));
   EXPECT_EQ(scene.end(), Evidence::kContainerTerminated) << "the claims are not known";
   scene.objects.claims.emplace(1, json{{"metadata", {{"name", "data-shop-0-0"}, {"uid", "claim-1"}}}});
   EXPECT_EQ(scene.end(), Evidence::kContainerTerminated);
@@ -105,15 +110,52 @@ TEST(Observation, FilesOnAVolumeEndOnlyWithThatVeryClaim) {
   scene.objects.claims->at(0)["metadata"]["uid"] = "claim-2";
   EXPECT_EQ(scene.end(), Evidence::kStorageDeleted);
   EXPECT_TRUE(scene.look().left_storage.empty()) << "no node that is remembered had this one";
-  scene.objects.machines = {{"m1", machine(false)}};
+  scene.objects.machines = only("m1", machine(false));
   EXPECT_EQ(scene.end(), std::nullopt) << "it may run on without its claim";
+}
+
+TEST(Observation, ARebootEndsARunAlsoWhenItsCountOfRestartsStartsAnew) {
+  Scene scene;
+  scene.objects.pods = {pod("shop-0-0", "uid-1", running_container())};
+  scene.objects.machines = only("m1", machine(true, "boot-2"));
+  EXPECT_EQ(scene.end(), Evidence::kContainerTerminated);
+  const Incarnation next = scene.look().instances.at(0).incarnation;
+  EXPECT_NE(next, Incarnation{"uid-1/0"});
+  scene.cluster.status.nodes[0].run = next;
+  scene.cluster.status.nodes[0].boot = "boot-2";
+  EXPECT_EQ(scene.look().instances.at(0).incarnation, next);
+  EXPECT_EQ(scene.end(), std::nullopt);
+  scene.cluster.status.nodes[0].run = {"uid-1/3"};
+  EXPECT_EQ(scene.end(), Evidence::kContainerTerminated) << "a lower count, without the right to read Nodes too";
+}
+
+TEST(Observation, ADeletedNodeIsOnlyPresumedToHaveStopped) {
+  Scene scene;
+  json out_of_service = machine(false);
+  out_of_service["spec"]["taints"] = {{{"key", "node.kubernetes.io/out-of-service"}}};
+  scene.objects.machines = only("m1", out_of_service);
+  EXPECT_FALSE(scene.look().ended.at(0).presumed);
+  scene.objects.machines = only("m2", machine(true));
+  EXPECT_TRUE(scene.look().ended.at(0).presumed);
+}
+
+TEST(Observation, RolloutRestartMeansThePodsThatWereMadeBeforeIt) {
+  Scene scene;
+  scene.objects.pods = {pod("shop-0-0", "uid-1", running_container())};
+  EXPECT_FALSE(scene.look().instances.at(0).restart_asked);
+  const char* const key = "kubectl.kubernetes.io/restartedAt";
+  scene.objects.stateful_sets[0]["spec"]["template"]["metadata"]["annotations"][key] = "noon";
+  EXPECT_TRUE(scene.look().instances.at(0).restart_asked);
+  scene.objects.pods[0]["metadata"]["annotations"][key] = "noon";
+  EXPECT_FALSE(scene.look().instances.at(0).restart_asked);
 }
 
 TEST(Observation, APlaceThatNeverRanIsPending) {
   Scene scene;
   scene.cluster.status.nodes.clear();
   EXPECT_TRUE(std::holds_alternative<Pending>(scene.life()));
-  scene.objects.pods = {pod("shop-0-0", "uid-1", {{"name", "node"}, {"state", {{"waiting", {{"reason", "ErrImagePull"}}}}}})};
+  scene.objects.pods = {
+      pod("shop-0-0", "uid-1", {{"name", "node"}, {"state", {{"waiting", {{"reason", "ErrImagePull"}}}}}})};
   EXPECT_EQ(scene.life(), Life(Pending{"ErrImagePull"}));
   EXPECT_EQ(troubles_of(scene.cluster, scene.objects).at(0).type, "ImageUnavailable");
 }
@@ -126,7 +168,9 @@ TEST(Observation, AnOnlyCopyBlocksTheDrainOfItsMachine) {
   scene.cluster.spec.replicas_per_primary = 0;
   const auto trouble = [&] { return troubles_of(scene.cluster, scene.objects); };
   EXPECT_TRUE(trouble().empty());
-  (*scene.objects.machines)["m1"]["spec"]["unschedulable"] = true;
+  json cordoned = machine(true);
+  cordoned["spec"]["unschedulable"] = true;
+  scene.objects.machines = only("m1", cordoned);
   ASSERT_EQ(trouble().size(), 1u);
   EXPECT_EQ(trouble()[0].type, "DrainBlocked");
   EXPECT_EQ(trouble()[0].message,
@@ -153,7 +197,7 @@ TEST(Observation, AnEndedContainerIsGoneAlsoWhenItsMachineIsSilentSince) {
   scene.objects.pods = {pod("shop-0-0", "uid-1", ended_container())};
   EXPECT_EQ(scene.life(), Life(Gone{Evidence::kContainerTerminated, "OOMKilled, exit status 137"}));
   EXPECT_EQ(scene.end(), Evidence::kContainerTerminated);
-  scene.objects.machines = {{"m1", machine(false)}};
+  scene.objects.machines = only("m1", machine(false));
   EXPECT_TRUE(std::holds_alternative<Gone>(scene.life()));
 }
 
@@ -166,7 +210,7 @@ TEST(Observation, ALaterContainerProvesTheEndOfTheOneBefore) {
 
 TEST(Observation, ASilentMachineProvesNothing) {
   Scene scene;
-  scene.objects.machines = {{"m1", machine(false)}};
+  scene.objects.machines = only("m1", machine(false));
   scene.objects.pods = {pod("shop-0-0", "uid-1", running_container())};
   EXPECT_TRUE(std::holds_alternative<UnknownLife>(scene.life()));
   EXPECT_EQ(scene.end(), std::nullopt);
@@ -208,13 +252,13 @@ TEST(Observation, AFinalPhaseAloneIsNoProof) {
 TEST(Observation, WhatTheMachineProvesOfALostPod) {
   Scene scene;
   scene.lose(pod("shop-0-0", "uid-1", running_container()));
-  scene.objects.machines = {{"m1", machine(true, "boot-2")}};
+  scene.objects.machines = only("m1", machine(true, "boot-2"));
   EXPECT_EQ(scene.end(), Evidence::kStorageDeleted) << "it was booted since";
-  scene.objects.machines = {{"m2", machine(true)}};
+  scene.objects.machines = only("m2", machine(true));
   EXPECT_EQ(scene.end(), Evidence::kMachineDeleted) << "it has no Node object any more";
   json tainted = machine(false);
   tainted["spec"]["taints"] = json::array({json{{"key", "node.kubernetes.io/out-of-service"}}});
-  scene.objects.machines = {{"m1", tainted}};
+  scene.objects.machines = only("m1", tainted);
   EXPECT_EQ(scene.end(), Evidence::kMachineDeleted);
   scene.objects.machines.reset();
   EXPECT_EQ(scene.end(), std::nullopt) << "without the right to read machines nothing is known";
@@ -232,7 +276,7 @@ TEST(Observation, AMachineThatLivesOnLongEnoughHasEndedIt) {
   scene.history.saw_machine_lease("m1", "2", lost + seconds(121));
   EXPECT_EQ(scene.end(), Evidence::kStorageDeleted);
   EXPECT_TRUE(scene.history.machines_in_question().empty());
-  scene.objects.machines = {{"m1", machine(false)}};
+  scene.objects.machines = only("m1", machine(false));
   EXPECT_EQ(scene.end(), std::nullopt) << "it is not Ready";
 }
 

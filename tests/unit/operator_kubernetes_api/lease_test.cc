@@ -38,6 +38,30 @@ TEST(KubernetesLeadership, LeadsAndLetsTheNextOneLead) {
   EXPECT_EQ(leading, 1);
 }
 
+// Fails each write that would not outlast an admission webhook of three seconds.
+class SlowWrites final : public Client {
+ public:
+  explicit SlowWrites(std::unique_ptr<Client> inner) : inner_(std::move(inner)) {}
+  ApiResult<Reply> call(const Request& request, const CallContext& context) override {
+    if (request.method != Method::kGet && context.timeout <= Millis(3000)) return fail(Failure::kUnanswered, "late");
+    return inner_->call(request, context);
+  }
+  ApiResult<void> stream(const Request& request, const std::function<bool(std::string_view)>& line,
+                         const CallContext& context) override {
+    return inner_->stream(request, line, context);
+  }
+
+ private:
+  const std::unique_ptr<Client> inner_;
+};
+
+TEST(KubernetesLeadership, LeadsBehindASlowWebhook) {
+  StubApi api;
+  SlowWrites client(api.server().client());
+  KubernetesLeadership leadership(client, {kLease, "pod-1", {}});
+  EXPECT_TRUE(becomes_true([&] { return leadership.term().has_value(); }));
+}
+
 TEST(KubernetesLeadership, OutgrowsANodesTermAndKeepsWhatOthersWrote) {
   StubApi api;
   api.put(kLeases,

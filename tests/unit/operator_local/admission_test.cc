@@ -6,6 +6,7 @@
 
 #include <filesystem>
 
+#include "node/base/version.h"
 #include "node/supervise/files.h"
 #include "tests/unit/operator_local/fixture.h"
 
@@ -42,13 +43,14 @@ TEST(Admissible, WhatNodesCanRunBy) {
 
 TEST(Admissible, NoReleaseThatIsNewerThanThisOne) {
   RedisClusterSpec spec = good();
-  for (const char* fine : {"", "0.0.9", GUCCHO_VERSION}) {
+  for (const std::string_view fine : {std::string_view(), std::string_view("0.0.9"), release_version()}) {
     spec.version = fine;
     EXPECT_EQ(problem_of(spec), "") << fine;
   }
-  for (const char* newer : {"9.9.9", "0.1.1", "0.10.0", "99999999999999999999.0.0"}) {
+  const std::string later_patch = fmt::format("{}1", release_version());
+  for (const char* newer : {"9.9.9", later_patch.c_str(), "0.10.0", "99999999999999999999.0.0"}) {
     spec.version = newer;
-    EXPECT_EQ(problem_of(spec), fmt::format("spec.version: {} is not installed: this is {}", newer, GUCCHO_VERSION));
+    EXPECT_EQ(problem_of(spec), fmt::format("spec.version: {} is not installed: this is {}", newer, release_version()));
   }
 }
 

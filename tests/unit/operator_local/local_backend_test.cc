@@ -508,10 +508,10 @@ TEST_F(LocalBackendTest, StopAllEndsANodeWithoutSupervisorAndStartsNothing) {
   ASSERT_EQ(ensure(2), Answer::accepted());
   ASSERT_TRUE(runs(kFirst) && runs(kSecond));
   const World before = observe();
-  // 0-0 lost its supervisor, 0-1 both.
+  // 0-0 lost its supervisor, 0-1 both. No observe() comes between, since it would start new supervisors.
   ::kill(supervisor(kFirst), SIGKILL);
   ::kill(supervisor(kSecond), SIGKILL);
-  ::kill(pid(kSecond), SIGKILL);
+  ::kill(process_of(*before.find(kSecond)), SIGKILL);
   ASSERT_TRUE(until([&] {
     return is_down(*state().facts(kSecond)) && state().facts(kFirst)->supervisor == supervise::Presence::kGone;
   }));

@@ -10,6 +10,8 @@ metadata:
   generation: 7
   annotations:
     guccho.io/rebalance: '2'
+    guccho.io/restart: monday
+  labels: {team: checkout}
 spec:
   primaries: 5
   replicasPerPrimary: 2
@@ -24,7 +26,10 @@ spec:
     maxmemory-policy: allkeys-lru
   persistence:
     mode: snapshot
-    storage: {size: 8Gi, storageClassName: fast, reclaimPolicy: Delete}
+    storage: {size: 8Gi, storageClassName: fast, reclaimPolicy: Delete, labels: {backup: daily}, annotations: {tier: gold}}
+  service:
+    labels: {expose: inside}
+    annotations: {note: router}
   resources:
     requests: {cpu: 500m, memory: 1Gi}
     limits: {cpu: '2', memory: 2Gi}
@@ -33,10 +38,13 @@ spec:
   placement:
     topologyKey: topology.kubernetes.io/zone
     required: true
+    spread: false
+  slotMoves: {bytesPerSecond: 50Mi, balanceBy: memory}
   podDisruptionBudget:
     enabled: false
   updateStrategy:
     type: OnDelete
+    allowPause: true
   podTemplate:
     metadata:
       labels: {team: checkout}
@@ -61,12 +69,35 @@ status:
   selector: guccho.io/cluster=shop
   version: 0.1.6
   image: example/guccho:0.1.6
+  spread: true
   moves:
     slotsLeft: 100
     slotsTotal: 3276
     began: 2024-05-01T10:20:30.123Z
     expectedEnd: 2024-05-01T10:25:00.000Z
+    orders:
+      - source: aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa
+        target: bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb
+        id: 5c1d0f3a9b7e2a41
+        generation: 6
+        bytesPerSecond: 52428800
+        waitingSince: 2024-05-01T10:21:00.000Z
+        failures: 2
+        reason: the target refuses a key
+        retryAt: 2024-05-01T10:20:59.000Z
+    receivers: [4]
   rebalanced: '1'
+  restarted: sunday
+  extraReplicaInShard: 2
+  podMove: {shard: 2, ordinal: 1, run: 4c1e/0, began: '2024-05-01T10:00:00.000Z', machines: 9f3a, excess: 1, over: true}
+  losses:
+    - shard: 2
+      time: 2024-05-01T10:10:30.123Z
+      noticed: 2024-05-01T10:10:31.000Z
+      reason: RestartedEmpty
+      message: 2-0 was restarted
+      keysBefore: 200
+      keysAfter: 1
   conditions:
     - type: Ready
       status: 'False'
@@ -87,3 +118,10 @@ status:
       boot: 0f5c
       volume: 7d1e
       ended: MachineDeleted
+      endNoticed: 2024-05-01T10:10:00.000Z
+      keys: 12
+      lastLoss: 2024-05-01T10:10:30.123Z
+      maxmemoryLowered: true
+      restartDue: true
+      ending: Rollout
+      lastEnd: {reason: OOMKilled, time: '2024-05-01T09:00:00.000Z', restarts: 3}

@@ -29,6 +29,19 @@ TEST(LimitDirectives, RoundUpAndLeaveRoom) {
   EXPECT_EQ(limit_directives(s), (Directives{{"maxmemory", "805306368"}}));
 }
 
+TEST(RequestDirectives, FollowTheCpuRequestUpToACap) {
+  RedisClusterSpec s = spec();
+  EXPECT_TRUE(request_directives(s).empty());
+  for (const auto& [cpu, memory, workers] :
+       {std::tuple{"200m", "", "1"}, {"2500m", "1Gi", "3"}, {"48", "", "16"}, {"8", "256Mi", "4"}, {"8", "32Mi", "1"}}) {
+    s.resources.requests.cpu = cpu;
+    s.resources.limits.memory = memory;
+    EXPECT_EQ(request_directives(s), (Directives{{"io-threads", workers}}));
+  }
+  s.resources.limits.cpu = "8";
+  EXPECT_TRUE(request_directives(s).empty()) << "the node reads its limit";
+}
+
 TEST(Quantity, Suffixes) {
   EXPECT_EQ(quantity_millis("2"), 2000);
   EXPECT_EQ(quantity_millis("0.5"), 500);

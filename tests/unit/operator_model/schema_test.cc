@@ -101,7 +101,7 @@ TEST(Crd, NamesColumnsAndScale) {
   for (const json& column : version["additionalPrinterColumns"]) {
     if (!column.contains("priority")) columns.push_back(column["name"]);
   }
-  EXPECT_EQ(columns, (std::vector<std::string>{"Ready", "Primaries", "Replicas", "Phase", "Age"}));
+  EXPECT_EQ(columns, (std::vector<std::string>{"Ready", "Primaries", "Replicas", "Phase", "Age", "Change"}));
 }
 
 TEST(Yaml, ScalarTypes) {

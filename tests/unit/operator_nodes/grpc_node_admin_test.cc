@@ -5,12 +5,16 @@
 #include <gmock/gmock.h>
 #include <grpcpp/grpcpp.h>
 #include <gtest/gtest.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 
 #include <chrono>
 #include <filesystem>
 #include <thread>
 
 #include "guccho/admin/v1/admin.grpc.pb.h"
+#include "node/base/descriptor.h"
 
 namespace guccho::ops {
 namespace {
@@ -46,6 +50,12 @@ class FakeNode final : public wire::NodeAdmin::Service {
     forget = *request;
     return answer;
   }
+  grpc::Status CancelMigration(grpc::ServerContext*, const wire::CancelMigrationRequest* request,
+                               wire::MutationResponse*) override {
+    cancel = *request;
+    return answer;
+  }
+  wire::CancelMigrationRequest cancel;
   std::atomic<bool> silent = false;
   std::atomic<bool> asked = false;
   grpc::Status answer;
@@ -163,6 +173,18 @@ TEST_F(GrpcNodeAdminTest, ReadsEveryPartOfAStatus) {
   EXPECT_THAT(read->peers, ElementsAre(peer_view));
 }
 
+TEST_F(GrpcNodeAdminTest, ReadsTheWaitOfAMigrationAndCancelsIt) {
+  node_.status.add_capabilities("cancel-migration");
+  node_.status.mutable_migration()->set_target_id(kOtherText);
+  node_.status.mutable_migration()->mutable_progress()->set_waits_for("a replica");
+  const auto read = ask();
+  ASSERT_TRUE(read && read->migration);
+  EXPECT_TRUE(read->cancels_migrations);
+  EXPECT_EQ(read->migration->waits_for, "a replica");
+  EXPECT_EQ(client_->cancel_migration(here(), "m", {}), Answer::accepted());
+  EXPECT_EQ(node_.cancel.migration_id(), "m");
+}
+
 TEST_F(GrpcNodeAdminTest, DoesNotBelieveNonsense) {
   node_.status.set_node_id("short");
   EXPECT_THAT(ask().error().text, HasSubstr("node_id: 'short' is not a node id"));
@@ -261,6 +283,33 @@ TEST_F(GrpcNodeAdminTest, ARestartedNodeIsFoundAgain) {
     if (!answer) std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
   EXPECT_TRUE(answer);
+}
+
+TEST_F(GrpcNodeAdminTest, ANodeThatListensLateAnswersTheNextCall) {
+  hang_up();
+  for (int i = 0; i < 3; ++i) EXPECT_FALSE(ask());
+  listen();
+  EXPECT_TRUE(ask());
+}
+
+TEST_F(GrpcNodeAdminTest, AnAddressThatIsNoLongerAskedIsNoLongerDialed) {
+  sockaddr_un address{.sun_family = AF_UNIX};
+  const std::string path = directory_ + "/old.sock";
+  path.copy(address.sun_path, sizeof address.sun_path - 1);
+  const Descriptor listener(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  ASSERT_EQ(::bind(listener.get(), reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
+  client_ = make_grpc_node_admin({.connected = Millis(3'600'000), .unconnected = Millis(50)});
+  const NodeRef old{"unix:" + path, kId};
+  EXPECT_FALSE(client_->status({&old, 1}, {}).front());
+
+  // A channel dials every 100 ms, so a quiet half second shows that it is gone.
+  ASSERT_EQ(::listen(listener.get(), 16), 0);
+  pollfd waiting{.fd = listener.get(), .events = POLLIN};
+  for (int dials = 0; ::poll(&waiting, 1, 500) > 0; ++dials) {
+    ASSERT_LT(dials, 100);
+    const Descriptor refused(::accept(listener.get(), nullptr, nullptr));
+  }
+  EXPECT_TRUE(ask());
 }
 
 }  // namespace

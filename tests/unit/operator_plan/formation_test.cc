@@ -174,15 +174,15 @@ TEST(Formation, VerifiedFromEveryView) {
   EXPECT_THAT(words(s.run()), IsEmpty());
   EXPECT_EQ(condition(s.run(), "ClusterFormed").status, ConditionStatus::kTrue);
   const std::vector<std::pair<const char*, std::function<void(Scene&)>>> flaws = {
-      {"sees 0-0 (11111111) as failing",
+      {"sees 0-0 as failing",
        [](Scene& t) {
          t.view({2, 1}, {0, 0}).suspected = true;
        }},
-      {"sees 0-0 (11111111) as unknown",
+      {"sees 0-0 as unknown",
        [](Scene& t) {
          t.node({2, 1}).peers.erase(t.node({2, 1}).peers.begin());
        }},
-      {"sees 0-1 (22222222) as in another role",
+      {"sees 0-1 as in another role",
        [](Scene& t) {
          t.view({2, 1}, {0, 1}).role = Role::kPrimary;
        }},

@@ -391,8 +391,8 @@ TEST(ScaleIn, IsRefusedWhenTheRestCannotHoldTheKeys) {
   Plan plan = s.run();
   EXPECT_THAT(moves_of(plan), IsEmpty());
   EXPECT_EQ(condition(plan, "ScaleInBlocked").reason, "NotEnoughMemory");
-  EXPECT_THAT(condition(plan, "ScaleInBlocked").message, HasSubstr("4 primaries use 200.0 MiB together"));
-  EXPECT_THAT(condition(plan, "ScaleInBlocked").message, HasSubstr("room for 180.0 MiB"));
+  EXPECT_THAT(condition(plan, "ScaleInBlocked").message, HasSubstr("would hold 100.0 MiB: 50.0 MiB of its own"));
+  EXPECT_THAT(condition(plan, "ScaleInBlocked").message, HasSubstr("may fill 90.0 MiB"));
   EXPECT_EQ(condition(plan, "Ready").status, ConditionStatus::kTrue);
   // Three of them could.
   s.desired.spec.primaries = 3;
@@ -404,7 +404,165 @@ TEST(ScaleIn, IsRefusedWhenTheRestCannotHoldTheKeys) {
   // A limit of the container counts three quarters.
   s.desired.spec.config.clear();
   s.desired.spec.resources.limits.memory = "100Mi";
-  EXPECT_THAT(condition(s.run(), "ScaleInBlocked").message, HasSubstr("maxmemory 75.0 MiB each"));
+  EXPECT_THAT(condition(s.run(), "ScaleInBlocked").message, HasSubstr("maxmemory 75.0 MiB"));
+}
+
+// The node says that it holds `mib`, all in the last of its slots, under a maxmemory of 100 MiB.
+void hold_in_one_slot(Scene& s, InstanceId place, uint64_t mib) {
+  NodeStatus& node = s.node(place);
+  node.used_memory = mib << 20;
+  node.memory = NodeMemory{.maxmemory = uint64_t{100} << 20};
+  node.memory->slot_bytes.resize(set_of(node.slots).size());
+  if (!node.slots.empty()) node.memory->slot_bytes.back() = node.used_memory;
+}
+
+TEST(ScaleIn, IsJudgedByEachNodesOwnDataAndLimit) {
+  int refused = 0;
+  for (const int full : {0, 1}) {
+    Scene s = shrinking(3, 2);
+    hold_in_one_slot(s, {full, 0}, 75);
+    hold_in_one_slot(s, {1 - full, 0}, 0);
+    hold_in_one_slot(s, {2, 0}, 50);
+    const Plan plan = s.run();
+    if (moves_of(plan).empty()) {
+      ++refused;
+      EXPECT_THAT(condition(plan, "ScaleInBlocked").message, HasSubstr("would hold 125.0 MiB"));
+      continue;
+    }
+    // The slot goes to the empty shard. Its replica must hold it too.
+    s.node({1 - full, 1}).memory = NodeMemory{.limit = uint64_t{80} << 20};
+    EXPECT_THAT(moves_of(s.run()), IsEmpty());
+    EXPECT_THAT(condition(s.run(), "ScaleInBlocked").message,
+                HasSubstr("38.0 MiB (maxmemory 0, memory limit 80.0 MiB)"));
+  }
+  EXPECT_EQ(refused, 1);
+}
+
+TEST(ScaleIn, CountsNoRoomThatOnlyTheSpecHas) {
+  Scene s = shrinking(2, 1);
+  hold_in_one_slot(s, {0, 0}, 60);
+  hold_in_one_slot(s, {1, 0}, 60);
+  s.desired.spec.config = {{"maxmemory", "1gb"}, {"maxmemory-policy", "allkeys-lru"}};
+  const Plan plan = s.run();
+  EXPECT_THAT(moves_of(plan), IsEmpty());
+  EXPECT_THAT(words(plan), Contains(StartsWith("restart"))) << "the rollout brings the room";
+}
+
+TEST(ScaleOut, OrdersNoMoveThatItsTargetCannotHold) {
+  Scene s = growing(1, 2);
+  hold_in_one_slot(s, {0, 0}, 95);
+  hold_in_one_slot(s, {1, 0}, 0);
+  EXPECT_FALSE(moves_of(s.run()).empty()) << "a full cluster must be able to grow";
+  s.node({1, 0}).memory->maxmemory = uint64_t{50} << 20;
+  EXPECT_THAT(moves_of(s.run()), IsEmpty());
+  EXPECT_EQ(condition(s.run(), "ScaleOutBlocked").reason, "NotEnoughMemory");
+}
+
+// Each slot of this node of the present release holds `bytes`.
+void hold_in_each_slot(Scene& s, InstanceId place, uint64_t bytes) {
+  NodeStatus& node = s.node(place);
+  node.cancels_migrations = true;
+  node.memory = NodeMemory{.slot_bytes = std::vector<uint64_t>(set_of(node.slots).size(), bytes)};
+  node.used_memory = bytes * node.memory->slot_bytes.size();
+}
+
+TEST(Orders, AreBoundedByBytesRateAndRoom) {
+  Scene s = growing(1, 2);
+  const auto ordered = [&] { return set_of(moves_of(s.run()).at(0).slots).size(); };
+  hold_in_each_slot(s, {0, 0}, 0);
+  hold_in_each_slot(s, {1, 0}, 0);
+  EXPECT_EQ(ordered(), 8192U);
+  hold_in_each_slot(s, {0, 0}, uint64_t{1} << 20);
+  EXPECT_EQ(ordered(), 256U);
+  s.desired.spec.slot_moves.bytes_per_second = "2Mi";
+  EXPECT_EQ(ordered(), 20U);
+  s.node({1, 0}).persistence = "snapshot";
+  EXPECT_EQ(ordered(), 8192U) << "each switch costs a whole snapshot";
+  s.node({1, 0}).memory->maxmemory = uint64_t{1000} << 20;
+  EXPECT_EQ(ordered(), 1000U);
+}
+
+TEST(Orders, AreCancelledOnlyWhereTheyAreOursAndTheNodeCan) {
+  Scene s = growing(1, 2);
+  const Plan first = s.run();
+  s.desired.status = first.status;
+  NodeStatus& source = s.node({0, 0});
+  source.migration = Migration{.id = moves_of(first)[0].id, .target = s.id({1, 0}), .slots_total = 512};
+  s.desired.spec.primaries = 1;
+  ++s.desired.generation;
+  EXPECT_THAT(s.run().steps, IsEmpty());
+  source.cancels_migrations = true;
+  EXPECT_THAT(words(s.run()), Contains(StartsWith("cancel move " + source.migration->id)));
+  source.migration->id = "by-hand";
+  EXPECT_THAT(s.run().steps, IsEmpty());
+}
+
+TEST(Orders, AFailedRebalanceHasAConditionWithOneShortLine) {
+  Scene s(2, 1);
+  s.formed();
+  s.node({0, 0}).slots = {{Slot(0), Slot(9999)}};
+  s.node({1, 0}).slots = {{Slot(10000), Slot(16383)}};
+  s.refresh_views();
+  s.desired.rebalance = "1";
+  const Plan first = s.run();
+  s.desired.status = first.status;
+  s.desired.status.moves->expected_end = s.now + Millis(1000);
+  s.node({0, 0}).migration = Migration{.id = moves_of(first)[0].id,
+                                       .target = s.id({1, 0}),
+                                       .state = Migration::State::kRolledBack,
+                                       .reason = "key \"\x1b[2J\n\xff{}" + std::string(50'000, 'k')};
+  const Plan plan = s.run();
+  EXPECT_THAT(plan.steps, IsEmpty());
+  EXPECT_THAT(condition(plan, "RebalanceBlocked").message, HasSubstr("failed once: key \"\\x1b[2J\\x0a\\xff{}kk"));
+  EXPECT_LT(condition(plan, "RebalanceBlocked").message.size(), 600U);
+  EXPECT_EQ(plan.status.moves->expected_end, std::nullopt);
+}
+
+TEST(Orders, APrimaryInASurplusPlaceHandsOverAfterALongWait) {
+  Scene s = growing(1, 2);
+  s.fail_over({0, 1});
+  s.node({0, 1}).slots = {shard_range(0, 1)};
+  s.refresh_views();
+  s.node({0, 1}).migration = Migration{.id = "m", .target = s.id({1, 0}), .slots_total = 5, .waits_for = "a replica"};
+  s.desired.spec.replicas_per_primary = 0;
+  s.remember();
+  const auto hand_over = Contains(HasSubstr("take the primary's role"));
+  EXPECT_THAT(words(s.run()), Not(hand_over));
+  s.now += std::chrono::minutes(1);
+  EXPECT_THAT(words(s.run()), hand_over);
+}
+
+TEST(ByMemory, MovesOnlyWhenAskedAndWritesNoStatusForChangingData) {
+  Scene s(2, 1);
+  s.formed();
+  hold_in_each_slot(s, {0, 0}, 30'000);
+  hold_in_each_slot(s, {1, 0}, 10'000);
+  s.desired.spec.slot_moves.balance_by = BalanceBy::kMemory;
+  EXPECT_THAT(words(s.run()), IsEmpty());
+  s.desired.rebalance = "1";
+  const Plan first = s.run();
+  const MoveSlots move = moves_of(first).at(0);
+  EXPECT_EQ(move.slots, (std::vector<SlotRange>{{Slot(5485), Slot(8191)}}));
+  s.desired.status = first.status;
+  s.node({0, 0}).migration = Migration{.id = move.id, .target = move.target.node, .slots_total = 2707};
+  hold_in_each_slot(s, {0, 0}, 31'000);
+  EXPECT_EQ(s.run().status, first.status);
+
+  carry_out(s, first);
+  hold_in_each_slot(s, {0, 0}, 1);
+  hold_in_each_slot(s, {1, 0}, 10'000);
+  EXPECT_THAT(words(s.run()), IsEmpty()) << "no slot goes back in one rebalance";
+  EXPECT_EQ(s.run().status.rebalanced, "1");
+}
+
+TEST(ByMemory, WaitsForASilentPrimary) {
+  Scene s = growing(2, 3);
+  s.desired.spec.slot_moves.balance_by = BalanceBy::kMemory;
+  s.silence({1, 0});
+  const Plan plan = s.run();
+  EXPECT_THAT(moves_of(plan), IsEmpty());
+  EXPECT_EQ(condition(plan, "ScaleOutBlocked").reason, "NodeSilent");
+  EXPECT_EQ(plan.status.shards, 2);
 }
 
 TEST(ChangeOfMind, PlansFromWhatIs) {
@@ -534,6 +692,9 @@ TEST(Moves, TheStatusTellsHowFarAndUntilWhen) {
   EXPECT_EQ(plan.status.moves->slots_left, 8192 - 4 * 512);
   EXPECT_EQ(plan.status.moves->began, began);
   EXPECT_EQ(plan.status.moves->expected_end, s.now + Millis(3000));
+  s.desired.status = plan.status;
+  s.now += Millis(3001);
+  EXPECT_EQ(s.run().status.moves->expected_end, std::nullopt) << "it has passed";
   divide(s);
   EXPECT_EQ(s.run().status.moves, std::nullopt);
 }

@@ -274,7 +274,7 @@ TEST(ForgetGone, AFailedStrangerOnlyWhereAnotherAnswersFromItsAddress) {
   EXPECT_THAT(words(s.run()), ElementsAre("forget ffffffff at 0-0 (11111111)"));
   s.node({0, 0}).peers.back().slots = {{Slot(3), Slot(3)}};
   s.node({0, 0}).slots = {{Slot(0), Slot(2)}, {Slot(4), Slot(16383)}};
-  EXPECT_THAT(words(s.run()), ElementsAre("hold UnknownMember")) << "it owns a slot";
+  EXPECT_THAT(words(s.run()), ElementsAre("hold UnknownOwner")) << "it owns a slot";
 }
 
 // ---- take-over by proof of death ----
@@ -490,7 +490,7 @@ TEST(TakeOver, AnEmptyReplicaComesLastWhateverItsOffset) {
   replace(s, {0, 0}, 14);
   const Plan plan = s.run();
   EXPECT_EQ(std::get<Failover>(plan.steps[0]).at.place, (InstanceId{0, 2}));
-  EXPECT_EQ(condition(plan, "DataLost").status, ConditionStatus::kFalse);
+  EXPECT_EQ(condition(plan, "DataLost").reason, "PromotedOutOfSync");
   s.node({0, 2}).role = Role::kPrimary;
   s.node({0, 2}).primary = NodeId();
   EXPECT_EQ(failover_in(s.run()), std::nullopt) << "a former primary with keys is about to follow";

@@ -129,6 +129,11 @@ TEST(Rollout, EachIsInSyncAgainBeforeTheNext) {
        [](Scene& s) {
          s.instance({0, 1}).ready = false;
        }},
+      {"has crashed",
+       [](Scene& s) {
+         s.instance({0, 1}).incarnation = {"run-again"};
+         s.instance({0, 1}).last_end = "OOMKilled";
+       }},
       {"is ending",
        [](Scene& s) {
          s.instance({1, 1}).life = Terminating{};
@@ -151,15 +156,58 @@ TEST(Rollout, EachIsInSyncAgainBeforeTheNext) {
   }
 }
 
-TEST(Rollout, ANodeWhoseKeysNobodyElseHasIsNotRestarted) {
+TEST(Rollout, ANodeWhoseKeysNobodyElseHasGetsAReplicaFirst) {
   Scene s = changed(3, 0);
+  EXPECT_EQ(next(s), "have 1 instances in shard 0 (revision " + wanted(s) + ")");
+  s.observed.world.revisions[0] = wanted(s);
+  EXPECT_EQ(s.run().status.extra_replica, 0);
+  EXPECT_EQ(s.run().status.phase, Phase::kReconciling);
+  Scene empty = s;
+  empty.node({0, 0}).keys = 0;
+  EXPECT_EQ(next(empty), "restart 0-0 (11111111)");
+  s.remember();
+  EXPECT_EQ(next(s), "have 2 instances in shard 0 (revision " + wanted(s) + ")");
+}
+
+TEST(Rollout, APauseIsTakenOnlyWhereTheNextRunLoadsTheFilesOfThisOne) {
+  const auto restarts_after = [](const std::function<void(Scene&)>& change) {
+    Scene s = changed(1, 0);
+    s.desired.spec.allow_pause = true;
+    s.desired.spec.persistence.mode = PersistenceMode::kLog;
+    s.node({0, 0}).persistence = "log";
+    change(s);
+    return next(s).starts_with("restart");
+  };
+  EXPECT_TRUE(restarts_after([](Scene&) {}));
+  EXPECT_FALSE(restarts_after([](Scene& s) { s.desired.spec.allow_pause = false; }));
+  EXPECT_FALSE(restarts_after([](Scene& s) { s.node({0, 0}).persistence = "none"; })) << "the change turns files on";
+  EXPECT_FALSE(restarts_after([](Scene& s) { s.node({0, 0}).persistence = ""; })) << "an older node does not tell";
+  EXPECT_FALSE(restarts_after([](Scene& s) { s.node({0, 0}).persistence_error = "disk full"; }));
+  EXPECT_FALSE(restarts_after([](Scene& s) { s.instance({0, 0}).keeps_files = false; }));
+}
+
+TEST(Rollout, APodThatIsKilledInALoopIsReplacedUnlessItHasTheLastFiles) {
+  Scene s = changed(1, 1);
+  s.desired.spec.persistence.mode = PersistenceMode::kLog;
+  for (const InstanceId place : {InstanceId{0, 0}, InstanceId{0, 1}}) s.instance(place).keeps_files = false;
+  s.kill({0, 1});
+  s.instance({0, 1}).crash_loop = true;
+  EXPECT_EQ(next(s), "restart 0-1 (22222222)");
+  s.kill({0, 0});
+  s.instance({0, 0}).crash_loop = true;
+  s.observed.world.revisions[0] = wanted(s);
   EXPECT_EQ(next(s), "");
-  EXPECT_EQ(condition(s.run(), "RolloutBlocked").status, ConditionStatus::kTrue);
-  EXPECT_THAT(condition(s.run(), "RolloutBlocked").message, HasSubstr("Set replicasPerPrimary to 1 or more"));
-  EXPECT_EQ(condition(s.run(), "RolloutPending").status, ConditionStatus::kTrue);
-  EXPECT_EQ(s.run().status.phase, Phase::kReady) << "it serves";
-  s.node({1, 0}).keys = 0;
-  EXPECT_EQ(next(s), "restart 1-0 (66666666)");
+  EXPECT_EQ(condition(s.run(), "Stalled").reason, "OnlyCopyInPod");
+}
+
+TEST(Rollout, ACrashingNodeKeepsItsRevisionWhileTheNewOneCrashesToo) {
+  Scene s = changed(2, 1);
+  for (const InstanceId place : {InstanceId{0, 1}, InstanceId{1, 1}}) {
+    s.kill(place);
+    s.instance(place).crash_loop = true;
+  }
+  renew(s, {0, 1});
+  EXPECT_EQ(next(s), "");
 }
 
 TEST(Rollout, ANodeThatCannotRunByItsRevisionGetsTheNewerOneAtOnce) {

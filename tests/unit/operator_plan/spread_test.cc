@@ -61,17 +61,5 @@ TEST(Spread, OnlyInPeace) {
   EXPECT_THAT(words(silent.run()), IsEmpty());
 }
 
-// Both primaries of a machine are gone with it, and their replicas wait for votes that nobody can give.
-TEST(Spread, WhoLostItsMajorityIsToldTheWayOut) {
-  Scene s = placed({{"a", "b"}, {"a", "c"}, {"b", "a"}});
-  for (const InstanceId place : {InstanceId{0, 0}, InstanceId{1, 0}}) {
-    s.kill(place);
-    s.seen_failed(place);
-  }
-  EXPECT_THAT(words(s.run()), ElementsAre("hold VotersLost", "hold VotersLost"));
-  s.instance({1, 0}).life = UnknownLife{};
-  EXPECT_THAT(words(s.run()), IsEmpty()) << "it may come back and vote";
-}
-
 }  // namespace
 }  // namespace guccho::ops

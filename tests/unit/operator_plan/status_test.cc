@@ -45,6 +45,7 @@ TEST(Status, ReadyIsNotClaimedWhileASlotIsNotServed) {
       {"OwnerSilent",
        [](Scene& s) {
          s.silence({1, 0});
+         s.seen_failed({1, 0});
        }},
       {"OwnerLoading",
        [](Scene& s) {
@@ -191,8 +192,10 @@ TEST(Status, Placement) {
   Scene s(2, 1);
   s.formed();
   for (Instance& instance : s.observed.world.instances) instance.host_name = instance.id.ordinal == 0 ? "a" : "b";
+  EXPECT_EQ(condition(s.run(), "PlacementLimited").reason, "MajorityOnOneMachine") << "all four vote";
+  for (Instance& instance : s.observed.world.instances) instance.host_name = instance.id.str();
   EXPECT_EQ(condition(s.run(), "PlacementLimited").status, ConditionStatus::kFalse);
-  s.instance({1, 1}).host_name = "a";
+  s.instance({1, 1}).host_name = "1-0";
   EXPECT_EQ(condition(s.run(), "PlacementLimited").reason, "SameMachine");
 }
 

@@ -1,3 +1,4 @@
+{{- $lease := include "guccho.lease" . | fromJson -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -6,6 +7,12 @@ metadata:
   labels: {{- include "guccho.labels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicas }}
+  {{- if $lease.changes }}
+  # Pods with different Leases would both lead, so the old ones go first.
+  strategy:
+    type: RollingUpdate
+    rollingUpdate: {maxSurge: 0, maxUnavailable: 100%}
+  {{- end }}
   selector:
     matchLabels: {{- include "guccho.selector" . | nindent 6 }}
   template:
@@ -26,10 +33,9 @@ spec:
         - name: {{ . }}
         {{- end }}
       {{- end }}
+      {{- /* The image names the user. OpenShift refuses a pod that names one, and assigns its own. */}}
       securityContext:
         runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: operator
@@ -41,6 +47,13 @@ spec:
             - --node-image={{ .Values.nodeImage | default (include "guccho.image" .) }}
             {{- range .Values.watchNamespaces }}
             - --namespace={{ . }}
+            {{- end }}
+            {{- if ne $lease.name "guccho-operator" }}
+            - --lease-name={{ $lease.name }}
+            {{- end }}
+            {{- /* After `helm upgrade --reuse-values` the value may be missing. */}}
+            {{- if eq (toString .Values.allowPodTemplate) "false" }}
+            - --allow-pod-template=false
             {{- end }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

@@ -15,7 +15,7 @@ spec:
   selector:
     matchLabels: {{- include "guccho.selector" $ | nindent 6 }}
   podMetricsEndpoints:
-    # Its series say which cluster they are about, in namespace and cluster.
+    # Its series name a cluster's namespace and pods. Without honorLabels, the operator's own would replace them.
     - {port: metrics, interval: {{ .interval }}, honorLabels: true}
 ---
 # The nodes of all clusters. Queries select by the labels namespace, cluster and pod.

@@ -12,8 +12,6 @@ namespace {
 
 using nlohmann::json;
 
-// Objects in one page, fewer when they are so large that a page is refused.
-constexpr int kPage = 500;
 // How often a list begins again whose pages became too old. Each page of a running one is asked for at once.
 constexpr int kMostLists = 3;
 constexpr size_t kLongestMessage = 1024;
@@ -38,15 +36,16 @@ std::string text_at(const json& object, const char* field) {
   return it != object.end() && it->is_string() ? it->get<std::string>() : std::string();
 }
 
-json part(const json& object, const char* field) {
+const json& part(const json& object, const char* field) {
+  static const json kEmpty = json::object();
   const auto it = object.is_object() ? object.find(field) : object.end();
-  return it != object.end() && it->is_object() ? *it : json::object();
+  return it != object.end() && it->is_object() ? *it : kEmpty;
 }
 
 // The rest of a list whose first pages are in `list`.
 ApiResult<void> read_pages(Client& client, const ResourceKind& kind, Request request, ObjectList& list,
-                           const CallContext& call) {
-  int page = kPage;
+                           const CallContext& call, const Paging& paging) {
+  int page = paging.size;
   std::string next;
   for (;;) {
     Request one = request;
@@ -59,7 +58,7 @@ ApiResult<void> read_pages(Client& client, const ResourceKind& kind, Request req
     }
     if (!reply) return std::unexpected(std::move(reply.error()));
     const auto items = reply->body.find("items");
-    const json metadata = part(reply->body, "metadata");
+    const json& metadata = part(reply->body, "metadata");
     list.version = text_at(metadata, "resourceVersion");
     if (items == reply->body.end() || !(items->is_array() || items->is_null()) || list.version.empty()) {
       return fail(Failure::kUnavailable, fmt::format("{}: the answer is not a list", request.path));
@@ -67,7 +66,7 @@ ApiResult<void> read_pages(Client& client, const ResourceKind& kind, Request req
     for (json& item : *items) {
       if (!item.is_object()) return fail(Failure::kUnavailable, fmt::format("{}: not an object", request.path));
       name_kind(kind, item);
-      list.items.push_back(std::move(item));
+      list.items.push_back(paging.trim ? paging.trim(std::move(item)) : std::move(item));
     }
     next = text_at(metadata, "continue");
     if (next.empty()) return {};
@@ -77,7 +76,7 @@ ApiResult<void> read_pages(Client& client, const ResourceKind& kind, Request req
 }  // namespace
 
 ObjectKey key_of(const json& object) {
-  const json metadata = part(object, "metadata");
+  const json& metadata = part(object, "metadata");
   return {.namespace_name = text_at(metadata, "namespace"), .name = text_at(metadata, "name")};
 }
 
@@ -90,12 +89,12 @@ ApiResult<json> Client::get(const ResourceKind& kind, const ObjectKey& key, cons
 }
 
 ApiResult<ObjectList> Client::list(const ResourceKind& kind, const std::string& namespace_name,
-                                   const std::string& labels, const CallContext& context) {
+                                   const std::string& labels, const CallContext& context, const Paging& paging) {
   Request request{.method = Method::kGet, .path = kind.path(namespace_name)};
   if (!labels.empty()) request.query.emplace_back("labelSelector", labels);
   for (int attempt = 1;; ++attempt) {
     ObjectList list;
-    const auto read = read_pages(*this, kind, request, list, context);
+    const auto read = read_pages(*this, kind, request, list, context, paging);
     if (read) return list;
     if (read.error().kind != Failure::kGone || attempt == kMostLists) return std::unexpected(read.error());
   }
@@ -163,7 +162,7 @@ ApiResult<void> Client::remove(const ResourceKind& kind, const ObjectKey& key, c
 }
 
 ApiResult<void> Client::create_event(const json& about, const Event& event, const CallContext& context) {
-  const json metadata = part(about, "metadata");
+  const json& metadata = part(about, "metadata");
   const ObjectKey key = key_of(about);
   // An event lives in the namespace of what it is about; those about objects without one are in "default".
   const std::string space = key.namespace_name.empty() ? "default" : key.namespace_name;

@@ -40,6 +40,12 @@ struct ObjectList {
   std::string version;                // where a watch goes on from
 };
 
+// Bounds the memory of a list: only one page of whole objects is held at a time.
+struct Paging {
+  int size = 500;                                      // objects in a page, fewer when such a page is refused
+  std::function<nlohmann::json(nlohmann::json)> trim;  // returns the part of an object to keep; none: all of it
+};
+
 // What an object must still be to be removed, and how.
 struct Removal {
   std::string uid;          // empty: any; so is the version
@@ -72,7 +78,7 @@ class Client {
   // All objects of this kind as they are now, in pages; an empty namespace means all. Labels as kubectl's -l takes
   // them.
   ApiResult<ObjectList> list(const ResourceKind& kind, const std::string& namespace_name, const std::string& labels,
-                             const CallContext& context);
+                             const CallContext& context, const Paging& paging = {});
 
   // Objects name themselves in their metadata; apiVersion and kind are filled in. The result is the object as stored.
   ApiResult<nlohmann::json> create(const ResourceKind& kind, nlohmann::json object, const CallContext& context);

@@ -5,6 +5,7 @@
 #include <condition_variable>
 #include <mutex>
 
+#include "node/base/version.h"
 #include "operator/backend/kubernetes/api/client.h"
 #include "operator/backend/kubernetes/api/exchange.h"
 #include "operator/backend/kubernetes/api/token.h"
@@ -122,7 +123,7 @@ ApiError refusal(const Request& request, int status, const std::string& body) {
 
 Outgoing HttpClient::outgoing(const Request& request, const std::string& token) const {
   Outgoing out{.method = word_of(request.method), .target = target_of(request)};
-  out.headers = {{"Accept", "application/json"}, {"User-Agent", "guccho-operator/" GUCCHO_VERSION}};
+  out.headers = {{"Accept", "application/json"}, {"User-Agent", "guccho-operator/" + std::string(release_version())}};
   if (!token.empty()) out.headers.emplace_back("Authorization", "Bearer " + token);
   if (!request.body.is_null()) {
     out.headers.emplace_back("Content-Type", request.content_type);

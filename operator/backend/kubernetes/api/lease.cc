@@ -14,6 +14,8 @@ namespace {
 using nlohmann::json;
 
 constexpr Millis kCall{2'000};
+// An admission webhook may delay a write. After one that took this long, there is still time for another try.
+constexpr Millis kWrite = LeaseState::kRenewDeadline / 2;
 
 // The API takes these times with exactly six digits after the second.
 std::string micro_time() {
@@ -135,8 +137,8 @@ void KubernetesLeadership::store(const LeaseAct& act) {
                     : object_;
   write_record(act.record, wanted);
   const Instant sent = now();
-  auto lease = create ? client_.create(kLeases, std::move(wanted), {kCall, {}})
-                      : client_.replace(kLeases, std::move(wanted), {kCall, {}});
+  auto lease = create ? client_.create(kLeases, std::move(wanted), {kWrite, {}})
+                      : client_.replace(kLeases, std::move(wanted), {kWrite, {}});
   const std::lock_guard lock(mutex_);
   if (!lease) {
     state_.failed(lease.error(), now());

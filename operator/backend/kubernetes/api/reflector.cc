@@ -17,23 +17,45 @@ namespace {
 
 using nlohmann::json;
 
-// The server ends a watch after this time, and we do when it does not. Short, since the death of a server's machine
-// shows in nothing else.
-constexpr std::chrono::seconds kWatch{30};
+// We end a watch that the server has not ended so long after its time.
 constexpr Millis kAfterWatch{10'000};
 constexpr Millis kListTimeout{60'000};
 // A watch that ends sooner without an event counts as failed, so that it does not begin again at once for ever.
 constexpr Millis kShortWatch{1'000};
 // After so many failures in a row we list again: a server that was restored from a backup does not know our version.
 constexpr int kMostFailures = 5;
+// A parsed Node takes about 100 kB, and the lists of all kinds run at the same time.
+constexpr int kPage = 50;
+// Some rights are optional. After so many refusals in a row, we ask only once a minute.
+constexpr int kMostRefusals = 10;
+constexpr Millis kAfterRefusals{60'000};
+
+void drop_managed_fields(json& object) {
+  if (const auto metadata = object.find("metadata"); metadata != object.end() && metadata->is_object()) {
+    metadata->erase("managedFields");
+  }
+}
+
+bool is_unchanged(const json& before, const json& after) {
+  const std::string version = version_of(after);
+  return version.empty() ? before == after : version == version_of(before);
+}
 
 }  // namespace
 
 Object object_of(json value) {
-  if (const auto metadata = value.find("metadata"); metadata != value.end() && metadata->is_object()) {
-    metadata->erase("managedFields");
-  }
+  drop_managed_fields(value);
   return std::make_shared<const json>(std::move(value));
+}
+
+std::string label_of(const json& object, const std::string& name) {
+  const json* at = &object;
+  for (const char* key : {"metadata", "labels", name.c_str()}) {
+    const auto found = at->find(key);
+    if (found == at->end()) return {};
+    at = &*found;
+  }
+  return at->is_string() ? at->get<std::string>() : std::string();
 }
 
 // The list and the watch of one namespace, or of all.
@@ -49,7 +71,7 @@ class Reflector::Watcher {
 
   Status fresh(Instant now) const {
     const std::lock_guard lock(mutex_);
-    if (synced_ && now - heard_ < kStale) return {};
+    if (synced_ && now - heard_ < owner_.options_.renewal + kStale) return {};
     const std::string_view what = synced_ ? "have not been heard of for long" : "have not been listed yet";
     const std::string where = namespace_.empty() ? std::string() : fmt::format(" of {}", namespace_);
     return fail(
@@ -60,12 +82,13 @@ class Reflector::Watcher {
   void run(const std::stop_token& stop) {
     Backoff backoff;
     int failures = 0;
+    int refusals = 0;
     while (!stop.stop_requested()) {
       const auto done = version_.empty() ? list(stop) : watch(stop);
       if (stop.stop_requested()) return;
       if (done) {
         backoff.reset();
-        failures = 0;
+        failures = refusals = 0;
         heard();
         continue;
       }
@@ -74,13 +97,17 @@ class Reflector::Watcher {
         version_.clear();
         failures = 0;
       }
+      refusals = done.error().kind == Failure::kForbidden ? refusals + 1 : 0;
+      const Millis wait = refusals >= kMostRefusals ? kAfterRefusals : backoff.next(random_seed());
       std::unique_lock lock(mutex_);
-      wake_.wait_for(lock, stop, backoff.next(random_seed()), [] { return false; });
+      wake_.wait_for(lock, stop, wait, [] { return false; });
     }
   }
 
   ApiResult<void> list(const std::stop_token& stop) {
-    auto all = owner_.client_.list(owner_.options_.kind, namespace_, owner_.options_.labels, {kListTimeout, stop});
+    const ReflectorOptions& options = owner_.options_;
+    const Paging paging{.size = kPage, .trim = [this](json object) { return owner_.trimmed(std::move(object)); }};
+    auto all = owner_.client_.list(options.kind, namespace_, options.labels, {kListTimeout, stop}, paging);
     if (!all) return std::unexpected(std::move(all.error()));
     version_ = std::move(all->version);
     owner_.replace(namespace_, std::move(all->items));
@@ -94,7 +121,7 @@ class Reflector::Watcher {
                     .query = {{"watch", "true"},
                               {"allowWatchBookmarks", "true"},
                               {"resourceVersion", version_},
-                              {"timeoutSeconds", std::to_string(kWatch.count())}}};
+                              {"timeoutSeconds", std::to_string(owner_.options_.renewal.count())}}};
     if (!owner_.options_.labels.empty()) request.query.emplace_back("labelSelector", owner_.options_.labels);
     const Instant begun = now();
     std::optional<ApiError> error;
@@ -109,7 +136,7 @@ class Reflector::Watcher {
       any = true;
       return !stop.stop_requested();
     };
-    auto ended = owner_.client_.stream(request, line, {Millis(kWatch) + kAfterWatch, stop});
+    auto ended = owner_.client_.stream(request, line, {owner_.options_.renewal + kAfterWatch, stop});
     if (error) return std::unexpected(std::move(*error));
     if (!ended) return ended;
     if (!any && now() - begun < kShortWatch) return fail(Failure::kUnavailable, "the API server ended a watch at once");
@@ -120,7 +147,8 @@ class Reflector::Watcher {
     heard();
     if (event.kind != WatchEvent::Kind::kBookmark) {
       const ObjectKey key = key_of(event.object);
-      owner_.change(key, event.kind == WatchEvent::Kind::kRemoved ? nullptr : object_of(std::move(event.object)));
+      const bool removed = event.kind == WatchEvent::Kind::kRemoved;
+      owner_.change(key, removed ? nullptr : object_of(owner_.trimmed(std::move(event.object))));
     }
     version_ = std::move(event.version);
   }
@@ -190,6 +218,34 @@ std::vector<Object> Reflector::list(const std::string& namespace_name) const {
   return out;
 }
 
+std::vector<Object> Reflector::with_label(const std::string& namespace_name, const std::string& value) const {
+  std::vector<Object> out;
+  const std::lock_guard lock(mutex_);
+  if (const auto found = index_.find({namespace_name, value}); found != index_.end()) {
+    for (const auto& [name, object] : found->second) out.push_back(object);
+  }
+  return out;
+}
+
+json Reflector::trimmed(json object) const {
+  drop_managed_fields(object);
+  if (options_.trim) return options_.trim(std::move(object));
+  return object;
+}
+
+void Reflector::update_index(const Change& change) {
+  if (options_.index_label.empty()) return;
+  const auto group_of = [&](const json& object) {
+    return ObjectKey{change.key.namespace_name, label_of(object, options_.index_label)};
+  };
+  if (change.before) {
+    const auto group = index_.find(group_of(*change.before));
+    group->second.erase(change.key.name);
+    if (group->second.empty()) index_.erase(group);
+  }
+  if (change.after) index_[group_of(*change.after)][change.key.name] = change.after;
+}
+
 void Reflector::change(const ObjectKey& key, Object after) {
   Change change{.key = key, .before = nullptr, .after = std::move(after)};
   {
@@ -199,11 +255,12 @@ void Reflector::change(const ObjectKey& key, Object after) {
     if (!change.before && !change.after) return;
     if (!change.after) {
       objects_.erase(it);
-    } else if (change.before && version_of(*change.before) == version_of(*change.after)) {
-      return;  // told again after a new list
+    } else if (change.before && is_unchanged(*change.before, *change.after)) {
+      return;  // a new list has it again, or only a dropped part changed
     } else {
       objects_[key] = change.after;
     }
+    update_index(change);
   }
   if (options_.changed) options_.changed(change);
 }

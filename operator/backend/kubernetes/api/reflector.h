@@ -1,6 +1,7 @@
 // A copy of all objects of one kind, kept fresh by a list and a watch in threads of its own. Reading it asks nobody.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
@@ -20,6 +21,9 @@ using Object = std::shared_ptr<const nlohmann::json>;
 // Without metadata.managedFields, which is often half of an object and for the API server alone.
 Object object_of(nlohmann::json value);
 
+// The value of a label; empty: the object has no such label.
+std::string label_of(const nlohmann::json& object, const std::string& name);
+
 struct Change {
   ObjectKey key;  // without a namespace for kinds that have none
   Object before;  // null: it is new
@@ -33,6 +37,13 @@ struct ReflectorOptions {
   // Called after each change, from the thread of its namespace's watch: it must not wait for long, nor destroy the
   // reflector.
   std::function<void(const Change&)> changed;
+  // Returns the part of an object to keep, which must include its name and namespace. If it drops the resourceVersion,
+  // an object changes only when a kept part changes.
+  std::function<nlohmann::json(nlohmann::json)> trim;
+  std::string index_label;  // for with_label(); empty: none
+  // Each watch ends after this time, and the next one costs an API call. Nothing else shows that the machine of an API
+  // server died, so the copy can lag by this time and 10 s.
+  std::chrono::seconds renewal{120};
 };
 
 class Reflector {
@@ -45,13 +56,15 @@ class Reflector {
 
   // Everything has been listed at least once. Before, a missing object means nothing.
   bool synced() const;
-  // An error until all is synced, and when the API server was not heard of for kStale: what is here may be old by then.
+  // An error until all is synced, and when the API server is silent for kStale beyond the end of a watch.
   Status fresh() const;
-  static constexpr Millis kStale{90'000};
+  static constexpr Millis kStale{60'000};
 
   Object get(const ObjectKey& key) const;  // null: none
   // In the order of their keys; an empty namespace means all.
   std::vector<Object> list(const std::string& namespace_name = {}) const;
+  // The objects of a namespace whose index label has this value, in the order of their names.
+  std::vector<Object> with_label(const std::string& namespace_name, const std::string& value) const;
 
  private:
   class Watcher;
@@ -59,12 +72,15 @@ class Reflector {
   void change(const ObjectKey& key, Object after);
   // What is in this namespace (empty: in all) is exactly this.
   void replace(const std::string& namespace_name, std::vector<nlohmann::json> items);
+  nlohmann::json trimmed(nlohmann::json object) const;
+  void update_index(const Change& change);
 
   Client& client_;
   const ReflectorOptions options_;
-  mutable std::mutex mutex_;  // guards the objects
+  mutable std::mutex mutex_;  // guards the objects and the index
   std::map<ObjectKey, Object> objects_;
-  std::vector<std::unique_ptr<Watcher>> watchers_;  // last: their threads end first
+  std::map<ObjectKey, std::map<std::string, Object>> index_;  // by namespace and label value, then by name
+  std::vector<std::unique_ptr<Watcher>> watchers_;            // last: their threads end first
 };
 
 }  // namespace guccho::ops::kube

@@ -15,12 +15,18 @@ using nlohmann::json;
 
 // Versions that our newest write may stand for. With more, the copy is far behind, and a Conflict will tell.
 constexpr size_t kMostReplaced = 128;
+constexpr std::chrono::seconds kRenewal{60};
 
 Result<RedisCluster> parse(const ObjectKey& key, const json& object) {
-  auto cluster = parse_resource(object.dump(-1, ' ', false, json::error_handler_t::replace));
-  if (!cluster) return fail(fmt::format("{}: {}", key.str(), cluster.error().text));
-  cluster->version = version_of(object);
-  return cluster;
+  // Also called outside of a round, where nothing else would stop an exception of the JSON library.
+  try {
+    auto cluster = parse_resource(object.dump(-1, ' ', false, json::error_handler_t::replace));
+    if (!cluster) return fail(fmt::format("{}: {}", key.str(), cluster.error().text));
+    cluster->version = version_of(object);
+    return cluster;
+  } catch (const json::exception& thrown) {
+    return fail(fmt::format("{}: {}", key.str(), thrown.what()));
+  }
 }
 
 }  // namespace
@@ -75,7 +81,8 @@ KubernetesStore::KubernetesStore(Client& client, std::vector<std::string> namesp
       watches_(std::make_shared<Watches>()),
       reflector_(client, {.kind = kRedisClusters,
                           .namespaces = std::move(namespaces),
-                          .changed = [this](const Change& change) { touch(change.key); }}) {}
+                          .changed = [this](const Change& change) { touch(change.key); },
+                          .renewal = kRenewal}) {}
 
 KubernetesStore::~KubernetesStore() = default;
 
@@ -89,10 +96,23 @@ Result<std::vector<ObjectKey>> KubernetesStore::list(const CallContext&) {
 Result<std::optional<RedisCluster>> KubernetesStore::get(const ObjectKey& key, const CallContext&) {
   if (auto fresh = reflector_.fresh(); !fresh) return std::unexpected(std::move(fresh.error()));
   const Object object = newest(key);
-  if (!object) return std::nullopt;
+  if (!object) {
+    const std::lock_guard lock(mutex_);
+    parsed_.erase(key);
+    return std::nullopt;
+  }
+  if (const auto known = parsed(key, object)) return *known;
   auto cluster = parse(key, *object);
   if (!cluster) return std::unexpected(std::move(cluster.error()));
+  const std::lock_guard lock(mutex_);
+  parsed_[key] = {.object = object, .cluster = std::make_shared<const RedisCluster>(*cluster)};
   return std::move(*cluster);
+}
+
+std::shared_ptr<const RedisCluster> KubernetesStore::parsed(const ObjectKey& key, const Object& object) {
+  const std::lock_guard lock(mutex_);
+  const auto found = parsed_.find(key);
+  return found != parsed_.end() && found->second.object == object ? found->second.cluster : nullptr;
 }
 
 Object KubernetesStore::newest(const ObjectKey& key) const {

@@ -43,10 +43,18 @@ class KubernetesStore final : public ResourceStore {
   };
   Object newest(const ObjectKey& key) const;
 
+  // Checking a resource against its schema costs more than the rest of an idle round, so each version is parsed once.
+  struct Parsed {
+    Object object;
+    std::shared_ptr<const RedisCluster> cluster;
+  };
+  std::shared_ptr<const RedisCluster> parsed(const ObjectKey& key, const Object& object);
+
   Client& client_;
   const std::shared_ptr<Watches> watches_;
-  mutable std::mutex mutex_;  // guards written_
+  mutable std::mutex mutex_;  // guards written_ and parsed_
   mutable std::map<ObjectKey, Written> written_;
+  std::map<ObjectKey, Parsed> parsed_;
   Reflector reflector_;  // last: its threads end first
 };
 

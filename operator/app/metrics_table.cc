@@ -1,0 +1,117 @@
+// One row for each metric of the operator. A released metric keeps its name and its labels: with a new label,
+// Prometheus would begin a new series at each change of its value, and users' alerts would begin to wait again.
+#include "operator/app/metrics_table.h"
+
+#include <chrono>
+
+#include "operator/backend/kubernetes/naming.h"
+
+namespace guccho::ops::app {
+namespace {
+
+constexpr auto kGauge = prometheus::MetricType::Gauge;
+constexpr auto kCounter = prometheus::MetricType::Counter;
+
+Samples unlabelled(int value) {
+  return {{{}, static_cast<double>(value)}};
+}
+
+Samples rounds_by_result(const ClusterFigures& cluster) {
+  return {{{"ok"}, static_cast<double>(cluster.ok_rounds)}, {{"failed"}, static_cast<double>(cluster.failed_rounds)}};
+}
+
+Samples steps_by_kind(const ClusterFigures& cluster) {
+  Samples samples;
+  for (const auto& [kind, count] : cluster.steps) samples.push_back({{kind}, static_cast<double>(count)});
+  return samples;
+}
+
+Samples condition_values(const ClusterFigures& cluster) {
+  if (!cluster.status) return {};
+  Samples samples;
+  for (const Condition& condition : cluster.status->conditions) {
+    samples.push_back({{condition.type}, condition.status == ConditionStatus::kTrue ? 1.0 : 0.0});
+  }
+  return samples;
+}
+
+Samples condition_reasons(const ClusterFigures& cluster) {
+  if (!cluster.status) return {};
+  Samples samples;
+  for (const Condition& condition : cluster.status->conditions) {
+    samples.push_back({{condition.type, std::string(to_string(condition.status)), condition.reason}, 1});
+  }
+  return samples;
+}
+
+// By the pod's name. A pod that never ended is there with zeros, so that Prometheus sees its first restart as an
+// increase.
+std::map<std::string, LastEnd> ends_of_pods(const ClusterFigures& cluster) {
+  if (!cluster.status) return {};
+  std::map<std::string, LastEnd> ends;
+  for (const auto& [place, end] : cluster.last_ends) ends.emplace(kubernetes::pod_name(cluster.name, place), end);
+  const ClusterFigures::Wanted wanted = cluster.wanted.value_or(ClusterFigures::Wanted());
+  for (int shard = 0; shard < wanted.primaries; ++shard) {
+    for (int ordinal = 0; ordinal <= wanted.replicas; ++ordinal) {
+      ends.try_emplace(kubernetes::pod_name(cluster.name, {shard, ordinal}));
+    }
+  }
+  return ends;
+}
+
+Samples pod_restarts(const ClusterFigures& cluster) {
+  Samples samples;
+  for (const auto& [pod, end] : ends_of_pods(cluster)) samples.push_back({{pod}, static_cast<double>(end.restarts)});
+  return samples;
+}
+
+Samples pod_end_times(const ClusterFigures& cluster) {
+  Samples samples;
+  for (const auto& [pod, end] : ends_of_pods(cluster)) {
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(end.at.time_since_epoch());
+    samples.push_back({{pod, end.reason}, static_cast<double>(seconds.count())});
+  }
+  return samples;
+}
+
+}  // namespace
+
+std::span<const MetricRow> metrics_table() {
+  using Cluster = const ClusterFigures&;
+  using Operator = const OperatorFigures&;
+  // clang-format off
+  static const MetricRow kRows[] = {
+      {"guccho_operator_leader", kGauge, {}, "1 while this operator leads, 0 while it stands by",
+       +[](Operator o) { return unlabelled(o.leading ? 1 : 0); }},
+      {"guccho_operator_round_seconds", prometheus::MetricType::Histogram, {}, "How long a round for one cluster took",
+       +[](Operator o) { return o.round_seconds.Collect(); }},
+      {"guccho_operator_rounds_total", kCounter, {"result"}, "Rounds for the cluster, by result: ok or failed",
+       rounds_by_result},
+      {"guccho_operator_last_round_failed", kGauge, {},
+       "1 if the last round for the cluster failed; its other metrics may then be out of date",
+       +[](Cluster c) { return unlabelled(c.last_round_failed ? 1 : 0); }},
+      {"guccho_operator_steps_total", kCounter, {"step"}, "Steps that were planned, by kind", steps_by_kind},
+      {"guccho_cluster_condition", kGauge, {"condition"},
+       "1 while a condition of the cluster's status is True, 0 while it is False or Unknown", condition_values},
+      {"guccho_cluster_condition_reason", kGauge, {"condition", "status", "reason"},
+       "Always 1; the labels have the status and the reason of each condition", condition_reasons},
+      {"guccho_cluster_instances_wanted", kGauge, {}, "Nodes that the resource asks for",
+       +[](Cluster c) { return c.wanted ? unlabelled(c.wanted->primaries * (1 + c.wanted->replicas)) : Samples(); }},
+      {"guccho_cluster_replicas_wanted", kGauge, {}, "Replicas that the resource asks for, for each primary",
+       +[](Cluster c) { return c.wanted ? unlabelled(c.wanted->replicas) : Samples(); }},
+      {"guccho_cluster_instances_ready", kGauge, {}, "Primaries that serve their slots, and replicas that are in sync",
+       +[](Cluster c) { return c.status ? unlabelled(c.status->ready_instances) : Samples(); }},
+      {"guccho_cluster_shards", kGauge, {}, "Shards that share the slots; 0 until a new cluster gets its slots",
+       +[](Cluster c) { return c.status ? unlabelled(c.status->shards) : Samples(); }},
+      {"guccho_cluster_slots_to_move", kGauge, {}, "Slots that still have to move to another shard",
+       +[](Cluster c) { return c.status ? unlabelled(c.status->moves ? c.status->moves->slots_left : 0) : Samples(); }},
+      {"guccho_pod_restarts_total", kCounter, {"pod"}, "Restarts of the pod's node", pod_restarts},
+      {"guccho_pod_last_end_timestamp_seconds", kGauge, {"pod", "reason"},
+       "When the pod's node last ended, in seconds since 1970, and why; 0 if the operator knows of no end",
+       pod_end_times},
+  };
+  // clang-format on
+  return kRows;
+}
+
+}  // namespace guccho::ops::app

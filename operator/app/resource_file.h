@@ -1,0 +1,15 @@
+// The resource that `-f FILE` names.
+#pragma once
+
+#include <string>
+
+#include "node/base/result.h"
+#include "operator/model/redis_cluster.h"
+
+namespace guccho::ops::app {
+
+// Reads it, and checks that nodes of this machine can run by it. The file "-" is standard input. A relative path in the
+// resource begins at the file's directory, or for standard input at the working directory. An error names the file.
+Result<RedisCluster> read_local_resource(const std::string& file);
+
+}  // namespace guccho::ops::app

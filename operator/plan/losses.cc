@@ -1,0 +1,116 @@
+// Losses of data: which shard went on with less than it had held, when, and with how many keys. A node tells of its own
+// restarts and promotions, so a loss is found also when the operator was away.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+
+#include "operator/model/print.h"
+#include "operator/plan/behaviours.h"
+
+namespace guccho::ops {
+namespace {
+
+// One loss shows in several ways: in the step that accepts it, maybe for some rounds, and then in the node's answer.
+constexpr Millis kSameLoss = std::chrono::minutes(1);
+// A condition's message has a limit. status.losses has them all.
+constexpr size_t kMostDescribed = 10;
+
+uint64_t keys_last_seen(const Picture& picture, int shard) {
+  uint64_t keys = 0;
+  for (const NodeSummary& node : picture.memory.nodes) {
+    if (node.instance.shard == shard) keys = std::max(keys, node.keys);
+  }
+  return keys;
+}
+
+Hold words_of(const Picture& picture, const Member& member, const NodeLoss& loss) {
+  const std::string& node = member.str();
+  switch (loss.kind) {
+    case NodeLoss::Kind::kRestartedEmpty:
+      return {"RestartedEmpty",
+              fmt::format("{} was restarted without its data, and no replica had a copy; persistence is {}", node,
+                          to_string(picture.desired.spec.persistence.mode))};
+    case NodeLoss::Kind::kRestartedFromFiles:
+      return {"RestartedFromFiles", node + " serves the data of its files, which may lack its last writes"};
+    case NodeLoss::Kind::kPromotedEmpty:
+      return {"PromotedEmpty", node + " took over without a copy of its primary's data"};
+    case NodeLoss::Kind::kPromotedOutOfSync:
+      break;
+  }
+  const std::string lacks = loss.missed_bytes == 0
+                                ? "may lack the last writes"
+                                : fmt::format("lacks at least {} bytes of writes", loss.missed_bytes);
+  return {"PromotedOutOfSync", fmt::format("{} was not in sync when it took over, and {}", node, lacks)};
+}
+
+// The loss that the node tells of, unless an earlier round has seen it.
+std::optional<NodeLoss> told_loss(const Picture& picture, const Member& member, UnixMillis now) {
+  const std::optional<NodeLoss>& loss = member.status->last_loss;
+  if (!loss) return std::nullopt;
+  if (const NodeSummary* before = picture.remembered(member.id)) {
+    return before->last_loss == loss->at ? std::nullopt : loss;
+  }
+  // Retained storage may bring a loss of an earlier resource along.
+  return picture.formed_before && now - loss->at < kDataLostShown ? loss : std::nullopt;
+}
+
+// Older nodes tell of no loss. A primary that still owns its slots shows one by data that does not continue what it
+// held.
+std::optional<NodeLoss> inferred_loss(const Picture& picture, const Member& member, UnixMillis now) {
+  const NodeStatus& status = *member.status;
+  if (status.role != Role::kPrimary || status.awaiting_data || !picture.owns_slots(member.id)) return std::nullopt;
+  const NodeSummary* before = picture.remembered(member.id);
+  const bool was_owner = before && before->role == Role::kPrimary && !before->slots.empty();
+  if (!was_owner || before->generation.value == 0 || status.base <= before->generation) return std::nullopt;
+  const bool from_files = picture.desired.spec.persistence.mode != PersistenceMode::kNone && status.keys != 0;
+  return NodeLoss{.kind = from_files ? NodeLoss::Kind::kRestartedFromFiles : NodeLoss::Kind::kRestartedEmpty,
+                  .at = now};
+}
+
+uint64_t keys_now(const Picture& picture, const Member& teller) {
+  const Member* primary = picture.primary_of(teller.place.shard);
+  return (primary && primary->answers() ? *primary : teller).status->keys;
+}
+
+}  // namespace
+
+std::vector<ShardLoss> losses_of(const Picture& picture, const Draft& draft, UnixMillis now) {
+  std::vector<ShardLoss> losses = picture.memory.losses;
+  std::erase_if(losses, [&](const ShardLoss& loss) { return now - loss.noticed >= kDataLostShown; });
+  const auto add = [&](int shard, UnixMillis time, const Hold& what, uint64_t keys_after) {
+    const ShardLoss loss{shard, time, now, what.name, what.message, keys_last_seen(picture, shard), keys_after};
+    const auto known = std::ranges::find(losses, shard, &ShardLoss::shard);
+    if (known == losses.end()) {
+      losses.push_back(loss);
+    } else if (time - known->time > kSameLoss || loss.keys_before > std::max(known->keys_before, keys_after)) {
+      *known = loss;
+    }
+  };
+  for (const AcceptedLoss& loss : draft.losses) add(loss.shard, now, loss.what, loss.keys_left);
+  for (const Member& member : picture.members) {
+    if (!member.answers()) continue;
+    std::optional<NodeLoss> loss = told_loss(picture, member, now);
+    if (!loss) loss = inferred_loss(picture, member, now);
+    if (loss) add(member.place.shard, loss->at, words_of(picture, member, *loss), keys_now(picture, member));
+  }
+  std::ranges::stable_sort(losses, std::greater(), &ShardLoss::time);
+  return losses;
+}
+
+std::string describe(const ShardLoss& loss) {
+  return fmt::format("Shard {} at {}: {}. It had {} keys at the last look, and went on with {}.", loss.shard,
+                     time_text(loss.time), loss.message, loss.keys_before, loss.keys_after);
+}
+
+std::string describe_losses(const std::vector<ShardLoss>& losses) {
+  std::string text;
+  for (size_t i = 0; i < std::min(losses.size(), kMostDescribed); ++i)
+    text += (i == 0 ? "" : " ") + describe(losses[i]);
+  if (losses.size() > kMostDescribed) {
+    text += fmt::format(" status.losses has {} more.", losses.size() - kMostDescribed);
+  }
+  return text;
+}
+
+}  // namespace guccho::ops

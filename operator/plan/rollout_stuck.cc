@@ -1,0 +1,75 @@
+// Nodes that cannot run by their revision: a missing image, no machine with room, a memory limit that kills them. A
+// rollout would wait for them for ever, so they get the wanted revision out of turn, where that costs no data.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "operator/plan/rollout.h"
+
+namespace guccho::ops {
+namespace {
+
+bool has_answered(const Picture& picture, const Member& member) {
+  return std::ranges::any_of(picture.memory.nodes, [&](const NodeSummary& node) {
+    return node.instance == member.place && node.run == member.instance->incarnation;
+  });
+}
+
+bool is_down(const Member& member) {
+  const Life& life = member.instance->life;
+  return !member.answers() && (std::holds_alternative<Gone>(life) || std::holds_alternative<Pending>(life));
+}
+
+// A node that has served and crashed once is about to start again.
+bool is_stuck(const Picture& picture, const Member& member) {
+  return is_down(member) && (member.instance->crash_loop || !has_answered(picture, member));
+}
+
+// Another node has this shard's data, and serves it.
+bool is_spare(const Picture& picture, const Member& member) {
+  const Member* primary = picture.primary_of(member.place.shard);
+  return primary != nullptr && primary != &member && primary->usable() && !primary->status->awaiting_data;
+}
+
+// The files of a pod without a claim end with it.
+bool may_have_the_last_files(const Picture& picture, const Member& member) {
+  if (member.instance->keeps_files || std::holds_alternative<Pending>(member.instance->life)) return false;
+  if (picture.desired.spec.persistence.mode == PersistenceMode::kNone || is_spare(picture, member)) return false;
+  return picture.formed_before && picture.remembered(member.id) != nullptr;
+}
+
+// The wanted revision is no better: a node that has it does not run either.
+bool fails_elsewhere(const Picture& picture, const Rollout& rollout) {
+  return std::ranges::any_of(picture.members, [&](const Member& member) {
+    return member.wanted && member.instance != nullptr && member.instance->revision == rollout.revision &&
+           is_down(member) && member.instance->crash_loop;
+  });
+}
+
+}  // namespace
+
+bool replace_stuck(const Picture& picture, const Rollout& rollout, Draft& draft) {
+  if (fails_elsewhere(picture, rollout)) return false;
+  bool replaces = false;
+  for (const Member* member : rollout.behind) {
+    if (member->instance->revision == rollout.revision || !is_stuck(picture, *member)) continue;
+    if (may_have_the_last_files(picture, *member)) {
+      draft.rollout_blocked = Hold{
+          "OnlyCopyInPod",
+          fmt::format("{0} does not run, and its files may be the only copy of shard {1}. They end with the pod. To "
+                      "give them up: kubectl delete pod -n {2} {0}",
+                      member->str(), member->place.shard, picture.desired.key.namespace_name)};
+      const int shard = member->place.shard;
+      const auto given = picture.observed.world.revisions.find(shard);
+      if (given != picture.observed.world.revisions.end() && given->second != rollout.revision) {
+        draft.add(EnsureShard{shard, present_size(picture, shard), rollout.revision});
+      }
+      continue;
+    }
+    draft.add(restart_of(picture, *member, rollout.revision, Restart::Why::kCannotRun));
+    replaces = true;
+  }
+  return replaces;
+}
+
+}  // namespace guccho::ops

@@ -1,0 +1,100 @@
+// Whether a change is stalled: the spec does not come into force until a person acts.
+#include <algorithm>
+#include <array>
+
+#include "operator/plan/behaviours.h"
+#include "operator/plan/capacity.h"
+#include "operator/plan/rollout.h"
+
+namespace guccho::ops {
+namespace {
+
+// A registry, an autoscaler or a machine that reboots gets this much time.
+constexpr Millis kPatience = std::chrono::minutes(5);
+
+// A trouble of the world stalls the change at once, unless its type or reason stands in one of these lists.
+constexpr std::array<std::string_view, 4> kAdvice = {"NoMemoryLimit", "NoCpuRequest", "DrainBlocked", "NoStorage"};
+constexpr std::array<std::string_view, 6> kMayPass = {"SecretMissing",    "EarlierOwner",  "ImageUnavailable",
+                                                      "PodUnschedulable", "PodNotStarted", "PodCrashing"};
+
+// Holds that name a decision for a person.
+constexpr std::array<std::string_view, 5> kDecisions = {kNotEnoughMemory, "OnlyCopyInPod", "SameIdentity",
+                                                        "UnknownOwner", "VotersLost"};
+
+bool is_in(const auto& list, std::string_view name) {
+  return std::ranges::find(list, name) != list.end();
+}
+
+bool is_in(const auto& list, const Trouble& trouble) {
+  return is_in(list, trouble.type) || is_in(list, trouble.reason);
+}
+
+bool has_lasted(const RedisClusterStatus& status, std::string_view type, ConditionStatus value, UnixMillis now) {
+  const Condition* condition = status.condition(type);
+  return condition != nullptr && condition->status == value && now - condition->last_transition >= kPatience;
+}
+
+const Condition* lasting_fault(const RedisClusterStatus& status, UnixMillis now) {
+  for (const ConditionStatus value : {ConditionStatus::kFalse, ConditionStatus::kUnknown}) {
+    if (has_lasted(status, "Ready", value, now)) return status.condition("Ready");
+  }
+  for (const char* type : {"Degraded", "RolloutBlocked", "ScaleInBlocked", "ScaleOutBlocked", "RebalanceBlocked"}) {
+    if (has_lasted(status, type, ConditionStatus::kTrue, now)) return status.condition(type);
+  }
+  return nullptr;
+}
+
+// Other steps may repeat for ever without an effect.
+bool makes_progress(const Picture& picture, const Draft& draft) {
+  const auto changes_something = [](const Step& step) {
+    return std::holds_alternative<Restart>(step) || std::holds_alternative<EnsureShard>(step);
+  };
+  return std::ranges::any_of(draft.steps, changes_something) ||
+         std::ranges::any_of(picture.members, [](const Member& member) {
+           if (!member.answers() || !member.status->sync_error.empty()) return false;
+           return member.status->loading || member.status->link == ReplicationLink::kSyncing;
+         });
+}
+
+std::optional<Hold> stall_at_once(const Picture& picture, const Draft& draft) {
+  for (const Trouble& trouble : picture.observed.world.troubles) {
+    if (!is_in(kAdvice, trouble) && !is_in(kMayPass, trouble)) return Hold{trouble.type, trouble.message};
+  }
+  for (const auto& blocked :
+       {draft.rollout_blocked, draft.scale_in_blocked, draft.scale_out_blocked, draft.rebalance_blocked}) {
+    if (blocked && is_in(kDecisions, blocked->name)) return blocked;
+  }
+  for (const Hold& hold : draft.holds) {
+    if (is_in(kDecisions, hold.name)) return hold;
+  }
+  if (!picture.desired.spec.paused) return std::nullopt;
+  const bool other_size = std::ranges::any_of(
+      picture.members, [](const Member& member) { return member.wanted != (member.instance != nullptr); });
+  if (picture.formed_before && !other_size && !picture.reshaping && rollout_of(picture).behind.empty())
+    return std::nullopt;
+  return Hold{"Paused", "spec.paused keeps a change from being carried out"};
+}
+
+}  // namespace
+
+std::optional<Hold> stall_of(const Picture& picture, const Draft& draft, const RedisClusterStatus& status,
+                             UnixMillis now) {
+  if (auto stall = stall_at_once(picture, draft)) return stall;
+  if (makes_progress(picture, draft)) return std::nullopt;
+  // Reconciling begins anew when a corrected spec ends a stall, so the pods of that spec get their time.
+  const Condition* stalled = picture.memory.condition("Stalled");
+  const bool still_stalled = stalled != nullptr && stalled->status == ConditionStatus::kTrue &&
+                             picture.memory.observed_generation == picture.desired.generation;
+  const bool overdue = still_stalled || has_lasted(picture.memory, "Reconciling", ConditionStatus::kTrue, now);
+  const Condition* fault = overdue ? lasting_fault(status, now) : nullptr;
+  // The world knows the cause better than the nodes do.
+  for (const Trouble& trouble : picture.observed.world.troubles) {
+    if (!is_in(kMayPass, trouble)) continue;
+    if (fault != nullptr || has_lasted(status, trouble.type, ConditionStatus::kTrue, now)) {
+      return Hold{trouble.type, trouble.message};
+    }
+  }
+  return fault != nullptr ? std::optional(Hold{fault->reason, fault->message}) : std::nullopt;
+}
+
+}  // namespace guccho::ops

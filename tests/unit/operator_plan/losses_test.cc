@@ -1,0 +1,78 @@
+// DataLost says which shard, when and how much.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/unit/operator_plan/scene.h"
+
+namespace guccho::ops {
+namespace {
+
+using testing::HasSubstr;
+
+TEST(Losses, APromotionThatTheOperatorDidNotSeeIsToldOnce) {
+  Scene s(3, 1);
+  s.formed();
+  s.node({1, 0}).keys = 200'000;
+  s.remember();
+  s.fail_over({1, 1});
+  s.node({1, 0}).keys = s.node({1, 1}).keys = 0;
+  s.node({1, 1}).last_loss = NodeLoss{.kind = NodeLoss::Kind::kPromotedEmpty, .at = s.now};
+  s.now += std::chrono::hours(30);
+  s.remember();
+  const Condition lost = condition(s.run(), "DataLost");
+  EXPECT_EQ(lost.reason, "PromotedEmpty");
+  EXPECT_THAT(lost.message, HasSubstr("Shard 1 at 1970-01-01T00:16:40.000Z: 1-1 "));
+  EXPECT_THAT(lost.message, HasSubstr("It had 200000 keys at the last look, and went on with 0."));
+  s.node({1, 1}).keys = 300'000;
+  s.remember();
+  EXPECT_EQ(condition(s.run(), "DataLost"), lost);
+  s.now += std::chrono::hours(25);
+  EXPECT_EQ(condition(s.run(), "DataLost").status, ConditionStatus::kFalse);
+}
+
+TEST(Losses, TheCountFromBeforeARestartOutlastsTheWaitForReplicas) {
+  Scene s(3, 1);
+  s.formed();
+  NodeStatus& node = s.node({0, 0});
+  s.node({0, 1}).in_sync = false;
+  s.node({0, 1}).keys = 0;
+  s.remember();
+  node.keys = 0;
+  node.loading = true;
+  s.remember();
+  node.loading = false;
+  node.awaiting_data = true;
+  s.remember();
+  EXPECT_TRUE(s.desired.status.losses.empty());
+  node.awaiting_data = false;
+  node.last_loss = NodeLoss{.kind = NodeLoss::Kind::kRestartedEmpty, .at = s.now};
+  EXPECT_THAT(condition(s.run(), "DataLost").message, HasSubstr("It had 10 keys"));
+}
+
+TEST(Losses, ALaterLossHidesNoOtherShardsAndIsShownForItsOwnDay) {
+  Scene s(3, 1);
+  s.formed();
+  s.node({0, 0}).last_loss = NodeLoss{.kind = NodeLoss::Kind::kRestartedFromFiles, .at = s.now};
+  s.remember();
+  s.now += std::chrono::hours(23);
+  s.node({2, 0}).last_loss = NodeLoss{.kind = NodeLoss::Kind::kPromotedOutOfSync, .at = s.now, .missed_bytes = 700};
+  s.remember();
+  EXPECT_THAT(condition(s.run(), "DataLost").message, HasSubstr("Shard 0 at"));
+  s.now += std::chrono::hours(2);
+  ASSERT_EQ(s.run().status.losses.size(), 1u);
+  EXPECT_THAT(condition(s.run(), "DataLost").message, HasSubstr("lacks at least 700 bytes"));
+}
+
+TEST(Losses, AReplicaThatDroppedItsDataIsNoHeirWhileThePrimarysMayComeBack) {
+  Scene s(1, 1);
+  s.formed();
+  NodeStatus& replica = s.node({0, 1});
+  replica.in_sync = false;
+  replica.keys = 0;
+  replica.generation = DataGeneration();
+  s.kill({0, 0});
+  EXPECT_THAT(words(s.run()), testing::ElementsAre("hold NoHeir"));
+}
+
+}  // namespace
+}  // namespace guccho::ops
