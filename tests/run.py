@@ -2,10 +2,10 @@
 """Runs the Python tests (tests/**/test_*.py): every file is a process of its own, a few side by side, since they mostly
 wait for clusters. Prints one line a test, the reports of the failures, and "N passed, N failed".
 
-  tests/run.py [--jobs N] [--server guccho|redis] [--allow-none] [FILTER...]     FILTER: part of file:Class.test, any may match
+  tests/run.py [OPTION...] [FILTER...]     FILTER: a part of folder.file.Class.test; any may match
 
 Those of tests/e2e need a Kubernetes: they run only with --under e2e or a folder in it (./dev e2e run). Those of
-tests/system need root, and run only with --under system. Files that say
+tests/system and tests/release need root, and run only with --under. Files that say
 RUNS_ALONE = True, since they break what others use, come last and one after the other.
 """
 
@@ -17,25 +17,45 @@ import os
 import signal
 import subprocess
 import sys
+import tempfile
 import threading
 import time
+import traceback
 import unittest
 
+from integration.lib import marks
+from tiers import causes, outcomes
+from tiers.outcomes import Outcome, within
+
 TESTS = os.path.dirname(os.path.abspath(__file__))
-FILE_SECONDS = 600  # a file that takes longer hangs
+FILE_SECONDS = 1800 if marks.FULL_LENGTH else 600  # a file that takes longer hangs
 END_SECONDS = 60  # for what a test that hung started
 
 
 class Result(unittest.TestResult):
     """Prints each test as it ends; asks a failed one for the logs of its servers while they still run."""
 
+    def __init__(self, record):
+        super().__init__()
+        self._record = record
+        self._cause = ""
+
     def startTest(self, test):
         super().startTest(test)
         self._started = time.monotonic()
         self._bad = False
+        self._cause = ""
+
+    def _note(self, outcome):
+        if self._record:
+            outcomes.append(self._record, [outcome])
 
     def _report(self, test, error):
         self._bad = True
+        if isinstance(test, unittest.TestCase):
+            self._cause = self._cause or causes.of_exception(error[1])  # a later failure often follows from the first
+        else:  # its name is like "setUpClass (folder.file.Class)"
+            self._note(Outcome(test.id().partition("(")[2].rstrip(")"), passed=False, cause=causes.of_exception(error[1])))
         report = [self._exc_info_to_string(error, test)]
         if hasattr(test, "describe"):
             try:
@@ -61,16 +81,22 @@ class Result(unittest.TestResult):
     def addSkip(self, test, reason):
         super().addSkip(test, reason)
         self._bad = True
+        self._cause = f"skipped: {reason}"
         print(f"skipped  {test.id()}: {reason}", flush=True)
 
     def stopTest(self, test):
         super().stopTest(test)
         seconds = time.monotonic() - self._started
         print(f"{'FAILED' if self._bad else 'ok':8} {test.id()}  {seconds:.1f} s", flush=True)
+        self._note(Outcome(test.id(), not self._bad, seconds, self._cause))
+
+
+def module_name(path):
+    return os.path.relpath(path, TESTS)[:-3].replace(os.sep, ".")
 
 
 def load(path):
-    name = os.path.relpath(path, TESTS)[:-3].replace(os.sep, ".")
+    name = module_name(path)
     spec = importlib.util.spec_from_file_location(name, path)
     module = importlib.util.module_from_spec(spec)
     sys.modules[name] = module
@@ -78,102 +104,128 @@ def load(path):
     return module
 
 
-def tests_of(module, filters):
-    """The tests of one file whose name matches."""
-    suite = unittest.TestSuite()
-    pending = [unittest.defaultTestLoader.loadTestsFromModule(module)]
-    while pending:
-        for item in pending.pop():
-            if isinstance(item, unittest.TestSuite):
-                pending.append(item)
-            elif not filters or any(part in item.id() for part in filters):
-                suite.addTest(item)
-    return suite
+class Choice:
+    """Which tests the command line asks for."""
+
+    def __init__(self, arguments):
+        self._filters, self._exact, self._marks = arguments.filters, arguments.exact, arguments.marked or marks.MARKS
+
+    def names(self, name):
+        return not self._filters or any(within(name, part) if self._exact else part in name for part in self._filters)
+
+    def tests_of(self, module):
+        chosen, pending = [], [unittest.defaultTestLoader.loadTestsFromModule(module)]
+        while pending:
+            for item in pending.pop():
+                if isinstance(item, unittest.TestSuite):
+                    pending.append(item)
+                elif self.names(item.id()) and marks.mark_of(item) in self._marks:
+                    chosen.append(item)
+        return chosen
 
 
-def run_file(path, filters):
-    result = Result()
+def run_file(path, choice, record):
+    result = Result(record)
 
-    def time_is_up(*_):
-        result.stop()
-        raise TimeoutError("the time is up")  # where the test hangs: it fails there, shows its logs and cleans up
+    def end(*_):
+        if not result.shouldStop:  # a second signal must not break the cleaning up
+            result.stop()
+            # Raised where the test is: it fails there, shows its logs and cleans up. until() would swallow an OSError.
+            raise AssertionError("the time is up, or the run was interrupted")
 
-    signal.signal(signal.SIGTERM, time_is_up)
-    tests_of(load(path), filters).run(result)
-    # A subtest counts with its test.
-    bad = len({getattr(test, "test_case", test).id() for test, _ in result.errors + result.failures + result.skipped})
-    print(f"@counts {max(result.testsRun - bad, 0)} {bad}", flush=True)
-    return 1 if bad else 0
+    for number in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(number, end)
+    unittest.TestSuite(choice.tests_of(load(path))).run(result)
+    return 1 if result.errors or result.failures or result.skipped else 0
 
 
 class File:
-    """A file with tests that are to run."""
+    """A file with tests that are to run. One that cannot be imported counts as one test, whatever the choice."""
 
-    def __init__(self, path, filters):
-        module = load(path)
-        self.path = path
-        self.alone = getattr(module, "RUNS_ALONE", False)
-        self.tests = [test.id() for test in tests_of(module, filters)]
+    def __init__(self, path, choice):
+        self.path, self.name = path, module_name(path)
+        self.cause = "it did not run to its end"  # of a test without an outcome
+        try:
+            module = load(path)
+        except Exception as error:
+            self.cause = causes.of_exception(error)
+            self.alone, self.tests, self.error = False, [self.name], traceback.format_exc()
+        else:
+            self.alone, self.error = getattr(module, "RUNS_ALONE", False), None
+            self.tests = [test.id() for test in choice.tests_of(module)]
 
 
 class Run:
     """Files side by side, each a process, within a limit for all of them together."""
 
-    def __init__(self, filters, seconds):
-        self.filters = filters
-        self.seconds = seconds
-        self.deadline = time.monotonic() + seconds if seconds else None
-        self.passed = self.failed = 0
-        self.not_reached = []
+    def __init__(self, seconds, record):
+        self._deadline = time.monotonic() + seconds if seconds else None
+        self._record = record
         self._lock = threading.Lock()
+        self._processes = []
+        self.outcomes = []
+
+    def interrupt(self, *_):
+        """The files that run clean up, and no other one starts."""
+        self._deadline = time.monotonic()
+        for process in self._processes:
+            process.terminate()
 
     def _seconds_left(self):
-        return FILE_SECONDS if self.deadline is None else min(FILE_SECONDS, self.deadline - time.monotonic())
+        return FILE_SECONDS if self._deadline is None else min(FILE_SECONDS, self._deadline - time.monotonic())
 
-    def _run(self, file):
+    def _process(self, file, record):
+        """Returns whether the file's process ended well, and its output."""
         seconds = self._seconds_left()
-        if seconds <= 0:
-            self.not_reached += file.tests
-            return
-        command = [sys.executable, os.path.abspath(__file__), "--file", file.path, *self.filters]
+        if file.error or seconds <= 0:
+            return False, file.error or ""
+        command = [sys.executable, os.path.abspath(__file__), "--file", file.path, "--record", record, "--exact", *file.tests]
         process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                    text=True, errors="replace")
+        self._processes.append(process)
         try:
             output, _ = process.communicate(timeout=seconds)
+            return process.returncode == 0, output
         except subprocess.TimeoutExpired:
             process.terminate()
-            try:
-                output, _ = process.communicate(timeout=END_SECONDS)
-            except subprocess.TimeoutExpired as hung:
-                process.kill()
-                output = (hung.output or b"").decode(errors="replace")
-            print(f"{file.path}: still ran after {seconds:.0f} s", flush=True)
-            ended = {line.split()[1] for line in output.splitlines() if line.startswith(("ok ", "FAILED "))}
-            self.not_reached += [test for test in file.tests if test not in ended]
-        body, found, counts = output.rpartition("@counts ")
-        passed, failed = map(int, counts.split()) if found else (0, 1)
+        try:
+            output, _ = process.communicate(timeout=END_SECONDS)
+        except subprocess.TimeoutExpired as hung:
+            process.kill()
+            output = (hung.output or b"").decode(errors="replace")
+        return False, f"{output}{file.name}: still ran after {seconds:.0f} s\n"
+
+    def _run(self, file):
+        with tempfile.NamedTemporaryFile(prefix="guccho-outcomes-") as record:
+            ended_well, output = self._process(file, record.name)
+            found = outcomes.read(record.name)
+        ended = {outcome.name for outcome in found}
+        missing = [name for name in file.tests if name not in ended]
+        if not missing and not ended_well and all(outcome.passed for outcome in found):
+            missing = [file.name]  # it failed after its last test
+        found += [Outcome(name, passed=False, cause=file.cause) for name in missing]
         with self._lock:
-            self.passed += passed
-            self.failed += failed
-            print(body if found else output, end="", flush=True)
+            self.outcomes += found
+            print(output + "".join(f"FAILED   {name}  did not run to its end\n" for name in missing), end="", flush=True)
+            if self._record:
+                outcomes.append(self._record, found)
 
     def all_of(self, files, jobs):
         with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
             list(pool.map(self._run, files))
 
     def report(self):
-        if self.not_reached:
-            print(f"not reached within {self.seconds or FILE_SECONDS} s:", *sorted(self.not_reached), sep="\n  ")
-            self.failed = max(self.failed, 1)
-        print(f"{self.passed} passed, {self.failed} failed")
-        return 1 if self.failed else 0
+        failed = sum(not outcome.passed for outcome in self.outcomes)
+        print(f"{len(self.outcomes) - failed} passed, {failed} failed")
+        return 1 if failed else 0
 
 
-def files_under(folder):
-    """Those of tests/e2e and tests/system only when they are asked for."""
-    found = sorted(glob.glob(os.path.join(TESTS, folder or "", "**", "test_*.py"), recursive=True))
-    apart = (os.path.join(TESTS, "e2e", ""), os.path.join(TESTS, "system", ""))
-    return [path for path in found if folder or not path.startswith(apart)]
+def files_under(folders):
+    """Those of tests/e2e, tests/system and tests/release only when they are asked for."""
+    found = [path for folder in folders or [""]
+             for path in sorted(glob.glob(os.path.join(TESTS, folder, "**", "test_*.py"), recursive=True))]
+    apart = tuple(os.path.join(TESTS, name, "") for name in ("e2e", "system", "release"))
+    return [path for path in found if folders or not path.startswith(apart)]
 
 
 def main():
@@ -181,25 +233,34 @@ def main():
     parser.add_argument("--jobs", type=int, default=3)
     parser.add_argument("--server", choices=["guccho", "redis"])
     parser.add_argument("--allow-none", action="store_true", help="no match is no failure")
-    parser.add_argument("--under", metavar="FOLDER", help="only the tests in this folder of tests/")
-    parser.add_argument("--seconds", type=int, help="a limit for all together; names what was not reached")
+    parser.add_argument("--under", metavar="FOLDER", action="append", help="only the tests in this folder of tests/")
+    parser.add_argument("--marked", choices=marks.MARKS, action="append", help="only the tests with this mark")
+    parser.add_argument("--exact", action="store_true", help="each FILTER is the whole name of a file, a class or a test")
+    parser.add_argument("--list", action="store_true", help="print the names of the tests, and run none")
+    parser.add_argument("--seconds", type=int, help="a limit for all together; tests that were not reached fail")
+    parser.add_argument("--record", metavar="FILE", help="append each test's outcome to this file, as a line of JSON")
     parser.add_argument("--file", help=argparse.SUPPRESS)
     parser.add_argument("filters", nargs="*")
     arguments = parser.parse_args()
     if arguments.server:
         os.environ["GUCCHO_TEST_SERVER"] = arguments.server
-    sys.path.insert(0, TESTS)
+    choice = Choice(arguments)
     if arguments.file:
-        return run_file(arguments.file, arguments.filters)
+        return run_file(arguments.file, choice, arguments.record)
 
-    files = [File(path, arguments.filters) for path in files_under(arguments.under)]
+    files = [File(path, choice) for path in files_under(arguments.under)]
     files = [file for file in files if file.tests]
-    run = Run(arguments.filters, arguments.seconds)
+    if arguments.list:
+        print("".join(f"{name}\n" for file in files for name in file.tests), end="")
+        return 0
+    if not files and not arguments.allow_none:
+        print("no test matches\n0 passed, 1 failed")
+        return 1
+    run = Run(arguments.seconds, arguments.record)
+    for number in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(number, run.interrupt)
     run.all_of([file for file in files if not file.alone], arguments.jobs)
     run.all_of([file for file in files if file.alone], 1)
-    if not files and not arguments.allow_none:
-        print("no test matches")
-        run.failed = 1
     return run.report()
 
 

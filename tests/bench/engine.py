@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """The engine beside redis-server: CPU per operation, memory, the longest turn of a worker's loop, two workers against one.
-Both servers in cluster mode, one worker, no persistence, 50 connections, in one run. tests/bench/README.md says what each row
+Both servers in cluster mode, one worker, no persistence, 50 connections, in one run. docs/performance.md says what each row
 means. Progress goes to stderr, the table to stdout.
 
   tests/bench/engine.py [--rows NAME...] [--rounds N] [--scale N] [--replicas 0|1|both] [--markdown]
@@ -38,7 +38,7 @@ def main():
     parser.add_argument("--rounds", type=int, default=5, help="of each measurement of speed (pipeline 1: three times as many)")
     parser.add_argument("--scale", type=float, default=1.0, help="more or fewer operations and keys")
     parser.add_argument("--replicas", choices=("0", "1", "both"), default="both", help="speed without, with one, or both")
-    parser.add_argument("--markdown", action="store_true", help="print the table once more, as README.md has it")
+    parser.add_argument("--markdown", action="store_true", help="print the table once more, in Markdown")
     arguments = parser.parse_args()
     if arguments.rounds < 1 or not 0 < arguments.scale <= 10:
         parser.error("--rounds must be at least 1, --scale above 0 and at most 10")

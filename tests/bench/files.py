@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The AOF, snapshots and loading beside redis-server, in one run. tests/bench/README.md says what each row measures."""
+"""The AOF, snapshots and loading beside redis-server, in one run. docs/performance.md says what each row measures."""
 
 import argparse
 import contextlib
@@ -145,7 +145,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--only", choices=groups, nargs="+", default=list(groups))
     parser.add_argument("--millions", type=int, default=10, help="of keys, and of commands in the AOF")
-    parser.add_argument("--markdown", action="store_true", help="also print the table of README.md")
+    parser.add_argument("--markdown", action="store_true", help="also print the table of docs/performance.md")
     arguments = parser.parse_args()
     rows = []
     print(table.header())

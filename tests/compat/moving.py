@@ -161,7 +161,7 @@ class Model:
 
     @staticmethod
     def same(key, seen, expected):
-        # What is left of the time is sent, not the moment: what the way took is added.
+        # MIGRATE sends the time that is left. The target adds it to a clock that it read a little before or after.
         if key.endswith("}ttl") and expected is not None:
-            return seen[0] == expected[0] and 0 <= seen[1] - expected[1] < 5000
+            return seen[0] == expected[0] and abs(seen[1] - expected[1]) < 5000
         return seen == expected

@@ -10,6 +10,7 @@ CHANGED = {
     **dict.fromkeys(["wait", "blmove", "blpop", "brpop", "brpoplpush", "bzpopmax", "bzpopmin"],
                     {"flags": "7.2 lets scripts call it"}),
     "cluster|replicate": {"arity": "NO ONE came with Valkey 9.0"},
+    **dict.fromkeys(["command|getkeys", "command|getkeysandflags"], {"arity": "later versions take a command alone"}),
     "zrank": {"arity": "WITHSCORE came with 7.2"},
     "zrevrank": {"arity": "WITHSCORE came with 7.2"},
 }

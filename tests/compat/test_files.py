@@ -8,6 +8,7 @@ from compat.differential.generator.player import Player, encode
 from compat.differential.generator.test_replicas import contents
 from compat.differential.generator.units import Generator
 from integration.lib.files import FilesCase, check_with_redis_tools, copy_released, finish_jobs, serve_all
+from integration.lib.marks import slow
 from integration.lib.server import GUCCHO, REDIS
 
 RELEASED = Path(__file__).parent / "released"
@@ -64,9 +65,11 @@ class BothWays(FilesCase):
             for key in wanted.keys() | held.keys():
                 self.assertEqual(held.get(key), wanted.get(key), f"{key} at {kind}")
 
+    @slow
     def test_the_snapshot_file(self):
         self.pass_back_and_forth("BGSAVE", save="900 1")
 
+    @slow
     def test_the_aof(self):
         self.pass_back_and_forth("BGREWRITEAOF", appendonly="yes")
 
@@ -119,13 +122,25 @@ class Released(FilesCase):
             self.assertEqual({node.id: node.slots for node in server.cluster_nodes()}, {line[0]: line[8:] for line in lines})
             self.assertIn(f"shard {server.call('CLUSTER', 'MYSHARDID').decode()}", next(path.parent.glob("*.guccho")).read_text())
 
-    def test_the_data_files_open(self):
+    def holding_the_released_keys(self):
         wanted = self.node()
         fill(wanted, 600)
         wanted.call("HSETEX", "timed", "PXAT", 9999999999999, "FIELDS", 1, "f", 1)
         wanted.call("SET", "after the rewrite", 1)
+        return wanted
+
+    def test_the_payloads_are_restored(self):
+        server, payloads = self.node(), RELEASED / "324818f/payloads"
+        for path in payloads.glob("*.dump"):
+            expiry = 9999999999999 if path.stem.startswith("hash") else 0  # a payload has no expiry of its key
+            server.call("RESTORE", path.stem.replace("_", " "), expiry, path.read_bytes(), "ABSTTL")
+        server.call("FUNCTION", "RESTORE", (payloads / "functions").read_bytes())
+        self.assertEqual(contents(server), contents(self.holding_the_released_keys()))
+
+    def test_the_data_files_open(self):
+        wanted = self.holding_the_released_keys()
         dumps = list(RELEASED.rglob("dump.rdb"))
-        self.assertTrue(dumps)
+        self.assertGreaterEqual(len(dumps), 2)
         for dump in dumps:
             for appendonly, source in (("no", "disk"), ("yes", "append only file")):
                 server = serve_all(self.started_on(dump.parent, appendonly=appendonly))

@@ -1,16 +1,16 @@
 """Debian's redis-server and our nodes in one cluster: they see each other as healthy, agree on failures, vote
 for each other's replicas in both directions, and replicate from each other."""
 
-import os
 import re
 
 from compat.test_cluster_cli import redis_cli
 from integration.lib.case import Case
 from integration.lib.data import Writer
+from integration.lib.marks import length, slow
 from integration.lib.server import REDIS, SUBJECT
 from integration.lib.wait import hold, until
 
-HEALTHY_SECONDS = float(os.environ.get("GUCCHO_MIXED_SECONDS", "45"))
+HEALTHY_SECONDS = length("GUCCHO_MIXED_SECONDS", 12, 45)
 
 # Both logs mark a warning with '#' behind the date.
 WARNING = re.compile(r"^\d+:\w \d+ \w+ \d+ [\d:.]+ # (.*)$", re.MULTILINE)
@@ -20,6 +20,7 @@ def warnings(server, since):
     return WARNING.findall(server.log()[since:])
 
 
+@slow
 class Mixed(Case):
     def setUp(self):
         super().setUp()

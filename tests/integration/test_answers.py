@@ -40,7 +40,7 @@ class Answers(Case):
             self.assertTrue(b"token" in argument or kind != b"pure-token", name)
         for protocol in ("-2", "-3"):
             answers = subprocess.check_output(["redis-cli", protocol, "-p", str(server.port)], text=True, timeout=30,
-                                              input="set a b\nget a\nhelp cluster importslots\n")
+                                              input="set a b\nget a\nhelp cluster migrateslots\n")
             self.assertRegex(answers, r"(?s)^OK\nb\n.*start-slot end-slot")
 
     def test_a_tls_client_is_sent_to_tls_ports(self):

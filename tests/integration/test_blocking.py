@@ -12,6 +12,9 @@ from integration.lib.wait import hold, until
 
 UNBLOCKED_BY_ROLE = ("UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)")
 
+TAKES_30_MS = ("EVAL", "local function now() local t = redis.call('time') return t[1] * 1e6 + t[2] end "
+                       "local begin = now() while now() < begin + 30000 do end", 1, "key")
+
 
 class OneNode(Case):
     threads = 1
@@ -325,6 +328,22 @@ class Blocking:
         waiter.read()
         self.assertTrue(self.node.info("commandstats")["cmdstat_blpop"].startswith("calls=1,"))
 
+    def test_calls_that_client_unblock_ends_are_counted(self):
+        waiter = self.client()
+        number = waiter.call("CLIENT", "ID")
+        for reason in ("TIMEOUT", "ERROR"):
+            waiter.send(encode("BLPOP", "key", 0))
+            until(lambda reason=reason: self.node.call("CLIENT", "UNBLOCK", number, reason), 10, "it waited")
+            waiter.read()
+        self.assertRegex(self.node.info("commandstats")["cmdstat_blpop"], "^calls=2,.*failed_calls=1")
+        self.assertEqual(self.node.info("errorstats"), {"errorstat_UNBLOCKED": "count=1"})
+
+    def test_a_list_that_expired_during_the_transaction_serves_nobody(self):
+        waiter = self.block("BLPOP", "key", 0)
+        self.client().pipeline([("MULTI",), ("RPUSH", "key", "old"), ("PEXPIRE", "key", 10), TAKES_30_MS, ("EXEC",)])
+        self.client().call("RPUSH", "key", "new")
+        self.assertEqual(waiter.read(), [b"key", b"new"])
+
     def test_many_producers_and_consumers_lose_nothing(self):
         items, consumers, producers = 1500, 6, 3
         taken, problems = [], []
@@ -384,6 +403,20 @@ class OneWorker(OneNode, Blocking):
         self.waiting(1)
         self.client().call("RPUSH", "key", 1)
         self.assertEqual(c.read(), [b"key", b"1"])
+
+    def test_the_end_of_a_pause_does_not_wait_for_the_timer(self):
+        self.node.call("CONFIG", "SET", "hz", 1)
+        admin, waiter = self.client(), self.client()
+        number = waiter.call("CLIENT", "ID")
+        admin.call("CLIENT", "PAUSE", 60000, "WRITE")
+        waiter.send(encode("BLPOP", "key", 0))
+        self.waiting(1)
+        admin.call("CLIENT", "UNPAUSE")
+        self.assertEqual(admin.call("CLIENT", "UNBLOCK", number), 1)
+
+    def test_commands_behind_a_slow_one_see_the_present_time(self):
+        replies = self.client().pipeline([("SET", "key", 1, "PX", 10), TAKES_30_MS, ("GET", "key")])
+        self.assertEqual(replies, ["OK", None, None])
 
     def test_shutdown_ends_the_waiting(self):
         waiter = self.block("BLPOP", "key", 0)

@@ -182,9 +182,20 @@ class Limits(Clients):
         slow.call("SUBSCRIBE", "news")
         # More than what the kernel holds for a connection.
         publisher.pipeline([("PUBLISH", "news", "x" * 100000)] * 200)
-        self.assertTrue(self.line_of(node, client_id))
+        line = self.line_of(node, client_id)
+        self.assertGreater(int(line["omem"]), MIB)
+        self.assertGreater(int(line["oll"]), 0)
+        self.assertLess(int(line["obl"]), 100000)
         node.call("CONFIG", "SET", "client-output-buffer-limit", "pubsub 0 100kb 1")
         until(lambda: not self.line_of(node, client_id), 10, "the slow subscriber is closed")
+
+    def test_the_hard_limit_holds_for_a_reply_that_the_socket_would_take(self):
+        node = self.node(client_output_buffer_limit="normal 50000 0 0")
+        client = self.client(node)
+        client.call("SET", "key", "x" * 60000)
+        self.assertEqual(len(client.call("GETRANGE", "key", 1, 40000)), 40000)
+        with self.assertRaises((EOFError, ConnectionResetError)):
+            client.call("GET", "key")
 
     def test_the_largest_client_goes_first(self):
         # A client takes what it queued, and up to 2 MiB for what it sends. Workers know of each other's largest at once, not

@@ -5,6 +5,7 @@ import time
 
 from integration.lib import handmade
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.server import REDIS
 from integration.lib.wait import hold, until
 
@@ -21,6 +22,7 @@ class Divergence(Case):
         self.addCleanup(by_hand.close)
         return by_hand
 
+    @slow
     def test_each_kind_of_failure_leads_to_a_full_sync_after_growing_pauses(self):
         primary, replica = self.cluster(1, 1).servers
         by_hand = self.replace(primary)

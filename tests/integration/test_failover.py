@@ -4,6 +4,7 @@ import time
 
 from integration.lib.case import Case
 from integration.lib.data import Writer
+from integration.lib.marks import slow
 from integration.lib.resp import ReplyError, encode
 from integration.lib.server import GUCCHO, NODE_TIMEOUT_MS
 from integration.lib.slots import slot_of
@@ -144,6 +145,7 @@ class SmallElectorates(Case):
 
     replicated = Failover.replicated
 
+    @slow
     def test_one_and_one_decides_nothing_by_vote(self):
         cluster = self.cluster(1, 1)
         writer = self.replicated(cluster)
@@ -155,6 +157,7 @@ class SmallElectorates(Case):
         cluster.wait_failover(0, primary)
         writer.verify()
 
+    @slow
     def test_minority_of_a_small_electorate_stays_down(self):
         cluster = self.cluster(1, 2)
         primary, first, second = cluster.servers

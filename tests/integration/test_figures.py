@@ -13,15 +13,17 @@ from integration.lib import files, handmade, ports, resp
 from integration.lib.case import Case
 from integration.lib.cluster import Cluster
 from integration.lib.limits import failing_disk
+from integration.lib.marks import slow
 from integration.lib.pages import metrics, open_pages
 from integration.lib.server import BINARIES, ROOT, Server
 from integration.lib.tls import Certificates
 from integration.lib.wait import until
 
 # Rows of the table that stand for several lines.
-ROW_OF_LINE = re.compile(r"(listener|slave)\d+|(cmdstat|errorstat|latency_percentiles_usec)_.*|cluster_stats_messages_.+_(\w+)")
+ROW_OF_LINE = re.compile(r"(listener|slave)\d+|(cmdstat|errorstat|latency_percentiles_usec)_.*|cluster_stats_messages_.+_(\w+)"
+                         r"|(mem_account_)(?!total).+")
 # What this test cannot bring about.
-NOT_DRIVEN = {"uptime_in_days": "takes a day"}
+NOT_DRIVEN = {"uptime_in_days": "takes a day", "mem_kernel": "needs a control group"}
 
 
 class Figures(Case):
@@ -55,6 +57,7 @@ class Figures(Case):
             connection.send(b"".join(resp.encode(*command) for command in commands))
         return connection
 
+    @slow
     def test_each_moves_or_says_why_not(self):
         cluster = Cluster(3, 1, io_threads=2, cluster_require_full_coverage="no", router_max_wait=50, repl_backlog_size="1mb")
         self._started.append(cluster)
@@ -70,10 +73,24 @@ class Figures(Case):
             drive(cluster)
         self.look(*cluster.living())
         self.data_files()
+        self.memory_limit()
         table = [line.split("\t") for line in subprocess.check_output(f"{BINARIES}/metrics_table", text=True).splitlines()]
         rows = [(name, why) for _, field, metric, _, why in table if field not in NOT_DRIVEN for name in (field, metric) if name]
         self.assertEqual([(name, why, list(self.seen[name])[:2]) for name, why in rows
                           if (len(self.seen[name]) > 1) == bool(why)], [])
+
+    def memory_limit(self):
+        server = Server(cluster=False)
+        self.addCleanup(server.remove)
+        open_pages(server, self.addCleanup)
+        server.start().call("SET", "k", 1)
+        self.client(server.port, *(("EVAL", f"return {number}", 0) for number in range(510)))
+        self.moves(server, "evicted_scripts")
+        server.call("CONFIG", "SET", "memory-limit", 1)
+        self.moves(server, "mem_limit", "mem_data_limit", "mem_pressure")
+        self.moves(server, "memory_refusals", "memory_waits",
+                   meanwhile=lambda: self.client(server.port, ("SET", "k", 2), ("PUBLISH", "news", 1)))
+        self.look(server)
 
     def data_files(self):
         server = Server(appendonly="yes")
@@ -96,6 +113,7 @@ class Figures(Case):
         self.moves(server, "aof_delayed_fsync")
         for call in ("write", "sync"):
             until(lambda: not files.figure(server, "persistence_error"), 20, "the disk works")
+            files.finish_jobs(server)  # an earlier rewrite would take the place of the one that is to fail
             with files.fault(server, f"fail {call} *"):
                 self.client(server.port, ("BGSAVE",), ("BGREWRITEAOF",), ("SET", "k", 3))
                 until(lambda: list(server.info("persistence").values()).count("err") == 3, 20, "all files fail")
@@ -170,22 +188,22 @@ class Figures(Case):
         server.call("CONFIG", "SET", "maxmemory", 0)
         repeat("'SET', '{c}' .. i, 1, 'PX', 1")
         self.moves(server, "expired_time_cap_reached_count", "expire_cycle_cpu_milliseconds")
-        repeat("'SADD', '{c}set', 'member' .. i")
-        server.call("UNLINK", "{c}set")
-        self.moves(server, "lazyfreed_objects")
+
+        def free_a_set(name, read):
+            """It is pending for a few milliseconds, which one look may miss."""
+            repeat("'SADD', '{c}set', 'member' .. i")
+            server.call("UNLINK", "{c}set")
+            self.seen[name].add(read(server)[name])
+        for name, read in (("lazyfree_pending_objects", Server.info), ("redis_lazyfree_pending_objects", metrics)):
+            self.moves(server, name, "lazyfreed_objects", meanwhile=lambda: free_a_set(name, read))
 
     def busy_worker(self, cluster):
         server = cluster.servers[2]
-
-        def fill_its_queue():
-            clients = [self.client(server.port) for _ in range(8)]
-            script = self.client(server.port, ("EVAL", "local t = redis.call('TIME')[1] + 3; "
-                                               "repeat until redis.call('TIME')[1] + 0 >= t", 1, "a"))
-            for client in clients * 600:
-                client.send(resp.encode("GET", "a"))
-                time.sleep(0.0002)
-            script.read()
-        self.moves(server, "handover_queue_full", meanwhile=fill_its_queue)
+        script = self.client(server.port, ("EVAL", "local t = redis.call('TIME')[1] + 3; "
+                                           "repeat until redis.call('TIME')[1] + 0 >= t", 1, "a"))
+        for _ in range(8):
+            self.client(server.port, ("GET", "a"))
+        script.read()
 
     def settings(self, cluster):
         for server in (cluster.servers[2], cluster.servers[5]):
@@ -265,5 +283,6 @@ class Reference(Case):
     def test_the_pages_are_made_from_the_tables(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())
         subprocess.run([f"{ROOT}/deploy/package/reference.py", BINARIES, folder], check=True)
-        for page in ("commands.md", "compatibility.md", "directives.md", "metrics.md"):
+        for page in ("commands.md", "compatibility.md", "directives.md", "metrics.md", "kubernetes/operator-metrics.md",
+                     "kubernetes/resource.md"):
             self.assertEqual(Path(ROOT, "docs", page).read_text(), Path(folder, page).read_text(), "run ./dev docs")

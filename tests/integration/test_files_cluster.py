@@ -8,6 +8,7 @@ from pathlib import Path
 from integration.lib.data import Writer
 from integration.lib.files import ALWAYS, Counters, FilesCase, aof_files, check_with_redis_tools, figure, finish_jobs
 from integration.lib.local import LocalCluster
+from integration.lib.marks import slow
 from integration.lib.resp import Connection, encode
 from integration.lib.wait import until
 
@@ -177,6 +178,7 @@ class Resource(FilesCase):
         self.assertEqual(self.routed(cluster.wait_settled(), lambda n: ("GET", n)), [b"%d" % n for n in range(300)])
         self.assertIn(cluster.condition("DataLost"), (False, "False"))
 
+    @slow
     def test_down_and_up_and_a_change_of_mode(self):
         cluster = self.local(3, 1, persistence={"mode": "snapshot"})
         for mode in ("snapshot", "log", "snapshot"):
@@ -189,6 +191,10 @@ class Resource(FilesCase):
             for node in nodes:
                 os.kill(node.pid, number)
 
+    def keys_in(self, cluster, shard):
+        return max((node.keys or 0 for node in cluster.nodes() if node.place.startswith(f"{shard}-")), default=0)
+
+    @slow
     def test_all_are_killed_at_rest_and_while_slots_move(self):
         cluster = self.local(1, 1, persistence={"mode": "log"}, config={"appendfsync": "always"})
         primary = next(node for node in cluster.nodes() if node.slots)
@@ -196,10 +202,12 @@ class Resource(FilesCase):
         self.kill_nodes(cluster.nodes())
         self.expect_data(cluster)
         for primaries in (2, 1):
-            cluster.run("scale", "--primaries", str(primaries))
+            before = self.keys_in(cluster, primaries - 1)
+            cluster.run("scale", "--primaries", str(primaries), "--bytes-per-second", "700k")
             cluster.spec["primaries"] = primaries
-            self.kill_nodes(until(lambda: any(0 < n.slot_count() < 8192 for n in cluster.nodes()) and cluster.nodes(), 60,
-                                  "slots move"))
+            until(lambda: self.keys_in(cluster, primaries - 1) > before, 60, "keys arrive at the target")
+            self.kill_nodes(cluster.nodes())
+            cluster.run("scale", "--bytes-per-second", "0")
             cluster.wait_settled()
             self.assertEqual(self.routed(cluster, lambda n: ("EXISTS", n)), [1] * 300)
             self.assertEqual(sum(node.keys for node in cluster.nodes() if node.slots), 50_300)

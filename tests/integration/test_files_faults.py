@@ -18,6 +18,7 @@ from integration.lib.files import (
     finish_jobs,
     serve_all,
 )
+from integration.lib.marks import slow
 from integration.lib.pages import metrics, open_pages, readiness
 from integration.lib.resp import encode
 from integration.lib.wait import until
@@ -44,6 +45,7 @@ class FailingDisk(FilesCase):
     def expect_recovery(self, server):
         until(lambda: server.ask("SET", "k", 2) == "OK" and readiness(server, "/disk") == "ok", 20, "it recovers")
 
+    @slow
     def test_the_aof(self):
         for policy, words, why in (("always", "fail write *", "Input/output"), ("always", "fail sync *", "Input/output"),
                                    ("everysec", "fail sync *", "Input/output"), ("always", "hang sync *", "not answered"),

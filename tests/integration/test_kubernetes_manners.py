@@ -7,6 +7,7 @@ import time
 
 from integration.lib import ports, resp
 from integration.lib.cluster import Cluster
+from integration.lib.marks import slow
 from integration.lib.pages import open_pages, readiness
 from integration.lib.resp import ReplyError, encode
 from integration.lib.router import RouterCase, key_in
@@ -254,6 +255,7 @@ class ReusedAddress(Manners):
             server.directives.update(self.PASSWORD)
         return cluster
 
+    @slow
     def test_a_replica_takes_no_data_from_it(self):
         for kind in ("guccho", "redis"):
             with self.subTest(kind):
@@ -270,6 +272,7 @@ class ReusedAddress(Manners):
                     self.assertEqual([client.call("GET", "ours"), client.call("GET", "foreign")], [b"1", None])
                 self.assertIn(b"connected_slaves:0", self.tell(stranger, "INFO", "replication"))
 
+    @slow
     def test_the_router_writes_nothing_to_it(self):
         for kind in ("guccho", "redis"):
             with self.subTest(kind):

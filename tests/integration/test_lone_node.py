@@ -83,6 +83,18 @@ class LoneNode(RouterCase):
         empty.kill()
         self.assertRegex(str(empty.restart().ask("GET", "a")), "^CLUSTERDOWN")
 
+    def test_it_calls_itself_standalone_until_it_joins(self):
+        def modes(server):
+            info, hello = server.info(), server.call("HELLO", 2)
+            return {info["redis_mode"], info["server_mode"], hello[hello.index(b"mode") + 1].decode()}
+
+        server = self.lone()
+        self.assertEqual((modes(server), server.call("REPLICAOF", "NO", "ONE")), ({"standalone"}, "OK"))
+        self.assertRegex(str(server.ask("REPLICAOF", "127.0.0.1", server.port)), "not allowed")
+        server.call("CLUSTER", "MEET", "127.0.0.1", self.server().port)
+        until(lambda: modes(server) == {"cluster"}, 10, "it is a member")
+        self.assertRegex(str(server.ask("REPLICAOF", "NO", "ONE")), "not allowed")
+
     def test_with_cluster_enabled_it_waits_for_slots(self):
         self.assertRegex(str(self.server().ask("SET", "a", 1)), "^CLUSTERDOWN")
 

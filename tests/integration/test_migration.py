@@ -5,6 +5,7 @@ import threading
 import time
 
 from compat.moving import Client
+from integration.lib.goals import expect_in_time
 
 from .lib import admin
 from .lib.case import Case
@@ -48,7 +49,7 @@ class Migration(Case):
         end = admin.finished(source, "empty")
         self.assertEqual("STATE_DONE", end["state"], end)
         self.assertEqual("5461", end["slots_moved"])
-        self.assertLess(time.monotonic() - began, 10)
+        expect_in_time("5461 empty slots move", time.monotonic() - began, 10)
         cluster.wait_healthy()
         self.assert_owner(cluster, target.node_id(), [0, 2000, 5460])
 

@@ -9,14 +9,15 @@ from integration.lib import admin
 from integration.lib.case import Case
 from integration.lib.cluster import covers
 from integration.lib.limits import failing_disk
+from integration.lib.marks import slow
 from integration.lib.resp import Connection, ReplyError, encode
 from integration.lib.server import GUCCHO
 from integration.lib.slots import names_in, slot_of
 from integration.lib.wait import until
 
 SLOTS = (0, 999)  # that move
-KEYS = 36000  # some groups of them: each changes its owner by itself
-BYTES_PER_SECOND = 1_500_000  # so that there is time for what happens meanwhile
+KEYS = 36000
+BYTES_PER_SECOND = 700_000  # so that there is time for what happens meanwhile
 NODE_TIMEOUT = 1000
 NAME = "order"
 
@@ -137,6 +138,7 @@ class Load:
         client.close()
 
 
+@slow
 class MigrationFaults(Case):
     def setUp(self):
         super().setUp()
@@ -155,12 +157,11 @@ class MigrationFaults(Case):
         cluster.wait_replicated()
         return cluster
 
-    def order(self, cluster, some_slots=False):
-        """... and gives some of them, or has only sent keys."""
+    def order(self, cluster, late=False):
+        """... and has sent the first keys, or nearly all."""
         source, target = cluster.servers[:2]
         admin.migrate(source, target.node_id(), [SLOTS], NAME, BYTES_PER_SECOND)
-        wanted = "slots_moved" if some_slots else "bytes_moved"
-        until(lambda: int(admin.progress(source, NAME).get(wanted, 0)) > 0, 30, "the move is under way")
+        until(lambda: int(admin.progress(source, NAME).get("bytes_moved", 0)) > (20 * KEYS if late else 0), 30, "keys move")
 
     def order_again(self, cluster):
         """To whoever has the roles now."""
@@ -201,11 +202,11 @@ class MigrationFaults(Case):
             self.assertEqual(0, left_over(server), f"keys that {server} should not have")
 
     def test_the_source_dies(self):
-        for some_slots in (False, True):
-            with self.subTest(some_slots=some_slots):
+        for late in (False, True):
+            with self.subTest(late=late):
                 cluster = self.begin()
                 with Load(cluster, by_replica=True) as load:
-                    self.order(cluster, some_slots)
+                    self.order(cluster, late)
                     cluster.servers[0].kill()
                     cluster.wait_failover(SLOTS[1] + 1, cluster.servers[0])
                     load.works()
@@ -214,11 +215,11 @@ class MigrationFaults(Case):
                 cluster.remove()
 
     def test_the_target_dies(self):
-        for some_slots in (False, True):
-            with self.subTest(some_slots=some_slots):
+        for late in (False, True):
+            with self.subTest(late=late):
                 cluster = self.begin()
                 with Load(cluster, by_replica=True) as load:
-                    self.order(cluster, some_slots)
+                    self.order(cluster, late)
                     cluster.servers[1].kill()
                     cluster.wait_failover(8000, cluster.servers[1])
                     load.works()
@@ -244,7 +245,7 @@ class MigrationFaults(Case):
                 cluster = self.begin()
                 source = cluster.servers[0]
                 with Load(cluster, by_replica=True) as load:
-                    self.order(cluster, some_slots=True)
+                    self.order(cluster, late=True)
                     source.terminate() if orderly else source.kill()
                     source.restart()
                     cluster.wait_failover(SLOTS[1] + 1, source)
@@ -256,7 +257,7 @@ class MigrationFaults(Case):
             with self.subTest(primary=primary):
                 cluster = self.begin()
                 with Load(cluster, by_replica=True) as load:
-                    self.order(cluster, some_slots=True)
+                    self.order(cluster, late=True)
                     cluster.servers[3 + primary].call("CLUSTER", "FAILOVER")
                     cluster.wait_failover((SLOTS[1] + 1, 8000)[primary], cluster.servers[primary])
                     self.finish(cluster, load)
@@ -287,7 +288,7 @@ class MigrationFaults(Case):
             with self.subTest(seconds=seconds):
                 cluster = self.begin()
                 with Load(cluster, by_replica=True) as load:
-                    self.order(cluster, some_slots=True)
+                    self.order(cluster, late=True)
                     cluster.servers[1].freeze()
                     time.sleep(seconds) if seconds else cluster.wait_failover(8000, cluster.servers[1])
                     cluster.servers[1].thaw()
@@ -295,15 +296,15 @@ class MigrationFaults(Case):
                 cluster.remove()
 
     def test_a_disk_fails(self):
-        """Slots leave a node without a disk, and none come to it."""
-        for side, done in ((0, True), (1, False)):
+        """A source without a disk could not remember the claim, and a target not its slots."""
+        for side in (0, 1):
             with self.subTest(side=side):
                 cluster = self.begin()
                 with Load(cluster, by_replica=True) as load:
                     self.order(cluster)
                     with failing_disk(cluster.servers[side]):
                         end = admin.finished(cluster.servers[0], NAME)
-                        self.assertEqual(end["state"] == "STATE_DONE", done, end)
+                        self.assertIn("StateNotSaved", end.get("reason", ""), end)
                         load.works()
                     until(lambda: cluster.servers[side].info("guccho")["state_not_saved"] == "0", 10, "it saves again")
                     self.finish(cluster, load)

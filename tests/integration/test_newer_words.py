@@ -10,7 +10,7 @@ import time
 
 from integration.lib import files
 from integration.lib.case import Case
-from integration.lib.server import Server
+from integration.lib.server import GUCCHO, REDIS, Server
 from integration.lib.wait import hold, until
 
 
@@ -32,7 +32,46 @@ class NewerWords(Case):
                                       ("FLAGS r", "a", "b"), ("CAPA r", "b", "a"), (f"ID {number} 999", "b", "a"),
                                       ("IP 127.0.0.1", "ab", ""), ("IP 127.0.0", "", "ab"), ("TYPE primary", "", "ab")):
             self.assertEqual((listed(words), listed("NOT-" + words)), (chosen, others), words)
+        both = f"ID {a.call('CLIENT', 'ID')} ID {number}"
+        twice = (both, "NAME a name b", "TYPE pubsub TYPE normal", "NOT-NAME a NOT-NAME b")
+        self.assertEqual([listed(words) for words in twice], ["ab", "b", "ab", ""])
+        self.assertEqual(admin.call("CLIENT", "LIST", *both.split()).count(b"\n"), 2)
         self.assertEqual((admin.call("CLIENT", "KILL", "NOT-NAME", "b"), listed("")), (1, "b"))
+
+    def test_replicas_and_the_aof_have_a_groups_counter(self):
+        """redis-server 7.0 would count 2 by itself."""
+        def counter(server):
+            with server.connect() as client:
+                client.call("READONLY")
+                return client.call("XINFO", "GROUPS", "s")[0][-4:]
+
+        cluster = self.cluster(1, 2, kinds=[GUCCHO, REDIS, GUCCHO], repl_diskless_sync_delay=0)
+        alone = self.server(cluster=False, appendonly="yes", appendfsync="always")
+        for server, replicas in ((cluster.servers[0], 2), (alone, 0)):
+            with server.connect() as client:
+                for line in ("XGROUP CREATE s g 0 MKSTREAM", "XADD s 1 f v", "XREADGROUP GROUP g c STREAMS s >",
+                             "XADD s 2 f v", "XADD s 3 f v", "XDEL s 2", "XREADGROUP GROUP g c STREAMS s >"):
+                    client.call(*line.split())
+                self.assertEqual(client.call("WAIT", replicas, 15000), replicas)
+        alone.kill()
+        for server in (*cluster.servers, alone.restart()):
+            # A replica acknowledges a command before it applies it.
+            until(lambda server=server: counter(server) == [b"entries-read", 3, b"lag", 0], 10, f"{server} has the counter")
+
+    def test_a_script_may_call_waitaof(self):
+        self.assertEqual(self.server(cluster=False).call("EVAL", "return redis.call('waitaof', 0, 0, 0)", 0), [0, 0])
+
+    def test_errors_about_transactions_are_counted(self):
+        server = self.server(cluster=False)
+        with server.connect() as client:
+            client.pipeline([("EXEC",), ("DISCARD",), ("MULTI",), ("MULTI",), ("WATCH", "a"), ("SET", "a"), ("EXEC",)])
+        self.assertEqual(server.info("errorstats"), {"errorstat_ERR": "count=5", "errorstat_EXECABORT": "count=1"})
+        self.assertRegex(server.info("commandstats")["cmdstat_exec"], "^calls=2,.*failed_calls=2")
+
+    def test_an_empty_node_uses_memory(self):
+        server = self.server(cluster=False, maxmemory=1)
+        self.assertGreater(int(server.info("memory")["used_memory"]), 1)
+        self.assertRegex(str(server.ask("SET", "a", 1)), "^OOM command not allowed when used memory")
 
     def test_large_requests_and_replies_are_logged(self):
         server = self.server(cluster=False, commandlog_request_larger_than=100, commandlog_reply_larger_than=90,

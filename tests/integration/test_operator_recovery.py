@@ -9,6 +9,7 @@ import time
 
 from integration.lib import resp
 from integration.lib.local import parse_identity, running
+from integration.lib.marks import slow
 from integration.lib.wait import until
 from integration.test_operator import OperatorCase
 
@@ -66,6 +67,7 @@ class Small(OperatorCase):
         cluster.wait_settled()
         self.assertEqual(cluster.node(primary.place).role, "primary")
 
+    @slow
     def test_one_plus_two_and_two_pairs_fail_over_by_vote_alone(self):
         for primaries, replicas in ((1, 2), (2, 1)):
             with self.subTest(f"{primaries} primaries with {replicas}"):
@@ -152,6 +154,7 @@ class LostData(OperatorCase):
         os.kill(supervisor, signal.SIGCONT)
         return node
 
+    @slow
     def test_a_primary_without_replicas_is_replaced(self):
         for primaries in (3, 2):
             with self.subTest(f"{primaries} primaries"):
@@ -192,6 +195,7 @@ class LostData(OperatorCase):
                 self.assertEqual(cluster.condition("DataLost"), "True")
                 cluster.remove()
 
+    @slow
     def test_a_replica_that_lacked_a_majority_for_long_takes_over_with_its_data(self):
         cluster = self.local(3, 1, config={"cluster-replica-validity-factor": "1"}).up().wait_settled()
         primary = cluster.node("0-0")
@@ -204,7 +208,7 @@ class LostData(OperatorCase):
             time.sleep(11 + 2 * timeout)  # its data is too old after 10 s and (1 + factor) timeouts
         until(lambda: cluster.node("0-1").slots == primary.slots, 20, "the replica took over")
         cluster.wait_settled()
-        self.assertTrue(any("be elected without its primary" in line for line in cluster.events()), "it had to be forced")
+        self.assertTrue(any("promote 0-1 in place of" in line for line in cluster.events()), "it had to be forced")
         self.assertEqual(cluster.node("0-1").call("GET", key), b"value")
         self.assertEqual(cluster.condition("DataLost"), "False")
 
@@ -217,10 +221,16 @@ class ChangedSpec(OperatorCase):
             file.write("open sesame\n")
         cluster.write(replicasPerPrimary=2, auth={"passwordFile": "password"})  # beside the resource's file
         # A newcomer with the password could not follow a primary without it.
-        cluster.up().wait_settled()
-        self.assertEqual(cluster.condition("RolloutPending"), "True")
+        cluster.up()
+
+        def in_sync(but_for_pid=None):
+            return [node.in_sync and node.pid != but_for_pid for node in cluster.nodes()] == [True] * 3 and \
+                cluster.condition("Degraded") == "False"
+        until(in_sync, 60, "three nodes are in sync")
+        self.assertEqual([cluster.condition(kind) for kind in ("RolloutPending", "Stalled")], ["True", "True"])
+        killed = cluster.node("0-1").pid
         cluster.run("kill", "0-1")
-        cluster.wait_settled()
+        until(lambda: in_sync(killed), 60, "the killed node is back")
         self.assertEqual([node.call("PING") for node in cluster.nodes()], ["PONG"] * 3)
         cluster.down()
         cluster.up(file=False).wait_settled()

@@ -7,6 +7,7 @@ import time
 from integration.lib.background import Background
 from integration.lib.case import Case
 from integration.lib.cluster import covers
+from integration.lib.marks import slow
 from integration.lib.resp import ReplyError, encode
 from integration.lib.slots import slot_of
 from integration.lib.wait import until
@@ -27,6 +28,7 @@ class Counters(Background):
 
 
 class Pause(Case):
+    @slow
     def test_nothing_changes_while_writes_are_paused(self):
         for workers in (1, 3):
             server = one_node(self, workers=workers)

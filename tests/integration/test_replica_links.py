@@ -8,6 +8,7 @@ import subprocess
 from integration.lib.case import Case
 from integration.lib.cluster import offset
 from integration.lib.data import Writer
+from integration.lib.marks import slow
 from integration.lib.resp import encode
 from integration.lib.server import REDIS, SUBJECT, Server
 from integration.lib.wait import until
@@ -85,6 +86,7 @@ class OldReplica:
 
 
 class AsClients(Case):
+    @slow
     def test_links_are_listed_and_killed(self):
         for kinds in ([SUBJECT, SUBJECT], [SUBJECT, REDIS], [REDIS, SUBJECT]):
             with self.subTest(kinds=kinds):

@@ -5,6 +5,7 @@ import time
 
 from integration.lib import handmade, resp
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.slots import slot_of
 from integration.lib.wait import hold, until
 
@@ -165,6 +166,7 @@ class SlowWorkers(Stream):
                 return connection
             connection.close()
 
+    @slow
     def test_a_load_longer_than_the_timeout_does_not_end_its_link(self):
         """The load waits for a worker that has a script to run; that takes as long as the test wants."""
         by_hand, replica = self.followed()
@@ -188,6 +190,7 @@ class SlowWorkers(Stream):
         self.assertEqual(self.read(replica, key, "begin"), [b"new", None])
         self.assertNotIn("timeout", replica.log())
 
+    @slow
     def test_what_is_not_applied_is_bounded_and_none_is_lost_at_a_promotion(self):
         by_hand, replica = self.followed()
         link = by_hand.accept()

@@ -6,6 +6,7 @@ from integration.lib.background import Background
 from integration.lib.case import Case
 from integration.lib.cluster import offset
 from integration.lib.data import Writer
+from integration.lib.marks import slow
 from integration.lib.server import REDIS, SUBJECT
 from integration.lib.wait import until
 
@@ -106,6 +107,7 @@ class Replication(Case):
         held = self.replicas_agree(cluster)
         self.assertGreater(len(held), 300)
 
+    @slow
     def test_full_sync_under_load(self):
         cluster = self.cluster(1, 2, kinds=[SUBJECT, REDIS, SUBJECT], io_threads=3, repl_backlog_size="1mb")
         primary, *replicas = cluster.servers
@@ -260,6 +262,7 @@ class Replication(Case):
                 until(loaded, 60, "the replica has the data")
             self.assertEqual(replica.call("DBSIZE"), 2000)
 
+    @slow
     def test_a_replica_keeps_what_its_primary_has_not_expired(self):
         # A primary that deletes nothing by itself: only the key that it is asked for.
         cluster = self.cluster(1, 1, kinds=[REDIS, SUBJECT], enable_debug_command="yes")

@@ -6,6 +6,7 @@ import os
 from integration.lib import ports
 from integration.lib.case import Case
 from integration.lib.data import Writer
+from integration.lib.marks import slow
 from integration.lib.server import GUCCHO, REDIS, Server, kill_at_once
 from integration.lib.wait import hold, until
 
@@ -16,6 +17,7 @@ RESTART_SECONDS = 0.2
 class KillAndRestartAtOnce(Case):
     """A primary without persistence that is back before anyone missed it has lost its data; its replica has not."""
 
+    @slow
     def test_no_replicated_key_is_lost(self):
         cluster = self.cluster(3, 1, cluster_node_timeout=1000)
         writer = Writer(cluster)
@@ -48,6 +50,7 @@ class KillAndRestartAtOnce(Case):
 class WithoutItsOwnFile(Case):
     """Beside nodes.conf lies what a node knows of its data. Without it a primary that owns slots may have lost them."""
 
+    @slow
     def test_no_replicated_key_is_lost(self):
         for primaries in (1, 3):
             with self.subTest(primaries=primaries):

@@ -1,15 +1,15 @@
 """Primaries die while commands on several keys are under way."""
 
-import os
 import time
 
 from integration.lib import resp
 from integration.lib.background import Background
+from integration.lib.marks import length
 from integration.lib.router import RouterCase, Units
 from integration.lib.slots import slot_of
 from integration.lib.wait import until
 
-KILLS = int(os.environ.get("GUCCHO_TEST_KILLS", "4"))  # in each of two clusters
+KILLS = length("GUCCHO_TEST_KILLS", 4, 20)  # in each of two clusters
 TAGS = "abc"
 
 

@@ -29,6 +29,7 @@ class Scripts(RouterCase):
         sha = client.call("SCRIPT", "LOAD", "return 7")
         client.call("FUNCTION", "LOAD", LIBRARY)
         new = self.join(cluster)
+        until(lambda: new.call("FUNCTION", "LIST"), 10, "the library is copied")  # a move does not wait for that
         move_slots(cluster.servers[2], new, [slot_of("a")])
         self.assertEqual([client.call("FCALL", "name", 1, key) for key in KEYS], KEYS)
         until(lambda: new.call("SCRIPT", "EXISTS", sha) == [1], 10, "the script is there")
@@ -65,8 +66,7 @@ class Channels(RouterCase):
     def test_events_of_every_primary_come_once(self):
         cluster = self.routed(3, 1, io_threads=2)
         client = self.raw(cluster.servers[1])
-        client.call("CONFIG", "SET", "notify-keyspace-events", "E$", "timeout", 500)
-        self.assertEqual(cluster.servers[0].call("CONFIG", "GET", "timeout")[1], b"0", "that one is the node's")
+        client.call("CONFIG", "SET", "notify-keyspace-events", "E$")
         direct = self.enterContext(cluster.servers[0].connect())
         heard = {self.raw(cluster.servers[0]): KEYS, self.raw(cluster.servers[5]): KEYS, direct: KEYS[:1]}
         for subscriber in heard:

@@ -2,16 +2,20 @@
 
 import os
 import signal
+import time
 
 from integration.lib.background import Background
 from integration.lib.case import Case
 from integration.lib.local import LocalCluster
+from integration.lib.marks import slow
 from integration.lib.resp import Connection, ReplyError
+from integration.lib.slots import slot_of
 from integration.lib.wait import until
 
 KEYS = 400  # of each client
 CLIENTS = 3
 SCALE_SECONDS = 180
+SLOWLY = {"bytesPerSecond": "40k"}  # so that the few keys of a test take a while to move
 
 
 class Port:
@@ -81,25 +85,29 @@ class Scaling(Case):
         cluster.run("scale", "--primaries", str(primaries))
         cluster.spec["primaries"] = primaries
 
+    def slots_in(self, cluster, shard):
+        return sum(node.slot_count() for node in cluster.nodes() if node.place.startswith(f"{shard}-"))
+
     def check_even(self, cluster):
         counts = [node.slot_count() for node in cluster.nodes() if node.slots]
         self.assertLessEqual(max(counts) - min(counts), 1, counts)
 
+    @slow
     def test_out_in_and_taken_back_under_load(self):
-        cluster = self.local(5, 1)
+        cluster = self.local(5, 1, slotMoves=SLOWLY)
         cluster.write(primaries=3)
         cluster.up().wait_settled()
         port = cluster.node("0-0").router_port
         with CheckedLoad(port) as load:
+            cluster.kill_operator()
             self.scale(cluster, 5)
-            moves = until(lambda: cluster.status()["moves"], 60, "slots move")
-            self.assertGreater(moves["slotsTotal"], 6000)
-            cluster.wait_settled(SCALE_SECONDS)
+            self.assertGreater(cluster.status()["moves"]["slotsTotal"], 6000)
+            cluster.up(file=False).wait_settled(SCALE_SECONDS)
             self.check_even(cluster)
 
             # Taken back half-way, and by an operator that knows nothing of it.
             self.scale(cluster, 3)
-            until(lambda: (cluster.status()["moves"] or {}).get("slotsLeft", 9999) < 5000, 60, "some slots have left")
+            until(lambda: self.slots_in(cluster, 4) < 3276, 60, "some slots have left")
             cluster.kill_operator()
             self.scale(cluster, 5)
             cluster.up(file=False).wait_settled(SCALE_SECONDS)
@@ -114,14 +122,13 @@ class Scaling(Case):
                          ["0-0", "0-1", "1-0", "1-1", "2-0", "2-1"], "what was removed left nothing behind")
 
     def test_a_primary_dies_while_its_slots_move(self):
-        cluster = self.local(4, 1)
+        cluster = self.local(4, 1, slotMoves=SLOWLY)
         cluster.write(primaries=3)
         cluster.up().wait_settled()
         port = cluster.node("0-0").router_port
         with CheckedLoad(port) as load:
             self.scale(cluster, 4)
-            until(lambda: cluster.status()["moves"], 60, "slots move")
-            until(lambda: cluster.node("3-0").slots, 60, "some have arrived")
+            until(lambda: self.slots_in(cluster, 3), 60, "some have arrived")
             cluster.run("kill", "1-0", "--signal", str(int(signal.SIGKILL)))
             cluster.wait_settled(SCALE_SECONDS)
             self.check_even(cluster)
@@ -143,3 +150,24 @@ class Scaling(Case):
         self.assertIn("40 slots are to move", cluster.run("rebalance").stdout)
         until(lambda: cluster.node("1-0").slot_count() == 8192, 60, "evenly divided")
         cluster.wait_settled()
+
+    def test_rebalance_by_memory_at_a_limited_rate(self):
+        cluster = self.local(2, 0).up().wait_settled()
+        keys = [key for key in map(str, range(4000)) if slot_of(key) < 8192]
+        with Port(cluster.node("0-0").port).connect() as connection:
+            for key in keys:
+                connection.call("SET", key, os.urandom(10_000))
+        runs = [node.incarnation for node in cluster.nodes()]
+        refused = cluster.run("rebalance", "--bytes-per-second", "fast", check=False)
+        self.assertEqual(refused.returncode, 2)
+        self.assertIn("spec.slotMoves.bytesPerSecond", refused.stderr)
+
+        begin = time.monotonic()
+        cluster.run("rebalance", "--balance-by", "memory", "--bytes-per-second", "5M")
+        until(lambda: self.slots_in(cluster, 1) > 8192, 60, "slots have moved")
+        cluster.wait_settled()
+        self.assertGreater(time.monotonic() - begin, 1.3, "some 9 MB have moved")
+        counts = [node.keys for node in cluster.nodes()]
+        self.assertEqual(sum(counts), len(keys))
+        self.assertGreater(min(counts), 0.4 * len(keys))
+        self.assertEqual([node.incarnation for node in cluster.nodes()], runs)

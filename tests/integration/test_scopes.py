@@ -18,7 +18,7 @@ ARGUMENTS = {
     **dict.fromkeys(["subscribe", "psubscribe"], "__keyevent@0__:set"),
     "xread": "STREAMS a 0", "xreadgroup": "GROUP g c STREAMS a 0", "scan": "0 COUNT 100000", "wait": "0 1", "waitaof": "0 0 1",
     "config|set": "maxmemory-policy noeviction", "script|load": "return", "script|exists": SHA, "script|show": SHA,
-    "swapdb": "0 1", "shutdown": "ABORT",
+    "swapdb": "0 1", "shutdown": "ABORT", "client|unblock": str(2**62), "commandlog|len": "slow",
 }
 NOT_SENT = {"sync": "its reply is no RESP", "psync": "likewise", "exec": "it goes where the queued keys are",
             "info": "it is what this test asks the nodes with"}
@@ -26,6 +26,7 @@ NOT_SENT = {"sync": "its reply is no RESP", "psync": "likewise", "exec": "it goe
 REACHED = {
     "Within a slot or one primary": {2}, "Over the cluster: key by key": {1, 2}, "Over the cluster: all primaries": {0, 1, 2},
     "Over the cluster: any primary": {0}, "Over the cluster: all nodes": {0, 1, 2, 4, 5}, "Only with one primary": set(),
+    "Over the cluster: an order to each node": {0, 1, 2, 4, 5},
     "About the connection": set(), "About the node": set(), "Refused": set(),
 }
 BACKGROUND = ("cmdstat_info", "cmdstat_replconf", "cmdstat_ping", "cmdstat_unsub", "cmdstat_punsub", "cmdstat_sunsub")

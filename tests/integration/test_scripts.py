@@ -2,6 +2,7 @@
 do and which functions there are reaches replicas of both kinds."""
 
 import contextlib
+import hashlib
 import threading
 
 from integration.lib import resp
@@ -185,6 +186,19 @@ class Scripts(ScriptCase):
         replica.kill()
         self.assertEqual(running.answer(), 2)
         self.assertIn("NOREPLICAS", str(primary.ask("EVAL", body, 1, "k")))
+
+    def test_scripts_of_eval_are_evicted_and_loaded_ones_stay(self):
+        server = self.node(io_threads=3)
+        keys = self.of_workers(3)
+        loaded = server.call("SCRIPT", "LOAD", "return 'loaded'")
+        with server.connect() as connection:
+            for number in range(600):
+                self.assertEqual(connection.call("EVAL", f"return {number}", 1, keys[number % 3]), number)
+            first, last = (hashlib.sha1(f"return {number}".encode()).hexdigest() for number in (0, 599))
+            for key in keys:
+                self.assertIn("NOSCRIPT", str(connection.ask("EVALSHA", first, 1, key)))
+                self.assertEqual(connection.call("EVALSHA", last, 1, key), 599)
+                self.assertEqual(connection.call("EVALSHA", loaded, 1, key), b"loaded")
 
     def test_replication(self):
         cluster = self.cluster(1, 2, kinds=[SUBJECT, REDIS, SUBJECT], io_threads=3)

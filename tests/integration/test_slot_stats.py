@@ -96,6 +96,7 @@ class SlotStats(Case):
         request = encode("SET", "key", "value")
         primary.call("SET", "key", "value")
         self.assertEqual(self.traffic(primary, "key"), (len(request), SET_REPLY + len(request)))
+        until(lambda: self.traffic(cluster.servers[1], "key") == (len(request), 0), 10, "the replica sends no reply")
         primary.call("GET", "key")
         self.assertEqual(self.traffic(primary, "key")[1], SET_REPLY + len(request) + len("$5\r\nvalue\r\n"))
 

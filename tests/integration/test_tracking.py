@@ -253,6 +253,14 @@ class Tracking(Case):
         self.assertGreater(pushed, 50)
         self.assertEqual(node.info("clients")["tracking_clients"], "1")
 
+    def test_a_lower_limit_holds_without_another_read(self):
+        node = self.node()
+        reader = self.client(node, "ON")
+        reader.pipeline([("GET", f"key{number}") for number in range(20)])
+        node.call("CONFIG", "SET", "tracking-table-max-keys", 1)
+        self.assertEqual(len({reader.read()[1][0] for _ in range(19)}), 19)
+        until(lambda: node.info("stats")["tracking_total_keys"] == "1", 10, "the table is at its limit")
+
     def test_a_caching_client_never_keeps_what_is_old(self):
         """Readers that cache and believe the invalidations, a writer that counts up: once told, all agree."""
         node = self.node()

@@ -16,7 +16,7 @@ NODES = "guccho status --json | grep incarnation"
 
 
 def typed_lines():
-    """The commands of the chapter. This checkout stands for the clone, and ./dev test has run ./dev package in it."""
+    """The commands of the chapter. This checkout stands for the clone, and the tier has run ./dev package in it."""
     chapter = Path(ROOT, "README.md").read_text().split("\n## On one machine\n")[1].split("\n## ")[0]
     lines = [re.sub(r" +#.*", "", line.strip()) for line in chapter.splitlines() if line.startswith("    ")]
     assert lines[0] == "./dev package", lines

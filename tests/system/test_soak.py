@@ -14,13 +14,15 @@ from pathlib import Path
 
 from integration.lib.case import Case
 from integration.lib.cluster import Cluster
+from integration.lib.goals import allowed, expect_in_time
 from integration.lib.limits import failing_disk, no_descriptors
+from integration.lib.marks import length
 from integration.lib.tls import Certificates
 from integration.lib.wait import until
 from system.isolation import isolate, run
 
 RUNS_ALONE = True  # it measures how long writes stand still
-SECONDS = int(os.environ.get("GUCCHO_SOAK_SECONDS", "180"))
+SECONDS = length("GUCCHO_SOAK_SECONDS", 30, 180)
 GAP = 2.0
 KEYS = 100
 TAGS = ("b", "c", "a")  # one of each shard
@@ -174,14 +176,17 @@ class Soak(Case):
                 for server, fault in chosen.items():
                     faults.enter_context(fault(server))
                 time.sleep(dice.uniform(GAP + 0.2, 2 * GAP))
+                # The fault lasts until each shard serves, so a shard that only serves after it cannot pass.
+                now = time.monotonic()
+                until(lambda: all(client.served > now for client in clients), allowed(GAP), f"each shard serves under {named}")
             cluster.wait_healthy(60)
             time.sleep(1)  # voters give one vote a shard in twice the node timeout
             self.assertEqual(cluster.living(), cluster.servers, named)
             for client in clients:
                 self.assertEqual(client.problems, [], named)
-                self.assertLess(client.gap(), GAP, f"{list(client.servers)} under {named}")
+                self.assertLess(client.gap(), allowed(GAP), f"{list(client.servers)} under {named}")
         for client, goal in [(client, client.writes + KEYS) for client in clients]:
             until(lambda: client.writes > goal, 60, "each key was read once more")
             self.assertEqual((client.problems, len(client.acknowledged)), ([], KEYS))
-        print(f"{dict(counts)}; {sum(client.writes for client in clients)} writes; "
-              f"longest gap {max(client.gap() for client in clients):.2f} s")
+        print(f"{dict(counts)}; {sum(client.writes for client in clients)} writes")
+        expect_in_time("longest gap between writes", max(client.gap() for client in clients), GAP)

@@ -201,6 +201,14 @@ def only_one_file_prefetches(tree):
             if "__builtin_prefetch" in line]
 
 
+def bytes_are_copied_as_blocks(tree):
+    """g++ 12 compiles std::ranges::copy into a loop over single bytes (node/base/copy.h)."""
+    return [f"{name}:{number}: use copy_bytes() of node/base/copy.h, or std::copy" for name in tree.cpp()
+            if name.startswith("node/")
+            for number, line in enumerate(without_comments_and_strings(tree.text(name)).splitlines(), 1)
+            if "ranges::copy(" in line]
+
+
 def files_say_what_they_are_for(tree):
     bad = []
     for name in tree.files:
@@ -237,5 +245,5 @@ def no_path_of_one_machine(tree):
 
 
 CHECKS = [includes_follow_the_rule, links_follow_the_rule, includes_are_linked, sources_are_built, pure_folders_are_pure,
-          third_party_headers_stay_confined, runtime_types_do_not_leak, only_one_file_prefetches, files_say_what_they_are_for,
-          nothing_is_marked_unfinished, no_path_of_one_machine]
+          third_party_headers_stay_confined, runtime_types_do_not_leak, only_one_file_prefetches, bytes_are_copied_as_blocks,
+          files_say_what_they_are_for, nothing_is_marked_unfinished, no_path_of_one_machine]

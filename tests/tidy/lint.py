@@ -1,19 +1,26 @@
-#!/usr/bin/python3
-"""Runs ruff, mypy, shellcheck and clang-tidy on the files that the first release did not have (first-release.txt).
+"""Runs clang-format, clang-tidy, ruff, mypy and shellcheck on the files that first-release.txt does not name.
 
-  lint.py PYTHON_TOOLS CLANG_TIDY [FILE...]     after a release build, whose compiler options and headers clang-tidy takes
+  -m tidy.lint PYTHON_TOOLS CLANG_TIDY [FILE...]     clang-tidy takes its options and headers from the release build
+
+clang-tidy takes minutes, so a group of sources that has passed leaves a stamp, and runs again only after a change.
 """
 
 import json
 import os
 import re
+import shlex
 import subprocess
 import sys
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
+
+from tiers import stamps
 
 ROOT = Path(__file__).resolve().parents[2]
 WORK = Path("build/lint")
+TYPED_TESTS = re.compile(r"tests/tiers/(?!test_)")  # the runner is a program, so mypy checks it
 
 
 def new_files() -> list[str]:
@@ -33,8 +40,9 @@ def sources_of(entry: dict[str, str]) -> list[str]:
     return [os.path.relpath(name) for name in names]
 
 
-def write_groups(files: list[str]) -> list[str]:
-    """Groups these sources as the build does, each one once, and writes how the groups are compiled."""
+def write_groups(files: list[str]) -> tuple[list[dict[str, str]], list[str]]:
+    """Groups these sources as the build does, each one once, and writes how the groups are compiled.
+    Returns the groups, and the sources that the release build does not compile."""
     WORK.mkdir(parents=True, exist_ok=True)
     left = {name for name in files if name.endswith(".cc")}
     entries: list[dict[str, str]] = []
@@ -52,21 +60,19 @@ def write_groups(files: list[str]) -> list[str]:
             command += " -U__cpp_constexpr_dynamic_alloc"
         entries.append({"directory": entry["directory"], "file": str(group), "command": command})
     (WORK / "compile_commands.json").write_text(json.dumps(entries))
-    return [entry["file"] for entry in entries] + sorted(left)
+    return entries, sorted(left)
 
 
-def commands(tools: str, clang_tidy: str, chosen: list[str]) -> list[list[str]]:
-    new = new_files()
-    files = chosen or new
-    python = [name for name in files if name.endswith(".py")]
-    headers = "|".join(re.escape(name) for name in new if name.endswith((".h", ".cc")))
-    runs = [([f"{tools}/ruff", "check", "--no-cache", "--quiet", "--output-format=concise"], python),
-            ([f"{tools}/mypy", "--strict", f"--cache-dir={WORK}/mypy"],
-             [name for name in python if not name.startswith("tests/")]),
-            (["shellcheck"], list(filter(is_shell, files)))]
-    runs += [([clang_tidy, "--quiet", f"-p={WORK}", f"--header-filter=({headers})$"], [name])
-             for name in write_groups(files)]
-    return [command + names for command, names in runs if names]
+def stamp_of(group: dict[str, str], new: list[str], version: str) -> stamps.Stamp:
+    """By everything that clang-tidy reads for the group, and by the files of which it reports."""
+    command = shlex.split(re.sub(r" -o \S+", "", group["command"]))
+    rule = subprocess.run([*command, "-M"], cwd=group["directory"], capture_output=True, text=True, check=False).stdout
+    paths = [Path(group["directory"], name) for name in shlex.split(rule.replace("\\\n", " "))[1:]]
+    # The group's own number and the checkout's place change nothing.
+    read = [os.path.relpath(path) if path.is_relative_to(ROOT) else str(path) for path in paths[1:]]
+    options = [word.replace(str(ROOT), "") for word in command if word != group["file"]]
+    reported = sorted(set(read) & set(new))
+    return stamps.Stamp("clang-tidy", stamps.tree_hash(ROOT, [".clang-tidy", *read], version, *options, *reported))
 
 
 def passes(command: list[str]) -> bool:
@@ -76,11 +82,39 @@ def passes(command: list[str]) -> bool:
     return done.returncode == 0
 
 
+def checks(tools: str, clang_tidy: str, chosen: list[str]) -> list[Callable[[], bool]]:
+    new = new_files()
+    files = chosen or new
+    headers = "|".join(re.escape(name) for name in new if name.endswith((".h", ".cc")))
+    tidy = [clang_tidy, "--quiet", f"-p={WORK}", f"--header-filter=({headers})$"]
+    version = subprocess.check_output([clang_tidy, "--version"], text=True)
+
+    def group_passes(group: dict[str, str]) -> bool:
+        stamp = stamp_of(group, new, version)
+        if stamp.exists():
+            return True
+        if not passes([*tidy, group["file"]]):
+            return False
+        stamp.leave()
+        return True
+
+    python = [name for name in files if name.endswith(".py")]
+    groups, alone = write_groups(files)
+    runs = [(["clang-format", "--dry-run", "--Werror"], [name for name in files if name.endswith((".cc", ".h", ".proto"))]),
+            ([f"{tools}/ruff", "check", "--no-cache", "--quiet", "--output-format=concise"], python),
+            ([f"{tools}/mypy", "--strict", f"--cache-dir={WORK}/mypy"],
+             [name for name in python if not name.startswith("tests/") or TYPED_TESTS.match(name)]),
+            (["shellcheck"], list(filter(is_shell, files))),
+            *((tidy, [name]) for name in alone)]
+    return [*(partial(passes, command + names) for command, names in runs if names),
+            *(partial(group_passes, group) for group in groups)]
+
+
 def main() -> int:
     os.chdir(ROOT)
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        results = list(pool.map(passes, commands(sys.argv[1], sys.argv[2], sys.argv[3:])))
-    print(f"{results.count(True)} passed, {results.count(False)} failed")
+        results = list(pool.map(lambda check: check(), checks(sys.argv[1], sys.argv[2], sys.argv[3:])))
+    print(f"{results.count(True)} of {len(results)} checks passed")
     return 0 if all(results) else 1
 
 

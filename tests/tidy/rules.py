@@ -3,6 +3,7 @@
 # Folder -> the folders that it may include and link, besides itself.
 ALLOWED = {
     "node/base": [],
+    "node/memory": ["node/base"],
     "node/slots": ["node/base"],
     "node/resp": ["node/base"],
     "node/store": ["node/base", "node/slots"],
@@ -20,7 +21,8 @@ ALLOWED = {
     "node/net": ["node/base", "node/config", "node/resp"],
     "node/files": ["node/base"],
     "node/oplog": ["node/base", "node/config"],
-    "node/dataset": ["node/base", "node/config", "node/resp", "node/slots", "node/store", "node/rdb", "node/commands"],
+    "node/dataset": ["node/base", "node/config", "node/resp", "node/slots", "node/store", "node/rdb", "node/commands",
+                     "node/files"],
     "node/replication": ["node/base", "node/dataset", "node/oplog", "node/net", "node/files", "node/config", "node/resp",
                          "node/slots", "node/store", "node/rdb", "node/cluster", "node/commands", "node/metrics"],
     # With node/files, since it keeps the record of its last order on disk.
@@ -31,7 +33,7 @@ ALLOWED = {
     "node/runtime": ["node/base", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing",
                      "node/config", "node/acl", "node/metrics", "node/rdb", "node/scripting", "node/commands",
                      "node/machine", "node/net", "node/files", "node/oplog", "node/dataset", "node/replication",
-                     "node/migration", "node/persistence"],
+                     "node/migration", "node/persistence", "node/memory"],
     "node/admin": ["node/base", "node/files", "node/slots", "node/cluster", "node/config", "node/metrics"],
     "node/supervise": ["node/base"],
     "node/app": ["node"],
@@ -42,26 +44,28 @@ ALLOWED = {
     "operator/backend/local": ["node/base", "node/slots", "node/config", "node/machine", "node/supervise", "operator/model",
                                "operator/backend"],
     "operator/backend/kubernetes/api": ["node/base", "operator/model", "operator/backend"],
-    "operator/backend/kubernetes": ["node/base", "node/slots", "operator/model", "operator/backend",
+    "operator/backend/kubernetes": ["node/base", "node/slots", "node/config", "operator/model", "operator/backend",
                                     "operator/backend/kubernetes/api"],
     "operator/app": ["node/base", "node/slots", "node/metrics", "node/supervise", "operator"],
 }
 
 # The parts of node/runtime are one library. Part -> the parts that it may not include.
 WALLS = {
-    "node/runtime/worker": ["node/runtime/router", "node/runtime/control"],
-    "node/runtime/router": ["node/runtime/control"],
+    "node/runtime/state": ["node/runtime/worker", "node/runtime/router", "node/runtime/control", "node/runtime/node.h"],
+    "node/runtime/worker": ["node/runtime/router", "node/runtime/control", "node/runtime/node.h"],
+    "node/runtime/router": ["node/runtime/control", "node/runtime/node.h"],
     "node/runtime/control": ["node/runtime/router"],
     "node/runtime/node.h": ["node/runtime/router", "node/runtime/control"],
 }
 
 # Folders that compute only: time is passed in, effects are returned. They may link each other, and nothing else of ours
 # but node/base, whose log and random sources they may not include.
-PURE = ["node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing", "node/config",
+PURE = ["node/memory", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing", "node/config",
         "node/acl", "operator/model", "operator/plan"]
 
 # Headers of node/base that are not for pure folders.
-IMPURE_BASE_HEADERS = ["node/base/clock.h", "node/base/descriptor.h", "node/base/log.h", "node/base/wakeup.h"]
+IMPURE_BASE_HEADERS = ["node/base/clock.h", "node/base/descriptor.h", "node/base/directory_sync.h", "node/base/log.h",
+                       "node/base/memory_limit.h", "node/base/wakeup.h"]
 
 # Libraries that only compute.
 PURE_LIBRARIES = ("fmt/", "openssl/crypto.h", "openssl/sha.h", "nlohmann/", "yaml-cpp/", "re2/", "xxhash.h")

@@ -9,6 +9,8 @@ import subprocess
 from integration.lib.resp import encode
 from integration.lib.server import die_with_parent
 
+from .cpu import cpu_seconds
+
 CLIENTS = 50
 TIMEOUT_SECONDS = 900
 LOAD_BYTES = 1 << 20  # their replies fit into the sockets' buffers
@@ -42,9 +44,9 @@ def benchmark(port, command, **options):
 
 def measure(server, command, **options):
     """Runs the load and divides the server's CPU time, all of its threads, by the operations."""
-    before = server.cpu_seconds()
+    before = cpu_seconds(server.process.pid)
     run = benchmark(server.port, command, **options)
-    return Measured((server.cpu_seconds() - before) / options["operations"] * 1e6, *run)
+    return Measured((cpu_seconds(server.process.pid) - before) / options["operations"] * 1e6, *run)
 
 
 def medians(runs):

@@ -1,4 +1,4 @@
-"""Real cluster clients through a failover, with and without TLS. `./dev test` builds the programs into
+"""Real cluster clients through a failover, with and without TLS. `./dev deps clients` builds the programs into
 build/clients; what they do is told in README.md here."""
 
 import json
@@ -8,6 +8,7 @@ import tempfile
 import threading
 
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.server import ROOT
 from integration.lib.tls import Certificates
 from integration.lib.wait import until
@@ -65,6 +66,7 @@ class Program:
         self._process.stderr.close()
 
 
+@slow
 class Clients(Case):
     """All programs at once against one cluster, and one primary killed under them."""
 

@@ -32,6 +32,8 @@ DELIBERATE = [
     ("XSETID", "XSETID s 5-1", "7.2 knows that a deleted entry had a greater id"),
     ("XREAD", "XREAD STREAMS s 0 1", "the text of 7.2"),
     ("XREADGROUP's options and errors", "XREADGROUP GROUP g c STREAMS s s >", "the text of 7.2"),
+    ("XGROUP CREATE", "xinfo groups s", "a group before the first entry has all entries to read, whatever ENTRIESREAD said"),
+    ("what is known of a group's lag", "xinfo groups s", "7.0 does not count the unread entries that were deleted or trimmed"),
     ("fields of 7.2", "types XINFO CONSUMERS s g", "7.2 tells for how long a consumer got nothing"),
     ("fields of 7.2", "types XINFO STREAM s FULL", "7.2 tells when a consumer last got something"),
     ("ACL CAT by category", "sorted ACL CAT HASH", "fields that expire came with 7.4 and 8.0"),

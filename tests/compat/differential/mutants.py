@@ -26,7 +26,8 @@ RUN_SECONDS = 600  # limit for one mutant's commands on a busy machine
 
 def prepare(tree, jobs):
     planted.copy(tree, COPIED)
-    (tree / "CMakePresets.json").write_bytes((planted.ROOT / "CMakePresets.json").read_bytes())
+    for name in ("CMakePresets.json", "version.txt"):
+        (tree / name).write_bytes((planted.ROOT / name).read_bytes())
     lines = (planted.ROOT / "CMakeLists.txt").read_text().splitlines()
     kept = [line for line in lines if line.strip() not in {f"add_subdirectory({part})" for part in LEFT_OUT}]
     (tree / "CMakeLists.txt").write_text("\n".join(kept) + "\n")

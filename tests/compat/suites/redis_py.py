@@ -7,6 +7,7 @@ import tempfile
 
 from . import fetch
 from .report import FAILED
+from integration.lib import ports
 from integration.lib.cluster import Cluster
 
 VERSION = "8.1.0"
@@ -29,6 +30,9 @@ def prepare():
 def run(kind, exclusions, only=None):
     """Runs the files (all by default) against a cluster of that kind of servers: {test: (outcome, text)}."""
     cluster = Cluster(3, 1, [kind] * 6, enable_debug_command="yes")
+    # test_address_remap expects the nodes on six ports in a row.
+    for port, server in enumerate(cluster.servers, ports.take_block(len(cluster.servers))):
+        server.port = port
     try:
         return run_files(cluster.start().form().servers[0].port, only or files_of(TOPICS), "onlynoncluster", exclusions)
     finally:

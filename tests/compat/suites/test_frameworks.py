@@ -4,8 +4,10 @@ import unittest
 
 from compat.suites import frameworks
 from compat.suites.report import Exclusions, Report
+from integration.lib.marks import slow
 
 
+@slow
 class Frameworks(unittest.TestCase):
     def test_they_work_while_a_primary_dies(self):
         report = Report(frameworks.run(None, None, frameworks.QUICK), Exclusions("frameworks"))

@@ -4,9 +4,11 @@ import unittest
 
 from compat.suites import redis_py
 from compat.suites.report import Exclusions, Report
+from integration.lib.marks import slow
 from integration.lib.server import SUBJECT
 
 
+@slow
 class RedisPy(unittest.TestCase):
     def test_cluster(self):
         exclusions = Exclusions("redis-py")

@@ -14,11 +14,12 @@ from compat.differential.generator import campaign, servers, valkey
 from compat.differential.generator.player import Player, encode
 from compat.valkey.held import expect_same_data, kill_without_data
 from integration.lib.case import Case
+from integration.lib.marks import length, slow
 from integration.lib.server import GUCCHO, VALKEY
 from integration.lib.slots import slot_of
 from integration.lib.wait import until
 
-SECONDS = int(os.environ.get("GUCCHO_TEST_SECONDS", "180"))
+SECONDS = length("GUCCHO_TEST_SECONDS", 0, 180)  # each fault comes at least once
 SEED = int(os.environ.get("GUCCHO_TEST_SEED", "400"))
 TAGS = ("aa", "c", "a")  # one for each shard
 BATCH = 600
@@ -70,6 +71,7 @@ class Shard:
         self.commands += len(requests)
 
 
+@slow
 class MixedSoak(Case):
     def test_each_pair_holds_the_same_data(self):
         lone = servers.one_node_cluster(VALKEY)

@@ -10,6 +10,7 @@ from pathlib import Path
 from compat import moving
 from compat.valkey.held import expect_same_data
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.server import GUCCHO, ROOT, VALKEY
 from integration.lib.slots import names_in
 from integration.lib.wait import until
@@ -99,6 +100,7 @@ class Moving(Case):
             server.remove()
         cluster.wait_healthy()
 
+    @slow
     def test_a_cluster_of_valkey_becomes_ours_and_valkeys_again(self):
         cluster = self.cluster(3, 1, kinds=[VALKEY] * 6, **SETTINGS)
         with self.checking_load(cluster.servers[0], names_in(0, 16383, 30)) as load:

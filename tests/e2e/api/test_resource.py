@@ -7,6 +7,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
+from e2e.lib import kstatus
 from e2e.lib.api_server import ApiServer
 from e2e.lib.kubectl import until
 
@@ -45,6 +46,11 @@ class Resource(unittest.TestCase):
         for sample in samples:
             with self.subTest(sample.name):
                 self.server.kubectl("create", "--filename", str(sample), "--validate=strict")
+
+    def test_deployment_tools_wait_for_a_resource_that_no_operator_has_seen(self) -> None:
+        self.server.kubectl.apply({"apiVersion": "guccho.io/v1", "kind": "RedisCluster", "metadata": {"name": "unseen"},
+                                   "spec": {"primaries": 1}})
+        self.assertRegex(kstatus.verdict(self.server.kubectl.get("rdc", "unseen")), "^InProgress")
 
     def test_it_judges_by_the_table(self) -> None:
         for case in json.loads(CASES.read_text()):

@@ -1,6 +1,5 @@
 """Machines and operators fail while clients write and read."""
 
-import os
 import signal
 import time
 from collections.abc import Callable
@@ -9,6 +8,8 @@ from e2e.lib.clusters import SYSTEM, ClusterCase
 from e2e.lib.kubectl import Object
 from e2e.lib.kubernetes import ready, until
 from e2e.lib.load import Load
+from integration.lib.goals import allowed, expect_in_time
+from integration.lib.marks import by_hand, length
 
 RUNS_ALONE = True  # it takes machines and the operator from all others
 
@@ -16,7 +17,7 @@ GAP = 2.0  # seconds in which writes may stand still
 LEASE = DEPLOYMENT = "guccho-operator"
 LEADS_SECONDS = 20  # until another operator leads
 RETURN_SECONDS = 60  # until an operator that was away has mended everything
-AWAY_SECONDS = int(os.environ.get("GUCCHO_TEST_AWAY_SECONDS", "10"))  # 120 by hand
+AWAY_SECONDS = length("GUCCHO_TEST_AWAY_SECONDS", 10, 120)
 THAWED_SECONDS = 5  # several rounds of an operator
 
 
@@ -45,13 +46,43 @@ class Machines(ClusterCase):
                     mend(machine)
                 self.wait_replaced(primary, seconds=240)
                 self.wait_settled(6, seconds=240)
-            self.assertLess(gap(load), GAP)
+            expect_in_time(f"longest gap, machine {way}", gap(load), GAP)
             self.expect_right(load)
 
     def power_off(self, machine: str) -> None:
         """Returns once the cluster knows."""
         self.kubernetes.power_off(machine)
         until(lambda: not ready(self.kubectl.get("node", machine)), 60, f"{machine} is missed")
+
+
+@by_hand
+class Majority(ClusterCase):
+    def test_it_is_replaced_when_its_machine_is_out_of_service_and_spread_when_there_is_room(self) -> None:
+        spare = self.kubernetes.nodes()[0]
+        self.kubectl("cordon", spare)
+        self.addCleanup(self.kubernetes.uncordon, spare)
+        self.make(primaries=3, replicasPerPrimary=1)
+        self.wait_settled(6)
+        machines = self.machines_of_primaries()
+        crowded = max(machines, key=machines.count)
+        writer = next(pod for pod in self.pods("guccho.io/cluster=shop") if pod["spec"]["nodeName"] != crowded)
+        self.kubernetes.execute(writer, "sh", "-c", "seq 100 | sed 's/.*/SET & &/' | guccho-cli -p 6380")
+        self.kubernetes.power_off(crowded)
+        try:
+            until(lambda: not ready(self.kubectl.get("node", crowded)), 60, f"{crowded} is missed")
+            self.kubectl("taint", "node", crowded, "node.kubernetes.io/out-of-service=off:NoExecute")
+            self.assertEqual(self.wait_condition("DataLost", seconds=180)["reason"], "MajorityLost")
+            self.wait_condition("Ready")
+        finally:
+            self.kubectl.attempt("taint", "node", crowded, "node.kubernetes.io/out-of-service-")
+            self.kubernetes.power_on(crowded)
+        self.assertEqual(self.kubernetes.execute(writer, "guccho-cli", "-p", "6380", "DBSIZE").strip(), "100")
+        self.kubernetes.uncordon(spare)
+        until(lambda: len(set(self.machines_of_primaries())) == 3, 180, "each primary has a machine of its own")
+        self.wait_settled(6)
+
+    def machines_of_primaries(self) -> list[str]:
+        return [node["machine"] for node in self.status()["nodes"] if node.get("slots")]
 
 
 class Operators(ClusterCase):
@@ -62,9 +93,6 @@ class Operators(ClusterCase):
     def run_operators(self, count: int) -> None:
         self.kubectl("scale", "deployment", DEPLOYMENT, f"--replicas={count}", "--namespace", SYSTEM)
         until(lambda: len(self.operators()) == count and all(map(ready, self.operators())), 60, f"{count} operators run")
-
-    def operators(self) -> list[Object]:
-        return self.kubectl.items("pods", "--namespace", SYSTEM, "--selector", "app.kubernetes.io/name=guccho-operator")
 
     def leader(self) -> Object:
         """The operator that holds the Lease."""
@@ -98,7 +126,9 @@ class Operators(ClusterCase):
             time.sleep(AWAY_SECONDS)
             self.expect_clean(load, GAP)
             self.run_operators(1)
-            self.wait_settled(6, seconds=RETURN_SECONDS)
+            begin = time.monotonic()
+            self.wait_settled(6, seconds=allowed(RETURN_SECONDS))
+            expect_in_time("an operator that returned mends the cluster", time.monotonic() - begin, RETURN_SECONDS)
         self.expect_clean(load, GAP)
 
     def suspend_leader(self) -> None:
@@ -108,8 +138,10 @@ class Operators(ClusterCase):
         name = first["metadata"]["name"]
         self.kubernetes.signal(first, signal.SIGSTOP)
         try:
-            self.scale(3)
-            until(lambda: self.leader()["metadata"]["name"] != name, LEADS_SECONDS, "another operator leads")
+            self.take_back(3)
+            begin = time.monotonic()
+            until(lambda: self.leader()["metadata"]["name"] != name, allowed(LEADS_SECONDS), "another operator leads")
+            expect_in_time("another operator leads", time.monotonic() - begin, LEADS_SECONDS)
         finally:
             self.kubernetes.signal(first, signal.SIGCONT)
         self.wait_settled(6, seconds=180)

@@ -4,9 +4,11 @@ import time
 
 from e2e.lib.clusters import CHART, SYSTEM, ClusterCase, helm, install_operator
 from e2e.lib.kubernetes import until
+from integration.lib.goals import allowed, expect_in_time
 
 RUNS_ALONE = True  # it takes the operator from all others
 RELEASE = "guccho"
+GONE_SECONDS = 30
 
 
 class Installation(ClusterCase):
@@ -47,9 +49,9 @@ class Installation(ClusterCase):
             begin = time.monotonic()
             self.kubectl("delete", "namespace", elsewhere, "--wait=false")
             self.kubectl("delete", "rdc", "shop", "--namespace", self.namespace, "--timeout=30s")
-            until(lambda: not self.pods("guccho.io/cluster=shop"), 30, "its pods are gone")
-            self.kubectl("wait", "--for=delete", f"namespace/{elsewhere}", "--timeout=30s")
-            self.assertLess(time.monotonic() - begin, 30)
+            until(lambda: not self.pods("guccho.io/cluster=shop"), allowed(GONE_SECONDS), "its pods are gone")
+            until(lambda: elsewhere not in self.kubectl("get", "namespaces"), allowed(GONE_SECONDS), f"{elsewhere} is gone")
+            expect_in_time("a cluster and a namespace are gone", time.monotonic() - begin, GONE_SECONDS)
         finally:
             install_operator(RELEASE)
 

@@ -15,7 +15,7 @@ class Scaling(ClusterCase):
             self.assertEqual(sorted(self.slots()), [3276, 3277, 3277, 3277, 3277])
             # Taken back half-way.
             self.scale_half_way(3)
-            self.scale(5)
+            self.take_back(5)
             self.wait_settled(10, seconds=240)
             self.assertEqual(sorted(self.slots()), [3276, 3277, 3277, 3277, 3277])
             self.scale(3)

@@ -11,13 +11,18 @@ from e2e.lib.monitoring import KINDS, Prometheus, definition
 
 EVERYTHING = "metrics.podMonitor.enabled=true,metrics.prometheusRule.enabled=true,metrics.dashboards.enabled=true"
 THRESHOLD = re.compile(r"\s(?:==|!=|>=|<=|>|<)\s[\d.]+(?:\s\*\s[\d.]+)*")
+# Matchers on a state that a healthy cluster is not in, and on conditions that a status may leave out while they are False.
+STATE = re.compile(r'\b(reason|status|maxmemory_policy|slave_state|'
+                   r'condition(?=="(?:Reconciling|Stalled|DrainBlocked|ForeignKeys)"))'
+                   r'(?:=~|!=|=)"[^"]*"')
+SELECTOR = re.compile(r"(?<![:\w])(?:(?:guccho|redis)_\w+|up(?={))(?:{[^}]*})?")
 
 
-def always_true(expression: str) -> str:
-    """The expression for a cluster in whatever state: without its thresholds, and with what it must not find as something
-    that it must."""
-    text = THRESHOLD.sub("", " ".join(expression.split()))
-    return text.replace(" unless ", " and ").replace(" or vector(0)", "").replace("absent(", "max(")
+def always_true(expression: str) -> list[str]:
+    """The expression for a cluster in whatever state: without its thresholds, and with `and` for `unless`. Each of its
+    selectors follows, since `or` would hide one that finds nothing."""
+    text = STATE.sub(r'\1=~".*"', THRESHOLD.sub("", " ".join(expression.split())))
+    return [text.replace(" unless ", " and ").replace(" or vector(0)", "").replace("absent(", "max("), *SELECTOR.findall(text)]
 
 
 class Watching(ClusterCase):
@@ -35,10 +40,11 @@ class Watching(ClusterCase):
         rendered = helm("template", "guccho", CHART, "--set", EVERYTHING, "--show-only", "templates/metrics.yaml")
         until(lambda: self.kubectl("apply", "--server-side", "--filename", "-", given=rendered), 30, "the kinds are served")
         self.addCleanup(self.kubectl, "delete", "--ignore-not-found", "--filename", "-", given=rendered)
-        self.make(primaries=3, resources={**REQUESTS, "limits": {"memory": "256Mi"}})
+        self.make(primaries=3, resources={**REQUESTS, "limits": {"memory": "256Mi"}},
+                  persistence={"mode": "log", "storage": {"size": "1Gi", "storageClassName": "local"}})
         self.wait_settled(6)
         with self.load(), Prometheus(self.kubernetes, self.client(), SYSTEM) as prometheus:
-            missing = [*self.dashboard_queries(), *self.alerts(prometheus)]
+            missing = sorted({*self.dashboard_queries(), *self.alerts(prometheus)})
             self.assertGreater(len(missing), 40)
 
             problems = functools.partial(prometheus.problems, (self.namespace, SYSTEM))
@@ -50,7 +56,11 @@ class Watching(ClusterCase):
                 until(nothing_missing, 60, "every query returns series")
             except AssertionError:
                 self.fail("\n".join(["these return nothing:", *missing, *problems()]))
-            self.assertEqual(problems(), [])
+            # Each target has only its last scrape's health, and a busy machine lets a scrape time out.
+            try:
+                until(lambda: not problems(), 60, "every target is read, and every rule is evaluated")
+            except AssertionError:
+                self.assertEqual(problems(), [])
 
     def dashboard_queries(self) -> list[str]:
         boards = self.kubectl.items("configmaps", "--namespace", SYSTEM, "--selector", "grafana_dashboard=1")
@@ -59,7 +69,8 @@ class Watching(ClusterCase):
         for board in [json.loads(text) for each in boards for text in each["data"].values()]:
             queries = [target["expr"] for panel in board["panels"] for target in panel.get("targets", [])]
             queries += [self.values(variable) for variable in board["templating"]["list"] if variable["type"] == "query"]
-            found += [always_true(self.chosen(query)) for query in queries]
+            queries += [annotation["expr"] for annotation in board["annotations"]["list"]]
+            found += [each for query in queries for each in always_true(self.chosen(query))]
         return found
 
     def values(self, variable: Object) -> str:
@@ -78,4 +89,10 @@ class Watching(ClusterCase):
         return query
 
     def alerts(self, prometheus: Prometheus) -> list[str]:
-        return [always_true(rule["expr"]) for group in prometheus.rules for rule in group["rules"]]
+        """With its expression in place of each recorded series, which a healthy cluster does not have."""
+        rules = [rule for group in prometheus.rules for rule in group["rules"]]
+        queries = [rule["expr"] for rule in rules]
+        for rule in rules:
+            if "record" in rule:
+                queries = [query.replace(rule["record"], f"({rule['expr']})") for query in queries]
+        return [each for query in queries for each in always_true(query)]

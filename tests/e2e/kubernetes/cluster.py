@@ -1,6 +1,7 @@
 """Starts and ends a cluster of this machine, its nodes, and what they run. Needs root."""
 
 import contextlib
+import fcntl
 import json
 import os
 import shutil
@@ -38,10 +39,13 @@ class Cluster:
         return {name: Process(*identity) for name, identity in state.items()}
 
     def _write_state(self, **changes: Process | None) -> None:
-        state = {**self._read_state(), **changes}
-        new = self.instance.state.with_suffix(".new")
-        new.write_text(json.dumps({name: [one.pid, one.start_time] for name, one in state.items() if one}))
-        new.replace(self.instance.state)
+        # Nodes start in threads, and tests in other processes switch them off and on. Without the lock one loses its entry.
+        with open(self.instance.state.with_suffix(".lock"), "w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            state = {**self._read_state(), **changes}
+            new = self.instance.state.with_suffix(".new")
+            new.write_text(json.dumps({name: [one.pid, one.start_time] for name, one in state.items() if one}))
+            new.replace(self.instance.state)
 
     def first_process(self, name: str = "box") -> Process | None:
         """Of the whole cluster or of a node; None when it is off."""
@@ -162,10 +166,13 @@ class Cluster:
                 raise RuntimeError(f"after {seconds:.0f} s not ready: {missing}\n{done.stderr}")
             time.sleep(0.1)
 
-    def load(self, archive: Path) -> None:
-        """Gives an image to all nodes that run."""
+    def load(self, archive: Path, whole: bool = False) -> None:
+        """Gives an image to all nodes that run. `whole`: with its layer of packages, which the nodes may lack."""
         part = self.instance.folder / "image.tar"
-        images.changed_part(images.Archive(archive), part)
+        if whole:
+            shutil.copy(archive, part)
+        else:
+            images.changed_part(images.Archive(archive), part)
         running = [node for node in NODES if self.first_process(node.name)]
         with ThreadPoolExecutor() as pool:
             list(pool.map(self._import, running))

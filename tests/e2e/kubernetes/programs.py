@@ -6,19 +6,15 @@ kubernetes (with coredns), kubectl, helm and pause.
 
 import fcntl
 import hashlib
-import os
 import shutil
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
+from tiers.stamps import cache
+
 RECIPE = Path(__file__).with_name("programs")
-
-
-def cache() -> Path:
-    """Where the project keeps what takes long to make and belongs to no checkout."""
-    return Path(os.environ.get("XDG_CACHE_HOME") or Path("~/.cache").expanduser()) / "guccho"
 
 
 def folder() -> Path:

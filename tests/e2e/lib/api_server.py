@@ -24,7 +24,8 @@ START_SECONDS = 120  # three seconds, when nobody else uses the machine
 class ApiServer:
     """Use it as `with ApiServer() as server:`; `server.kubectl` is its administrator."""
 
-    def __init__(self) -> None:
+    def __init__(self, *flags: str) -> None:
+        self._flags = flags  # more for kube-apiserver
         self.folder = Path(tempfile.mkdtemp(prefix="guccho-api-"))
         self._processes: list[subprocess.Popen[bytes]] = []
         self.port, etcd, peers = ports.take(3)
@@ -48,7 +49,7 @@ class ApiServer:
         self._credentials.write_tokens()
         self._run("etcd", control_plane.etcd(self._place))
         self._run("kube-apiserver", control_plane.api_server(
-            self._place, "--bind-address=127.0.0.1", "--authorization-mode=RBAC", f"--cert-dir={self.folder}",
+            self._place, "--bind-address=127.0.0.1", "--authorization-mode=RBAC", f"--cert-dir={self.folder}", *self._flags,
             "--endpoint-reconciler-type=none",  # nobody could reach 127.0.0.1 as the service `kubernetes`
             "--disable-admission-plugins=ServiceAccount"))  # no controller makes the accounts that it waits for
         deadline = time.monotonic() + START_SECONDS

@@ -8,6 +8,7 @@ import tempfile
 from pathlib import Path
 
 from e2e.kubernetes import programs
+from integration.lib.goals import expect_in_time
 
 from . import kubernetes
 from .case import Case
@@ -18,6 +19,7 @@ from .pods import sleeper
 DEPLOY = Path(__file__).parents[3] / "deploy"
 SYSTEM = "guccho-system"
 CLIENT = "client"
+READY_SECONDS = 180  # five tests form their clusters at once; test_readme.py has the goal for one
 # Without a request, a node gets what the other pods leave, and the tests keep all processors busy.
 REQUESTS = {"requests": {"cpu": "100m"}}
 
@@ -25,10 +27,10 @@ REQUESTS = {"requests": {"cpu": "100m"}}
 CHART = str(DEPLOY / "helm" / "guccho-operator")
 
 
-def install_operator(release: str = "guccho") -> None:
-    """By its Helm chart, with the image that was loaded into the nodes."""
-    repository, _, tag = kubernetes.IMAGE.rpartition(":")
-    helm("upgrade", "--install", release, CHART, "--create-namespace", "--wait", "--timeout", "60s",
+def install_operator(release: str = "guccho", chart: str = CHART, image: str = kubernetes.IMAGE) -> None:
+    """By its Helm chart, with an image that was loaded into the nodes."""
+    repository, _, tag = image.rpartition(":")
+    helm("upgrade", "--install", release, chart, "--create-namespace", "--wait", "--timeout", "60s",
          "--set", f"image.repository={repository}", "--set-string", f"image.tag={tag}")
 
 
@@ -52,12 +54,15 @@ class ClusterCase(Case):
         super().setUp()
         the_operator()
 
+    def operators(self) -> list[Object]:
+        return self.kubectl.items("pods", "--namespace", SYSTEM, "--selector", "app.kubernetes.io/name=guccho-operator")
+
     def resource(self, name: str = "shop", **spec: object) -> Object:
         """A RedisCluster of this test's namespace."""
         return {"apiVersion": "guccho.io/v1", "kind": "RedisCluster", "metadata": {"name": name},
                 "spec": {"resources": REQUESTS, **spec}}
 
-    def make(self, name: str = "shop", seconds: float = 60, **spec: object) -> None:
+    def make(self, name: str = "shop", seconds: float = READY_SECONDS, **spec: object) -> None:
         """Applies it and waits until it is Ready."""
         self.apply(self.resource(name, **spec))
         self.wait_condition("Ready", name, seconds)
@@ -101,19 +106,22 @@ class ClusterCase(Case):
         return [size for _, size in sorted(sizes.items())]
 
     def scale_half_way(self, primaries: int, name: str = "shop") -> None:
-        """Until some slots have moved, and others are still to move. The status is written too seldom to tell."""
+        """Until slots move, and so slowly that they do not get far. take_back() ends that."""
         orders = ["events", "--namespace", self.namespace, "--field-selector", f"reason=MoveSlots,involvedObject.name={name}"]
 
         def ordered() -> int:
             return sum(event.get("count") or 1 for event in self.kubectl.items(*orders))
         before = ordered()
-        self.scale(primaries, name)
-        kubernetes.until(lambda: ordered() > before + 2, 60, f"slots of {name} move")
+        self.patch(name, primaries=primaries, slotMoves={"bytesPerSecond": 100})
+        kubernetes.until(lambda: ordered() > before, 60, f"slots of {name} move", every=0.1)
+
+    def take_back(self, primaries: int, name: str = "shop") -> None:
+        self.patch(name, primaries=primaries, slotMoves=None)
 
     def node(self, role: str, shard: int = 0, name: str = "shop") -> Object:
         """The pod that is the primary, or a replica, of a shard."""
-        each = next(each for each in self.status(name)["nodes"] if each["shard"] == shard and each["role"] == role)
-        return self.pod(f"{name}-{shard}-{each['ordinal']}")
+        found = [each for each in self.status(name)["nodes"] if each["shard"] == shard and each["role"] == role]
+        return self.pod(f"{name}-{shard}-{found[0]['ordinal']}")  # until() takes an IndexError for "not yet"
 
     def wait_replaced(self, old: Object, name: str = "shop", seconds: float = 120) -> None:
         """Another process runs in this pod's place and is in sync: its shard can lose a node again."""
@@ -152,8 +160,8 @@ class ClusterCase(Case):
     def expect_clean(self, load: Load, gap: float) -> None:
         """No error, no wrong value, and writes never stood still for longer than this."""
         self.expect_right(load)
-        self.assertLess(load.longest_gap, gap,
-                        f"{load.longest_wait:.1f} s on one connection ({load.slowest}); {load.reconnects} broke")
+        expect_in_time("longest gap between writes", load.longest_gap, gap,
+                       f"{load.longest_wait:.1f} s on one connection ({load.slowest}); {load.reconnects} broke")
 
     def expect_right(self, load: Load) -> None:
         """No error, and no wrong value."""

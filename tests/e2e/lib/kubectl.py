@@ -13,7 +13,7 @@ from e2e.kubernetes import programs
 Object = dict[str, Any]
 Seen = TypeVar("Seen")
 COMMAND_SECONDS = 120
-POLL_SECONDS = 0.1
+POLL_SECONDS = 0.5  # each look starts kubectl, which takes a tenth of a second of CPU from the cluster
 
 
 class Refused(AssertionError):
@@ -24,7 +24,7 @@ class Timeout(AssertionError):
     """A condition did not become true in time; the text says which, and what was seen last."""
 
 
-def until(condition: Callable[[], Seen], seconds: float, what: str) -> Seen:
+def until(condition: Callable[[], Seen], seconds: float, what: str, every: float = POLL_SECONDS) -> Seen:
     """Polls condition() until it returns something true, and returns that. An answer of kubectl that is an error counts
     as "not yet"."""
     deadline = time.monotonic() + seconds
@@ -39,7 +39,7 @@ def until(condition: Callable[[], Seen], seconds: float, what: str) -> Seen:
             shown = error
         if time.monotonic() > deadline:
             raise Timeout(f"after {seconds} s still not: {what} (last seen: {shown!r})")
-        time.sleep(POLL_SECONDS)
+        time.sleep(every)
 
 
 def _program() -> str:

@@ -9,6 +9,7 @@ from typing import Protocol
 
 from e2e.kubernetes import network
 from integration.lib import resp
+from integration.lib.marks import FULL_LENGTH
 
 from .cluster_client import ClusterClient
 from .kubectl import Object, until
@@ -18,6 +19,7 @@ KEYS = 50
 KEPT = 250  # keys of each client that are written once, and must be there at the end
 # A write that was acknowledged this long before a primary died had reached its replica.
 REPLICATED = 0.5
+PAUSE = 0 if FULL_LENGTH else 0.004  # seconds between a client's turns; at full speed the clients of one test take a processor
 
 
 class Client(Protocol):
@@ -87,7 +89,7 @@ class Load:
                 # A connection ends with the node that has it. What was in flight then may have taken effect or not.
                 with contextlib.suppress(OSError, EOFError), self._connect() as connection:
                     since = time.monotonic()
-                    while not self._stop.is_set():
+                    while not self._stop.wait(PAUSE):
                         turn += 1
                         written = f"kept:{turn}" if turn <= KEPT else turn % KEYS
                         if self._write(connection, f"{keys}:{written}", turn):

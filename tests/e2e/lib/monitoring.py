@@ -70,8 +70,9 @@ def _jobs(kubectl: Kubectl, monitor: Object) -> list[Object]:
         raise AssertionError(f"PodMonitor {name} finds no pod")
     jobs = []
     for number, endpoint in enumerate(monitor["spec"]["podMetricsEndpoints"]):
-        rules = [{"source_labels": rule["sourceLabels"], "target_label": rule["targetLabel"]}
-                 for rule in endpoint.get("relabelings", [])]
+        rules = [{"target_label": "job", "replacement": name}]
+        rules += [{"source_labels": rule["sourceLabels"], "target_label": rule["targetLabel"]}
+                  for rule in endpoint.get("relabelings", [])]
         jobs.append({"job_name": f"podMonitor/{name}/{number}", "honor_labels": endpoint.get("honorLabels", False),
                      "scrape_interval": INTERVAL, "scrape_timeout": INTERVAL, "relabel_configs": rules,
                      "static_configs": [target for pod in pods for target in _targets(pod, endpoint["port"])]})

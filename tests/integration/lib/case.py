@@ -1,9 +1,13 @@
 """The base class of the tests: removes what it started, and shows the servers' logs when a test fails."""
 
+import os
+import re
 import unittest
 
 from .cluster import Cluster
 from .server import Server
+
+SANITIZER_REPORT = re.compile(r"(?:ERROR|WARNING): \w+Sanitizer|: runtime error: ")
 
 
 class Case(unittest.TestCase):
@@ -11,6 +15,15 @@ class Case(unittest.TestCase):
 
     def setUp(self):
         self._started = []
+
+    def tearDown(self):
+        """A sanitizer ends a node at its first report, which the test misses when it asks that node nothing more."""
+        for started in self._started:
+            for server in started.servers if isinstance(started, Cluster) else [started]:
+                if isinstance(server, Server) and os.path.isfile(server.log_path):
+                    log = server.log()
+                    if found := SANITIZER_REPORT.search(log):
+                        self.fail(f"{server}: {log[found.start():][:6000]}")
 
     def server(self, *arguments, **options):
         """A started server that ends with the test."""

@@ -103,11 +103,17 @@ class Connection:
                 return data
             data += more
 
-    def _fill(self):
-        more = self._socket.recv(65536)
-        if not more:
-            raise EOFError("the server closed the connection")
-        self._buffer += more
+    def _fill(self, lacking=1):
+        # Joined once: adding each part to the buffer would take half a minute for a reply of 64 MB.
+        parts = [self._buffer]
+        try:
+            while lacking > 0:
+                parts.append(self._socket.recv(65536))
+                if not parts[-1]:
+                    raise EOFError("the server closed the connection")
+                lacking -= len(parts[-1])
+        finally:
+            self._buffer = b"".join(parts)
 
     def _line(self):
         while True:
@@ -119,8 +125,8 @@ class Connection:
             self._fill()
 
     def _bytes(self, count):
-        while len(self._buffer) < self._at + count + 2:
-            self._fill()
+        if (lacking := self._at + count + 2 - len(self._buffer)) > 0:
+            self._fill(lacking)
         data = self._buffer[self._at:self._at + count]
         self._at += count + 2
         return data

@@ -13,6 +13,8 @@ from .wait import until
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 BINARIES = os.environ.get("GUCCHO_TEST_BINARIES", os.path.join(ROOT, "build", "release", "bin"))
+with open(os.path.join(ROOT, "version.txt")) as _file:
+    VERSION = _file.read().strip()
 
 START_SECONDS = 10.0
 STOP_SECONDS = 10.0
@@ -51,7 +53,9 @@ NODE_TIMEOUT_MS = 2000
 
 
 def kill_at_once(servers):
-    """SIGKILL to all before the end of any is waited for: nobody is left who could take over from another."""
+    """All stand still before the first is killed. A running node would see a closed socket and begin a failover."""
+    for server in servers:
+        server.freeze()
     for server in servers:
         server.process.kill()
     for server in servers:
@@ -77,6 +81,7 @@ class Server:
             self.directives.update(tls.directives())
         self.directives.update({name.replace("_", "-"): value for name, value in directives.items()})
         self.environment = {}  # beside that of the test
+        self.cgroup = None  # the file cgroup.procs of the control group in which it starts
         self.process = None
         self.frozen = False
 
@@ -104,10 +109,15 @@ class Server:
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen([self.kind.executable, conf, *arguments], stdin=subprocess.DEVNULL,
                                             stdout=log, stderr=log, cwd=self.cwd, start_new_session=True,
-                                            env={**os.environ, **self.environment}, preexec_fn=die_with_parent)
+                                            env={**os.environ, **self.environment}, preexec_fn=self._prepare_child)
         if wait:
             self.wait_up()
         return self
+
+    def _prepare_child(self):
+        die_with_parent()
+        if self.cgroup:
+            self.cgroup.write_text("0")
 
     def wait_up(self):
         until(self._answers, START_SECONDS, f"{self} answers PING")

@@ -11,7 +11,7 @@ int main() {
     std::set<std::string_view> names;
     for (size_t id = 0; id < command_id_count(); ++id) {
       const CommandSpec& spec = command_by_id(static_cast<uint16_t>(id));
-      if (scope_of(spec) == row.scope && spec.subcommands.empty()) names.insert(spec.full_name);
+      if (scope_row_of(spec) == &row && spec.subcommands.empty()) names.insert(spec.full_name);
     }
     fmt::print("{}\t{}\t{}\n", row.title, row.meaning, fmt::join(names, " "));
   }

@@ -1,6 +1,8 @@
 """How the replies of two servers are compared where bytes need not be equal. A comparison is a function of (redis' bytes,
 our bytes) that says whether they agree; it is asked only when they differ. Each has its reason here."""
 
+import re
+
 from .replies import elements, is_error, tree
 
 CLOCK_MS = 30_000  # how far the two may be apart in time: one was asked after the other
@@ -121,6 +123,14 @@ def _same_field(left, right):
 def stream_views(a, b):
     """Idle times and delivery times follow from the clock; the nodes of the tree are Redis' own; 7.2 has two more fields."""
     return _both_values(a, b) and _close(_without_newer(tree(a)), _without_newer(tree(b)))
+
+
+LAG = re.compile(rb"(\r\n(?:lag|entries-read)\r\n)[^\r]+\r\n")
+
+
+def same_but_for_the_lag(a, b):
+    """The unit test Stream.ALagIsTrueOrUnknown holds our lag to the truth, which neither peer always tells."""
+    return stream_views(*(LAG.sub(rb"\1:0\r\n", reply) for reply in (a, b)))
 
 
 def pending_entries(a, b):

@@ -14,6 +14,8 @@ NOT_PLAYED = {
                      "cluster|setslot", "cluster|slaves"], "changes the cluster, or needs other nodes: cases/, tests/integration"),
     **dict.fromkeys(["cluster|slot-stats CPU-USEC", "cluster|slot-stats NETWORK-BYTES-IN", "cluster|slot-stats NETWORK-BYTES-OUT"],
                     "each server's own figures: tests/integration"),
+    **dict.fromkeys(["cluster|migrateslots", "cluster|migrateslots SLOTSRANGE", "cluster|migrateslots NODE",
+                     "cluster|getslotmigrations", "cluster|cancelslotmigrations"], "needs other nodes: tests/integration"),
     "client|import-source ON": "refused by both", "client|kill NO": "SKIPME NO could end the connection",
     "migrate": "needs another server: cases/, compat/test_migrate",
     **dict.fromkeys(["save", "bgsave", "bgrewriteaof", "lastsave", "module|load", "module|loadex", "module|unload"],

@@ -3,6 +3,8 @@ written cases are in ../differences.py; these are the same differences, as rando
 
 from compat.differential.scores import by_value, has_scores
 
+from .compare import same_but_for_the_lag
+
 
 def _encoding(a, b):
     return (a[4:-2], b[4:-2]) in {(b"quicklist", b"listpack"), (b"hashtable", b"listpack"), (b"skiplist", b"listpack"), (b"embstr", b"int")}
@@ -24,7 +26,16 @@ def _least_rank(a, b):
     return b.startswith(b"-ERR value is out of range, value must between -9223372036854775807 and")
 
 
+def _arguments_first(a, b):
+    about_the_key = a.startswith((b":0\r", b":-1\r", b"-WRONGTYPE"))
+    return about_the_key and b.startswith((b"-ERR syntax error", b"-ERR value is not an integer"))
+
+
 DELIBERATE = [
+    *((name, _arguments_first, "Redis 8 and Valkey read all arguments before they look for the key")
+      for name in ("bitcount", "bitpos")),
+    *((name, same_but_for_the_lag, "7.0 does not count the unread entries that were deleted or trimmed")
+      for name in ("xinfo|groups", "xinfo|stream", "data")),
     ("lpos", _least_rank, "7.2 refuses a RANK that cannot be negated"),
     ("sort", _sort_get, "GET is allowed where all names are in one slot, as later"),
     ("sort_ro", _sort_get, "GET is allowed where all names are in one slot, as later"),

@@ -277,8 +277,8 @@ LINES = r"""
 0.3 command|docs {command}
 0.3 command|info {command}
 1 command|list [80 FILTERBY ( MODULE {word} | ACLCAT {category} | PATTERN {pattern} ) ]
-0.3 command|getkeys ( =MSET ( {str} {val} )* | =SET {str} {val} | =EVAL =x {keys:str} | =XREAD =STREAMS {streams} | =GET | =PING | =SORT {list} =STORE {list} | =ZUNIONSTORE {zset} {keys:zset} )
-0.3 command|getkeysandflags ( =MSET ( {str} {val} )* | =SET {str} {val} =GET | =EVAL =x {keys:str} | =BITFIELD {bit} =GET =u8 =0 | =SORT {list} =STORE {list} | =COPY {str} {str} )
+0.3 command|getkeys ( =MSET {str} {val} ( {str} {val} )* | =SET {str} {val} | =EVAL =x {keys:str} | =XREAD =STREAMS {streams} | =GET {str} {str} | =PING =x | =SORT {list} =STORE {list} | =ZUNIONSTORE {zset} {keys:zset} )
+0.3 command|getkeysandflags ( =MSET {str} {val} ( {str} {val} )* | =SET {str} {val} =GET | =EVAL =x {keys:str} | =BITFIELD {bit} =GET =u8 =0 | =SORT {list} =STORE {list} | =COPY {str} {str} )
 0.3 command|help
 0.3 cluster|keyslot {any}
 0.3 cluster|countkeysinslot {slot}

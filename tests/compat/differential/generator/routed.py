@@ -16,6 +16,9 @@ from .values import TYPES
 
 DATABASES = 3
 DATA_EVERY = 5  # batches
+# The router port sends these to all nodes, and refuses them inside MULTI.
+ORDERS = {"acl|deluser", "acl|setuser", "client|kill", "client|pause", "client|unpause", "config|resetstat", "config|rewrite",
+          "config|set", "slowlog|reset"}
 UNKNOWN_COMMAND = [b"REFUSED"]  # as the refusal does, it spoils a transaction
 
 
@@ -39,11 +42,10 @@ def sort_by_other_keys(g):
                  plain("del", source)])
 
 
-def is_played(unit, several_primaries):
-    """A client that says READONLY asks for a replica's stale data. A script may call CLUSTER as on the cluster port, and
-    sees the keys of its own primary only."""
-    not_in_scripts = ("cluster", "dbsize", "keys") if several_primaries else "cluster"
-    return not any(b"READONLY" in step.words or (step.name.startswith(not_in_scripts) and step.words[0] == b"EVAL")
+def is_played(unit):
+    """A client that says READONLY asks for a replica's stale data. A script may call CLUSTER as on the cluster port."""
+    return not any(b"READONLY" in step.words or (step.name.startswith("cluster") and step.words[0] == b"EVAL") or
+                   (step.name == "queued" and b"|".join(step.words[:2]).lower().decode("latin-1") in ORDERS)
                    for step in unit.steps)
 
 
@@ -64,7 +66,7 @@ class Game:
     def play(self, batches):
         for number in range(1, batches + 1):
             batch, alone = campaign.gather(self.generator.next)
-            self._play_batch([unit for unit in batch if is_played(unit, bool(self.refusals))])
+            self._play_batch([unit for unit in batch if is_played(unit)])
             if alone:
                 campaign.walk(self, alone, self.coverage, self.history)
             if number % DATA_EVERY == 0 or number == batches:

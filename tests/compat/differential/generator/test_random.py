@@ -6,6 +6,7 @@ import time
 from compat.differential.generator import campaign, servers, valkey
 from compat.differential.generator.coverage import Coverage, LONG_RUN, LEAST_OF_LONG_RUN, report
 from integration.lib.case import Case
+from integration.lib.marks import slow
 
 SEEDS = [101, 102, 103, 104]
 COMMANDS = 50_000  # of each seed
@@ -13,6 +14,7 @@ WORKERS = {101: 1, 102: 1, 103: 3, 104: 3}
 MOST_ERRORS = 0.30
 
 
+@slow
 class Random(Case):
     PAIR = campaign.Pair
 

@@ -8,6 +8,7 @@ from compat.differential.generator.player import Player, encode
 from compat.differential.generator.units import Generator
 from integration.lib.case import Case
 from integration.lib.data import Writer
+from integration.lib.marks import slow
 from integration.lib.server import GUCCHO, REDIS
 
 COMMANDS = int(os.environ.get("GUCCHO_TEST_COMMANDS", "40000"))
@@ -50,6 +51,7 @@ def contents(server):
     return held
 
 
+@slow
 class Replicas(Case):
     def test_they_hold_the_same_data(self):
         cluster = self.cluster(1, 2, kinds=[GUCCHO, REDIS, GUCCHO], cluster_node_timeout=15000, **campaign.SETTINGS)

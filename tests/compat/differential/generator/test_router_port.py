@@ -6,6 +6,7 @@ import shutil
 from unittest import mock
 
 from compat.differential.generator import campaign, routed, servers, values
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase, SlotShuttle
 from integration.lib.server import REDIS
 from integration.lib.slots import slot_of
@@ -24,16 +25,17 @@ UNDER_FAULTS = {
     "object|encoding": "a value that was moved or replicated is packed anew, as after a restart of redis-server",
     "dump": "it follows the encoding",
     "watch": "it is lost when its slot moves, and EXEC answers as if the key had changed",
-    **dict.fromkeys(["script|flush", "config|set"], "it names the dead node"),
+    **dict.fromkeys(["script|flush", "acl|log", *routed.ORDERS], "it names the dead node"),
 }
 # What a cluster of several primaries refuses. This list may only shrink.
 REFUSALS = {
     rb"^-CROSSSLOT .* are on different primaries": "a command, transaction or script needs keys of two primaries at once",
-    rb"^-(CROSSSLOT|ERR SWAPDB) .*one primary": "SWAPDB, SORT with a pattern, and commands about all data inside MULTI",
+    rb"^-(CROSSSLOT|ERR SWAPDB) .*one primary": "SWAPDB, SORT with a pattern, and commands about all data in MULTI or a script",
     rb"Script attempted to access a non local key": "a script touches an undeclared key of another primary",
 }
 
 
+@slow
 class RouterPort(RouterCase):
     def setUp(self):
         super().setUp()

@@ -16,7 +16,6 @@ from .values import TAGS
 UNUSUAL_NUMBERS = {b"0x10", b"0x1F", b"(0x1F", b" 1"}
 ADD_ELEMENTS = {"lpush", "lpushx", "rpush", "rpushx", "linsert", "lset", "sadd", "zadd", "zincrby", "geoadd"}
 PACKED_ZSET = 17
-LAG = re.compile(rb"(\r\n(?:lag|entries-read)\r\n)[^\r]+\r\n")
 LONG_NUMBER = 14  # characters
 
 
@@ -56,7 +55,7 @@ NOT_PLAYED = [
      "Valkey refuses an unknown type, and Redis finds no key"),
     (lambda step: len(step.words) == 3 and step.words[1] == b"GETKEYS",
      "Valkey refuses it later, which shows in a transaction"),
-    (lambda step: step.name in ("waitaof", "cluster|saveconfig") and step.words[0] == b"EVAL",
+    (lambda step: step.name == "cluster|saveconfig" and step.words[0] == b"EVAL",
      "our scripts may not call it"),
 ]
 
@@ -72,11 +71,7 @@ def same_dump(theirs, ours):
 
 
 def refused_before_the_key_is_missed(theirs, ours):
-    return theirs.startswith(b"-ERR") and ours in (b":0\r\n", b":-1\r\n", b"$-1\r\n", b"_\r\n")
-
-
-def same_but_for_the_lag(theirs, ours):
-    return compare.stream_views(*(LAG.sub(rb"\1:0\r\n", reply) for reply in (theirs, ours)))
+    return theirs.startswith(b"-ERR") and ours in (b"$-1\r\n", b"_\r\n")
 
 
 def same_numbers(theirs, ours):
@@ -93,8 +88,9 @@ def neither_refuses(theirs, ours):
 DELIBERATE = [
     (".*", both_refuse, "the texts of errors are those of Redis, and so is the choice between two mistakes"),
     (r"dump|function\|dump", same_dump, "we write the oldest version that holds the value"),
-    ("bitcount|bitpos|getex", refused_before_the_key_is_missed, "Redis 7.2 looks for the key before it reads the arguments"),
-    (r"xinfo\|.*|data", same_but_for_the_lag, "after deletions Valkey gives up a group's lag more often than Redis 7.2.0"),
+    ("getex", refused_before_the_key_is_missed, "Redis looks for the key before it reads the arguments"),
+    (r"xinfo\|.*|data", compare.same_but_for_the_lag,
+     "Valkey gives up a group's lag more often, and counts trimmed entries in it"),
     ("xread", lambda theirs, ours: theirs in (b"*-1\r\n", b"_\r\n") and len(tree(ours)[1]) == 1,
      "+ is the last entry that is there, as in Redis 8; Valkey finds none when the last ID has no entry"),
     ("hsetex", lambda theirs, ours: theirs == b":0\r\n" and ours.startswith(b"-ERR"), "Valkey looks at the key before the time"),

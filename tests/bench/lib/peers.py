@@ -1,0 +1,55 @@
+"""The servers that Guccho is compared with. `./dev deps peers` installs them."""
+
+import contextlib
+import re
+import shutil
+import socket
+import subprocess
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from integration.lib import ports
+from integration.lib.server import REDIS, ROOT, START_SECONDS, VALKEY, Kind, die_with_parent
+from integration.lib.wait import until
+
+# By the name that --peers takes: the product, and the places where its program may be.
+PLACES = {
+    "redis7": ("Redis", [REDIS.executable]),
+    "redis": ("Redis", [f"{ROOT}/build/peers/redis/bin/redis-server"]),
+    "valkey": ("Valkey", [f"{ROOT}/build/peers/valkey/bin/valkey-server", "valkey-server"]),
+    "memcached": ("memcached", ["memcached"]),
+}
+
+
+class Peer(NamedTuple):
+    label: str  # the product and its version
+    kind: Kind
+
+
+def find(name: str) -> Peer | None:
+    product, places = PLACES[name]
+    program = next(filter(None, map(shutil.which, places)), None)
+    if program is None:
+        return None
+    version = re.findall(r"\d+\.\d+\.\d+", subprocess.check_output([program, "--version"], text=True))[0]
+    return Peer(f"{product} {version}", Kind(name, program, VALKEY.directives))
+
+
+@contextlib.contextmanager
+def memcached(program: str) -> Iterator[tuple[int, int]]:
+    """Runs it with one worker and enough memory to evict nothing. Yields its process ID and its port."""
+    port = ports.take()[0]
+    # memcached reads --user only as root, and does not start as root without it.
+    command = [program, "--listen=127.0.0.1", f"--port={port}", "--udp-port=0", "--threads=1", "--memory-limit=8192",
+               "--user=root"]
+
+    def listens() -> bool:
+        with socket.create_connection(("127.0.0.1", port)):
+            return True
+
+    with subprocess.Popen(command, preexec_fn=die_with_parent) as process:
+        try:
+            until(listens, START_SECONDS, "memcached listens")
+            yield process.pid, port
+        finally:
+            process.kill()

@@ -1,0 +1,61 @@
+"""The programs of the last release, built once from its commit and kept in the cache. Tests upgrade from them.
+
+  -m compat.last_release     builds them when the cache lacks them
+"""
+
+import fcntl
+import os
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from tiers.stamps import cache
+
+ROOT = Path(__file__).resolve().parents[2]
+VERSION = "0.1.0"
+COMMIT = "324818f1b04fa912358fd357a72509ce3e501c91"
+PROGRAMS = ("guccho", "guccho-node", "guccho-operator")
+BINARIES = "build/release/bin"
+# No test measures these programs, and without optimization they build in half the time.
+OPTIONS = ["-DGUCCHO_BUILD_TESTS=OFF", "-DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-O0 -w"]
+
+
+def _folder() -> Path:
+    return cache() / f"release-{COMMIT[:12]}"
+
+
+def tree() -> Path:
+    """The release's files, with its programs in BINARIES."""
+    if not _folder().exists():
+        raise FileNotFoundError(f"{_folder()} is not there: ./dev deps last-release makes it")
+    return _folder()
+
+
+def _build(work: Path) -> None:
+    if subprocess.run(["git", "cat-file", "-e", COMMIT], cwd=ROOT, check=False).returncode != 0:
+        sys.exit(f"this clone lacks commit {COMMIT[:7]}, release {VERSION}: git fetch --unshallow brings it")
+    work.mkdir()
+    archive = subprocess.check_output(["git", "archive", COMMIT], cwd=ROOT)
+    subprocess.run(["tar", "-x"], input=archive, cwd=work, check=True)
+    subprocess.run(["cmake", "--preset", "release", *OPTIONS], cwd=work, stdout=subprocess.DEVNULL, check=True)
+    jobs = os.environ.get("JOBS") or str(len(os.sched_getaffinity(0)))
+    subprocess.run(["ninja", "-C", "build/release", "-j", jobs, *PROGRAMS], cwd=work, check=True)
+    built = (work / "build").rename(work.parent / "build")  # the objects go with the temporary folder
+    (work / BINARIES).parent.mkdir(parents=True)
+    (built / "release/bin").rename(work / BINARIES)
+
+
+def main() -> None:
+    cache().mkdir(parents=True, exist_ok=True)
+    with open(f"{_folder()}.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not _folder().exists():
+            with tempfile.TemporaryDirectory(prefix=f"{_folder().name}.", dir=cache()) as work:
+                _build(Path(work, "tree"))
+                Path(work, "tree").rename(_folder())
+    print(f"release {VERSION}: {_folder()}")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,61 @@
+"""An installation of the last release is upgraded to this build, as docs/upgrading.md says for Kubernetes."""
+
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+from compat import last_release
+from e2e.lib.clusters import CHART, ClusterCase, helm, install_operator
+from e2e.lib.kubernetes import IMAGE, until
+from e2e.lib.rollouts import PodRecord
+from integration.lib.server import VERSION
+
+RUNS_ALONE = True  # it replaces the operator, which all others use
+GAP = 2.0
+NODES = "guccho.io/cluster=shop"
+OLD_IMAGE = f"{IMAGE.rpartition(':')[0]}:{last_release.VERSION}"
+
+
+class Upgrade(ClusterCase):
+    def install_last_release(self) -> None:
+        """With its own chart and its own image."""
+        old = last_release.tree()
+        with tempfile.TemporaryDirectory(prefix="guccho-image-") as folder:
+            archive = Path(folder, "image.tar")
+            subprocess.run([old / "deploy/image/build.py", "--out", archive, "--name", OLD_IMAGE], check=True)
+            self.kubernetes.here.load(archive, whole=True)
+        self.addCleanup(install_operator)
+        helm("uninstall", "guccho", "--wait", "--timeout", "60s")
+        install_operator(chart=str(old / "deploy/helm/guccho-operator"), image=OLD_IMAGE)
+
+    def runs(self) -> set[tuple[str, int, str]]:
+        return {(pod["metadata"]["uid"], pod["status"]["containerStatuses"][0]["restartCount"],
+                 pod["spec"]["containers"][0]["image"]) for pod in self.pods(NODES)}
+
+    def test_the_operator_restarts_no_node_and_the_version_rolls_them(self) -> None:
+        self.install_last_release()
+        self.make(primaries=2, persistence={"mode": "log", "storage": {"size": "1Gi", "storageClassName": "local"}})
+        self.wait_settled(4)
+        before, ids = self.runs(), {node["id"] for node in self.status()["nodes"]}
+        self.assertEqual({image for _, _, image in before}, {OLD_IMAGE})
+        with self.load() as load:
+            helm("upgrade", "guccho", CHART, "--reset-then-reuse-values", "--set-string", f"image.tag={IMAGE.rpartition(':')[2]}",
+                 "--wait", "--timeout", "60s")
+            # The status of a changed spec shows that the new operator leads and has looked at the cluster.
+            until(lambda: len(self.operators()) == 1, 60, "the old operator is gone")
+            self.patch(version=last_release.VERSION)
+            self.wait_settled(4)
+            time.sleep(2)  # some rounds, in which it could restart nodes
+            self.assertEqual(self.runs(), before)
+
+            with PodRecord(self.kubectl, self.namespace, NODES) as record:
+                self.patch(version=VERSION)
+                until(lambda: {image for _, _, image in self.runs()} == {IMAGE}, 240, "every pod has the new image")
+                self.wait_settled(4)
+                self.assertEqual(len(record.replaced()), 4)
+        self.expect_clean(load, GAP)
+        self.assertEqual({node["id"] for node in self.status()["nodes"]}, ids)
+        self.assertEqual(self.status()["version"], VERSION)
+        self.wait_condition("DataLost", status="False", seconds=1)
+        self.assertIn(f" {VERSION} ", self.kubernetes.execute(self.node("primary"), "guccho-node", "--version"))

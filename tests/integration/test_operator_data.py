@@ -1,0 +1,71 @@
+"""The operator and the data of real nodes: a loss during a first sync, and limits below the data."""
+
+import os
+import shutil
+import signal
+
+from integration.lib import resp
+from integration.lib.local import running
+from integration.lib.wait import until
+from integration.test_operator import OperatorCase
+from integration.test_operator_recovery import stopped
+
+KEYS = 300
+VALUE = "x" * 10_000
+
+
+class DataCase(OperatorCase):
+    def filled(self, **spec):
+        cluster = self.local(1, 1, **spec).up().wait_settled()
+        with resp.Connection(cluster.node("0-0").port) as client:
+            self.assertEqual(client.pipeline([("SET", n, VALUE) for n in range(KEYS)]), ["OK"] * KEYS)
+        return cluster
+
+    def said(self, cluster, name):
+        """The message of a condition, once it is true."""
+        until(lambda: cluster.condition(name) == "True", 30, name + " is true")
+        return cluster.status()["conditions"][name]["message"]
+
+
+class FirstSync(DataCase):
+    def test_a_primary_that_ends_in_it_is_not_replaced_and_the_loss_is_told(self):
+        cluster = self.filled()
+        primary, old = cluster.node("0-0"), cluster.node("0-1")
+        # The next replica is refused its sync.
+        self.assertEqual(primary.call("ACL", "SETUSER", "default", "-psync"), "OK")
+        with stopped(cluster.supervisors()["0-1"][0]):
+            os.kill(old.pid, signal.SIGKILL)
+            until(lambda: not running(old.pid), 10, "the replica is dead")
+            data = os.path.join(cluster.state, "nodes", "0-1", "data")
+            for name in os.listdir(data):
+                path = os.path.join(data, name)
+                shutil.rmtree(path) if os.path.isdir(path) else os.remove(path)
+        until(lambda: cluster.node("0-1").id not in (None, old.id) and cluster.node("0-1").role == "replica", 30,
+              "a new node follows")
+        cluster.run("kill", "0-0")
+        until(lambda: any(" DataLost: " in line for line in cluster.events()), 30, "the loss is told")
+        told = next(line for line in cluster.events() if " DataLost: " in line)
+        self.assertRegex(told, rf"Shard 0 at 20\S+Z: 0-0 .* It had {KEYS} keys at the last look, and went on with 0\.")
+        self.assertEqual((cluster.node("0-0").role, cluster.node("0-1").role), ("primary", "replica"))
+
+
+class LowerMaxmemory(DataCase):
+    def test_is_refused_until_the_cluster_is_a_cache(self):
+        cluster = self.filled()
+        runs = {node.incarnation for node in cluster.nodes()}
+        cluster.kill_operator()
+        cluster.write(config={"maxmemory": "2mb"})
+        cluster.up()
+        self.assertRegex(self.said(cluster, "RolloutBlocked"), r"holds \d\.\d MiB\. .* room for 2\.0 MiB")
+        self.assertEqual({node.incarnation for node in cluster.nodes()}, runs)
+        self.assertEqual(cluster.node("0-0").call("DBSIZE"), KEYS)
+
+        cluster.kill_operator()
+        cluster.write(config={"maxmemory": "2mb", "maxmemory-policy": "allkeys-lru"})
+        cluster.up()
+        until(lambda: not runs & {node.incarnation for node in cluster.nodes()}, 60, "both nodes are restarted")
+        cluster.wait_settled()
+        steps = [line for line in cluster.events() if " SetMaxmemory: " in line or " Restart: " in line]
+        self.assertIn(" SetMaxmemory: ", steps[0])
+        self.assertTrue(100 < cluster.node("0-0").call("DBSIZE") < KEYS)
+        self.assertEqual(cluster.condition("DataLost"), "False")

@@ -1,0 +1,20 @@
+"""Each condition that the operator can set has an entry in the manual."""
+
+import re
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+# The ways in which the sources begin a condition, or a trouble that becomes one: its type is the first word.
+SETTERS = re.compile(r'''\b(?:put|put_hold|add|none)\(\s*"([A-Z]\w+)",
+                       | "([A-Z]\w+)",\s*"[A-Z]\w+",(?!\s*"[A-Z]\w+"[,}])
+                       | "([A-Z]\w+)",\s*(?:ConditionStatus::|progress\b)''', re.VERBOSE)
+
+
+class Conditions(unittest.TestCase):
+    def test_each_has_an_entry_and_each_entry_a_condition(self) -> None:
+        sources = [*(ROOT / "operator" / name for name in ("plan/status.cc", "plan/status_ready.cc", "engine/reconciler.cc")),
+                   *(ROOT / "operator").glob("backend/**/*.cc")]
+        types = {"".join(match) for source in sources for match in SETTERS.findall(source.read_text())}
+        page = (ROOT / "docs/kubernetes/troubleshooting.md").read_text()
+        self.assertEqual(types, set(re.findall(r"^### (\w+)$", page, re.MULTILINE)))

@@ -1,0 +1,1 @@
+"""The runner behind ./dev test: tiers of stages, their stamps, and the report."""

@@ -1,0 +1,96 @@
+"""Carries out the steps that stages need: each once, some in the background."""
+
+import contextlib
+import os
+import signal
+import subprocess
+import threading
+import time
+from collections.abc import Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
+
+from .report import Report
+from .stages import Step, steps_of, succeeds
+
+SHOWN_LINES = 50  # of a step that failed in the background
+
+
+class Background:
+    """Runs commands one after the other, at the lowest priority."""
+
+    def __init__(self) -> None:
+        self._thread = ThreadPoolExecutor(1)
+        self._lock = threading.Lock()
+        self._process: subprocess.Popen[str] | None = None
+        self._stopped = False
+
+    def add(self, command: Sequence[str]) -> Future[tuple[bool, str]]:
+        """The result: whether the command ended well, and the text to show."""
+        return self._thread.submit(self._run, command)
+
+    def _run(self, command: Sequence[str]) -> tuple[bool, str]:
+        begin = time.monotonic()
+        with self._lock:
+            if self._stopped:
+                return False, ""
+            # A process group of its own, so that it can be ended as a whole.
+            self._process = process = subprocess.Popen(
+                ["chrt", "--idle", "0", *command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                text=True, errors="replace", process_group=0)
+        output, _ = process.communicate()
+        if process.returncode != 0:
+            return False, "\n".join(output.splitlines()[-SHOWN_LINES:])
+        return True, f"it took {time.monotonic() - begin:.0f} s in the background"
+
+    def stop(self) -> None:
+        with self._lock, contextlib.suppress(ProcessLookupError):
+            self._stopped = True
+            if self._process and self._process.returncode is None:
+                os.killpg(self._process.pid, signal.SIGTERM)
+        self._thread.shutdown()
+
+
+class Steps:
+    def __init__(self, report: Report) -> None:
+        self._report = report
+        self._ended: dict[Step, bool] = {}  # whether it ended well
+        self._background = Background()
+        self._beside: dict[Step, Future[tuple[bool, str]]] = {}
+
+    def begin_beside(self, needs: Sequence[Step]) -> None:
+        """Runs the needs of the steps that go into the background, and then starts those steps in their order."""
+        ready = [step for step in steps_of(needs) if step.beside and not self.first_failed(step.needs)]
+        self._beside = {step: self._background.add(step.command) for step in ready}
+
+    def first_failed(self, needs: Sequence[Step]) -> Step | None:
+        """Runs the steps that have not run yet, up to the first that fails."""
+        return next((step for step in steps_of(needs) if not self._ends_well(step)), None)
+
+    def wait_for_background(self) -> None:
+        for step in self._beside:
+            self._ends_well(step)
+
+    def _ends_well(self, step: Step) -> bool:
+        if step not in self._ended:
+            self._ended[step] = False  # an interrupted step is undone too
+            with self._report.timed(step.name):
+                if step in self._beside:
+                    self._ended[step], text = self._beside[step].result()
+                    print(text, flush=True)
+                else:
+                    self._ended[step] = succeeds(step.command)
+            if not self._ended[step]:
+                self._report.broken(step.name, "the step failed")
+        return self._ended[step]
+
+    def undo(self, but: Sequence[Step] = ()) -> None:
+        """Ends all that steps left running, but for the steps that are still needed."""
+        for step in [step for step in reversed(self._ended) if step.undo and step not in but]:
+            del self._ended[step]
+            with self._report.timed(f"end of {step.name}"):
+                if not succeeds(step.undo):
+                    self._report.broken(f"end of {step.name}", "the step failed")
+
+    def end(self) -> None:
+        self._background.stop()
+        self.undo()

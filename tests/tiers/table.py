@@ -1,0 +1,124 @@
+"""The tiers: the stages of each, the steps that those need, and the inputs that name its stamp."""
+
+from .stages import ROOT, Command, CTests, PythonTests, Stage, Step, Tier
+
+
+def dev(words: str) -> list[str]:
+    return ["./dev", *words.split()]
+
+
+# Steps.
+
+PROGRAMS = ["guccho-node", "guccho-operator", "guccho"]
+TEST_TOOLS = ["node_admin", "metrics_table", "scope_table", "disk_faults"]
+THREADED_TESTS = ["runtime_test", "oplog_test", "dataset_test", "replication_test"]
+
+PACKAGES = Step("packages", dev("deps test"))
+
+
+def build(name: str, preset: str, targets: list[str]) -> Step:
+    return Step(f"build {name}", [*dev("build"), preset, *targets], [PACKAGES], targets=targets, beside=preset != "release")
+
+
+RELEASE_BUILD = build("release", "release", ["all"])
+PROGRAMS_BUILD = build("the programs", "release", [*PROGRAMS, *TEST_TOOLS])
+SIMULATOR_BUILD = build("the simulator", "release", ["sim"])
+API_TEST_BUILD = build("the API's test", "release", ["operator_kubernetes_live_test", "guccho-operator", "guccho-node"])
+ASAN_BUILD = build("asan", "asan", ["all"])
+TSAN_BUILD = build("tsan", "tsan", ["guccho-node", *THREADED_TESTS])
+
+VALKEY = Step("Valkey and redis-py", dev("deps valkey"), [PACKAGES])
+# A step in the background cannot ask for sudo's password, so its needs install its packages.
+SYSTEM_PACKAGES = Step("packages of the system tests", dev("deps system"), [PACKAGES])
+CLIENTS = Step("client programs", dev("deps clients"), [VALKEY, SYSTEM_PACKAGES], beside=True)
+LAST_RELEASE = Step("the last release", dev("deps last-release"), [PACKAGES], beside=True)
+DEBIAN_PACKAGE = Step("Debian package", dev("package"), [PROGRAMS_BUILD])
+KUBERNETES = Step("Kubernetes' programs", dev("e2e build"), [PACKAGES])
+IMAGE = Step("image", dev("image"), [PROGRAMS_BUILD])
+# A cluster of its own, so that a run leaves the one of `./dev e2e up` alone.
+OWN_CLUSTER = {"GUCCHO_E2E": f"{ROOT}/build/e2e-tiers", "KUBECONFIG": ""}
+_IN_OWN_CLUSTER = ["env", *(f"{name}={value}" for name, value in OWN_CLUSTER.items())]
+CLUSTER = Step("Kubernetes of three nodes", [*_IN_OWN_CLUSTER, *dev("e2e again")], [KUBERNETES, IMAGE],
+               undo=[*_IN_OWN_CLUSTER, *dev("e2e down")])
+
+# Stages that a filter looks in. They need no root and no sanitizer.
+
+SIMULATIONS = r"^sim_(\d+|moves|plots|old_switch|replay|mutants)$"
+TIDY = PythonTests(name="tidy", needs=[PACKAGES], folders=["tidy"])
+UNIT = CTests(name="unit tests", needs=[RELEASE_BUILD], folder="build/release", without=SIMULATIONS)
+SEEDS = CTests(name="simulator, 100 seeds", needs=[RELEASE_BUILD], folder="build/release", only="^sim_100$")
+INTEGRATION = PythonTests(name="comparison and integration", needs=[RELEASE_BUILD, VALKEY],
+                          folders=["compat", "integration", "tiers"], marks=["plain"], jobs=6)
+MORE_SEEDS = CTests(name="simulator, more seeds, moves and replay", needs=[SIMULATOR_BUILD], folder="build/release",
+                    only="^sim_(500|moves|plots|old_switch|replay)$")
+SLOW = PythonTests(name="slow integration", needs=[PROGRAMS_BUILD, VALKEY, CLIENTS, LAST_RELEASE],
+                   folders=["compat", "integration"], marks=["slow"], jobs=5)
+MUTANTS = CTests(name="the simulator's mutants", needs=[SIMULATOR_BUILD], folder="build/release", only="^sim_mutants$")
+
+SEARCHED: list[Stage] = [TIDY, UNIT, SEEDS, INTEGRATION, MORE_SEEDS, SLOW, MUTANTS]
+
+# Environments of the sanitizers. A report ends the process, which fails its test.
+
+ASAN = {"GUCCHO_TEST_BINARIES": f"{ROOT}/build/asan/bin",
+        "GUCCHO_CHAOS_SEEDS": "3"}  # a seed takes seconds here; the release build plays all
+# These run the pure operator once for each point of a change, which takes minutes under ASan. The release build runs them always.
+SWEEPS = r"^operator_engine_test\.(Restart\.|Primaries\.(ADeathHalfWay|AnotherOperator|TakenBack))"
+NO_PAGES = r"\.DefragmentationGivesSparsePagesBack$"  # under ASan the slab allocator has no pages
+TSAN = {"GUCCHO_TEST_BINARIES": f"{ROOT}/build/tsan/bin",
+        "TSAN_OPTIONS": f"halt_on_error=1 suppressions={ROOT}/tests/tsan.supp"}
+
+
+def on_the_cluster(name: str, marks: list[str], *needs: Step) -> PythonTests:
+    return PythonTests(name=name, needs=[*needs, CLUSTER], folders=["e2e/cluster"], marks=marks, root=True, jobs=5,
+                       seconds=1800, environment=OWN_CLUSTER, needs_quiet=False)
+
+
+# Inputs. test_inputs.py holds them to the dependencies of the builds, and to the modules that the tests import.
+
+EVERY_TIER = ["dev", "CMakeLists.txt", "CMakePresets.json", "cmake", "version.txt", "tests/CMakeLists.txt", "tests/tiers"]
+PYTHON_HARNESS = ["tests/run.py", "tests/integration/__init__.py", "tests/integration/lib"]
+PRODUCT = ["node", "operator", "proto", "deploy", "Dockerfile"]
+
+TIERS = [
+    Tier("quick", [TIDY, Command(name="lint", needs=[PACKAGES], command=dev("lint")), UNIT, SEEDS, INTEGRATION]),
+    # The Kubernetes tiers come early, since they leave processors to the builds in the background.
+    Tier("kubernetes-smoke", [
+        PythonTests(name="Kubernetes' API", needs=[API_TEST_BUILD, KUBERNETES], folders=["e2e/api"], needs_quiet=False),
+        on_the_cluster("Kubernetes, smoke", ["smoke"]),
+    ]),
+    Tier("kubernetes", [on_the_cluster("Kubernetes, clusters", ["plain"], LAST_RELEASE)],
+         inputs=[*EVERY_TIER, *PYTHON_HARNESS, *PRODUCT, "tests/e2e", "tests/compat/__init__.py", "tests/compat/last_release.py",
+                 "tests/integration/CMakeLists.txt", "tests/integration/tools"],
+         # These tests send few kinds of commands. The smoke tier sends them too, and "system" moves slots and fails over.
+         left_to_others=["node/commands"]),
+    Tier("asan", [
+        CTests(name="unit tests, asan and ubsan", needs=[ASAN_BUILD], folder="build/asan", environment=ASAN,
+               without=f"{SWEEPS}|{NO_PAGES}"),
+        PythonTests(name="nodes under asan and ubsan", needs=[ASAN_BUILD], folders=["integration"], environment=ASAN,
+                    filters=[f".test_{name}." for name in ("order", "router", "blocking", "scripts")], jobs=4),
+    ]),
+    Tier("tsan", [
+        CTests(name="unit tests, tsan", needs=[TSAN_BUILD], folder="build/tsan", environment=TSAN,
+               only=f"^({'|'.join(THREADED_TESTS)})[._]"),
+        PythonTests(name="nodes under tsan", needs=[TSAN_BUILD], folders=["integration"], environment=TSAN,
+                    filters=["integration.test_order", "Aof.test_it_rewrites", "Aof.test_switched", "SeveralWorkers"]),
+    ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, "node", "proto", "tests/tsan.supp", "tests/integration", "tests/unit/CMakeLists.txt",
+               *(f"tests/unit/{name.removesuffix('_test')}" for name in THREADED_TESTS)]),
+    Tier("sim", [MORE_SEEDS],
+         inputs=[*EVERY_TIER, "tests/sim", *(f"node/{name}" for name in ("CMakeLists.txt", "base", "slots", "bus", "cluster"))]),
+    Tier("system", [
+        SLOW,
+        PythonTests(name="package, file system and soaks", needs=[SYSTEM_PACKAGES, DEBIAN_PACKAGE], folders=["system"],
+                    root=True),
+        PythonTests(name="the files of a release", needs=[KUBERNETES, IMAGE], folders=["release"]),  # Helm is among the programs
+    ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, *PRODUCT, "README.md",
+               *(f"tests/{name}" for name in ("integration", "compat", "system", "release"))]),
+    Tier("by-hand", [
+        CTests(name="the operator's sweeps, asan", needs=[ASAN_BUILD], folder="build/asan", environment=ASAN, only=SWEEPS),
+        MUTANTS,
+        Command(name="the comparison's mutants", needs=[PACKAGES],
+                command=["/usr/bin/python3", "tests/compat/differential/mutants.py"]),
+        Command(name="client suites", needs=[PACKAGES], command=dev("suites")),
+        on_the_cluster("Kubernetes, the harness", ["by-hand"]),
+    ]),
+]

@@ -1,0 +1,254 @@
+"""The runner on a small project of its own, with the real tests/run.py and the real ctest."""
+
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from unittest.mock import ANY
+
+from integration.lib.wait import until
+from tiers.stages import ROOT
+
+COPIED = ["tests/run.py", "tests/integration/__init__.py",
+          *(f"tests/integration/lib/{name}.py" for name in ("__init__", "marks", "goals"))]
+# Every step and test notes its name in `ran`, and fails while a file broken/NAME exists. With broken/NAME.once it fails once.
+PROBE = """#!/bin/sh
+cd "$(dirname "$0")"
+echo "$1" >>ran
+# A signal can reach a test before it knows this process, which then stays. So it must not hold the run's output open.
+if [ -e "hang/$1" ]; then exec >/dev/null 2>&1; fi
+while [ -e "hang/$1" ]; do sleep .05; done
+cat "broken/$1" 2>/dev/null
+! rm "broken/$1.once" 2>/dev/null && [ ! -e "broken/$1" ]
+"""
+TABLE = """
+from .stages import Command, CTests, PythonTests, Step, Tier
+
+CONFIGURE = Step("configure", ["sh", "-c", "./probe configure && cmake -B build -G Ninja >/dev/null"])
+DOWNLOAD = Step("download", ["./probe", "download"], beside=True)
+CLUSTER = Step("cluster", ["./probe", "up"], [DOWNLOAD], undo=["./probe", "down"])
+UNIT = CTests(name="unit", needs=[CONFIGURE], folder="build")
+PYTHON = PythonTests(name="python", folders=["some"], marks=["plain"])
+SLOW = PythonTests(name="slow", folders=["some"], marks=["slow"])
+SEARCHED = [UNIT, PYTHON, SLOW]
+TIERS = [Tier("quick", [UNIT, PYTHON]),
+         Tier("deep", [Command(name="e2e", needs=[CLUSTER], command=["./probe", "e2e"]), SLOW], inputs=["source"])]
+"""
+CMAKE = """cmake_minimum_required(VERSION 3.25)
+project(small NONE)
+enable_testing()
+foreach(name a.Case.One a.Case.OneMore b.Case.Two)
+  add_test(NAME ${name} COMMAND ${CMAKE_SOURCE_DIR}/probe ${name})
+endforeach()
+"""
+TESTS = """
+import os, subprocess, unittest
+from integration.lib.goals import expect_in_time
+from integration.lib.marks import slow
+
+class Some(unittest.TestCase):
+    def test_first(self):
+        if os.path.exists("broken/process"):
+            os._exit(0)
+        subprocess.run(["./probe", "first"], check=True)
+
+    def test_first_again(self):
+        subprocess.run(["./probe", "again"], check=True)
+
+    @slow
+    def test_goal(self):
+        self.addCleanup(lambda: open("cleaned", "w").close())
+        subprocess.run(["./probe", "goal"], check=True)
+        expect_in_time("it", 2.5 if os.path.exists("broken/time") else 0.5, 1)
+"""
+OTHER_TESTS = """import unittest
+from integration.lib.goals import expect_in_time
+
+class Long(unittest.TestCase):
+    def test_message(self):
+        self.addCleanup(self.fail, "a consequence")
+        expect_in_time("it", 9, 1, "many words\\n" * 1000)
+
+class Unready(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        raise RuntimeError("no server")
+
+    def test_never(self):
+        pass
+"""
+GTEST_OUTPUT = """[ RUN      ] Case.One
+/source/tests/unit/a_test.cc:12: Failure
+Expected equality of these values:
+  keys
+    Which is: 2
+  3
+[  FAILED  ] Case.One (0 ms)
+"""
+QUICK = ["a.Case.One", "a.Case.OneMore", "again", "b.Case.Two", "configure", "first"]
+DEEP = ["down", "download", "e2e", "goal", "up"]
+COMMAND = [sys.executable, "-B", "-m", "tiers"]
+
+
+class Runner(unittest.TestCase):
+    def setUp(self):
+        self.project = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="guccho-tiers-")))
+        # Other tests write into __pycache__ meanwhile.
+        shutil.copytree(ROOT / "tests/tiers", self.project / "tests/tiers", ignore=shutil.ignore_patterns("__pycache__"))
+        files = {"probe": PROBE, "tests/tiers/table.py": TABLE, "CMakeLists.txt": CMAKE, "tests/some/test_some.py": TESTS,
+                 "source/a.cc": "one", **{name: (ROOT / name).read_text() for name in COPIED}}
+        for name, text in files.items():
+            self.write(name, text)
+        (self.project / "probe").chmod(0o755)
+        subprocess.run(["git", "init", "--quiet"], cwd=self.project, check=True)
+        self.options = {"cwd": self.project, "text": True, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT,
+                        "env": {**os.environ, "PYTHONPATH": "tests", "XDG_CACHE_HOME": str(self.project / "cache")}}
+
+    def write(self, name, text=""):
+        (self.project / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.project / name).write_text(text)
+
+    def mend(self):
+        shutil.rmtree(self.project / "broken")
+
+    def ran(self):
+        return sorted((self.project / "ran").read_text().split())
+
+    def run_with(self, *words, status=0):
+        """Returns the names of the steps and tests that ran."""
+        self.write("ran")
+        done = subprocess.run([*COMMAND, *words], timeout=120, check=False, **self.options)
+        self.output = done.stdout
+        self.assertEqual(done.returncode, status, self.output)
+        return self.ran()
+
+    def listed_failures(self):
+        return [line for line in self.list_with_causes() if not line.startswith(" ")]
+
+    def list_with_causes(self):
+        return self.output.partition("== failures")[2].splitlines()[1:-2]
+
+    def test_the_list_of_failures_says_where_and_why(self):
+        self.write("broken/a.Case.One", GTEST_OUTPUT)
+        self.write("broken/b.Case.Two", "==1==ERROR\nSUMMARY: AddressSanitizer: heap-use-after-free a.cc:7\n" + "00 00\n" * 9)
+        self.write("tests/some/test_other.py", OTHER_TESTS)
+        self.run_with(status=1)
+        listed = self.list_with_causes()
+        self.assertEqual([line[:80] for line in listed], [
+            "unit: a.Case.One",
+            "    tests/unit/a_test.cc:12",
+            "    Expected equality of these values: keys Which is: 2 3",
+            "unit: b.Case.Two",
+            "    SUMMARY: AddressSanitizer: heap-use-after-free a.cc:7",
+            "python: some.test_other.Unready",
+            '    tests/some/test_other.py:12: raise RuntimeError("no server")',
+            "    RuntimeError: no server",
+            "python: some.test_other.Long.test_message",
+            r'''    tests/some/test_other.py:7: expect_in_time("it", 9, 1, "many words\n" * 1000''',
+            "    AssertionError: it: 9.00 s (goal 1 s, allowed 3 s) many words many words man",
+            ANY,
+            "python: some.test_other.Unready.test_never",
+            "    it did not run to its end"])
+        self.assertLess(max(map(len, listed)), 200)
+        self.run_with("--failed", "--list")  # as .ci/run ends
+        self.assertCountEqual(self.output.splitlines(), listed)
+
+    def test_a_run_goes_on_after_failures_and_lists_them_all(self):
+        for name in ("a.Case.One", "first", "e2e"):
+            self.write(f"broken/{name}")
+        self.assertEqual(self.run_with("quick", "deep", status=1), sorted(QUICK + DEEP))
+        self.assertEqual(self.listed_failures(), ["unit: a.Case.One", "python: some.test_some.Some.test_first", "e2e: e2e"])
+        self.assertTrue(self.output.endswith("\n4 passed, 3 failed\n"), self.output)
+        self.assertRegex(self.output, r"(?s)== time.* unit\n.*== slowest tests.* s  unit: b.Case.Two\n")
+
+    def test_failed_runs_exactly_the_failures_until_they_pass(self):
+        for name in ("a.Case.One", "first"):
+            self.write(f"broken/{name}")
+        self.run_with(status=1)
+        self.assertEqual(self.run_with("--failed", status=1), ["a.Case.One", "configure", "first"])
+        (self.project / "broken/first").unlink()
+        self.run_with("test_first")
+        self.mend()
+        self.assertEqual(self.run_with("--failed"), ["a.Case.One", "configure"])
+        self.assertEqual(self.run_with("--failed"), [])
+
+    def test_a_failed_step_stops_only_the_stages_that_need_it(self):
+        self.write("broken/configure")
+        self.write("broken/up")
+        self.assertEqual(self.run_with("quick", "deep", status=1),
+                         ["again", "configure", "down", "download", "first", "goal", "up"])
+        self.assertIn('unit: not run, since "configure" failed', self.listed_failures())
+        self.mend()
+        self.assertEqual(self.run_with("--failed"),
+                         ["a.Case.One", "a.Case.OneMore", "b.Case.Two", "configure", "down", "download", "e2e", "up"])
+
+    def test_an_interrupted_run_cleans_up_and_is_resumed(self):
+        self.write("hang/goal")
+        self.write("ran")
+        with subprocess.Popen([*COMMAND, "quick", "deep"], **self.options) as run:
+            try:
+                until(lambda: "goal" in self.ran(), 60, "the test hangs")
+            finally:
+                run.send_signal(signal.SIGTERM)
+                output, _ = run.communicate(timeout=60)
+        self.assertEqual((run.returncode, self.ran()), (130, sorted(QUICK + DEEP)), output)
+        self.assertTrue((self.project / "cleaned").exists())
+        shutil.rmtree(self.project / "hang")
+        self.assertEqual(self.run_with("--failed"), ["goal"])
+
+    def test_a_file_that_ends_early_or_cannot_be_imported_fails(self):
+        self.write("broken/process")
+        self.write("tests/some/test_other.py", "import not_there\n")
+        self.run_with(status=1)
+        self.assertEqual(sorted(self.listed_failures()), [
+            "python: some.test_other", "python: some.test_some.Some.test_first", "python: some.test_some.Some.test_first_again"])
+
+    def test_a_stamp_spares_a_tier_until_an_input_changes(self):
+        self.assertEqual(self.run_with("--changed", "deep"), DEEP)
+        self.write("elsewhere.txt")
+        self.assertEqual(self.run_with("--changed", "quick", "deep"), QUICK)
+        self.assertEqual(self.run_with("deep"), DEEP)
+        for change in (lambda: self.write("source/a.cc", "two"), lambda: self.write("source/new.h"),
+                       lambda: (self.project / "source/a.cc").chmod(0o755), (self.project / "source/a.cc").unlink):
+            change()
+            self.assertEqual(self.run_with("--changed", "deep"), DEEP)
+
+    def test_no_second_try_leaves_a_stamp(self):
+        self.run_with("deep")
+        self.write("broken/e2e.once")
+        self.assertEqual(self.run_with("deep", status=1), DEEP)
+        self.run_with("--failed")
+        self.run_with("deep", "e2e", "goal")
+        self.assertEqual(self.run_with("--changed", "deep"), DEEP)
+
+    def test_inputs_that_change_during_a_run_get_no_stamp(self):
+        self.write("probe", PROBE.replace(">>ran", "| tee -a ran >>source/a.cc"))
+        self.run_with("deep")
+        self.assertEqual(list((self.project / "cache").rglob("deep-*")), [])
+
+    def test_a_filter_reaches_single_tests(self):
+        self.assertEqual(self.run_with("Case.Two"), ["b.Case.Two", "configure"])
+        self.assertEqual(self.run_with("One$", "test_goal"), ["a.Case.One", "configure", "goal"])
+        self.assertEqual(self.run_with("deep", "goal"), ["goal"])
+        self.run_with("no(such", status=1)
+        self.assertIn("no(such: no test matches", self.output)
+
+    def test_repeat_fails_when_one_of_the_runs_fails(self):
+        self.write("broken/again.once")
+        self.assertEqual(self.run_with("--repeat", "3", "first_again", status=1), ["again"] * 3 + ["configure"])
+        self.assertIn("2 of 3 passed  some.test_some.Some.test_first_again", self.output)
+
+    def test_only_all_holds_a_figure_to_its_goal(self):
+        self.write("broken/time")
+        self.run_with("deep")
+        self.assertIn("it: 2.50 s (goal 1 s, allowed 3 s)", self.output)
+        self.assertEqual(self.run_with("all", status=1), sorted(QUICK + DEEP))
+        self.assertEqual(self.run_with("--failed", status=1), ["goal"])
+
+    def test_wrong_options_are_refused_before_anything_runs(self):
+        for words in (["--repeat", "3"], ["--repeat", "0", "x"], ["--failed", "deep"], ["--changed", "deeep"], ["--fast"]):
+            self.assertEqual(self.run_with(*words, status=2), [])
