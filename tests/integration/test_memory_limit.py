@@ -259,9 +259,17 @@ class Replicas(LimitCase):
         fill(server, 1400)
         with server.connect() as replica:
             begin_full_sync(replica, "capa", "eof")
-            self.assert_oom(until(lambda: fill(server, 1, prefix=os.urandom(8).hex()), 60, "a write is refused")[0], "")
-            self.assertEqual(server.info("replication")["connected_slaves"], "1")
-            until(lambda: not fill(server, 1), 60, "writes go on")
-            self.assertEqual(server.info("replication")["connected_slaves"], "0")
+
+            def write():
+                return fill(server, 1, prefix=os.urandom(8).hex())
+
+            def replicas():
+                return server.info("replication")["connected_slaves"]
+            # The newlines are signs of life, so the replica's silence begins with the write that has to wait.
+            self.assert_oom(until(lambda: replica.send(b"\n") or write(), 60, "a write is refused")[0], "")
+            self.assertEqual(replicas(), "1")
+            # Single writes still pass meanwhile, since the node deals its last room out slowly.
+            until(lambda: write() is not None and replicas() == "0", 60, "the sync is given up")
+            until(lambda: not write(), 60, "writes go on")
         self.assertGreater(server.call("DBSIZE"), 700)
         self.assert_within_limit(server)
