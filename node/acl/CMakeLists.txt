@@ -1,3 +1,3 @@
 guccho_library(guccho_acl
-  SOURCES catalog.cc log.cc password.cc selector.cc user.cc users.cc
-  DEPS guccho_base OpenSSL::Crypto)
+  SOURCES catalog.cc live_users.cc log.cc password.cc selector.cc user.cc users.cc
+  DEPS guccho_base guccho_config OpenSSL::Crypto)

@@ -81,7 +81,10 @@ Users::Users(const Rules& rules) {
 void Users::put(User user) {
   const std::string name = user.name();
   const UserRef shared = std::make_shared<const User>(std::move(user));
-  if (name == kDefaultUser) default_ = shared;
+  if (name == kDefaultUser) {
+    default_ = shared;
+    open_ = false;
+  }
   users_.insert_or_assign(name, shared);
 }
 
@@ -90,14 +93,19 @@ UserRef Users::find(std::string_view name) const {
   return it == users_.end() ? nullptr : it->second;
 }
 
+UserRef Users::find_login(std::string_view name) const {
+  return node_ != nullptr && name == kNodeUser ? node_ : find(name);
+}
+
 UserRef Users::authenticate(std::string_view name, std::string_view password) const {
-  UserRef user = find(name);
+  UserRef user = find_login(name);
   return user != nullptr && user->enabled() && user->accepts(password) ? user : nullptr;
 }
 
 Status Users::set(const Rules& rules, std::string_view name, std::span<const std::string_view> changes) {
   // An ACL file would give the user its first rule as its name.
   if (name.empty()) return fail("Usernames can't be empty");
+  if (node_ != nullptr && name == kNodeUser) return fail("This name is reserved for the nodes of the cluster");
   const auto joined = join_selectors(changes);
   if (!joined) {
     return fail(fmt::format("Unmatched parenthesis in acl selector starting at '{}'.", changes[joined.error()]));
@@ -125,6 +133,24 @@ void Users::set_default_password(const Rules& rules, std::string_view password) 
   (void)user.apply(rules, "resetpass");
   (void)user.apply(rules, password.empty() ? "nopass" : ">" + std::string(password));
   put(std::move(user));
+}
+
+Status Users::set_default_passwords(const Rules& rules, std::span<const std::string> hashes, bool open) {
+  User user = *default_;
+  (void)user.apply(rules, open && hashes.empty() ? "nopass" : "resetpass");
+  for (const std::string& hash : hashes) {
+    if (Status added = user.apply(rules, "#" + hash); !added) return added;
+  }
+  put(std::move(user));
+  open_ = open;
+  return {};
+}
+
+void Users::set_node_passwords(const Rules& rules, std::span<const std::string> passwords) {
+  User user(std::string(kNodeUser), true);
+  for (const std::string_view rule : {"+@all", "~*", "on"}) (void)user.apply(rules, rule);
+  for (const std::string& password : passwords) (void)user.apply(rules, ">" + password);
+  node_ = passwords.empty() ? nullptr : std::make_shared<const User>(std::move(user));
 }
 
 Result<Users> Users::parse(const Rules& rules, std::string_view text, const std::string& path) {

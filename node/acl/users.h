@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "node/acl/user.h"
+#include "node/base/node_user.h"
 #include "node/base/result.h"
 
 namespace guccho::acl {
@@ -23,6 +24,8 @@ class Users {
 
   // Null when there is none of that name.
   UserRef find(std::string_view name) const;
+  // The same, and the nodes' own user too.
+  UserRef find_login(std::string_view name) const;
   const UserRef& default_user() const { return default_; }
   // In the order of names.
   const std::map<std::string, UserRef, std::less<>>& all() const { return users_; }
@@ -30,7 +33,7 @@ class Users {
   // The user with this password, if it is enabled; else null.
   UserRef authenticate(std::string_view name, std::string_view password) const;
   // Whether a new connection must authenticate.
-  bool password_required() const { return !default_->no_password() || !default_->enabled(); }
+  bool password_required() const { return !(default_->no_password() || open_) || !default_->enabled(); }
 
   // Creates the user or adds the rules to those that it has: all of them or none. The error is a text of redis-server
   // without its code.
@@ -39,6 +42,10 @@ class Users {
   bool remove(std::string_view name);
   // requirepass: the one password of the default user; empty: none is needed.
   void set_default_password(const Rules& rules, std::string_view password);
+  // The default user's passwords, as hashes. With `open` a client need not log in, and may.
+  Status set_default_passwords(const Rules& rules, std::span<const std::string> hashes, bool open);
+  // Without passwords the nodes have no user of their own.
+  void set_node_passwords(const Rules& rules, std::span<const std::string> passwords);
 
   // What `text`, in the form of an ACL file, makes. The error lists everything that is wrong, `path` and line before
   // each, as redis-server words it.
@@ -51,6 +58,8 @@ class Users {
 
   std::map<std::string, UserRef, std::less<>> users_;
   UserRef default_;
+  UserRef node_;  // null: none
+  bool open_ = false;
 };
 
 }  // namespace guccho::acl

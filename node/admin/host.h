@@ -65,6 +65,7 @@ struct StatusFacts {
   bool draining = false;
   std::string persistence_error;
   std::string sync_error;
+  std::string live_settings;  // their digest; empty: none
   std::vector<std::string_view> cross_slot_commands;
   MigrationFacts migration;  // the one that runs, or the last one
 };
@@ -85,6 +86,9 @@ class AdminHost {
   virtual void config_set(std::vector<std::pair<std::string, std::string>> pairs, bool rewrite, Done done) = 0;
   // Reads the files of the tls-* directives again.
   virtual void reload_certificates(Done done) = 0;
+  // Both in the form of live-settings-file. Empty: the node has none.
+  virtual std::string live_settings() = 0;
+  virtual void set_live_settings(const std::string& text, bool only_check, Done done) = 0;
   // Answers when it is recorded; `migration` tells how it goes.
   virtual void migrate(MigrationOrder order, Done done) = 0;
   virtual MigrationFacts migration(const std::string& id) = 0;

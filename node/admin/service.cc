@@ -291,6 +291,21 @@ grpc::Status AdminService::ReloadCertificates(grpc::ServerContext* context, cons
   return answer(context, [&](AdminHost::Done done) { host_.reload_certificates(std::move(done)); });
 }
 
+grpc::Status AdminService::SetLiveSettings(grpc::ServerContext* context, const v1::SetLiveSettingsRequest* r,
+                                           v1::MutationResponse*) {
+  FieldReader fields;
+  View view;
+  if (const auto s = admit(fields, r->guard(), view); !s.ok()) return s;
+  return answer(context,
+                [&](AdminHost::Done done) { host_.set_live_settings(r->text(), r->only_check(), std::move(done)); });
+}
+
+grpc::Status AdminService::GetLiveSettings(grpc::ServerContext*, const v1::GetLiveSettingsRequest*,
+                                           v1::GetLiveSettingsResponse* response) {
+  response->set_text(host_.live_settings());
+  return response->text().empty() ? refused("the node was started without live-settings-file") : grpc::Status::OK;
+}
+
 grpc::Status AdminService::Drain(grpc::ServerContext* context, const v1::DrainRequest* r, v1::MutationResponse*) {
   FieldReader fields;
   View view;

@@ -36,6 +36,9 @@ class AdminService final : public v1::NodeAdmin::Service {
   grpc::Status GetConfig(grpc::ServerContext*, const v1::GetConfigRequest*, v1::GetConfigResponse*) override;
   grpc::Status SetConfig(grpc::ServerContext*, const v1::SetConfigRequest*, v1::MutationResponse*) override;
   grpc::Status ReloadCertificates(grpc::ServerContext*, const v1::ReloadRequest*, v1::MutationResponse*) override;
+  grpc::Status SetLiveSettings(grpc::ServerContext*, const v1::SetLiveSettingsRequest*, v1::MutationResponse*) override;
+  grpc::Status GetLiveSettings(grpc::ServerContext*, const v1::GetLiveSettingsRequest*,
+                               v1::GetLiveSettingsResponse*) override;
   grpc::Status Drain(grpc::ServerContext*, const v1::DrainRequest*, v1::MutationResponse*) override;
   grpc::Status Shutdown(grpc::ServerContext*, const v1::ShutdownRequest*, v1::MutationResponse*) override;
 

@@ -168,6 +168,8 @@ void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* o
   memory->set_evicts_any_key(facts.evicts_any_key);
   memory->mutable_slot_bytes()->Add(facts.slot_bytes.begin(), facts.slot_bytes.end());
   out->set_foreign_keys(facts.foreign_keys);
+  out->set_live_settings(facts.live_settings);
+  out->set_zone(facts.view->self().zone);
   out->set_persistence(std::string(facts.persistence));
   for (const char* name : kCapabilities) out->add_capabilities(name);
   out->set_replication_offset(facts.offset.value);

@@ -13,7 +13,7 @@ namespace guccho::admin {
 
 inline constexpr std::array kCapabilities = {"watch", "accept-term", "meet", "meet-expected", "assign", "replicate",
     "failover", "takeover", "ended-voters", "forget", "forget-on-proof", "migrate", "config", "reload-certificates", "drain",
-    "shutdown", "cancel-migration"};
+    "shutdown", "cancel-migration", "live-settings"};
 
 void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* out);
 

@@ -19,6 +19,7 @@
 #include "node/base/encoding.h"
 #include "node/base/log.h"
 #include "node/base/version.h"
+#include "node/config/live_settings.h"
 #include "node/config/load.h"
 #include "node/files/data_dir.h"
 #include "node/files/text_file.h"
@@ -74,6 +75,21 @@ void handle_signals() {
   signal(SIGHUP, SIG_IGN);
 }
 
+// In the data directory, where a relative name of the file begins.
+guccho::Status add_live_settings(guccho::runtime::NodeOptions& options) {
+  using namespace guccho;
+  options.base = options.config;
+  const std::string& file = options.base.live_settings_file;
+  if (file.empty()) return {};
+  options.base.maxclients = machine::make_room_for_clients(options.base.maxclients);
+  const Result<std::string> text = files::read_whole_file(file);
+  const auto settings = text ? config::parse_live_settings(*text) : fail(text.error().text);
+  const auto whole = settings ? config::with_live_settings(options.base, *settings) : fail(settings.error().text);
+  if (!whole) return fail("live-settings-file: " + file + ": " + whole.error().text);
+  options.config = *whole;
+  return {};
+}
+
 void fit_maxclients(uint32_t& maxclients) {
   const uint32_t room = guccho::machine::make_room_for_clients(maxclients);
   if (room == maxclients) return;
@@ -120,6 +136,7 @@ int main(int argc, char** argv) {
   Result<std::string> dir = files::enter_directory(options.config.dir);
   if (!dir) return refuse(dir.error().text);
   options.config.dir = *dir;
+  if (Status s = add_live_settings(options); !s) return refuse(s.error().text);
   const config::Supervised supervised = options.config.supervised;
   const bool notifies = supervised == config::Supervised::kSystemd ||
                         (supervised == config::Supervised::kAuto && app::has_service_manager());

@@ -9,6 +9,7 @@
 #include "node/admin/server.h"
 #include "node/base/memory_limit.h"
 #include "node/base/version.h"
+#include "node/config/live_settings.h"
 #include "node/metrics/health.h"
 #include "node/metrics/prometheus.h"
 #include "node/migration/slot_moves.h"
@@ -77,6 +78,7 @@ class AdminBridge final : public admin::AdminHost {
     facts.persistence_error = node_.persistence().measure().error;
     facts.sync_error = replication.sync_error;
     facts.cross_slot_commands = cross_slot_commands(node_);
+    if (const auto live = node_.state().config()->live) facts.live_settings = config::digest_of(*live);
     facts.draining = node_.state().shutdown.is_requested();
     return facts;
   }
@@ -102,6 +104,20 @@ class AdminBridge final : public admin::AdminHost {
     node_.state().exclusive.request([this, done] {
       const Status status = node_.settings().reload_tls();
       done(status ? Result<std::string>("OK") : Result<std::string>(fail("ERR " + status.error().text)));
+    });
+  }
+
+  std::string live_settings() override {
+    const auto live = node_.state().config()->live;
+    return live ? config::print_live_settings(*live) : std::string();
+  }
+
+  void set_live_settings(const std::string& text, bool only_check, Done done) override {
+    Result<config::LiveSettings> settings = config::parse_live_settings(text);
+    if (!settings) return done(fail(settings.error().text));
+    node_.state().exclusive.request([this, settings = std::move(*settings), only_check, done] {
+      const Status status = node_.settings().take_live_settings(settings, only_check);
+      done(status ? Result<std::string>("OK") : Result<std::string>(fail(status.error().text)));
     });
   }
 

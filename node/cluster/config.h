@@ -2,8 +2,10 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 
+#include "node/base/address_book.h"
 #include "node/base/time.h"
 
 namespace guccho::cluster {
@@ -41,6 +43,9 @@ struct Config {
   bool replica_no_failover = false;
   bool tls_cluster = false;  // the bus uses TLS: then the base port on the wire is the TLS port
   EndpointType preferred_endpoint = EndpointType::kIp;
+  // For the view: see there.
+  bool names_for_tls = false;
+  std::shared_ptr<const AddressBook> addresses;
   Announce announce;
   Millis manual_failover_timeout{5000};
   // How often a View is published when only times, offsets and counters changed. Other changes are published at once.

@@ -135,6 +135,8 @@ void publish_view(Core& c) {
   v.require_full_coverage = c.config.require_full_coverage;
   v.tls_cluster = c.config.tls_cluster;
   v.preferred_endpoint = c.config.preferred_endpoint;
+  v.names_for_tls = c.config.names_for_tls;
+  v.addresses = c.config.addresses;
   v.made_at = c.wall;
   c.topology_changed = c.order_changed = false;
   c.changed_slots.clear();

@@ -123,6 +123,8 @@ struct View {
   bool require_full_coverage = true;
   bool tls_cluster = false;
   EndpointType preferred_endpoint = EndpointType::kIp;
+  bool names_for_tls = false;  // clients with TLS are told host names, since the certificate has no pod's address
+  std::shared_ptr<const AddressBook> addresses;  // null: none
   UnixMillis made_at{};
 
   const NodeView& self() const { return nodes.front(); }

@@ -17,15 +17,25 @@ using cluster::NodeView;
 using cluster::View;
 
 routing::Client client_of(Context& c) {
-  return {.tls = c.caller.tls, .ipv6 = c.caller.ipv6};
+  return routing::client_of(c.caller);
 }
 
 // The view with the addresses that nodes announce for clients in place of their own.
 std::shared_ptr<const View> view_for_client(Context& c) {
   auto view = c.host.cluster.view();
-  if (std::ranges::all_of(view->nodes, [](const NodeView& n) { return n.client == bus::ClientAddress(); })) return view;
+  const bool shared_port = c.caller.tls && view->names_for_tls;
+  const auto is_usual = [](const NodeView& n) { return n.client == bus::ClientAddress(); };
+  if (!shared_port && c.caller.listener == 0 && std::ranges::all_of(view->nodes, is_usual)) return view;
   auto shown = std::make_shared<View>(*view);
+  shown->addresses = nullptr;
   for (NodeView& n : shown->nodes) {
+    if (const auto special = routing::special_endpoint(*view, n, client_of(c))) {
+      // Clients differ in the field that they read, so each has this address.
+      n.ip = n.hostname = special->host;
+      n.tcp_port = special->port;
+      n.client = {};
+    }
+    if (shared_port) n.tls_port = n.tcp_port;
     if (const std::string& ip = c.caller.ipv6 ? n.client.ipv6 : n.client.ipv4; !ip.empty()) n.ip = ip;
     if (n.client.port != 0) n.tcp_port = n.client.port;
     if (n.client.tls_port != 0) n.tls_port = n.client.tls_port;

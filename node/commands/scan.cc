@@ -125,7 +125,7 @@ std::optional<ScanCursor> walk_for_router(Context& c, ScanCursor from, size_t co
   const auto decide = [&](Slot s) { return routing::route(*view, {.slot = s, .keys_missing = 1}); };
   const auto is_here = [&](Slot s) { return std::holds_alternative<routing::Serve>(decide(s)); };
   if (is_here(from.slot)) return walk(c, from, count, is_here, visit);
-  c.reply.error(routing::error_text(*view, decide(from.slot), {.tls = c.caller.tls, .ipv6 = c.caller.ipv6}));
+  c.reply.error(routing::error_text(*view, decide(from.slot), routing::client_of(c.caller)));
   return std::nullopt;
 }
 
@@ -241,7 +241,7 @@ void clusterscan(Context& c) {
   };
   const auto takes = [&](Slot s) { return s == only.value_or(s) && std::holds_alternative<routing::Serve>(decide(s)); };
   if (!takes(from->slot)) {
-    return c.reply.error(routing::error_text(*view, decide(from->slot), {.tls = c.caller.tls, .ipv6 = c.caller.ipv6}));
+    return c.reply.error(routing::error_text(*view, decide(from->slot), routing::client_of(c.caller)));
   }
   const ScanCursor next = walk(c, *from, options.count, takes, std::ref(found));
   found.reply(next.encode() == 0 || (only && only != next.slot) ? "0" : print_cluster_cursor(next));

@@ -39,8 +39,9 @@ struct Caller {
   bool importing = false;     // see Session
   bool no_touch = false;      // CLIENT NO-TOUCH: reads leave the access clock alone
   bool router = false;        // came in on the router port
-  bool tls = false;           // with the next one: which address of another node it is told
+  bool tls = false;           // with the next two: which address of another node it is told
   bool ipv6 = false;
+  uint16_t listener = 0;
   uint16_t worker = 0;        // the connection's
   Database db = {};
   Reach reach = Reach::kSlot;
@@ -128,6 +129,7 @@ struct Session {
   bool no_touch = false;
   bool tls = false;
   bool ipv6 = false;
+  uint16_t listener = 0;  // the port of the listener that it came through; 0: none
   bool router = false;  // came in on the router port
   bool of_router = false;  // the router of a member, which speaks for its clients (CLUSTER ROUTER HELLO)
   // Such a router, whose user may also replicate. Its node has applied the limits for one client already, and to close

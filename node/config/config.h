@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -102,6 +103,8 @@ struct UserLine {
 
   friend bool operator==(const UserLine&, const UserLine&) = default;
 };
+
+struct LiveSettings;
 
 // The replication log keeps twice that for replicas that are behind.
 inline constexpr uint64_t kMaxReplBacklog = uint64_t{8} << 30;
@@ -302,6 +305,8 @@ struct Config {
   std::string admin_tls_ca_cert_file;
   uint16_t metrics_port = 0;
   uint16_t health_port = 0;
+  std::string live_settings_file;            // empty: no operator changes this node's settings
+  std::shared_ptr<const LiveSettings> live;  // no directive shows them; see live_of()
 
   // Directives accepted for the sake of existing files although nothing here uses them: name -> value as printed, only
   // where it differs from the default of the table.

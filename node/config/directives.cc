@@ -106,7 +106,7 @@ constexpr Directive kDirectives[] = {
     one_of<&Config::router_uncertain>("router-uncertain", kPlain, "reply, close",
                                       "when the outcome of a write is lost: answer UNCERTAIN, or close the connection"),
     one_of<&Config::router_read_from>("router-read-from", kPlain, "primary, replica, nearest",
-                                      "where the router port reads; nearest: here if this node has the slot"),
+                                      "where the router port reads; nearest: at this node, else in its zone"),
     text<&Config::unixsocket>("unixsocket", kImmutable, "path of a Unix socket to listen on, relative to dir"),
     special("unixsocketperm", Kind::kOctal, kImmutable, fields::read_file_mode, fields::print_file_mode,
             "file mode of the Unix socket; 0: as the umask says", 0, 0777),
@@ -470,6 +470,8 @@ constexpr Directive kDirectives[] = {
     text<&Config::admin_tls_key_file>("admin-tls-key-file", kImmutable, "its private key (PEM)"),
     text<&Config::admin_tls_ca_cert_file>("admin-tls-ca-cert-file", kImmutable,
                                           "authority that signs the operator's certificate (PEM)"),
+    text<&Config::live_settings_file>("live-settings-file", kImmutable,
+                                      "directives, users and certificates that an operator changes; read last"),
     number<&Config::metrics_port>("metrics-port", kImmutable, 0, kPort, "Prometheus endpoint; 0: off; usually 9121"),
     number<&Config::health_port>("health-port", kImmutable, 0, kPort, "health endpoint; 0: off; usually 9122"),
 };

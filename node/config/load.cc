@@ -220,6 +220,7 @@ Status check_announced(const Config& c) {
 }
 
 Status check_users(const Config& c) {
+  if (!c.aclfile.empty() && !c.live_settings_file.empty()) return fail("aclfile and live-settings-file both give users: remove one");
   if (c.aclfile.empty() || c.users.empty()) return {};
   return fail(fmt::format("{}: user: users are in the aclfile '{}'; define them there, or remove that directive",
                           c.users.front().where, c.aclfile));

@@ -41,11 +41,11 @@ bool Dialogue::open(const std::string& host, const PeerLogin& login, const TlsCo
   silence_ = silence;
   failure_ = Failure::kNone;
   in_.clear();
-  if (login.tls && tls == nullptr) return fail(Failure::kConnect, "this node has no certificates");
+  if (login.transport != Transport::kPlain && tls == nullptr) return fail(Failure::kConnect, "this node has no certificates");
   errno = 0;
   const Result<int> fd = connect_tcp(host, login.port, login.source_ip);
   if (!fd) return fail(errno == ECONNREFUSED ? Failure::kWrite : Failure::kConnect, fd.error().text);
-  stream_ = login.tls ? Stream::tls_client(*fd, *tls) : Stream::plain(*fd);
+  stream_ = Stream::dialled(*fd, login.transport, tls);
   if (!wait_for(POLLOUT)) return fail(Failure::kConnect, "timed out");
   if (const int error = connect_error(*fd); error != 0) return fail(Failure::kWrite, std::strerror(error));
   set_no_delay(*fd);

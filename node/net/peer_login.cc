@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "node/base/node_user.h"
+#include "node/config/live_settings.h"
 #include "node/net/tls.h"
 
 namespace guccho::net {
@@ -26,7 +28,15 @@ std::vector<std::string_view> Credentials::auth_request() const {
   return {"AUTH", *user, *password};
 }
 
+Transport bus_transport(const config::Config& config) {
+  if (config.tls_cluster) return Transport::kTls;
+  return config::live_of(config).bus == config::BusTls::kAccepted ? Transport::kPlain : Transport::kNodeTls;
+}
+
 Credentials peer_credentials(const config::Config& config, LinkPurpose purpose) {
+  if (const config::LiveSettings& live = config::live_of(config); live.logs_in_as_node) {
+    return {.user = std::string(kNodeUser), .password = live.node_passwords.front()};
+  }
   if (!config.masterauth.empty()) {
     if (config.masteruser.empty()) return {.password = config.masterauth};
     return {.user = config.masteruser, .password = config.masterauth};
@@ -37,19 +47,26 @@ Credentials peer_credentials(const config::Config& config, LinkPurpose purpose) 
 }
 
 Result<PeerLogin> peer_login(const config::Config& config, LinkPurpose purpose, PeerPorts ports) {
-  const bool tls = uses_tls(config, purpose, ports);
+  const bool as_node = config::live_of(config).links_tls;  // on the plain port, which takes both
+  const bool tls = !as_node && uses_tls(config, purpose, ports);
   const uint16_t port = tls ? ports.tls : ports.plain;
   if (port == 0) {
     return fail(tls ? "it has announced no TLS port, and tls-replication or tls-cluster forbids plain text"
                     : "it has announced no port without TLS");
   }
   if (tls && !wants_tls(config)) return fail("it has only a TLS port, and this node has no TLS configured");
-  return PeerLogin{
-      .port = port, .tls = tls, .credentials = peer_credentials(config, purpose), .source_ip = config.bind_source_addr};
+  return PeerLogin{.port = port,
+                   .transport = as_node ? Transport::kNodeTls
+                                : tls   ? Transport::kTls
+                                        : Transport::kPlain,
+                   .credentials = peer_credentials(config, purpose),
+                   .source_ip = config.bind_source_addr};
 }
 
 PeerLogin migrate_login(const config::Config& config, uint16_t port, Credentials credentials) {
-  return {.port = port, .tls = config.tls_cluster, .credentials = std::move(credentials)};
+  const Transport of_directives = config.tls_cluster ? Transport::kTls : Transport::kPlain;
+  const Transport transport = config::live_of(config).refuses_plaintext ? Transport::kNodeTls : of_directives;
+  return {.port = port, .transport = transport, .credentials = std::move(credentials)};
 }
 
 }  // namespace guccho::net

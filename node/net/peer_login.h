@@ -9,6 +9,7 @@
 
 #include "node/base/result.h"
 #include "node/config/config.h"
+#include "node/net/stream.h"
 
 namespace guccho::net {
 
@@ -36,17 +37,20 @@ struct Credentials {
 
 struct PeerLogin {
   uint16_t port = 0;
-  bool tls = false;
+  Transport transport = Transport::kPlain;
   Credentials credentials = {};
   std::string source_ip = {};  // for a Dialogue; empty: the system chooses
 };
+
+Transport bus_transport(const config::Config& config);
 
 Credentials peer_credentials(const config::Config& config, LinkPurpose purpose);
 
 // Fails when the peer has no port that the configuration allows for this purpose.
 Result<PeerLogin> peer_login(const config::Config& config, LinkPurpose purpose, PeerPorts ports);
 
-// For MIGRATE, whose client names the port and the credentials. As in Redis, tls-cluster alone decides on TLS.
+// For MIGRATE, whose client names the port and the credentials. As in Redis, tls-cluster decides on TLS.
+// Where the members refuse plain text, it uses the nodes' certificate.
 PeerLogin migrate_login(const config::Config& config, uint16_t port, Credentials credentials);
 
 }  // namespace guccho::net

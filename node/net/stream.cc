@@ -13,10 +13,15 @@
 #include <cstring>
 #include <utility>
 
+#include "node/config/live_settings.h"
+
 namespace guccho::net {
 namespace {
 
 std::atomic<uint64_t> failed_handshakes{0};
+
+constexpr char kTlsHandshakeRecord = 0x16;
+constexpr std::string_view kTlsRequired = "-ERR This port takes only TLS\r\n";
 
 }  // namespace
 
@@ -28,6 +33,8 @@ Stream& Stream::operator=(Stream&& o) noexcept {
   std::swap(fd_, o.fd_);
   std::swap(ssl_, o.ssl_);
   std::swap(wants_write_, o.wants_write_);
+  std::swap(undecided_, o.undecided_);
+  port_.swap(o.port_);
   reason_.swap(o.reason_);
   return *this;
 }
@@ -40,22 +47,56 @@ Stream Stream::plain(int fd) {
 
 Stream Stream::tls_server(int fd, const TlsContexts& contexts, config::TlsAuthClients auth) {
   Stream s = plain(fd);
-  s.ssl_ = SSL_new(contexts.server.get());
-  int verify = SSL_VERIFY_NONE;
-  if (auth == config::TlsAuthClients::kYes) verify = SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT;
-  if (auth == config::TlsAuthClients::kOptional) verify = SSL_VERIFY_PEER;
-  SSL_set_verify(s.ssl_, verify, nullptr);
-  // A resumed session shows no certificate: it is good only where the same was demanded when it began.
-  const unsigned char demanded[] = {static_cast<unsigned char>(auth)};
-  SSL_set_session_id_context(s.ssl_, demanded, sizeof demanded);
-  SSL_set_fd(s.ssl_, fd);
-  SSL_set_accept_state(s.ssl_);
+  s.begin_as_server(contexts.server.get(), auth);
   return s;
 }
 
-Stream Stream::tls_client(int fd, const TlsContexts& contexts) {
+Stream Stream::accepted(int fd, SharedPort port) {
   Stream s = plain(fd);
-  s.ssl_ = SSL_new(contexts.client.get());
+  s.port_ = std::make_unique<SharedPort>(std::move(port));
+  s.undecided_ = true;
+  return s;
+}
+
+IoResult Stream::decide() {
+  char first = 0;
+  if (const IoResult peeked = received(::recv(fd_, &first, 1, MSG_PEEK)); peeked.status != IoStatus::kDone) return peeked;
+  const TlsContexts& contexts = *port_->contexts;
+  if (first == kTlsHandshakeRecord && port_->for_clients && contexts.for_clients) {
+    begin_as_server(contexts.for_clients.get(), port_->client_certificates);
+  } else if (first == kTlsHandshakeRecord && contexts.node_server) {
+    begin_as_server(contexts.node_server.get(), config::TlsAuthClients::kYes);
+  } else if (!port_->takes_plaintext) {
+    // Unread input would turn the close into a reset, and the client would not see the reason.
+    (void)::recv(fd_, nullptr, INT_MAX, MSG_TRUNC);
+    if (port_->for_clients) (void)::send(fd_, kTlsRequired.data(), kTlsRequired.size(), MSG_NOSIGNAL);
+    failed_handshakes.fetch_add(1, std::memory_order_relaxed);
+    reason_ = "plain text is refused";
+    return {IoStatus::kFailed};
+  }
+  undecided_ = false;
+  return {IoStatus::kDone};
+}
+
+void Stream::begin_as_server(SSL_CTX* context, config::TlsAuthClients auth) {
+  ssl_ = SSL_new(context);
+  int verify = SSL_VERIFY_NONE;
+  if (auth == config::TlsAuthClients::kYes) verify = SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT;
+  if (auth == config::TlsAuthClients::kOptional) verify = SSL_VERIFY_PEER;
+  SSL_set_verify(ssl_, verify, nullptr);
+  // A resumed session shows no certificate: it is good only where the same was demanded when it began.
+  const unsigned char demanded[] = {static_cast<unsigned char>(auth)};
+  SSL_set_session_id_context(ssl_, demanded, sizeof demanded);
+  SSL_set_fd(ssl_, fd_);
+  SSL_set_accept_state(ssl_);
+}
+
+Stream Stream::dialled(int fd, Transport transport, const TlsContexts* contexts) {
+  Stream s = plain(fd);
+  if (transport == Transport::kPlain) return s;
+  const bool as_node = transport == Transport::kNodeTls;
+  s.ssl_ = SSL_new((as_node ? contexts->node_client : contexts->client).get());
+  if (as_node) SSL_set_tlsext_host_name(s.ssl_, config::kNodeServerName);
   SSL_set_fd(s.ssl_, fd);
   SSL_set_connect_state(s.ssl_);
   return s;
@@ -117,13 +158,19 @@ IoResult Stream::tls_outcome(int result) {
 }
 
 IoResult Stream::read(char* into, size_t room) {
+  if (undecided_) [[unlikely]] {
+    if (const IoResult decided = decide(); decided.status != IoStatus::kDone) return decided;
+  }
   if (ssl_ != nullptr) {
     wants_write_ = false;
     errno = 0;
     const int n = SSL_read(ssl_, into, static_cast<int>(std::min<size_t>(room, INT_MAX)));
     return n > 0 ? IoResult{IoStatus::kDone, static_cast<size_t>(n)} : tls_outcome(n);
   }
-  const ssize_t n = ::recv(fd_, into, room, 0);
+  return received(::recv(fd_, into, room, 0));
+}
+
+IoResult Stream::received(ssize_t n) {
   if (n > 0) return {IoStatus::kDone, static_cast<size_t>(n)};
   if (n == 0) return {IoStatus::kClosed};
   if (errno == EAGAIN || errno == EINTR) return {IoStatus::kWouldBlock};
@@ -133,6 +180,10 @@ IoResult Stream::read(char* into, size_t room) {
 
 IoResult Stream::write(std::string_view bytes) {
   if (bytes.empty()) return {IoStatus::kDone};
+  if (undecided_) [[unlikely]] {
+    reason_ = "the peer has not spoken";
+    return {IoStatus::kFailed};
+  }
   if (ssl_ != nullptr) {
     wants_write_ = false;
     errno = 0;

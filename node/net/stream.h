@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -30,6 +31,18 @@ struct IoResult {
   size_t bytes = 0;
 };
 
+// How a node speaks to a peer: with the certificates of the tls-* directives, or with those of the live settings.
+enum class Transport : uint8_t { kPlain, kTls, kNodeTls };
+
+// A port that takes both TLS and plain text. The first byte decides: a TLS hello begins with 0x16, and no request or bus
+// message does.
+struct SharedPort {
+  std::shared_ptr<const TlsContexts> contexts;
+  bool for_clients = false;  // otherwise TLS is for nodes only
+  config::TlsAuthClients client_certificates = config::TlsAuthClients::kNo;
+  bool takes_plaintext = true;
+};
+
 // TLS handshakes of this process that ended in an error of TLS: of the protocol, a certificate, a refusal.
 uint64_t failed_tls_handshakes();
 
@@ -43,11 +56,16 @@ class Stream {
   // Takes the descriptor, which must be non-blocking.
   static Stream plain(int fd);
   static Stream tls_server(int fd, const TlsContexts& contexts, config::TlsAuthClients auth);
-  static Stream tls_client(int fd, const TlsContexts& contexts);
+  // The peer speaks first. Nothing can be written before.
+  static Stream accepted(int fd, SharedPort port);
+  // `contexts` may be null for plain text.
+  static Stream dialled(int fd, Transport transport, const TlsContexts* contexts);
 
   int fd() const { return fd_; }
   bool is_open() const { return fd_ >= 0; }
   bool is_tls() const { return ssl_ != nullptr; }
+  // The stream of a shared port has not read its first byte.
+  bool is_undecided() const { return undecided_; }
 
   // The TLS handshake is done inside the first reads and writes.
   IoResult read(char* into, size_t room);
@@ -67,6 +85,10 @@ class Stream {
   void close();
 
  private:
+  void begin_as_server(SSL_CTX* context, config::TlsAuthClients auth);
+  // kDone: the stream is plain or TLS now.
+  IoResult decide();
+  IoResult received(ssize_t n);
   IoResult written(ssize_t n);
   IoResult tls_outcome(int result);
   bool awaits_handshake() const;
@@ -74,6 +96,8 @@ class Stream {
   int fd_ = -1;
   SSL* ssl_ = nullptr;
   bool wants_write_ = false;
+  bool undecided_ = false;
+  std::unique_ptr<SharedPort> port_;  // keeps the contexts that a handshake chooses from
   std::string reason_;
 };
 

@@ -11,6 +11,8 @@
 #include <sstream>
 #include <string>
 
+#include "node/config/live_settings.h"
+
 namespace guccho::net {
 namespace {
 
@@ -87,18 +89,12 @@ Status load_authorities(SSL_CTX* context, const config::Config& c) {
   return {};
 }
 
+// With the protocols, ciphers and sessions of the directives, and without certificates.
 Result<SslContext> make_context(const config::Config& c, bool server) {
   SslContext context(SSL_CTX_new(server ? TLS_server_method() : TLS_client_method()));
   if (!context) return fail("TLS: " + openssl_error());
   SSL_CTX_set_mode(context.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   if (Status s = set_protocols(context.get(), c.tls_protocols); !s) return fail(s.error().text);
-  const bool own_client_cert = !server && !c.tls_client_cert_file.empty();
-  const CertificateFiles files =
-      own_client_cert
-          ? CertificateFiles{c.tls_client_cert_file, c.tls_client_key_file, c.tls_client_key_file_pass, "tls-client-"}
-          : CertificateFiles{c.tls_cert_file, c.tls_key_file, c.tls_key_file_pass, "tls-"};
-  if (Status s = load_certificate(context.get(), files); !s) return fail(s.error().text);
-  if (Status s = load_authorities(context.get(), c); !s) return fail(s.error().text);
   if (!c.tls_ciphers.empty() && SSL_CTX_set_cipher_list(context.get(), c.tls_ciphers.c_str()) != 1) {
     return fail("tls-ciphers: no usable cipher in '" + c.tls_ciphers + "'");
   }
@@ -119,6 +115,66 @@ Result<SslContext> make_context(const config::Config& c, bool server) {
   return context;
 }
 
+Result<SslContext> context_of_files(const config::Config& c, bool server) {
+  Result<SslContext> context = make_context(c, server);
+  if (!context) return context;
+  const bool own_client_cert = !server && !c.tls_client_cert_file.empty();
+  const CertificateFiles files =
+      own_client_cert
+          ? CertificateFiles{c.tls_client_cert_file, c.tls_client_key_file, c.tls_client_key_file_pass, "tls-client-"}
+          : CertificateFiles{c.tls_cert_file, c.tls_key_file, c.tls_key_file_pass, "tls-"};
+  if (Status s = load_certificate(context->get(), files); !s) return fail(s.error().text);
+  if (Status s = load_authorities(context->get(), c); !s) return fail(s.error().text);
+  return context;
+}
+
+using Bio = std::unique_ptr<BIO, decltype(&BIO_free)>;
+using Certificate = std::unique_ptr<X509, decltype(&X509_free)>;
+
+Bio reader_of(const std::string& pem) {
+  return {BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), BIO_free};
+}
+
+std::vector<Certificate> certificates_in(const Bio& input) {
+  std::vector<Certificate> out;
+  while (X509* one = input ? PEM_read_bio_X509(input.get(), nullptr, nullptr, nullptr) : nullptr) {
+    out.emplace_back(one, X509_free);
+  }
+  ERR_clear_error();
+  return out;
+}
+
+Result<SslContext> context_of_identity(const config::Config& c, bool server, const config::TlsIdentity& identity) {
+  Result<SslContext> made = make_context(c, server);
+  if (!made) return made;
+  SSL_CTX* context = made->get();
+  const std::vector<Certificate> chain = certificates_in(reader_of(identity.certificate));
+  std::string no_password;
+  const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key(
+      PEM_read_bio_PrivateKey(reader_of(identity.key).get(), nullptr, key_password, &no_password), EVP_PKEY_free);
+  bool loaded = !chain.empty() && key && SSL_CTX_use_certificate(context, chain[0].get()) == 1 &&
+                SSL_CTX_use_PrivateKey(context, key.get()) == 1 && SSL_CTX_check_private_key(context) == 1;
+  for (size_t i = 1; loaded && i < chain.size(); ++i) loaded = SSL_CTX_add1_chain_cert(context, chain[i].get()) == 1;
+  if (!loaded) return fail("the certificate or its key cannot be used: " + openssl_error());
+  for (const std::string& bundle : identity.authorities) {
+    for (const Certificate& authority : certificates_in(reader_of(bundle))) {
+      X509_STORE_add_cert(SSL_CTX_get_cert_store(context), authority.get());
+    }
+  }
+  return made;
+}
+
+// A peer shows the nodes' certificate whatever is asked of clients.
+int choose_certificate(SSL* ssl, int*, void* node_server) {
+  const char* name = SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
+  if (name != nullptr && std::string_view(name) == config::kNodeServerName) {
+    SSL_set_SSL_CTX(ssl, static_cast<SSL_CTX*>(node_server));
+    SSL_set_verify(ssl, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+    SSL_set_num_tickets(ssl, 0);
+  }
+  return SSL_TLSEXT_ERR_OK;
+}
+
 std::optional<int64_t> earlier(std::optional<int64_t> known, const X509* certificate) {
   std::tm end{};
   if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) != 1) return known;
@@ -135,18 +191,56 @@ std::optional<int64_t> chain_ends(const SslContext& context) {
   return end;
 }
 
+Status load_files(const config::Config& c, TlsContexts& out) {
+  if (c.tls_cert_file.empty()) return fail("tls-cert-file must be given when TLS is on");
+  if (c.tls_key_file.empty()) return fail("tls-key-file must be given when TLS is on");
+  Result<SslContext> server = context_of_files(c, true);
+  if (!server) return fail(server.error().text);
+  Result<SslContext> client = context_of_files(c, false);
+  if (!client) return fail(client.error().text);
+  out.server = std::move(*server);
+  out.client = std::move(*client);
+  out.server_ends = chain_ends(out.server);
+  out.client_ends = chain_ends(out.client);
+  if (!c.tls_ca_cert_file.empty()) out.authorities_end = certificates_end(c.tls_ca_cert_file);
+  return {};
+}
+
+// The directives do not count here, so that none of them can cut the nodes off from each other.
+Status load_nodes(const config::TlsIdentity& identity, TlsContexts& out) {
+  config::Config fixed;
+  fixed.tls_session_caching = false;
+  Result<SslContext> server = context_of_identity(fixed, true, identity);
+  if (!server) return fail("nodes-tls: " + server.error().text);
+  Result<SslContext> client = context_of_identity(fixed, false, identity);
+  if (!client) return fail("nodes-tls: " + client.error().text);
+  out.node_server = std::move(*server);
+  out.node_client = std::move(*client);
+  SSL_CTX_set_num_tickets(out.node_server.get(), 0);
+  out.node_ends = chain_ends(out.node_server);
+  return {};
+}
+
+Status load_clients(const config::Config& c, TlsContexts& out) {
+  const config::TlsIdentity& identity = c.live->clients;
+  // A wrong cipher is refused now, and not on the day when TLS is switched on.
+  Result<SslContext> server = identity.certificate.empty() ? make_context(c, true) : context_of_identity(c, true, identity);
+  if (!server) return fail(server.error().text);
+  if (identity.certificate.empty()) return {};
+  out.for_clients = std::move(*server);
+  out.server_ends = chain_ends(out.for_clients);
+  if (out.node_server) {
+    SSL_CTX_set_tlsext_servername_callback(out.for_clients.get(), choose_certificate);
+    SSL_CTX_set_tlsext_servername_arg(out.for_clients.get(), out.node_server.get());
+  }
+  return {};
+}
+
 }  // namespace
 
 std::optional<int64_t> certificates_end(const std::string& file) {
   std::optional<int64_t> end;
-  const std::unique_ptr<BIO, decltype(&BIO_free)> input(BIO_new_file(file.c_str(), "r"), BIO_free);
-  while (input) {
-    const std::unique_ptr<X509, decltype(&X509_free)> one(PEM_read_bio_X509(input.get(), nullptr, nullptr, nullptr),
-                                                          X509_free);
-    if (!one) break;
-    end = earlier(end, one.get());
-  }
-  ERR_clear_error();
+  for (const Certificate& one : certificates_in({BIO_new_file(file.c_str(), "r"), BIO_free})) end = earlier(end, one.get());
   return end;
 }
 
@@ -159,18 +253,12 @@ bool wants_tls(const config::Config& c) {
 }
 
 Result<std::shared_ptr<const TlsContexts>> load_tls(const config::Config& c) {
-  if (c.tls_cert_file.empty()) return fail("tls-cert-file must be given when TLS is on");
-  if (c.tls_key_file.empty()) return fail("tls-key-file must be given when TLS is on");
   auto contexts = std::make_shared<TlsContexts>();
-  Result<SslContext> server = make_context(c, true);
-  if (!server) return fail(server.error().text);
-  Result<SslContext> client = make_context(c, false);
-  if (!client) return fail(client.error().text);
-  contexts->server = std::move(*server);
-  contexts->client = std::move(*client);
-  contexts->server_ends = chain_ends(contexts->server);
-  contexts->client_ends = chain_ends(contexts->client);
-  if (!c.tls_ca_cert_file.empty()) contexts->authorities_end = certificates_end(c.tls_ca_cert_file);
+  const config::LiveSettings& live = config::live_of(c);
+  Status loaded = wants_tls(c) || !c.live ? load_files(c, *contexts) : Status();
+  if (loaded && !live.nodes.certificate.empty()) loaded = load_nodes(live.nodes, *contexts);
+  if (loaded && c.live) loaded = load_clients(c, *contexts);
+  if (!loaded) return fail(loaded.error().text);
   return contexts;
 }
 

@@ -1,4 +1,4 @@
-// TLS contexts from the tls-* directives, for servers and for outgoing connections, replaced as a whole on reload.
+// TLS contexts from the tls-* directives and the live settings, replaced as a whole on reload.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +20,18 @@ using SslContext = std::unique_ptr<SSL_CTX, SslContextDeleter>;
 
 // Connections keep the context that they were made with, so a reload does not disturb them.
 struct TlsContexts {
+  // Of the tls-* directives; null without them.
   SslContext server;
   SslContext client;
+  // Of the live settings; null where these have no certificate.
+  SslContext node_server;
+  SslContext node_client;
+  SslContext for_clients;  // hands a peer that asks for config::kNodeServerName to node_server
   // When the first of the certificates ends, seconds since 1970; nothing: there is none.
   std::optional<int64_t> server_ends;
   std::optional<int64_t> client_ends;
   std::optional<int64_t> authorities_end;
+  std::optional<int64_t> node_ends;
 };
 
 // The same of the certificates in a PEM file; nothing when it has none or cannot be read.
@@ -34,7 +40,7 @@ std::optional<int64_t> certificates_end(const std::string& file);
 // Whether any directive asks for TLS.
 bool wants_tls(const config::Config& config);
 
-// Loads certificates and keys. The error names the directive and the file.
+// Loads the certificates and keys of the directives and of the live settings. The error names the directive and the file.
 Result<std::shared_ptr<const TlsContexts>> load_tls(const config::Config& config);
 
 }  // namespace guccho::net

@@ -10,6 +10,7 @@
 #include "node/cluster/generation.h"
 #include "node/dataset/load.h"
 #include "node/dataset/room.h"
+#include "node/config/live_settings.h"
 #include "node/net/peer_login.h"
 #include "node/net/sockets.h"
 #include "node/replication/full_sync.h"
@@ -67,11 +68,12 @@ void PrimaryLink::refresh_address() {
   const net::PeerLogin login =
       net::peer_login(*replication_.node_.config(), net::LinkPurpose::kReplication, {n->tcp_port, n->tls_port})
           .value_or(net::PeerLogin());
-  if (n->ip == ip_ && login.port == port_ && login.tls == tls_) return;
+  if (n->ip == ip_ && login.port == port_ && login.transport == transport_) return;
+  const bool moved = n->ip != ip_ || login.port != port_;
   ip_ = n->ip;
   port_ = login.port;
-  tls_ = login.tls;
-  if (state_ != State::kIdle) disconnect("the primary's address changed");
+  transport_ = login.transport;
+  if (state_ != State::kIdle) disconnect(moved ? "the primary's address changed" : "TLS was switched on or off");
   next_attempt_ = Instant();
 }
 
@@ -105,7 +107,7 @@ void PrimaryLink::connect() {
   Result<int> fd = net::connect_tcp(ip_, port_, config->bind_source_addr);
   if (!fd) return;
   net::set_no_delay(*fd);
-  stream_ = tls_ ? net::Stream::tls_client(*fd, *replication_.node_.tls()) : net::Stream::plain(*fd);
+  stream_ = net::Stream::dialled(*fd, transport_, replication_.node_.tls().get());
   state_ = State::kConnecting;
   last_io_ = monotonic_now();
   reading_ = true;
@@ -242,7 +244,7 @@ void PrimaryLink::send_handshake() {
   // What follows it in this round trip changes nothing at whoever answers.
   request({"CLUSTER", "MYID"});
   answers_.push_back(Answer::kIdLength);
-  const uint16_t own_port = tls_ ? config->tls_port : config->port;
+  const uint16_t own_port = transport_ == net::Transport::kTls ? config->tls_port : config->port;
   const uint16_t announced = config->replica_announce_port != 0 ? config->replica_announce_port : own_port;
   request({"REPLCONF", "listening-port", std::to_string(announced)});
   answers_.push_back(Answer::kOther);
@@ -526,7 +528,7 @@ commands::Session PrimaryLink::describe() const {
   s.address = net::join_address(ip_, port_);
   s.local_address = net::local_address(stream_.fd());
   s.fd = stream_.fd();
-  s.tls = tls_;
+  s.tls = transport_ != net::Transport::kPlain;
   s.created = client_since_;
   s.last_interaction = wall_now() - std::chrono::duration_cast<Millis>(monotonic_now() - last_io_);
   s.last_command = applier_.last_command();
@@ -621,6 +623,8 @@ void PrimaryLink::turn(Instant now) {
     reading_ = true;
     read();  // TLS may hold bytes of which no event tells
   }
+  const bool links_tls = config::live_of(*replication_.node_.config()).links_tls;
+  if (state_ == State::kOnline && links_tls != (transport_ == net::Transport::kNodeTls)) refresh_address();
   if (state_ == State::kIdle && now >= next_attempt_) {
     refresh_address();
     connect();

@@ -107,7 +107,7 @@ class PrimaryLink final : public EventHandler {
   State state_ = State::kIdle;
   std::string ip_;
   uint16_t port_ = 0;
-  bool tls_ = false;
+  net::Transport transport_ = net::Transport::kPlain;
   net::Stream stream_;
   resp::Buffer in_;
   CountedMemory input_memory_{MemoryUse::kLoads};

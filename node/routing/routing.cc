@@ -90,7 +90,21 @@ Decision route(const View& view, const Query& query) {
   return Moved{.slot = slot, .node = owner};
 }
 
+std::optional<Endpoint> special_endpoint(const View& view, const NodeView& node, Client client) {
+  if (client.listener == 0) {
+    const bool by_name = client.tls && view.names_for_tls && !node.hostname.empty();
+    return by_name ? std::optional(Endpoint{node.hostname, node.tcp_port}) : std::nullopt;
+  }
+  if (!view.addresses) return std::nullopt;
+  const auto nodes = view.addresses->find(client.listener);
+  if (nodes == view.addresses->end()) return std::nullopt;
+  const auto found = nodes->second.find(node.hostname);
+  if (found == nodes->second.end()) return std::nullopt;
+  return Endpoint{found->second.host, found->second.port};
+}
+
 Endpoint endpoint_of(const View& view, const NodeView& node, Client client) {
+  if (auto special = special_endpoint(view, node, client)) return std::move(*special);
   Endpoint e;
   const uint16_t announced = client.tls ? node.client.tls_port : node.client.port;
   const uint16_t own = client.tls ? node.tls_port : node.tcp_port;

@@ -68,7 +68,12 @@ Decision route(const cluster::View& view, const Query& query);
 struct Client {
   bool tls = false;
   bool ipv6 = false;
+  uint16_t listener = 0;  // the port of the listener that it came through; 0: none
 };
+// `caller` is a session, or the part of one that travels with a command.
+Client client_of(const auto& caller) {
+  return {.tls = caller.tls, .ipv6 = caller.ipv6, .listener = caller.listener};
+}
 
 struct Endpoint {
   std::string
@@ -76,7 +81,9 @@ struct Endpoint {
   uint16_t port = 0;
   friend bool operator==(const Endpoint&, const Endpoint&) = default;
 };
-// The address of `node` for clients: what it announced for them, else its bus address; by the preferred endpoint type.
+// The address of `node` at the client's listener, or its name for a client with TLS. Nothing: neither applies.
+std::optional<Endpoint> special_endpoint(const cluster::View& view, const cluster::NodeView& node, Client client);
+// That one, or the address of `node` for clients: what it announced for them, else its bus address; by the preferred endpoint type.
 Endpoint endpoint_of(const cluster::View& view, const cluster::NodeView& node, Client client);
 
 // The error reply without the leading '-', e.g. "MOVED 3999 127.0.0.1:6381". The decision is not Serve.

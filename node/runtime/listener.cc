@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "node/base/log.h"
+#include "node/config/live_settings.h"
 #include "node/net/sockets.h"
 #include "node/runtime/worker/worker.h"
 
@@ -31,10 +32,25 @@ constexpr const char* kProtected =
     "authentication password for the default user. NOTE: You only need to do one of the above things in order for the "
     "server to start accepting connections from the outside.\r\n";
 
+bool is_router(PortKind kind) {
+  return kind == PortKind::kRouter || kind == PortKind::kOutsideRouter;
+}
+
+net::Stream accept_client(int fd, PortKind kind, const config::Config& config, const NodeState& node) {
+  if (kind == PortKind::kClusterTls || (is_router(kind) && config.router_tls)) {
+    return net::Stream::tls_server(fd, *node.tls(), config.tls_auth_clients);
+  }
+  if (!config.live || kind == PortKind::kUnix) return net::Stream::plain(fd);
+  return net::Stream::accepted(fd, {.contexts = node.tls(),
+                                    .for_clients = true,
+                                    .client_certificates = config.live->client_certificates,
+                                    .takes_plaintext = !config.live->refuses_plaintext});
+}
+
 }  // namespace
 
-Listener::Listener(NodeState& node, int fd, PortKind kind)
-    : net::Acceptor(fd, kAcceptsPerTurn), node_(node), kind_(kind) {}
+Listener::Listener(NodeState& node, int fd, PortKind kind, uint16_t outside_port)
+    : net::Acceptor(fd, kAcceptsPerTurn), node_(node), kind_(kind), outside_port_(outside_port) {}
 
 void Listener::refuse(int fd, const char* text) {
   (void)!::send(fd, text, std::strlen(text), MSG_NOSIGNAL | MSG_DONTWAIT);
@@ -48,7 +64,7 @@ void Listener::accepted(const net::Accepted& peer) {
     return refuse(peer.fd, kProtected);
   if (!node_.clients.client_joined(config->maxclients)) {
     // Clients of a server without cluster support know only the first text.
-    const bool plain = kind_ == PortKind::kRouter || !config->cluster_enabled;
+    const bool plain = is_router(kind_) || !config->cluster_enabled;
     return refuse(peer.fd, plain ? "-ERR max number of clients reached\r\n"
                                  : "-ERR max number of clients + cluster connections reached\r\n");
   }
@@ -56,17 +72,14 @@ void Listener::accepted(const net::Accepted& peer) {
     net::set_no_delay(peer.fd);
     if (config->tcp_keepalive.count() > 0) net::set_keepalive(peer.fd, config->tcp_keepalive);
   }
-  const bool tls = kind_ == PortKind::kClusterTls || (kind_ == PortKind::kRouter && config->router_tls);
-  auto stream = std::make_shared<net::Stream>(
-      tls ? net::Stream::tls_server(peer.fd, *node_.tls(), config->tls_auth_clients) : net::Stream::plain(peer.fd));
+  auto stream = std::make_shared<net::Stream>(accept_client(peer.fd, kind_, *config, node_));
   Worker& worker = node_.workers.at(next_worker_);
   next_worker_ = static_cast<uint16_t>((next_worker_ + 1) % node_.workers.size());
-  const bool router = kind_ == PortKind::kRouter;
-  if (&worker == &node_.workers.at(0)) {
-    worker.clients().adopt(std::move(*stream), peer, router);
-  } else {
-    worker.post([&worker, stream, peer, router] { worker.clients().adopt(std::move(*stream), peer, router); });
-  }
+  const auto adopt = [&worker, stream, peer, router = is_router(kind_), outside = outside_port_ != 0] {
+    worker.clients().adopt(std::move(*stream), peer, router, outside);
+  };
+  if (&worker == &node_.workers.at(0)) return adopt();
+  worker.post(adopt);
 }
 
 }  // namespace guccho::runtime

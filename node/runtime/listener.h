@@ -9,13 +9,15 @@ namespace guccho::runtime {
 
 class NodeState;
 
-enum class PortKind : uint8_t { kCluster, kClusterTls, kRouter, kUnix };
+// The last two are the listeners of the live settings.
+enum class PortKind : uint8_t { kCluster, kClusterTls, kRouter, kUnix, kOutsideCluster, kOutsideRouter };
 
 class Listener final : public net::Acceptor {
  public:
   // Takes the listening descriptor; start() registers it.
-  Listener(NodeState& node, int fd, PortKind kind);
+  Listener(NodeState& node, int fd, PortKind kind, uint16_t outside_port = 0);
   PortKind kind() const { return kind_; }
+  uint16_t outside_port() const { return outside_port_; }
   bool serves_clients() const override { return true; }
 
  private:
@@ -24,6 +26,7 @@ class Listener final : public net::Acceptor {
 
   NodeState& node_;
   PortKind kind_;
+  uint16_t outside_port_;
   uint16_t next_worker_ = 0;
 };
 

@@ -71,6 +71,7 @@ void measure_tls(const net::TlsContexts* contexts, metrics::TlsPart& out) {
   add("server", contexts->server_ends);
   add("client", contexts->client_ends);
   add("ca", contexts->authorities_end);
+  add("node", contexts->node_ends);
 }
 
 metrics::ScriptsPart measure_scripts(const scripting::ScriptCache& cache, const scripting::Catalog& catalog) {

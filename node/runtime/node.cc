@@ -35,7 +35,7 @@ Node::~Node() {
 Status Node::start() {
   const auto config = state_.config();
   if (Status s = data_dir_.open(config->dir, config->cluster_config_file); !s) return s;
-  if (net::wants_tls(*config)) {
+  if (net::wants_tls(*config) || config->live) {
     if (Status s = settings_.reload_tls(); !s) return s;
   }
   if (Status s = users_.load_users(); !s) return s;

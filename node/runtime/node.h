@@ -38,6 +38,7 @@ class Control;
 
 struct NodeOptions {
   config::Config config;
+  config::Config base;      // the same without its live settings
   config::Config defaults;  // of this machine, for CONFIG REWRITE
   std::string config_file;  // absolute; empty: started without one
   std::string executable;

@@ -8,6 +8,7 @@
 
 #include "node/base/log.h"
 #include "node/config/edit.h"
+#include "node/config/live_settings.h"
 #include "node/net/sockets.h"
 #include "node/replication/replication.h"
 #include "node/runtime/control/control.h"
@@ -50,7 +51,26 @@ class Opened {
   std::vector<std::pair<int, PortKind>> sockets_;
 };
 
+PortKind kind_of(const config::ListenerPort& listener) {
+  return listener.router ? PortKind::kOutsideRouter : PortKind::kOutsideCluster;
+}
+
+bool is_listener(const Listener& open, const config::ListenerPort& wanted) {
+  return open.outside_port() == wanted.port && open.kind() == kind_of(wanted);
+}
+
 }  // namespace
+
+Result<std::vector<std::unique_ptr<Listener>>> Ports::open_listeners(const config::Config& config) const {
+  std::vector<std::unique_ptr<Listener>> out;
+  for (const auto& [name, wanted] : config::live_of(config).listeners) {
+    if (std::ranges::any_of(listeners_, [&](const auto& open) { return is_listener(*open, wanted); })) continue;
+    const Result<std::vector<int>> fds = net::listen_tcp(config, wanted.port);
+    if (!fds) return fail("listener " + name + ": " + fds.error().text);
+    for (const int fd : *fds) out.push_back(std::make_unique<Listener>(state_, fd, kind_of(wanted), wanted.port));
+  }
+  return out;
+}
 
 Status Ports::open() {
   const auto config = state_.config();
@@ -64,6 +84,9 @@ Status Ports::open() {
     if (!fd) return fail(fd.error().text);
     listeners_.push_back(std::make_unique<Listener>(state_, *fd, PortKind::kUnix));
   }
+  auto outside = open_listeners(*config);
+  if (!outside) return fail(outside.error().text);
+  std::ranges::move(*outside, std::back_inserter(listeners_));
   return node_.control().listen();
 }
 
@@ -88,6 +111,13 @@ Status Ports::reopen(const config::Config& old, const config::Config& fresh) {
   const auto stop_serving = [this](PortKind kind) {
     std::erase_if(listeners_, [kind](const auto& l) { return l->kind() == kind; });
   };
+  // A port may go from one listener to another, so those that end are closed first.
+  std::erase_if(listeners_, [&](const auto& open) {
+    const auto stays = [&](const auto& wanted) { return is_listener(*open, wanted.second); };
+    return open->outside_port() != 0 && std::ranges::none_of(config::live_of(fresh).listeners, stays);
+  });
+  auto outside = open_listeners(fresh);
+  if (!outside) return fail(outside.error().text);
   Opened opened;
   for (const PortDirective& p : kPorts) {
     if (old.*p.port == fresh.*p.port) continue;
@@ -120,6 +150,7 @@ Status Ports::reopen(const config::Config& old, const config::Config& fresh) {
     moved = true;
   }
   serve(opened);
+  for (auto& listener : *outside) listeners_.emplace_back(std::move(listener))->start(state_.workers.at(0).poller());
   if (moved) node_.replication().introduce_again();
   return {};
 }

@@ -28,6 +28,9 @@ class Ports {
   void close() { listeners_.clear(); }
 
  private:
+  // Opens the listeners that the live settings of `config` have and this node lacks: all or none.
+  Result<std::vector<std::unique_ptr<Listener>>> open_listeners(const config::Config& config) const;
+
   Node& node_;
   NodeState& state_;
   std::vector<std::unique_ptr<Listener>> listeners_;

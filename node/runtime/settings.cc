@@ -22,25 +22,65 @@ Status Settings::reload_tls() {
   return {};
 }
 
-Status Settings::config_set(std::span<const std::pair<std::string, std::string>> pairs) {
-  std::vector<std::pair<std::string_view, std::string_view>> views(pairs.begin(), pairs.end());
-  const auto old = state_.config();
-  Result<config::Config> changed = config::set(*old, views, false);
-  if (!changed) return fail(changed.error().text);
-  auto fresh = std::make_shared<const config::Config>(std::move(*changed));
-  if (fresh->appendonly != old->appendonly && node_.files().is_restoring()) {
+Status Settings::check_change(const config::Config& old, const config::Config& fresh) const {
+  if (fresh.appendonly != old.appendonly && node_.files().is_restoring()) {
     return fail(config::set_failed("appendonly", "the files are being loaded"));
   }
-  if (fresh->maxclients > old->maxclients) {
-    if (const uint32_t room = machine::make_room_for_clients(fresh->maxclients); room < fresh->maxclients) {
+  // The other nodes would send their password to that address.
+  if (config::live_of(old).logs_in_as_node && (fresh.cluster_announce_ip != old.cluster_announce_ip ||
+                                               fresh.cluster_announce_hostname != old.cluster_announce_hostname)) {
+    return fail(config::set_failed("cluster-announce-ip", "the operator chooses this node's address and host name"));
+  }
+  if (fresh.maxclients > old.maxclients) {
+    if (const uint32_t room = machine::make_room_for_clients(fresh.maxclients); room < fresh.maxclients) {
       return fail(config::set_failed("maxclients",
                                      "The operating system is not able to handle the specified number of clients, "
                                      "try with " +
                                          std::to_string(room)));
     }
   }
+  return {};
+}
+
+Status Settings::take_live_settings(const config::LiveSettings& settings, bool only_check) {
+  const auto old = state_.config();
+  if (!old->live) return fail("the node was started without live-settings-file");
+  Result<config::Config> changed = config::with_changed_settings(node_.options().base, *old, settings);
+  if (!changed) return fail(changed.error().text);
+  const auto fresh = std::make_shared<const config::Config>(std::move(*changed));
+  if (Status s = check_change(*old, *fresh); !s) return s;
+  Result<acl::Users> users = node_.users().with_live_users(*fresh);
+  if (!users) return fail(users.error().text);
+  const Result<std::shared_ptr<const net::TlsContexts>> contexts = net::load_tls(*fresh);
+  if (!contexts) return fail(contexts.error().text);
+  if (only_check) return {};
+  if (Status s = node_.ports().reopen(*old, *fresh); !s) return s;
+  state_.set_tls(*contexts);
+  put_in_force(fresh);
+  node_.users().replace(std::move(*users));
+  if (settings.refuses_plaintext && !old->live->refuses_plaintext) close_plain_clients();
+  log::notice("Live settings {} are in force", config::digest_of(settings));
+  return {};
+}
+
+// The links of other nodes stay until their commands have ended.
+void Settings::close_plain_clients() {
+  node_.sessions().for_each_session([&](commands::Session& s) {
+    const bool of_node = s.of_router || s.importing || s.kind == commands::SessionKind::kReplica ||
+                         s.kind == commands::SessionKind::kPrimary || s.user == nullptr || s.user->name() == kNodeUser;
+    if (!s.tls && !of_node) node_.sessions().close_session(s, false);
+  });
+}
+
+Status Settings::config_set(std::span<const std::pair<std::string, std::string>> pairs) {
+  std::vector<std::pair<std::string_view, std::string_view>> views(pairs.begin(), pairs.end());
+  const auto old = state_.config();
+  Result<config::Config> changed = config::set(*old, views, false);
+  if (!changed) return fail(changed.error().text);
+  auto fresh = std::make_shared<const config::Config>(std::move(*changed));
+  if (Status s = check_change(*old, *fresh); !s) return s;
   std::shared_ptr<const net::TlsContexts> contexts = state_.tls();
-  if (net::wants_tls(*fresh)) {
+  if (net::wants_tls(*fresh) || fresh->live) {
     // Certificates are read again on any change of theirs, also under the same name.
     const bool touched = std::any_of(pairs.begin(), pairs.end(), [](const auto& p) {
       return config::find_directive(p.first)->name.starts_with("tls-");  // p.first: in any case of letters
@@ -94,7 +134,11 @@ Status Settings::config_rewrite() {
   // With an aclfile users are saved there.
   const std::vector<std::string> users =
       config->aclfile.empty() ? node_.users().config_lines() : std::vector<std::string>();
-  const std::string text = config::rewrite(old ? *old : std::string(), shown_config(), node_.options().defaults, users);
+  // The file must not keep a value after the live settings have dropped it.
+  const Result<config::Config> own =
+      config->live ? config::with_changed_settings(node_.options().base, shown_config(), {}) : shown_config();
+  if (!own) return fail("ERR Rewriting config file: " + own.error().text);
+  const std::string text = config::rewrite(old ? *old : std::string(), *own, node_.options().defaults, users);
   if (Status s = node_.data_dir().replace(node_.options().config_file, text); !s) {
     log::warning("CONFIG REWRITE failed: {}", s.error().text);
     return fail("ERR Rewriting config file: " + s.error().text);

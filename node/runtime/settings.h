@@ -9,6 +9,8 @@
 
 #include "node/commands/host.h"
 #include "node/config/config.h"
+#include "node/config/live_settings.h"
+#include "node/net/tls.h"
 
 namespace guccho::runtime {
 
@@ -24,8 +26,12 @@ class Settings final : public commands::ConfigHost {
   std::vector<std::pair<std::string, std::string>> config_get(std::span<const std::string_view> patterns) override;
   // Reads the files of the tls-* directives.
   Status reload_tls();
+  // Inside the exclusive section: all of them or none. With `only_check` nothing changes.
+  Status take_live_settings(const config::LiveSettings& settings, bool only_check);
 
  private:
+  Status check_change(const config::Config& old, const config::Config& fresh) const;
+  void close_plain_clients();
   void put_in_force(const std::shared_ptr<const config::Config>& config);
   // The configuration as CONFIG GET and CONFIG REWRITE show it.
   config::Config shown_config() const;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "node/acl/live_users.h"
 #include "node/base/log.h"
 #include "node/commands/permission.h"
 #include "node/runtime/node.h"
@@ -58,7 +59,9 @@ Status Users::load_users() {
       return fail(line.where + ": user: " + s.error().text);
     }
   }
-  state_.users.replace(std::move(users));
+  Result<acl::Users> all = acl::with_live_users(commands::acl_rules(*config), users, {}, config::live_of(*config));
+  if (!all) return fail("live-settings-file: " + all.error().text);
+  state_.users.replace(std::move(*all));
   return {};
 }
 
@@ -81,8 +84,12 @@ Status Users::save_users() {
 }
 
 std::vector<std::string> Users::config_lines() const {
+  const auto config = state_.config();
   std::vector<std::string> lines = users()->lines();
-  return lines == default_users(*state_.config()).lines() ? std::vector<std::string>() : lines;
+  for (const auto& [name, user] : config::live_of(*config).users) {
+    std::erase_if(lines, [&](const std::string& line) { return line.starts_with("user " + name + " "); });
+  }
+  return lines == default_users(*config).lines() ? std::vector<std::string>() : lines;
 }
 
 // ---- changes ----
@@ -94,7 +101,16 @@ std::shared_ptr<const acl::Users> Users::users() const {
 void Users::set_requirepass(const config::Config& config) {
   acl::Users changed = *users();
   changed.set_default_password(commands::acl_rules(config), config.requirepass);
-  state_.users.replace(std::move(changed));
+  replace(std::move(changed));
+}
+
+Result<acl::Users> Users::with_live_users(const config::Config& config) const {
+  const auto running = state_.config();
+  return acl::with_live_users(commands::acl_rules(config), *users(), config::live_of(*running), config::live_of(config));
+}
+
+void Users::replace(acl::Users users) {
+  state_.users.replace(std::move(users));
   update_sessions(nullptr, nullptr);
 }
 
@@ -112,7 +128,7 @@ void Users::update_sessions(Session* asking, const acl::Users* closes_changed_si
   };
   node_.sessions().for_each_session([&](Session& session) {
     if (session.user == nullptr) return;
-    acl::UserRef user = now->find(session.user->name());
+    acl::UserRef user = now->find_login(session.user->name());
     const bool gone = user == nullptr || is_changed(*user);
     if (user != session.user) {
       // The waiting commands of a deleted user are allowed nothing.

@@ -22,7 +22,11 @@ class Users final : public commands::UsersHost {
   Status load_users();
   // Inside the exclusive section: CONFIG SET has changed it.
   void set_requirepass(const config::Config& config);
-  // For CONFIG REWRITE: none while `requirepass` says it all.
+  // The users as they would be with the live settings of `config`.
+  Result<acl::Users> with_live_users(const config::Config& config) const;
+  // Inside the exclusive section. Only the connections of a user that is gone are closed.
+  void replace(acl::Users users);
+  // For CONFIG REWRITE: none while `requirepass` says it all, and none of the live settings.
   std::vector<std::string> config_lines() const;
 
   std::shared_ptr<const acl::Users> users() const override;

@@ -32,6 +32,15 @@ class ReplicaReads(RouterCase):
             self.read_until_served_by(client, "b", servers[of_b])
             self.read_until_served_by(client, "a", servers[of_a])
 
+    def test_nearest_prefers_the_zone(self):
+        servers = self.routed(3, 1, router_read_from="nearest").servers
+        client = self.raw(servers[1])
+        client.call("MSET", "a", 1, "b", 1)
+        for server, zone in zip(servers, ("west", "east", "east", "east", "west", "east"), strict=True):
+            server.call("CONFIG", "SET", "availability-zone", zone)
+        self.read_until_served_by(client, "b", servers[3])
+        self.read_until_served_by(client, "a", servers[2])
+
     def test_a_replica_that_lags_is_not_read_after_a_write(self):
         primary, replica = self.routed(1, 1, router_read_from="replica", cluster_node_timeout=15000).servers
         clients = [self.raw(primary), self.raw(replica)]

@@ -1,6 +1,8 @@
 // From directives to cluster::Config.
 #include "node/runtime/control/cluster_config.h"
 
+#include "node/config/live_settings.h"
+
 namespace guccho::runtime {
 namespace {
 
@@ -35,6 +37,8 @@ cluster::Config cluster_config_of(const config::Config& c, uint16_t bus_port) {
   out.may_be_lone = !c.cluster_enabled;
   out.tls_cluster = c.tls_cluster;
   out.preferred_endpoint = endpoint_type(c.cluster_preferred_endpoint_type);
+  out.names_for_tls = !config::live_of(c).clients.certificate.empty();
+  if (c.live) out.addresses = {c.live, &c.live->addresses};
   out.manual_failover_timeout = c.cluster_manual_failover_timeout;
   out.announce.zone = c.availability_zone;
   out.announce.ip = c.cluster_announce_ip;

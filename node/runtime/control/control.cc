@@ -14,6 +14,7 @@
 #include "node/replication/replication.h"
 #include "node/runtime/control/cluster_config.h"
 #include "node/runtime/control/control_link.h"
+#include "node/net/peer_login.h"
 #include "node/runtime/node.h"
 
 namespace guccho::runtime {
@@ -101,6 +102,7 @@ void Control::run() {
       report_node_state();
       step(cluster::Tick{});
       close_silent_links();
+      close_plain_links();
       publish_links();
       node_.diagnostics().sample_statistics();
     }
@@ -429,8 +431,7 @@ void Control::open_link(const cluster::OpenLink& request) {
     return;
   }
   net::set_no_delay(*fd);
-  net::Stream stream =
-      config->tls_cluster ? net::Stream::tls_client(*fd, *node_.state().tls()) : net::Stream::plain(*fd);
+  net::Stream stream = net::Stream::dialled(*fd, net::bus_transport(*config), node_.state().tls().get());
   links_[request.link.value] = std::make_unique<Link>(*this, request.link, std::move(stream), true);
   link_count_.set(links_.size());
 }

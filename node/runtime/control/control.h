@@ -101,6 +101,7 @@ class Control {
   void take_resolved();
   void close_link(cluster::LinkId id);
   void close_silent_links();
+  void close_plain_links();
   void take_posted();
   bool refuse_role(const Request& request) const;
   void report_node_state();

@@ -6,6 +6,7 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
+#include "node/config/live_settings.h"
 #include "node/runtime/node.h"
 
 namespace guccho::runtime {
@@ -18,6 +19,13 @@ constexpr size_t kMostSilent = 16;
 constexpr Millis kLeastPatience(1000);  // with those; cluster-node-timeout when that is longer
 // Fewer than kMostSilent, so that a member is read before those who came after it push it out.
 constexpr int kAcceptsPerTurn = 4;
+
+net::Stream accept_on_bus(int fd, const config::Config& config, std::shared_ptr<const net::TlsContexts> contexts) {
+  if (config.tls_cluster) return net::Stream::tls_server(fd, *contexts, config::TlsAuthClients::kYes);
+  if (!config.live) return net::Stream::plain(fd);
+  const bool closed = config.live->bus == config::BusTls::kRequired;
+  return net::Stream::accepted(fd, {.contexts = std::move(contexts), .takes_plaintext = !closed});
+}
 
 }  // namespace
 
@@ -157,16 +165,25 @@ void Control::BusPort::accepted(const net::Accepted& peer) {
   net::set_no_delay(peer.fd);
   // Nothing else ends the link of a host that went dark.
   if (config->tcp_keepalive.count() > 0) net::set_keepalive(peer.fd, config->tcp_keepalive);
-  // Members of a cluster authenticate each other.
-  net::Stream stream = config->tls_cluster ? net::Stream::tls_server(peer.fd, *control_.node_.state().tls(),
-                                                                     config::TlsAuthClients::kYes)
-                                           : net::Stream::plain(peer.fd);
+  net::Stream stream = accept_on_bus(peer.fd, *config, control_.node_.state().tls());
   const cluster::LinkId id(control_.next_inbound_++ | cluster::LinkId::kInbound);
   control_.links_[id.value] = std::make_unique<Link>(control_, id, std::move(stream), false);
   control_.link_count_.set(control_.links_.size());
   control_.silent_.emplace(id.value, monotonic_now());
   control_.step(cluster::LinkAccepted{.link = id, .remote_ip = peer.ip});
   control_.close_silent_links();
+}
+
+// After a change of the live settings. A reset makes the core dial again at once.
+void Control::close_plain_links() {
+  const config::BusTls stage = config::live_of(*node_.state().config()).bus;
+  if (stage == config::BusTls::kAccepted) return;
+  std::vector<cluster::LinkId> plain;
+  for (const auto& [number, link] : links_) {
+    const cluster::LinkId id(number);
+    if (link->is_plain() && (stage == config::BusTls::kRequired || !id.inbound())) plain.push_back(id);
+  }
+  for (const cluster::LinkId id : plain) lose(id, cluster::LinkLost{.link = id, .reset = true});
 }
 
 void Control::close_silent_links() {

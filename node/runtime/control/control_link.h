@@ -21,6 +21,8 @@ class Control::Link final : public EventHandler {
   // Closes the socket. The object stays until the events of this turn are delivered.
   void close();
   commands::ClusterLink describe() const;
+  // It has carried plain text.
+  bool is_plain() const { return !stream_.is_tls() && !stream_.is_undecided(); }
 
  private:
   bool finish_connect();

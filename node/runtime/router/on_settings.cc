@@ -68,7 +68,7 @@ struct NodeLogin {
     };
     as_replica = accepts(net::peer_credentials(config, net::LinkPurpose::kReplication));
     as_router = accepts(router);
-    with_all_rights = as_router && users.find(user)->unrestricted();
+    with_all_rights = as_router && users.find_login(user)->unrestricted();
   }
 
   std::string user;

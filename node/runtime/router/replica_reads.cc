@@ -29,9 +29,11 @@ const cluster::NodeView* ReplicaReads::replica_for(const Connection& c, Slot slo
   if (view.self().primary == primary) {
     return worker_.node().host.link_to_primary_up() && !worker_.node().loading() ? &view.self() : nullptr;
   }
-  if (worker_.config().router_read_from == config::ReadFrom::kNearest) return nullptr;
+  const bool nearest = worker_.config().router_read_from == config::ReadFrom::kNearest;
+  const std::string& zone = view.self().zone;
+  if (nearest && (zone.empty() || view.nodes[primary].zone == zone)) return nullptr;
   const auto is_usable = [&](const cluster::NodeView& n) {
-    return n.primary == primary && !n.is_older() && is_reachable(n);
+    return n.primary == primary && !n.is_older() && is_reachable(n) && (!nearest || n.zone == zone);
   };
   const auto count = static_cast<uint64_t>(std::ranges::count_if(view.nodes, is_usable));
   if (count == 0) return nullptr;

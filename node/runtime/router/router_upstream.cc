@@ -67,13 +67,13 @@ bool Upstream::connect_to(const cluster::NodeView& node) {
   const auto login =
       net::peer_login(config, net::LinkPurpose::kRouter, {node.tcp_port, node.tls_port, node.ports_confirmed});
   if (!login) return false;
-  const bool tls = login->tls;
+  const bool tls = login->transport != net::Transport::kPlain;
   const std::shared_ptr<const net::TlsContexts> contexts = tls ? worker_.node().tls() : nullptr;
   if (node.ip.empty() || (tls && !contexts)) return false;
   Result<int> fd = net::connect_tcp(node.ip, login->port, config.bind_source_addr);
   if (!fd) return false;
   net::set_no_delay(*fd);
-  stream_ = tls ? net::Stream::tls_client(*fd, *contexts) : net::Stream::plain(*fd);
+  stream_ = net::Stream::dialled(*fd, login->transport, contexts.get());
   return true;
 }
 
@@ -227,6 +227,13 @@ void Upstream::read() {
   } while (stream_.has_buffered_input());
   in_.shrink(kKeptRoom);
   if (stream_.wants_write()) watch(true);
+  if (ends_when_idle_ && idle() && out_.empty()) lose(Millis(0));
+}
+
+void Upstream::end_if_plain() {
+  if (state_ == State::kClosed || stream_.is_tls() || node_ == worker_.view().self().id) return;
+  ends_when_idle_ = true;
+  if (idle() && out_.empty()) lose(Millis(0));
 }
 
 // The node is gone; what it answered before counts.
@@ -327,7 +334,7 @@ void Upstream::lose(Millis pause) {
   framer_ = resp::ReplyFramer();
   refusal_.clear();
   greeting_steps_.clear();
-  hangs_up_ = skipping_ = false;
+  hangs_up_ = skipping_ = ends_when_idle_ = false;
   admitted_ = waits_since_ = 0;
   awaited_.set(0);
   reply_room_.release();

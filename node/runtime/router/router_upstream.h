@@ -82,6 +82,10 @@ class Upstream final : public EventHandler {
   // connect, or that is suspected and silent.
   void check(Instant now, const cluster::NodeView* node);
 
+  // Links must use TLS now: a plain one is closed as soon as no command waits for a reply on it.
+  void end_if_plain();
+  bool listens() const { return static_cast<bool>(listener_); }
+
   void on_events(uint32_t events) override;
 
  private:
@@ -123,6 +127,7 @@ class Upstream final : public EventHandler {
   bool watching_writes_ = false;
   bool in_dirty_list_ = false;
   bool hangs_up_ = false;
+  bool ends_when_idle_ = false;
   // Under a memory limit, of the reply that is arriving: the size that has room, and since when it waits for more.
   size_t admitted_ = 0;
   MemoryPromise reply_room_;

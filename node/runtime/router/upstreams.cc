@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "node/base/clock.h"
+#include "node/config/live_settings.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
@@ -71,11 +72,21 @@ void Upstreams::end_turn() {
   now_.reset();
 }
 
+// A connection that is leased for WATCH or a blocking command has state at its node, so it waits for its lease's end.
+void Upstreams::end_plain_links() {
+  for (const auto& [key, upstream] : shared_) upstream->end_if_plain();
+  for (Upstream* upstream : idle_) upstream->end_if_plain();
+  for (const auto& [upstream, owned] : all_) {
+    if (upstream->listens()) upstream->end_if_plain();
+  }
+}
+
 void Upstreams::check() {
   const cluster::View& view = worker_.view();
   std::vector<Upstream*> upstreams;
   for (const auto& [upstream, owned] : all_) upstreams.push_back(upstream);
   for (Upstream* upstream : upstreams) upstream->check(now(), view.find(upstream->node()));
+  if (config::live_of(worker_.config()).links_tls) end_plain_links();
   const auto drop_if_forgotten = [&](Upstream* upstream) {
     if (view.find(upstream->node()) != nullptr) return false;
     dead_.push_back(upstream);

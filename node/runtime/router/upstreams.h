@@ -56,6 +56,7 @@ class Upstreams {
   friend class Lease;
 
   Upstream& make(const NodeId& node, UpstreamKind kind);
+  void end_plain_links();
   void give_back(Upstream& upstream, bool reusable);
 
   Worker& worker_;

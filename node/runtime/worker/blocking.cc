@@ -301,7 +301,7 @@ std::string Blocking::why_not_here(const BlockedCommand& command) const {
                              .readonly_connection = command.caller.readonly};
   const routing::Decision decision = routing::route(view, query);
   if (std::holds_alternative<routing::Serve>(decision)) return {};
-  return routing::error_text(view, decision, {.tls = command.caller.tls, .ipv6 = command.caller.ipv6});
+  return routing::error_text(view, decision, routing::client_of(command.caller));
 }
 
 }  // namespace guccho::runtime

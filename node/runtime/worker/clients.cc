@@ -44,12 +44,13 @@ uint64_t client_memory_limit(const config::Config& config) {
 
 // ---- the beginning, and going on ----
 
-void Clients::adopt(net::Stream stream, const net::Accepted& peer, bool router) {
+void Clients::adopt(net::Stream stream, const net::Accepted& peer, bool router, bool by_listener) {
   auto connection = std::make_unique<Connection>(worker_, std::move(stream));
   connection->id = node_.clients.next_id();
   connection->worker = worker_.index();
   connection->router = router;
   if (router) connection->window = Connection::kFirstWindow;
+  connection->listener = by_listener ? peer.local_port : 0;
   connection->ipv6 = peer.local_ip.contains(':');
   connection->created = connection->last_interaction = worker_.now();
   const std::shared_ptr<const acl::Users> users = node_.users.current();

@@ -27,7 +27,7 @@ class Clients {
     const auto it = connections_.find(id);
     return it == connections_.end() ? nullptr : it->second.get();
   }
-  void adopt(net::Stream stream, const net::Accepted& peer, bool router);
+  void adopt(net::Stream stream, const net::Accepted& peer, bool router, bool by_listener = false);
   // The other end of the stream is this worker's router.
   void adopt_internal(net::Stream stream);
   // The connection goes on in the next turn.

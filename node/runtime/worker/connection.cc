@@ -84,6 +84,7 @@ bool Connection::read_once(char* into, size_t most) {
     end_input();
     return false;
   }
+  tls = stream_.is_tls();  // on a shared port the first read decides that
   query_.commit(r.bytes);
   // Commands take about as much memory as their text, also where nobody counts it.
   note_growth(r.bytes);

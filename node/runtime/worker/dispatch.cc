@@ -159,6 +159,7 @@ commands::Caller Dispatcher::caller_of(const Connection& c) const {
           .router = c.router,
           .tls = c.tls,
           .ipv6 = c.ipv6,
+          .listener = c.listener,
           .worker = worker_.index(),
           .db = c.db,
           .any_keys = takes_any_keys(c),
@@ -213,6 +214,7 @@ Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string
                                 .router = c.router,
                                 .tls = c.tls,
                                 .ipv6 = c.ipv6,
+                                .listener = c.listener,
                                 .worker = worker_.index(),
                                 .db = c.db,
                                 .any_keys = takes_any_keys(c)};

@@ -93,7 +93,7 @@ Refusal Locator::route_in_slot(const commands::Caller& caller, std::span<const s
   }
   const routing::Decision decision = routing::route(*routes.view, query);
   if (std::holds_alternative<routing::Ask>(decision)) worker_.stats().redirects_ask.add();
-  return Refusal::of(*routes.view, decision, {.tls = caller.tls, .ipv6 = caller.ipv6});
+  return Refusal::of(*routes.view, decision, routing::client_of(caller));
 }
 
 Refusal Locator::route_keys(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags) {

@@ -94,7 +94,7 @@ Target KeySurvey::target(bool writes) const {
     target.route_at_owner = spreads;
   } else {
     target.elsewhere = !std::holds_alternative<routing::CrossSlot>(decision);
-    target.refusal = Refusal::of(view, decision, {.tls = caller_.tls, .ipv6 = caller_.ipv6});
+    target.refusal = Refusal::of(view, decision, routing::client_of(caller_));
   }
   return target;
 }

@@ -89,6 +89,8 @@ class FakeHost final : public AdminHost {
     done(reply);
   }
   void reload_certificates(Done done) override { done(reply); }
+  std::string live_settings() override { return {}; }
+  void set_live_settings(const std::string&, bool, Done done) override { done(reply); }
   void migrate(MigrationOrder order, Done done) override {
     migrations.push_back(std::move(order));
     done(reply);

@@ -30,7 +30,7 @@ std::string links(const config::Config& config, PeerPorts ports) {
   for (const LinkPurpose purpose : {kReplication, kSlotMove, kRouter}) {
     const Result<PeerLogin> login = peer_login(config, purpose, ports);
     if (!out.empty()) out += ' ';
-    out += login ? (login->tls ? "tls:" : "plain:") + std::to_string(login->port) : "none";
+    out += login ? (login->transport == Transport::kTls ? "tls:" : "plain:") + std::to_string(login->port) : "none";
   }
   return out;
 }
@@ -88,16 +88,16 @@ TEST(PeerLogin, MigrateFollowsTlsClusterAndItsOwnArguments) {
   config.masterauth = "theirs";
   const PeerLogin login = migrate_login(config, 9, {});
   EXPECT_EQ(login.port, 9);
-  EXPECT_FALSE(login.tls);
+  EXPECT_EQ(login.transport, Transport::kPlain);
   EXPECT_EQ(login.credentials.auth_request(), Words());
-  EXPECT_TRUE(migrate_login(with_tls(false, true), 9, {}).tls);
+  EXPECT_EQ(migrate_login(with_tls(false, true), 9, {}).transport, Transport::kTls);
   EXPECT_EQ(migrate_login(config, 9, {.password = ""}).credentials.auth_request(), (Words{"AUTH", ""}));
 }
 
 TEST(PeerLogin, ADialogueWithoutCertificatesDoesNotFallBackToPlainText) {
   const Wakeup stop;
   Dialogue dialogue(stop);
-  EXPECT_FALSE(dialogue.open("127.0.0.1", {.port = 0, .tls = true}, nullptr, Millis(1)));
+  EXPECT_FALSE(dialogue.open("127.0.0.1", {.port = 0, .transport = Transport::kTls}, nullptr, Millis(1)));
   EXPECT_EQ(dialogue.reason(), "this node has no certificates");
 }
 

@@ -155,6 +155,20 @@ TEST(Route, ReadsOnAReplica) {
   EXPECT_EQ(answer(v, channel), "serve") << "shard channels live on replicas too";
 }
 
+TEST(EndpointOf, AtAListenerAndForTls) {
+  View v = view();
+  NodeView n = v.nodes[1];
+  n.hostname = "shop-1-0.shop-nodes";
+  v.names_for_tls = true;
+  v.addresses = std::make_shared<AddressBook>(AddressBook{{6381, {{n.hostname, {"a.example", 30001}}}},
+                                                          {6382, {{n.hostname, {"b.example", 30002}}}}});
+  EXPECT_EQ(endpoint_of(v, n, {}), (Endpoint{"10.0.0.2", 6379}));
+  EXPECT_EQ(endpoint_of(v, n, {.tls = true}), (Endpoint{n.hostname, 6379}));
+  EXPECT_EQ(endpoint_of(v, n, {.tls = true, .listener = 6381}), (Endpoint{"a.example", 30001}));
+  EXPECT_EQ(endpoint_of(v, n, {.listener = 6382}), (Endpoint{"b.example", 30002}));
+  EXPECT_EQ(endpoint_of(v, n, {.listener = 6383}), (Endpoint{"10.0.0.2", 6379})) << "it has no address there";
+}
+
 TEST(EndpointOf, ByTypeAndClient) {
   View v = view();
   NodeView n = v.nodes[1];
