@@ -23,10 +23,11 @@ def layer(out: Path, files: Mapping[str, Path]) -> None:
                 archive.addfile(member, content)
 
 
-def write(out: Path, name: str, config: Mapping[str, object], layers: Sequence[tuple[Path, str]]) -> None:
+def write(out: Path, name: str, architecture: str, config: Mapping[str, object],
+          layers: Sequence[tuple[Path, str]]) -> None:
     """Puts the layers, lowest first and each with its digest, together. The file appears when it is whole."""
     files = {"type": "layers", "diff_ids": [f"sha256:{each}" for _, each in layers]}
-    description = json.dumps({"architecture": "amd64", "os": "linux", "config": config, "rootfs": files}).encode()
+    description = json.dumps({"architecture": architecture, "os": "linux", "config": config, "rootfs": files}).encode()
     own = f"{hashlib.sha256(description).hexdigest()}.json"
     manifest = [{"Config": own, "RepoTags": [name], "Layers": [f"{each}/layer.tar" for _, each in layers]}]
     new = out.with_suffix(".new")

@@ -30,7 +30,7 @@ MAKE_BASE = ["mmdebstrap", "--quiet", "--mode=root", "--variant=essential", "--f
 KEPT = 3  # layers of packages: checkouts of several versions use one each
 
 
-def packages_layer(image: dockerfile.Image) -> Path:
+def packages_layer(image: dockerfile.Image, architecture: str) -> Path:
     """The layer below the programs, with its digest in a file beside it."""
     home = Path(os.environ.get("XDG_CACHE_HOME") or Path("~/.cache").expanduser()) / "guccho"
     home.mkdir(parents=True, exist_ok=True)
@@ -38,7 +38,7 @@ def packages_layer(image: dockerfile.Image) -> Path:
     offered = subprocess.run(["apt-cache", "policy", *image.packages], capture_output=True, text=True, check=True,
                              env={**os.environ, "LC_ALL": "C"}).stdout
     versions = [line for line in offered.splitlines() if not line.startswith(" ") or "Candidate:" in line]
-    recipe = "\n".join([SUITE, *MAKE_BASE, *image.packages, *image.commands, *versions])
+    recipe = "\n".join([SUITE, architecture, *MAKE_BASE, *image.packages, *image.commands, *versions])
     wanted = home / f"image-{hashlib.sha256(recipe.encode()).hexdigest()[:16]}.tar"
     with open(home / "image.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # whoever wants the same waits for it
@@ -49,7 +49,8 @@ def packages_layer(image: dockerfile.Image) -> Path:
             with tempfile.TemporaryDirectory(prefix=f"{wanted.stem}.", dir=home) as work:
                 made = Path(work) / "layer.tar"
                 hooks = [f'--customize-hook=chroot "$1" sh -ec {shlex.quote(command)}' for command in image.commands]
-                subprocess.run([*MAKE_BASE, f"--include={' '.join(image.packages)}", *hooks, SUITE, made], check=True)
+                subprocess.run([*MAKE_BASE, f"--architectures={architecture}", f"--include={' '.join(image.packages)}",
+                                *hooks, SUITE, made], check=True)
                 made.rename(wanted)
         drop_unused(home)
     return wanted
@@ -72,9 +73,11 @@ def known_digest(path: Path) -> str:
     return beside.read_text()
 
 
-def build(out: Path, name: str) -> None:
+def build(out: Path, name: str, preset: str) -> None:
+    is_cross = preset == "arm64"
+    architecture = "arm64" if is_cross else subprocess.check_output(["dpkg", "--print-architecture"], text=True).strip()
     image = dockerfile.last_stage((ROOT / "Dockerfile").read_text())
-    base = packages_layer(image)
+    base = packages_layer(image, architecture)
     out.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="image.", dir=out.parent) as work:
         stripped = {}
@@ -82,18 +85,21 @@ def build(out: Path, name: str) -> None:
             is_program = source.startswith("build/")
             stripped[inside] = Path(work) / Path(source).name if is_program else ROOT / source
             if is_program:
-                subprocess.run(["strip", "-o", stripped[inside], ROOT / source], check=True)
+                subprocess.run(["aarch64-linux-gnu-strip" if is_cross else "strip", "-o", stripped[inside],
+                                ROOT / source.replace("build/release/", f"build/{preset}/")], check=True)
         programs = Path(work) / "programs.tar"
         archive.layer(programs, stripped)
-        archive.write(out, name, image.config, [(base, known_digest(base)), (programs, archive.digest(programs))])
+        archive.write(out, name, architecture, image.config,
+                      [(base, known_digest(base)), (programs, archive.digest(programs))])
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--out", type=Path, required=True)
     parser.add_argument("--name", default="localhost/guccho:dev")
+    parser.add_argument("--preset", choices=("release", "arm64"), default="release", help="the build to take")
     arguments = parser.parse_args()
-    build(arguments.out, arguments.name)
+    build(arguments.out, arguments.name, arguments.preset)
     print(f"{arguments.out}: {arguments.name}, {arguments.out.stat().st_size >> 20} MB")
     return 0
 
