@@ -87,8 +87,7 @@ spec:
                   in the Secret NAME-app, unless config says protected-mode 'no'.
                 properties:
                   passwordFile:
-                    description: Locally, a file whose first line it is. A change
-                      takes effect when no node of the cluster runs.
+                    description: Locally, a file whose first line it is.
                     maxLength: 4096
                     minLength: 1
                     type: string
@@ -111,7 +110,8 @@ spec:
                   x-kubernetes-int-or-string: true
                 default: {}
                 description: redis.conf directives for every node. Quote yes and no,
-                  since YAML reads them as booleans.
+                  since YAML reads them as booleans. With a version after 0.1.0, most
+                  of them change without a restart.
                 maxProperties: 200
                 type: object
                 x-kubernetes-validations:
@@ -170,6 +170,81 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              listeners:
+                description: Ways in from outside Kubernetes. They need a password.
+                  Not used locally.
+                items:
+                  properties:
+                    allowFrom:
+                      description: The ranges of addresses that the load balancer
+                        lets in. Without it, all.
+                      items:
+                        maxLength: 43
+                        pattern: ^[0-9a-f:.]+/[0-9]+$
+                        type: string
+                      maxItems: 100
+                      minItems: 1
+                      type: array
+                    annotations:
+                      additionalProperties:
+                        type: string
+                      description: For the Services; {pod} in a value stands for a
+                        pod's name.
+                      maxProperties: 100
+                      type: object
+                    host:
+                      description: 'The name that clients use; {pod} stands for a
+                        pod''s name. Without it: the address of the load balancer,
+                        or of a pod''s machine.'
+                      maxLength: 200
+                      pattern: ^([-a-z0-9.:]|\{pod\})+$
+                      type: string
+                    name:
+                      description: Its Services are NAME-LISTENER, or NAME-LISTENER-SHARD-ORDINAL.
+                      maxLength: 15
+                      pattern: ^[a-z]([a-z0-9]*)$
+                      type: string
+                    nodePort:
+                      description: For the target Router. Without it Kubernetes chooses
+                        one.
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    target:
+                      default: Router
+                      description: 'Router: one address, for any client. Nodes: an
+                        address for each pod, for clients in cluster mode.'
+                      enum:
+                      - Router
+                      - Nodes
+                      type: string
+                    type:
+                      default: LoadBalancer
+                      description: The type of the Services.
+                      enum:
+                      - LoadBalancer
+                      - NodePort
+                      type: string
+                  required:
+                  - name
+                  type: object
+                  x-kubernetes-validations:
+                  - fieldPath: .name
+                    message: the Service NAME-nodes is the operator's own
+                    rule: self.name != 'nodes'
+                  - fieldPath: .allowFrom
+                    message: only a LoadBalancer can limit its sources
+                    rule: self.type == 'LoadBalancer' || !has(self.allowFrom)
+                  - fieldPath: .nodePort
+                    message: each pod needs a port of its own, so Kubernetes chooses
+                      them
+                    rule: self.target == 'Router' || !has(self.nodePort)
+                maxItems: 8
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               local:
                 default: {}
                 description: For clusters of processes on this machine; not used on
@@ -203,6 +278,41 @@ spec:
                     pattern: ^[0-9a-f:.]+$
                     type: string
                 type: object
+              networkPolicy:
+                description: The operator keeps a NetworkPolicy for the pods. Not
+                  used locally.
+                properties:
+                  clientsFrom:
+                    description: The sources that reach the router port and the cluster
+                      port. Without any, the namespace's pods.
+                    items:
+                      description: A NetworkPolicyPeer, with podSelector, namespaceSelector
+                        or ipBlock.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    maxItems: 50
+                    type: array
+                  metricsFrom:
+                    description: The sources that reach the metrics port. Without
+                      any, none does.
+                    items:
+                      description: A NetworkPolicyPeer, with podSelector, namespaceSelector
+                        or ipBlock.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    maxItems: 50
+                    type: array
+                type: object
+              nodeTLS:
+                description: 'The links between nodes that use mutual TLS by the cluster''s
+                  own authority. All adds replication, forwarding and slot moves to
+                  the bus. Without it: All with tls, else Bus for a cluster that began
+                  on Kubernetes with a version after 0.1.0, else None.'
+                enum:
+                - None
+                - Bus
+                - All
+                type: string
               paused:
                 default: false
                 description: 'true: the operator looks and reports, and changes nothing.'
@@ -368,6 +478,14 @@ spec:
                         x-kubernetes-int-or-string: true
                     type: object
                 type: object
+              rotationGraceSeconds:
+                description: How long a replaced password or authority still works,
+                  and how long applications have to learn a new authority. Without
+                  it, an hour.
+                format: int32
+                maximum: 31536000
+                minimum: 0
+                type: integer
               service:
                 description: Metadata for the Service that applications connect to.
                 properties:
@@ -405,6 +523,63 @@ spec:
                     pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|Ki|Mi|Gi|Ti)?$
                     x-kubernetes-int-or-string: true
                 type: object
+              tls:
+                description: Clients use TLS on both ports. Without secretName the
+                  operator issues the certificate.
+                properties:
+                  caFile:
+                    description: Locally, the authorities.
+                    maxLength: 4096
+                    minLength: 1
+                    type: string
+                  caSecretName:
+                    description: A Secret with one or more authorities in ca.crt.
+                      They replace those of secretName.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  certFile:
+                    description: Locally, the certificate.
+                    maxLength: 4096
+                    minLength: 1
+                    type: string
+                  clientCertificates:
+                    default: None
+                    description: Whether clients show a certificate of those authorities.
+                      They still log in.
+                    enum:
+                    - None
+                    - Optional
+                    - Required
+                    type: string
+                  keyFile:
+                    description: Locally, its key.
+                    maxLength: 4096
+                    minLength: 1
+                    type: string
+                  plaintext:
+                    default: Refuse
+                    description: Allow serves clients without TLS too, while applications
+                      move.
+                    enum:
+                    - Refuse
+                    - Allow
+                    type: string
+                  secretName:
+                    description: A Secret with tls.crt, tls.key and perhaps ca.crt,
+                      as cert-manager writes it.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                type: object
+                x-kubernetes-validations:
+                - message: give certFile and keyFile together
+                  rule: has(self.certFile) == has(self.keyFile)
+                - fieldPath: .clientCertificates
+                  message: name the authority of the clients' certificates in caSecretName
+                    (locally caFile)
+                  rule: self.clientCertificates == 'None' || has(self.secretName)
+                    || has(self.caSecretName) || has(self.caFile)
               updateStrategy:
                 default: {}
                 description: How a changed spec reaches the nodes.
@@ -439,6 +614,11 @@ spec:
               message: a cluster has at most 1000 nodes, and these are primaries *
                 (1 + replicasPerPrimary)
               rule: self.primaries * (1 + self.replicasPerPrimary) <= 1000
+            - fieldPath: .nodeTLS
+              message: the nodes use the clients' ports too, so tls.plaintext Refuse
+                needs nodeTLS All
+              rule: '!has(self.tls) || !has(self.nodeTLS) || self.nodeTLS == ''All''
+                || self.tls.plaintext == ''Allow'''
           status:
             default:
               observedGeneration: -1
@@ -486,6 +666,49 @@ spec:
               image:
                 description: The image that applies while spec.image is absent.
                 type: string
+              live:
+                description: The settings that every node was last seen with. Nodes
+                  of 0.1.0 have none.
+                properties:
+                  certificateEnd:
+                    description: When that one ends.
+                    format: date-time
+                    type: string
+                  certificateSerial:
+                    description: Of the certificate that clients see.
+                    type: string
+                  clientTLS:
+                    description: Whether clients use TLS.
+                    enum:
+                    - None
+                    - Allowed
+                    - Required
+                    type: string
+                  digest:
+                    description: Names them in the nodes' logs.
+                    type: string
+                  listeners:
+                    additionalProperties:
+                      type: string
+                    description: An address of each listener, as host:port.
+                    type: object
+                  needRestart:
+                    description: The changed directives that wait for the nodes' restart.
+                    items:
+                      type: string
+                    type: array
+                  nodeTLS:
+                    description: The links that use mutual TLS.
+                    enum:
+                    - None
+                    - Bus
+                    - All
+                    type: string
+                  oldPasswordEnd:
+                    description: Until then a replaced password works.
+                    format: date-time
+                    type: string
+                type: object
               losses:
                 description: The shards that went on with less data than they had
                   held, or may have held, in the last 24 hours.
@@ -802,6 +1025,166 @@ spec:
         statusReplicasPath: .status.primaries
       status: {}
 ---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    helm.sh/resource-policy: keep
+  name: redisusers.guccho.io
+spec:
+  group: guccho.io
+  names:
+    kind: RedisUser
+    listKind: RedisUserList
+    plural: redisusers
+    shortNames:
+    - rdu
+    singular: redisuser
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.clusterName
+      name: Cluster
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].status
+      name: Ready
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].reason
+      name: Reason
+      type: string
+    - jsonPath: .status.secretName
+      name: Secret
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    name: v1
+    schema:
+      openAPIV3Schema:
+        description: An ACL user of a RedisCluster. Its name is the user's name.
+        properties:
+          apiVersion:
+            type: string
+          kind:
+            type: string
+          metadata:
+            properties:
+              name:
+                maxLength: 63
+                pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                type: string
+            type: object
+          spec:
+            properties:
+              clusterName:
+                description: A RedisCluster of this namespace.
+                maxLength: 40
+                minLength: 1
+                type: string
+              passwordFile:
+                description: Locally, a file whose first line is the password.
+                maxLength: 4096
+                minLength: 1
+                type: string
+              passwordSecret:
+                description: Your own passwords. Without it the operator makes one,
+                  in the Secret CLUSTER-user-NAME.
+                properties:
+                  keys:
+                    default:
+                    - password
+                    description: The keys of that Secret. Each holds a password that
+                      works.
+                    items:
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                    maxItems: 4
+                    minItems: 1
+                    type: array
+                  name:
+                    description: A Secret with the label guccho.io/password-for=CLUSTER.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                required:
+                - name
+                type: object
+              rules:
+                description: As for ACL SETUSER, on one line and without passwords,
+                  such as "~cart:* +@read +@write".
+                maxLength: 2048
+                pattern: ^[^\r\n]*$
+                type: string
+            required:
+            - clusterName
+            - rules
+            type: object
+            x-kubernetes-validations:
+            - fieldPath: .passwordFile
+              message: give passwordSecret (on Kubernetes) or passwordFile (locally),
+                not both
+              rule: '!(has(self.passwordSecret) && has(self.passwordFile))'
+          status:
+            default:
+              conditions:
+              - lastTransitionTime: "1970-01-01T00:00:00Z"
+                message: no operator has found the RedisCluster of spec.clusterName
+                reason: NoCluster
+                status: Unknown
+                type: Ready
+              observedGeneration: -1
+            properties:
+              conditions:
+                description: Ready is true once every node has the user, and its Secret
+                  shows the password.
+                items:
+                  properties:
+                    lastTransitionTime:
+                      format: date-time
+                      type: string
+                    message:
+                      maxLength: 32768
+                      type: string
+                    reason:
+                      maxLength: 1024
+                      type: string
+                    status:
+                      enum:
+                      - "True"
+                      - "False"
+                      - Unknown
+                      type: string
+                    type:
+                      maxLength: 316
+                      type: string
+                  required:
+                  - type
+                  - status
+                  - reason
+                  - message
+                  - lastTransitionTime
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
+              observedGeneration:
+                description: The metadata.generation that this status is about.
+                format: int64
+                type: integer
+              secretName:
+                description: The Secret that the operator made.
+                type: string
+            type: object
+        required:
+        - spec
+        type: object
+    served: true
+    storage: true
+    subresources:
+      status: {}
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -825,10 +1208,10 @@ metadata:
     app.kubernetes.io/version: "0.2.0"
 rules:
   - apiGroups: [guccho.io]
-    resources: [redisclusters]
+    resources: [redisclusters, redisusers]
     verbs: [get, list, watch]
   - apiGroups: [guccho.io]
-    resources: [redisclusters/status]
+    resources: [redisclusters/status, redisusers/status]
     verbs: [update]
   - apiGroups: [apps]
     resources: [statefulsets]
@@ -841,6 +1224,9 @@ rules:
     verbs: [list, watch, create, patch, delete]  # create: only as a dry run, to learn why a claim is refused
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
+    verbs: [get, list, watch, create, patch, delete]
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies]
     verbs: [get, list, watch, create, patch, delete]
   # The operator creates pods as a dry run only: would the API server accept the new ones?
   - apiGroups: ['']
@@ -863,7 +1249,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
 rules:
   - apiGroups: [guccho.io]
-    resources: [redisclusters]
+    resources: [redisclusters, redisusers]
     verbs: [create, update, patch, delete, deletecollection]
   - apiGroups: [guccho.io]
     resources: [redisclusters/scale]
@@ -881,7 +1267,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
 rules:
   - apiGroups: [guccho.io]
-    resources: [redisclusters, redisclusters/scale, redisclusters/status]
+    resources: [redisclusters, redisclusters/scale, redisclusters/status, redisusers, redisusers/status]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

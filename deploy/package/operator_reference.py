@@ -22,9 +22,9 @@ OF_CLUSTERS = """
 These series also have the labels `namespace` and `cluster`. Only the leader reports them, and it drops them when the cluster is
 deleted.
 """
-RESOURCE = """# The RedisCluster resource
+RESOURCE = """# The {kind} resource
 
-`./dev docs` makes this page from the [CRD](../../deploy/manifests/crd/redisclusters.guccho.io.yaml). `kubectl explain` shows the
+`./dev docs` makes this page from the [CRD](../../deploy/manifests/crd/{plural}.guccho.io.yaml). `kubectl explain` shows the
 same texts. In a path, `[]` stands for each entry of a list. "Locally" means under `guccho up`, without Kubernetes.
 """
 BOUNDS = (("minimum", "maximum", ""), ("minItems", "maxItems", " entries"), ("minProperties", "maxProperties", " entries"))
@@ -86,14 +86,15 @@ def resource(crd: Object) -> str:
     schema = version["schema"]["openAPIV3Schema"]
     spec, status = schema["properties"]["spec"], schema["properties"]["status"]
     name = schema["properties"]["metadata"]["properties"]["name"]
-    page = (f"{RESOURCE}\n{meaning(schema)}\n\nIts `apiVersion` is `{crd['spec']['group']}/{version['name']}`, and kubectl also "
+    page = (RESOURCE.format(**names) +
+            f"\n{meaning(schema)}\n\nIts `apiVersion` is `{crd['spec']['group']}/{version['name']}`, and kubectl also "
             f"knows it as {', '.join(map(code, names['shortNames']))}. Its name has at most {name['maxLength']} characters, and\n"
             f"matches `{name['pattern']}`.\n\n## spec\n\n| field | values | default | meaning |\n|---|---|---|---|\n")
     for path, field, required in fields("spec", spec):
         page += row(code(path), values(field), default(field, required), meaning(field))
     page += "\n## Rules\n\nA resource that breaks a rule is refused with these words.\n\n| field | rule |\n|---|---|\n"
     for path, field, _ in [("spec", spec, True), *fields("spec", spec)]:
-        for rule in field.get("x-kubernetes-validations", []):
+        for rule in field.get("items", field).get("x-kubernetes-validations", []):
             page += row(code(path + rule.get("fieldPath", "")), rule["message"])
     page += "\n## status\n\nThe operator writes these fields.\n\n| field | values | meaning |\n|---|---|---|\n"
     return page + "".join(row(code(path), values(field), meaning(field)) for path, field, _ in fields("status", status))
@@ -104,3 +105,4 @@ def write_pages(built: Path, folder: Path) -> None:
     folder.mkdir(exist_ok=True)
     (folder / "operator-metrics.md").write_text(metrics(tables["metrics"]))
     (folder / "resource.md").write_text(resource(tables["crd"]))
+    (folder / "user-resource.md").write_text(resource(tables["userCrd"]))

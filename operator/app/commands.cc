@@ -18,8 +18,11 @@
 #include "operator/backend/local/local_backend.h"
 #include "operator/backend/local/local_store.h"
 #include "operator/backend/nodes/grpc_node_admin.h"
+#include "operator/engine/settings_keeper.h"
 #include "operator/model/parse.h"
 #include "operator/model/print.h"
+#include "operator/model/releases.h"
+#include "operator/model/render.h"
 #include "operator/plan/capacity.h"
 #include "operator/plan/wording.h"
 
@@ -45,6 +48,7 @@ Result<Seen> see(const Where& where) {
   const auto nodes = make_grpc_node_admin();
   auto observed = look(*state, *nodes, kLookTimeout);
   if (!observed) return std::unexpected(observed.error());
+  recall_settings(**cluster, *observed);
   (*cluster)->status = plan(*observed, **cluster, wall_clock()).status;
   // A cluster looks the same while its operator has started no node yet.
   const bool shut_down = local::is_shut_down(*state) && !state->has_leader();
@@ -78,13 +82,23 @@ void warn_of_cross_slot_use(const Plan& next, const RedisCluster& cluster) {
   if (use != nullptr && cluster.spec.primaries > 1) print(fmt::format("warning: {}", use->message));
 }
 
-int print_plan(const Observed& observed, const RedisCluster& cluster) {
+int print_plan(const Observed& observed, const RedisCluster& cluster, bool has_said_more = false) {
   const Plan next = plan(observed, cluster, wall_clock());
   warn_of_cross_slot_use(next, cluster);
   for (const Step& step : next.steps) print(Wording(observed, cluster).step(step));
   for (const Hold& hold : next.holds) print(fmt::format("held back: {}: {}", hold.name, hold.message));
-  if (next.steps.empty() && next.holds.empty()) print("nothing is to be done");
+  if (next.steps.empty() && next.holds.empty() && !has_said_more) print("nothing is to be done");
   return 0;
+}
+
+std::set<std::string> changed_live_directives(const RedisCluster& present, const RedisClusterSpec& wanted) {
+  std::vector<std::pair<std::string, std::string>> changed;
+  std::ranges::set_symmetric_difference(present.spec.config, wanted.config, std::back_inserter(changed));
+  std::set<std::string> names;
+  for (const auto& [name, value] : changed) {
+    if (has_live_settings(present) && !needs_restart(name)) names.insert(name);
+  }
+  return names;
 }
 
 // What the planner would refuse the change for; empty when it would be carried out. What only has to be waited for,
@@ -152,8 +166,9 @@ int run(const PlanCommand& command) {
     if (!seen) return complain(seen.error().text);
     return seen->shut_down ? say_that_it_is_down(seen->cluster) : print_plan(seen->observed, seen->cluster);
   }
-  const auto wanted = read_local_resource(command.file);
-  if (!wanted) return complain(wanted.error().text, kBadUsage);
+  const auto read = read_local_resource(command.file);
+  if (!read) return complain(read.error().text, kBadUsage);
+  const RedisCluster* wanted = &read->cluster;
   if (auto meant = check_name(command.where, wanted->key.name); !meant) return complain(meant.error().text);
   const Where where{.state = command.where.state, .name = wanted->key.name};
   if (!find_state(where)) return print_plan({.world = {.complete = true, .at = wall_clock()}}, *wanted);
@@ -161,8 +176,12 @@ int run(const PlanCommand& command) {
   if (!seen) return complain(seen.error().text);
   if (wanted->key != seen->cluster.key) return complain(fmt::format("{} is {}", command.file, wanted->key.str()));
   if (seen->shut_down) return say_that_it_is_down(seen->cluster);
+  const std::set<std::string> live = changed_live_directives(seen->cluster, wanted->spec);
   seen->cluster.spec = wanted->spec;
-  return print_plan(seen->observed, seen->cluster);
+  const std::optional<Hold> too_full = live.contains("maxmemory") ? lacks_room(seen->observed, seen->cluster) : std::nullopt;
+  if (too_full) print(fmt::format("held back: {}: {}", too_full->name, too_full->message));
+  if (!live.empty() && !too_full) print(fmt::format("set {} on every node, without a restart", fmt::join(live, ", ")));
+  return print_plan(seen->observed, seen->cluster, !live.empty());
 }
 
 int run(const Scale& command) {

@@ -68,8 +68,9 @@ int run(const InCluster& options) {
 
   OperatorMetrics metrics;
   kube::KubernetesStore store(**client, options.namespaces);
-  kubernetes::KubernetesBackend backend(**client, store, options.namespaces,
-                                        {.allow_pod_template = options.allow_pod_template});
+  kubernetes::KubernetesBackend backend(
+      **client, store, options.namespaces,
+      {.allow_pod_template = options.allow_pod_template, .own_namespace = environment("POD_NAMESPACE")});
   const auto nodes = make_grpc_node_admin();
   const SystemClock clock;
   const ObjectKey lease{options.lease_namespace.empty() ? own_namespace : options.lease_namespace, options.lease_name};

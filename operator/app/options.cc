@@ -158,12 +158,39 @@ Command chosen(const CLI::App& app, const Values& values) {
   return List{};
 }
 
+Command parse_plugin(int argc, const char* const* argv) {
+  CLI::App app("Looks at the RedisClusters of a Kubernetes cluster, and acts on them.", "kubectl guccho");
+  app.set_version_flag("--version", version_of("kubectl-guccho"));
+  app.require_subcommand(1)->fallthrough();
+  Plugin out;
+  for (const std::string flag : {"-n,--namespace", "--context", "--kubeconfig"}) {
+    const auto pass_on = [&out, name = flag.substr(flag.find("--"))](const std::string& value) {
+      out.kubectl_flags.push_back(name + "=" + value);
+    };
+    app.add_option_function<std::string>(flag, pass_on, "as for kubectl");
+  }
+  const auto add = [&](const char* name, Plugin::Verb verb, const char* help) {
+    return app.add_subcommand(name, help)->callback([&out, verb] { out.verb = verb; });
+  };
+  constexpr const char* kCluster = "the RedisCluster (default: the only one of the namespace)";
+  add("status", Plugin::Verb::kStatus, "show the cluster's nodes and conditions")->add_option("name", out.name, kCluster);
+  add("failover", Plugin::Verb::kFailover, "make a replica its shard's primary, without a lost write")
+      ->add_option("pod", out.name, "the replica's pod")
+      ->required();
+  add("restart", Plugin::Verb::kRestart, "restart all nodes, one at a time")->add_option("name", out.name, kCluster)->required();
+  add("cli", Plugin::Verb::kCli, "redis-cli on the router port; its arguments follow --")->add_option("name", out.name, kCluster);
+  const auto* const dashes = std::find(argv, argv + argc, std::string_view("--"));
+  if (auto print = parse(app, static_cast<int>(dashes - argv), argv)) return *print;
+  if (dashes != argv + argc) out.arguments.assign(dashes + 1, argv + argc);
+  return out;
+}
+
 }  // namespace
 
 Command parse_guccho(int argc, const char* const* argv) {
   const std::string_view path = argc > 0 ? argv[0] : "guccho";
-  const bool plugin = path.substr(path.rfind('/') + 1) == "kubectl-guccho";
-  const std::string name = plugin ? "kubectl-guccho" : "guccho";
+  if (path.substr(path.rfind('/') + 1) == "kubectl-guccho") return parse_plugin(argc, argv);
+  const std::string name = "guccho";
   CLI::App app("Runs Redis-compatible clusters of guccho-node processes on this machine.", name);
   app.set_version_flag("--version", version_of(name));
   app.footer(kFooter);
@@ -171,12 +198,6 @@ Command parse_guccho(int argc, const char* const* argv) {
   Values values;
   add_commands(app, values);
   if (auto print = parse(app, argc, argv)) return *print;
-  if (plugin) {
-    return Print{
-        "kubectl-guccho: this release keeps clusters of local processes only and does not talk to Kubernetes; "
-        "for those, use the guccho command\n",
-        kFailed};
-  }
   return chosen(app, values);
 }
 

@@ -56,12 +56,20 @@ struct Down {
   bool yes = false;
 };
 struct List {};
+// A command of `kubectl guccho`.
+struct Plugin {
+  enum class Verb { kStatus, kFailover, kRestart, kCli };
+  Verb verb = Verb::kStatus;
+  std::string name;  // of a pod for kFailover, else of the RedisCluster; empty: the only one
+  std::vector<std::string> kubectl_flags;
+  std::vector<std::string> arguments;  // for redis-cli
+};
 // --help, --version, or a command line that is none: what to print, and the exit status.
 struct Print {
   std::string text;
   int exit_status = 0;
 };
-using Command = std::variant<Up, StatusCommand, PlanCommand, Scale, Rebalance, Kill, Down, List, Print>;
+using Command = std::variant<Up, StatusCommand, PlanCommand, Scale, Rebalance, Kill, Down, List, Plugin, Print>;
 
 inline constexpr int kFailed = 1;
 inline constexpr int kBadUsage = 2;  // also a resource file that is refused

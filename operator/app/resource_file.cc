@@ -9,6 +9,7 @@
 #include "node/supervise/files.h"
 #include "operator/app/terminal.h"
 #include "operator/backend/local/admission.h"
+#include "operator/backend/local/live_settings.h"
 #include "operator/model/parse.h"
 
 namespace guccho::ops::app {
@@ -27,18 +28,43 @@ Result<std::string> read_standard_input() {
   return text;
 }
 
-Result<RedisCluster> local_resource_of(const std::string& text, const std::filesystem::path& directory) {
+void make_absolute(std::string& path, const std::filesystem::path& directory) {
+  if (!path.empty()) path = (directory / path).lexically_normal().string();
+}
+
+Status check_user(const RedisUser& user) {
+  if (!user.secret_name.empty()) return fail("spec.passwordSecret: there are no Secrets here, use passwordFile");
+  if (user.password_file.empty()) return {};
+  const auto password = local::password_in_file(user.password_file);
+  return password ? Status() : fail("spec.passwordFile: " + password.error().text);
+}
+
+Result<LocalResources> local_resource_of(const std::string& text, const std::filesystem::path& directory) {
   auto cluster = parse_manifest(text);
-  if (!cluster) return cluster;
-  std::string& password_file = cluster->spec.auth.password_file;
-  if (!password_file.empty()) password_file = (directory / password_file).lexically_normal().string();
-  if (auto ok = local::admissible(cluster->spec); !ok) return std::unexpected(ok.error());
-  return cluster;
+  if (!cluster) return std::unexpected(cluster.error());
+  RedisClusterSpec& spec = cluster->spec;
+  make_absolute(spec.auth.password_file, directory);
+  if (auto ok = local::admissible(spec); !ok) return std::unexpected(ok.error());
+  if (spec.tls) {
+    for (std::string* path : {&spec.tls->cert_file, &spec.tls->key_file, &spec.tls->ca_file})
+      make_absolute(*path, directory);
+    if (const auto files = local::read_tls_files(*spec.tls); !files) return std::unexpected(files.error());
+  }
+  auto users = parse_users(text);
+  if (!users) return std::unexpected(users.error());
+  for (RedisUser& user : *users) {
+    make_absolute(user.password_file, directory);
+    Status fits = check_user(user);
+    if (user.cluster_name != cluster->key.name)
+      fits = fail("spec.clusterName: this file's cluster is " + cluster->key.name);
+    if (!fits) return fail(fmt::format("RedisUser {}: {}", user.name, fits.error().text));
+  }
+  return LocalResources{std::move(*cluster), std::move(*users)};
 }
 
 }  // namespace
 
-Result<RedisCluster> read_local_resource(const std::string& file) {
+Result<LocalResources> read_local_resource(const std::string& file) {
   const bool piped = file == "-";
   const auto text = piped ? read_standard_input() : supervise::read_file(file);
   if (!text) return fail(printable(text.error().text));

@@ -1,15 +1,21 @@
-// The resource that `-f FILE` names.
+// The resources in the file that `-f FILE` names.
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "node/base/result.h"
 #include "operator/model/redis_cluster.h"
 
 namespace guccho::ops::app {
 
+struct LocalResources {
+  RedisCluster cluster;
+  std::vector<RedisUser> users;
+};
+
 // Reads it, and checks that nodes of this machine can run by it. The file "-" is standard input. A relative path in the
 // resource begins at the file's directory, or for standard input at the working directory. An error names the file.
-Result<RedisCluster> read_local_resource(const std::string& file);
+Result<LocalResources> read_local_resource(const std::string& file);
 
 }  // namespace guccho::ops::app

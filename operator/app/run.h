@@ -18,6 +18,7 @@ int run(const Rebalance& command);
 int run(const Kill& command);
 int run(const Down& command);
 int run(const List& command);
+int run(const Plugin& command);
 int run(const Print& command);
 
 // As `up`, with a log instead of a table.

@@ -15,6 +15,7 @@
 #include "operator/app/screen.h"
 #include "operator/app/state_path.h"
 #include "operator/app/terminal.h"
+#include "operator/backend/local/live_settings.h"
 #include "operator/backend/local/local_backend.h"
 #include "operator/backend/local/local_store.h"
 #include "operator/backend/nodes/grpc_node_admin.h"
@@ -114,16 +115,16 @@ std::string watch(const local::StateDir& state, const sigset_t& signals, News& n
 }
 
 int operate(const Up& command, Screen& screen) {
-  std::optional<RedisCluster> from_file;
+  std::optional<LocalResources> from_file;
   if (!command.file.empty()) {
-    auto cluster = read_local_resource(command.file);
-    if (!cluster) return complain(cluster.error().text, kBadUsage);
-    if (auto meant = check_name(command.where, cluster->key.name); !meant) {
+    auto read = read_local_resource(command.file);
+    if (!read) return complain(read.error().text, kBadUsage);
+    if (auto meant = check_name(command.where, read->cluster.key.name); !meant) {
       return complain(meant.error().text, kBadUsage);
     }
-    from_file = std::move(*cluster);
+    from_file = std::move(*read);
   }
-  const auto state = from_file ? make_state(command.where, from_file->key.name) : find_state(command.where);
+  const auto state = from_file ? make_state(command.where, from_file->cluster.key.name) : find_state(command.where);
   if (!state) return complain(state.error().text);
   auto leader = state->lead();
   if (!leader && !state->has_leader()) return complain(leader.error().text);
@@ -134,7 +135,8 @@ int operate(const Up& command, Screen& screen) {
   const auto program = choose_node_program(*state, command.node_program);
   if (!program) return complain(program.error().text);
   if (from_file) {
-    if (auto applied = local::apply(*state, *from_file); !applied) return complain(applied.error().text);
+    if (auto applied = local::apply(*state, from_file->cluster); !applied) return complain(applied.error().text);
+    if (auto written = local::write_users(*state, from_file->users); !written) return complain(written.error().text);
   }
 
   const sigset_t signals = block_ending_signals();  // inherited by the engine's threads, not by the nodes

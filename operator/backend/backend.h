@@ -10,6 +10,7 @@
 #include "operator/backend/answer.h"
 #include "operator/model/instance.h"
 #include "operator/model/redis_cluster.h"
+#include "operator/settings/sources.h"
 
 namespace guccho::ops {
 
@@ -40,6 +41,17 @@ class Backend {
   // Makes what belongs to the cluster as a whole (addresses, secrets, budgets) as the resource says. Each round, and before
   // any place is made. What keeps it from that is a trouble of the next look.
   virtual Answer maintain(const RedisCluster& cluster, const CallContext& call) = 0;
+
+  // The record of the live settings, as the last store_settings() of any operator left it. Nothing: there is none, or
+  // it cannot be used.
+  virtual Result<std::optional<SettingsRecord>> stored_settings(const RedisCluster& cluster, FencingTerm term,
+                                                                const CallContext& call) = 0;
+  // After stored_settings().
+  virtual SettingsSources settings_sources(const RedisCluster& cluster, const CallContext& call) = 0;
+  // Nodes that start from now on read it. maintain() shows its published parts to applications.
+  virtual Answer store_settings(const RedisCluster& cluster, const SettingsRecord& record, const CallContext& call) = 0;
+  // For the next maintain(). A user without a verdict keeps its status.
+  virtual void report_users(const ObjectKey& /*cluster*/, const UserVerdicts& /*verdicts*/) {}
 
   // Makes the places (shard, 0) to (shard, size-1) exist, with their storage. What starts in this shard from now on runs
   // `revision`: the one that was given before keeps what was rendered for it, another one is rendered from the present spec.

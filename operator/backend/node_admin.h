@@ -71,6 +71,10 @@ class NodeAdmin {
                                                                 const CallContext& call) = 0;
   virtual Answer set_config(const NodeRef& node, const std::map<std::string, std::string>& values,
                             const CallContext& call) = 0;
+  // Both in the form of config::print_live_settings(). With `only_check` the node says whether it would take them.
+  virtual Answer set_live_settings(const NodeRef& node, const std::string& text, bool only_check,
+                                   const CallContext& call) = 0;
+  virtual Result<std::string> live_settings(const NodeRef& node, const CallContext& call) = 0;
   // Accepted once the migration is recorded; how far it is, the status tells. Refused while another one runs at either side.
   virtual Answer migrate(const NodeRef& node, const MigrationOrder& order, const CallContext& call) = 0;
   // Accepted also when it is too late; the status tells the outcome.

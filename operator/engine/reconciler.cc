@@ -244,6 +244,7 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
 
   if (!cluster.status.moves) state.refused_moves.clear();
   observed->refused_moves = state.refused_moves;
+  if (!cluster.deleting) state.settings.look(settings_round(cluster, *term, stop), *observed);
   Plan plan = ops::plan(*observed, cluster, parts_.clock.wall());
   for (const ShardLoss& loss : plan.status.losses) {
     if (std::ranges::find(cluster.status.losses, loss) != cluster.status.losses.end()) continue;
@@ -276,8 +277,10 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
   }
   Millis again = answer.ok() ? plan.wait : kSoon;
   if (write_in) again = std::min(again, *write_in);
+  if (const auto poll = state.settings.poll()) again = std::min(again, std::max(*poll, kSoon));
   const bool settled =
-      answer.ok() && plan.steps.empty() && plan.status.phase == Phase::kReady && plan.roles == state.roles;
+      answer.ok() && plan.steps.empty() && plan.status.phase == Phase::kReady && plan.roles == state.roles &&
+      !state.settings.poll();
   if (settled && has_many_objects(stop)) {
     const Millis longest = std::min(IdleWatch::kLongest, write_in.value_or(IdleWatch::kLongest));
     state.idle = Idle{IdleWatch(*observed, parts_.nodes), *term, plan.wait, parts_.clock.now() + longest};
@@ -290,7 +293,10 @@ Answer Reconciler::carry_out(const Plan& plan, const Observed& observed, const R
                              FencingTerm term, std::stop_token stop) {
   if (cluster.deleting) return Answer::accepted();
   // Certificates expire during a pause too.
-  if (cluster.spec.paused) return maintain(cluster, state, term, stop);
+  if (cluster.spec.paused) {
+    const Answer kept = keep_settings(observed, cluster, state, term, stop);
+    return worse_of(kept, maintain(cluster, state, term, stop));
+  }
   if (const Answer told = tell_term(observed, cluster, state, term, stop); !told.ok()) return told;
   // Before the first slot is assigned or moves: an operator that finds some of them owned must know the layout that they
   // are of, and one that finds them uneven, that they are on their way.
@@ -301,9 +307,11 @@ Answer Reconciler::carry_out(const Plan& plan, const Observed& observed, const R
       return {written.kind, "the status, which slots are assigned and moved by, cannot be written: " + written.reason};
     }
   }
-  const Answer ordered = act(plan, observed, cluster, state, term, is_node_order, stop);
+  Answer ordered = act(plan, observed, cluster, state, term, is_node_order, stop);
   if (ordered.kind == Answer::Kind::kFenced) return ordered;
   write_status_if_due(state, term, stop);
+  ordered = worse_of(ordered, keep_settings(observed, cluster, state, term, stop));
+  if (ordered.kind == Answer::Kind::kFenced) return ordered;
 
   // The steps wait for the next round after a slow maintain(). If that round called it again, they would wait for ever.
   const std::optional<Answer> earlier = std::exchange(state.maintained, std::nullopt);
@@ -314,6 +322,21 @@ Answer Reconciler::carry_out(const Plan& plan, const Observed& observed, const R
   if (!earlier && is_outdated(state) && std::ranges::any_of(plan.steps, chosen)) state.maintained = maintained;
   const Answer acted = worse_of(ordered, act(plan, observed, cluster, state, term, chosen, stop));
   return acted.ok() ? maintained : acted;
+}
+
+SettingsKeeper::Round Reconciler::settings_round(const RedisCluster& cluster, FencingTerm term, std::stop_token stop) const {
+  return {parts_.backend, parts_.nodes, cluster, term, parts_.clock.wall(), {options_.call_timeout, std::move(stop)}};
+}
+
+Answer Reconciler::keep_settings(const Observed& observed, const RedisCluster& cluster, State& state, FencingTerm term,
+                                 std::stop_token stop) {
+  if (const Answer leading = still_leading(term); !leading.ok()) return leading;
+  const Answer answer = state.settings.act(settings_round(cluster, term, stop), observed, write_call(stop));
+  if (std::string news = state.settings.take_news(); !news.empty()) {
+    say(cluster, state, Event::Severity::kNormal, "SettingsChanged", std::move(news));
+  }
+  if (is_failure(answer)) say(cluster, state, Event::Severity::kWarning, "SettingsFailed", answer.reason);
+  return answer;
 }
 
 Answer Reconciler::maintain(const RedisCluster& cluster, State& state, FencingTerm term, std::stop_token stop) {
@@ -356,7 +379,10 @@ Answer Reconciler::act(const Plan& plan, const Observed& observed, const RedisCl
       continue;
     }
     const std::string what = fmt::format("{}: {}: {}", words, word_of(answer.kind), answer.reason);
-    say(cluster, state, Event::Severity::kWarning, std::string(name_of(step)) + "Failed", what);
+    // A new cluster's first round makes its password. The settings and the pods follow in the next one.
+    const bool is_early = answer.kind == Answer::Kind::kConflict && observed.world.instances.empty() &&
+                          !observed.settings.pending.empty();
+    if (!is_early) say(cluster, state, Event::Severity::kWarning, std::string(name_of(step)) + "Failed", what);
     if (worst.ok() || worst.kind == Answer::Kind::kConflict) worst = {answer.kind, what};
     if (answer.kind == Answer::Kind::kUnanswered || answer.kind == Answer::Kind::kFenced) return {answer.kind, what};
   }

@@ -20,6 +20,7 @@
 #include "operator/engine/idle_watch.h"
 #include "operator/engine/pacer.h"
 #include "operator/engine/release.h"
+#include "operator/engine/settings_keeper.h"
 #include "operator/plan/plan.h"
 
 namespace guccho::ops {
@@ -104,6 +105,7 @@ class Reconciler {
     Instant observed_at;                // when this round's observation was complete
     std::optional<Answer> maintained;   // the answer of a slow maintain(), for the next round
     Pacer pacer;
+    SettingsKeeper settings;
     std::map<NodeId, RefusedMove> refused_moves;  // for the next plans
     std::optional<Idle> idle;
     FencingTerm world_told;              // our term, once the world has it
@@ -124,6 +126,9 @@ class Reconciler {
   // Carries the plan out, once the world and the nodes know who leads.
   Answer carry_out(const Plan& plan, const Observed& observed, const RedisCluster& cluster, State& state,
                    FencingTerm term, std::stop_token stop);
+  SettingsKeeper::Round settings_round(const RedisCluster& cluster, FencingTerm term, std::stop_token stop) const;
+  Answer keep_settings(const Observed& observed, const RedisCluster& cluster, State& state, FencingTerm term,
+                       std::stop_token stop);
   Answer maintain(const RedisCluster& cluster, State& state, FencingTerm term, std::stop_token stop);
   // Carries out the steps that `chosen` picks.
   Answer act(const Plan& plan, const Observed& observed, const RedisCluster& cluster, State& state, FencingTerm term,

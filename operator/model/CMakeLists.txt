@@ -4,12 +4,14 @@ find_package(nlohmann_json REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
 set(crd ${CMAKE_SOURCE_DIR}/deploy/manifests/crd/redisclusters.guccho.io.yaml)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${crd})
+set(user_crd ${CMAKE_SOURCE_DIR}/deploy/manifests/crd/redisusers.guccho.io.yaml)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${crd} ${user_crd})
 file(READ ${crd} GUCCHO_CRD_YAML)
+file(READ ${user_crd} GUCCHO_USER_CRD_YAML)
 configure_file(crd.cc.in ${CMAKE_CURRENT_BINARY_DIR}/crd.cc @ONLY)
 
 guccho_library(guccho_operator_model
-  SOURCES fields.cc names.cc parse.cc print.cc render.cc rules.cc schema.cc yaml.cc
+  SOURCES access_json.cc fields.cc names.cc parse.cc print.cc releases.cc render.cc rules.cc schema.cc yaml.cc
     ${CMAKE_CURRENT_BINARY_DIR}/crd.cc
-  DEPS guccho_base guccho_slots nlohmann_json::nlohmann_json yaml-cpp PkgConfig::RE2)
+  DEPS guccho_base guccho_config guccho_slots nlohmann_json::nlohmann_json yaml-cpp PkgConfig::RE2)
 guccho_compile_apart(print.cc yaml.cc)

@@ -7,5 +7,7 @@ namespace guccho::ops {
 
 // deploy/manifests/crd/redisclusters.guccho.io.yaml, byte for byte.
 extern const std::string_view kCrdYaml;
+// The same of redisusers.guccho.io.yaml.
+extern const std::string_view kUserCrdYaml;
 
 }  // namespace guccho::ops

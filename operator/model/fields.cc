@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "operator/model/access_json.h"
 #include "operator/model/print.h"
 
 namespace guccho::ops {
@@ -112,6 +113,7 @@ RedisClusterSpec spec_of(const json& spec) {
       named(spec.at("updateStrategy"), "type", std::array{UpdateStrategy::kRollingUpdate, UpdateStrategy::kOnDelete});
   if (const auto it = spec.find("podTemplate"); it != spec.end() && !it->empty()) out.pod_template = it->dump();
   out.paused = spec.at("paused");
+  read_access(spec, out);
   return out;
 }
 
@@ -248,6 +250,7 @@ Result<RedisClusterStatus> status_of(const json& in) {
   out.restarted = text_at(in, "restarted");
   if (in.contains("extraReplicaInShard")) out.extra_replica = bounded(in.at("extraReplicaInShard"));
   if (in.contains("podMove")) out.pod_move = pod_move_of(in.at("podMove"));
+  if (in.contains("live")) out.live = live_status_of(in.at("live"));
   if (in.contains("moves")) {
     auto moves = moves_of(in.at("moves"));
     if (!moves) return std::unexpected(moves.error());
@@ -277,6 +280,8 @@ Result<RedisCluster> cluster_of(const json& admitted) {
   out.deleting = metadata.contains("deletionTimestamp");
   out.rebalance = text_at(metadata.value("annotations", json::object()), kRebalanceAnnotation);
   out.restart = text_at(metadata.value("annotations", json::object()), kRestartAnnotation);
+  out.rotate_password = text_at(metadata.value("annotations", json::object()), kRotatePasswordAnnotation);
+  out.rotate_authority = text_at(metadata.value("annotations", json::object()), kRotateAuthorityAnnotation);
   out.labels = texts_at(metadata, "labels");
   out.spec = spec_of(admitted.at("spec"));
   if (admitted.contains("status")) {

@@ -99,6 +99,8 @@ struct NodeStatus {
   std::string persistence;            // the mode that it runs with, as the spec names it; older nodes do not tell
   bool takes_ended_voters = false;    // it understands ProofOfDeath::ended_voters
   bool cancels_migrations = false;
+  std::string live_settings;  // their digest; empty: it takes none
+  std::string zone;
   ReplOffset offset;
   ReplicationLink link = ReplicationLink::kNone;
   bool in_sync = false;  // true for a primary

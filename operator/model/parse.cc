@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "node/base/encoding.h"
+#include "operator/model/access_json.h"
 #include "operator/model/crd.h"
 #include "operator/model/fields.h"
 #include "operator/model/schema.h"
@@ -24,15 +25,17 @@ using nlohmann::json;
 
 constexpr int kMaxDepth = 64;
 
+Schema embedded_schema(std::string_view crd) {
+  auto loaded = Schema::from_crd(crd);
+  if (!loaded) {  // a fault of this very binary, found by every test that parses anything
+    std::fprintf(stderr, "embedded %s\n", loaded.error().text.c_str());
+    std::abort();
+  }
+  return std::move(*loaded);
+}
+
 const Schema& schema() {
-  static const Schema instance = [] {
-    auto loaded = Schema::from_crd(kCrdYaml);
-    if (!loaded) {  // a fault of this very binary, found by every test that parses anything
-      std::fprintf(stderr, "embedded %s\n", loaded.error().text.c_str());
-      std::abort();
-    }
-    return std::move(*loaded);
-  }();
+  static const Schema instance = embedded_schema(kCrdYaml);
   return instance;
 }
 
@@ -70,7 +73,7 @@ bool is_json(std::string_view text) {
   return first != std::string_view::npos && text[first] == '{';
 }
 
-Status check_kind(const json& document) {
+Status check_kind(const json& document, std::string_view kind = kKind) {
   const auto check = [&](const char* field, std::string_view want) -> Status {
     const auto it = document.find(field);
     if (it == document.end()) return fail(fmt::format("{}: is required", field));
@@ -78,7 +81,7 @@ Status check_kind(const json& document) {
     return {};
   };
   if (auto ok = check("apiVersion", kApiVersion); !ok) return ok;
-  if (auto ok = check("kind", kKind); !ok) return ok;
+  if (auto ok = check("kind", kind); !ok) return ok;
   const auto metadata = document.find("metadata");
   if (metadata == document.end() || !metadata->is_object() || metadata->value("name", json()).is_null()) {
     return fail("metadata.name: is required");
@@ -128,6 +131,19 @@ bool is_cluster(const YamlDocument& document) {
   return kind_of(document.value) == kKind;
 }
 
+Result<RedisUser> user_of_document(json document) {
+  static const Schema user_schema = embedded_schema(kUserCrdYaml);
+  if (auto ok = check_kind(document, kUserKind); !ok) return std::unexpected(ok.error());
+  const auto admitted = user_schema.admit(std::move(document));
+  if (!admitted) return std::unexpected(admitted.error());
+  return user_of(*admitted);
+}
+
+std::unexpected<Error> with_line(const Error& error, const Lines& lines) {
+  const int line = lines.line_of(error.text);
+  return fail(line == 0 ? error.text : fmt::format("line {}: {}", line, error.text));
+}
+
 // The one RedisCluster among other objects.
 Result<YamlDocument> the_cluster(std::vector<YamlDocument> documents) {
   if (documents.empty()) return fail("empty: want one RedisCluster");
@@ -156,8 +172,25 @@ Result<RedisCluster> parse_manifest(std::string_view bytes) {
   if (!document) return std::unexpected(document.error());
   auto cluster = cluster_of_document(std::move(document->value));
   if (cluster) return cluster;
-  const int line = document->lines.line_of(cluster.error().text);
-  return line == 0 ? cluster : fail(fmt::format("line {}: {}", line, cluster.error().text));
+  return with_line(cluster.error(), document->lines);
+}
+
+Result<std::vector<RedisUser>> parse_users(std::string_view bytes) {
+  const auto text = utf8_of(bytes);
+  if (!text) return std::unexpected(text.error());
+  auto documents = documents_of(*text);
+  if (!documents) return std::unexpected(documents.error());
+  std::vector<RedisUser> users;
+  for (YamlDocument& document : without_lists(std::move(*documents))) {
+    if (kind_of(document.value) != kUserKind) continue;
+    auto user = user_of_document(std::move(document.value));
+    if (user && std::ranges::count(users, user->name, &RedisUser::name) != 0) {
+      user = fail(fmt::format("metadata.name: RedisUser {} is given twice", user->name));
+    }
+    if (!user) return with_line(user.error(), document.lines);
+    users.push_back(std::move(*user));
+  }
+  return users;
 }
 
 Result<RedisClusterStatus> status_from_json(std::string_view text) {

@@ -5,6 +5,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "node/base/result.h"
 #include "operator/model/redis_cluster.h"
@@ -19,6 +20,9 @@ Result<RedisCluster> parse_resource(std::string_view text);
 // List or beside objects of other kinds, which are left alone. Errors name line and field: "line 6: spec.primaries:
 // must be ...".
 Result<RedisCluster> parse_manifest(std::string_view bytes);
+
+// The RedisUsers of such a file.
+Result<std::vector<RedisUser>> parse_users(std::string_view bytes);
 
 // The whole resource as a JSON document that parse_resource() takes; byte-stable: equal values give equal text. All but
 // `deleting`, which only an API server can say.

@@ -7,6 +7,7 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
+#include "operator/model/access_json.h"
 #include "operator/model/fields.h"
 #include "operator/model/parse.h"
 
@@ -62,6 +63,7 @@ json spec_json(const RedisClusterSpec& spec) {
   if (spec.allow_pause) out["updateStrategy"]["allowPause"] = true;
   if (!spec.pod_template.empty()) out["podTemplate"] = json::parse(spec.pod_template);
   out["paused"] = spec.paused;
+  write_access(spec, out);
   out["local"] = json::object();
   put(out["local"], "host", spec.local.host);
   if (spec.local.first_port) out["local"]["firstPort"] = spec.local.first_port;
@@ -147,6 +149,7 @@ json status_json(const RedisClusterStatus& status) {
   put(out, "restarted", status.restarted);
   if (status.extra_replica) out["extraReplicaInShard"] = *status.extra_replica;
   if (status.pod_move) out["podMove"] = pod_move_json(*status.pod_move);
+  if (status.live) out["live"] = live_status_json(*status.live);
   for (const ShardLoss& loss : status.losses) out["losses"].push_back(loss_json(loss));
   out["conditions"] = json::array();
   out["nodes"] = json::array();
@@ -228,6 +231,8 @@ std::string to_json(const RedisCluster& cluster) {
   metadata["generation"] = cluster.generation;
   if (!cluster.rebalance.empty()) metadata["annotations"][kRebalanceAnnotation] = cluster.rebalance;
   if (!cluster.restart.empty()) metadata["annotations"][kRestartAnnotation] = cluster.restart;
+  if (!cluster.rotate_password.empty()) metadata["annotations"][kRotatePasswordAnnotation] = cluster.rotate_password;
+  if (!cluster.rotate_authority.empty()) metadata["annotations"][kRotateAuthorityAnnotation] = cluster.rotate_authority;
   if (!cluster.labels.empty()) metadata["labels"] = cluster.labels;
   const json out = {{"apiVersion", kApiVersion},
                     {"kind", kKind},

@@ -11,6 +11,7 @@
 
 #include "node/base/types.h"
 #include "node/slots/slots.h"
+#include "operator/model/access.h"
 #include "operator/model/instance.h"
 
 namespace guccho::ops {
@@ -125,6 +126,12 @@ struct RedisClusterSpec {
   ExtraMetadata claim_metadata;    // spec.persistence.storage
   std::string pod_template;  // JSON object, merged over the pods that the operator makes; empty: none
   bool paused = false;       // the operator looks and reports, and changes nothing
+  // No part of a revision.
+  std::optional<TlsSpec> tls;
+  std::optional<NodeTls> node_tls;
+  std::vector<ListenerSpec> listeners;
+  std::optional<NetworkPolicySpec> network_policy;
+  std::optional<int> rotation_grace_seconds;
 
   int shard_size() const { return 1 + replicas_per_primary; }
   int total() const { return primaries * shard_size(); }
@@ -252,6 +259,7 @@ struct RedisClusterStatus {
   std::string restarted;       // the last value of RedisCluster::restart that was taken up
   std::optional<int> extra_replica;  // this shard has one more replica for a while, so that it never has one copy
   std::optional<PodMove> pod_move;
+  std::optional<LiveStatus> live;  // none: the nodes take no live settings
   std::vector<ShardLoss> losses;  // the newest first; one for each shard at most
   std::vector<Condition> conditions;
   // Also of nodes that are silent, and of removed places until they are forgotten everywhere and their storage is gone.
@@ -269,6 +277,9 @@ struct RedisCluster {
   bool deleting = false;   // its removal was asked for
   std::string rebalance;   // annotation guccho.io/rebalance: a value that was not there before asks for an even spread
   std::string restart;     // annotation guccho.io/restart: a new value asks for a restart of every node
+  // The annotations guccho.io/rotate-password and rotate-authority: a new value asks for a new one.
+  std::string rotate_password;
+  std::string rotate_authority;
   std::map<std::string, std::string> labels;
   RedisClusterSpec spec;
   RedisClusterStatus status;
@@ -283,7 +294,7 @@ inline bool spreads_pods(const RedisCluster& cluster) {
 // A name of all that a node process is started with apart from its place and addresses: equal text, no restart needed.
 // 16 hexadecimal characters.
 std::string revision_of(const RedisClusterSpec& spec);
-// With what its status says for the version and image that the spec leaves out.
+// With what its status says for the version and image that the spec leaves out, and without its live settings.
 std::string revision_of(const RedisCluster& cluster);
 
 }  // namespace guccho::ops

@@ -9,6 +9,8 @@
 #include <cstdlib>
 
 #include "node/base/crc.h"
+#include "node/config/live_settings.h"
+#include "operator/model/releases.h"
 
 namespace guccho::ops {
 namespace {
@@ -54,6 +56,22 @@ int64_t quantity_millis(std::string_view quantity) {
   const double millis = std::strtod(number.c_str(), nullptr) * suffix->factor;
   if (!(millis > 0)) return 0;  // a podTemplate has passed no schema
   return millis >= 9.2e18 ? int64_t{9'200'000'000'000'000'000} : static_cast<int64_t>(millis);
+}
+
+bool needs_restart(std::string_view directive) {
+  // A pod's grace period follows the first. The operator's own lines, which come later, replace the other two.
+  constexpr std::array<std::string_view, 3> kOfPods = {"shutdown-timeout", "shutdown-linger",
+                                                       "cluster-allow-replica-migration"};
+  // These go with router-tls, and with files that a podTemplate brings.
+  const bool of_tls_files = directive.starts_with("tls-") && (directive.contains("-file") || directive.ends_with("-dir") ||
+                                                              directive == "tls-auth-clients" || directive == "tls-replication");
+  return !config::is_live_directive(directive) || of_tls_files || std::ranges::count(kOfPods, directive) != 0;
+}
+
+RedisClusterSpec started_spec(const RedisCluster& cluster) {
+  RedisClusterSpec spec = cluster.spec;
+  if (has_live_settings(cluster)) std::erase_if(spec.config, [](const auto& entry) { return !needs_restart(entry.first); });
+  return spec;
 }
 
 Directives node_directives(const RedisClusterSpec& spec) {
@@ -117,7 +135,11 @@ std::string revision_of(const RedisClusterSpec& spec) {
 }
 
 std::string revision_of(const RedisCluster& cluster) {
-  RedisClusterSpec spec = cluster.spec;
+  RedisClusterSpec spec = started_spec(cluster);
+  // A Secret with the name of one that pods mount gives that one another name.
+  const std::string& secret = spec.auth.secret_name;
+  const bool renames = secret == cluster.key.name + "-auth" || secret == cluster.key.name + "-admin";
+  if (has_live_settings(cluster) && !renames) spec.auth = {};
   if (spec.version.empty()) spec.version = cluster.status.version;
   if (spec.image.empty()) spec.image = cluster.status.image;
   spec.placement.spread = spreads_pods(cluster);

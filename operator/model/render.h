@@ -11,6 +11,11 @@ namespace guccho::ops {
 
 using Directives = std::vector<std::pair<std::string, std::string>>;
 
+// Whether a change of this directive restarts nodes that take live settings.
+bool needs_restart(std::string_view directive);
+// The spec as far as nodes are started by it: without the directives of their live settings.
+RedisClusterSpec started_spec(const RedisCluster& cluster);
+
 // redis.conf directives in a fixed order, apart from those of the node's place (addresses, ports, directories,
 // certificates, password). spec.config comes first and the world writes its own after all of these, so that what the
 // operator decides wins: of two equal directives redis.conf takes the last.

@@ -21,13 +21,32 @@ struct KnownRule {
   bool (*holds)(const json& self);
 };
 
-constexpr std::array<KnownRule, 2> kKnownRules = {{
+constexpr std::array<KnownRule, 9> kKnownRules = {{
     {"self.primaries * (1 + self.replicasPerPrimary) <= 1000",
      [](const json& self) {
        return self.at("primaries").get<int64_t>() * (1 + self.at("replicasPerPrimary").get<int64_t>()) <= 1000;
      }},
     {"!(has(self.secretName) && has(self.passwordFile))",
      [](const json& self) { return !(self.contains("secretName") && self.contains("passwordFile")); }},
+    {"!(has(self.passwordSecret) && has(self.passwordFile))",
+     [](const json& self) { return !(self.contains("passwordSecret") && self.contains("passwordFile")); }},
+    {"!has(self.tls) || !has(self.nodeTLS) || self.nodeTLS == 'All' || self.tls.plaintext == 'Allow'",
+     [](const json& self) {
+       return !self.contains("tls") || self.value("nodeTLS", "All") == "All" ||
+              self.at("tls").at("plaintext") == "Allow";
+     }},
+    {"has(self.certFile) == has(self.keyFile)",
+     [](const json& self) { return self.contains("certFile") == self.contains("keyFile"); }},
+    {"self.clientCertificates == 'None' || has(self.secretName) || has(self.caSecretName) || has(self.caFile)",
+     [](const json& self) {
+       return self.at("clientCertificates") == "None" || self.contains("secretName") || self.contains("caSecretName") ||
+              self.contains("caFile");
+     }},
+    {"self.name != 'nodes'", [](const json& self) { return self.at("name") != "nodes"; }},
+    {"self.type == 'LoadBalancer' || !has(self.allowFrom)",
+     [](const json& self) { return self.at("type") == "LoadBalancer" || !self.contains("allowFrom"); }},
+    {"self.target == 'Router' || !has(self.nodePort)",
+     [](const json& self) { return self.at("target") == "Router" || !self.contains("nodePort"); }},
 }};
 
 // A rule about the names of a map's entries.

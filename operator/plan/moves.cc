@@ -270,6 +270,9 @@ std::optional<Obstacle> Mover::unfit_to_take(const Party& party) const {
                       true};
     }
   }
+  if (member.joining && picture_.observed.settings.shards_without_address.contains(member.place.shard)) {
+    return Obstacle{{"NoAddress", fmt::format("a listener has no address for shard {} yet", member.place.shard)}, true};
+  }
   return missing_replicas(member);
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,12 +22,20 @@ struct RefusedMove {
   std::string reason;
 };
 
+// How far the nodes are with their live settings.
+struct SettingsProgress {
+  std::optional<LiveStatus> status;
+  std::string pending;  // why they are not as the spec says yet; empty: they are, or a trouble says why not
+  std::set<int> shards_without_address;
+};
+
 struct Observed {
   World world;
   // The answers of the nodes that were asked. One that is missing is silence: unknown, nothing else.
   std::map<InstanceId, NodeStatus> nodes;
   std::map<InstanceId, std::string> errors = {};  // why a node that was asked gave no answer
   std::map<NodeId, RefusedMove> refused_moves = {};  // by source, where that was the fate of its last order
+  SettingsProgress settings = {};
 };
 
 // Something that would be done but must not be now, with its name and its reason.
@@ -56,6 +65,9 @@ struct Plan {
 
 // "Shard 0 at 2024-05-01T10:20:30.000Z: ... It had 200 keys at the last look, and went on with 0."
 std::string describe(const ShardLoss& loss);
+
+// Why the nodes must not get the spec's maxmemory while they run; nothing: their data fits it.
+std::optional<Hold> lacks_room(const Observed& observed, const RedisCluster& desired);
 
 // The resource's own status is the memory of earlier rounds (which node lived where, was it formed). `now` dates
 // conditions, and tells their age. O(nodes^2), the size of all views.

@@ -25,10 +25,10 @@ bool loses_room(const Member& holder, const Room& wanted) {
   return told ? wanted.bytes() < told->bytes() : clearly_exceeds(holder.status->used_memory, wanted);
 }
 
-// For each shard that has a node to restart: its primary or, while that is silent, the node that holds most.
-std::vector<const Member*> holders_of(const Picture& picture, const Rollout& rollout) {
+// For the shard of each of these: its primary or, while that is silent, the node that holds most.
+std::vector<const Member*> holders_of(const Picture& picture, const std::vector<const Member*>& members) {
   std::set<int> shards;
-  for (const Member* member : rollout.behind) shards.insert(member->place.shard);
+  for (const Member* member : members) shards.insert(member->place.shard);
   std::vector<const Member*> holders;
   for (const int shard : shards) {
     const Member* holder = picture.primary_of(shard);
@@ -83,17 +83,26 @@ std::optional<Hold> too_full(const std::vector<const Member*>& holders, const Ro
   return Hold{
       kNotEnoughMemory,
       fmt::format("{} holds {}. By the new spec it has room for {}, and a change may fill {} of that{}. No node is "
-                  "restarted: raise the limit, add primaries or delete keys",
+                  "changed: raise the limit, add primaries or delete keys",
                   fullest->str(), mib_text(fullest->status->used_memory), wanted.str(),
                   mib_text(wanted.planned_bytes()), count > 1 ? fmt::format("; {} shards are too full", count) : "")};
 }
 
 }  // namespace
 
+std::optional<Hold> lacks_room(const Observed& observed, const RedisCluster& desired) {
+  const Picture picture(observed, desired);
+  const Room wanted = wanted_room(picture);
+  if (wants_a_cache(picture) && wanted.bytes() >= kSmallestCache) return std::nullopt;
+  std::vector<const Member*> all;
+  for (const Member& member : picture.members) all.push_back(&member);
+  return too_full(holders_of(picture, all), wanted);
+}
+
 bool make_room_for(const Picture& picture, const Rollout& rollout, Draft& draft) {
   const Room wanted = wanted_room(picture);
   restore_maxmemory(picture, rollout, wanted, draft);
-  const std::vector<const Member*> holders = holders_of(picture, rollout);
+  const std::vector<const Member*> holders = holders_of(picture, rollout.behind);
   if (!wants_a_cache(picture) || wanted.bytes() < kSmallestCache) {
     draft.rollout_blocked = too_full(holders, wanted);
     return !draft.rollout_blocked;

@@ -38,6 +38,7 @@ class StatusMaker {
     out_.restarted = picture_.restart_is_new() ? picture_.desired.restart : memory_.restarted;
     out_.extra_replica = draft_.extra_replica;
     out_.pod_move = draft_.pod_move;
+    out_.live = picture_.observed.settings.status;
     out_.nodes = nodes_of(picture_, draft_, now_);
     Condition ready = readiness(picture_);
     count(ready.status == ConditionStatus::kUnknown);
@@ -169,6 +170,9 @@ Reason StatusMaker::progressing(bool formed, const std::optional<std::string>& u
   }
   if (memory_.extra_replica && !draft_.rollout_blocked) {
     return make("ExtraReplica", fmt::format("shard {} has one more replica for a while", *memory_.extra_replica));
+  }
+  if (const std::string& settings = picture_.observed.settings.pending; !settings.empty()) {
+    return make("ApplyingSettings", settings);
   }
   return std::nullopt;
 }

@@ -13,9 +13,11 @@ namespace {
 constexpr Millis kPatience = std::chrono::minutes(5);
 
 // A trouble of the world stalls the change at once, unless its type or reason stands in one of these lists.
-constexpr std::array<std::string_view, 4> kAdvice = {"NoMemoryLimit", "NoCpuRequest", "DrainBlocked", "NoStorage"};
-constexpr std::array<std::string_view, 6> kMayPass = {"SecretMissing",    "EarlierOwner",  "ImageUnavailable",
-                                                      "PodUnschedulable", "PodNotStarted", "PodCrashing"};
+constexpr std::array<std::string_view, 6> kAdvice = {"NoMemoryLimit", "NoCpuRequest",          "DrainBlocked",
+                                                     "NoStorage",     "CertificateLacksNames", "UserNotReady"};
+constexpr std::array<std::string_view, 7> kMayPass = {"ListenerPending",  "SecretMissing",    "EarlierOwner",
+                                                      "ImageUnavailable", "PodUnschedulable", "PodNotStarted",
+                                                      "PodCrashing"};
 
 // Holds that name a decision for a person.
 constexpr std::array<std::string_view, 5> kDecisions = {kNotEnoughMemory, "OnlyCopyInPod", "SameIdentity",

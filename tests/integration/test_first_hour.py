@@ -65,7 +65,7 @@ class FirstHour(unittest.TestCase):
         cluster = self.cluster(1, 0)
         file = Path(cluster.directory, "password")
         file.write_text("geheim\r\n", "utf-8-sig")
-        cluster.write(auth={"passwordFile": str(file)})
+        cluster.write(version="0.1.0", auth={"passwordFile": str(file)})
         cluster.up().wait_settled()
         self.assertEqual(cluster.node("0-0").call("AUTH", "geheim"), "OK")
         file.write_text("geheim \r\n", "utf-16")

@@ -63,6 +63,14 @@ class LowerMaxmemory(DataCase):
         cluster.kill_operator()
         cluster.write(config={"maxmemory": "2mb", "maxmemory-policy": "allkeys-lru"})
         cluster.up()
+        until(lambda: cluster.node("0-0").call("DBSIZE") < KEYS, 60, "the cache evicts")
+        cluster.wait_settled()
+        self.assertEqual({node.incarnation for node in cluster.nodes()}, runs)
+
+        # A limit restarts the nodes, so the cache shrinks first.
+        cluster.kill_operator()
+        cluster.write(config={"maxmemory-policy": "allkeys-lru"}, resources={"limits": {"memory": "2Mi"}})
+        cluster.up()
         until(lambda: not runs & {node.incarnation for node in cluster.nodes()}, 60, "both nodes are restarted")
         cluster.wait_settled()
         steps = [line for line in cluster.events() if " SetMaxmemory: " in line or " Restart: " in line]

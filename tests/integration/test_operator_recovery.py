@@ -214,8 +214,8 @@ class LostData(OperatorCase):
 
 
 class ChangedSpec(OperatorCase):
-    def test_a_password_comes_to_all_nodes_at_once(self):
-        cluster = self.local(1, 1).up().wait_settled()
+    def test_a_password_comes_to_all_nodes_of_the_first_release_at_once(self):
+        cluster = self.local(1, 1, version="0.1.0").up().wait_settled()
         cluster.kill_operator()
         with open(os.path.join(cluster.directory, "password"), "w") as file:
             file.write("open sesame\n")

@@ -11,7 +11,8 @@ class Counter:
     """A plain client that counts keys up at one router port after another: it moves on when a node closes its connection, as
     it does before it ends. Each answer is checked. Only a command that was under way then may have happened or not."""
 
-    def __init__(self, ports, name, count=24):
+    def __init__(self, ports, name, count=24, connect=lambda port: resp.Connection(port, timeout=30)):
+        self._connect = connect
         self.ports, self.values = ports, {f"{name}:{number}": 0 for number in range(count)}
         self.problems, self.done, self.moved, self._connection = [], 0, 0, None
         self._stop = threading.Event()
@@ -38,7 +39,7 @@ class Counter:
         while not self._stop.is_set():
             try:
                 if not self._connection:
-                    self._connection = resp.Connection(self.ports[self.moved % len(self.ports)], timeout=30)
+                    self._connection = self._connect(self.ports[self.moved % len(self.ports)])
                 if in_doubt:
                     before = int(self._connection.call("GET", key) or 0)
                     if before not in (self.values[key], self.values[key] + 1):
@@ -67,7 +68,7 @@ class Rollout(OperatorCase):
         before = {node.place: node for node in cluster.nodes()}
         cluster.kill_operator()
         earlier = len(cluster.events())
-        cluster.write(config={"hz": 37})
+        cluster.write(config={"databases": 37})
         with Counter([node.router_port for node in before.values()], "rollout") as counter:
             cluster.up()
             until(lambda: cluster.condition("RolloutPending") == "True", 20, "the change is seen")
@@ -77,7 +78,7 @@ class Rollout(OperatorCase):
         self.assertEqual(counter.problems, [])
         cluster.wait_settled()
         for node in cluster.nodes():
-            self.assertEqual(node.call("CONFIG", "GET", "hz"), [b"hz", b"37"], node.place)
+            self.assertEqual(node.call("CONFIG", "GET", "databases"), [b"databases", b"37"], node.place)
             self.assertNotEqual(node.pid, before[node.place].pid)
             self.assertEqual(node.id, before[node.place].id)
         restarts = [line for line in cluster.events()[earlier:] if " Restart: " in line]
@@ -94,9 +95,9 @@ class Rollout(OperatorCase):
         cluster = self.local(1, 0).up().wait_settled()
         self.assertEqual(cluster.node("0-0").call("SET", "key", "value"), "OK")
         cluster.kill_operator()
-        cluster.write(config={"hz": 37})
+        cluster.write(config={"databases": 37})
         cluster.up()
-        until(lambda: cluster.node("0-0").call("CONFIG", "GET", "hz") == [b"hz", b"37"], 90, "the change is in force")
+        until(lambda: cluster.node("0-0").call("CONFIG", "GET", "databases")[1] == b"37", 90, "the change is in force")
         cluster.wait_settled()
         primary, = cluster.nodes()
         self.assertEqual(primary.call("GET", "key"), b"value")

@@ -54,6 +54,9 @@ spec:
                 - rule: self.primaries * (1 + self.replicasPerPrimary) <= 1000
                   message: a cluster has at most 1000 nodes, and these are primaries * (1 + replicasPerPrimary)
                   fieldPath: .primaries
+                - rule: "!has(self.tls) || !has(self.nodeTLS) || self.nodeTLS == 'All' || self.tls.plaintext == 'Allow'"
+                  message: the nodes use the clients' ports too, so tls.plaintext Refuse needs nodeTLS All
+                  fieldPath: .nodeTLS
               properties:
                 # Without a default: one would remove primaries when a manifest stops naming the field.
                 primaries:
@@ -106,7 +109,8 @@ spec:
                   maxProperties: 200
                   default: {}
                   description: >-
-                    redis.conf directives for every node. Quote yes and no, since YAML reads them as booleans.
+                    redis.conf directives for every node. Quote yes and no, since YAML reads them as booleans. With
+                    a version after 0.1.0, most of them change without a restart.
                   additionalProperties:
                     x-kubernetes-int-or-string: true
                     maxLength: 4096
@@ -249,7 +253,138 @@ spec:
                       minLength: 1
                       maxLength: 4096
                       description: >-
-                        Locally, a file whose first line it is. A change takes effect when no node of the cluster runs.
+                        Locally, a file whose first line it is.
+                rotationGraceSeconds:
+                  type: integer
+                  format: int32
+                  minimum: 0
+                  maximum: 31536000
+                  description: >-
+                    How long a replaced password or authority still works, and how long applications have to learn a
+                    new authority. Without it, an hour.
+                nodeTLS:
+                  type: string
+                  enum: [None, Bus, All]
+                  description: >-
+                    The links between nodes that use mutual TLS by the cluster's own authority. All adds replication,
+                    forwarding and slot moves to the bus. Without it: All with tls, else Bus for a cluster that began on
+                    Kubernetes with a version after 0.1.0, else None.
+                tls:
+                  type: object
+                  description: Clients use TLS on both ports. Without secretName the operator issues the certificate.
+                  x-kubernetes-validations:
+                    - rule: has(self.certFile) == has(self.keyFile)
+                      message: give certFile and keyFile together
+                    - rule: >-
+                        self.clientCertificates == 'None' || has(self.secretName) || has(self.caSecretName) ||
+                        has(self.caFile)
+                      message: name the authority of the clients' certificates in caSecretName (locally caFile)
+                      fieldPath: .clientCertificates
+                  properties:
+                    secretName:
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                      description: A Secret with tls.crt, tls.key and perhaps ca.crt, as cert-manager writes it.
+                    caSecretName:
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                      description: A Secret with one or more authorities in ca.crt. They replace those of secretName.
+                    certFile: {type: string, minLength: 1, maxLength: 4096, description: 'Locally, the certificate.'}
+                    keyFile: {type: string, minLength: 1, maxLength: 4096, description: 'Locally, its key.'}
+                    caFile: {type: string, minLength: 1, maxLength: 4096, description: 'Locally, the authorities.'}
+                    clientCertificates:
+                      type: string
+                      enum: [None, Optional, Required]
+                      default: None
+                      description: Whether clients show a certificate of those authorities. They still log in.
+                    plaintext:
+                      type: string
+                      enum: [Refuse, Allow]
+                      default: Refuse
+                      description: Allow serves clients without TLS too, while applications move.
+                listeners:
+                  type: array
+                  maxItems: 8
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys: [name]
+                  description: Ways in from outside Kubernetes. They need a password. Not used locally.
+                  items:
+                    type: object
+                    required: [name]
+                    x-kubernetes-validations:
+                      - rule: self.name != 'nodes'
+                        message: the Service NAME-nodes is the operator's own
+                        fieldPath: .name
+                      - rule: self.type == 'LoadBalancer' || !has(self.allowFrom)
+                        message: only a LoadBalancer can limit its sources
+                        fieldPath: .allowFrom
+                      - rule: self.target == 'Router' || !has(self.nodePort)
+                        message: each pod needs a port of its own, so Kubernetes chooses them
+                        fieldPath: .nodePort
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 15
+                        pattern: '^[a-z]([a-z0-9]*)$'
+                        description: Its Services are NAME-LISTENER, or NAME-LISTENER-SHARD-ORDINAL.
+                      target:
+                        type: string
+                        enum: [Router, Nodes]
+                        default: Router
+                        description: >-
+                          Router: one address, for any client. Nodes: an address for each pod, for clients in cluster
+                          mode.
+                      type:
+                        type: string
+                        enum: [LoadBalancer, NodePort]
+                        default: LoadBalancer
+                        description: The type of the Services.
+                      host:
+                        type: string
+                        maxLength: 200
+                        pattern: '^([-a-z0-9.:]|\{pod\})+$'
+                        description: >-
+                          The name that clients use; {pod} stands for a pod's name. Without it: the address of the load
+                          balancer, or of a pod's machine.
+                      nodePort:
+                        type: integer
+                        format: int32
+                        minimum: 1
+                        maximum: 65535
+                        description: For the target Router. Without it Kubernetes chooses one.
+                      annotations:
+                        type: object
+                        maxProperties: 100
+                        additionalProperties: {type: string}
+                        description: For the Services; {pod} in a value stands for a pod's name.
+                      allowFrom:
+                        type: array
+                        minItems: 1
+                        maxItems: 100
+                        items: {type: string, maxLength: 43, pattern: '^[0-9a-f:.]+/[0-9]+$'}
+                        description: The ranges of addresses that the load balancer lets in. Without it, all.
+                networkPolicy:
+                  type: object
+                  description: The operator keeps a NetworkPolicy for the pods. Not used locally.
+                  properties:
+                    clientsFrom:
+                      description: The sources that reach the router port and the cluster port. Without any, the namespace's pods.
+                      type: array
+                      maxItems: 50
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                        description: A NetworkPolicyPeer, with podSelector, namespaceSelector or ipBlock.
+                    metricsFrom:
+                      description: The sources that reach the metrics port. Without any, none does.
+                      type: array
+                      maxItems: 50
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                        description: A NetworkPolicyPeer, with podSelector, namespaceSelector or ipBlock.
                 placement:
                   type: object
                   default: {}
@@ -398,6 +533,24 @@ spec:
                 version: {type: string, description: The release that applies while spec.version is absent.}
                 image: {type: string, description: The image that applies while spec.image is absent.}
                 spread: {type: boolean, description: The value that applies while spec.placement.spread is absent.}
+                live:
+                  type: object
+                  description: The settings that every node was last seen with. Nodes of 0.1.0 have none.
+                  properties:
+                    digest: {type: string, description: Names them in the nodes' logs.}
+                    nodeTLS: {type: string, enum: [None, Bus, All], description: The links that use mutual TLS.}
+                    clientTLS: {type: string, enum: [None, Allowed, Required], description: Whether clients use TLS.}
+                    certificateSerial: {type: string, description: Of the certificate that clients see.}
+                    certificateEnd: {type: string, format: date-time, description: When that one ends.}
+                    oldPasswordEnd: {type: string, format: date-time, description: Until then a replaced password works.}
+                    needRestart:
+                      type: array
+                      items: {type: string}
+                      description: The changed directives that wait for the nodes' restart.
+                    listeners:
+                      type: object
+                      additionalProperties: {type: string}
+                      description: An address of each listener, as host:port.
                 restarted:
                   type: string
                   description: The last value of the annotation guccho.io/restart that the operator took up.

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "operator/model/releases.h"
+
 namespace guccho::ops {
 namespace {
 
@@ -15,8 +17,7 @@ Result<NodeStatus> silence() {
 
 }  // namespace
 
-template <class Act>
-Answer FakeWorld::perform(std::string description, Act act) {
+Answer FakeWorld::perform(std::string description, const std::function<Answer()>& act) {
   interrupt();
   if (dead()) return Answer::unanswered("this operator is dead");
   if (seat().sent < world_term_) return Answer::fenced("the world is led by another");
@@ -30,6 +31,7 @@ Answer FakeWorld::perform(std::string description, Act act) {
   if (!answer.ok()) return answer;
   ++acts_;
   journal_.push_back(std::move(description));
+  if (after_act) after_act();
   if (faults.lose_every > 0 && number % faults.lose_every == 0) return Answer::unanswered("the answer was lost");
   return answer;
 }
@@ -45,6 +47,7 @@ void FakeWorld::begin(Place& place) {
   place.age = 0;
   if (bad_revisions.contains(instance.revision)) return end(place, "exited with 1");
   nodes_.start(instance.id, instance.endpoints, instance.incarnation, place.disk ? &*place.disk : nullptr);
+  if (stored && live_revisions_.contains(instance.revision)) nodes_.find(instance.id)->live = stored->live;
 }
 
 void FakeWorld::end(Place& place, const std::string& detail) {
@@ -187,7 +190,7 @@ Answer FakeWorld::accept_term(const RedisCluster&, FencingTerm term, const CallC
 
 Answer FakeWorld::maintain(const RedisCluster&, const CallContext&) {
   if (dead()) return Answer::unanswered("this operator is dead");
-  return seat().sent < world_term_ ? Answer::fenced("the world is led by another") : Answer::accepted();
+  return seat().sent < world_term_ ? Answer::fenced("the world is led by another") : show_settings();
 }
 
 int FakeWorld::size_of(int shard) const {
@@ -197,6 +200,10 @@ int FakeWorld::size_of(int shard) const {
 
 Answer FakeWorld::ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
                                const CallContext&) {
+  if (has_live_settings(cluster) && revision == revision_of(cluster)) {
+    if (!stored) return Answer::conflict("the first live settings are not stored yet");
+    live_revisions_.insert(revision);
+  }
   return perform(fmt::format("ensure_shard {} {}", shard, size), [&] {
     if (size < size_of(shard)) return Answer::refused(fmt::format("shard {} has {} places", shard, size_of(shard)));
     for (int ordinal = 0; ordinal < size; ++ordinal) {
@@ -313,13 +320,17 @@ std::vector<Result<NodeStatus>> FakeWorld::status(std::span<const NodeRef> nodes
     const InstanceId place = place_of(node.admin);
     auto status = nodes_.status(place);
     if (status) status->instance = status->process;  // here a process is a run
+    if (const SimNode* simulated = status ? nodes_.find(place) : nullptr; simulated != nullptr && simulated->live) {
+      status->live_settings = config::digest_of(*simulated->live);
+      status->zone = simulated->zone;
+    }
     const bool silent = dead() || call.stop.stop_requested() || faults.unknown.contains(place) || !status;
     out.push_back(silent ? silence() : Result<NodeStatus>(std::move(*status)));
   }
   return out;
 }
 
-Answer FakeWorld::on_node(const NodeRef& ref, std::string description, auto act) {
+Answer FakeWorld::on_node(const NodeRef& ref, const std::string& description, const std::function<Answer(SimNode&)>& act) {
   interrupt();
   const InstanceId place = place_of(ref.admin);
   SimNode* node = nodes_.find(place);
@@ -373,8 +384,12 @@ Result<std::map<std::string, std::string>> FakeWorld::get_config(const NodeRef&,
   return fail("simulated nodes have no configuration");
 }
 
-Answer FakeWorld::set_config(const NodeRef&, const std::map<std::string, std::string>&, const CallContext&) {
-  return Answer::refused("simulated nodes have no configuration");
+Answer FakeWorld::set_config(const NodeRef& node, const std::map<std::string, std::string>& values, const CallContext&) {
+  if (!values.contains("availability-zone")) return Answer::refused("simulated nodes have no configuration");
+  return on_node(node, "set zone", [&](SimNode& n) {
+    n.zone = values.at("availability-zone");
+    return Answer::accepted();
+  });
 }
 
 Answer FakeWorld::migrate(const NodeRef& node, const MigrationOrder& order, const CallContext&) {

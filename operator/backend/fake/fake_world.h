@@ -77,6 +77,26 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   const Instance& instance(InstanceId place) const { return places_.at(place).instance; }
   Answer steer(const ObjectKey& cluster, int shard, const std::string& machine, const CallContext& call) override;
 
+  // fake_settings.cc: the live settings.
+  SettingsSources sources{.password = {.kind = PasswordSource::Kind::kGenerated},
+                          .first_password = "first",
+                          .names = {"c.default.svc"},
+                          .closes_bus = true};
+  std::optional<SettingsRecord> stored;
+  std::optional<SettingsRecord> shown;  // the record whose published parts applications see
+  UserVerdicts verdicts;
+  // Why a node refuses these settings; empty: it takes them.
+  std::function<std::string(InstanceId, const config::LiveSettings&)> settings_refusal;
+  std::function<void()> after_act;
+  void set_zone(InstanceId place, const std::string& zone) { places_.at(place).instance.zone = zone; }
+  Result<std::optional<SettingsRecord>> stored_settings(const RedisCluster& cluster, FencingTerm term,
+                                                        const CallContext& call) override;
+  SettingsSources settings_sources(const RedisCluster& cluster, const CallContext& call) override;
+  Answer store_settings(const RedisCluster& cluster, const SettingsRecord& record, const CallContext& call) override;
+  void report_users(const ObjectKey&, const UserVerdicts& given) override { verdicts = given; }
+  Answer set_live_settings(const NodeRef& node, const std::string& text, bool only_check, const CallContext& call) override;
+  Result<std::string> live_settings(const NodeRef& node, const CallContext& call) override;
+
   int acts() const { return acts_; }
   // Every act that happened, as text, in order.
   const std::vector<std::string>& journal() const { return journal_; }
@@ -169,9 +189,9 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   };
 
   // Runs `act` unless a fault is due, and decides what the caller hears of it.
-  template <class Act>
-  Answer perform(std::string description, Act act);
-  Answer on_node(const NodeRef& node, std::string description, auto act);
+  Answer perform(std::string description, const std::function<Answer()>& act);
+  Answer on_node(const NodeRef& node, const std::string& description, const std::function<Answer(SimNode&)>& act);
+  Answer show_settings();
   bool dead() const { return faults.dies_after >= 0 && acts_ >= faults.dies_after; }
   Seat& seat() { return seats_[acting_]; }
   void interrupt();
@@ -190,6 +210,7 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   std::map<InstanceId, Place> places_;
   std::vector<StorageInfo> left_;
   std::map<int, std::string> steered_;
+  std::set<std::string> live_revisions_;  // their nodes read the stored settings at their start
   std::map<std::string, SimDisk> left_disks_;
   std::optional<World> before_;  // what a stale observation shows
   RedisCluster resource_;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "node/base/random.h"
+#include "node/config/live_settings.h"
 #include "node/slots/slots.h"
 #include "operator/backend/answer.h"
 #include "operator/backend/node_admin.h"
@@ -53,6 +54,8 @@ struct SimNode {
   SlotSet leaving;    // of the migration that runs: what has not moved yet
   SlotSet migrating;  // open slots: their keys are on their way
   SlotSet importing;
+  std::optional<config::LiveSettings> live = {};  // nothing: it was started without any
+  std::string zone = {};
   bool alive() const { return running && !frozen; }
 };
 

@@ -31,7 +31,9 @@ uint64_t ClusterObjects::fingerprint() const {
   };
   add(sets);
   add(pods);
-  for (const ByName* objects : {&secrets, &services, &budgets, &claims}) add(*objects);
+  for (const ByName* objects : {&secrets, &services, &budgets, &policies, &claims}) add(*objects);
+  for (const kube::Object& user : users.value_or(std::vector<kube::Object>()))
+    sum = crc64(sum, kube::version_of(*user));
   return sum;
 }
 
@@ -40,6 +42,18 @@ std::vector<kube::Object> ClusterObjects::pods_of(int shard) const {
   for (auto at = pods.lower_bound({shard, 0}); at != pods.end() && at->first.shard == shard; ++at) {
     out.push_back(at->second);
   }
+  return out;
+}
+
+std::set<InstanceId> ClusterObjects::places(const RedisClusterSpec& spec) const {
+  std::set<InstanceId> out;
+  const auto add = [&](int shard, int size) {
+    for (int ordinal = 0; ordinal < size; ++ordinal) out.insert({shard, ordinal});
+  };
+  for (int shard = 0; shard < spec.primaries; ++shard) add(shard, spec.shard_size());
+  // A person may have scaled a StatefulSet to any size.
+  for (const auto& [shard, set] : sets) add(shard, std::min(replicas_of(*set), spec.shard_size() + 1));
+  for (const auto& [place, pod] : pods) out.insert(place);
   return out;
 }
 
@@ -54,6 +68,8 @@ ClusterObjects objects_of(const Copies& copies, const RedisCluster& cluster) {
   out.secrets = labelled_in(copies.secrets(), cluster.key);
   out.services = labelled_in(copies.services(), cluster.key);
   out.budgets = labelled_in(copies.budgets(), cluster.key);
+  out.policies = labelled_in(copies.policies(), cluster.key);
+  out.users = copies.users(cluster.key);
   out.claims_known = copies.claims_are_fresh().has_value();
   for (json& claim : copies.claims(cluster.key)) {
     const std::string name = object_name(claim);

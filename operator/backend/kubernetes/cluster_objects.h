@@ -2,6 +2,8 @@
 #pragma once
 
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 
 #include "operator/backend/kubernetes/api/reflector.h"
@@ -17,12 +19,16 @@ struct ClusterObjects {
   ByName secrets;
   ByName services;
   ByName budgets;
+  ByName policies;
+  std::optional<std::vector<kube::Object>> users;  // nothing: not known
   ByName claims;
   bool claims_known = false;  // only a cluster with volumes needs the right to list them
 
   // Differs when any of the objects was made, changed or removed.
   uint64_t fingerprint() const;
   std::vector<kube::Object> pods_of(int shard) const;
+  // Those that have a pod or a StatefulSet, and those that the spec asks for.
+  std::set<InstanceId> places(const RedisClusterSpec& spec) const;
 };
 
 ClusterObjects objects_of(const Copies& copies, const RedisCluster& cluster);

@@ -11,28 +11,14 @@
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
 #include "operator/backend/kubernetes/rendering.h"
+#include "operator/model/releases.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
 
-using VersionNumbers = std::array<uint64_t, 3>;
-
 // Directives that nodes of an earlier release refuse, each with the release that added it.
-constexpr std::array<std::pair<const char*, const char*>, 1> kLaterDirectives = {{{"memory-limit", "0.2.0"}}};
-
-std::optional<VersionNumbers> version_numbers(std::string_view version) {
-  if (version.starts_with('v')) version.remove_prefix(1);
-  VersionNumbers out{};
-  const char* at = version.data();
-  const char* const end = at + version.size();
-  for (size_t i = 0; i < out.size(); ++i) {
-    if (i > 0 && (at == end || *at != '.')) return std::nullopt;
-    const auto [stop, error] = std::from_chars(i > 0 ? at + 1 : at, end, out[i]);
-    if (error != std::errc()) return std::nullopt;
-    at = stop;
-  }
-  return at == end ? std::optional(out) : std::nullopt;
-}
+constexpr std::array<std::pair<const char*, const char*>, 2> kLaterDirectives = {
+    {{"memory-limit", "0.2.0"}, {"live-settings-file", "0.2.0"}}};
 
 // Nothing: the release of spec.image is not known.
 std::optional<VersionNumbers> release_of_nodes(const RedisCluster& cluster) {
@@ -68,6 +54,7 @@ std::string ascii_only(std::string text) {
 }  // namespace
 
 std::optional<ConfigProblem> config_problem(const RedisCluster& cluster) {
+  if (std::string too_new = field_too_new(cluster); !too_new.empty()) return ConfigProblem{std::move(too_new)};
   const auto release = release_of_nodes(cluster);
   for (const auto& [name, since] : kLaterDirectives) {
     if (!release || *release >= *version_numbers(since) || !cluster.spec.config.contains(name)) continue;

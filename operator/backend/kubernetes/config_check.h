@@ -1,4 +1,4 @@
-// Judges spec.config by the node's own table of directives, before any pod starts with it. Pure.
+// Judges the directives that pods start with by the node's own table, before any pod does. Pure.
 #pragma once
 
 #include <optional>

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/trimming.h"
 
@@ -48,6 +49,8 @@ Copies::Copies(kube::Client& client, const std::vector<std::string>& namespaces,
       services_(client, options_for(kube::kServices, namespaces)),
       budgets_(client, options_for(kube::kDisruptionBudgets, namespaces)),
       claims_(client, options_for(kube::kClaims, namespaces)),
+      policies_(client, options_for(kube::kNetworkPolicies, namespaces)),
+      users_(client, user_options(namespaces)),
       machines_(client, machine_options()),
       pods_(client, pod_options(namespaces)) {}
 
@@ -79,6 +82,24 @@ kube::ReflectorOptions Copies::machine_options() {
           .changed = [this](const kube::Change& change) { machine_changed(change); },
           .trim = trimmed_node,
           .renewal = kUrgentRenewal};
+}
+
+kube::ReflectorOptions Copies::user_options(const std::vector<std::string>& namespaces) {
+  const auto wake = [this](const kube::Change& change) {
+    for (const kube::Object& user : {change.before, change.after}) {
+      if (user) changed_({change.key.namespace_name, string_at(*user, {"spec", "clusterName"})});
+    }
+  };
+  return {.kind = kube::kRedisUsers, .namespaces = namespaces, .changed = wake};
+}
+
+std::optional<std::vector<kube::Object>> Copies::users(const ObjectKey& cluster) const {
+  if (!users_.fresh()) return std::nullopt;
+  std::vector<kube::Object> out = users_.list(cluster.namespace_name);
+  std::erase_if(out, [&](const kube::Object& user) {
+    return string_at(*user, {"spec", "clusterName"}) != cluster.name || is_being_deleted(*user);
+  });
+  return out;
 }
 
 // An edit of the label takes an object from one cluster and gives it to another.

@@ -38,6 +38,10 @@ class Copies {
   const kube::Reflector& services() const { return services_; }
   const kube::Reflector& budgets() const { return budgets_; }
   const kube::Reflector& pods() const { return pods_; }
+  // Only clusters that use these two need their CRD and the right to list them.
+  const kube::Reflector& policies() const { return policies_; }
+  // The RedisUsers that name this cluster, ascending by name. Nothing: not known.
+  std::optional<std::vector<kube::Object>> users(const ObjectKey& cluster) const;
 
  private:
   using Machines = std::map<std::string, json>;
@@ -54,6 +58,7 @@ class Copies {
   kube::ReflectorOptions options_for(const kube::ResourceKind& kind, const std::vector<std::string>& namespaces);
   kube::ReflectorOptions pod_options(const std::vector<std::string>& namespaces);
   kube::ReflectorOptions machine_options();
+  kube::ReflectorOptions user_options(const std::vector<std::string>& namespaces);
   void wake_owners(const kube::Change& change);
   void machine_changed(const kube::Change& change);
   // These three need the lock.
@@ -74,6 +79,8 @@ class Copies {
   kube::Reflector services_;
   kube::Reflector budgets_;
   kube::Reflector claims_;
+  kube::Reflector policies_;
+  kube::Reflector users_;
   kube::Reflector machines_;
   kube::Reflector pods_;
 };

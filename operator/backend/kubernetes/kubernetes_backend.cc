@@ -11,13 +11,16 @@
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/rendering.h"
+#include "operator/backend/kubernetes/settings_sources.h"
 #include "operator/backend/kubernetes/steering.h"
 #include "operator/backend/kubernetes/template_check.h"
+#include "operator/backend/kubernetes/upkeep/access.h"
 #include "operator/backend/kubernetes/upkeep/credentials.h"
 #include "operator/backend/kubernetes/upkeep/revisions.h"
 #include "operator/backend/kubernetes/upkeep/shard_pods.h"
 #include "operator/backend/kubernetes/upkeep/stateful_sets.h"
 #include "operator/backend/kubernetes/volumes.h"
+#include "operator/model/releases.h"
 #include "operator/model/render.h"
 
 namespace guccho::ops::kubernetes {
@@ -38,6 +41,7 @@ struct PassInputs {
   uint64_t nodes = 0;
   uint64_t objects = 0;
   uint64_t user_secret = 0;
+  uint64_t settings = 0;
   friend bool operator==(const PassInputs&, const PassInputs&) = default;
 };
 
@@ -90,6 +94,7 @@ struct KubernetesBackend::Basis {
 
   // For this revision of the spec.
   std::string revision;
+  std::string too_new;
   std::optional<ConfigProblem> config_problem;
   std::map<int, Refusal> refusals;  // by shard
 
@@ -102,11 +107,14 @@ struct KubernetesBackend::Basis {
   Instant next_pass{};
   Answer answer;
   std::vector<Trouble> troubles;
+  std::vector<Trouble> unstored;  // why the last record could not be stored
 
   void judge(const RedisCluster& cluster) {
     std::string present = revision_of(cluster);
-    if (present == revision) return;
+    std::string lacking = field_too_new(cluster);
+    if (present == revision && lacking == too_new) return;
     revision = std::move(present);
+    too_new = std::move(lacking);
     config_problem = kubernetes::config_problem(cluster);
     refusals.clear();
   }
@@ -127,6 +135,7 @@ struct KubernetesBackend::Basis {
   std::vector<Trouble> all_troubles(const RedisCluster& cluster, const ClusterObjects& objects,
                                     const KubernetesOptions& options) {
     std::vector<Trouble> out = troubles;
+    out.insert(out.end(), unstored.begin(), unstored.end());
     if (auto refusal = refusal_of_source(cluster, config_problem, objects, options)) out.push_back(*refusal);
     if (auto suspected = suspected_config(cluster, config_problem, objects)) out.push_back(*suspected);
     std::erase_if(refusals, [](const auto& refusal) { return monotonic_now() - refusal.second.at > kRefusalShown; });
@@ -202,7 +211,7 @@ Result<World> KubernetesBackend::observe(const RedisCluster& cluster, const Call
 Answer KubernetesBackend::accept_term(const RedisCluster& cluster, FencingTerm term, const CallContext& call) {
   // Another operator may have led since the last pass.
   if (const std::shared_ptr<Basis> basis = basis_of(cluster); basis->memory.term != term) {
-    basis->memory = {.term = term};
+    basis->memory = {.term = term, .settings = std::move(basis->memory.settings)};
     basis->next_pass = {};
   }
   for (const kube::Object& set : copies_.stateful_sets(cluster)) {
@@ -223,6 +232,7 @@ Answer KubernetesBackend::accept_term(const RedisCluster& cluster, FencingTerm t
 Answer KubernetesBackend::maintain(const RedisCluster& cluster, const CallContext& call) {
   if (auto ok = copies_.fresh(); !ok) return Answer::unanswered(ok.error().text);
   const std::shared_ptr<Basis> basis = basis_of(cluster);
+  if (basis->memory.settings.unread) return Answer::unanswered("the live settings are not read yet");
   const ClusterObjects objects = objects_of(copies_, cluster);
   const std::string& users_secret = cluster.spec.auth.secret_name;
   PassInputs inputs{
@@ -231,7 +241,8 @@ Answer KubernetesBackend::maintain(const RedisCluster& cluster, const CallContex
       .revision = basis->revision,
       .nodes = checksum_of_nodes(cluster.status),
       .objects = objects.fingerprint(),
-      .user_secret = users_secret.empty() ? 0 : user_secrets_.stamp({cluster.key.namespace_name, users_secret})};
+      .user_secret = users_secret.empty() ? 0 : user_secrets_.stamp({cluster.key.namespace_name, users_secret}),
+      .settings = basis->memory.settings.changes};
   if (inputs == basis->inputs && monotonic_now() < basis->next_pass) {
     // After a pass without an answer, the engine must get on to the nodes.
     return basis->answer.kind == Answer::Kind::kRefused ? basis->answer : Answer::accepted();
@@ -245,6 +256,43 @@ Answer KubernetesBackend::maintain(const RedisCluster& cluster, const CallContex
                                         : upkeep.due() == Upkeep::Due::kLater ? options_.recheck
                                                                               : Millis(0));
   return basis->answer;
+}
+
+Result<std::optional<SettingsRecord>> KubernetesBackend::stored_settings(const RedisCluster& cluster, FencingTerm term,
+                                                                         const CallContext& call) {
+  const std::shared_ptr<Basis> basis = basis_of(cluster);
+  if (basis->memory.settings.read_in == term) return basis->memory.settings.record;
+  const ClusterObjects objects = objects_of(copies_, cluster);
+  Upkeep upkeep({client_, store_, user_secrets_, platform_, options_}, cluster, objects, basis->memory, call);
+  const Status read = read_record(upkeep, term);
+  basis->memory.settings.unread = !read;
+  if (!read) return std::unexpected(read.error());
+  return basis->memory.settings.record;
+}
+
+SettingsSources KubernetesBackend::settings_sources(const RedisCluster& cluster, const CallContext& call) {
+  const std::shared_ptr<Basis> basis = basis_of(cluster);
+  const std::optional<SettingsRecord>& record = basis->memory.settings.record;
+  SettingsSources out =
+      read_sources(cluster, objects_of(copies_, cluster), record ? &*record : nullptr, user_secrets_, call);
+  out.first_password = basis->memory.password;
+  return out;
+}
+
+Answer KubernetesBackend::store_settings(const RedisCluster& cluster, const SettingsRecord& record,
+                                         const CallContext& call) {
+  const std::shared_ptr<Basis> basis = basis_of(cluster);
+  const ClusterObjects objects = objects_of(copies_, cluster);
+  Upkeep upkeep({client_, store_, user_secrets_, platform_, options_}, cluster, objects, basis->memory, call);
+  const bool stored = store_record(upkeep, record);
+  basis->unstored = upkeep.troubles();
+  return stored ? Answer::accepted() : failure_of(upkeep);
+}
+
+void KubernetesBackend::report_users(const ObjectKey& cluster, const UserVerdicts& verdicts) {
+  const std::shared_ptr<Basis> basis = basis_of(cluster);
+  SettingsMemory& memory = basis->memory.settings;
+  if (std::exchange(memory.verdicts, verdicts) != verdicts) ++memory.changes;
 }
 
 Answer KubernetesBackend::ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
@@ -285,6 +333,13 @@ Answer KubernetesBackend::give_revision(Upkeep& upkeep, Basis& basis, int shard,
                                         const std::string& revision) {
   const RedisCluster source = source_of(upkeep, revision).value_or(upkeep.cluster);
   if (const auto refusal = refusal_of_source(upkeep, source)) return Answer::refused(refusal->message);
+  const SettingsMemory& settings = basis.memory.settings;
+  if (has_live_settings(source) && settings.read_in && !settings.record) {
+    // A shard of a running cluster gets an earlier revision meanwhile.
+    const std::string why = "the first live settings are not stored yet";
+    return upkeep.objects.sets.empty() && upkeep.cluster.status.nodes.empty() ? Answer::conflict(why)
+                                                                              : Answer::refused(why);
+  }
   const json* present = basis.shards.contains(shard) ? basis.shards[shard].get() : nullptr;
   auto wanted = render_set(upkeep, source, shard, size, revision, present);
   if (!wanted) return failure_of(upkeep);

@@ -31,6 +31,11 @@ class KubernetesBackend final : public Backend {
   // Calls the API server only when the resource or one of its objects changed, or a trouble stands. For a paused
   // cluster it only renews certificates.
   Answer maintain(const RedisCluster& cluster, const CallContext& call) override;
+  Result<std::optional<SettingsRecord>> stored_settings(const RedisCluster& cluster, FencingTerm term,
+                                                        const CallContext& call) override;
+  SettingsSources settings_sources(const RedisCluster& cluster, const CallContext& call) override;
+  Answer store_settings(const RedisCluster& cluster, const SettingsRecord& record, const CallContext& call) override;
+  void report_users(const ObjectKey& cluster, const UserVerdicts& verdicts) override;
   Answer ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
                       const CallContext& call) override;
   // Refused when the API server would not make the successor of a pod that runs.

@@ -32,10 +32,11 @@ std::optional<InstanceId> place_of_pod(std::string_view cluster, std::string_vie
   return shard && ordinal ? std::optional(InstanceId{*shard, *ordinal}) : std::nullopt;
 }
 
-std::string_view image_tag(std::string_view image) {
-  image = image.substr(0, image.find('@'));
-  const size_t colon = image.find_last_of(":/");  // a colon before the last slash is a port's
-  return colon == image.npos || image[colon] == '/' ? std::string_view() : image.substr(colon + 1);
+std::string service_host(const ObjectKey& cluster) {
+  return fmt::format("{}.{}.svc", cluster.name, cluster.namespace_name);
+}
+std::string pod_host(const ObjectKey& cluster, std::string_view pod) {
+  return fmt::format("{}.{}.{}.svc", pod, nodes_service_name(cluster.name), cluster.namespace_name);
 }
 
 std::string nodes_service_name(std::string_view cluster) {
@@ -65,6 +66,19 @@ std::string nodes_admin_secret(const RedisCluster& cluster) {
 }
 std::string authority_secret(const RedisCluster& cluster) {
   return name_beside(cluster.spec.auth.secret_name, authority_secret_name(cluster.key.name));
+}
+std::string applications_secret(const RedisCluster& cluster) {
+  return name_beside(cluster.spec.auth.secret_name, app_secret_name(cluster.key.name));
+}
+std::string settings_secret_name(std::string_view cluster) {
+  return fmt::format("{}-live-settings", cluster);
+}
+std::string user_secret_name(std::string_view cluster, std::string_view user) {
+  return fmt::format("{}-user-{}", cluster, user);
+}
+std::string listener_service_name(std::string_view cluster, std::string_view listener,
+                                  std::optional<InstanceId> place) {
+  return fmt::format("{}-{}{}", cluster, listener, place ? "-" + place->str() : "");
 }
 std::string config_secret_name(std::string_view cluster, std::string_view revision) {
   return fmt::format("{}-config-{}", cluster, revision);

@@ -18,6 +18,10 @@ inline constexpr const char* kManagedByLabel = "app.kubernetes.io/managed-by";
 inline constexpr const char* kClusterLabel = "guccho.io/cluster";
 inline constexpr const char* kShardLabel = "guccho.io/shard";
 inline constexpr const char* kRoleLabel = "guccho.io/role";
+inline constexpr const char* kListenerLabel = "guccho.io/listener";
+inline constexpr const char* kUserLabel = "guccho.io/user";
+// By this label the owner of a Secret lets the RedisUsers of one cluster take passwords from it.
+inline constexpr const char* kPasswordForLabel = "guccho.io/password-for";
 
 // Annotations.
 inline constexpr const char* kRevisionAnnotation = "guccho.io/revision";  // of a pod and of a StatefulSet's template
@@ -60,8 +64,9 @@ std::string pod_name(std::string_view cluster, InstanceId place);
 std::optional<int> number_after(std::string_view prefix, std::string_view name);
 // The place of a pod of this name; nothing for any other name.
 std::optional<InstanceId> place_of_pod(std::string_view cluster, std::string_view name);
-// "0.2.0" of "registry:5000/guccho:0.2.0"; empty: the image has no tag.
-std::string_view image_tag(std::string_view image);
+// "shop.web.svc", and "shop-0-1.shop-nodes.web.svc" for that pod.
+std::string service_host(const ObjectKey& cluster);
+std::string pod_host(const ObjectKey& cluster, std::string_view pod);
 
 // "shop-nodes": the headless Service that gives pods their names.
 std::string nodes_service_name(std::string_view cluster);
@@ -78,6 +83,14 @@ std::string name_beside(std::string_view users_secret, std::string name);
 std::string nodes_auth_secret(const RedisCluster& cluster);
 std::string nodes_admin_secret(const RedisCluster& cluster);
 std::string authority_secret(const RedisCluster& cluster);
+// NAME-app, beside a user's Secret of that name.
+std::string applications_secret(const RedisCluster& cluster);
+// "shop-live-settings": the record of the live settings.
+std::string settings_secret_name(std::string_view cluster);
+// "shop-user-cart": the password that the operator made for a RedisUser.
+std::string user_secret_name(std::string_view cluster, std::string_view user);
+// "shop-public", and "shop-public-0-1" for one pod.
+std::string listener_service_name(std::string_view cluster, std::string_view listener, std::optional<InstanceId> place);
 // "shop-config-REVISION": what nodes of that revision are started with. Never changed once it is there.
 std::string config_secret_name(std::string_view cluster, std::string_view revision);
 

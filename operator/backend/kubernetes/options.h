@@ -1,6 +1,8 @@
 // How the operator treats all clusters of one Kubernetes.
 #pragma once
 
+#include <string>
+
 #include "node/base/time.h"
 
 namespace guccho::ops::kubernetes {
@@ -8,6 +10,7 @@ namespace guccho::ops::kubernetes {
 struct KubernetesOptions {
   // false: spec.podTemplate may set labels and annotations only. With its spec, a resource can run any pod.
   bool allow_pod_template = true;
+  std::string own_namespace = {};  // of the operator's pod; empty: it runs in none
   // How soon the operator asks again about a trouble whose end no watch tells, such as a quota.
   Millis recheck{10'000};
   // How long a pod may be missing before the operator asks the API server for the reason.

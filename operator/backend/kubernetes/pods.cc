@@ -10,6 +10,7 @@
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/rendering.h"
 #include "operator/backend/kubernetes/volumes.h"
+#include "operator/model/releases.h"
 #include "operator/model/render.h"
 
 namespace guccho::ops::kubernetes {
@@ -74,8 +75,10 @@ json quantities(const ResourcesSpec& resources) {
 
 json container(const RedisCluster& cluster) {
   const RedisClusterSpec& spec = cluster.spec;
-  const std::string host_name =
-      fmt::format("$(POD_NAME).{}.{}.svc", nodes_service_name(cluster.key.name), cluster.key.namespace_name);
+  const std::string host_name = pod_host(cluster.key, "$(POD_NAME)");
+  json mounts = {mount("data", kDataPath, false), mount("config", kConfigPath, true), mount("auth", kAuthPath, true),
+                 mount("admin", kAdminPath, true)};
+  if (has_live_settings(cluster)) mounts.push_back(mount("live", kSettingsPath, true));
   return {
       {"name", "node"},
       {"image", spec.image.empty() ? cluster.status.image : spec.image},
@@ -93,9 +96,7 @@ json container(const RedisCluster& cluster) {
       {"readinessProbe", probe("/ready", 2, 2)},
       {"securityContext",
        {{"allowPrivilegeEscalation", false}, {"readOnlyRootFilesystem", true}, {"capabilities", {{"drop", {"ALL"}}}}}},
-      {"volumeMounts",
-       {mount("data", kDataPath, false), mount("config", kConfigPath, true), mount("auth", kAuthPath, true),
-        mount("admin", kAdminPath, true)}}};
+      {"volumeMounts", mounts}};
 }
 
 json volumes(const RedisCluster& cluster, const std::string& revision, PodUser user) {
@@ -108,6 +109,13 @@ json volumes(const RedisCluster& cluster, const std::string& revision, PodUser u
   json out =
       json::array({from_secret("config", config_secret_name(name, revision)),
                    from_secret("auth", nodes_auth_secret(cluster)), from_secret("admin", nodes_admin_secret(cluster))});
+  if (has_live_settings(cluster)) {
+    // The Secret also has the keys of the authorities, which stay out of the pods.
+    json live = from_secret("live", settings_secret_name(name));
+    live["secret"]["items"].push_back({{"key", kSettingsFile}, {"path", kSettingsFile}});
+    for (const char* file : kNodeTlsFiles) live["secret"]["items"].push_back({{"key", file}, {"path", file}});
+    out.push_back(std::move(live));
+  }
   if (cluster.spec.persistence.storage.size.empty())
     out.insert(out.begin(), json{{"name", "data"}, {"emptyDir", json::object()}});
   return out;

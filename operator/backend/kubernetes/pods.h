@@ -1,6 +1,7 @@
 // What the pods and the files that they are given agree on. Only for rendering.
 #pragma once
 
+#include <array>
 #include <nlohmann/json.hpp>
 #include <string>
 
@@ -13,6 +14,10 @@ inline constexpr const char* kDataPath = "/data";
 inline constexpr const char* kConfigPath = "/etc/guccho/config";
 inline constexpr const char* kAuthPath = "/etc/guccho/auth";
 inline constexpr const char* kAdminPath = "/etc/guccho/admin";
+inline constexpr const char* kSettingsPath = "/etc/guccho/live";
+inline constexpr const char* kSettingsFile = "settings";
+// For guccho-cli: the nodes' certificate, its key and their authorities.
+inline constexpr std::array<const char*, 3> kNodeTlsFiles = {"node.crt", "node.key", "node-ca.crt"};
 inline constexpr const char* kConfigFile = "node.conf";
 inline constexpr const char* kAuthFile = "auth.conf";
 

@@ -4,29 +4,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 
 #include "node/base/words.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
+#include "operator/model/releases.h"
 #include "operator/model/render.h"
+#include "operator/settings/record.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
 
 json port(const char* name, uint16_t number) {
   return {{"name", name}, {"port", number}, {"targetPort", name}, {"protocol", "TCP"}};
-}
-
-// The password may be one that the user chose while the resource named a Secret.
-std::string escaped_for_uri(std::string_view password) {
-  std::string out;
-  for (const char letter : password) {
-    const auto byte = static_cast<unsigned char>(letter);
-    const bool plain = std::isalnum(byte) != 0 || std::string_view("-._~").contains(letter);
-    out += plain ? std::string(1, letter) : fmt::format("%{:02X}", byte);
-  }
-  return out;
 }
 
 }  // namespace
@@ -64,7 +54,7 @@ json config_secret(const RedisCluster& cluster, const std::string& revision) {
     text += fmt::format("{} {}\n", name, value.empty() ? "\"\"" : value);
   };
   // Values of the spec are as redis.conf writes them, several words included.
-  for (const auto& [name, value] : node_directives(cluster.spec)) line(name, value);
+  for (const auto& [name, value] : node_directives(started_spec(cluster))) line(name, value);
   for (const auto& [name, value] : request_directives(cluster.spec)) line(name, value);
   // Of two equal directives the last is taken: what follows is the operator's.
   line("dir", kDataPath);
@@ -80,6 +70,7 @@ json config_secret(const RedisCluster& cluster, const std::string& revision) {
   // Else a primary whose pod is drained becomes a replica of another shard.
   line("cluster-allow-replica-migration", "no");
   line("shutdown-linger", std::to_string(kLingerSeconds));
+  if (has_live_settings(cluster)) line("live-settings-file", fmt::format("{}/{}", kSettingsPath, kSettingsFile));
   line("include", fmt::format("{}/{}", kAuthPath, kAuthFile));
   json out = secret(cluster, config_secret_name(cluster.key.name, revision), {{kConfigFile, text}});
   out["immutable"] = true;
@@ -96,7 +87,7 @@ json auth_secret(const RedisCluster& cluster, std::string_view password) {
 }
 
 json app_secret(const RedisCluster& cluster, std::string_view password) {
-  const std::string host = fmt::format("{}.{}.svc", cluster.key.name, cluster.key.namespace_name);
+  const std::string host = service_host(cluster.key);
   return secret(cluster, app_secret_name(cluster.key.name),
                 {{"host", host},
                  {"port", std::to_string(kRouterPort)},

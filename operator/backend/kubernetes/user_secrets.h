@@ -1,4 +1,5 @@
-// The Secrets that resources name in spec.auth.secretName. They lack the operator's labels, so no copy has them.
+// The Secrets that resources name, with passwords or certificates. They lack the operator's labels, so no copy has
+// them.
 //
 // Each is read once, and again after it changed. One watch of all Secrets tells of changes: it keeps nothing, and
 // begins when the first Secret is asked for. A watch for each Secret would cost a connection and a thread each.

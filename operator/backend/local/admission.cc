@@ -80,7 +80,7 @@ Status check_shared_ports(const RedisClusterSpec& spec) {
 Status check_tls_between_nodes(const RedisClusterSpec& spec) {
   for (const char* name : {"tls-cluster", "tls-replication"}) {
     if (word_of(spec, name).value_or("no") == "no") continue;
-    return fail(fmt::format("spec.config.{}: nodes of this machine have no TLS port", name));
+    return fail(fmt::format("spec.config.{}: nodes of this machine have no TLS port: use spec.nodeTLS", name));
   }
   return {};
 }
@@ -168,13 +168,18 @@ Status admissible(const RedisClusterSpec& spec) {
 Result<std::string> password_of(const AuthSpec& auth) {
   if (!auth.secret_name.empty()) return fail("spec.auth.secretName: there are no Secrets here, use passwordFile");
   if (auth.password_file.empty()) return std::string();
-  auto text = supervise::read_file(auth.password_file);
-  if (!text) return fail("spec.auth.passwordFile: " + text.error().text);
+  const Result<std::string> password = password_in_file(auth.password_file);
+  return password ? password : fail("spec.auth.passwordFile: " + password.error().text);
+}
+
+Result<std::string> password_in_file(const std::string& path) {
+  auto text = supervise::read_file(path);
+  if (!text) return text;
   text = text_of_file(*text);
-  if (!text) return fail(fmt::format("spec.auth.passwordFile: {}: {}", auth.password_file, text.error().text));
+  if (!text) return fail(fmt::format("{}: {}", path, text.error().text));
   std::string password = text->substr(0, text->find_first_of("\r\n"));
   password.erase(password.find_last_not_of(" \t") + 1);  // nobody sees them in the file
-  if (password.empty()) return fail(fmt::format("spec.auth.passwordFile: {}: first line is empty", auth.password_file));
+  if (password.empty()) return fail(fmt::format("{}: first line is empty", path));
   return password;
 }
 

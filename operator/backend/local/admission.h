@@ -20,5 +20,7 @@ Status check_protected_mode(const RedisClusterSpec& spec);
 
 // First line of the password file; empty when the spec names none.
 Result<std::string> password_of(const AuthSpec& auth);
+// The first line of the file. An error begins with its path.
+Result<std::string> password_in_file(const std::string& path);
 
 }  // namespace guccho::ops::local

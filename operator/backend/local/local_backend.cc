@@ -10,9 +10,11 @@
 #include <thread>
 
 #include "operator/backend/local/ended_runs.h"
+#include "operator/backend/local/live_settings.h"
 #include "operator/backend/local/node_config.h"
 #include "operator/backend/local/ports.h"
 #include "operator/backend/local/rendering.h"
+#include "operator/model/releases.h"
 
 namespace guccho::ops::local {
 
@@ -86,7 +88,10 @@ World world_of(const StateDir& state, const std::vector<PlaceFacts>& all, const 
   if (cluster) {
     world.ended = ended_runs(state, all, cluster->status);
     name_revisions(state, all, *cluster, world);
-    if (password_waits(state, all, cluster->spec)) {
+    if (const std::string too_new = field_too_new(*cluster); !too_new.empty()) {
+      world.troubles.push_back({"ConfigInvalid", "Refused", too_new});
+    }
+    if (!has_live_settings(*cluster) && password_waits(state, all, cluster->spec)) {
       world.troubles.push_back({"PasswordChangePending", "NodesRun",
                                 "the changed password is not in force until `guccho down`, which ends all keys, and "
                                 "`guccho up`"});
@@ -143,6 +148,26 @@ Result<World> LocalBackend::observe(const RedisCluster& cluster, const CallConte
   if (!all) return std::unexpected(all.error());
   for (const PlaceFacts& facts : *all) mend(facts, *all, call);
   return world_of(state_, *all, &cluster);
+}
+
+Answer LocalBackend::maintain(const RedisCluster&, const CallContext&) {
+  return answer_of(settings_ ? publish_logins(state_, *settings_) : Status());
+}
+
+Result<std::optional<SettingsRecord>> LocalBackend::stored_settings(const RedisCluster&, FencingTerm, const CallContext&) {
+  auto stored = read_settings(state_);
+  settings_ = stored.value_or(std::nullopt);
+  return stored;
+}
+
+SettingsSources LocalBackend::settings_sources(const RedisCluster& cluster, const CallContext&) {
+  return read_sources(state_, cluster, settings_ ? &*settings_ : nullptr);
+}
+
+Answer LocalBackend::store_settings(const RedisCluster&, const SettingsRecord& record, const CallContext&) {
+  const Status written = write_settings(state_, record);
+  if (written) settings_ = record;
+  return answer_of(written);
 }
 
 void LocalBackend::mend(const PlaceFacts& facts, const AllFacts& all, const CallContext& call) {

@@ -35,9 +35,13 @@ class LocalBackend final : public Backend {
   // others took its ports gets new ones. At most once in 2 s for each place. A node that ended is started again with
   // the spec of now.
   Result<World> observe(const RedisCluster& cluster, const CallContext& call) override;
-  // The lock on the state directory keeps every other operator out, and nothing belongs to the cluster as a whole.
+  // The lock on the state directory keeps every other operator out.
   Answer accept_term(const RedisCluster&, FencingTerm, const CallContext&) override { return Answer::accepted(); }
-  Answer maintain(const RedisCluster&, const CallContext&) override { return Answer::accepted(); }
+  Answer maintain(const RedisCluster& cluster, const CallContext& call) override;
+  Result<std::optional<SettingsRecord>> stored_settings(const RedisCluster& cluster, FencingTerm term,
+                                                        const CallContext& call) override;
+  SettingsSources settings_sources(const RedisCluster& cluster, const CallContext& call) override;
+  Answer store_settings(const RedisCluster& cluster, const SettingsRecord& record, const CallContext& call) override;
   Answer ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
                       const CallContext& call) override;
   Answer restart(const ObjectKey& cluster, InstanceId id, const Incarnation& incarnation,
@@ -80,6 +84,7 @@ class LocalBackend final : public Backend {
   std::map<InstanceId, int64_t> mended_at_;  // seconds of the monotonic clock, from 1
   std::set<uint16_t> reported_busy_;
   // As of the last look.
+  std::optional<SettingsRecord> settings_;
   bool paused_ = false;
   RedisClusterStatus resolved_;  // what absent fields of the spec mean
   std::string last_problem_;     // of the present spec, as it was said last

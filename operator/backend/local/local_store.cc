@@ -39,6 +39,7 @@ Result<RedisCluster> apply(const StateDir& state, const RedisCluster& wanted) {
     applied.status = present->status;
     // A file that does not speak of it takes nothing back.
     if (applied.rebalance.empty()) applied.rebalance = present->rebalance;
+    if (applied.rotate_authority.empty()) applied.rotate_authority = present->rotate_authority;
     return applied;
   };
   if (auto edited = state.edit_resource(change); !edited) return std::unexpected(edited.error());

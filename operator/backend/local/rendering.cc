@@ -2,6 +2,7 @@
 #include "operator/backend/local/rendering.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <optional>
@@ -9,7 +10,10 @@
 #include "node/base/words.h"
 #include "node/supervise/files.h"
 #include "operator/backend/local/admission.h"
+#include "operator/backend/local/live_settings.h"
 #include "operator/backend/local/node_config.h"
+#include "operator/model/releases.h"
+#include "operator/model/render.h"
 
 namespace guccho::ops::local {
 namespace {
@@ -32,13 +36,25 @@ std::string password_in(std::string_view config) {
   return words && words->size() == 2 ? words->back() : std::string();
 }
 
-// Of the first place that is not certainly down: all such places have the same.
+bool takes_live_settings(std::string_view config) {
+  return config.contains("\nlive-settings-file ");
+}
+
+Result<Rendering> render_live(const StateDir& state, const RedisCluster& cluster, InstanceId id, const std::string& revision) {
+  const std::string path = live_settings_path(state);
+  if (::access(path.c_str(), R_OK) != 0) return fail("the first live settings are not stored yet");
+  std::string config = node_config(started_spec(cluster), state.data_path(id), "");
+  config += fmt::format("live-settings-file {}\n", quote_word(path));
+  return Rendering{.config = std::move(config), .revision = revision, .local = cluster.spec.local};
+}
+
+// Of the first place that is not certainly down, and has no live settings: all such places have the same.
 Result<std::optional<InForce>> in_force(const StateDir& state, const std::vector<PlaceFacts>& all) {
   for (const PlaceFacts& facts : all) {
     if (is_down(facts)) continue;
     const auto text = supervise::read_file_if_there(state.node_config_path(facts.id));
     if (!text) return std::unexpected(text.error());
-    if (!*text) continue;  // somebody took it away
+    if (!*text || takes_live_settings(**text)) continue;
     return std::optional(InForce{password_in(**text), facts.place.host});
   }
   return std::nullopt;
@@ -66,6 +82,8 @@ Result<Rendering> render(const StateDir& state, const std::vector<PlaceFacts>& a
                          InstanceId id, const std::string& revision) {
   const RedisClusterSpec& spec = cluster.spec;
   if (auto ok = admissible(spec); !ok) return std::unexpected(ok.error());
+  if (const std::string too_new = field_too_new(cluster); !too_new.empty()) return fail(too_new);
+  if (has_live_settings(cluster)) return render_live(state, cluster, id, revision);
   auto password = password_of(spec.auth);
   if (!password) return std::unexpected(password.error());
   const auto running = in_force(state, all);
@@ -79,6 +97,15 @@ Result<Rendering> render(const StateDir& state, const std::vector<PlaceFacts>& a
   }
   out.config = node_config(spec, state.data_path(id), *password);
   return out;
+}
+
+std::optional<std::string> password_of_running_nodes(const StateDir& state) {
+  std::vector<PlaceFacts> all;
+  for (const InstanceId id : state.places().value_or(std::vector<InstanceId>())) {
+    if (auto facts = state.facts(id)) all.push_back(std::move(*facts));
+  }
+  const auto running = in_force(state, all);
+  return running && *running ? std::optional((*running)->password) : std::nullopt;
 }
 
 bool password_waits(const StateDir& state, const std::vector<PlaceFacts>& all, const RedisClusterSpec& spec) {
@@ -140,7 +167,7 @@ Status check_as_it_was(const StateDir& state, const std::vector<PlaceFacts>& all
   if (!*running) return {};
   const auto own = supervise::read_file(state.node_config_path(id));
   if (!own) return std::unexpected(own.error());
-  if (password_in(*own) == (*running)->password) return {};
+  if (takes_live_settings(*own) || password_in(*own) == (*running)->password) return {};
   return fail("its former configuration has another password than the nodes that run");
 }
 

@@ -23,12 +23,16 @@ struct Rendering {
   LocalSpec local;       // where it may listen
 };
 
+// With live settings the password is among those. Otherwise:
 // Nodes with a password and nodes without it, or with another one, do not replicate from each other, and one that is
 // restarted alone would lose what it holds. So a change of the password waits: while any node of the cluster may run,
 // all are started with the one that those have, under a revision that says so; the first that starts when none runs
 // (`guccho down`, then `guccho up`) and all after it have the new one. Fails when the spec is not admissible.
 Result<Rendering> render(const StateDir& state, const std::vector<PlaceFacts>& all, const RedisCluster& cluster,
                          InstanceId id, const std::string& revision);
+
+// Of the nodes without live settings that may run. Nothing: none does, or that is not known.
+std::optional<std::string> password_of_running_nodes(const StateDir& state);
 
 // Whether the nodes that run have another password than the spec's file holds.
 bool password_waits(const StateDir& state, const std::vector<PlaceFacts>& all, const RedisClusterSpec& spec);

@@ -30,7 +30,8 @@ namespace {
 
 constexpr uintmax_t kEventsLimit = 1u << 20;
 // Beside nodes/. In the order of their deletion: while the resource is there, the directory is a cluster's.
-constexpr std::array<std::string_view, 10> kFiles = {"node-program",  "roles",        "events.log", "events.log.1",
+constexpr std::array<std::string_view, 13> kFiles = {"settings.json", "live-settings", "users.json",
+                                                     "node-program",  "roles",        "events.log", "events.log.1",
                                                      "status.json",   "term",         "down",       "resource.lock",
                                                      "resource.json", "operator.lock"};
 // "nodes/999-15/data/"
@@ -57,7 +58,7 @@ std::string last_line(const std::string& path) {
 // write_atomically() may have left its draft.
 bool is_ours(std::string_view name) {
   if (name.ends_with(".new")) name.remove_suffix(4);
-  return name == "nodes" || std::ranges::find(kFiles, name) != kFiles.end();
+  return name == "nodes" || name == "logins" || std::ranges::find(kFiles, name) != kFiles.end();
 }
 
 // A directory that a cluster has, or that one may have: none, an empty one, or one that was begun.
@@ -298,6 +299,8 @@ Result<bool> StateDir::purge() const {
     fs::remove_all(place, error);
     if (error) return failed(place);
   }
+  fs::remove_all(path_ + "/logins", error);
+  if (error) return failed(path_ + "/logins");
   const bool nodes_gone = remove_if_empty(nodes);
   if (error) return failed(nodes);
   for (const std::string_view name : kFiles) {

@@ -9,6 +9,8 @@
 //   roles, events.log for people and scripts
 //   nodes/S-O/        one place: `place` (ours), node.conf (ours), desired (ours), record (the supervisor's), logs
 //   nodes/S-O/data/   the node's data directory
+//
+// live_settings.h has the other files.
 #pragma once
 
 #include <functional>

@@ -150,6 +150,22 @@ class GrpcNodeAdmin final : public NodeAdmin {
     return mutate(&Stub::SetConfig, request, node, call);
   }
 
+  Answer set_live_settings(const NodeRef& node, const std::string& text, bool only_check,
+                           const CallContext& call) override {
+    wire::SetLiveSettingsRequest request;
+    request.set_text(text);
+    request.set_only_check(only_check);
+    return mutate(&Stub::SetLiveSettings, request, node, call);
+  }
+
+  Result<std::string> live_settings(const NodeRef& node, const CallContext& call) override {
+    wire::GetLiveSettingsResponse response;
+    BoundedContext context(call);
+    const auto done = stub(node)->GetLiveSettings(context.get(), {}, &response);
+    if (!done.ok()) return silence(node, done);
+    return response.text();
+  }
+
   Answer migrate(const NodeRef& node, const MigrationOrder& order, const CallContext& call) override {
     wire::MigrateRequest request;
     request.set_migration_id(order.id);

@@ -141,6 +141,8 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message) {
   out.persistence = message.persistence();
   out.takes_ended_voters = std::ranges::count(message.capabilities(), "ended-voters") != 0;
   out.cancels_migrations = std::ranges::count(message.capabilities(), "cancel-migration") != 0;
+  out.live_settings = message.live_settings();
+  out.zone = message.zone();
   out.offset = ReplOffset(message.replication_offset());
   out.link = link_of(message.link());
   out.in_sync = message.in_sync();

@@ -73,6 +73,7 @@ class LocalCluster:
         self.log_path = os.path.join(self.directory, "operator.log")
         self.spec = {"primaries": primaries, "replicasPerPrimary": replicas, **spec}
         self.room = max(8, primaries * (replicas + 2))
+        self.users = {}  # the specs of RedisUsers, by name
         self.blocks = []
         self.use_new_ports()
         self.operator = None
@@ -91,6 +92,9 @@ class LocalCluster:
                     "spec": self.spec}
         with open(self.file, "w") as file:
             json.dump(resource, file)  # JSON is YAML
+            for name, spec in self.users.items():
+                file.write("\n---\n" + json.dumps({"apiVersion": "guccho.io/v1", "kind": "RedisUser", "metadata": {"name": name},
+                                                   "spec": {"clusterName": "test", **spec}}))
 
     def run(self, *arguments, check=True):
         """A short command; returns its result, with stdout and stderr as text."""

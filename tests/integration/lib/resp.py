@@ -32,11 +32,11 @@ def encode(*arguments):
 class Connection:
     """One connection. Every read has the timeout given here; a closed peer raises EOFError."""
 
-    def __init__(self, port, host="127.0.0.1", timeout=20.0, protocol=2, tls=None):
+    def __init__(self, port, host="127.0.0.1", timeout=20.0, protocol=2, tls=None, server_name=None):
         self._socket = socket.create_connection((host, port), timeout=timeout)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if tls:
-            self._socket = tls.wrap_socket(self._socket, server_hostname=host)
+            self._socket = tls.wrap_socket(self._socket, server_hostname=server_name or host)
         self._buffer = b""
         self._at = 0
         if protocol == 3:

@@ -43,5 +43,7 @@ int main() {
   }
   const YamlDocument crd = documents_of_yaml(kCrdYaml).value().at(0);
   out["crd"] = in_file_order(crd.value, crd.lines);
+  const YamlDocument users = documents_of_yaml(kUserCrdYaml).value().at(0);
+  out["userCrd"] = in_file_order(users.value, users.lines);
   fmt::print("{}\n", out.dump());
 }

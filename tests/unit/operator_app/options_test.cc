@@ -70,10 +70,14 @@ TEST(Guccho, HelpAndVersionEverywhere) {
   EXPECT_EQ(std::get<Print>(parse({"--version"})).text, "guccho " + std::string(release_version()) + "\n");
 }
 
-TEST(KubectlGuccho, SaysThatItCannotYet) {
-  const auto print = std::get<Print>(parse({"status"}, "/usr/local/bin/kubectl-guccho"));
-  EXPECT_EQ(print.exit_status, kFailed);
-  EXPECT_THAT(print.text, HasSubstr("does not talk to Kubernetes"));
+TEST(KubectlGuccho, PassesFlagsToKubectlAndArgumentsToTheClient) {
+  const auto cli = std::get<Plugin>(parse({"--context", "c", "cli", "shop", "-n", "web", "--", "-n", "3", "get", "a"}, "/usr/bin/kubectl-guccho"));
+  EXPECT_EQ(cli.verb, Plugin::Verb::kCli);
+  EXPECT_EQ(cli.name, "shop");
+  EXPECT_THAT(cli.kubectl_flags, testing::UnorderedElementsAre("--context=c", "--namespace=web"));
+  EXPECT_THAT(cli.arguments, testing::ElementsAre("-n", "3", "get", "a"));
+  EXPECT_EQ(std::get<Print>(parse({"restart"}, "kubectl-guccho")).exit_status, kBadUsage);
+  EXPECT_EQ(std::get<Print>(parse({"down"}, "kubectl-guccho")).exit_status, kBadUsage);
   EXPECT_EQ(std::get<Print>(parse({"--version"}, "kubectl-guccho")).text, "kubectl-guccho " + std::string(release_version()) + "\n");
 }
 

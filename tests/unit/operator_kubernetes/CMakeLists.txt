@@ -5,7 +5,7 @@ target_compile_definitions(operator_kubernetes_test PRIVATE GUCCHO_GOLDEN="${CMA
   GUCCHO_EVERY_FIELD="${CMAKE_CURRENT_SOURCE_DIR}/../operator_model/every-field.yaml")
 if(GUCCHO_WITH_GRPC)
   guccho_test(operator_kubernetes_backend_test
-    SOURCES backend_test.cc claims_test.cc refusals_test.cc secrets_test.cc sets_test.cc
+    SOURCES access_test.cc backend_test.cc claims_test.cc refusals_test.cc secrets_test.cc sets_test.cc
     DEPS guccho_operator_kubernetes)
   guccho_test(operator_kubernetes_copies_test
     SOURCES copies_test.cc

@@ -1,5 +1,5 @@
 // Certificates are judged by OpenSSL's own verification.
-#include "operator/backend/kubernetes/certificates.h"
+#include "operator/settings/certificates.h"
 
 #include <gtest/gtest.h>
 #include <openssl/pem.h>
@@ -42,7 +42,7 @@ TEST(Certificates, AreGoodForBothSidesOfOneClusterOnly) {
   const auto authority = make_authority("shop", kNow);
   const auto other = make_authority("shop", kNow);
   ASSERT_TRUE(authority && other) << (authority ? "" : authority.error().text);
-  const auto leaf = make_certificate(*authority, "guccho-node", kNow);
+  const auto leaf = make_certificate(*authority, {.names = {"guccho-node"}}, kNow);
   ASSERT_TRUE(leaf) << leaf.error().text;
   for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
     EXPECT_TRUE(verifies(*authority, *leaf, purpose, kNow));
@@ -52,14 +52,14 @@ TEST(Certificates, AreGoodForBothSidesOfOneClusterOnly) {
 
 TEST(Certificates, EndWhenTheySay) {
   const auto authority = make_authority("shop", kNow);
-  const auto leaf = make_certificate(*authority, "guccho-node", kNow);
+  const auto leaf = make_certificate(*authority, {.names = {"guccho-node"}}, kNow);
   const auto end = end_of_certificate(leaf->certificate);
   ASSERT_TRUE(end);
   EXPECT_EQ(*end - kNow, std::chrono::days(kCertificateDays));
   EXPECT_TRUE(verifies(*authority, *leaf, X509_PURPOSE_SSL_SERVER, *end - std::chrono::hours(1)));
   EXPECT_FALSE(verifies(*authority, *leaf, X509_PURPOSE_SSL_SERVER, *end + std::chrono::hours(1)));
   EXPECT_FALSE(end_of_certificate("no certificate"));
-  EXPECT_FALSE(make_certificate({"no", "certificate"}, "guccho-node", kNow));
+  EXPECT_FALSE(make_certificate({"no", "certificate"}, {.names = {"guccho-node"}}, kNow));
 }
 
 TEST(Certificates, AnAuthorityAndItsRenewalAcceptEachOthers) {
@@ -69,8 +69,10 @@ TEST(Certificates, AnAuthorityAndItsRenewalAcceptEachOthers) {
   const auto renewed = renew_authority(*old, later);
   ASSERT_TRUE(renewed);
   EXPECT_EQ(*end_of_certificate(renewed->certificate) - later, std::chrono::days(kAuthorityDays));
-  EXPECT_TRUE(verifies(*old, *make_certificate(*renewed, "guccho-node", later), X509_PURPOSE_SSL_CLIENT, later));
-  EXPECT_TRUE(verifies(*renewed, *make_certificate(*old, "guccho-node", later), X509_PURPOSE_SSL_SERVER, later));
+  EXPECT_TRUE(
+      verifies(*old, *make_certificate(*renewed, {.names = {"guccho-node"}}, later), X509_PURPOSE_SSL_CLIENT, later));
+  EXPECT_TRUE(
+      verifies(*renewed, *make_certificate(*old, {.names = {"guccho-node"}}, later), X509_PURPOSE_SSL_SERVER, later));
 }
 
 TEST(Passwords, AreLongAndDiffer) {

@@ -153,8 +153,8 @@ class Scene {
       return true;
     }
     if (request.method != "PATCH" && request.method != "DELETE") return false;
-    for (const kube::ResourceKind& kind :
-         {kube::kStatefulSets, kube::kPods, kube::kClaims, kube::kSecrets, kube::kServices, kube::kDisruptionBudgets}) {
+    for (const kube::ResourceKind& kind : {kube::kStatefulSets, kube::kPods, kube::kClaims, kube::kSecrets,
+                                           kube::kServices, kube::kDisruptionBudgets, kube::kNetworkPolicies}) {
       const std::string folder = kind.path("web") + "/";
       if (path.starts_with(folder)) change(kind, path.substr(folder.size()), request, wire);
     }

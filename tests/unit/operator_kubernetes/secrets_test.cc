@@ -1,6 +1,6 @@
 // Each of a cluster's Secrets is deleted, edited, or has its name taken.
 #include "node/base/clock.h"
-#include "operator/backend/kubernetes/certificates.h"
+#include "operator/settings/certificates.h"
 #include "tests/unit/operator_kubernetes/scene.h"
 
 namespace guccho::ops::kubernetes {
@@ -74,7 +74,8 @@ TEST(Secrets, TheUsersMayHaveTheNameOfOurs) {
     for (const json& volume : volumes) {
       if (!volume.contains("secret")) continue;
       EXPECT_NE(volume["secret"]["secretName"], name);
-      EXPECT_TRUE(scene.exists(kube::kSecrets, volume["secret"]["secretName"]));
+      // The engine stores the live settings, and this scene has no engine.
+      EXPECT_NE(scene.exists(kube::kSecrets, volume["secret"]["secretName"]), volume["name"] == "live");
     }
     EXPECT_EQ(scene.get(kube::kSecrets, name), users);
   }
@@ -95,7 +96,8 @@ TEST(Secrets, APausedClusterGetsNewCertificatesAndNothingElse) {
   scene.form();
   const UnixMillis now = wall_now();
   const auto authority = make_authority("shop", now - std::chrono::days(kAuthorityDays - 100));
-  const auto old = make_certificate(*authority, kAdminServerName, now - std::chrono::days(kCertificateDays - 1));
+  const auto old =
+      make_certificate(*authority, {.names = {kAdminServerName}}, now - std::chrono::days(kCertificateDays - 1));
   scene.edit(kube::kSecrets, "shop-admin-ca",
              as_stored({{"stringData", {{"ca.crt", authority->certificate}, {"ca.key", authority->key}}}}));
   scene.edit(kube::kSecrets, "shop-admin",

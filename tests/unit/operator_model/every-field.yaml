@@ -11,11 +11,13 @@ metadata:
   annotations:
     guccho.io/rebalance: '2'
     guccho.io/restart: monday
+    guccho.io/rotate-password: may
+    guccho.io/rotate-authority: june
   labels: {team: checkout}
 spec:
   primaries: 5
   replicasPerPrimary: 2
-  version: 0.1.7
+  version: 0.2.7
   image: example/guccho:0.1.7
   imagePullPolicy: Always
   imagePullSecrets:
@@ -35,6 +37,22 @@ spec:
     limits: {cpu: '2', memory: 2Gi}
   auth:
     secretName: shop-auth  # passwordFile excludes it
+  rotationGraceSeconds: 60
+  nodeTLS: Bus
+  tls:
+    secretName: shop-tls
+    caSecretName: clients-ca
+    certFile: /tls/node.crt
+    keyFile: /tls/node.key
+    caFile: /tls/ca.crt
+    clientCertificates: Optional
+    plaintext: Allow
+  listeners:
+    - {name: batch, target: Nodes, type: NodePort, host: '{pod}.example.com', annotations: {dns: '{pod}'}}
+    - {name: office, target: Router, type: LoadBalancer, nodePort: 30100, allowFrom: [203.0.113.0/24]}
+  networkPolicy:
+    clientsFrom: [{podSelector: {matchLabels: {app: cart}}}]
+    metricsFrom: [{ipBlock: {cidr: 10.0.0.0/8}}]
   placement:
     topologyKey: topology.kubernetes.io/zone
     required: true
@@ -86,6 +104,15 @@ status:
         reason: the target refuses a key
         retryAt: 2024-05-01T10:20:59.000Z
     receivers: [4]
+  live:
+    digest: 0123456789abcdef
+    nodeTLS: All
+    clientTLS: Allowed
+    certificateSerial: 4F1A
+    certificateEnd: 2024-08-01T10:00:00.000Z
+    oldPasswordEnd: 2024-05-01T11:00:00.000Z
+    needRestart: [io-threads]
+    listeners: {office: '203.0.113.7:6380'}
   rebalanced: '1'
   restarted: sunday
   extraReplicaInShard: 2

@@ -25,10 +25,10 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- /* What the operator may do where the clusters are. */}}
 {{- define "guccho.rules" -}}
 - apiGroups: [guccho.io]
-  resources: [redisclusters]
+  resources: [redisclusters, redisusers]
   verbs: [get, list, watch]
 - apiGroups: [guccho.io]
-  resources: [redisclusters/status]
+  resources: [redisclusters/status, redisusers/status]
   verbs: [update]
 - apiGroups: [apps]
   resources: [statefulsets]
@@ -41,6 +41,9 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
   verbs: [list, watch, create, patch, delete]  # create: only as a dry run, to learn why a claim is refused
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
+  verbs: [get, list, watch, create, patch, delete]
+- apiGroups: [networking.k8s.io]
+  resources: [networkpolicies]
   verbs: [get, list, watch, create, patch, delete]
 # The operator creates pods as a dry run only: would the API server accept the new ones?
 - apiGroups: ['']

@@ -1,12 +1,15 @@
-{{- /* It outlives the release, since with it all clusters would go. One that an earlier release left is used as it is: Helm would
+{{- /* They outlive the release, since with them all clusters would go. One that an earlier release left is used as it is: Helm would
        refuse to take it over. */}}
-{{- $left := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "redisclusters.guccho.io" }}
+{{- range $name := list "redisclusters.guccho.io" "redisusers.guccho.io" }}
+{{- $left := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" $name }}
 {{- $owner := dig "metadata" "annotations" "meta.helm.sh/release-name" "" (default dict $left) }}
 {{- $namespace := dig "metadata" "annotations" "meta.helm.sh/release-namespace" "" (default dict $left) }}
-{{- $ours := and (eq $owner .Release.Name) (eq $namespace .Release.Namespace) }}
-{{- if and .Values.crds.install (or (not $left) $ours) }}
-{{- $crd := .Files.Get "files/redisclusters.guccho.io.yaml" | fromYaml }}
+{{- $ours := and (eq $owner $.Release.Name) (eq $namespace $.Release.Namespace) }}
+{{- if and $.Values.crds.install (or (not $left) $ours) }}
+{{- $crd := $.Files.Get (printf "files/%s.yaml" $name) | fromYaml }}
 {{- $annotations := merge (dict "helm.sh/resource-policy" "keep") (default dict $crd.metadata.annotations) }}
 {{- $_ := set $crd.metadata "annotations" $annotations }}
-{{- toYaml $crd }}
+---
+{{ toYaml $crd }}
+{{- end }}
 {{- end }}

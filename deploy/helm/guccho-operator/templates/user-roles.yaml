@@ -13,7 +13,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
 rules:
   - apiGroups: [guccho.io]
-    resources: [redisclusters]
+    resources: [redisclusters, redisusers]
     verbs: [create, update, patch, delete, deletecollection]
   - apiGroups: [guccho.io]
     resources: [redisclusters/scale]
@@ -29,6 +29,6 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
 rules:
   - apiGroups: [guccho.io]
-    resources: [redisclusters, redisclusters/scale, redisclusters/status]
+    resources: [redisclusters, redisclusters/scale, redisclusters/status, redisusers, redisusers/status]
     verbs: [get, list, watch]
 {{- end }}

@@ -20,6 +20,8 @@ struct ResourceKind {
 };
 
 inline constexpr ResourceKind kRedisClusters{"guccho.io", "v1", "RedisCluster", "redisclusters"};
+inline constexpr ResourceKind kRedisUsers{"guccho.io", "v1", "RedisUser", "redisusers"};
+inline constexpr ResourceKind kNetworkPolicies{"networking.k8s.io", "v1", "NetworkPolicy", "networkpolicies"};
 inline constexpr ResourceKind kStatefulSets{"apps", "v1", "StatefulSet", "statefulsets"};
 inline constexpr ResourceKind kPods{"", "v1", "Pod", "pods"};
 inline constexpr ResourceKind kServices{"", "v1", "Service", "services"};

@@ -14,16 +14,12 @@ KeyPair key_pair_in(const kube::Object& secret, const char* certificate, const c
   return {value_in(*secret, certificate).value_or(""), value_in(*secret, key).value_or("")};
 }
 
-bool ends_within(const KeyPair& pair, int days) {
-  const auto end = end_of_certificate(pair.certificate);
-  return !end || *end - wall_now() < std::chrono::days(days);
-}
-
 // Running nodes trust the authority that they have, so the one that was last seen replaces a lost one.
 Result<KeyPair> usable_authority(const Upkeep& upkeep, KeyPair stored) {
   if (!is_authority(stored)) stored = upkeep.memory.authority;
   if (stored.key.empty()) return make_authority(upkeep.cluster.key.str(), wall_now());
-  return ends_within(stored, kRenewAuthorityWithDaysLeft) ? renew_authority(stored, wall_now()) : stored;
+  return ends_within(stored.certificate, kRenewAuthorityWithDaysLeft, wall_now()) ? renew_authority(stored, wall_now())
+                                                                                  : stored;
 }
 
 // `data` is what the Secret holds besides the certificates.
@@ -33,8 +29,11 @@ bool keep_certificate(Upkeep& upkeep, const kube::Object& present, const std::st
     return false;
   }
   Result<KeyPair> pair = key_pair_in(present, "tls.crt", "tls.key");
-  if (!is_certified(*pair, authority, subject) || ends_within(*pair, kRenewWithDaysLeft)) {
-    pair = make_certificate(authority, subject, wall_now());
+  // The certificate in the pods is a server's only, so that it gives no right to call other nodes.
+  const bool calls = std::string_view(subject) != kAdminServerName;
+  if (!is_certified(*pair, authority, subject) || is_for_clients(pair->certificate) != calls ||
+      ends_within(pair->certificate, kRenewWithDaysLeft, wall_now())) {
+    pair = make_certificate(authority, {.names = {subject}, .for_server = !calls, .for_client = calls}, wall_now());
   }
   if (!pair) {
     upkeep.stop(Answer::unanswered(pair.error().text));

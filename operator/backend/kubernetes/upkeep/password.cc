@@ -1,4 +1,5 @@
-// The password: as the user gives it, as the nodes read it, and as applications do.
+// The password of a cluster that has no record of live settings: as the user gives it, and as nodes and applications
+// read it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,7 +11,9 @@
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
 #include "operator/backend/kubernetes/rendering.h"
+#include "operator/backend/kubernetes/settings_sources.h"
 #include "operator/backend/kubernetes/upkeep/credentials.h"
+#include "operator/model/releases.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -52,24 +55,9 @@ Password password_of_user(Upkeep& upkeep) {
     upkeep.failed(secret.error());
     return std::nullopt;
   }
-  const auto none = [&](const char* type, const char* reason, const std::string& why) {
-    upkeep.trouble({type, reason, fmt::format("spec.auth.secretName: Secret {} {}", name, why)});
-    return std::nullopt;
-  };
-  if (!*secret) {
-    return none("SecretMissing", "NotFound",
-                fmt::format("does not exist: {} create secret generic {} --from-literal=password=PASSWORD",
-                            kubectl_in(upkeep.cluster), name));
-  }
-  Password password = value_in(**secret, "password");
-  if (!password) return none("SecretMalformed", "NoPassword", "has no value under the key password");
-  // `echo secret | base64` and editors add an end of line, which no client sends.
-  while (password->ends_with('\n') || password->ends_with('\r')) password->pop_back();
-  if (password->empty()) return none("SecretMalformed", "EmptyPassword", "has an empty password");
-  if (password->find_first_of(std::string_view("\r\n\0", 3)) != std::string::npos) {
-    return none("SecretMalformed", "SeveralLines", "has a password of several lines");
-  }
-  return password;
+  const auto password = given_password(upkeep.cluster, *secret);
+  if (!password) upkeep.trouble(password.error());
+  return password ? Password(*password) : std::nullopt;
 }
 
 // With a new password, a restarted node could not copy the data of those that run.
@@ -114,8 +102,7 @@ Password password_of_operator(Upkeep& upkeep, const Password& known, bool has_no
 Password wanted_password(Upkeep& upkeep, const Password& known, bool has_nodes) {
   const RedisClusterSpec& spec = upkeep.cluster.spec;
   if (!spec.auth.secret_name.empty()) return password_of_user(upkeep);
-  const auto open = spec.config.find("protected-mode");
-  if (open != spec.config.end() && open->second == "no") return std::string();
+  if (wants_no_password(spec)) return std::string();
   return password_of_operator(upkeep, known, has_nodes);
 }
 
@@ -133,10 +120,10 @@ void keep_password(Upkeep& upkeep) {
   if (!in_force) return;
   if (wanted && wanted != in_force) {
     upkeep.trouble({"PasswordChangePending", "NodesRun",
-                    fmt::format("the nodes keep the password that the cluster was made with. Take the change back, or "
-                                "stop all nodes at once, which loses keys that are on no claim: {} delete statefulsets "
-                                "-l {}={}",
-                                kubectl_in(cluster), kClusterLabel, cluster.key.name)});
+                    fmt::format("nodes before {} keep the password that the cluster was made with. Raise spec.version, "
+                                "take the change back, or stop all nodes at once, which loses keys that are on no "
+                                "claim: {} delete statefulsets -l {}={}",
+                                kFirstLiveRelease, kubectl_in(cluster), kClusterLabel, cluster.key.name)});
   }
   const bool disputed = wanted && wanted != in_force && cluster.spec.auth.secret_name.empty();
   if (!disputed) upkeep.memory.password = in_force;

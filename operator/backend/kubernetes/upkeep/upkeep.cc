@@ -8,6 +8,7 @@
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/rendering.h"
+#include "operator/backend/kubernetes/upkeep/access.h"
 #include "operator/backend/kubernetes/upkeep/claims.h"
 #include "operator/backend/kubernetes/upkeep/credentials.h"
 #include "operator/backend/kubernetes/upkeep/revisions.h"
@@ -43,11 +44,21 @@ json content_patch(const json& present, const json& wanted) {
       change[field] = wanted.at(field);
     }
   }
+  if (member_at(present, {"data"}).contains("ca.crt") && !member_at(wanted, {"data"}).contains("ca.crt")) {
+    change["data"]["ca.crt"] = nullptr;
+  }
   if (!wanted.contains("spec")) return change;
   const json& has = member_at(present, {"spec"});
   const json& wants = wanted.at("spec");
-  if (has_all_of(has, wants) && has.at("selector") == wants.at("selector")) return change;
+  if (wanted.at("kind") == kube::kNetworkPolicies.kind) {
+    if (has != wants) remove_additions(has, wants, change["spec"] = wants);
+    return change;
+  }
+  constexpr const char* kRanges = "loadBalancerSourceRanges";
+  const bool drops_ranges = has.contains(kRanges) && !wants.contains(kRanges);
+  if (has_all_of(has, wants) && has.at("selector") == wants.at("selector") && !drops_ranges) return change;
   change["spec"] = wants;
+  if (drops_ranges) change["spec"][kRanges] = nullptr;
   if (has.contains("selector")) remove_additions(has.at("selector"), wants.at("selector"), change["spec"]["selector"]);
   // Each excludes a field of ours.
   for (const char* field : {"maxUnavailable", "externalName"}) {
@@ -67,12 +78,15 @@ void Upkeep::run() {
   memory.secrets.clear();
   keep_services();
   keep_certificates(*this);
-  keep_password(*this);
+  memory.settings.record ? keep_live_settings(*this) : keep_password(*this);
+  keep_network_policy(*this);
   keep_configurations(*this);
   keep_stateful_sets(*this);
   keep_budgets();
   keep_claims(*this);
   keep_pods(*this);
+  keep_listeners(*this);
+  keep_users(*this);
 }
 
 void Upkeep::stop(Answer answer) {
@@ -137,15 +151,21 @@ bool Upkeep::may_adopt() {
   return *may_adopt_;
 }
 
-bool Upkeep::keep(const kube::ResourceKind& kind, const kube::Object& present, json wanted, const ExtraMetadata& own) {
+bool Upkeep::keep(const kube::ResourceKind& kind, const kube::Object& present, json wanted, const ExtraMetadata& own,
+                  const Trouble* refused) {
+  return (!present || may_use(kind, *present)) && keep_checked(kind, present, std::move(wanted), own, refused);
+}
+
+bool Upkeep::keep_checked(const kube::ResourceKind& kind, const kube::Object& present, json wanted,
+                          const ExtraMetadata& own, const Trouble* refused) {
   wanted = as_stored(std::move(wanted));
   add_metadata(wanted["metadata"], extra_metadata(cluster, own));
-  const bool kept = present ? may_use(kind, *present) && put_back(kind, *present, wanted) : !!create(kind, wanted);
+  const bool kept = present ? put_back(kind, *present, wanted, refused) : !!create(kind, wanted, refused);
   if (kept && kind == kube::kSecrets) memory.secrets.insert(object_name(wanted));
   return kept;
 }
 
-bool Upkeep::put_back(const kube::ResourceKind& kind, const json& present, const json& wanted) {
+bool Upkeep::put_back(const kube::ResourceKind& kind, const json& present, const json& wanted, const Trouble* refused) {
   json change = content_patch(present, wanted);
   json metadata = metadata_patch(present.at("metadata"), wanted.at("metadata"));
   if (ownership_of(present, cluster) == Ownership::kOrphan) {
@@ -161,7 +181,7 @@ bool Upkeep::put_back(const kube::ResourceKind& kind, const json& present, const
   }
   change["metadata"] = std::move(metadata);
   change["metadata"]["resourceVersion"] = kube::version_of(present);
-  return patch(kind, present, std::move(change));
+  return patch(kind, present, std::move(change), refused);
 }
 
 bool Upkeep::may_write() {
@@ -171,9 +191,14 @@ bool Upkeep::may_write() {
   return false;
 }
 
-kube::Object Upkeep::create(const kube::ResourceKind& kind, json object) {
+kube::Object Upkeep::create(const kube::ResourceKind& kind, json object, const Trouble* refused) {
   if (!may_write()) return nullptr;
   auto made = parts.client.create(kind, std::move(object), call);
+  if (!made && refused && is_refusal(made.error())) {
+    trouble({refused->type, refused->reason, made.error().text});
+    again(Due::kLater);
+    return nullptr;
+  }
   if (!made) {
     failed(made.error());
     // No pod is started for a cluster that lacks its Services, Secrets or budgets.
@@ -184,9 +209,9 @@ kube::Object Upkeep::create(const kube::ResourceKind& kind, json object) {
   return kube::object_of(std::move(*made));
 }
 
-kube::Object Upkeep::replace(const kube::ResourceKind& kind, json object) {
+kube::Object Upkeep::replace(const kube::ResourceKind& kind, json object, std::string_view subresource) {
   if (!may_write()) return nullptr;
-  auto stored = parts.client.replace(kind, std::move(object), call);
+  auto stored = parts.client.replace(kind, std::move(object), call, subresource);
   if (!stored) {
     failed(stored.error());
     return nullptr;

@@ -12,17 +12,27 @@
 #include <vector>
 
 #include "operator/backend/kubernetes/api/store.h"
-#include "operator/backend/kubernetes/certificates.h"
 #include "operator/backend/kubernetes/cluster_objects.h"
 #include "operator/backend/kubernetes/options.h"
 #include "operator/backend/kubernetes/platform.h"
 #include "operator/backend/kubernetes/user_secrets.h"
+#include "operator/settings/sources.h"
 
 namespace guccho::ops::kubernetes {
+
+// The operator is the only writer of the record, so it reads the Secret once in each of its terms.
+struct SettingsMemory {
+  std::optional<FencingTerm> read_in;
+  bool unread = false;  // the last attempt failed, so a pass could put an old password back
+  std::optional<SettingsRecord> record;
+  UserVerdicts verdicts;
+  uint64_t changes = 0;  // of the record and the verdicts
+};
 
 // The memory of earlier passes over one cluster. It lets the operator put back the exact content of a deleted object.
 struct UpkeepMemory {
   FencingTerm term;
+  SettingsMemory settings;
   std::optional<std::string> password;  // that the nodes have; empty: they have none
   KeyPair authority;
   std::map<std::string, RedisCluster> sources;  // by revision: the resource that it was rendered from
@@ -86,11 +96,16 @@ class Upkeep {
   bool may_adopt();
 
   // Makes `wanted`, or makes `present` like it, with the resource's labels. True: the object is so now.
-  bool keep(const kube::ResourceKind& kind, const kube::Object& present, json wanted, const ExtraMetadata& own = {});
+  // With `refused`, the cluster can run without the object: a refusal becomes that trouble and holds nothing up.
+  bool keep(const kube::ResourceKind& kind, const kube::Object& present, json wanted, const ExtraMetadata& own = {},
+            const Trouble* refused = nullptr);
+  // The same for an object whose owner the caller has checked.
+  bool keep_checked(const kube::ResourceKind& kind, const kube::Object& present, json wanted, const ExtraMetadata& own,
+                    const Trouble* refused);
 
   // The results are the objects as stored; null or false: it was not done.
-  kube::Object create(const kube::ResourceKind& kind, json object);
-  kube::Object replace(const kube::ResourceKind& kind, json object);
+  kube::Object create(const kube::ResourceKind& kind, json object, const Trouble* refused = nullptr);
+  kube::Object replace(const kube::ResourceKind& kind, json object, std::string_view subresource = {});
   // A merge patch for this very object. If the API server refuses it, `refused` gives the trouble's type and reason.
   bool patch(const kube::ResourceKind& kind, const json& object, json change, const Trouble* refused = nullptr);
   // Only if it did not change since, unless `any_version`.
@@ -99,7 +114,7 @@ class Upkeep {
 
  private:
   bool may_write();
-  bool put_back(const kube::ResourceKind& kind, const json& present, const json& wanted);
+  bool put_back(const kube::ResourceKind& kind, const json& present, const json& wanted, const Trouble* refused);
   void keep_services();
   void keep_budgets();
 

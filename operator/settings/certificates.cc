@@ -1,5 +1,5 @@
 // Certificates, by OpenSSL.
-#include "operator/backend/kubernetes/certificates.h"
+#include "operator/settings/certificates.h"
 
 #include <fmt/format.h>
 #include <openssl/bio.h>
@@ -10,11 +10,12 @@
 #include <openssl/rand.h>
 #include <openssl/x509v3.h>
 
+#include <algorithm>
 #include <array>
 #include <memory>
 #include <string_view>
 
-namespace guccho::ops::kubernetes {
+namespace guccho::ops {
 namespace {
 
 template <auto Free>
@@ -28,6 +29,7 @@ using Key = std::unique_ptr<EVP_PKEY, Freed<EVP_PKEY_free>>;
 using Certificate = std::unique_ptr<X509, Freed<X509_free>>;
 using Bio = std::unique_ptr<BIO, Freed<BIO_free_all>>;
 
+constexpr size_t kLongestCommonName = 64;
 constexpr long kDaySeconds = 86'400;
 // Machines' clocks differ: a certificate is good from a little before it was made.
 constexpr long kEarlierSeconds = 3600;
@@ -118,13 +120,44 @@ Result<KeyPair> sign_authority(X509* own, EVP_PKEY* key) {
   return in_pem(own, key);
 }
 
+bool is_ip_address(const std::string& name) {
+  ASN1_OCTET_STRING* address = a2i_IPADDRESS(name.c_str());
+  const bool parsed = address != nullptr;
+  ASN1_OCTET_STRING_free(address);
+  return parsed;
+}
+
+std::string alternative_names(const std::vector<std::string>& names) {
+  std::string text;
+  for (const std::string& name : names) {
+    text += fmt::format("{}{}:{}", text.empty() ? "" : ",", is_ip_address(name) ? "IP" : "DNS", name);
+  }
+  return text;
+}
+
+bool has_name(X509* certificate, std::string name) {
+  if (is_ip_address(name)) return X509_check_ip_asc(certificate, name.c_str(), 0) == 1;
+  if (name.starts_with('*')) name.replace(0, 1, "any-pod");
+  return X509_check_host(certificate, name.data(), name.size(), X509_CHECK_FLAG_NEVER_CHECK_SUBJECT, nullptr) == 1;
+}
+
+Result<UnixMillis> time_in(const std::string& certificate, const ASN1_TIME* (*field)(const X509*)) {
+  const Certificate read = read_certificate(certificate);
+  tm time{};
+  if (!read || ASN1_TIME_to_tm(field(read.get()), &time) != 1) return failure("it cannot be read");
+  return UnixMillis(std::chrono::seconds(timegm(&time)));
+}
+
 }  // namespace
 
 Result<KeyPair> make_authority(const std::string& cluster_name, UnixMillis now) {
-  constexpr size_t kLongestCommonName = 64;
   const Key key(EVP_EC_gen("P-256"));
   if (!key) return failure("cannot make a key");
-  const std::string name = fmt::format("guccho {}", cluster_name).substr(0, kLongestCommonName);
+  // Two authorities overlap in a rotation, and some libraries find an issuer by its name alone.
+  const Result<std::string> unique = make_password();
+  if (!unique) return std::unexpected(unique.error());
+  const std::string name =
+      fmt::format("guccho {} {}", unique->substr(0, 8), cluster_name).substr(0, kLongestCommonName);
   const Certificate own = begin_certificate(key.get(), name, kAuthorityDays, now);
   if (!own) return failure("cannot make it");
   return sign_authority(own.get(), key.get());
@@ -145,27 +178,58 @@ bool is_authority(const KeyPair& pair) {
 }
 
 bool is_certified(const KeyPair& pair, const KeyPair& authority, const std::string& name) {
-  const Certificate own = certificate_with_key(pair);
-  const Certificate issuer = read_certificate(authority.certificate);
-  const bool certified = own && issuer && X509_verify(own.get(), X509_get0_pubkey(issuer.get())) == 1 &&
-                         X509_check_host(own.get(), name.data(), name.size(), 0, nullptr) == 1;
-  ERR_clear_error();
-  return certified;
+  return key_fits(pair) && is_signed_by(pair.certificate, authority.certificate) &&
+         missing_names(pair.certificate, {name}).empty();
 }
 
-Result<KeyPair> make_certificate(const KeyPair& authority, const std::string& name, UnixMillis now) {
+bool key_fits(const KeyPair& pair) {
+  return certificate_with_key(pair) != nullptr;
+}
+
+bool is_signed_by(const std::string& certificate, const std::string& authority) {
+  const Certificate own = read_certificate(certificate);
+  const Certificate issuer = read_certificate(authority);
+  const bool is_signed = own && issuer && X509_verify(own.get(), X509_get0_pubkey(issuer.get())) == 1;
+  ERR_clear_error();
+  return is_signed;
+}
+
+bool is_for_clients(const std::string& certificate) {
+  const Certificate own = read_certificate(certificate);
+  return own && (X509_get_extended_key_usage(own.get()) & XKU_SSL_CLIENT) != 0;
+}
+
+std::vector<std::string> missing_names(const std::string& certificate, std::vector<std::string> names) {
+  const Certificate own = read_certificate(certificate);
+  std::erase_if(names, [&](const std::string& name) { return own && has_name(own.get(), name); });
+  ERR_clear_error();
+  return names;
+}
+
+std::string serial_of(const std::string& certificate) {
+  const Certificate own = read_certificate(certificate);
+  if (!own) return {};
+  const Bio text(BIO_new(BIO_s_mem()));
+  i2a_ASN1_INTEGER(text.get(), X509_get0_serialNumber(own.get()));
+  return contents(text.get());
+}
+
+Result<KeyPair> make_certificate(const KeyPair& authority, const CertificateRequest& request, UnixMillis now) {
   const Certificate issuer = read_certificate(authority.certificate);
   const Key issuer_key = read_key(authority.key);
   if (!issuer || !issuer_key) return failure("the authority cannot be read");
   const Key key(EVP_EC_gen("P-256"));
   if (!key) return failure("cannot make a key");
-  const Certificate own = begin_certificate(key.get(), name, kCertificateDays, now);
+  const Certificate own =
+      begin_certificate(key.get(), request.names.at(0).substr(0, kLongestCommonName), request.days, now);
   if (!own) return failure("cannot make it");
   X509_set_issuer_name(own.get(), X509_get_subject_name(issuer.get()));
+  const char* one_use = request.for_server ? "serverAuth" : "clientAuth";
+  const char* uses = request.for_server && request.for_client ? "serverAuth,clientAuth" : one_use;
   if (!add_extension(own.get(), issuer.get(), NID_basic_constraints, "critical,CA:FALSE") ||
       !add_extension(own.get(), issuer.get(), NID_key_usage, "critical,digitalSignature") ||
-      !add_extension(own.get(), issuer.get(), NID_ext_key_usage, "serverAuth,clientAuth") ||
-      !add_extension(own.get(), issuer.get(), NID_subject_alt_name, fmt::format("DNS:{}", name)) ||
+      !add_extension(own.get(), issuer.get(), NID_ext_key_usage, uses) ||
+      !add_extension(own.get(), issuer.get(), NID_subject_alt_name, alternative_names(request.names)) ||
       !add_extension(own.get(), issuer.get(), NID_authority_key_identifier, "keyid") ||
       X509_sign(own.get(), issuer_key.get(), EVP_sha256()) == 0) {
     return failure("cannot sign it");
@@ -174,11 +238,16 @@ Result<KeyPair> make_certificate(const KeyPair& authority, const std::string& na
 }
 
 Result<UnixMillis> end_of_certificate(const std::string& certificate) {
-  const Certificate read = read_certificate(certificate);
-  if (!read) return failure("it cannot be read");
-  tm end{};
-  if (ASN1_TIME_to_tm(X509_get0_notAfter(read.get()), &end) != 1) return failure("its end cannot be read");
-  return UnixMillis(std::chrono::seconds(timegm(&end)));
+  return time_in(certificate, X509_get0_notAfter);
+}
+
+Result<UnixMillis> start_of_certificate(const std::string& certificate) {
+  return time_in(certificate, X509_get0_notBefore);
+}
+
+bool ends_within(const std::string& certificate, int days, UnixMillis now) {
+  const auto end = end_of_certificate(certificate);
+  return !end || *end - now < std::chrono::days(days);
 }
 
 Result<std::string> make_password() {
@@ -196,4 +265,4 @@ Result<std::string> make_password() {
   return out;
 }
 
-}  // namespace guccho::ops::kubernetes
+}  // namespace guccho::ops

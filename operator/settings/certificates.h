@@ -1,17 +1,18 @@
-// Certificates for the admin service of one cluster's nodes: an authority of its own, and one certificate each for the
-// nodes and for the operator, so that neither a node of another cluster nor anybody else can answer or ask.
+// Making and judging authorities, certificates and passwords.
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "node/base/result.h"
 #include "node/base/time.h"
 
-namespace guccho::ops::kubernetes {
+namespace guccho::ops {
 
 struct KeyPair {
   std::string certificate;  // PEM
   std::string key;          // PEM, without a passphrase
+  friend bool operator==(const KeyPair&, const KeyPair&) = default;
 };
 
 inline constexpr int kAuthorityDays = 3650;
@@ -25,15 +26,32 @@ Result<KeyPair> make_authority(const std::string& cluster_name, UnixMillis now);
 // With the same key and name, so that the old and the new one accept the same certificates until the old one ends.
 // Nodes read a changed Secret minutes after the operator does.
 Result<KeyPair> renew_authority(const KeyPair& authority, UnixMillis now);
-// Signed by the authority; good for server and client. `name` becomes the common name and the DNS name.
-Result<KeyPair> make_certificate(const KeyPair& authority, const std::string& name, UnixMillis now);
+
+struct CertificateRequest {
+  std::vector<std::string> names;  // host names and IP addresses; the first is also the common name
+  bool for_server = true;
+  bool for_client = true;
+  int days = kCertificateDays;
+};
+Result<KeyPair> make_certificate(const KeyPair& authority, const CertificateRequest& request, UnixMillis now);
+
 // These two tell an edited pair from a whole one, at any time: the key belongs to the certificate.
 bool is_authority(const KeyPair& pair);
 bool is_certified(const KeyPair& pair, const KeyPair& authority, const std::string& name);
+bool key_fits(const KeyPair& pair);
+bool is_signed_by(const std::string& certificate, const std::string& authority);
+// Whether a server accepts it from a client.
+bool is_for_clients(const std::string& certificate);
+// Those of `names` that a client would not find in it. "*.shop" asks for the wildcard.
+std::vector<std::string> missing_names(const std::string& certificate, std::vector<std::string> names);
+// In hexadecimal, as `openssl x509 -serial` prints it.
+std::string serial_of(const std::string& certificate);
+Result<UnixMillis> start_of_certificate(const std::string& certificate);
+bool ends_within(const std::string& certificate, int days, UnixMillis now);
 // When it ends. An error for what is no certificate.
 Result<UnixMillis> end_of_certificate(const std::string& certificate);
 
 // 32 characters of letters and digits, from the system's source of randomness.
 Result<std::string> make_password();
 
-}  // namespace guccho::ops::kubernetes
+}  // namespace guccho::ops

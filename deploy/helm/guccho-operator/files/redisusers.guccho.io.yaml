@@ -1,0 +1,1 @@
+../../../manifests/crd/redisusers.guccho.io.yaml

@@ -1,0 +1,27 @@
+// Runs kubectl for the plugin. So every way to log in that kubectl knows works, with the user's own rights.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "node/base/result.h"
+
+namespace guccho::ops::app {
+
+class Kubectl {
+ public:
+  using Words = std::vector<std::string>;
+
+  // `flags` go before the words of each call.
+  explicit Kubectl(Words flags) : flags_(std::move(flags)) {}
+
+  // Its standard output. Its standard error stays ours, so the user sees kubectl's own reason for a failure.
+  Result<std::string> output_of(const Words& words) const;
+  // This process becomes kubectl. Returns only with an error.
+  Error become(const Words& words) const;
+
+ private:
+  Words flags_;
+};
+
+}  // namespace guccho::ops::app

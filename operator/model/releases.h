@@ -1,0 +1,27 @@
+// The release of a cluster's nodes, and the features that follow from it.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "operator/model/redis_cluster.h"
+
+namespace guccho::ops {
+
+using VersionNumbers = std::array<uint64_t, 3>;
+// Of "0.2.0" or "v0.2.0"; nothing for any other text.
+std::optional<VersionNumbers> version_numbers(std::string_view version);
+// "0.2.0" of "registry:5000/guccho:0.2.0"; empty: the image has no tag.
+std::string_view image_tag(std::string_view image);
+
+inline constexpr std::string_view kFirstLiveRelease = "0.2.0";
+
+// Nodes that start by this resource take live settings.
+bool has_live_settings(const RedisCluster& cluster);
+// Names a field of the spec that the cluster's release lacks; empty: there is none.
+std::string field_too_new(const RedisCluster& cluster);
+
+}  // namespace guccho::ops

@@ -1,0 +1,56 @@
+// From one record to the next. docs/live-settings.md has the steps of each change.
+//
+// A step that takes something away, or that relies on the nodes, waits until every node has the stored record. So the
+// nodes of two successive records always work together, and the operator may end between any two.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "operator/settings/sources.h"
+
+namespace guccho::ops {
+
+// The answer to "would a node take these settings?".
+struct Judgement {
+  enum class Kind { kTaken, kRefused, kNobodyAnswers };
+  Kind kind = Kind::kNobodyAnswers;
+  std::string reason = {};
+};
+
+struct Situation {
+  const RedisCluster& cluster;
+  const SettingsSources& sources;
+  UnixMillis now;
+  bool agreed = false;                // every node that takes live settings and may run has the stored ones
+  bool all_live = false;              // no node runs without them, or may start so
+  bool has_strangers = false;         // the cluster has members that the operator did not make
+  bool rolled_out = false;            // every node runs the spec's revision
+  std::optional<Trouble> lacks_room;  // the data does not fit the spec's maxmemory
+  std::function<Judgement(const config::LiveSettings&)> judge;
+};
+
+struct Advanced {
+  SettingsRecord record;
+  std::vector<Trouble> troubles;
+  std::map<std::string, Trouble> user_problems;  // by name
+};
+
+Result<Advanced> advance(const SettingsRecord& stored, const Situation& situation);
+
+// The first record. With `is_new` no node has run yet, so it has the whole spec at once. Otherwise it has what the
+// nodes of an older release do. An error is for the operator's log. Without a record, the troubles say why.
+struct FirstRecord {
+  std::optional<SettingsRecord> record;
+  std::vector<Trouble> troubles;
+};
+Result<FirstRecord> first_record(const Situation& situation, bool is_new);
+
+// The record for a lost one, from the settings that a node has. Authorities lack their keys, so they are replaced next.
+SettingsRecord recovered_record(config::LiveSettings live, const Situation& situation);
+
+Millis grace_of(const RedisClusterSpec& spec);
+
+}  // namespace guccho::ops

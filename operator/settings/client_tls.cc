@@ -1,0 +1,203 @@
+// TLS for clients: the certificate, the authorities, and the end of plain text.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "operator/model/print.h"
+#include "operator/settings/step.h"
+
+namespace guccho::ops {
+namespace {
+
+using Names = std::vector<std::string>;
+
+constexpr const char* kNewAuthorityTimer = "new-client-authority";
+constexpr const char* kEndOfTlsTimer = "end-of-tls";
+
+Names wanted_names(const SettingsSources& sources) {
+  Names out = sources.names;
+  if (!sources.listeners) return out;
+  for (const auto& [name, listener] : *sources.listeners) {
+    for (const std::string& host : listener.names) {
+      if (std::ranges::count(out, host) == 0) out.push_back(host);
+    }
+  }
+  return out;
+}
+
+std::string some_of(const Names& names) {
+  constexpr size_t kShown = 6;
+  const auto shown = static_cast<ptrdiff_t>(std::min(names.size(), kShown));
+  return fmt::format("{}{}", fmt::join(names.begin(), names.begin() + shown, ", "),
+                     names.size() > kShown ? " and others" : "");
+}
+
+std::optional<Trouble> flaw_of(const SettingsStep& step, const TlsSource& source, const Names& names) {
+  const auto flaw = [&](const char* reason, const std::string& what) {
+    return Trouble{"CertificateInvalid", reason, fmt::format("spec.tls: {}: {}", source.origin, what)};
+  };
+  const std::string& certificate = source.pair.certificate;
+  const auto start = start_of_certificate(certificate);
+  const auto end = end_of_certificate(certificate);
+  if (!start || !end) return flaw("Unreadable", "the certificate is not in PEM");
+  if (*end <= step.situation.now) return flaw("Expired", "the certificate ended at " + time_text(*end));
+  if (*start > step.situation.now) return flaw("NotYetValid", "the certificate begins at " + time_text(*start));
+  const config::TlsIdentity& present = step.stored.live.clients;
+  if (source.pair == KeyPair{present.certificate, present.key}) return std::nullopt;
+  if (!key_fits(source.pair))
+    return flaw("KeyMismatch", "the key does not belong to the certificate, or has a passphrase");
+  const Names missing = missing_names(certificate, names);
+  if (missing == names) return flaw("WrongNames", "the certificate has none of the names " + some_of(names));
+  Names dropped = missing;
+  for (const std::string& name : missing_names(present.certificate, missing)) std::erase(dropped, name);
+  if (!dropped.empty() && !ends_within(present.certificate, 0, step.situation.now)) {
+    return flaw("WrongNames", fmt::format("the certificate lacks {}, which the present one has", some_of(dropped)));
+  }
+  // A node may refuse more, such as a short key.
+  const Judgement judgement = step.situation.judge({.clients = {certificate, source.pair.key}});
+  if (judgement.kind == Judgement::Kind::kRefused) return flaw("Refused", judgement.reason);
+  return std::nullopt;
+}
+
+// False: the present certificate stays.
+bool take_given_certificate(SettingsStep& step, const TlsSource& source) {
+  const Names names = wanted_names(step.sources);
+  if (auto flaw = flaw_of(step, source, names)) {
+    step.trouble(std::move(*flaw));
+    return false;
+  }
+  step.next.live.clients.certificate = source.pair.certificate;
+  step.next.live.clients.key = source.pair.key;
+  step.next.client_authority = step.next.next_client_authority = {};
+  step.next.timers.erase(kNewAuthorityTimer);
+  if (const Names missing = missing_names(source.pair.certificate, names); !missing.empty()) {
+    step.trouble({"CertificateLacksNames", "NamesMissing",
+                  fmt::format("spec.tls: {}: clients that use {} cannot verify the certificate", source.origin,
+                              some_of(missing))});
+  }
+  return true;
+}
+
+// Applications see a new authority for the grace time before it signs anything.
+Status rotate_client_authority(SettingsStep& step) {
+  SettingsRecord& next = step.next;
+  const UnixMillis now = step.situation.now;
+  const std::string& rotate = step.situation.cluster.rotate_authority;
+  const bool asked = !rotate.empty() && rotate != step.stored.rotated_authority;
+  const bool is_due = ends_within(next.client_authority.certificate, kRenewAuthorityWithDaysLeft, now);
+  if (asked || (is_due && next.next_client_authority.key.empty())) {
+    const Result<KeyPair> made = make_authority("clients of " + step.situation.cluster.key.str(), now);
+    if (!made) return std::unexpected(made.error());
+    next.next_client_authority = *made;
+    next.timers.erase(kNewAuthorityTimer);
+  }
+  if (next.next_client_authority.key.empty()) return {};
+  const bool nothing_to_keep = ends_within(next.live.clients.certificate, 0, now);
+  const bool shown = next.next_client_authority == step.stored.next_client_authority && step.sources.password.shown;
+  if (nothing_to_keep || (shown && step.has_waited(kNewAuthorityTimer, step.grace))) {
+    next.client_authority = std::exchange(next.next_client_authority, {});
+    next.timers.erase(kNewAuthorityTimer);
+  }
+  return {};
+}
+
+void advance_authorities(SettingsStep& step, const TlsSource& source) {
+  SettingsRecord& next = step.next;
+  const Names given = source.authorities.empty() ? Names() : Names{source.authorities};
+  step.overlap("client-authority", next.live.clients.authorities, given, true, step.grace);
+  Names of_server = step.spec.tls->is_issued() ? Names() : given;
+  for (const KeyPair* own : {&next.client_authority, &next.next_client_authority}) {
+    if (!own->key.empty()) of_server.push_back(own->certificate);
+  }
+  const bool superseded = step.situation.agreed && next.next_client_authority.key.empty() &&
+                          next.live.clients.certificate == step.stored.live.clients.certificate;
+  step.overlap("server-authority", next.published_authorities, of_server, superseded, step.grace);
+}
+
+void advance_demand(SettingsStep& step, const TlsSource& source) {
+  const ClientCertificates wanted = step.spec.tls->client_certificates;
+  if (wanted != ClientCertificates::kNone && source.authorities.empty()) {
+    return step.trouble({"CertificateInvalid", "NoAuthority",
+                         fmt::format("spec.tls.clientCertificates: {} has no ca.crt: name a Secret with the clients' "
+                                     "authority in caSecretName",
+                                     source.origin)});
+  }
+  config::TlsAuthClients& demand = step.next.live.client_certificates;
+  demand = wanted == ClientCertificates::kRequired ? config::TlsAuthClients::kYes : config::TlsAuthClients::kNo;
+  if (wanted == ClientCertificates::kOptional) demand = config::TlsAuthClients::kOptional;
+}
+
+Status take_source(SettingsStep& step, const TlsSource& source) {
+  if (!source.authorities.empty() && !end_of_certificate(source.authorities)) {
+    step.trouble({"CertificateInvalid", "Unreadable", "spec.tls: the authorities are not in PEM"});
+    return renew_issued_certificate(step);
+  }
+  if (step.spec.tls->is_issued()) {
+    if (Status rotated = rotate_client_authority(step); !rotated) return rotated;
+    if (Status renewed = renew_issued_certificate(step); !renewed) return renewed;
+  } else if (!take_given_certificate(step, source)) {
+    return {};
+  }
+  advance_authorities(step, source);
+  advance_demand(step, source);
+  return {};
+}
+
+// Plain text is allowed, then published. TLS ends a grace time after applications can see that.
+void end_tls(SettingsStep& step) {
+  SettingsRecord& next = step.next;
+  next.live.refuses_plaintext = false;
+  if (step.situation.agreed && !step.stored.live.refuses_plaintext) next.publishes_tls = false;
+  if (next.live.clients.certificate.empty() || step.stored.publishes_tls || !step.sources.password.shown) return;
+  if (!step.has_waited(kEndOfTlsTimer, step.grace)) return;
+  next.live.clients = {};
+  next.live.client_certificates = config::TlsAuthClients::kNo;
+  next.client_authority = next.next_client_authority = {};
+  next.published_authorities.clear();
+  next.timers.erase(kNewAuthorityTimer);
+  for (const char* list : {"client-authority", "server-authority"}) step.drop_timers(list);
+}
+
+}  // namespace
+
+Status renew_issued_certificate(SettingsStep& step) {
+  const KeyPair& authority = step.next.client_authority;
+  config::TlsIdentity& identity = step.next.live.clients;
+  if (authority.key.empty()) return {};
+  const Names names = wanted_names(step.sources);
+  if (is_signed_by(identity.certificate, authority.certificate) && missing_names(identity.certificate, names).empty() &&
+      !ends_within(identity.certificate, kRenewWithDaysLeft, step.situation.now)) {
+    return {};
+  }
+  const Result<KeyPair> pair = make_certificate(authority, {.names = names, .for_client = false}, step.situation.now);
+  if (!pair) return std::unexpected(pair.error());
+  identity.certificate = pair->certificate;
+  identity.key = pair->key;
+  return {};
+}
+
+Status advance_client_tls(SettingsStep& step) {
+  if (!step.spec.tls) {
+    end_tls(step);
+    return {};
+  }
+  step.next.timers.erase(kEndOfTlsTimer);
+  if (Status taken = step.sources.tls ? take_source(step, *step.sources.tls) : renew_issued_certificate(step); !taken) {
+    return taken;
+  }
+  const config::LiveSettings& stored = step.stored.live;
+  if (step.everywhere() && !stored.clients.certificate.empty()) step.next.publishes_tls = true;
+  const bool may_refuse = step.everywhere() && stored.links_tls && step.next.live.links_tls &&
+                          step.stored.publishes_tls && step.sources.password.shown;
+  // A refused certificate or authority must not also end the plain text that works.
+  const bool is_whole =
+      step.sources.tls && std::ranges::count(step.out.troubles, "CertificateInvalid", &Trouble::type) == 0;
+  if (step.spec.tls->allows_plaintext) {
+    step.next.live.refuses_plaintext = false;
+  } else if (may_refuse && is_whole) {
+    step.next.live.refuses_plaintext = true;
+  }
+  return {};
+}
+
+}  // namespace guccho::ops

@@ -1,0 +1,91 @@
+// The trust between nodes: their authority, their user, and the stages of TLS on their links.
+#include <algorithm>
+
+#include "operator/model/releases.h"
+#include "operator/settings/step.h"
+
+namespace guccho::ops {
+namespace {
+
+using config::BusTls;
+
+// A container that restarts reads a Secret that may be two minutes old. The other nodes still let it in.
+constexpr Millis kLongestNodeGrace = std::chrono::minutes(5);
+
+NodeTls wanted_node_tls(const SettingsStep& step) {
+  if (!has_live_settings(step.situation.cluster)) return NodeTls::kNone;
+  if (step.spec.node_tls) return *step.spec.node_tls;
+  if (step.spec.tls) return NodeTls::kAll;
+  return step.stored.closes_bus ? NodeTls::kBus : NodeTls::kNone;
+}
+
+Status make_node_credentials(SettingsStep& step) {
+  const std::string& rotate = step.situation.cluster.rotate_authority;
+  const bool asked = !rotate.empty() && rotate != step.stored.rotated_authority;
+  if (!asked && !ends_within(step.stored.node_authority.certificate, kRenewAuthorityWithDaysLeft, step.situation.now)) {
+    return {};
+  }
+  const Result<KeyPair> authority = make_authority("nodes of " + step.situation.cluster.key.str(), step.situation.now);
+  const Result<std::string> password = make_password();
+  if (!authority || !password) return std::unexpected(authority ? password.error() : authority.error());
+  step.next.node_authority = *authority;
+  step.next.node_password = *password;
+  return {};
+}
+
+// Nodes first trust the new authority and password, then use them, and at last drop the old ones.
+Status rotate_node_credentials(SettingsStep& step) {
+  config::LiveSettings& live = step.next.live;
+  const KeyPair& authority = step.next.node_authority;
+  const bool trusted = step.situation.agreed && authority == step.stored.node_authority;
+  const bool in_use = is_signed_by(live.nodes.certificate, authority.certificate);
+  const Millis grace = std::min(step.grace, kLongestNodeGrace);
+  step.overlap("node-authority", live.nodes.authorities, {authority.certificate}, trusted && in_use, grace);
+  step.overlap("node-password", live.node_passwords, {step.next.node_password}, trusted && in_use, grace);
+  if (in_use || (!trusted && !live.nodes.certificate.empty())) return {};
+  // It lasts as long as its authority, so that the bus needs no operator.
+  const Result<KeyPair> pair =
+      make_certificate(authority, {.names = {config::kNodeServerName}, .days = kAuthorityDays}, step.situation.now);
+  if (!pair) return std::unexpected(pair.error());
+  live.nodes.certificate = pair->certificate;
+  live.nodes.key = pair->key;
+  std::iter_swap(live.node_passwords.begin(), std::ranges::find(live.node_passwords, step.next.node_password));
+  return {};
+}
+
+BusTls next_bus_stage(const SettingsStep& step, bool closes) {
+  const BusTls stage = step.stored.live.bus;
+  if (closes && step.everywhere()) return stage == BusTls::kAccepted ? BusTls::kDialled : BusTls::kRequired;
+  if (!closes && step.situation.agreed) return stage == BusTls::kRequired ? BusTls::kDialled : BusTls::kAccepted;
+  return stage;
+}
+
+}  // namespace
+
+Status advance_node_trust(SettingsStep& step) {
+  if (Status made = make_node_credentials(step); !made) return made;
+  if (Status rotated = rotate_node_credentials(step); !rotated) return rotated;
+
+  const config::LiveSettings& stored = step.stored.live;
+  config::LiveSettings& live = step.next.live;
+  NodeTls wanted = wanted_node_tls(step);
+  // Such a member has no certificate, and would be cut off with its slots.
+  if (step.situation.has_strangers && wanted != NodeTls::kNone && stored.bus == BusTls::kAccepted) {
+    step.trouble({"NodeTLSPending", "ForeignMembers",
+                  "the cluster has members that the operator did not make. TLS between the nodes waits until they are "
+                  "forgotten"});
+    wanted = NodeTls::kNone;
+  }
+  live.bus = next_bus_stage(step, wanted != NodeTls::kNone);
+  if (wanted == NodeTls::kAll && step.everywhere()) live.links_tls = true;
+  if (wanted != NodeTls::kAll && step.situation.agreed && !stored.refuses_plaintext) live.links_tls = false;
+
+  // A foreign member on an open bus does not know the nodes' user.
+  const bool has_password = !live.users.at(kDefaultLogin).hashes.empty();
+  const bool logs_in = has_live_settings(step.situation.cluster) &&
+                       (live.bus != BusTls::kAccepted || (has_password && !step.situation.has_strangers));
+  if (!logs_in || step.everywhere()) live.logs_in_as_node = logs_in;
+  return {};
+}
+
+}  // namespace guccho::ops

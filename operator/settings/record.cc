@@ -1,0 +1,114 @@
+// A record as text.
+#include "operator/settings/record.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <cctype>
+#include <nlohmann/json.hpp>
+
+#include "node/base/words.h"
+
+namespace guccho::ops {
+namespace {
+
+using nlohmann::json;
+
+constexpr int kFormat = 1;
+constexpr std::array<std::pair<const char*, KeyPair SettingsRecord::*>, 3> kKeyPairs = {{
+    {"nodeAuthority", &SettingsRecord::node_authority},
+    {"clientAuthority", &SettingsRecord::client_authority},
+    {"nextClientAuthority", &SettingsRecord::next_client_authority},
+}};
+
+// JSON holds only UTF-8, and a user's Secret may hold any bytes.
+std::string stored_text(const std::string& bytes) {
+  return quote_word(bytes);
+}
+std::string bytes_of(const json& stored) {
+  const auto words = split_line(stored.get<std::string>());
+  return words && !words->empty() ? words->front() : std::string();
+}
+
+void read_memory(const json& in, SettingsRecord& out) {
+  for (const auto& [name, login] : in.at("logins").items()) {
+    out.logins[name] = {.generated = bytes_of(login.at("generated")), .rotated = login.at("rotated")};
+    if (login.contains("published")) out.logins[name].published = bytes_of(login.at("published"));
+  }
+  for (const auto& [name, time] : in.at("timers").items()) out.timers[name] = UnixMillis(Millis(time.get<int64_t>()));
+  for (const auto& [name, field] : kKeyPairs) out.*field = {in.at(name).at("certificate"), in.at(name).at("key")};
+  for (const json& authority : in.at("publishedAuthorities")) out.published_authorities.push_back(bytes_of(authority));
+  out.closes_bus = in.at("closesBus");
+  out.node_password = in.at("nodePassword");
+  out.rotated_authority = in.at("rotatedAuthority");
+  out.publishes_tls = in.at("publishesTLS");
+  in.at("startedWith").get_to(out.started_with);
+}
+
+}  // namespace
+
+std::string print_memory(const SettingsRecord& record) {
+  json out = {{"format", kFormat},
+              {"logins", json::object()},
+              {"timers", json::object()},
+              {"closesBus", record.closes_bus},
+              {"nodePassword", record.node_password},
+              {"rotatedAuthority", record.rotated_authority},
+              {"publishesTLS", record.publishes_tls},
+              {"publishedAuthorities", json::array()},
+              {"startedWith", record.started_with}};
+  for (const auto& [name, login] : record.logins) {
+    out["logins"][name] = {{"generated", stored_text(login.generated)}, {"rotated", login.rotated}};
+    if (login.published) out["logins"][name]["published"] = stored_text(*login.published);
+  }
+  for (const auto& [name, time] : record.timers) out["timers"][name] = time.time_since_epoch().count();
+  for (const auto& [name, field] : kKeyPairs) {
+    out[name] = {{"certificate", (record.*field).certificate}, {"key", (record.*field).key}};
+  }
+  for (const std::string& authority : record.published_authorities) {
+    out["publishedAuthorities"].push_back(stored_text(authority));
+  }
+  return out.dump();
+}
+
+Result<SettingsRecord> parse_record(std::string_view live, std::string_view memory) {
+  Result<config::LiveSettings> settings = config::parse_live_settings(live);
+  if (!settings) return fail(settings.error().text);
+  SettingsRecord out{.live = std::move(*settings)};
+  try {
+    read_memory(json::parse(memory), out);
+  } catch (const json::exception&) {
+    return fail("the operator's part cannot be read");  // the library's text would quote keys
+  }
+  const auto login = out.logins.find(kDefaultLogin);
+  if (login == out.logins.end() || !login->second.published) return fail("the default user has no password");
+  return out;
+}
+
+std::string bundle_of(const std::vector<std::string>& authorities) {
+  std::string out;
+  for (const std::string& one : authorities) out += one.ends_with('\n') ? one : one + '\n';
+  return out;
+}
+
+std::string escaped_for_uri(std::string_view text) {
+  std::string out;
+  for (const char letter : text) {
+    const auto byte = static_cast<unsigned char>(letter);
+    const bool plain = std::isalnum(byte) != 0 || std::string_view("-._~").contains(letter);
+    out += plain ? std::string(1, letter) : fmt::format("%{:02X}", byte);
+  }
+  return out;
+}
+
+std::string address_text(std::string_view host, uint16_t port) {
+  return host.contains(':') ? fmt::format("[{}]:{}", host, port) : fmt::format("{}:{}", host, port);
+}
+
+std::string uri_of(const SettingsRecord& record, const std::string& user, std::string_view host, uint16_t port) {
+  const std::string password = record.logins.at(user).published.value_or("");
+  const std::string login = password.empty() ? "" : fmt::format("{}:{}@", user, escaped_for_uri(password));
+  return fmt::format("{}://{}{}", record.publishes_tls ? "rediss" : "redis", login, address_text(host, port));
+}
+
+}  // namespace guccho::ops

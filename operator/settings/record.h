@@ -1,0 +1,60 @@
+// The record of a cluster's live settings: the nodes' text, and the operator's own memory of each rotation.
+//
+// The operator stores a record before any node gets it. So each node has the stored settings or older ones, and a new
+// operator goes on from the record alone.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/config/live_settings.h"
+#include "operator/settings/certificates.h"
+
+namespace guccho::ops {
+
+inline constexpr const char* kDefaultLogin = "default";
+
+// The passwords of one user, in clear text.
+struct Login {
+  std::string generated;                 // the newest that the operator made
+  std::string rotated;                   // the last value of guccho.io/rotate-password that was carried out
+  std::optional<std::string> published;  // every node takes it, so applications may see it; empty: none is needed
+  friend bool operator==(const Login&, const Login&) = default;
+};
+
+struct SettingsRecord {
+  config::LiveSettings live;
+  std::map<std::string, Login> logins;
+  std::map<std::string, UnixMillis> timers;  // when each running grace time began
+
+  bool closes_bus = false;  // while the spec has no nodeTLS
+  KeyPair node_authority;   // the newest
+  std::string node_password;
+  std::string rotated_authority;  // the last value of guccho.io/rotate-authority that was carried out
+
+  KeyPair client_authority;       // signs the certificate that the operator issues
+  KeyPair next_client_authority;  // will do so when applications have had time to learn it
+  bool publishes_tls = false;
+  std::vector<std::string> published_authorities;
+
+  config::LiveDirectives started_with;  // the directives that need a restart, as all nodes last ran them
+
+  friend bool operator==(const SettingsRecord&, const SettingsRecord&) = default;
+};
+
+// JSON of all but `live`. No node gets it.
+std::string print_memory(const SettingsRecord& record);
+Result<SettingsRecord> parse_record(std::string_view live, std::string_view memory);
+
+// One PEM text.
+std::string bundle_of(const std::vector<std::string>& authorities);
+// "redis://USER:PASSWORD@HOST:PORT", or rediss once applications are to use TLS.
+std::string uri_of(const SettingsRecord& record, const std::string& user, std::string_view host, uint16_t port);
+std::string escaped_for_uri(std::string_view text);
+// "host:port", with brackets for IPv6.
+std::string address_text(std::string_view host, uint16_t port);
+
+}  // namespace guccho::ops

@@ -1,0 +1,203 @@
+// Live settings on the fake world: what reaches the nodes, what is refused, and what the status says.
+#include "tests/unit/operator_engine/live_driver.h"
+
+namespace guccho::ops {
+namespace {
+
+using testing::HasSubstr;
+
+TEST(Settings, ANewClusterNeverRunsWithLess) {
+  LiveDriver d([](RedisClusterSpec& spec) { spec.tls = {.secret_name = "tls"}; });
+  d.rounds(5);
+  EXPECT_EQ(d.count("ensure_shard"), 0) << "its certificate is missing";
+  const KeyPair authority = make_authority("given", d.world.now()).value();
+  d.world.sources.tls = {make_certificate(authority, {.names = {"c.default.svc"}}, d.world.now()).value(),
+                         authority.certificate};
+  ASSERT_TRUE(d.settle()) << d.story();
+  EXPECT_EQ(d.count("set_settings"), 0) << "the nodes started with all of it";
+  EXPECT_EQ(d.status().live->node_tls, NodeTls::kAll);
+  EXPECT_EQ(d.status().live->client_tls, "Required");
+  EXPECT_EQ(d.status().live->certificate_serial, serial_of(d.world.sources.tls->pair.certificate));
+}
+
+TEST(Settings, OnlySomeDirectivesRestartNodes) {
+  LiveDriver d;
+  ASSERT_TRUE(d.settle());
+  d.change([](RedisCluster& c) { c.spec.config["hz"] = "20"; });
+  d.rounds(1);
+  EXPECT_EQ(d.status().phase, Phase::kReconciling);
+  ASSERT_TRUE(d.settle());
+  EXPECT_EQ(d.count("restart"), 0);
+  d.change([](RedisCluster& c) { c.spec.config["databases"] = "4"; });
+  d.rounds(1);
+  EXPECT_THAT(d.status().live->need_restart, testing::ElementsAre("databases"));
+  ASSERT_TRUE(d.settle());
+  EXPECT_EQ(d.count("restart"), 3);
+  EXPECT_THAT(d.status().live->need_restart, testing::IsEmpty());
+  for (const config::LiveSettings& node : d.of_nodes()) EXPECT_EQ(node.directives.at("hz"), "20");
+}
+
+TEST(Settings, ARefusedDirectiveReachesNoNodeAndHoldsNoPasswordUp) {
+  LiveDriver d([](RedisClusterSpec& spec) { spec.config["hz"] = "20"; });
+  ASSERT_TRUE(d.settle());
+  d.change([](RedisCluster& c) { c.spec.config = {{"hz", "30"}, {"maxmemory-policy", "lru"}}; });
+  d.give_password("second");
+  d.rounds(10);
+  EXPECT_THAT(d.message_of("Stalled"), HasSubstr("ConfigInvalid: spec.config.maxmemory-policy: "));
+  for (const config::LiveSettings& node : d.of_nodes()) EXPECT_EQ(node.directives.at("hz"), "20");
+  EXPECT_EQ(d.shown_password(), "second");
+  d.change([](RedisCluster& c) { c.spec.config.erase("maxmemory-policy"); });
+  EXPECT_TRUE(d.settle()) << d.story();
+}
+
+TEST(Settings, ARefusalStopsAtThatNode) {
+  LiveDriver d;
+  ASSERT_TRUE(d.settle());
+  d.world.settings_refusal = [](InstanceId place, const config::LiveSettings& settings) {
+    return place.ordinal == 1 && settings.directives.contains("maxclients") ? "too many for this machine" : "";
+  };
+  d.change([](RedisCluster& c) { c.spec.config["maxclients"] = "99999"; });
+  d.rounds(5);
+  EXPECT_EQ(d.message_of("SettingsRefused"), "NodeRefuses: 0-1: too many for this machine");
+  EXPECT_FALSE(d.of_nodes().at(2).directives.contains("maxclients"));
+  d.change([](RedisCluster& c) { c.spec.config.clear(); });
+  EXPECT_TRUE(d.settle()) << d.story();
+}
+
+TEST(Settings, ASilentNodeKeepsANewPasswordFromApplications) {
+  LiveDriver d;
+  ASSERT_TRUE(d.settle());
+  d.world.freeze({0, 2}, true);
+  d.give_password("second");
+  d.rounds(10);
+  d.world.skip(std::chrono::hours(2));
+  d.rounds(3);
+  EXPECT_EQ(d.shown_password(), "first");
+  d.world.freeze({0, 2}, false);
+  ASSERT_TRUE(d.settle()) << d.story();
+  d.rounds(3);
+  EXPECT_EQ(d.shown_password(), "second");
+  EXPECT_EQ(d.nodes_that_accept("first"), 3U);
+  EXPECT_GT(d.status().live->old_password_end, d.world.now());
+}
+
+TEST(Settings, AnOldClusterChangesItsPasswordAndClosesItsBusAfterItsRollout) {
+  LiveDriver d([](RedisClusterSpec& spec) { spec.version = "0.1.0"; });
+  ASSERT_TRUE(d.settle());
+  EXPECT_FALSE(d.world.stored);
+  d.give_password("second");
+  d.change([](RedisCluster& c) {
+    c.spec.version = "0.2.0";
+    c.spec.node_tls = NodeTls::kBus;
+  });
+  ASSERT_TRUE(d.finish()) << d.story();
+  EXPECT_EQ(d.count("restart"), 3);
+  EXPECT_EQ(d.status().live->node_tls, NodeTls::kBus);
+  EXPECT_EQ(d.nodes_that_accept("first"), 0U);
+  EXPECT_FALSE(d.world.stored->closes_bus) << "its owner must ask for that";
+}
+
+TEST(Settings, AFlawedCertificateIsNamedAndTheOldOneStays) {
+  LiveDriver d([](RedisClusterSpec& spec) { spec.tls = {.secret_name = "tls"}; });
+  const UnixMillis now = d.world.now();
+  const KeyPair authority = make_authority("given", now).value();
+  const auto issued = [&](std::vector<std::string> names, int age) {
+    return make_certificate(authority, {.names = std::move(names)}, now - std::chrono::days(age)).value();
+  };
+  d.world.sources.names.emplace_back("*.c-nodes.default.svc");
+  const KeyPair good = issued(d.world.sources.names, 0);
+  d.world.sources.tls = {good, authority.certificate, "Secret tls"};
+  ASSERT_TRUE(d.settle());
+  const std::vector<std::pair<KeyPair, std::string>> flaws = {
+      {issued(d.world.sources.names, 100), "Expired: spec.tls: Secret tls: the certificate ended at 2023-"},
+      {issued(d.world.sources.names, -1), "NotYetValid"},
+      {issued({"other.example"}, 0), "has none of the names c.default.svc, *.c-nodes.default.svc"},
+      {issued({"c.default.svc"}, 0), "lacks *.c-nodes.default.svc, which the present one has"},
+      {{issued(d.world.sources.names, 0).certificate, good.key}, "KeyMismatch"},
+      {{"no certificate", good.key}, "Unreadable"}};
+  for (const auto& [pair, words] : flaws) {
+    d.world.sources.tls->pair = pair;
+    d.rounds(3);
+    EXPECT_THAT(d.message_of("CertificateInvalid"), HasSubstr(words));
+    for (const config::LiveSettings& node : d.of_nodes()) EXPECT_EQ(node.clients.certificate, good.certificate);
+  }
+  d.world.sources.tls->pair = issued(d.world.sources.names, 0);
+  ASSERT_TRUE(d.settle()) << d.story();
+  EXPECT_EQ(d.of_nodes().at(0).clients.key, d.world.sources.tls->pair.key);
+}
+
+TEST(Settings, APausedClusterGetsItsCertificateRenewedAndNothingElse) {
+  LiveDriver d([](RedisClusterSpec& spec) { spec.tls.emplace(); });
+  d.world.sources.tls.emplace();
+  ASSERT_TRUE(d.settle());
+  const config::LiveSettings before = d.of_nodes().at(0);
+  d.change([](RedisCluster& c) {
+    c.spec.paused = true;
+    c.spec.config["hz"] = "20";
+  });
+  d.world.skip(std::chrono::days(kCertificateDays - 1));
+  d.rounds(3);
+  EXPECT_FALSE(ends_within(d.of_nodes().at(0).clients.certificate, kRenewWithDaysLeft, d.world.now()));
+  EXPECT_EQ(d.of_nodes().at(0).directives, before.directives);
+}
+
+TEST(Settings, AUserWithWrongRulesKeepsItsOldOnesAndHarmsNoOther) {
+  LiveDriver d;
+  d.world.settings_refusal = [](InstanceId, const config::LiveSettings& settings) {
+    return settings.users.contains("cart") && settings.users.at("cart").rules == "+gett" ? "Unknown command" : "";
+  };
+  d.add_user("cart", " +get \t ~cart:*");
+  d.add_user("default", "+get");
+  ASSERT_TRUE(d.finish());
+  EXPECT_TRUE(d.world.verdicts.at("cart").ready);
+  EXPECT_EQ(d.world.verdicts.at("default").reason, "NameReserved");
+  d.add_user("other", "+set");
+  for (const char* rules : {"+gett", "+get >secret", "NoPass", "reset on", "#abc"}) {
+    d.world.sources.users->at(0).user.rules = rules;
+    ASSERT_TRUE(d.finish());
+    EXPECT_EQ(d.world.verdicts.at("cart").reason, "RulesInvalid") << rules;
+    EXPECT_THAT(d.world.verdicts.at("cart").message, testing::Not(HasSubstr("secret")));
+    EXPECT_EQ(d.of_nodes().at(0).users.at("cart").rules, "+get ~cart:*");
+  }
+  EXPECT_TRUE(d.world.verdicts.at("other").ready);
+  d.world.sources.users.reset();
+  ASSERT_TRUE(d.finish());
+  EXPECT_EQ(d.of_nodes().at(0).users.size(), 3U) << "an unknown list deletes nobody";
+  d.world.sources.users.emplace();
+  ASSERT_TRUE(d.finish());
+  EXPECT_EQ(d.of_nodes().at(0).users.size(), 1U);
+}
+
+TEST(Settings, AListenerNeedsAPasswordAndANewShardItsAddress) {
+  LiveDriver d([](RedisClusterSpec& spec) { spec.listeners = {{.name = "public", .to_nodes = true}}; });
+  d.world.sources.listeners = {{"public", {.nodes = {{"n0", {"a.example", 1}}}}}};
+  d.give_password(*(d.world.sources.first_password = ""));
+  d.rounds(40);
+  EXPECT_THAT(d.message_of("ListenerRefused"), HasSubstr("NoPassword"));
+  d.give_password("second");
+  ASSERT_TRUE(d.settle()) << d.story();
+  EXPECT_TRUE(d.world.stored->live.listeners.empty()) << "clients without a password still come in";
+  ASSERT_TRUE(d.finish());
+  EXPECT_EQ(d.of_nodes().at(0).listeners.size(), 1U);
+
+  d.world.sources.host_names = {{{0, 0}, "n0"}, {{1, 0}, "n1"}};
+  d.change([](RedisCluster& c) { c.spec.primaries = 2; });
+  d.rounds(60);
+  EXPECT_EQ(d.count("migrate"), 0);
+  d.world.sources.listeners->at("public").nodes["n1"] = {"b.example", 1};
+  ASSERT_TRUE(d.settle(1000)) << d.story();
+  EXPECT_EQ(d.status().primaries, 2);
+}
+
+TEST(Settings, ANodeGetsItsMachinesZoneAlsoAfterARestart) {
+  LiveDriver d;
+  ASSERT_TRUE(d.settle());
+  d.world.set_zone({0, 1}, "east");
+  d.world.kill({0, 1});
+  d.rounds(10);
+  EXPECT_EQ(d.world.nodes().find({0, 1})->zone, "east");
+  EXPECT_EQ(d.count("set zone"), 1);
+}
+
+}  // namespace
+}  // namespace guccho::ops

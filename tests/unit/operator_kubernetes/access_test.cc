@@ -1,0 +1,134 @@
+// The objects of live settings on the stub API server: their Secret, RedisUsers, listeners and the NetworkPolicy.
+#include "node/base/clock.h"
+#include "operator/settings/advance.h"
+#include "tests/unit/operator_kubernetes/scene.h"
+
+namespace guccho::ops::kubernetes {
+namespace {
+
+using testing::HasSubstr;
+
+// Plays the engine's part for nodes that take every setting at once.
+class LiveScene : public Scene {
+ public:
+  Advanced advanced;
+
+  [[nodiscard]] bool settles_to(const std::function<bool()>& condition) {
+    return comes_to([&] {
+      keep_settings();
+      return condition();
+    });
+  }
+  void put_user(const std::string& name, json spec) {
+    spec.update({{"clusterName", "shop"}, {"rules", "+get"}});
+    api.put(kube::kRedisUsers, {{"metadata", {{"name", name}, {"namespace", "web"}}}, {"spec", spec}});
+  }
+  std::string problem_of(const std::string& user) const {
+    return advanced.user_problems.contains(user) ? advanced.user_problems.at(user).message : "";
+  }
+
+ private:
+  void keep_settings() {
+    const std::optional<SettingsRecord> stored = backend().stored_settings(cluster, {1}, kLong).value();
+    const SettingsSources sources = backend().settings_sources(cluster, kLong);
+    const Situation situation{.cluster = cluster,
+                              .sources = sources,
+                              .now = wall_now(),
+                              .agreed = true,
+                              .all_live = true,
+                              .judge = [](const config::LiveSettings&) { return Judgement{Judgement::Kind::kTaken}; }};
+    if (stored) advanced = advance(*stored, situation).value();
+    const auto next = stored ? advanced.record : first_record(situation, true).value().record;
+    if (next && next != stored) (void)backend().store_settings(cluster, *next, kLong);
+  }
+};
+
+TEST(Access, PodsGetNoKeyOfAnAuthorityAndNoAdminRights) {
+  LiveScene scene;
+  ASSERT_TRUE(scene.settles_to([&] { return scene.ensure().ok(); }));
+  const json secret = scene.get(kube::kSecrets, "shop-live-settings");
+  const json volumes = scene.shard()["spec"]["template"]["spec"]["volumes"];
+  const json& items = volumes.back().at("secret").at("items");
+  const SettingsRecord record = *scene.backend().stored_settings(scene.cluster, {1}, kLong).value();
+  const std::string part_of_key = record.node_authority.key.substr(80, 10);
+  EXPECT_THAT(*value_in(secret, "operator.json"), HasSubstr(part_of_key));
+  ASSERT_EQ(items.size(), 4U);
+  for (const json& item : items) {
+    EXPECT_THAT(*value_in(secret, item["key"].get<std::string>().c_str()), testing::Not(HasSubstr(part_of_key)));
+  }
+  EXPECT_FALSE(is_for_clients(*value_in(scene.get(kube::kSecrets, "shop-admin"), "tls.crt")));
+
+  scene.api.remove(kube::kSecrets, {"web", "shop-live-settings"});
+  EXPECT_TRUE(scene.settles_to([&] { return scene.data_of("shop-live-settings") == secret["data"]; }));
+}
+
+TEST(Access, ARedisUserReachesNoSecretThatIsNotMeantForIt) {
+  LiveScene scene;
+  scene.cluster.labels[kPasswordForLabel] = "shop";  // the operator's own Secrets get this label too
+  for (const char* name : {"private", "meant", "shop-user-thief"}) scene.put_password(name, "hidden");
+  scene.edit(kube::kSecrets, "meant", R"({"metadata": {"labels": {"guccho.io/password-for": "shop"}}})");
+  const json foreign = scene.get(kube::kSecrets, "shop-user-thief");
+  for (const char* secret : {"private", "absent", "shop-app", "meant"}) {
+    scene.put_user(secret, {{"passwordSecret", {{"name", secret}, {"keys", json::array({"password"})}}}});
+  }
+  scene.put_user("thief", json::object());
+  scene.put_user("cart", json::object());
+  ASSERT_TRUE(scene.settles_to([&] {
+    return scene.exists(kube::kSecrets, "shop-user-cart") && !scene.get(kube::kRedisUsers, "thief")["status"].is_null();
+  }));
+  for (const char* user : {"private", "absent", "shop-app"}) {
+    EXPECT_THAT(scene.problem_of(user), HasSubstr("does not exist, or lacks the label guccho.io/password-for=shop"));
+    EXPECT_THAT(scene.advanced.record.live.users.at(user).hashes, testing::IsEmpty());
+  }
+  EXPECT_EQ(scene.get(kube::kRedisUsers, "thief")["status"]["conditions"][0]["reason"], "NameTaken");
+  EXPECT_EQ(scene.get(kube::kSecrets, "shop-user-thief"), foreign);
+  EXPECT_THAT(*value_in(scene.get(kube::kSecrets, "shop-user-cart"), "uri"),
+              testing::MatchesRegex("redis://cart:\\w{32}@shop.web.svc:6380"));
+
+  // Its author drops passwordSecret, in the hope of a Secret with the password that it had.
+  ASSERT_TRUE(scene.settles_to([&] { return scene.advanced.record.logins.at("meant").published == "hidden"; }));
+  scene.put_user("meant", json::object());
+  ASSERT_TRUE(scene.settles_to([&] { return scene.exists(kube::kSecrets, "shop-user-meant"); }));
+  EXPECT_NE(value_in(scene.get(kube::kSecrets, "shop-user-meant"), "password"), "hidden");
+}
+
+TEST(Access, AListenersServicesFollowTheSpec) {
+  LiveScene scene;
+  scene.cluster.spec.listeners = {{.name = "out",
+                                   .to_nodes = true,
+                                   .type = "LoadBalancer",
+                                   .annotations = {{"dns/name", "{pod}.example"}},
+                                   .allow_from = {"203.0.113.0/24"}}};
+  ASSERT_TRUE(scene.settles_to([&] { return scene.exists(kube::kServices, "shop-out-0-1"); }));
+  EXPECT_EQ(scene.get(kube::kServices, "shop-out-0-1")["metadata"]["annotations"]["dns/name"], "shop-0-1.example");
+  EXPECT_EQ(scene.backend().settings_sources(scene.cluster, kLong).troubles.at(0).type, "ListenerPending");
+  scene.edit(kube::kServices, "shop-out-0-1",
+             R"({"status": {"loadBalancer": {"ingress": [{"hostname": "lb.example"}]}}})");
+  const AddressBook wanted = {{6381, {{"shop-0-1.shop-nodes.web.svc", {"lb.example", 6379}}}}};
+  EXPECT_TRUE(scene.settles_to([&] { return scene.advanced.record.live.addresses == wanted; }));
+  scene.cluster.spec.listeners[0].allow_from.clear();
+  EXPECT_TRUE(scene.settles_to(
+      [&] { return !scene.get(kube::kServices, "shop-out-0-1")["spec"].contains("loadBalancerSourceRanges"); }));
+  scene.cluster.spec.listeners.clear();
+  EXPECT_TRUE(scene.settles_to([&] { return !scene.exists(kube::kServices, "shop-out-0-1"); }));
+}
+
+TEST(Access, ThePolicyOpensOnlyTheListenersToEverybody) {
+  LiveScene scene;
+  scene.options.own_namespace = "guccho-system";
+  scene.start_operator();
+  scene.cluster.spec.network_policy.emplace();
+  scene.cluster.spec.listeners = {{.name = "out", .type = "NodePort"}};
+  const auto rules = [&] { return scene.get(kube::kNetworkPolicies, "shop")["spec"]["ingress"]; };
+  ASSERT_TRUE(scene.settles_to([&] { return rules().size() == 4; }));
+  const json wanted = rules();
+  for (const json& rule : wanted) EXPECT_EQ(rule.contains("from"), rule["ports"][0]["port"] != 6381) << rule;
+  EXPECT_THAT(wanted.dump(), testing::Not(HasSubstr(std::to_string(kMetricsPort))));
+  scene.edit(kube::kNetworkPolicies, "shop", R"({"spec": {"ingress": [{}]}})");
+  EXPECT_TRUE(scene.settles_to([&] { return rules() == wanted; }));
+  scene.cluster.spec.network_policy.reset();
+  EXPECT_TRUE(scene.settles_to([&] { return !scene.exists(kube::kNetworkPolicies, "shop"); }));
+}
+
+}  // namespace
+}  // namespace guccho::ops::kubernetes
