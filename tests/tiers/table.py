@@ -86,8 +86,9 @@ TIERS = [
         PythonTests(name="Kubernetes' API", needs=[API_TEST_BUILD, KUBERNETES], folders=["e2e/api"], needs_quiet=False),
         on_the_cluster("Kubernetes, smoke", ["smoke"]),
     ]),
-    Tier("kubernetes", [on_the_cluster("Kubernetes, clusters", ["plain"], LAST_RELEASE)],
+    Tier("kubernetes", [on_the_cluster("Kubernetes, clusters", ["plain"], LAST_RELEASE, CLIENTS)],
          inputs=[*EVERY_TIER, *PYTHON_HARNESS, *PRODUCT, "tests/e2e", "tests/compat/__init__.py", "tests/compat/last_release.py",
+                 "tests/compat/clients", "docs/kubernetes",
                  "tests/integration/CMakeLists.txt", "tests/integration/tools"],
          # These tests send few kinds of commands. The smoke tier sends them too, and "system" moves slots and fails over.
          left_to_others=["node/commands"]),

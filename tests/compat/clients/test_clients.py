@@ -7,20 +7,11 @@ import subprocess
 import tempfile
 import threading
 
+from compat.clients.programs import PROGRAMS
 from integration.lib.case import Case
 from integration.lib.marks import slow
-from integration.lib.server import ROOT
 from integration.lib.tls import Certificates
 from integration.lib.wait import until
-
-HERE = os.path.dirname(os.path.abspath(__file__))
-BUILT = os.path.join(ROOT, "build", "clients")
-
-PROGRAMS = {
-    "redis_py": [os.path.join(BUILT, "python", "bin", "python"), os.path.join(HERE, "python", "client.py")],
-    "go_redis": [os.path.join(BUILT, "go-client")],
-    "ioredis": [os.path.join(BUILT, "node", "run")],
-}
 
 READY_SECONDS = 30
 END_SECONDS = 60

@@ -136,9 +136,16 @@ class Addresses(ClusterCase):
     def a_new_shard_had_it(self, other: Object) -> None:
         """Slots are to move there."""
         first = self.nodes("one")
+
+        def hold_new_connections(how: str) -> None:
+            for pod in first:
+                self.kubernetes.run("iptables", "--wait", how, "OUTPUT", "--protocol", "tcp", "--dport", str(PORT), "--syn",
+                                    "--jump", "DROP", pod=pod)
+        hold_new_connections("--append")  # or a slow test would come after the move
         self.scale(2, "one")
         taker = self.wait_address("one-1-0")
         with self.led(first, taker, other, PORT) as led:
+            hold_new_connections("--delete")
             until(lambda: led.count(PORT) > 2, 60, "slots are to move")
             self.expect_apart()
         self.wait_settled(4, "one")

@@ -47,8 +47,8 @@ class Rollout(ClusterCase):
         more = {**REQUESTS, "limits": {"memory": "384Mi"}}
         changes: list[tuple[str, dict[str, object]]] = [
             ("image", {"image": image, "resources": LIMITS}),
-            ("directive", {"image": image, "resources": LIMITS, "config": {"maxmemory-policy": "allkeys-lru"}}),
-            ("limit", {"image": image, "resources": more, "config": {"maxmemory-policy": "allkeys-lru"}}),
+            ("directive", {"image": image, "resources": LIMITS, "config": {"databases": 4}}),
+            ("limit", {"image": image, "resources": more, "config": {"databases": 4, "maxmemory-policy": "allkeys-lru"}}),
         ]
         with self.load() as load:
             for what, spec in changes:

@@ -7,8 +7,10 @@ from pathlib import Path
 
 from compat import last_release
 from e2e.lib.clusters import CHART, ClusterCase, helm, install_operator
+from e2e.lib.dialer import Dialer
 from e2e.lib.kubernetes import IMAGE, until
 from e2e.lib.rollouts import PodRecord
+from integration.lib import resp
 from integration.lib.server import VERSION
 
 RUNS_ALONE = True  # it replaces the operator, which all others use
@@ -29,9 +31,22 @@ class Upgrade(ClusterCase):
         helm("uninstall", "guccho", "--wait", "--timeout", "60s")
         install_operator(chart=str(old / "deploy/helm/guccho-operator"), image=OLD_IMAGE)
 
-    def runs(self) -> set[tuple[str, int, str]]:
-        return {(pod["metadata"]["uid"], pod["status"]["containerStatuses"][0]["restartCount"],
-                 pod["spec"]["containers"][0]["image"]) for pod in self.pods(NODES)}
+    def expect_only_tls(self) -> None:
+        """The clients that have moved go on, and plain text is refused."""
+        dial = Dialer(self.password(), authorities=self.secret("shop-app")["ca.crt"], resolve=self.resolve)
+        plain, cluster = self.tls_loads(dial)
+        with plain, cluster:
+            self.patch(tls={"plaintext": "Refuse"})
+            self.wait_settled(4)
+            for load in (plain, cluster):
+                load.goes_on()
+        for load in (plain, cluster):
+            self.expect_clean(load, GAP)
+        self.assertEqual([self.status()["live"][key] for key in ("nodeTLS", "clientTLS")], ["All", "Required"])
+        for pod in self.pods(NODES):
+            for port in (6379, 6380):
+                with self.kubernetes.network(), resp.Connection(port, host=pod["status"]["podIP"]) as connection:
+                    self.assertEqual(str(connection.ask("PING")), "ERR This port takes only TLS")
 
     def test_the_operator_restarts_no_node_and_the_version_rolls_them(self) -> None:
         self.install_last_release()
@@ -39,7 +54,7 @@ class Upgrade(ClusterCase):
         self.wait_settled(4)
         before, ids = self.runs(), {node["id"] for node in self.status()["nodes"]}
         self.assertEqual({image for _, _, image in before}, {OLD_IMAGE})
-        with self.load() as load:
+        with self.load() as load, self.cluster_load() as cluster_load:
             helm("upgrade", "guccho", CHART, "--reset-then-reuse-values", "--set-string", f"image.tag={IMAGE.rpartition(':')[2]}",
                  "--wait", "--timeout", "60s")
             # The status of a changed spec shows that the new operator leads and has looked at the cluster.
@@ -54,7 +69,17 @@ class Upgrade(ClusterCase):
                 until(lambda: {image for _, _, image in self.runs()} == {IMAGE}, 240, "every pod has the new image")
                 self.wait_settled(4)
                 self.assertEqual(len(record.replaced()), 4)
+            self.assertEqual(self.status()["live"]["nodeTLS"], "None")
+
+            rolled = self.runs()
+            for change in ({"nodeTLS": "Bus"}, {"nodeTLS": None, "tls": {"plaintext": "Allow"}}):
+                self.patch("shop", **change)
+                self.wait_settled(4)
+                cluster_load.goes_on(60)
         self.expect_clean(load, GAP)
+        self.expect_right(cluster_load)  # its gap may hold the wait for a pod that has gone
+        self.expect_only_tls()
+        self.assertEqual(self.runs(), rolled)
         self.assertEqual({node["id"] for node in self.status()["nodes"]}, ids)
         self.assertEqual(self.status()["version"], VERSION)
         self.wait_condition("DataLost", status="False", seconds=1)

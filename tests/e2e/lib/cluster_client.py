@@ -5,18 +5,18 @@ import time
 from integration.lib import resp
 from integration.lib.slots import slot_of
 
+from .dialer import Address, Dialer
+
 PATIENCE = 10.0  # seconds for one command, with all redirections
 TRY_AGAIN = 0.01
-
-Address = tuple[str, int]
 
 
 class ClusterClient:
     """A command that was cut off is sent again, so that it must be one that may take effect twice."""
 
-    def __init__(self, first: Address, password: str) -> None:
+    def __init__(self, first: Address, dial: Dialer) -> None:
         """first: any node, or a Service before all of them."""
-        self._first, self._password = first, password
+        self._first, self._dial = first, dial
         self._owners: dict[int, Address] = {}
         self._connections: dict[Address, resp.Connection] = {}
 
@@ -64,9 +64,7 @@ class ClusterClient:
 
     def _connection(self, address: Address) -> resp.Connection:
         if address not in self._connections:
-            connection = resp.Connection(address[1], host=address[0], timeout=PATIENCE)
-            connection.call("AUTH", self._password)
-            self._connections[address] = connection
+            self._connections[address] = self._dial(address, PATIENCE)
         return self._connections[address]
 
     def _leave(self, address: Address) -> None:

@@ -12,6 +12,7 @@ from integration.lib.goals import expect_in_time
 
 from . import kubernetes
 from .case import Case
+from .dialer import Dialer
 from .kubectl import Object
 from .load import ClusterLoad, Load
 from .pods import sleeper
@@ -134,9 +135,27 @@ class ClusterCase(Case):
                                               for node in self.status(name)["nodes"])
         kubernetes.until(replaced, seconds, f"{old['metadata']['name']} was replaced and is in sync")
 
+    def secret(self, name: str) -> dict[str, str]:
+        data = self.kubectl.get("secret", name, "--namespace", self.namespace)["data"]
+        return {key: base64.b64decode(value).decode() for key, value in data.items()}
+
     def password(self, name: str = "shop") -> str:
-        secret = self.kubectl.get("secret", f"{name}-app", "--namespace", self.namespace)
-        return base64.b64decode(secret["data"]["password"]).decode()
+        return self.secret(f"{name}-app")["password"]
+
+    def resolve(self, host: str) -> str:
+        """As the DNS of Kubernetes does, for the name of a Service or of a pod."""
+        first = host.partition(".")[0]
+        return str(self.pod(first)["status"]["podIP"]) if "-nodes." in host else self.address(first)
+
+    def tls_loads(self, dial: Dialer) -> tuple[Load, ClusterLoad]:
+        """Clients of both ports that use the Service's name."""
+        host = f"shop.{self.namespace}.svc"
+        return Load(self.kubernetes, self.client(), host, dial, 2), ClusterLoad(self.kubernetes, self.client(), host, dial, 2)
+
+    def runs(self) -> set[tuple[str, int, str]]:
+        """Another set after any restart of a node."""
+        return {(pod["metadata"]["uid"], pod["status"]["containerStatuses"][0]["restartCount"],
+                 pod["spec"]["containers"][0]["image"]) for pod in self.pods("guccho.io/cluster=shop")}
 
     def address(self, name: str = "shop") -> str:
         service: Object = self.kubectl.get("service", name, "--namespace", self.namespace)

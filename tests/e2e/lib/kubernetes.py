@@ -55,13 +55,17 @@ class Kubernetes:
             raise AssertionError(f"{' '.join(command)}: {done.returncode}\n{done.stdout}{done.stderr}")
         return done.stdout
 
-    @contextlib.contextmanager
-    def network(self) -> Iterator[None]:
-        """Connections that this thread opens meanwhile are in the cluster's network, also afterwards."""
+    def outside(self) -> int:
+        """A process in the network between the machines."""
         first = self.here.first_process()
         if first is None:
             raise RuntimeError("no cluster runs: ./dev e2e up starts one")
-        with network.inside(first.pid):
+        return first.pid
+
+    @contextlib.contextmanager
+    def network(self) -> Iterator[None]:
+        """Connections that this thread opens meanwhile are in the cluster's network, also afterwards."""
+        with network.inside(self.outside()):
             yield
 
     # Pods.

@@ -3,6 +3,7 @@
 import contextlib
 import dataclasses
 import datetime
+import itertools
 import threading
 import time
 from typing import Protocol
@@ -12,6 +13,7 @@ from integration.lib import resp
 from integration.lib.marks import FULL_LENGTH
 
 from .cluster_client import ClusterClient
+from .dialer import Dialer
 from .kubectl import Object, until
 from .kubernetes import Kubernetes
 
@@ -20,6 +22,7 @@ KEPT = 250  # keys of each client that are written once, and must be there at th
 # A write that was acknowledged this long before a primary died had reached its replica.
 REPLICATED = 0.5
 PAUSE = 0 if FULL_LENGTH else 0.004  # seconds between a client's turns; at full speed the clients of one test take a processor
+_LOADS = itertools.count()  # each has keys of its own
 
 
 class Client(Protocol):
@@ -42,10 +45,13 @@ class Load:
     port = 6380
     excused = "UNCERTAIN"  # how errors begin that say no more than they should
 
-    def __init__(self, cluster: Kubernetes, client_pod: Object, host: str, password: str, clients: int = 4) -> None:
-        """The clients are in the network of a pod, since Services are reached only from there."""
-        self._network = cluster.processes(client_pod, sandbox=True)[0]
-        self._address, self._password = (host, self.port), password
+    def __init__(self, cluster: Kubernetes, client_pod: Object | None, host: str, login: str | Dialer, clients: int = 4,
+                 port: int = 0) -> None:
+        """The clients are in the network of a pod, since Services are reached only from there. Without a pod they are
+        beside the machines. `login` may be the default user's password."""
+        self._network = cluster.processes(client_pod, sandbox=True)[0] if client_pod else cluster.outside()
+        self._address, self._dial = (host, port or self.port), Dialer(login) if isinstance(login, str) else login
+        self._name = f"{type(self).__name__}{next(_LOADS)}"
         self._stop = threading.Event()
         self._threads = [threading.Thread(target=self._run, args=(number,)) for number in range(clients)]
         self._values: dict[str, Value] = {}
@@ -77,14 +83,16 @@ class Load:
         until(lambda: self.writes > before + 500, seconds, "clients write")
 
     def _connect(self) -> contextlib.AbstractContextManager[Client]:
-        host, port = self._address
-        connection = resp.Connection(port, host=host, timeout=10)
-        connection.call("AUTH", self._password)
-        return connection
+        try:
+            return self._dial(self._address)
+        except resp.ReplyError as refusal:
+            self.errors.append(f"AUTH: {refusal}")
+            self._stop.wait(0.1)
+            raise EOFError from refusal
 
     def _run(self, client: int) -> None:
         with network.inside(self._network):
-            keys, last, turn = f"{type(self).__name__}:{client}", time.monotonic(), 0
+            keys, last, turn = f"{self._name}:{client}", time.monotonic(), 0
             while not self._stop.is_set():
                 # A connection ends with the node that has it. What was in flight then may have taken effect or not.
                 with contextlib.suppress(OSError, EOFError), self._connect() as connection:
@@ -152,4 +160,4 @@ class ClusterLoad(Load):
     excused = ""
 
     def _connect(self) -> ClusterClient:
-        return ClusterClient(self._address, self._password)
+        return ClusterClient(self._address, self._dial)

@@ -90,6 +90,7 @@ func main() {
 	// primary tells nothing.
 	options := &redis.ClusterOptions{
 		Addrs: strings.Split(os.Args[1], ","), ReadTimeout: 2 * time.Second, ClusterStateReloadInterval: time.Second,
+		Username: os.Getenv("REDIS_USER"), Password: os.Getenv("REDIS_PASSWORD"),
 	}
 	if len(os.Args) > 2 {
 		pem, err := os.ReadFile(os.Args[2])

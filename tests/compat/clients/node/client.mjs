@@ -8,7 +8,10 @@ const nodes = process.argv[2].split(",").map((address) => {
   return { host: address.slice(0, at), port: Number(address.slice(at + 1)) };
 });
 const tls = process.argv[3] ? { ca: fs.readFileSync(process.argv[3]) } : undefined;
-const client = new Cluster(nodes, { redisOptions: { tls, commandTimeout: 2000 } });
+const { REDIS_USER: username, REDIS_PASSWORD: password } = process.env;
+// By default ioredis connects to the address of a name, and then looks for that address in the certificate.
+const dnsLookup = (name, found) => found(null, name);
+const client = new Cluster(nodes, { dnsLookup, redisOptions: { tls, username, password, commandTimeout: 2000 } });
 client.on("error", () => {}); // reported by the calls themselves
 
 async function families() {

@@ -1,6 +1,7 @@
 """The client program over redis-py's cluster client; see ../README.md."""
 
 import json
+import os
 import random
 import select
 import sys
@@ -39,7 +40,8 @@ def main():
     addresses = [address.rsplit(":", 1) for address in sys.argv[1].split(",")]
     tls = {"ssl": True, "ssl_ca_certs": sys.argv[2]} if len(sys.argv) > 2 else {}
     client = RedisCluster(startup_nodes=[ClusterNode(host, int(port)) for host, port in addresses],
-                          socket_timeout=2, **tls)
+                          socket_timeout=2, username=os.environ.get("REDIS_USER"), password=os.environ.get("REDIS_PASSWORD"),
+                          **tls)
     families(client)
     print("ready", flush=True)
 
