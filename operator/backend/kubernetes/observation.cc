@@ -447,7 +447,10 @@ constexpr Millis kBeyondGrace = std::chrono::minutes(1);
 // How long the container of such a pod may take to end.
 Millis grace_in(const json& pod_spec) {
   const json& grace = part(pod_spec, {"terminationGracePeriodSeconds"});
-  return std::chrono::seconds(grace.is_number() ? grace.get<int64_t>() : 30);
+  // Kubernetes takes any 64-bit number. One that overflowed would make a running pod look ended.
+  constexpr double kLongest = INT32_MAX;
+  return std::chrono::seconds(grace.is_number() ? static_cast<int64_t>(std::clamp(grace.get<double>(), 0.0, kLongest))
+                                                : 30);
 }
 
 }  // namespace

@@ -108,7 +108,9 @@ TEST(AnyShape, InAnyFieldIsRefusedOrWorkedOn) {
   Rng rng(1);
   int taken = 0;
   for (const json::json_pointer& place : places) {
-    for (const json& shape : {edge_values().back(), json(INT32_MAX)}) taken += try_shape(resource, place, shape);
+    for (const json& shape : {edge_values().back(), json(INT32_MAX), json(INT64_MAX)}) {
+      taken += try_shape(resource, place, shape);
+    }
     for (int i = 0; i < 10; ++i) taken += try_shape(resource, place, any_shape(rng, i % 4));
   }
   EXPECT_GT(taken, 200);
