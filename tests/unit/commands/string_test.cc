@@ -136,7 +136,11 @@ TEST(Strings, Numbers) {
       {"SET a 01", "+OK|"},
       {"INCR a", kNotInteger},
       {"INCRBYFLOAT b 3.0e3", "$4|3000|", "SET b 3000 KEEPTTL", "incrbyfloat b"},
+#if __LDBL_MANT_DIG__ == 64
       {"INCRBYFLOAT b 0.1", "$22|3000.10000000000000009|", "SET b 3000.10000000000000009 KEEPTTL"},
+#else  // long double has more digits on arm64
+      {"INCRBYFLOAT b 0.1", "$6|3000.1|", "SET b 3000.1 KEEPTTL"},
+#endif
       {"INCRBYFLOAT b -3000.1", "$1|0|"},
       {"SET b 10.50", "+OK|"},
       {"INCRBYFLOAT b 0.1", "$4|10.6|", "SET b 10.6 KEEPTTL"},
