@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "node/base/crc.h"
+#include "node/base/encoding.h"
 #include "node/base/words.h"
 #include "operator/model/releases.h"
 #include "operator/model/render.h"
@@ -31,13 +32,6 @@ config::LiveDirectives directives_where(const RedisClusterSpec& spec, bool resta
   return out;
 }
 
-// A node's refusal may quote any bytes, and a status must be UTF-8.
-std::string in_ascii(std::string text) {
-  std::ranges::replace_if(
-      text, [](char letter) { return letter < ' ' || letter > '~'; }, '?');
-  return text;
-}
-
 // A node knows best. Where none answers, the operator's own table of directives decides.
 std::optional<Trouble> obstacle_to(const SettingsStep& step, const config::LiveDirectives& wanted) {
   if (step.situation.lacks_room &&
@@ -54,8 +48,8 @@ std::optional<Trouble> obstacle_to(const SettingsStep& step, const config::LiveD
   if (judgement.kind == Judgement::Kind::kTaken) return std::nullopt;
   const bool is_named = wanted.contains(judgement.reason.substr(0, judgement.reason.find(':')));
   return Trouble{"ConfigInvalid", "NotTaken",
-                 in_ascii(fmt::format("spec.config{}{}. The nodes keep their present directives", is_named ? "." : ": ",
-                                      judgement.reason))};
+                 printable(fmt::format("spec.config{}{}. The nodes keep their present directives",
+                                       is_named ? "." : ": ", judgement.reason))};
 }
 
 void advance_directives(SettingsStep& step) {
