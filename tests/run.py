@@ -6,7 +6,8 @@ wait for clusters. Prints one line a test, the reports of the failures, and "N p
 
 Those of tests/e2e need a Kubernetes: they run only with --under e2e or a folder in it (./dev e2e run). Those of
 tests/system and tests/release need root, and run only with --under. Files that say
-RUNS_ALONE = True, since they break what others use, come last and one after the other.
+RUNS_ALONE = True, since they break what others use, come last and one after the other. A test that only missed a goal of
+time is measured once more after those, alone. The output has both figures, and the second one counts.
 """
 
 import argparse
@@ -23,7 +24,7 @@ import time
 import traceback
 import unittest
 
-from integration.lib import marks
+from integration.lib import goals, marks
 from tiers import causes, outcomes
 from tiers.outcomes import Outcome, within
 
@@ -39,11 +40,13 @@ class Result(unittest.TestResult):
         super().__init__()
         self._record = record
         self._cause = ""
+        self._only_slow = False
 
     def startTest(self, test):
         super().startTest(test)
         self._started = time.monotonic()
         self._bad = False
+        self._only_slow = True
         self._cause = ""
 
     def _note(self, outcome):
@@ -52,6 +55,7 @@ class Result(unittest.TestResult):
 
     def _report(self, test, error):
         self._bad = True
+        self._only_slow = self._only_slow and isinstance(error[1], goals.GoalMissed)
         if isinstance(test, unittest.TestCase):
             self._cause = self._cause or causes.of_exception(error[1])  # a later failure often follows from the first
         else:  # its name is like "setUpClass (folder.file.Class)"
@@ -81,6 +85,7 @@ class Result(unittest.TestResult):
     def addSkip(self, test, reason):
         super().addSkip(test, reason)
         self._bad = True
+        self._only_slow = False
         self._cause = f"skipped: {reason}"
         print(f"skipped  {test.id()}: {reason}", flush=True)
 
@@ -88,7 +93,7 @@ class Result(unittest.TestResult):
         super().stopTest(test)
         seconds = time.monotonic() - self._started
         print(f"{'FAILED' if self._bad else 'ok':8} {test.id()}  {seconds:.1f} s", flush=True)
-        self._note(Outcome(test.id(), not self._bad, seconds, self._cause))
+        self._note(Outcome(test.id(), not self._bad, seconds, self._cause, self._bad and self._only_slow))
 
 
 def module_name(path):
@@ -164,6 +169,7 @@ class Run:
         self._lock = threading.Lock()
         self._processes = []
         self.outcomes = []
+        self.measure_again = []  # files, each with the tests that were only slow
 
     def interrupt(self, *_):
         """The files that run clean up, and no other one starts."""
@@ -204,7 +210,13 @@ class Run:
         if not missing and not ended_well and all(outcome.passed for outcome in found):
             missing = [file.name]  # it failed after its last test
         found += [Outcome(name, passed=False, cause=file.cause) for name in missing]
+        slow = [outcome.name for outcome in found if outcome.only_slow and file not in self.measure_again]
+        found = [outcome for outcome in found if outcome.name not in slow]
         with self._lock:
+            if slow:
+                file.tests = slow
+                self.measure_again.append(file)
+                output += "".join(f"again    {name}  is measured once more, alone\n" for name in slow)
             self.outcomes += found
             print(output + "".join(f"FAILED   {name}  did not run to its end\n" for name in missing), end="", flush=True)
             if self._record:
@@ -261,6 +273,7 @@ def main():
         signal.signal(number, run.interrupt)
     run.all_of([file for file in files if not file.alone], arguments.jobs)
     run.all_of([file for file in files if file.alone], 1)
+    run.all_of(run.measure_again, 1)
     return run.report()
 
 

@@ -12,6 +12,7 @@ class Outcome:
     passed: bool
     seconds: float = 0.0
     cause: str = ""  # of a failure, in at most three lines
+    only_slow: bool = False  # it missed a goal of time, and nothing else failed
 
 
 def append(path: str | Path, outcomes: Iterable[Outcome]) -> None:

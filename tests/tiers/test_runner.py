@@ -63,6 +63,9 @@ class Some(unittest.TestCase):
     def test_goal(self):
         self.addCleanup(lambda: open("cleaned", "w").close())
         subprocess.run(["./probe", "goal"], check=True)
+        if os.path.exists("broken/once"):
+            os.remove("broken/once")
+            expect_in_time("it", 9, 1)
         expect_in_time("it", 2.5 if os.path.exists("broken/time") else 0.5, 1)
 """
 OTHER_TESTS = """import unittest
@@ -149,7 +152,7 @@ class Runner(unittest.TestCase):
             "    RuntimeError: no server",
             "python: some.test_other.Long.test_message",
             r'''    tests/some/test_other.py:7: expect_in_time("it", 9, 1, "many words\n" * 1000''',
-            "    AssertionError: it: 9.00 s (goal 1 s, allowed 3 s) many words many words man",
+            "    GoalMissed: it: 9.00 s (goal 1 s, allowed 3 s) many words many words many wo",
             ANY,
             "python: some.test_other.Unready.test_never",
             "    it did not run to its end"])
@@ -246,8 +249,13 @@ class Runner(unittest.TestCase):
         self.write("broken/time")
         self.run_with("deep")
         self.assertIn("it: 2.50 s (goal 1 s, allowed 3 s)", self.output)
-        self.assertEqual(self.run_with("all", status=1), sorted(QUICK + DEEP))
-        self.assertEqual(self.run_with("--failed", status=1), ["goal"])
+        self.assertEqual(self.run_with("all", status=1), sorted([*QUICK, *DEEP, "goal"]))
+        self.assertEqual(self.run_with("--failed", status=1), ["goal", "goal"])
+
+    def test_a_goal_that_was_missed_once_is_measured_again(self):
+        self.write("broken/once")
+        self.assertEqual(self.run_with("deep"), sorted([*DEEP, "goal"]))
+        self.assertRegex(self.output, r"(?s)it: 9.00 s.*measured once more.*it: 0.50 s")
 
     def test_wrong_options_are_refused_before_anything_runs(self):
         for words in (["--repeat", "3"], ["--repeat", "0", "x"], ["--failed", "deep"], ["--changed", "deeep"], ["--fast"]):

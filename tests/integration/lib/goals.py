@@ -8,6 +8,10 @@ from .marks import FULL_LENGTH
 FACTOR = 1 if FULL_LENGTH else 3
 
 
+class GoalMissed(AssertionError):
+    """tests/run.py measures a test once more, alone, when this was its only failure."""
+
+
 def allowed(goal):
     """The seconds that this run accepts."""
     return goal * FACTOR
@@ -18,4 +22,4 @@ def expect_in_time(what, seconds, goal, detail=""):
     figure = f"{what}: {seconds:.2f} s (goal {goal:g} s, allowed {allowed(goal):g} s)"
     print(f"figure   {figure}", flush=True)
     if seconds >= allowed(goal):
-        raise AssertionError(f"{figure} {detail}".rstrip())
+        raise GoalMissed(f"{figure} {detail}".rstrip())
