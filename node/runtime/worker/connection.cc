@@ -46,16 +46,24 @@ void Connection::read_input() {
       !home_.memory_gate().reads_little()) [[unlikely]] {
     return read_long_requests();
   }
-  do {
+  for (bool more = !sends_little_ || !read_little(); more; more = stream_.has_buffered_input()) {
     const bool big = parser_.wanted() > query_.size() + kBigArgument && parser_.wanted() <= admitted_;
     const bool little = home_.memory_gate().reads_little() && admitted_ == 0 && !skipping_;
     const size_t room = big ? parser_.wanted() - query_.size() : little ? kSmallRead : kReadChunk;
     char* into = query_.reserve(room);
     // The buffer of a big argument may have room for a great many commands behind it.
     if (!read_once(into, big || little ? room : std::min(query_.spare(), kMostRead))) break;
-  } while (stream_.has_buffered_input());
+  }
   if (closing_ || input_ended_) return;
   if (!home_.read_ahead().gather(*this)) process();
+}
+
+bool Connection::read_little() {
+  if (query_.empty()) {
+    if (!read_once(query_.reserve(kFirstRead), kFirstRead) || query_.size() < kFirstRead) return true;
+  }
+  sends_little_ = false;
+  return false;
 }
 
 // Long values are copied twice, from the kernel and into the store. With one buffer for all connections, the bytes stay

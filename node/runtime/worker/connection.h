@@ -72,6 +72,8 @@ class Connection final : public EventHandler, public commands::Session {
   static constexpr uint64_t kMostRoutedBulk = uint64_t{4} << 30;
   static constexpr uint32_t kFirstWindow = 32;
   static constexpr size_t kReadChunk = 16 * 1024;
+  // A connection reads so little until one read fills it. Most connections of a pool never send more at once.
+  static constexpr size_t kFirstRead = 1024;
   // A larger argument is read straight to its full size.
   static constexpr size_t kBigArgument = 32 * 1024;
   // Read at a time while writers wait for memory.
@@ -254,6 +256,8 @@ class Connection final : public EventHandler, public commands::Session {
 
  private:
   void read_input();
+  // False: more input may wait.
+  bool read_little();
   void read_long_requests();
   void consume_request(size_t bytes, size_t arguments);
   // False: nothing came, or the connection has ended.
@@ -298,6 +302,7 @@ class Connection final : public EventHandler, public commands::Session {
   Ahead* ahead_ = nullptr;  // what look_ahead() found, until the next look at the buffer
 
   bool sends_long_values_ = false;  // by its last request
+  bool sends_little_ = true;        // no read has filled its buffer
 
   size_t admitted_ = 0;  // the request that is arriving may grow to this size
   MemoryPromise request_room_;
