@@ -72,7 +72,8 @@ Result<std::string> boot_id() {
 Result<ProcessIdentity> identity_of(pid_t pid) {
   auto boot = boot_id();
   if (!boot) return std::unexpected(boot.error());
-  const auto text = read_file(fmt::format("/proc/{}/stat", pid));
+  // The main thread's file has the same values. qemu-user makes up a process's own /proc/PID/stat, but not this one.
+  const auto text = read_file(fmt::format("/proc/{0}/task/{0}/stat", pid));
   if (!text) return std::unexpected(text.error());
   const auto stat = parse_proc_stat(*text);
   if (!stat) return fail(fmt::format("/proc/{}/stat: not understood", pid));

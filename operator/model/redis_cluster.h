@@ -93,7 +93,7 @@ std::string_view to_string(PullPolicy policy);
 enum class UpdateStrategy { kRollingUpdate, kOnDelete };
 std::string_view to_string(UpdateStrategy strategy);
 
-// What a division of the slots evens out.
+// The measure that a division of the slots evens out.
 enum class BalanceBy { kSlots, kMemory };
 std::string_view to_string(BalanceBy measure);
 

@@ -1,4 +1,4 @@
-// What a connection does after its client has closed the socket, or the sending half of it. A node that stops treats
+// The end of a connection, after its client has closed the socket, or the sending half of it. A node that stops treats
 // all its connections so.
 //
 // Every complete command that arrived still runs. Replies leave while the socket takes them, and are discarded after

@@ -243,13 +243,14 @@ void SimNodes::vote(SimNode& replica) {
 }
 
 // What the votes see to: an epoch that nobody else has.
-ConfigEpoch SimNodes::new_epoch() const {
-  uint64_t newest = 0;
+ConfigEpoch SimNodes::new_epoch() {
+  uint64_t newest = last_epoch_;
   for (const auto& [place, node] : nodes_) {
     newest = std::max(newest, node.state.config_epoch.value);
     for (const auto& [id, peer] : node.state.peers) newest = std::max(newest, peer.config_epoch.value);
   }
-  return ConfigEpoch(newest + 1);
+  last_epoch_ = newest + 1;
+  return ConfigEpoch(last_epoch_);
 }
 
 void SimNodes::promote(SimNode& replica, NodeId old_primary) {

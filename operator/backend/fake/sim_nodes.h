@@ -120,7 +120,7 @@ class SimNodes {
   void give(SimNode& source, SimNode& target, const SlotSet& slots);
   void tell_replicas(const SimNode& primary, const SimNode& peer);
   bool takes_part_in_migration(const NodeId& id) const;
-  ConfigEpoch new_epoch() const;
+  ConfigEpoch new_epoch();
   bool can_decide(const SimNode& node) const;
   bool majority_alive(const SimNode& node) const;
   PeerView introduce_as(const SimNode& node) const;
@@ -128,6 +128,7 @@ class SimNodes {
   const SimNode* running(const NodeId& id) const;
 
   Rng rng_;
+  uint64_t last_epoch_ = 0;  // voters remember an epoch whose winner is down
   std::map<InstanceId, SimNode> nodes_;
   uint64_t slots_moved_ = 0;
 };

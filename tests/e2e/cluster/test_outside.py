@@ -1,9 +1,14 @@
 """Client libraries outside the pods' network, over TLS and as a RedisUser, through a planned failover and a scale-out."""
 
+import concurrent.futures
+import contextlib
+import itertools
 import json
 import os
 import subprocess
 import tempfile
+import threading
+from collections.abc import Iterator
 from pathlib import Path
 
 from compat.clients.programs import PROGRAMS
@@ -43,13 +48,32 @@ class Outside(ClusterCase):
         host, port = self.status()["live"]["listeners"][name].split(":")
         return host, int(port)
 
-    def redis_cli(self, listener: str, *options: str) -> None:
+    @contextlib.contextmanager
+    def redis_cli(self, listener: str, *options: str) -> Iterator[None]:
+        """One redis-cli counts in keys of all shards meanwhile. Each reply must be the next number."""
         host, port = self.listener(listener)
         cli = self.start("redis-cli", "-h", host, "-p", str(port), "--tls", "--cacert", str(self.authority), "--user", "app",
                          *options)
-        output, _ = cli.communicate("".join(f"SET cli:{number} 1\n" for number in range(20)), timeout=60)
-        self.assertEqual([line for line in output.splitlines() if not line.startswith("-> Redirected")], ["OK"] * 20)
-        self.assertNotRegex(output, r"located at \d")
+        done = threading.Event()
+
+        def count() -> None:
+            assert cli.stdin and cli.stdout
+            for number in itertools.count():
+                print(f"INCR {listener}:{number % 20}", file=cli.stdin, flush=True)
+                while (line := cli.stdout.readline()).startswith("-> Redirected"):
+                    self.assertIn(DOMAIN, line)
+                self.assertEqual(line, f"{number // 20 + 1}\n")
+                if done.wait(0.05) and number >= 20:
+                    return
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            counting = pool.submit(count)
+            try:
+                yield
+                done.set()
+                counting.result(60)
+            finally:
+                cli.kill()
 
     def test_a_failover_and_a_scale_out(self) -> None:
         self.make(primaries=2, tls={}, listeners=LISTENERS)
@@ -70,7 +94,7 @@ class Outside(ClusterCase):
             self.assertEqual(first, "ready\n", name + (program.stdout.read() if first != "ready\n" else ""))
         loads = [kind(self.kubernetes, None, host, self.dial, 2, port)
                  for kind, (host, port) in ((Load, self.listener("plain")), (ClusterLoad, self.listener("direct")))]
-        with loads[0], loads[1]:
+        with loads[0], loads[1], self.redis_cli("plain"), self.redis_cli("direct", "-c"):
             heir = self.node("replica")["metadata"]["name"]
             self.assertEqual(plugin(self, "failover", heir), f"{heir} is the primary now\n")
             self.scale(3)
@@ -88,5 +112,3 @@ class Outside(ClusterCase):
             self.assertEqual((result["lost"], result["wrong"], result["written"] > 100), (0, 0, True), name)
             # A program also counts its own timeouts, which a busy machine causes.
             self.assertTrue(result["errors"] == 0 or not FULL_LENGTH, name)
-        self.redis_cli("plain")
-        self.redis_cli("direct", "-c")

@@ -50,8 +50,10 @@ class Mishaps {
 
  private:
   RedisCluster first_spec() {
-    RedisCluster cluster = cluster_of(static_cast<int>(1 + rng_.below(3)), static_cast<int>(rng_.below(3)),
-                                      claims_ ? PersistenceMode::kLog : PersistenceMode::kNone);
+    // One draw a statement: the order in which arguments are evaluated differs between architectures.
+    const auto primaries = static_cast<int>(1 + rng_.below(3));
+    const auto replicas = static_cast<int>(rng_.below(3));
+    RedisCluster cluster = cluster_of(primaries, replicas, claims_ ? PersistenceMode::kLog : PersistenceMode::kNone);
     cluster.spec.allow_pause = rng_.below(2) == 0;
     cluster.spec.placement.spread = true;
     return cluster;
