@@ -21,6 +21,11 @@ std::optional<T> parse_number(std::string_view text) {
   return value;
 }
 
+// The main thread's file has the process's values. qemu-user makes up a process's own /proc/PID/stat, but not this one.
+std::string stat_path(pid_t pid) {
+  return fmt::format("/proc/{0}/task/{0}/stat", pid);
+}
+
 // The n-th of the fields separated by single blanks; empty when there are fewer.
 std::string_view field(std::string_view text, size_t n) {
   for (; n > 0; --n) {
@@ -72,8 +77,7 @@ Result<std::string> boot_id() {
 Result<ProcessIdentity> identity_of(pid_t pid) {
   auto boot = boot_id();
   if (!boot) return std::unexpected(boot.error());
-  // The main thread's file has the same values. qemu-user makes up a process's own /proc/PID/stat, but not this one.
-  const auto text = read_file(fmt::format("/proc/{0}/task/{0}/stat", pid));
+  const auto text = read_file(stat_path(pid));
   if (!text) return std::unexpected(text.error());
   const auto stat = parse_proc_stat(*text);
   if (!stat) return fail(fmt::format("/proc/{}/stat: not understood", pid));
@@ -90,7 +94,7 @@ Presence presence_of(const ProcessIdentity& process) {
   const auto boot = boot_id();
   if (!boot) return Presence::kUnknown;
   if (*boot != process.boot_id) return Presence::kGone;
-  const Fd fd(::open(fmt::format("/proc/{}/stat", process.pid).c_str(), O_RDONLY | O_CLOEXEC));
+  const Fd fd(::open(stat_path(process.pid).c_str(), O_RDONLY | O_CLOEXEC));
   if (fd.get() < 0) return errno == ENOENT || errno == ESRCH ? Presence::kGone : Presence::kUnknown;
   char text[4096];  // more than the kernel writes, in one read
   ssize_t n = 0;
