@@ -11,7 +11,8 @@ RUN ./dev deps build \
 
 FROM ${BASE}
 ARG PACKAGES="libgrpc++1.51 libprotobuf32 libprometheus-cpp-core1.0 libcpprest2.10 \
-      libfmt9 libspdlog1.10 libyaml-cpp0.7 libre2-9 liblzf1 libssl3 liblua5.1-0 lua-bitop redis-tools"
+      libfmt9 libspdlog1.10 libyaml-cpp0.7 libre2-9 liblzf1 libssl3 liblua5.1-0 lua-bitop redis-tools \
+      libcurl4 ca-certificates"
 RUN apt-get update -q \
  && apt-get install -y -q --no-install-recommends ${PACKAGES} \
  && rm -rf /var/lib/apt/lists/*

@@ -66,6 +66,7 @@ struct StatusFacts {
   std::string persistence_error;
   std::string sync_error;
   std::string live_settings;  // their digest; empty: none
+  std::string_view intake;    // as NodeStatus.intake
   std::vector<std::string_view> cross_slot_commands;
   MigrationFacts migration;  // the one that runs, or the last one
 };

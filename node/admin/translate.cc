@@ -169,6 +169,7 @@ void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* o
   memory->mutable_slot_bytes()->Add(facts.slot_bytes.begin(), facts.slot_bytes.end());
   out->set_foreign_keys(facts.foreign_keys);
   out->set_live_settings(facts.live_settings);
+  out->set_intake(std::string(facts.intake));
   out->set_zone(facts.view->self().zone);
   out->set_persistence(std::string(facts.persistence));
   for (const char* name : kCapabilities) out->add_capabilities(name);

@@ -79,6 +79,7 @@ class AdminBridge final : public admin::AdminHost {
     facts.sync_error = replication.sync_error;
     facts.cross_slot_commands = cross_slot_commands(node_);
     if (const auto live = node_.state().config()->live) facts.live_settings = config::digest_of(*live);
+    facts.intake = node_.state().intake.condition(node_.state().config()->await_data);
     facts.draining = node_.state().shutdown.is_requested();
     return facts;
   }

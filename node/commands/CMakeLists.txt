@@ -1,6 +1,6 @@
 guccho_library(guccho_commands
   SOURCES acl.cc arguments.cc bitfield.cc bitmap.cc client.cc client_tracking.cc cluster.cc cluster_slots.cc
-          cluster_moves.cc
+          cluster_moves.cc cluster_transfer.cc intake.cc
           cluster_views.cc cluster_router.cc connection.cc context.cc databases.cc debug.cc dump.cc
           expire.cc function.cc generic.cc geo.cc
           geo_arguments.cc geo_search.cc geohash.cc hash.cc hash_expire.cc hash_fields.cc

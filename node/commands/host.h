@@ -38,6 +38,8 @@ class BusyScripts;
 
 namespace guccho::commands {
 
+class Intake;
+
 struct alignas(uint64_t) ShutdownOptions {  // kept in an atomic
   bool save = false;
   bool nosave = false;
@@ -265,6 +267,10 @@ class ClientsHost {
   // CLIENT PAUSE: commands (only writes unless `all`) of clients wait until then; a past time ends it.
   virtual void pause_clients(UnixMillis until, bool all) = 0;
   virtual void unpause_clients() = 0;
+  // kExclusive only: writes wait until this client releases them, or the time is up. False: another client holds them.
+  virtual bool hold_for_backup(uint64_t client_id, Millis longest) = 0;
+  // kExclusive only. False: the client's hold had ended already.
+  virtual bool release_for_backup(uint64_t client_id) = 0;
   // CLIENT UNBLOCK: false when the client is not blocked.
   virtual bool unblock(uint64_t client_id, bool with_error) = 0;
 };
@@ -382,6 +388,7 @@ struct Host {
   scripting::ScriptCache& scripts;
   scripting::Catalog& functions;  // changed in kExclusive only
   scripting::BusyScripts& busy_scripts;
+  Intake& intake;
 };
 
 }  // namespace guccho::commands

@@ -39,8 +39,8 @@ constexpr ScopeRow kScopes[] = {
      "client|reply client|setinfo client|setname client|tracking client|trackinginfo discard echo hello multi ping "
      "punsubscribe quit readonly readwrite reset select sunsubscribe unsubscribe unwatch"},
     {Scope::kNode, "About the node", "The node that the client is connected to answers for itself.",
-     "acl client command commandlog config debug failover function latency lolwut memory module monitor object "
-     "pfselftest pubsub|help replconf replicaof role script shutdown slaveof slowlog time xgroup xinfo"},
+     "acl client cluster|intake command commandlog config debug failover function latency lolwut memory module monitor "
+     "object pfselftest pubsub|help replconf replicaof role script shutdown slaveof slowlog time xgroup xinfo"},
     {Scope::kRefused, "Refused", "Use the cluster port.", "cluster clusterscan migrate"},
 };
 

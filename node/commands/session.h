@@ -138,7 +138,9 @@ struct Session {
   // The source of a move (CLUSTER IMPORTSLOTS OPEN). It writes to the slots that arrive, and to no others. Its writes
   // are applied as those of a primary are on a replica, and its node has applied the limits and rights of clients.
   bool importing = false;
-  bool is_trusted() const { return trusted_router || importing; }
+  // A restore or an import (CLUSTER INTAKE ATTACH). Its commands run as a primary's, while the mark has this run.
+  uint64_t intake_run = 0;
+  bool is_trusted() const { return trusted_router || importing || intake_run != 0; }
   Database db;
   uint32_t receipt = 0;  // what the log says when its blocking command takes an element; 0: nothing
   bool close_after_reply = false;

@@ -239,6 +239,7 @@ struct Config {
   Seconds repl_backlog_ttl{3600};
   Seconds repl_timeout{60};
   bool repl_assume_field_expiry = false;
+  bool await_data = false;
   Seconds repl_ping_replica_period{10};
   Seconds repl_diskless_sync_delay{5};
   uint32_t repl_diskless_sync_max_replicas = 0;

@@ -472,6 +472,7 @@ constexpr Directive kDirectives[] = {
                                           "authority that signs the operator's certificate (PEM)"),
     text<&Config::live_settings_file>("live-settings-file", kImmutable,
                                       "directives, users and certificates that an operator changes; read last"),
+    yes_no<&Config::await_data>("await-data", kPlain, "keys are served only while a restore or an import vouches for them"),
     number<&Config::metrics_port>("metrics-port", kImmutable, 0, kPort, "Prometheus endpoint; 0: off; usually 9121"),
     number<&Config::health_port>("health-port", kImmutable, 0, kPort, "health endpoint; 0: off; usually 9122"),
 };

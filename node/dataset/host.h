@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "node/base/intake_mark.h"
 #include "node/base/result.h"
 #include "node/commands/command.h"
 #include "node/commands/session.h"
@@ -67,6 +68,7 @@ class Host {
   // The primary's stream says that a blocked command took an element (runtime/worker/receipts.h).
   virtual void note_receipt(std::string_view text) = 0;
   virtual uint64_t key_count() const = 0;
+  virtual IntakeMark intake_mark() const = 0;
   // The function libraries as RDB records.
   virtual std::string function_records() = 0;
   virtual SnapshotQueue& snapshots() = 0;
@@ -81,9 +83,10 @@ class Host {
 
   // ---- inside the exclusive section ----
 
-  // Erases all keys and function libraries.
+  // Erases all keys and function libraries, and the intake mark.
   virtual void clear_data() = 0;
   virtual Status load_library(std::string_view code) = 0;
+  virtual void set_intake_mark(const IntakeMark& mark) = 0;
 };
 
 }  // namespace guccho::dataset

@@ -102,6 +102,10 @@ class TargetReader final : public FileReader {
   }
   Status select(uint64_t database) override { return target_.select(database); }
   Status function(std::string_view code) override { return target_.library(code); }
+  Status aux(std::string_view name, std::string_view value) override {
+    if (name == kIntakeField) target_.intake_mark(IntakeMark::read(value));
+    return {};
+  }
   Status make_room(uint64_t bytes) override { return target_.make_room(bytes); }
   Status pace() {
     unpaced_ = 0;
@@ -126,6 +130,10 @@ class SectionReader final : public FileReader {
   }
   Status select(uint64_t database) override { return select_database(db_, database, node_.database_count()); }
   Status function(std::string_view code) override { return node_.load_library(code); }
+  Status aux(std::string_view name, std::string_view value) override {
+    if (name == kIntakeField) node_.set_intake_mark(IntakeMark::read(value));
+    return {};
+  }
 
   // Clients wait while the old data is freed here. So a load of little data leaves that to the workers' later turns.
   Status make_room(uint64_t bytes) override {

@@ -39,6 +39,10 @@ Status Loader::library(std::string_view code) {
   return loaded;
 }
 
+void Loader::intake_mark(const IntakeMark& mark) {
+  node_.run_exclusively([&] { node_.set_intake_mark(mark); });
+}
+
 // A worker copies a batch into its keyspace before it frees the batch, so the copy must fit.
 Status Loader::pace() {
   if (Status s = make_room(dealer_.filling_bytes()); !s) return s;

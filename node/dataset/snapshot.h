@@ -28,6 +28,7 @@ struct Summary {
   uint64_t expiring_keys = 0;
   uint64_t used_memory = 0;
   bool timed_fields = false;  // hashes have fields that expire
+  IntakeMark intake = {};
 };
 
 // The fields by which a server that loads the RDB can continue replication.

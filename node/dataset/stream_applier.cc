@@ -84,7 +84,7 @@ bool StreamApplier::is_to_be_applied(Command& command, std::span<const std::stri
     return false;
   }
   if (spec->name == "ping") {
-    if (args.size() == 2) node_.note_receipt(args[1]);
+    if (args.size() == 2) take_note(args[1]);
     return false;
   }
   // The others may need a connection. Redis 6 also replicates SCRIPT LOAD.
@@ -92,6 +92,13 @@ bool StreamApplier::is_to_be_applied(Command& command, std::span<const std::stri
                           spec->has(commands::kMayReplicate) ||
                           (spec->has(commands::kWrite) && spec->name != "migrate");
   return about_data || refuse("no server replicates this command");
+}
+
+// A mark vouches for the writes before it, so those are applied first.
+void StreamApplier::take_note(std::string_view text) {
+  if (!text.starts_with(kIntakePing)) return node_.note_receipt(text);
+  apply_in_section();
+  in_section([&] { node_.set_intake_mark(IntakeMark::read(text.substr(kIntakePing.size()))); });
 }
 
 void StreamApplier::find_place(Command& command, std::span<const std::string_view> args) {

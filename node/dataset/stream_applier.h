@@ -73,6 +73,7 @@ class StreamApplier {
   void apply_transaction();
   bool refuse(uint64_t position, std::string_view command, std::string_view why);
   void select(uint64_t position, std::string_view number);
+  void take_note(std::string_view text);
   void find_place(Command& command, std::span<const std::string_view> args);
   Batch& batch_for(const Command& command, bool needs_section);
   void pass_on_if_full(const Batch& batch);

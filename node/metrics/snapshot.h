@@ -219,6 +219,9 @@ struct ClusterPart {
   uint64_t slots_migrating = 0;
   uint64_t slots_importing = 0;
   bool awaiting_data = false;  // see cluster::DownReason::kAwaitingTakeover
+  bool intake_partial = false;
+  bool intake_marked = false;
+  double follow_lag_seconds = 0;
 };
 
 // Rates over the last 1.6 s; see rate.h.

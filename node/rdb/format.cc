@@ -34,6 +34,10 @@ constexpr std::array kTypes = {
     TypeInfo{23, "hash with field expiry as listpack (pre-release)", Shape::kUnsupported},
     TypeInfo{24, "hash with field expiry", Shape::kTimedPairs},
     TypeInfo{25, "hash with field expiry as listpack", Shape::kTimedString},
+    TypeInfo{26, "stream (fourth form)", Shape::kStream},
+    TypeInfo{27, "stream (fifth form)", Shape::kStream},
+    TypeInfo{28, "array", Shape::kUnsupported},
+    TypeInfo{243, "a module's metadata of a key", Shape::kUnsupported},
 };
 
 constexpr TypeInfo kValkeyHash{22, "hash with field expiry", Shape::kTriples};

@@ -12,6 +12,9 @@
 // as u64 little-endian. In type 24 each pair has a length in front: 0 without expiry, else 1 + its distance from the
 // earliest. In type 25 the listpack has triples of field, value and expiry (0: none), the earliest first, none last.
 //
+// Redis 8.6 has version 13, and 8.8 version 14. They add two forms of streams (stream_reader.h). Their arrays (type 28)
+// and their modules' metadata of keys (opcode 243) are refused.
+//
 // Valkey 9 has version 80 ("VALKEY080"), which is version 11 and two more records. Type 22 is such a hash: a count,
 // then field, value and expiry (i64 little-endian, -1: none). Opcode 243 is an import of slots that is under way: its
 // name, a count, and the first and last slot of as many ranges.
@@ -25,7 +28,7 @@ namespace guccho::rdb {
 inline constexpr int kWrittenVersion = 10;
 // Written when hashes with fields that expire are among the data, which redis-server reads from 7.4 (version 12) on.
 inline constexpr int kTimedFieldsVersion = 12;
-inline constexpr int kNewestReadVersion = 12;
+inline constexpr int kNewestReadVersion = 14;
 inline constexpr int kValkeyFormatVersion = 80;
 
 constexpr bool can_read_version(uint64_t version) {
@@ -77,6 +80,8 @@ enum class ValueType : uint8_t {
   kHashTimedValkey = 22,
   kHashTimed = 24,
   kHashTimedListpack = 25,
+  kStream4 = 26,
+  kStream5 = 27,
 };
 
 // How the bytes of a value follow its key.

@@ -1,6 +1,6 @@
 // Reading RDB: a push parser. Bytes go in as they arrive, records come out; nothing is ever read twice.
 //
-// Reads versions 1 to 12. Input is untrusted: every length is checked against what is there or a stated limit before
+// Reads versions 1 to 14. Input is untrusted: every length is checked against what is there or a stated limit before
 // memory is taken, and an error names the offset in the stream.
 #pragma once
 

@@ -62,7 +62,7 @@ Status StreamReader::read(Input& in) {
       const uint64_t count = in.length();
       if (!in.whole()) return {};
       consumers_left_ = count;
-      return count > 0 ? go_to(Part::kConsumer) : end_group();
+      return count > 0 ? go_to(Part::kConsumer) : end_consumers();
     }
     case Part::kConsumer:
       return read_consumer(in);
@@ -72,6 +72,16 @@ Status StreamReader::read(Input& in) {
       image_.groups.back().consumers.back().pending.push_back(id_of(id));
       return --owned_left_ > 0 ? go_to(Part::kOwned) : end_consumer();
     }
+    case Part::kReleased: {
+      const uint64_t count = in.length();
+      if (!in.whole()) return {};
+      return count == 0 ? end_group() : fail("a stream with entries that XNACK released is not supported");
+    }
+    case Part::kProducerCount:
+    case Part::kProducer:
+    case Part::kProduced:
+    case Part::kProducerNumbers:
+      return read_producers(in);
     case Part::kDone:
       break;
   }
@@ -83,7 +93,7 @@ store::StreamImage StreamReader::take_part() {
   image_.has_history = has_history_;
   image_.has_numbers = false;
   bytes_ = 0;
-  if (part_ <= Part::kGroup) return part;
+  if (part_ <= Part::kGroup || part_ >= Part::kProducerCount) return part;
   store::StreamImage::Group& open = part.groups.back();
   store::StreamImage::Group& rest = image_.groups.emplace_back();
   rest.name = open.name;
@@ -128,7 +138,7 @@ Status StreamReader::read_numbers(Input& in) {
   image_.entries_added = added;
   groups_left_ = groups;
   if (Status status = checked(check_.numbers(image_)); !status) return status;
-  return go_to(groups > 0 ? Part::kGroup : Part::kDone);
+  return groups > 0 ? go_to(Part::kGroup) : end_groups();
 }
 
 Status StreamReader::read_group(Input& in) {
@@ -166,7 +176,21 @@ Status StreamReader::end_group() {
   std::vector<std::string_view> names;
   for (const store::StreamImage::Group& group : image_.groups) names.push_back(group.name);
   if (!store::StreamCheck::distinct(std::move(names))) return fail("a stream with a group twice");
-  return go_to(Part::kDone);
+  return end_groups();
+}
+
+Status StreamReader::read_producers(Input& in) {
+  const bool has_name = part_ == Part::kProducer || part_ == Part::kProduced;
+  if (has_name) in.string();
+  if (part_ != Part::kProducer) read_id(in);  // or two other lengths
+  const uint64_t count = part_ == Part::kProducerCount || part_ == Part::kProducer ? in.length() : 0;
+  if (!in.whole()) return {};
+  if (part_ == Part::kProducerNumbers) return go_to(Part::kDone);
+  if (part_ == Part::kProducerCount) producers_left_ = count;
+  if (part_ == Part::kProducer) --producers_left_;
+  if (has_name) produced_left_ = part_ == Part::kProducer ? count : produced_left_ - 1;
+  part_ = produced_left_ > 0 ? Part::kProduced : producers_left_ > 0 ? Part::kProducer : Part::kProducerNumbers;
+  return {};
 }
 
 }  // namespace guccho::rdb

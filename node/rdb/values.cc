@@ -217,6 +217,8 @@ Result<Value> value_of(const TypeInfo& type, ValueParts& parts) {
     case ValueType::kStream:
     case ValueType::kStream2:
     case ValueType::kStream3:
+    case ValueType::kStream4:
+    case ValueType::kStream5:
       break;  // see stream_reader.h
   }
   return fail(fmt::format("type {} ({}) has no decoder", type.type, type.name));

@@ -41,8 +41,9 @@ ReplicaFeed::~ReplicaFeed() {
 
 void ReplicaFeed::fail(const std::string& why) {
   if (dead) return;
-  log::warning("Connection with replica {}:{} lost: {}", ip, hello.listening_port, why);
   dead = true;
+  if (hello.rdb_only && state == State::kSent) return;
+  log::warning("Connection with replica {}:{} lost: {}", ip, hello.listening_port, why);
 }
 
 void ReplicaFeed::on_events(uint32_t events) {

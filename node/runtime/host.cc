@@ -84,6 +84,15 @@ Status Host::load_library(std::string_view code) {
 void Host::clear_data() {
   state_.workers.flush_all();
   state_.functions.flush();
+  state_.intake.set_mark({});
+}
+
+IntakeMark Host::intake_mark() const {
+  return state_.intake.mark();
+}
+
+void Host::set_intake_mark(const IntakeMark& mark) {
+  state_.intake.set_mark(mark);
 }
 
 void Host::replication_id_changed(const std::string& id) {

@@ -73,6 +73,8 @@ class Host final : public migration::Host, public replication::Host, public pers
   std::string function_records() override;
   Status load_library(std::string_view code) override;
   void clear_data() override;
+  IntakeMark intake_mark() const override;
+  void set_intake_mark(const IntakeMark& mark) override;
   void replication_id_changed(const std::string& id) override;
   void aof_advanced() override;
   bool must_pause_stream() const override;

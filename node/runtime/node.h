@@ -147,7 +147,8 @@ class Node final : public WorkerHost, private commands::SystemHost {
                                  .command_logs = state_.command_logs,
                                  .scripts = state_.scripts,
                                  .functions = state_.functions,
-                                 .busy_scripts = state_.busy_scripts};
+                                 .busy_scripts = state_.busy_scripts,
+                                 .intake = state_.intake};
 };
 
 }  // namespace guccho::runtime

@@ -44,6 +44,19 @@ void Sessions::pause_clients(UnixMillis until, bool all) {
 
 void Sessions::unpause_clients() {
   state_.pauses.unpause_by_command();
+  wake_paused();
+}
+
+bool Sessions::hold_for_backup(uint64_t client_id, Millis longest) {
+  return state_.pauses.hold_for_backup(client_id, wall_now(), longest);
+}
+
+bool Sessions::release_for_backup(uint64_t client_id) {
+  wake_paused();
+  return state_.pauses.release_for_backup(client_id, wall_now());
+}
+
+void Sessions::wake_paused() {
   for (auto& w : state_.workers.all()) {
     w->post([&worker = *w] {
       if (!worker.serves_busy()) worker.held().release_paused();  // else its timer does, after the script

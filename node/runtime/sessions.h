@@ -19,9 +19,13 @@ class Sessions final : public commands::ClientsHost {
   void close_session(commands::Session& session, bool after_reply) override;
   void pause_clients(UnixMillis until, bool all) override;
   void unpause_clients() override;
+  bool hold_for_backup(uint64_t client_id, Millis longest) override;
+  bool release_for_backup(uint64_t client_id) override;
   bool unblock(uint64_t client_id, bool with_error) override;
 
  private:
+  void wake_paused();
+
   Node& node_;
   NodeState& state_;
   std::vector<commands::Session> link_sessions_;  // what for_each_session() last showed of replication's links

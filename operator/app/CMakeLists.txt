@@ -8,10 +8,12 @@ guccho_library(guccho_operator_app
   SOURCES
     commands.cc down.cc in_cluster.cc look.cc operator_metrics.cc options.cc run.cc screen.cc state_path.cc
     status_json.cc table.cc up.cc
-    kubectl.cc live_table.cc metrics_table.cc plugin.cc resource_file.cc terminal.cc
+    kubectl.cc live_table.cc metrics_table.cc plugin.cc resource_file.cc terminal.cc transfer_options.cc
   DEPS guccho_operator_engine guccho_operator_plan guccho_operator_local guccho_operator_kubernetes guccho_operator_nodes
        guccho_prometheus CLI11::CLI11 nlohmann_json::nlohmann_json)
-guccho_executable(guccho SOURCES guccho.cc DEPS guccho_operator_app)
+guccho_executable(guccho
+  SOURCES guccho.cc transfer_commands.cc transfer_screen.cc transfer_servers.cc
+  DEPS guccho_operator_app guccho_transfer)
 # kubectl finds its plugins by their names.
 add_custom_command(TARGET guccho POST_BUILD
   COMMAND ${CMAKE_COMMAND} -E create_symlink guccho $<TARGET_FILE_DIR:guccho>/kubectl-guccho)

@@ -8,6 +8,7 @@
 
 #include "node/base/spelling.h"
 #include "node/base/version.h"
+#include "operator/app/transfer_options.h"
 
 namespace guccho::ops::app {
 namespace {
@@ -20,11 +21,6 @@ constexpr const char* kFooter =
 
 std::string version_of(std::string_view program) {
   return fmt::format("{} {}", program, release_version());
-}
-
-void add_where(CLI::App& command, Where& where) {
-  auto* state = command.add_option("--state", where.state, "directory of the cluster's state")->type_name("DIR");
-  command.add_option("--name", where.name, "name of the cluster")->type_name("NAME")->excludes(state);
 }
 
 void add_up(CLI::App& command, Up& up) {
@@ -67,7 +63,9 @@ std::string unknown_word(const CLI::App& app) {
   const std::vector<std::string> left = app.remaining(true);
   if (left.empty()) return "";
   const std::string& word = left.front();
-  const CLI::App& command = app.get_subcommands().empty() ? app : *app.get_subcommands().front();
+  const CLI::App* deepest = &app;
+  while (!deepest->get_subcommands().empty()) deepest = deepest->get_subcommands().front();
+  const CLI::App& command = *deepest;
   std::vector<std::string> known;
   for (const CLI::App* sub : command.get_subcommands({})) known.push_back(sub->get_name());
   for (const CLI::Option* option : command.get_options()) known.push_back(option->get_name());
@@ -103,6 +101,8 @@ struct Values {
   Rebalance rebalance;
   Kill kill;
   Down down;
+  std::optional<Transfer::Verb> verb;
+  Transfer transfer;
 };
 
 void add_commands(CLI::App& app, Values& values) {
@@ -145,9 +145,11 @@ void add_commands(CLI::App& app, Values& values) {
   down->add_flag("-y,--yes", values.down.yes, "do not ask");
 
   app.add_subcommand("list", "the clusters of this user");
+  add_transfer_commands(app, values.transfer, values.verb);
 }
 
 Command chosen(const CLI::App& app, const Values& values) {
+  if (values.verb) return transfer_of(*values.verb, values.transfer);
   if (app.got_subcommand("up")) return values.up;
   if (app.got_subcommand("status")) return values.status;
   if (app.got_subcommand("plan")) return values.plan;
@@ -187,11 +189,16 @@ Command parse_plugin(int argc, const char* const* argv) {
 
 }  // namespace
 
+void add_where(CLI::App& command, Where& where) {
+  auto* state = command.add_option("--state", where.state, "directory of the cluster's state")->type_name("DIR");
+  command.add_option("--name", where.name, "name of the cluster")->type_name("NAME")->excludes(state);
+}
+
 Command parse_guccho(int argc, const char* const* argv) {
   const std::string_view path = argc > 0 ? argv[0] : "guccho";
   if (path.substr(path.rfind('/') + 1) == "kubectl-guccho") return parse_plugin(argc, argv);
   const std::string name = "guccho";
-  CLI::App app("Runs Redis-compatible clusters of guccho-node processes on this machine.", name);
+  CLI::App app("Runs Redis-compatible clusters of guccho-node processes on this machine. Backs clusters up,\nrestores them, and imports from Redis or Valkey, wherever they run.", name);
   app.set_version_flag("--version", version_of(name));
   app.footer(kFooter);
   app.require_subcommand(1);

@@ -64,12 +64,43 @@ struct Plugin {
   std::vector<std::string> kubectl_flags;
   std::vector<std::string> arguments;  // for redis-cli
 };
+// A server or a cluster, as the flags of one side name it.
+struct Endpoint {
+  std::string uri;
+  std::string authorities;
+  std::string certificate;
+  std::string key;
+  std::string server_name;
+};
+// backup and its subcommands, restore, import, compare and takeover.
+struct Transfer {
+  enum class Verb { kBackup, kList, kVerify, kPrune, kRestore, kImport, kCompare, kTakeover };
+  Verb verb = Verb::kBackup;
+  Where where;
+  Endpoint cluster;  // without a URI: the local one
+  Endpoint source;
+  std::string place;
+  std::string s3_endpoint;
+  std::string s3_region;
+  std::string s3_authorities;
+  std::string id;
+  std::string series;
+  size_t keep = 0;  // 0: all
+  bool replace = false;
+  bool if_empty = false;
+  bool missing_ok = false;
+  bool force = false;
+  bool accept_partial = false;
+  bool json = false;
+  unsigned wait_seconds = 60;
+  std::string result_file;
+};
 // --help, --version, or a command line that is none: what to print, and the exit status.
 struct Print {
   std::string text;
   int exit_status = 0;
 };
-using Command = std::variant<Up, StatusCommand, PlanCommand, Scale, Rebalance, Kill, Down, List, Plugin, Print>;
+using Command = std::variant<Up, StatusCommand, PlanCommand, Scale, Rebalance, Kill, Down, List, Plugin, Transfer, Print>;
 
 inline constexpr int kFailed = 1;
 inline constexpr int kBadUsage = 2;  // also a resource file that is refused

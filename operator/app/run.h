@@ -19,6 +19,8 @@ int run(const Kill& command);
 int run(const Down& command);
 int run(const List& command);
 int run(const Plugin& command);
+// Only the guccho command links this one.
+int run(const Transfer& command);
 int run(const Print& command);
 
 // As `up`, with a log instead of a table.

@@ -101,6 +101,7 @@ struct NodeStatus {
   bool cancels_migrations = false;
   std::string live_settings;  // their digest; empty: it takes none
   std::string zone;
+  std::string intake;  // the state of a restore or an import; empty: none
   ReplOffset offset;
   ReplicationLink link = ReplicationLink::kNone;
   bool in_sync = false;  // true for a primary
@@ -120,6 +121,7 @@ struct NodeStatus {
   std::vector<SlotRange> importing;    // from another node
   std::optional<Migration> migration;  // from this node: the one that runs, or the last one of this process
 
+  bool lacks_intake() const { return intake == "awaiting" || intake == "restoring" || intake == "copying"; }
   const PeerView* peer(const NodeId& peer_id) const;
 };
 

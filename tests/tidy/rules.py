@@ -48,6 +48,10 @@ ALLOWED = {
     "operator/backend/kubernetes/api": ["node/base", "operator/model", "operator/backend"],
     "operator/backend/kubernetes": ["node/base", "node/slots", "node/config", "operator/model", "operator/backend",
                                     "operator/settings", "operator/backend/kubernetes/api"],
+    "operator/transfer/client": ["node/base", "node/slots", "node/resp"],
+    "operator/transfer/store": ["node/base"],
+    "operator/transfer": ["node/base", "node/slots", "node/resp", "node/store", "node/rdb", "node/commands",
+                          "operator/transfer/client", "operator/transfer/store"],
     "operator/app": ["node/base", "node/slots", "node/metrics", "node/supervise", "operator"],
 }
 
@@ -98,8 +102,10 @@ CONFINED = {
     "spdlog/": ["node/base"],
     "cpprest/": ["operator/backend/kubernetes/api"],
     "pplx/": ["operator/backend/kubernetes/api"],
-    "boost/": ["node/metrics", "operator/backend/kubernetes/api"],
-    "openssl/": ["node/acl", "node/net", "node/scripting", "operator/settings", "operator/backend/kubernetes"],
+    "curl/": ["operator/transfer/store"],
+    "boost/": ["node/metrics", "operator/transfer/store", "operator/backend/kubernetes/api"],
+    "openssl/": ["node/acl", "node/net", "node/scripting", "operator/settings", "operator/backend/kubernetes",
+                 "operator/transfer/client", "operator/transfer/store"],
     "lua5.1/": ["node/scripting"],
     "yaml-cpp/": ["operator/model"],
 }

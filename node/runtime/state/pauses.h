@@ -1,4 +1,5 @@
-// The reasons for which clients' commands wait: CLIENT PAUSE, a manual failover, the end of the process. Any thread.
+// The reasons for which clients' commands wait: CLIENT PAUSE, a manual failover, the cut of a backup, the end of the
+// process. Any thread.
 #pragma once
 
 #include <algorithm>
@@ -15,6 +16,7 @@ class Pauses {
   // Whether a command must wait.
   bool holds(UnixMillis now, bool writes) const {
     return lasts(all_until_, now) || (writes && (lasts(writes_until_, now) || lasts(failover_until_, now) ||
+                                                 lasts(backup_until_, now) ||
                                                  for_shutdown_.load(std::memory_order_relaxed)));
   }
   bool is_for_failover(UnixMillis now) const { return lasts(failover_until_, now); }
@@ -31,6 +33,16 @@ class Pauses {
     writes_until_.store({});
   }
   void pause_for_failover(UnixMillis until) { failover_until_.store(until); }
+  // Inside the exclusive section, as commands::ClientsHost says.
+  bool hold_for_backup(uint64_t client, UnixMillis now, Millis longest) {
+    if (lasts(backup_until_, now)) return false;
+    backup_client_ = client;
+    backup_until_.store(now + longest);
+    return true;
+  }
+  bool release_for_backup(uint64_t client, UnixMillis now) {
+    return client == backup_client_ && now < backup_until_.exchange({});
+  }
   // Writes wait until the process ends, or the shutdown is given up.
   void pause_for_shutdown(bool paused) { for_shutdown_.store(paused); }
 
@@ -52,6 +64,8 @@ class Pauses {
   std::atomic<UnixMillis> all_until_{};
   std::atomic<UnixMillis> writes_until_{};
   std::atomic<UnixMillis> failover_until_{};
+  std::atomic<UnixMillis> backup_until_{};
+  uint64_t backup_client_ = 0;
   std::atomic<bool> for_shutdown_{false};
 };
 

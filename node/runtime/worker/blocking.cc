@@ -197,6 +197,7 @@ void Blocking::serve(BlockedClients::Ticket ticket) {
   // Since it began to wait, its user's rules may have changed, too.
   std::string refusal = denial(worker_.node(), command.caller, spec, args, acl::LogContext::kTopLevel);
   if (!refusal.empty()) refusal.insert(0, "NOPERM ");
+  if (refusal.empty()) refusal = worker_.node().intake.refusal(spec.flags, worker_.config().await_data);
   if (refusal.empty()) refusal = worker_.dispatcher().node_refusal(spec.flags);
   const bool is_served =
       command.caller.reach == commands::Reach::kSlot && worker_.routes().served.contains(command.slot);

@@ -99,7 +99,7 @@ class Connection final : public EventHandler, public commands::Session {
   // Nothing that was said before matters for the next command.
   bool is_plain() const {
     return authenticated && !transaction.active && kind == commands::SessionKind::kNormal &&
-           reply_mode == commands::ReplyMode::kOn && !asking && !no_touch && tracking == nullptr;
+           reply_mode == commands::ReplyMode::kOn && !asking && !no_touch && tracking == nullptr && intake_run == 0;
   }
   // A command of this connection runs: its buffers must be left alone.
   bool processing() const { return processing_; }

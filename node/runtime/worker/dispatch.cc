@@ -144,7 +144,8 @@ bool Dispatcher::is_permitted(Connection& c, const CommandSpec& spec, std::span<
 
 bool Dispatcher::takes_any_keys(const Connection& c) const {
   const RouteTable& routes = worker_.routes();
-  return c.router || c.of_router || (routes.is_alone && routes.serves_all && !worker_.config().cluster_enabled);
+  return c.router || c.of_router || c.intake_run != 0 ||
+         (routes.is_alone && routes.serves_all && !worker_.config().cluster_enabled);
 }
 
 commands::Caller Dispatcher::caller_of(const Connection& c) const {
@@ -153,7 +154,7 @@ commands::Caller Dispatcher::caller_of(const Connection& c) const {
           // A router reads here only while the primary's stream comes.
           .readonly = c.readonly && (!c.of_router || node_.host.link_to_primary_up()),
           .asking = c.asking,
-          .from_primary = false,
+          .from_primary = c.intake_run != 0,
           .importing = c.importing,
           .no_touch = c.no_touch,
           .router = c.router,
@@ -166,6 +167,7 @@ commands::Caller Dispatcher::caller_of(const Connection& c) const {
           .receipt = c.receipt,
           .tracked = c.tracking && c.tracking->remembers(),
           .in_exec = false,
+          .may_block = c.intake_run == 0,
           .user = c.user->unrestricted() ? nullptr : c.user};
 }
 
@@ -181,6 +183,7 @@ bool Dispatcher::is_plain(const Connection& c, const Ahead::Command& known_befor
     return false;
   }
   if (worker_.routes().has_older && c.db != Database()) return false;
+  if (node_.intake.is_marked() || worker_.config().await_data) return false;
   if (spec->has(commands::kDenyOom) && (worker_.config().maxmemory != 0 || memory_limit() != 0) &&
       !worker_.eviction().has_room())
     return false;
@@ -272,6 +275,7 @@ Dispatched Dispatcher::dispatch_once(Connection& c, std::span<const std::string_
   d.queueing = c.transaction.active && !d.about_transaction && spec != known().quit && spec != known().reset;
 
   check = check_pauses(c, d);
+  if (check == Check::kPassed) check = check_intake(c, d);
   const std::optional<Slot> first_slot = known_before.key ? std::optional(known_before.key->slot) : std::nullopt;
   if (check == Check::kPassed) check = find_way(c, d, first_slot);
   // The state of this node does not matter to a forwarded command. A client of the router port sees one server, so it
@@ -333,6 +337,16 @@ Dispatcher::Check Dispatcher::check_pauses(Connection& c, const Dispatch& d) {
     return refused(c, &spec, cluster::databases_refusal(worker_.view()));
   }
   return Check::kPassed;
+}
+
+// While a restore or an import fills the shard, only that program writes.
+Dispatcher::Check Dispatcher::check_intake(Connection& c, const Dispatch& d) {
+  if (c.intake_run != 0) {
+    const bool may_write = node_.intake.is_written_by(c.intake_run);
+    return may_write ? Check::kPassed : refused(c, &d.spec, "OTHERMARK The shard has another mark");
+  }
+  const std::string_view error = c.importing ? "" : node_.intake.refusal(d.flags, worker_.config().await_data);
+  return error.empty() ? Check::kPassed : refused(c, &d.spec, error);
 }
 
 // Fills in the plan: here, at which workers, or by the router.

@@ -51,6 +51,7 @@ class Dispatcher {
   // The checks, in redis-server's order.
   Check check_client(Connection& c, const commands::CommandSpec* spec, std::span<const std::string_view> args);
   Check check_pauses(Connection& c, const Dispatch& d);
+  Check check_intake(Connection& c, const Dispatch& d);
   Check find_way(Connection& c, Dispatch& d, std::optional<Slot> first_slot);
   Check check_node(Connection& c, const Dispatch& d);
   Check check_context(Connection& c, const Dispatch& d);

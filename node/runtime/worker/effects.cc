@@ -64,7 +64,7 @@ void Executor::key_missed(Slot, std::string_view key) {
 }
 
 bool Executor::keeps_expired() const {
-  return node_.pauses.holds(worker_.now(), true);
+  return !node_.may_drop_keys(worker_.now());
 }
 
 void Executor::replacing_databases(Database a, Database b) {

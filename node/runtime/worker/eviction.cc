@@ -126,7 +126,7 @@ Eviction::Memory Eviction::ensure_memory() {
   const auto without_eviction = [this](uint64_t bytes) {
     return bytes <= node_.memory_keeper.data_limit(worker_.config()) ? Memory::kEnough : Memory::kNone;
   };
-  if (!policy) return without_eviction(used);
+  if (!policy || node_.intake.is_marked()) return without_eviction(used);
   evict_here(*policy);
   used = node_.workers.data_memory();
   if (used <= limit()) return enough(used);
@@ -207,7 +207,7 @@ Eviction* Eviction::better_place_to_evict(store::EvictionPolicy policy, uint64_t
 void Eviction::evict_when_asked() {
   asked_.store(false);
   const auto policy = eviction_policy(worker_.config().maxmemory_policy);
-  if (!policy || limit() == kNoLimit || !worker_.routes().is_primary || node_.pauses.holds(worker_.now(), true)) return;
+  if (!policy || limit() == kNoLimit || !worker_.routes().is_primary || !node_.may_drop_keys(worker_.now())) return;
   evict_here(*policy);
 }
 
@@ -218,7 +218,7 @@ void Eviction::watch_memory() {
   if (!policy || limit() == kNoLimit || !worker_.routes().is_primary) return;
   const uint64_t used = node_.workers.data_memory();
   if (used > limit()) {
-    if (!node_.pauses.holds(worker_.now(), true)) ask_to_evict();
+    if (node_.may_drop_keys(worker_.now())) ask_to_evict();
     return;
   }
   if (count_ == 1 || used < limit() - limit() / 8) return;

@@ -19,8 +19,8 @@ constexpr size_t kExpireBudget = 256;
 void Expiry::step() {
   const uint64_t start = nanos_now();
   if (start < not_before_) return;
-  // While writes are paused, the data set and the log stay as they are.
-  if (!worker_.routes().is_primary || node_.pauses.holds(worker_.now(), true)) {
+  // While writes are paused, the data set and the log stay as they are. A copy waits for its source's deletions.
+  if (!worker_.routes().is_primary || !node_.may_drop_keys(worker_.now())) {
     has_more_ = false;
     return;
   }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "node/commands/command_log.h"
+#include "node/commands/intake.h"
 #include "node/config/config.h"
 #include "node/net/tls.h"
 #include "node/oplog/replication_log.h"
@@ -56,6 +57,8 @@ class NodeState {
   bool holds_writes(UnixMillis now) const {
     return pauses.holds(now, true) || (slot_hold.holds(now, true) && slot_hold.is_at_source());
   }
+  // Whether keys may expire or be evicted now.
+  bool may_drop_keys(UnixMillis now) const { return !pauses.holds(now, true) && !intake.is_marked(); }
   // Raises the fence if the control thread is so late that peers may suspect this node.
   void notice_absence();
   // Whether some script was seen to touch keys of several workers: only then are scripts looked up before they run.
@@ -65,6 +68,7 @@ class NodeState {
   WorkerHost& host;
   Pauses pauses;
   SlotHold slot_hold;
+  commands::Intake intake;
   Fence fence;
   ShutdownState shutdown;
   Routes routes;

@@ -257,6 +257,10 @@ std::string ScriptRun::why_not(const CommandSpec* spec, std::span<const std::str
   const std::string why = denial(node_, context_.caller, *spec, args, acl::LogContext::kLua);
   if (!why.empty()) return "NOPERM ACL failure in script: " + why;
   if (read_only_ && has_effect(spec->flags)) return "ERR Write commands are not allowed from read-only scripts.";
+  if (!from_primary_) {
+    const std::string_view closed = node_.intake.refusal(spec->flags, worker_.config().await_data);
+    if (!closed.empty()) return std::string(closed);
+  }
   // A script that has written goes on, lest half of it be done. Only the memory limit stops it (CallRoom).
   if (spec->has(commands::kWrite) && !written_) {
     if (!context_.is_primary && !from_primary_) return std::string(kReadonlyError);

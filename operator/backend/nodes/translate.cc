@@ -142,6 +142,7 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message) {
   out.takes_ended_voters = std::ranges::count(message.capabilities(), "ended-voters") != 0;
   out.cancels_migrations = std::ranges::count(message.capabilities(), "cancel-migration") != 0;
   out.live_settings = message.live_settings();
+  out.intake = message.intake();
   out.zone = message.zone();
   out.offset = ReplOffset(message.replication_offset());
   out.link = link_of(message.link());

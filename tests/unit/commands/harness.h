@@ -13,6 +13,7 @@
 
 #include "node/cluster/view.h"
 #include "node/commands/host.h"
+#include "node/commands/intake.h"
 #include "node/commands/scripting.h"
 #include "node/scripting/catalog.h"
 #include "node/scripting/evaluator.h"
@@ -66,6 +67,7 @@ struct Recorder : EffectSink {
 struct FakeHost : ClusterHost, ConfigHost, DiagnosticsHost, DataHost, ClientsHost, MessagesHost, ReplicationHost, FilesHost, ShutdownHost, UsersHost, SystemHost {
   FakeHost();
   Host parts();
+  Intake intake;
   store::Keyspace even{0, 2};
   store::Keyspace odd{1, 2};
   std::vector<store::Keyspace*> all = {&even, &odd};
@@ -123,6 +125,8 @@ struct FakeHost : ClusterHost, ConfigHost, DiagnosticsHost, DataHost, ClientsHos
   void close_session(Session& session, bool after_reply) override;
   void pause_clients(UnixMillis until, bool everything) override;
   void unpause_clients() override { calls.push_back("unpause"); }
+  bool hold_for_backup(uint64_t, Millis) override { return true; }
+  bool release_for_backup(uint64_t) override { return true; }
   bool unblock(uint64_t client_id, bool with_error) override;
   void subscribed(Session&, SubscriptionKind kind, std::string_view name) override {
     calls.push_back("subscribed " + std::to_string(static_cast<int>(kind)) + " " + std::string(name));

@@ -38,6 +38,8 @@ class OneWorker final : public Host, public Worker {
   std::vector<store::Keyspace*> keyspaces() const override { return {databases_.find(Database())}; }
   uint32_t database_count() const override { return 1; }
   void note_receipt(std::string_view) override {}
+  IntakeMark intake_mark() const override { return {}; }
+  void set_intake_mark(const IntakeMark&) override {}
   uint64_t key_count() const override { return keyspaces()[0]->keys(); }
   std::string function_records() override { return {}; }
   SnapshotQueue& snapshots() override { std::abort(); }

@@ -62,7 +62,8 @@ Rig::Rig()
                                             node.workers, rest_,          node.channels,
                                             rest_,        rest_,          rest_,
                                             rest_,        rest_,          node.command_logs,
-                                            node.scripts, node.functions, node.busy_scripts} {
+                                            node.scripts, node.functions, node.busy_scripts,
+                                            node.intake} {
   node.workers.create([](Worker& each) { return std::make_unique<Router>(each); });
   node.set_loading(false);
   slots_.owner.fill(0);

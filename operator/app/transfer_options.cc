@@ -1,0 +1,121 @@
+// Flags in groups, which several commands share.
+#include "operator/app/transfer_options.h"
+
+#include <CLI/CLI.hpp>
+
+namespace guccho::ops::app {
+namespace {
+
+constexpr const char* kTransferFooter =
+    "A URI is redis://[[USER]:PASSWORD@]HOST[:PORT], or rediss:// for TLS. Other users can see a command line, so\n"
+    "prefer GUCCHO_PASSWORD and GUCCHO_USER, and for a source GUCCHO_SOURCE_PASSWORD and GUCCHO_SOURCE_USER.\n"
+    "A place is a folder, or s3://BUCKET/PREFIX with the keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.\n"
+    "Exit status: 0 done, 1 failed or different, 2 wrong usage.";
+
+void add_tls(CLI::App& command, const std::string& prefix, const char* group, Endpoint& endpoint) {
+  const auto add = [&](const char* name, std::string& value, const char* help, const char* type) {
+    return command.add_option("--" + prefix + name, value, help)->type_name(type)->group(group);
+  };
+  add("cacert", endpoint.authorities, "authorities of its certificates (default: the system's)", "FILE");
+  auto* certificate = add("cert", endpoint.certificate, "a client certificate", "FILE");
+  certificate->needs(add("key", endpoint.key, "its private key", "FILE")->needs(certificate));
+  add("sni", endpoint.server_name, "the name in its certificates (default: the host)", "NAME");
+}
+
+void add_cluster(CLI::App& command, const char* flag, Transfer& values) {
+  add_where(command, values.where);
+  command.add_option(flag, values.cluster.uri, "any node of the cluster (default: the local cluster)")
+      ->type_name("URI")
+      ->excludes("--state", "--name");
+  command.add_option("--wait", values.wait_seconds, "how long to go on trying while the cluster is not ready")
+      ->type_name("SECONDS")
+      ->capture_default_str();
+  add_tls(command, "", "TLS of the cluster", values.cluster);
+}
+
+void add_source(CLI::App& command, Transfer& values) {
+  command.add_option("--from", values.source.uri, "Redis, Valkey or Guccho: a single server, or any node of a cluster")
+      ->type_name("URI")
+      ->required();
+  add_cluster(command, "--to", values);
+  add_tls(command, "source-", "TLS of the source", values.source);
+}
+
+CLI::Option* add_place(CLI::App& command, const char* flag, const char* help, Transfer& values) {
+  const auto add = [&](const char* name, std::string& value, const char* text, const char* type) {
+    command.add_option(name, value, text)->type_name(type)->group("S3");
+  };
+  CLI::Option* place = command.add_option(flag, values.place, help)->type_name("PLACE");
+  add("--s3-endpoint", values.s3_endpoint, "of another store than AWS (default: $AWS_ENDPOINT_URL)", "URL");
+  add("--s3-region", values.s3_region, "(default: $AWS_REGION, else us-east-1)", "NAME");
+  add("--s3-cacert", values.s3_authorities, "authorities of its certificate (default: the system's)", "FILE");
+  return place;
+}
+
+CLI::Option* add_keep(CLI::App& command, Transfer& values) {
+  command.add_option("--series", values.series, "a name for backups that --keep counts together")->type_name("NAME");
+  return command.add_option("--keep", values.keep, "remove all but the newest N backups of the series")
+      ->type_name("N")
+      ->check(CLI::Range(1, 1'000'000).description(""));
+}
+
+}  // namespace
+
+void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transfer::Verb>& verb) {
+  using enum Transfer::Verb;
+  const auto add = [&](CLI::App& parent, const char* name, Transfer::Verb own, const char* help) -> CLI::App& {
+    CLI::App* command = parent.add_subcommand(name, help)->footer(kTransferFooter);
+    command->preparse_callback([&verb, own](size_t) { verb = own; })->require_subcommand(0, 1);
+    command->add_flag("--json", values.json, "progress and result for programs, one object a line");
+    command->add_option("--result-file", values.result_file, "also gets the result's object")->type_name("FILE");
+    return *command;
+  };
+  const auto add_id = [&](CLI::App& command, const char* help) { return command.add_option("--id", values.id, help)->type_name("ID"); };
+  constexpr const char* kBackups = "the place of the backups";
+
+  CLI::App& backup = add(app, "backup", kBackup, "back all shards up at one moment; list, verify and prune backups");
+  add_place(backup, "--to", "a folder or s3://BUCKET/PREFIX", values);
+  add_cluster(backup, "--from", values);
+  add_id(backup, "the backup's name (default: the time); if it is there already, nothing is done");
+  add_keep(backup, values);
+
+  add_place(add(backup, "list", kList, "the backups of a place"), "--in", kBackups, values)->required();
+
+  CLI::App& verify = add(backup, "verify", kVerify, "read a backup, and check all its files");
+  add_place(verify, "--in", kBackups, values)->required();
+  add_id(verify, "(default: the newest)");
+
+  CLI::App& prune = add(backup, "prune", kPrune, "remove old backups, but never the last good one");
+  add_place(prune, "--in", kBackups, values)->required();
+  CLI::Option* keep = add_keep(prune, values);
+  add_id(prune, "remove this backup alone")->excludes(keep);
+
+  CLI::App& restore = add(app, "restore", kRestore, "fill a cluster of any size from a backup or from RDB files");
+  add_place(restore, "--from", "a place of backups, one backup, an RDB file or a folder of such", values)->required();
+  add_cluster(restore, "--to", values);
+  add_id(restore, "(default: the newest)");
+  auto* replace = restore.add_flag("--replace", values.replace, "delete the cluster's keys and function libraries first");
+  restore.add_flag("--if-empty", values.if_empty, "succeed without a change if the cluster has keys")->excludes(replace);
+  restore.add_flag("--missing-ok", values.missing_ok, "succeed without a change if the place has no file at all");
+
+  CLI::App& import = add(app, "import", kImport, "copy a running server or cluster, and follow it until a takeover");
+  add_source(import, values);
+  import.add_flag("--replace", values.replace, "delete the cluster's own keys, or an earlier copy");
+
+  add_source(add(app, "compare", kCompare, "compare all keys of a server or cluster with those of this cluster"), values);
+
+  CLI::App& takeover = add(app, "takeover", kTakeover, "let an import catch up and end, then open the cluster to writes");
+  add_cluster(takeover, "--to", values);
+  takeover.add_flag("--force", values.force, "take the copy as it is, since the source or the import is gone");
+  takeover.add_flag("--accept-partial", values.accept_partial, "likewise, even if the keys of some slots are missing");
+}
+
+Command transfer_of(Transfer::Verb verb, Transfer values) {
+  const auto usage = [](const std::string& text) { return Print{"guccho: " + text + " (--help shows the usage)\n", kBadUsage}; };
+  if (verb == Transfer::Verb::kBackup && values.place.empty()) return usage("--to is required");
+  if (verb == Transfer::Verb::kPrune && values.keep == 0 && values.id.empty()) return usage("--keep or --id is required");
+  values.verb = verb;
+  return values;
+}
+
+}  // namespace guccho::ops::app

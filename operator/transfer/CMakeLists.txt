@@ -1,0 +1,13 @@
+# Backups, restores and imports. Only the guccho command links them.
+find_package(nlohmann_json REQUIRED)
+find_package(OpenSSL REQUIRED)
+add_subdirectory(client)
+add_subdirectory(store)
+guccho_library(guccho_transfer
+  SOURCES attempt.cc progress.cc shard.cc
+          keys/dump.cc keys/elements.cc keys/key_sink.cc keys/sync.cc
+          target/feed.cc target/key_writer.cc target/target.cc
+          backups/backup.cc backups/catalog.cc backups/cut.cc backups/manifest.cc backups/prune.cc backups/restore.cc
+          import/compare.cc import/copy.cc import/digests.cc import/follower.cc import/import.cc import/inflow.cc
+          import/replay.cc import/takeover.cc
+  DEPS guccho_transfer_client guccho_transfer_store guccho_commands guccho_rdb nlohmann_json::nlohmann_json)

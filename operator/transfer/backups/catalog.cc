@@ -1,0 +1,117 @@
+// From a listing to backups, and reading their files.
+#include "operator/transfer/backups/catalog.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "operator/transfer/client/topology.h"
+#include "operator/transfer/store/digest.h"
+
+namespace guccho::transfer {
+namespace {
+
+constexpr uint64_t kLongestManifest = uint64_t{16} << 20;
+
+const StoredFile* find_file(const Backup& backup, std::string_view name) {
+  const auto found = std::ranges::find(backup.files, backup.name_of(name), &StoredFile::name);
+  return found != backup.files.end() ? &*found : nullptr;
+}
+
+Status look_into(Store& store, Backup& backup) {
+  backup.time = std::ranges::max(backup.files, {}, &StoredFile::modified).modified;
+  const StoredFile* stored = find_file(backup, kManifestName);
+  backup.has_manifest = stored != nullptr;
+  backup.problem = "it has no manifest: it is being written, or it was broken off";
+  if (stored == nullptr) return {};
+  std::string text;
+  if (stored->size <= kLongestManifest) {
+    if (Status read = store.read(*stored, [&](std::string_view bytes) { return text += bytes, Status(); }); !read) return read;
+  }
+  Result<Manifest> manifest = parse_manifest(text);
+  backup.problem = manifest ? "" : fmt::format("{}: {}", kManifestName, manifest.error().text);
+  if (!manifest) return {};
+  for (const BackupFile& promised : manifest->files) {
+    const StoredFile* file = find_file(backup, promised.name);
+    if (file == nullptr) backup.problem = promised.name + " is missing";
+    if (file != nullptr && file->size != promised.bytes) {
+      backup.problem = fmt::format("{} has {} bytes instead of {}", promised.name, file->size, promised.bytes);
+    }
+  }
+  backup.time = manifest->time;
+  backup.manifest = std::move(*manifest);
+  return {};
+}
+
+}  // namespace
+
+Result<Catalog> read_catalog(Store& store) {
+  Result<std::vector<StoredFile>> files = store.list();
+  if (!files) return error_of(files);
+  Catalog out;
+  std::map<std::string, std::vector<StoredFile>> folders;
+  for (StoredFile& file : *files) {
+    const size_t begin = file.name.find('/') + 1;
+    const std::string_view name = std::string_view(file.name).substr(begin);
+    const bool is_ours = name.starts_with(kManifestName) || is_shard_file(name);
+    (is_ours ? folders[file.name.substr(0, begin == 0 ? 0 : begin - 1)] : out.other).push_back(std::move(file));
+  }
+  for (auto& [folder, own] : folders) {
+    const Status looked = look_into(store, out.backups.emplace_back(Backup{.folder = folder, .files = std::move(own)}));
+    if (!looked) return error_of(looked);
+  }
+  std::ranges::stable_sort(out.backups, {}, &Backup::time);
+  return out;
+}
+
+Result<const Backup*> choose(const Catalog& catalog, const Store& store, const std::string& id) {
+  const auto found = std::find_if(catalog.backups.rbegin(), catalog.backups.rend(),
+                                  [&](const Backup& backup) { return id.empty() ? backup.has_manifest : backup.id() == id; });
+  if (found != catalog.backups.rend()) return &*found;
+  if (!id.empty()) return fail(fmt::format("{} has no backup '{}'", store.path_of(""), id));
+  return fail(fmt::format("{} has no {}backup", store.path_of(""), catalog.backups.empty() ? "" : "finished "));
+}
+
+SlotSet Input::slots() const {
+  return promised ? promised->slots : all_slots();
+}
+
+Result<std::vector<Input>> inputs_of(const Backup& backup, const Store& store) {
+  if (!backup.manifest || !backup.problem.empty()) return fail(fmt::format("{}: {}", store.path_of(backup.folder), backup.problem));
+  std::vector<Input> out;
+  out.reserve(backup.manifest->files.size());
+  for (const BackupFile& promised : backup.manifest->files) out.push_back({*find_file(backup, promised.name), promised});
+  return out;
+}
+
+Status read_input(Store& store, const Input& input, KeySink& sink, const Run& run) {
+  const std::string path = store.path_of(input.file.name);
+  RdbInput rdb(path, sink, input.file.size);
+  Sha256 digest;
+  Status status = store.read(input.file, [&](std::string_view bytes) -> Status {
+    if (run.stop.stop_requested()) return fail(std::string(kStopped));
+    if (input.promised) digest.add(bytes);
+    run.progress.add(bytes.size());
+    return rdb.feed(bytes);
+  });
+  if (status) status = rdb.finish();
+  if (!status || !input.promised) return status;
+  if (digest.finish() != input.promised->sha256) return fail(path + ": its SHA-256 is not the manifest's");
+  if (sink.keys() == input.promised->keys) return {};
+  return fail(fmt::format("{}: it has {} keys in its slots, and the manifest says {}", path, sink.keys(), input.promised->keys));
+}
+
+Status verify(Store& store, const Backup& backup, const Run& run) {
+  const Result<std::vector<Input>> inputs = inputs_of(backup, store);
+  if (!inputs) return error_of(inputs);
+  run.progress.begin("verifying", Progress::Unit::kBytes, 0);
+  for (const Input& input : *inputs) run.progress.expect_more(input.file.size);
+  for (const Input& input : *inputs) {
+    Census census(input.slots());
+    if (Status read = read_input(store, input, census, run); !read) return read;
+  }
+  return {};
+}
+
+}  // namespace guccho::transfer

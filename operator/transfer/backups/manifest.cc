@@ -1,0 +1,98 @@
+// The manifest as JSON.
+#include "operator/transfer/backups/manifest.h"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "node/base/version.h"
+#include "operator/transfer/client/topology.h"
+
+namespace guccho::transfer {
+namespace {
+
+constexpr int kManifestVersion = 1;
+
+Result<Manifest> manifest_of(const nlohmann::json& json) {
+  if (json.at("version") != kManifestVersion) {
+    return fail(fmt::format("it has version {}, and this program reads version {}", json["version"].dump(), kManifestVersion));
+  }
+  Manifest out{.id = json.at("id"), .series = json.at("series"), .time = UnixMillis(Millis(json.at("unixMillis").get<int64_t>()))};
+  SlotSet unowned = all_slots();
+  size_t owned = 0;
+  for (const nlohmann::json& file : json.at("files")) {
+    const Result<SlotSet> slots = parse_slots(file.at("slots").get<std::string>());
+    if (!slots) return std::unexpected(slots.error());
+    out.files.push_back({file.at("name"), file.at("bytes"), file.at("sha256"), *slots, file.at("keys"), file.at("node")});
+    if (!is_plain_name(out.files.back().name)) return fail("it names a file outside of its folder");
+    unowned -= *slots;
+    owned += slots->size();
+  }
+  if (!unowned.empty() || owned != kSlotCount) return fail("its files do not have each slot once");
+  return out;
+}
+
+}  // namespace
+
+uint64_t Manifest::keys() const {
+  uint64_t sum = 0;
+  for (const BackupFile& file : files) sum += file.keys;
+  return sum;
+}
+
+uint64_t Manifest::bytes() const {
+  uint64_t sum = 0;
+  for (const BackupFile& file : files) sum += file.bytes;
+  return sum;
+}
+
+std::string print_manifest(const Manifest& manifest) {
+  nlohmann::ordered_json files = nlohmann::ordered_json::array();
+  for (const BackupFile& file : manifest.files) {
+    files.push_back({{"name", file.name}, {"bytes", file.bytes}, {"sha256", file.sha256}, {"slots", file.slots.str()},
+                     {"keys", file.keys}, {"node", file.node}});
+  }
+  const nlohmann::ordered_json json = {{"version", kManifestVersion},
+                                       {"id", manifest.id},
+                                       {"series", manifest.series},
+                                       {"time", time_text(manifest.time)},
+                                       {"unixMillis", manifest.time.time_since_epoch().count()},
+                                       {"release", release_version()},
+                                       {"files", files}};
+  return json.dump(2) + "\n";
+}
+
+Result<Manifest> parse_manifest(std::string_view text) {
+  try {
+    return manifest_of(nlohmann::json::parse(text));
+  } catch (const nlohmann::json::exception& wrong) {
+    const std::string_view why = wrong.what();
+    return fail(std::string(why.substr(why.find("] ") + 2, 200)));
+  }
+}
+
+bool is_plain_name(std::string_view name) {
+  constexpr size_t kLongest = 200;
+  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.'; };
+  return !name.empty() && name.size() <= kLongest && std::isalnum(static_cast<unsigned char>(name[0])) != 0 &&
+         std::ranges::all_of(name, is_plain);
+}
+
+std::string shard_file_name(size_t index, uint32_t run) {
+  return fmt::format("shard-{}.{:08x}.rdb", index, run);
+}
+
+bool is_shard_file(std::string_view name) {
+  const size_t dot = name.find('.');
+  return name.starts_with("shard-") && dot != name.npos && name.find(".rdb") == dot + 9 &&
+         name.find_first_not_of("0123456789abcdef", dot + 1) == dot + 9;
+}
+
+std::string time_text(UnixMillis time) {
+  const int64_t millis = time.time_since_epoch().count();
+  return fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:03}Z", fmt::gmtime(static_cast<std::time_t>(millis / 1000)), millis % 1000);
+}
+
+}  // namespace guccho::transfer

@@ -1,0 +1,48 @@
+// The file that makes a folder of RDB files a backup. docs/backup.md has the format.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/base/result.h"
+#include "node/base/time.h"
+#include "node/slots/slots.h"
+
+namespace guccho::transfer {
+
+inline constexpr std::string_view kManifestName = "manifest.json";
+
+struct BackupFile {
+  std::string name;  // in the backup's folder
+  uint64_t bytes = 0;
+  std::string sha256;
+  SlotSet slots;  // its other keys do not count
+  uint64_t keys = 0;
+  std::string node;  // the ID of the node that made the snapshot
+};
+
+struct Manifest {
+  std::string id;
+  std::string series;
+  UnixMillis time{};  // of the cut
+  std::vector<BackupFile> files;
+
+  uint64_t keys() const;
+  uint64_t bytes() const;
+};
+
+std::string print_manifest(const Manifest& manifest);
+// Also checks that each slot belongs to exactly one file.
+Result<Manifest> parse_manifest(std::string_view text);
+
+// IDs and series: letters, digits, '-', '_' and '.', with a letter or a digit first.
+bool is_plain_name(std::string_view name);
+// Two runs with one ID never write the same file.
+std::string shard_file_name(size_t index, uint32_t run);
+// Also a file of that name that is still being written.
+bool is_shard_file(std::string_view name);
+// "2026-12-27T03:00:00.000Z"
+std::string time_text(UnixMillis time);
+
+}  // namespace guccho::transfer

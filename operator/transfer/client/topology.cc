@@ -1,0 +1,150 @@
+// Reading CLUSTER NODES, and reaching its members.
+#include "operator/transfer/client/topology.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "node/resp/reply_reader.h"
+
+namespace guccho::transfer {
+namespace {
+
+constexpr Millis kTopologyPatience{3000};
+
+// Takes the text up to the separator off the front.
+std::string_view take_until(std::string_view& text, char separator) {
+  const std::string_view head = text.substr(0, text.find(separator));
+  text.remove_prefix(std::min(text.size(), head.size() + 1));
+  return head;
+}
+
+Status add_range(std::string_view text, SlotSet& slots) {
+  const Result<Slot> first = parse_slot(take_until(text, '-'));
+  const Result<Slot> last = text.empty() ? first : parse_slot(text);
+  if (!first || !last || *first > *last) return fail("a range of slots cannot be read");
+  slots.insert({*first, *last});
+  return {};
+}
+
+// "ID IP:PORT@BUS[,HOSTNAME[,...]] FLAGS PRIMARY PING PONG EPOCH LINK SLOTS...". Nothing: it is no member yet.
+Result<std::optional<Member>> parse_member(std::string_view line) {
+  Member out{.id = std::string(take_until(line, ' '))};
+  std::string_view names = take_until(line, ' ');
+  std::string_view ports = take_until(names, ',');
+  const std::string_view address = take_until(ports, '@');
+  const size_t colon = address.rfind(':');
+  if (out.id.empty() || colon == address.npos) return fail("a line cannot be read");
+  out.address = {std::string(address.substr(0, colon)), static_cast<uint16_t>(number_in(address.substr(colon + 1)))};
+  out.host_name = take_until(names, ',');
+  for (std::string_view flags = take_until(line, ' '); !flags.empty();) {
+    const std::string_view flag = take_until(flags, ',');
+    if (flag == "handshake") return std::nullopt;
+    out.is_myself |= flag == "myself";
+    out.is_primary |= flag == "master";
+    out.has_failed |= flag == "fail";
+  }
+  out.primary = take_until(line, ' ');
+  for (int skipped = 0; skipped < 4; ++skipped) take_until(line, ' ');
+  while (!line.empty()) {
+    const std::string_view range = take_until(line, ' ');
+    if (range.starts_with('[')) {
+      const Result<Slot> slot = parse_slot(range.substr(1, range.find('-') - 1));
+      if (slot && range.contains("->-")) out.leaving.insert(*slot);
+    } else if (const Status added = add_range(range, out.slots); !added) {
+      return std::unexpected(added.error());
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+SlotSet all_slots() {
+  return SlotSet::where([](Slot) { return true; });
+}
+
+Result<SlotSet> parse_slots(std::string_view text) {
+  SlotSet out;
+  while (!text.empty()) {
+    if (const Status added = add_range(take_until(text, ' '), out); !added) return std::unexpected(added.error());
+  }
+  return out;
+}
+
+const Member& Topology::myself() const {
+  return *std::ranges::find_if(members, &Member::is_myself);
+}
+
+std::vector<Member> Topology::owners() const {
+  std::vector<Member> out = members;
+  std::erase_if(out, [](const Member& member) { return !member.is_primary || member.slots.empty(); });
+  std::ranges::sort(out, {}, [](const Member& member) { return member.slots.ranges().front().first; });
+  return out;
+}
+
+Result<Topology> parse_topology(std::string_view text, const Address& asked) {
+  Topology out;
+  while (!text.empty()) {
+    std::string_view line = take_until(text, '\n');
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    Result<std::optional<Member>> member = parse_member(line);
+    if (!member) return fail(fmt::format("{}: CLUSTER NODES: {}", asked.str(), member.error().text));
+    if (!*member) continue;
+    Member& added = out.members.emplace_back(std::move(**member));
+    if (added.is_myself && added.address.host.empty()) added.address.host = asked.host;
+  }
+  // A node of ours that runs alone serves all slots, and shows none while it is empty.
+  if (out.members.size() == 1 && out.members[0].slots.empty()) out.members[0].slots = all_slots();
+  if (std::ranges::count_if(out.members, &Member::is_myself) == 1) return out;
+  return fail(fmt::format("{}: CLUSTER NODES does not name the node itself", asked.str()));
+}
+
+Result<Topology> ask_topology(Connection& node, const Address& asked) {
+  Result<std::string_view> nodes = node.call({"CLUSTER", "NODES"});
+  if (!nodes && is_reply(nodes.error(), "ERR")) {
+    const Error refusal = nodes.error();
+    // Our router port poses as a single server to all other questions.
+    nodes = node.call({"CLUSTER", "INTAKE", "NODES"});
+    if (!nodes && !node.is_broken()) {
+      const Result<std::string_view> info = node.call({"INFO", "cluster"});
+      if (info && info_field(*info, "cluster_enabled") == "1") return std::unexpected(refusal);
+      if (node.is_broken()) return std::unexpected(info.error());
+      return Topology{{{.address = asked, .is_myself = true, .is_primary = true, .slots = all_slots()}}};
+    }
+  }
+  if (!nodes) return std::unexpected(nodes.error());
+  return parse_topology(resp::text_of(*nodes), asked);
+}
+
+Result<Topology> Cluster::topology(const std::stop_token& stop) {
+  Result<Connection> seed = Connection::open(seed_, stop, kTopologyPatience);
+  Result<Topology> found = seed ? ask_topology(*seed, seed_.address) : std::unexpected(seed.error());
+  std::unique_lock lock(mutex_);
+  const std::vector<Member> known = found ? std::vector<Member>() : known_;
+  lock.unlock();
+  for (const Member& member : known) {
+    if (found || member.id.empty() || member.address == seed_.address) continue;
+    Result<Connection> node = connect(member, stop, kTopologyPatience);
+    if (!node) continue;
+    if (Result<Topology> other = ask_topology(*node, member.address)) found = std::move(other);
+  }
+  lock.lock();
+  if (found) known_ = found->members;
+  return found;
+}
+
+Result<Connection> Cluster::connect(const Member& member, const std::stop_token& stop, Millis patience) const {
+  Server server = seed_;
+  server.address = member.address;
+  server.announced_name = member.host_name;
+  server.cluster_name = seed_.address.host;
+  Result<Connection> connection = Connection::open(server, stop, patience);
+  if (!connection || member.id.empty()) return connection;
+  const Result<std::string_view> id = connection->call({"CLUSTER", "MYID"});
+  if (!id) return std::unexpected(id.error());
+  if (resp::text_of(*id) != member.id) return fail(fmt::format("{}: another node answers there", connection->name()));
+  return connection;
+}
+
+}  // namespace guccho::transfer

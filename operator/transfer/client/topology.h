@@ -1,0 +1,61 @@
+// The nodes behind one address: the members of a cluster, or a single server as one primary of all slots.
+#pragma once
+
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/slots/slots.h"
+#include "operator/transfer/client/connection.h"
+
+namespace guccho::transfer {
+
+struct Member {
+  std::string id;  // empty for a single server
+  Address address;
+  std::string host_name;
+  bool is_myself = false;  // the node that answered
+  bool is_primary = false;
+  bool has_failed = false;  // a majority has agreed on that
+  std::string primary;      // of a replica
+  SlotSet slots;
+  SlotSet leaving = {};  // their keys move one by one; known only of the node that answered
+};
+
+struct Topology {
+  std::vector<Member> members;
+
+  bool is_single() const { return members.front().id.empty(); }
+  const Member& myself() const;
+  // The primaries that have slots, in the order of their first slots.
+  std::vector<Member> owners() const;
+};
+
+SlotSet all_slots();
+// As SlotSet::str() writes them.
+Result<SlotSet> parse_slots(std::string_view text);
+// The reply of CLUSTER NODES. `asked` stands for an address that the node does not know of itself.
+Result<Topology> parse_topology(std::string_view text, const Address& asked);
+// As this node sees it.
+Result<Topology> ask_topology(Connection& node, const Address& asked);
+
+// Any thread.
+class Cluster {
+ public:
+  explicit Cluster(Server seed) : seed_(std::move(seed)) {}
+
+  const Address& address() const { return seed_.address; }
+  // Asks the node that the user named. If that is gone, it asks the members of the last answer.
+  Result<Topology> topology(const std::stop_token& stop);
+  // Fails when another node has the member's address by now.
+  Result<Connection> connect(const Member& member, const std::stop_token& stop,
+                             Millis patience = Connection::kUsualPatience) const;
+
+ private:
+  const Server seed_;
+  std::mutex mutex_;
+  std::vector<Member> known_;  // guarded by mutex_
+};
+
+}  // namespace guccho::transfer

@@ -1,0 +1,31 @@
+// `guccho import` and `guccho takeover`.
+#pragma once
+
+#include "operator/transfer/attempt.h"
+#include "operator/transfer/client/topology.h"
+
+namespace guccho::transfer {
+
+struct Imported {
+  uint64_t keys = 0;
+  bool by_scan = false;
+};
+
+// Follows the source until a takeover ends it. After a copy by SCAN it ends by itself.
+Result<Imported> import_keys(Cluster& source, Cluster& target, bool replaces, const Run& run);
+
+struct TakeoverOrder {
+  bool forces = false;  // without waiting for the import
+  bool accepts_partial = false;
+};
+
+struct TakenOver {
+  bool was_marked = false;
+  bool is_complete = false;  // the import has confirmed that nothing is missing
+  uint64_t keys = 0;
+};
+
+// Asks the import to catch up and end, then opens the cluster to writes.
+Result<TakenOver> take_over(Cluster& target, const TakeoverOrder& order, const Run& run);
+
+}  // namespace guccho::transfer

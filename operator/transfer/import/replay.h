@@ -1,0 +1,37 @@
+// Applies the commands of a source's stream to a target that may be divided in another way.
+#pragma once
+
+#include "node/commands/command.h"
+#include "operator/transfer/target/feed.h"
+
+namespace guccho::transfer {
+
+class Replay {
+ public:
+  enum class Outcome : uint8_t {
+    kDone,
+    kSpansFollowers,   // it has keys in the slots, and keys outside of them
+    kSourceIsPartial,  // the source is a copy itself, and is being filled anew
+  };
+
+  explicit Replay(Feed& feed) : feed_(feed) {}
+
+  // A source deletes the keys of slots that leave it in the same words as a client does.
+  static bool may_be_for_a_move(Arguments command);
+  // Commands on other slots are skipped. An error names a command that cannot be applied.
+  Result<Outcome> apply(Arguments command, const SlotSet& slots);
+  void select(Database db) { db_ = db; }
+
+ private:
+  Result<Outcome> apply_without_keys(const commands::CommandSpec& spec, Arguments command, const SlotSet& slots);
+  void apply_over_shards(const commands::CommandSpec& spec, Arguments command);
+  void move_item(Arguments command);
+  void run_beside_copies(Arguments command);
+  void copy_key(std::string_view from, std::string_view to);
+
+  Feed& feed_;
+  Database db_;
+  std::vector<commands::KeyPosition> keys_;
+};
+
+}  // namespace guccho::transfer

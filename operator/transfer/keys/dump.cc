@@ -1,0 +1,138 @@
+// A payload becomes a short RDB stream.
+#include "operator/transfer/keys/dump.h"
+
+#include <fmt/format.h>
+
+#include <map>
+
+#include "node/base/clock.h"
+#include "node/rdb/functions.h"
+#include "node/rdb/writer.h"
+#include "node/resp/reply_reader.h"
+
+namespace guccho::transfer {
+namespace {
+
+// Servers before Redis 7 lack PEXPIRETIME, so both are asked.
+Status ask_for_key(Connection& server, std::string_view key) {
+  Status sent;
+  for (const std::string_view command : {"PEXPIRETIME", "PTTL", "DUMP"}) {
+    if (sent) sent = server.send({command, key});
+  }
+  return sent;
+}
+
+// Negative: none.
+Result<int64_t> read_expiry(Connection& server) {
+  const Result<std::string_view> exact = server.reply();
+  const int64_t time = exact ? resp::integer_of(*exact) : 0;
+  const Result<std::string_view> left = server.reply();
+  if (!left) return std::unexpected(left.error());
+  const int64_t millis = resp::integer_of(*left);
+  return exact ? time : millis < 0 ? millis : (wall_now() + Millis(millis)).time_since_epoch().count();
+}
+
+// A payload names its version only at its end. One type alone means something else to Valkey.
+std::string head_of_stream(char type, std::string_view name, int64_t expiry) {
+  std::string head = type == static_cast<char>(rdb::ValueType::kHashTimedValkey)
+                         ? fmt::format("VALKEY{:03}", rdb::kValkeyFormatVersion)
+                         : fmt::format("REDIS{:04}", rdb::kNewestReadVersion);
+  if (expiry >= 0) {
+    head += static_cast<char>(rdb::Opcode::kExpireMillis);
+    for (int shift = 0; shift < 64; shift += 8) head += static_cast<char>(expiry >> shift);
+  }
+  head += type;
+  rdb::append_string(head, name, false);
+  return head;
+}
+
+Status read_key(Connection& server, std::string_view name, KeySink& sink) {
+  constexpr int64_t kFooter = 10;  // version and checksum
+  constexpr int64_t kLineEnd = 2;
+  const Result<int64_t> expiry = read_expiry(server);
+  const Result<std::string> head = expiry ? server.line() : std::unexpected(expiry.error());
+  if (!head) return std::unexpected(head.error());
+  const int64_t size = number_in(std::string_view(*head).substr(1));
+  if (size < 0) return {};
+  if (size <= kFooter) return fail(fmt::format("{}: DUMP of {} gave no payload", server.name(), quoted_key(name)));
+  RdbInput input(fmt::format("{}, key {}", server.name(), quoted_key(name)), sink);
+  for (int64_t at = 0; at < size + kLineEnd;) {
+    if (Status read = server.input().empty() ? server.read_more() : Status(); !read) return read;
+    const std::string_view bytes = server.input().view().substr(0, at == 0 ? 1 : static_cast<size_t>(size + kLineEnd - at));
+    const std::string_view value = bytes.substr(0, static_cast<size_t>(std::max<int64_t>(size - kFooter - at, 0)));
+    if (Status fed = at == 0 ? input.feed(head_of_stream(bytes[0], name, *expiry)) : input.feed(value); !fed) return fed;
+    at += static_cast<int64_t>(bytes.size());
+    server.input().consume(bytes.size());
+  }
+  return {};
+}
+
+Result<std::map<uint64_t, uint64_t>> keys_by_database(Connection& server) {
+  const Result<std::string_view> info = server.call({"INFO", "keyspace"});
+  if (!info) return std::unexpected(info.error());
+  std::map<uint64_t, uint64_t> out;
+  for (size_t at = info->find("\ndb"); at != std::string_view::npos; at = info->find("\ndb", at + 1)) {
+    const std::string_view line = info->substr(at + 3);
+    out[static_cast<uint64_t>(number_in(line))] = static_cast<uint64_t>(number_in(line.substr(line.find('=') + 1)));
+  }
+  return out;
+}
+
+Status scan_database(Connection& server, KeySink& sink, const std::function<void(size_t)>& advanced) {
+  std::string cursor = "0";
+  do {
+    const Result<std::string_view> page = server.call({"SCAN", cursor, "COUNT", "100"});
+    if (!page) return std::unexpected(page.error());
+    resp::Elements parts(*page);
+    cursor = resp::text_of(parts.next());
+    std::vector<std::string> keys;
+    for (resp::Elements names(parts.next()); names.left() > 0;) keys.emplace_back(resp::text_of(names.next()));
+    Status status;
+    for (const std::string& key : keys) status = status ? ask_for_key(server, key) : status;
+    for (const std::string& key : keys) status = status ? read_key(server, key, sink) : status;
+    if (!status) return status;
+    advanced(keys.size());
+  } while (cursor != "0");
+  return {};
+}
+
+Status read_libraries(Connection& server, KeySink& sink) {
+  const Result<std::string_view> reply = server.call({"FUNCTION", "DUMP"});
+  if (!reply) return is_reply(reply.error(), "ERR unknown") ? Status() : std::unexpected(reply.error());
+  const std::optional<std::string_view> body = rdb::payload_body(resp::text_of(*reply));
+  const Result<std::vector<std::string>> codes = body ? rdb::read_functions(*body) : fail("its version is unknown");
+  if (!codes) return fail(fmt::format("{}: FUNCTION DUMP: {}", server.name(), codes.error().text));
+  Status status;
+  for (const std::string& code : *codes) status = status ? sink.function(code) : status;
+  return status;
+}
+
+}  // namespace
+
+Status dump_key(Connection& server, std::string_view key, std::string_view name, KeySink& sink) {
+  const Status asked = ask_for_key(server, key);
+  return asked ? read_key(server, name, sink) : asked;
+}
+
+Status scan_keys(Connection& server, KeySink& sink, const std::function<void(size_t)>& advanced) {
+  const auto databases = keys_by_database(server);
+  if (!databases) return std::unexpected(databases.error());
+  for (const auto& [database, keys] : *databases) {
+    // Some servers refuse SELECT altogether.
+    const auto selected = database == 0 ? Result<std::string_view>() : server.call({"SELECT", std::to_string(database)});
+    Status status = selected ? sink.select(database) : std::unexpected(selected.error());
+    if (status) status = scan_database(server, sink, advanced);
+    if (!status) return status;
+  }
+  return read_libraries(server, sink);
+}
+
+Result<uint64_t> count_keys(Connection& server) {
+  const auto databases = keys_by_database(server);
+  if (!databases) return std::unexpected(databases.error());
+  uint64_t sum = 0;
+  for (const auto& [database, keys] : *databases) sum += keys;
+  return sum;
+}
+
+}  // namespace guccho::transfer

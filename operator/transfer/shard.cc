@@ -1,0 +1,35 @@
+// Reading a shard's description.
+#include "operator/transfer/shard.h"
+
+#include <fmt/format.h>
+
+#include "node/resp/reply_reader.h"
+
+namespace guccho::transfer {
+
+Result<Shard> shard_of(const Member& primary, const Result<std::string_view>& reply) {
+  if (!reply && is_reply(reply.error(), "ERR")) {
+    return fail(fmt::format("{} (this takes nodes of Guccho 0.2.0 or later)", reply.error().text));
+  }
+  if (!reply) return std::unexpected(reply.error());
+  Shard out{.primary = primary, .description = std::string(resp::text_of(*reply))};
+  const Result<SlotSet> slots = parse_slots(info_field(out.description, "slots"));
+  if (!slots || out.number("primary") != 1) return fail(primary.address.str() + " is no primary any more");
+  out.slots = *slots;
+  out.mark = IntakeMark::read(info_field(out.description, "mark"));
+  out.keys = static_cast<uint64_t>(out.number("keys"));
+  return out;
+}
+
+Status check_division(const std::vector<Shard>& shards) {
+  SlotSet unowned = all_slots();
+  size_t owned = 0;
+  for (const Shard& shard : shards) {
+    unowned -= shard.slots;
+    owned += shard.slots.size();
+  }
+  if (!unowned.empty()) return fail(fmt::format("{} slots have no primary that answers", unowned.size()));
+  return owned == kSlotCount ? Status() : fail("two primaries claim the same slots");
+}
+
+}  // namespace guccho::transfer

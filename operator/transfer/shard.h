@@ -1,0 +1,24 @@
+// A primary of ours, as its CLUSTER BACKUP and CLUSTER INTAKE describe it.
+#pragma once
+
+#include "node/base/intake_mark.h"
+#include "operator/transfer/client/topology.h"
+
+namespace guccho::transfer {
+
+struct Shard {
+  Member primary;
+  SlotSet slots;
+  IntakeMark mark;
+  uint64_t keys = 0;
+  std::string description;  // for the fields that one of the two commands adds
+
+  int64_t number(std::string_view field) const { return number_in(info_field(description, field)); }
+};
+
+// From the node's reply. Fails for a node that has become a replica.
+Result<Shard> shard_of(const Member& primary, const Result<std::string_view>& reply);
+// Each slot must belong to exactly one of them.
+Status check_division(const std::vector<Shard>& shards);
+
+}  // namespace guccho::transfer

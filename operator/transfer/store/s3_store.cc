@@ -1,0 +1,207 @@
+// Listing in pages, reading in ranges, and writing in parts. So each request is small, and can be repeated.
+#include "operator/transfer/store/s3_store.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <ctime>
+
+#include "node/base/clock.h"
+#include "operator/transfer/store/s3_client.h"
+#include "operator/transfer/store/spool.h"
+#include "operator/transfer/store/xml.h"
+
+namespace guccho::transfer {
+namespace {
+
+constexpr uint64_t kPartBytes = uint64_t{8} << 20;
+constexpr uint64_t kMostParts = 10'000;  // S3's limit
+constexpr uint64_t kRangeBytes = uint64_t{4} << 20;
+
+StoredFile file_of(const XmlElement& contents) {
+  StoredFile out{.name = contents.find("Key")};
+  const std::string size = contents.find("Size");
+  std::from_chars(size.data(), size.data() + size.size(), out.size);
+  std::tm time{};
+  const bool has_time = ::strptime(contents.find("LastModified").c_str(), "%Y-%m-%dT%H:%M:%S", &time) != nullptr;
+  out.modified = has_time ? UnixMillis(std::chrono::seconds(::timegm(&time))) : wall_now();
+  return out;
+}
+
+// With their whole keys as names.
+Result<std::vector<StoredFile>> list_keys(S3Client& client, const std::string& prefix) {
+  std::vector<StoredFile> files;
+  for (Query query = {{"list-type", "2"}, {"prefix", prefix}};;) {
+    const Result<HttpReply> reply = client.call({.query = query});
+    if (!reply) return std::unexpected(reply.error());
+    const XmlElement page = parse_xml(reply->body);
+    if (page.name != "ListBucketResult") return fail(client.uri_of(prefix) + ": the answer is no listing of S3");
+    for (const XmlElement& child : page.children) {
+      if (child.name == "Contents") files.push_back(file_of(child));
+    }
+    if (page.find("IsTruncated") != "true") return files;
+    const std::string next = page.find("NextContinuationToken");
+    if (next.empty() || std::exchange(query["continuation-token"], next) == next) {
+      return fail(client.uri_of(prefix) + ": the listing breaks off");
+    }
+  }
+}
+
+class S3File final : public NewFile {
+ public:
+  S3File(S3Client& client, std::string key) : client_(client), key_(std::move(key)) {}
+
+  Status write(std::string_view bytes) override {
+    if (spool_.size() == 0 && small_.size() + bytes.size() <= kMostInMemory) return small_ += bytes, Status();
+    if (Status kept = spool_.append(std::exchange(small_, {})); !kept) return kept;
+    return spool_.append(bytes);
+  }
+
+  Status finish(const std::function<void(uint64_t)>& stored) override {
+    if (spool_.size() > kPartBytes) return upload_in_parts(stored);
+    const Result<std::string> body = spool_.size() == 0 ? std::move(small_) : spool_.part(0, spool_.size());
+    if (!body) return std::unexpected(body.error());
+    const Result<HttpReply> reply = client_.call({.method = "PUT", .key = key_, .body = *body});
+    if (!reply) return std::unexpected(reply.error());
+    stored(body->size());
+    return {};
+  }
+
+ private:
+  static constexpr size_t kMostInMemory = size_t{64} << 10;
+
+  Status upload_in_parts(const std::function<void(uint64_t)>& stored) {
+    const Result<HttpReply> begun = client_.call({.method = "POST", .key = key_, .query = {{"uploads", ""}}});
+    if (!begun) return std::unexpected(begun.error());
+    const Query upload = {{"uploadId", parse_xml(begun->body).find("UploadId")}};
+    const Result<std::string> parts = send_parts(upload, stored);
+    Status done = parts ? complete(upload, *parts) : std::unexpected(parts.error());
+    if (!done) (void)client_.call({.method = "DELETE", .key = key_, .query = upload, .cleans_up = true});
+    return done;
+  }
+
+  Result<std::string> send_parts(Query query, const std::function<void(uint64_t)>& stored) {
+    const uint64_t part_bytes = std::max(kPartBytes, spool_.size() / kMostParts + 1);
+    std::string parts;
+    for (uint64_t offset = 0, number = 1; offset < spool_.size(); offset += part_bytes, ++number) {
+      const Result<std::string> part = spool_.part(offset, std::min(part_bytes, spool_.size() - offset));
+      if (!part) return part;
+      query["partNumber"] = std::to_string(number);
+      const Result<HttpReply> reply = client_.call({.method = "PUT", .key = key_, .query = query, .body = *part});
+      if (!reply) return std::unexpected(reply.error());
+      parts += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", number, reply->etag);
+      stored(part->size());
+    }
+    return parts;
+  }
+
+  // S3 may answer 200 with an error, and it refuses a repetition whose first answer was lost. So the listing decides.
+  Status complete(const Query& upload, const std::string& parts) {
+    const std::string body = fmt::format("<CompleteMultipartUpload>{}</CompleteMultipartUpload>", parts);
+    const Result<HttpReply> reply = client_.call({.method = "POST", .key = key_, .query = upload, .body = body});
+    const Result<std::vector<StoredFile>> files = list_keys(client_, key_);
+    if (files && !files->empty() && files->front().name == key_ && files->front().size == spool_.size()) return {};
+    if (!reply || !files) return std::unexpected(reply ? files.error() : reply.error());
+    return fail(fmt::format("{}: it is not there after its upload: {}", client_.uri_of(key_),
+                            describe_refusal(reply->status, reply->body)));
+  }
+
+  S3Client& client_;
+  const std::string key_;
+  std::string small_;
+  Spool spool_;
+};
+
+class S3Store final : public Store {
+ public:
+  S3Store(std::string bucket, std::string prefix, const S3Options& options, std::stop_token stop)
+      : client_(std::move(bucket), options, std::move(stop)), prefix_(std::move(prefix)) {}
+
+  std::string path_of(std::string_view name) const override { return client_.uri_of(key_of(name)); }
+
+  Result<std::vector<StoredFile>> list() override {
+    const std::string folder = prefix_.empty() ? "" : prefix_ + "/";
+    Result<std::vector<StoredFile>> files = list_keys(client_, folder);
+    if (files && files->empty() && !prefix_.empty()) return itself();
+    if (!files) return files;
+    for (StoredFile& file : *files) file.name.erase(0, folder.size());
+    // Some tools make empty objects that stand for folders.
+    std::erase_if(*files, [](const StoredFile& file) {
+      return file.name.empty() || file.name.ends_with('/') || std::ranges::count(file.name, '/') > 1;
+    });
+    std::ranges::sort(*files, {}, &StoredFile::name);
+    return files;
+  }
+
+  Result<std::unique_ptr<NewFile>> create(const std::string& name) override {
+    return std::make_unique<S3File>(client_, key_of(name));
+  }
+
+  Status read(const StoredFile& file, const TakeBytes& take) override {
+    for (uint64_t offset = 0; offset < file.size; offset += kRangeBytes) {
+      const uint64_t size = std::min(kRangeBytes, file.size - offset);
+      const Result<HttpReply> reply = client_.call(
+          {.key = key_of(file.name), .headers = {{"range", fmt::format("bytes={}-{}", offset, offset + size - 1)}}});
+      if (!reply) return std::unexpected(reply.error());
+      if (reply->body.size() != size) return fail(path_of(file.name) + ": its size is not the listed one");
+      constexpr size_t kPiece = size_t{128} << 10;
+      for (size_t at = 0; at < size; at += kPiece) {
+        if (Status taken = take(std::string_view(reply->body).substr(at, kPiece)); !taken) return taken;
+      }
+    }
+    return {};
+  }
+
+  Status remove(const std::string& name) override {
+    const Result<HttpReply> reply = client_.call({.method = "DELETE", .key = key_of(name), .cleans_up = true});
+    return reply || reply.error().text.contains("NoSuchKey") ? Status() : std::unexpected(reply.error());
+  }
+
+ private:
+  std::string key_of(std::string_view name) const {
+    return fmt::format("{}{}{}", prefix_, prefix_.empty() || name.empty() ? "" : "/", name);
+  }
+
+  // A policy may allow no listing beside the prefix, so only the name of an RDB file is asked for.
+  Result<std::vector<StoredFile>> itself() {
+    Result<std::vector<StoredFile>> files = std::vector<StoredFile>();
+    if (prefix_.ends_with(".rdb")) files = list_keys(client_, prefix_);
+    if (!files) return files;
+    std::erase_if(*files, [&](const StoredFile& file) { return file.name != prefix_; });
+    for (StoredFile& file : *files) file.name.clear();
+    return files;
+  }
+
+  S3Client client_;
+  const std::string prefix_;
+};
+
+void fill_in(std::string& option, std::initializer_list<const char*> variables) {
+  for (const char* variable : variables) {
+    if (option.empty()) option = environment_variable(variable);
+  }
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Store>> open_s3_store(const std::string& place, S3Options options, std::stop_token stop) {
+  fill_in(options.endpoint, {"AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"});
+  fill_in(options.region, {"AWS_REGION", "AWS_DEFAULT_REGION"});
+  fill_in(options.authorities, {"AWS_CA_BUNDLE"});
+  if (options.region.empty()) options.region = "us-east-1";
+  const std::string& endpoint = options.endpoint;
+  if (!endpoint.empty() && !endpoint.starts_with("https://") && !endpoint.starts_with("http://")) {
+    return fail(fmt::format("the endpoint '{}' must begin with https:// or http://", endpoint));
+  }
+  std::string bucket = place.substr(0, place.find('/'));
+  if (bucket.empty()) return fail("s3:// must be followed by a bucket");
+  std::string prefix;
+  for (const char letter : place.substr(bucket.size())) {
+    if (letter != '/' || (!prefix.empty() && !prefix.ends_with('/'))) prefix += letter;
+  }
+  if (prefix.ends_with('/')) prefix.pop_back();
+  return std::make_unique<S3Store>(std::move(bucket), std::move(prefix), options, std::move(stop));
+}
+
+}  // namespace guccho::transfer

@@ -1,0 +1,169 @@
+// Two batches a primary: the node works on one while the next one fills.
+#include "operator/transfer/target/feed.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "node/resp/parser.h"
+#include "node/resp/reply_reader.h"
+#include "node/resp/writer.h"
+#include "operator/transfer/keys/key_sink.h"
+
+namespace guccho::transfer {
+namespace {
+
+constexpr size_t kBatchBytes = size_t{128} << 10;
+
+// Names the request of a batch.
+std::string describe_request(std::string_view batch, size_t index) {
+  resp::CommandParser parser;
+  for (size_t i = 0; parser.next(batch, {.max_bulk_length = SIZE_MAX / 2}) == resp::ParseStatus::kCommand && i < index; ++i) {
+    batch.remove_prefix(parser.consumed());
+  }
+  const Arguments words = parser.args();
+  return words.empty() ? "" : fmt::format("{} {}", words[0], quoted_key(words.size() > 1 ? words[1] : ""));
+}
+
+}  // namespace
+
+void Request::add(std::string_view word) {
+  resp::ReplyWriter(body_, resp::Version::kResp2).bulk(word);
+  ++words_;
+}
+
+void Request::append_to(resp::Buffer& out) const {
+  resp::ReplyWriter(out, resp::Version::kResp2).array(words_);
+  out.append(body_.view());
+}
+
+Feed::Feed(const Cluster& cluster, const std::vector<Shard>& shards, Attempt& attempt) : attempt_(attempt) {
+  for (const Shard& shard : shards) {
+    Result<Connection> node = cluster.connect(shard.primary, attempt.stop());
+    status_ = node ? status_of(node->call({"CLUSTER", "INTAKE", "ATTACH", shard.mark.str()})) : error_of(node);
+    if (!status_) return;
+    shard.slots.for_each([&](Slot slot) { lane_of_[slot.value] = static_cast<uint16_t>(lanes_.size()); });
+    lanes_.push_back({.node = std::move(*node), .slots = shard.slots});
+  }
+}
+
+void Feed::fail_with(const Status& status) {
+  if (status || !status_) return;
+  const auto is = [&](std::string_view code) { return is_reply(status.error(), code); };
+  const bool passes = std::ranges::any_of(Words{"MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN", "CROSSSLOT", "LOADING",
+                                                "READONLY", "OTHERMARK", "NOREPLICAS", "MASTERDOWN"}, is);
+  status_ = is("") && !passes ? attempt_.give_up_unless(status) : status;
+  if (is("OOM")) status_ = fail("the cluster is too small: " + status.error().text);
+}
+
+Feed::Batch& Feed::batch_for(Lane& lane, Database db) {
+  if (std::exchange(lane.db, db) != db) {
+    resp::append_request(lane.filling.bytes, Words{"SELECT", std::to_string(db.value)});
+    ++lane.filling.requests;
+  }
+  ++lane.filling.requests;
+  return lane.filling;
+}
+
+void Feed::add(Slot slot, Database db, const Request& request) {
+  if (!status_) return;
+  Lane& lane = lanes_[lane_of_[slot.value]];
+  request.append_to(batch_for(lane, db).bytes);
+  send_if_full(lane);
+}
+
+void Feed::add(Slot slot, Database db, Arguments request) {
+  if (!status_) return;
+  Lane& lane = lanes_[lane_of_[slot.value]];
+  resp::append_request(batch_for(lane, db).bytes, request);
+  send_if_full(lane);
+}
+
+void Feed::add_to_all(Arguments request, std::string_view tolerated) {
+  for (Lane& lane : lanes_) {
+    settle(lane);
+    Status done = status_ ? lane.node.send(request) : status_;
+    if (done) done = status_of(lane.node.reply());
+    if (done || tolerated.empty() || !is_reply(done.error(), tolerated)) fail_with(done);
+  }
+}
+
+void Feed::send_if_full(Lane& lane) {
+  if (lane.filling.bytes.size() >= kBatchBytes) advance(lane);
+}
+
+void Feed::advance(Lane& lane) {
+  if (status_) fail_with(lane.node.write(lane.filling.bytes.view()));
+  for (size_t i = 0; i < lane.sent.requests && status_; ++i) {
+    const Result<std::string_view> reply = lane.node.reply();
+    if (reply) continue;
+    const std::string request = lane.node.is_broken() ? "" : ", to " + describe_request(lane.sent.bytes.view(), i);
+    fail_with(fail(reply.error().text + request));
+  }
+  std::swap(lane.sent, lane.filling);
+  lane.filling.requests = 0;
+  lane.filling.bytes.clear();
+  lane.filling.bytes.shrink(4 * kBatchBytes);
+}
+
+void Feed::settle(Lane& lane) {
+  while (lane.filling.requests + lane.sent.requests != 0) advance(lane);
+}
+
+Status Feed::settle() {
+  for (Lane& lane : lanes_) advance(lane);
+  for (Lane& lane : lanes_) settle(lane);
+  return status_;
+}
+
+Connection* Feed::direct(Slot slot, Database db) {
+  if (!status_) return nullptr;
+  Lane& lane = lanes_[lane_of_[slot.value]];
+  if (lane.db != db) add(slot, db, {"PING"});
+  settle(lane);
+  return status_ ? &lane.node : nullptr;
+}
+
+std::string Feed::call(Slot slot, Database db, Words request) {
+  Connection* node = direct(slot, db);
+  const Result<std::string_view> reply = node != nullptr ? node->call(request) : "";
+  fail_with(status_of(reply));
+  return std::string(reply.value_or(""));
+}
+
+uint64_t Feed::count_keys(const SlotSet& slots) {
+  uint64_t keys = 0;
+  for (const Lane& lane : lanes_) {
+    SlotSet own = lane.slots;
+    for (const SlotRange range : (own &= slots).ranges()) {
+      keys += static_cast<uint64_t>(resp::integer_of(call(
+          range.first, lane.db, {"CLUSTER", "INTAKE", "KEYS", std::to_string(range.first.value), std::to_string(range.last.value)})));
+    }
+  }
+  return keys;
+}
+
+void Feed::clear_slot(Slot slot, Database db) {
+  for (;;) {
+    const std::string names = call(slot, db, {"CLUSTER", "GETKEYSINSLOT", std::to_string(slot.value), "1000"});
+    resp::Elements each(names);
+    if (each.left() == 0) return;
+    while (each.left() > 0) add(slot, db, {"UNLINK", resp::text_of(each.next())});
+  }
+}
+
+void Feed::clear(const SlotSet& slots, std::optional<Database> db) {
+  for (const Lane& lane : lanes_) {
+    SlotSet own = lane.slots;
+    if ((own &= slots).empty()) continue;
+    if (own == lane.slots) {
+      add(own.ranges().front().first, db.value_or(lane.db), {db ? "FLUSHDB" : "FLUSHALL"});
+    } else if (db) {
+      own.for_each([&](Slot slot) { clear_slot(slot, *db); });
+    } else {
+      own.for_each([&](Slot slot) { add(slot, lane.db, {"CLUSTER", "FLUSHSLOT", std::to_string(slot.value)}); });
+    }
+  }
+}
+
+}  // namespace guccho::transfer

@@ -1,0 +1,84 @@
+// One thread's pipelines to all primaries of a target. Commands for one primary keep their order.
+#pragma once
+
+#include <deque>
+
+#include "operator/transfer/attempt.h"
+#include "operator/transfer/shard.h"
+
+namespace guccho::transfer {
+
+// A command that grows word by word.
+class Request {
+ public:
+  void add(std::string_view word);
+  void add(Arguments more) {
+    for (const std::string_view word : more) add(word);
+  }
+  void clear() {
+    body_.clear();
+    words_ = 0;
+  }
+  bool empty() const { return words_ == 0; }
+  // It keeps a worker of the target for about a tenth of a millisecond.
+  bool is_full() const { return words_ >= 1024 || body_.size() >= (size_t{64} << 10); }
+  void append_to(resp::Buffer& out) const;
+
+ private:
+  resp::Buffer body_;
+  size_t words_ = 0;
+};
+
+// The first error stays, and makes all further steps do nothing. It gives the attempt up unless the cluster is changing.
+class Feed {
+ public:
+  Feed(const Cluster& cluster, const std::vector<Shard>& shards, Attempt& attempt);
+
+  const Status& status() const { return status_; }
+  void fail_with(const Status& status);
+  bool is_one_shard(Slot a, Slot b) const { return lane_of_[a.value] == lane_of_[b.value]; }
+  bool has_one_shard() const { return lanes_[lane_of_[0]].slots.size() == kSlotCount; }
+
+  void add(Slot slot, Database db, const Request& request);
+  void add(Slot slot, Database db, Arguments request);
+  void add(Slot slot, Database db, Words request) { add(slot, db, Arguments(request.begin(), request.size())); }
+  // `tolerated`: an error reply with this text counts as done.
+  void add_to_all(Arguments request, std::string_view tolerated = {});
+  // Deletes the keys of these slots, in one database or in all.
+  void clear(const SlotSet& slots, std::optional<Database> db = std::nullopt);
+  uint64_t count_keys(const SlotSet& slots);
+  // Waits for all replies.
+  Status settle();
+
+  // The idle connection to the slot's primary, for a command whose reply matters. Null after an error.
+  Connection* direct(Slot slot, Database db);
+  // The reply of such a command; empty after an error.
+  std::string call(Slot slot, Database db, Words request);
+
+ private:
+  struct Batch {
+    resp::Buffer bytes;
+    size_t requests = 0;
+  };
+  struct Lane {
+    Connection node;
+    SlotSet slots;
+    Database db = {};
+    Batch filling = {};
+    Batch sent = {};
+  };
+
+  Batch& batch_for(Lane& lane, Database db);
+  void send_if_full(Lane& lane);
+  // Sends the filling batch, then reads the replies of the batch before it.
+  void advance(Lane& lane);
+  void settle(Lane& lane);
+  void clear_slot(Slot slot, Database db);
+
+  Attempt& attempt_;
+  Status status_;
+  std::vector<Lane> lanes_;
+  std::vector<uint16_t> lane_of_ = std::vector<uint16_t>(kSlotCount);
+};
+
+}  // namespace guccho::transfer
