@@ -103,6 +103,95 @@ spec:
                   message: give secretName (on Kubernetes) or passwordFile (locally),
                     not both
                   rule: '!(has(self.secretName) && has(self.passwordFile))'
+              backup:
+                description: Backups at set times. Refused locally.
+                properties:
+                  schedules:
+                    description: Each makes RedisBackups, and counts them by itself.
+                    items:
+                      properties:
+                        cron:
+                          description: Minute, hour, day of the month, month and day
+                            of the week, in UTC.
+                          maxLength: 200
+                          pattern: ^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$
+                          type: string
+                        keep:
+                          default: 7
+                          description: After each success, older backups beyond this
+                            number are removed.
+                          maximum: 1000
+                          minimum: 1
+                          type: integer
+                        name:
+                          description: A part of its backups' names.
+                          maxLength: 20
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          type: string
+                        suspend:
+                          default: false
+                          description: No backup begins meanwhile.
+                          type: boolean
+                      required:
+                      - name
+                      - cron
+                      type: object
+                    maxItems: 10
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                  storeName:
+                    description: A RedisBackupStore of this namespace.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                required:
+                - storeName
+                type: object
+              bootstrap:
+                description: The first keys of a new cluster. One that has pods or
+                  claims ignores it. Refused locally.
+                properties:
+                  restore:
+                    description: A backup, of a cluster of any size.
+                    properties:
+                      backup:
+                        default: latest
+                        description: The status.id of a RedisBackup, or latest.
+                        maxLength: 200
+                        pattern: ^[A-Za-z0-9][-A-Za-z0-9_.]*$
+                        type: string
+                      cluster:
+                        description: The name of that cluster. Without it, this one's.
+                        maxLength: 40
+                        pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      ifMissing:
+                        default: Fail
+                        description: StartEmpty counts only if the store answers and
+                          has no file of that cluster.
+                        enum:
+                        - Fail
+                        - StartEmpty
+                        type: string
+                      namespace:
+                        description: Of the cluster that was backed up. Without it,
+                          this one's.
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      storeName:
+                        description: A RedisBackupStore of this namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                    required:
+                    - storeName
+                    type: object
+                required:
+                - restore
+                type: object
               config:
                 additionalProperties:
                   maxLength: 4096
@@ -137,6 +226,45 @@ spec:
                   rule: self.all(k, !k.matches('(?i)^(dir|pidfile|daemonize|supervised|include|rename-command|loadmodule)$'))
                 - message: directive names are lower-case letters, digits and dashes
                   rule: self.all(k, k.matches('^[a-z][a-z0-9-]*$'))
+              follow:
+                description: The cluster is a read-only copy of a Redis, Valkey or
+                  Guccho, single or cluster. Remove the field to take over. A cluster
+                  with keys of its own refuses it. Refused locally.
+                properties:
+                  address:
+                    description: HOST:PORT of the server, or of any node of the cluster.
+                    maxLength: 300
+                    pattern: ^([-A-Za-z0-9_.]+|\[[0-9A-Fa-f:.]+\])(:[0-9]{1,5})?$
+                    type: string
+                  secretName:
+                    description: A Secret with password, and optionally username.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  tls:
+                    description: Present if the source speaks TLS.
+                    properties:
+                      caSecretName:
+                        description: A Secret with ca.crt. Without it, the public
+                          authorities count.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                      secretName:
+                        description: A Secret with tls.crt and tls.key.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                      serverName:
+                        description: The name in the source's certificates, if it
+                          is not the host.
+                        maxLength: 253
+                        pattern: ^[-A-Za-z0-9_.]+$
+                        type: string
+                    type: object
+                required:
+                - address
+                type: object
               image:
                 description: 'The container image to run. Without it: the operator''s
                   choice when the cluster was made, which status.image keeps until
@@ -623,6 +751,21 @@ spec:
             default:
               observedGeneration: -1
             properties:
+              backup:
+                description: The newest RedisBackup of this cluster.
+                properties:
+                  due:
+                    description: The first scheduled time after it.
+                    format: date-time
+                    type: string
+                  lastID:
+                    description: Its name in the store.
+                    type: string
+                  lastTime:
+                    description: The moment that it holds.
+                    format: date-time
+                    type: string
+                type: object
               conditions:
                 description: The troubleshooting page of the manual has an entry for
                   each type.
@@ -663,6 +806,23 @@ spec:
                 format: int32
                 minimum: 0
                 type: integer
+              follow:
+                description: The state of spec.follow.
+                properties:
+                  complete:
+                    description: The takeover had every write of the source.
+                    type: boolean
+                  phase:
+                    description: From Copying to TakingOver the cluster refuses writes.
+                    enum:
+                    - Refused
+                    - Claiming
+                    - Copying
+                    - Following
+                    - TakingOver
+                    - TakenOver
+                    type: string
+                type: object
               image:
                 description: The image that applies while spec.image is absent.
                 type: string
@@ -997,6 +1157,29 @@ spec:
                 description: The last value of the annotation guccho.io/restart that
                   the operator took up.
                 type: string
+              restore:
+                description: The outcome of spec.bootstrap.restore.
+                properties:
+                  backup:
+                    description: The ID of the restored backup.
+                    type: string
+                  keys:
+                    description: The keys that were restored.
+                    format: int64
+                    type: integer
+                  phase:
+                    description: Skipped if the cluster was not new, or the field
+                      was removed.
+                    enum:
+                    - Running
+                    - Restored
+                    - StartedEmpty
+                    - Skipped
+                    type: string
+                  progress:
+                    description: With an estimate.
+                    type: string
+                type: object
               selector:
                 description: The labels of the primaries, for autoscalers.
                 type: string
@@ -1185,6 +1368,248 @@ spec:
     subresources:
       status: {}
 ---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    helm.sh/resource-policy: keep
+  name: redisbackups.guccho.io
+spec:
+  group: guccho.io
+  names:
+    kind: RedisBackup
+    listKind: RedisBackupList
+    plural: redisbackups
+    shortNames:
+    - rdb
+    singular: redisbackup
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.clusterName
+      name: Cluster
+      type: string
+    - jsonPath: .status.phase
+      name: Phase
+      type: string
+    - jsonPath: .status.keys
+      name: Keys
+      type: integer
+    - jsonPath: .status.bytes
+      name: Bytes
+      type: integer
+    - jsonPath: .status.progress
+      name: Progress
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    - jsonPath: .status.id
+      name: ID
+      priority: 1
+      type: string
+    - jsonPath: .status.message
+      name: Message
+      priority: 1
+      type: string
+    name: v1
+    schema:
+      openAPIV3Schema:
+        description: One backup of all shards of a RedisCluster, at one moment.
+        properties:
+          apiVersion:
+            type: string
+          kind:
+            type: string
+          metadata:
+            type: object
+          spec:
+            properties:
+              clusterName:
+                description: A RedisCluster of this namespace.
+                maxLength: 40
+                pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
+                type: string
+              deletionPolicy:
+                default: Retain
+                description: Delete removes the files with this object, unless they
+                  are the cluster's last good backup.
+                enum:
+                - Retain
+                - Delete
+                type: string
+              keep:
+                description: After this backup, the files of the series' older ones
+                  beyond this number are removed.
+                maximum: 1000
+                minimum: 1
+                type: integer
+              series:
+                description: The backups that keep counts together. A schedule sets
+                  both.
+                maxLength: 63
+                pattern: ^[a-z0-9][-a-z0-9]*$
+                type: string
+              storeName:
+                description: A RedisBackupStore of this namespace.
+                maxLength: 253
+                minLength: 1
+                type: string
+            required:
+            - clusterName
+            - storeName
+            type: object
+            x-kubernetes-validations:
+            - message: clusterName and storeName cannot change
+              rule: self.clusterName == oldSelf.clusterName && self.storeName == oldSelf.storeName
+            - message: keep needs a series
+              rule: has(self.series) || !has(self.keep)
+          status:
+            properties:
+              bytes:
+                description: The size of its files.
+                format: int64
+                type: integer
+              id:
+                description: Its name in the store, for spec.bootstrap.restore.backup.
+                type: string
+              keys:
+                description: In all databases.
+                format: int64
+                type: integer
+              message:
+                description: Why it waits, or the last error.
+                type: string
+              phase:
+                description: The last two are final.
+                enum:
+                - Pending
+                - Running
+                - Completed
+                - Failed
+                type: string
+              progress:
+                description: With an estimate.
+                type: string
+              time:
+                description: The moment that it holds.
+                format: date-time
+                type: string
+            type: object
+        required:
+        - spec
+        type: object
+    served: true
+    storage: true
+    subresources:
+      status: {}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    helm.sh/resource-policy: keep
+  name: redisbackupstores.guccho.io
+spec:
+  group: guccho.io
+  names:
+    kind: RedisBackupStore
+    listKind: RedisBackupStoreList
+    plural: redisbackupstores
+    shortNames:
+    - rdbs
+    singular: redisbackupstore
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.s3.bucket
+      name: Bucket
+      type: string
+    - jsonPath: .spec.volume.claimName
+      name: Claim
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    name: v1
+    schema:
+      openAPIV3Schema:
+        description: A place for backups. Each cluster has the folder NAMESPACE/NAME
+          in it.
+        properties:
+          apiVersion:
+            type: string
+          kind:
+            type: string
+          metadata:
+            type: object
+          spec:
+            properties:
+              s3:
+                description: A bucket of AWS, or of any storage that speaks its protocol.
+                properties:
+                  bucket:
+                    description: It must exist.
+                    maxLength: 255
+                    pattern: ^[-A-Za-z0-9_.]+$
+                    type: string
+                  caSecretName:
+                    description: A Secret with ca.crt for the endpoint.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  endpoint:
+                    description: The URL of another storage than AWS.
+                    maxLength: 500
+                    pattern: ^https?://[-A-Za-z0-9_.:\[\]]+/?$
+                    type: string
+                  prefix:
+                    description: A folder in it.
+                    maxLength: 500
+                    pattern: ^[-A-Za-z0-9_./=]*$
+                    type: string
+                  region:
+                    description: Without it, us-east-1.
+                    maxLength: 100
+                    pattern: ^[-A-Za-z0-9_]+$
+                    type: string
+                  secretName:
+                    description: A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+                      Without it, the identity of serviceAccountName counts.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                required:
+                - bucket
+                type: object
+              serviceAccountName:
+                description: For the Jobs' pods, as web identity and EKS Pod Identity
+                  need it.
+                maxLength: 253
+                minLength: 1
+                type: string
+              volume:
+                description: A volume. It goes with its namespace, unless its reclaim
+                  policy keeps it.
+                properties:
+                  claimName:
+                    description: A PersistentVolumeClaim of this namespace.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                required:
+                - claimName
+                type: object
+            type: object
+            x-kubernetes-validations:
+            - message: give either s3 or volume
+              rule: has(self.s3) != has(self.volume)
+        required:
+        - spec
+        type: object
+    served: true
+    storage: true
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -1208,11 +1633,21 @@ metadata:
     app.kubernetes.io/version: "0.2.0"
 rules:
   - apiGroups: [guccho.io]
-    resources: [redisclusters, redisusers]
+    resources: [redisclusters, redisusers, redisbackupstores]
     verbs: [get, list, watch]
   - apiGroups: [guccho.io]
-    resources: [redisclusters/status, redisusers/status]
+    resources: [redisclusters/status, redisusers/status, redisbackups/status]
     verbs: [update]
+  - apiGroups: [guccho.io]
+    resources: [redisbackups]
+    verbs: [get, list, watch, create, patch, delete]
+  - apiGroups: [batch]
+    resources: [jobs]
+    verbs: [get, list, watch, create, delete]
+  # The progress of a backup or a restore.
+  - apiGroups: ['']
+    resources: [pods/log]
+    verbs: [get]
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, list, watch, create, update, patch, delete]
@@ -1249,7 +1684,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
 rules:
   - apiGroups: [guccho.io]
-    resources: [redisclusters, redisusers]
+    resources: [redisclusters, redisusers, redisbackups, redisbackupstores]
     verbs: [create, update, patch, delete, deletecollection]
   - apiGroups: [guccho.io]
     resources: [redisclusters/scale]
@@ -1267,7 +1702,8 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
 rules:
   - apiGroups: [guccho.io]
-    resources: [redisclusters, redisclusters/scale, redisclusters/status, redisusers, redisusers/status]
+    resources: [redisclusters, redisclusters/scale, redisclusters/status, redisusers, redisusers/status,
+                redisbackups, redisbackups/status, redisbackupstores]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -27,6 +27,9 @@ RESOURCE = """# The {kind} resource
 `./dev docs` makes this page from the [CRD](../../deploy/manifests/crd/{plural}.guccho.io.yaml). `kubectl explain` shows the
 same texts. In a path, `[]` stands for each entry of a list. "Locally" means under `guccho up`, without Kubernetes.
 """
+CRDS = Path(__file__).parents[1] / "manifests" / "crd"
+PAGES = {"redisclusters": "resource.md", "redisusers": "user-resource.md", "redisbackups": "backup-resource.md",
+         "redisbackupstores": "store-resource.md"}
 BOUNDS = (("minimum", "maximum", ""), ("minItems", "maxItems", " entries"), ("minProperties", "maxProperties", " entries"))
 
 
@@ -84,25 +87,28 @@ def meaning(schema: Object) -> str:
 def resource(crd: Object) -> str:
     names, version = crd["spec"]["names"], crd["spec"]["versions"][0]
     schema = version["schema"]["openAPIV3Schema"]
-    spec, status = schema["properties"]["spec"], schema["properties"]["status"]
-    name = schema["properties"]["metadata"]["properties"]["name"]
+    spec, status = schema["properties"]["spec"], schema["properties"].get("status")
+    name = schema["properties"]["metadata"].get("properties", {}).get("name")
+    of_name = f" Its name has at most {name['maxLength']} characters, and\nmatches `{name['pattern']}`." if name else ""
     page = (RESOURCE.format(**names) +
             f"\n{meaning(schema)}\n\nIts `apiVersion` is `{crd['spec']['group']}/{version['name']}`, and kubectl also "
-            f"knows it as {', '.join(map(code, names['shortNames']))}. Its name has at most {name['maxLength']} characters, and\n"
-            f"matches `{name['pattern']}`.\n\n## spec\n\n| field | values | default | meaning |\n|---|---|---|---|\n")
+            f"knows it as {', '.join(map(code, names['shortNames']))}.{of_name}"
+            "\n\n## spec\n\n| field | values | default | meaning |\n|---|---|---|---|\n")
     for path, field, required in fields("spec", spec):
         page += row(code(path), values(field), default(field, required), meaning(field))
     page += "\n## Rules\n\nA resource that breaks a rule is refused with these words.\n\n| field | rule |\n|---|---|\n"
     for path, field, _ in [("spec", spec, True), *fields("spec", spec)]:
         for rule in field.get("items", field).get("x-kubernetes-validations", []):
             page += row(code(path + rule.get("fieldPath", "")), rule["message"])
+    if status is None:
+        return page
     page += "\n## status\n\nThe operator writes these fields.\n\n| field | values | meaning |\n|---|---|---|\n"
     return page + "".join(row(code(path), values(field), meaning(field)) for path, field, _ in fields("status", status))
 
 
 def write_pages(built: Path, folder: Path) -> None:
-    tables = json.loads(subprocess.check_output(built / "operator_tables"))
+    tables = json.loads(subprocess.check_output([built / "operator_tables", *(CRDS / f"{name}.guccho.io.yaml" for name in PAGES)]))
     folder.mkdir(exist_ok=True)
     (folder / "operator-metrics.md").write_text(metrics(tables["metrics"]))
-    (folder / "resource.md").write_text(resource(tables["crd"]))
-    (folder / "user-resource.md").write_text(resource(tables["userCrd"]))
+    for page, crd in zip(PAGES.values(), tables["crds"], strict=True):
+        (folder / page).write_text(resource(crd))

@@ -206,6 +206,26 @@ groups:
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: the new cluster does not form'
           description: *describe
 
+      # Backups and copies are too old.
+
+      - alert: GucchoBackupTooOld
+        expr: time() - min by (namespace, cluster) (guccho_backup_due_timestamp_seconds) > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a scheduled backup is more than an hour late'
+          description: See `kubectl -n {{ $labels.namespace }} get redisbackups -o wide`.
+      # The first copy has no age yet.
+      - alert: GucchoCopyTooOld
+        expr: >-
+          max by (namespace, cluster) (guccho_follow_lag_seconds and on (namespace, pod) guccho_slots_owned > 0
+          unless on (namespace, pod) guccho_intake_partial == 1) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }} is more than a minute behind the source that it follows'
+          description: *describe
+
       # The operator does not work.
 
       # The second part is for one of several installations.

@@ -57,11 +57,11 @@ void reply_cut(Context& c) {
 void reply_intake(Context& c) {
   const Intake& intake = c.host.intake;
   const uint64_t limit = memory_limit();
-  const uint64_t room = c.config.maxmemory != 0 && (limit == 0 || c.config.maxmemory < limit) ? c.config.maxmemory : limit;
+  const uint64_t room =
+      c.config.maxmemory != 0 && (limit == 0 || c.config.maxmemory < limit) ? c.config.maxmemory : limit;
   reply_shard(c, fmt::format("databases:{}\nroom:{}\nawaits:{:d}\nwriter:{:d}\nending:{:d}\nsnapshots:{:d}\n",
-                             c.config.database_count(), room,
-                             c.config.await_data, intake.has_writer(c.now), intake.is_end_wanted(c.now),
-                             !c.config.save.empty() && !c.config.appendonly));
+                             c.config.database_count(), room, c.config.await_data, intake.has_writer(c.now),
+                             intake.is_end_wanted(c.now), !c.config.save.empty() && !c.config.appendonly));
 }
 
 void attach(Context& c) {

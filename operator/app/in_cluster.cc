@@ -17,6 +17,7 @@
 #include "operator/backend/kubernetes/api/lease.h"
 #include "operator/backend/kubernetes/api/store.h"
 #include "operator/backend/kubernetes/kubernetes_backend.h"
+#include "operator/backend/kubernetes/transfers/transfers.h"
 #include "operator/backend/nodes/grpc_node_admin.h"
 #include "operator/engine/engine.h"
 #include "operator/engine/log_lines.h"
@@ -68,9 +69,6 @@ int run(const InCluster& options) {
 
   OperatorMetrics metrics;
   kube::KubernetesStore store(**client, options.namespaces);
-  kubernetes::KubernetesBackend backend(
-      **client, store, options.namespaces,
-      {.allow_pod_template = options.allow_pod_template, .own_namespace = environment("POD_NAMESPACE")});
   const auto nodes = make_grpc_node_admin();
   const SystemClock clock;
   const ObjectKey lease{options.lease_namespace.empty() ? own_namespace : options.lease_namespace, options.lease_name};
@@ -84,6 +82,13 @@ int run(const InCluster& options) {
     }
   };
   kube::KubernetesLeadership leadership(**client, {.lease = lease, .name = own_name(), .changed = lead});
+  kubernetes::Transfers transfers(
+      **client, store, {options.namespaces, options.node_image, [&] { return leadership.term().has_value(); }});
+  kubernetes::KubernetesBackend backend(
+      **client, store, options.namespaces,
+      {.allow_pod_template = options.allow_pod_template,
+       .own_namespace = environment("POD_NAMESPACE"),
+       .transfer_news = [&](const RedisCluster& each) { return transfers.news_of(each); }});
 
   using guccho::metrics::HttpPages;
   using guccho::metrics::Page;

@@ -16,6 +16,13 @@ Samples unlabelled(int value) {
   return {{{}, static_cast<double>(value)}};
 }
 
+// In seconds since 1970.
+Samples backup_time(const ClusterFigures& cluster, std::optional<UnixMillis> BackupStatus::*field) {
+  if (!cluster.status || !cluster.status->transfers.backup) return {};
+  const std::optional<UnixMillis> time = *cluster.status->transfers.backup.*field;
+  return time ? Samples{{{}, std::chrono::duration<double>(time->time_since_epoch()).count()}} : Samples();
+}
+
 Samples rounds_by_result(const ClusterFigures& cluster) {
   return {{{"ok"}, static_cast<double>(cluster.ok_rounds)}, {{"failed"}, static_cast<double>(cluster.failed_rounds)}};
 }
@@ -105,6 +112,10 @@ std::span<const MetricRow> metrics_table() {
        +[](Cluster c) { return c.status ? unlabelled(c.status->shards) : Samples(); }},
       {"guccho_cluster_slots_to_move", kGauge, {}, "Slots that still have to move to another shard",
        +[](Cluster c) { return c.status ? unlabelled(c.status->moves ? c.status->moves->slots_left : 0) : Samples(); }},
+      {"guccho_backup_last_timestamp_seconds", kGauge, {}, "The moment that the newest RedisBackup holds, in seconds since 1970",
+       +[](Cluster c) { return backup_time(c, &BackupStatus::last_time); }},
+      {"guccho_backup_due_timestamp_seconds", kGauge, {}, "The first scheduled time after that backup; absent without a schedule",
+       +[](Cluster c) { return backup_time(c, &BackupStatus::due); }},
       {"guccho_pod_restarts_total", kCounter, {"pod"}, "Restarts of the pod's node", pod_restarts},
       {"guccho_pod_last_end_timestamp_seconds", kGauge, {"pod", "reason"},
        "When the pod's node last ended, in seconds since 1970, and why; 0 if the operator knows of no end",

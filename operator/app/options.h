@@ -90,6 +90,7 @@ struct Transfer {
   bool if_empty = false;
   bool missing_ok = false;
   bool force = false;
+  bool or_force = false;
   bool accept_partial = false;
   bool json = false;
   unsigned wait_seconds = 60;

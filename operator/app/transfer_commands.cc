@@ -50,7 +50,8 @@ struct TransferParts {
 Result<TransferParts> parts_of(const Transfer& command, const std::stop_token& stop) {
   using enum Transfer::Verb;
   for (const std::string& name : {command.id, command.series}) {
-    if (!name.empty() && !is_plain_name(name)) return fail(fmt::format("'{}' is no name: use letters, digits, '-', '_' and '.'", name));
+    if (!name.empty() && !is_plain_name(name))
+      return fail(fmt::format("'{}' is no name: use letters, digits, '-', '_' and '.'", name));
   }
   TransferParts out;
   if (command.verb != kImport && command.verb != kCompare && command.verb != kTakeover) {
@@ -70,13 +71,13 @@ Result<TransferParts> parts_of(const Transfer& command, const std::stop_token& s
 }
 
 OrderedJson summary_of(const Manifest& manifest) {
-  return {{"id", manifest.id},     {"series", manifest.series}, {"time", time_text(manifest.time)},
+  return {{"id", manifest.id},       {"series", manifest.series}, {"time", time_text(manifest.time)},
           {"keys", manifest.keys()}, {"bytes", manifest.bytes()}, {"shards", manifest.files.size()}};
 }
 
 std::string contents_of(const Manifest& manifest) {
-  return fmt::format("{} keys, {}, {} shard(s), as of {}", manifest.keys(), size_text(manifest.bytes()), manifest.files.size(),
-                     time_text(manifest.time));
+  return fmt::format("{} keys, {}, {} shard(s), as of {}", manifest.keys(), size_text(manifest.bytes()),
+                     manifest.files.size(), time_text(manifest.time));
 }
 
 Result<TransferResult> do_prune(Store& store, const PruneOrder& order, const Run& run) {
@@ -90,10 +91,12 @@ Result<TransferResult> do_prune(Store& store, const PruneOrder& order, const Run
 Result<TransferResult> do_backup(const Transfer& command, TransferParts& parts, const Run& run) {
   const Result<Manifest> manifest = back_up(*parts.cluster, *parts.store, command.id, command.series, run);
   if (!manifest) return error_of(manifest);
-  TransferResult out{{fmt::format("{}: {}", parts.store->path_of(manifest->id), contents_of(*manifest))}, summary_of(*manifest)};
+  TransferResult out{{fmt::format("{}: {}", parts.store->path_of(manifest->id), contents_of(*manifest))},
+                     summary_of(*manifest)};
   if (command.keep == 0) return out;
   const Result<TransferResult> pruned = do_prune(*parts.store, {command.keep, command.series}, run);
-  if (!pruned) return fail(fmt::format("the backup '{}' is whole, but pruning failed: {}", manifest->id, pruned.error().text));
+  if (!pruned)
+    return fail(fmt::format("the backup '{}' is whole, but pruning failed: {}", manifest->id, pruned.error().text));
   out.lines.insert(out.lines.end(), pruned->lines.begin(), pruned->lines.end());
   out.json.update(pruned->json);
   return out;
@@ -108,9 +111,11 @@ Result<TransferResult> do_list(Store& store) {
     entry["whole"] = backup.problem.empty();
     if (!backup.problem.empty()) entry["problem"] = backup.problem;
     out.json["backups"].push_back(entry);
-    const std::string series = backup.manifest && !backup.manifest->series.empty() ? ", series " + backup.manifest->series : "";
+    const std::string series =
+        backup.manifest && !backup.manifest->series.empty() ? ", series " + backup.manifest->series : "";
     const bool is_whole = backup.manifest && backup.problem.empty();
-    out.lines.push_back(fmt::format("{}  {}{}", backup.id(), is_whole ? contents_of(*backup.manifest) : "NOT WHOLE: " + backup.problem, series));
+    out.lines.push_back(fmt::format("{}  {}{}", backup.id(),
+                                    is_whole ? contents_of(*backup.manifest) : "NOT WHOLE: " + backup.problem, series));
   }
   if (out.lines.empty()) out.lines.push_back(store.path_of("") + " has no backup");
   return out;
@@ -121,28 +126,34 @@ Result<TransferResult> do_verify(Store& store, const std::string& id, const Run&
   const Result<const Backup*> backup = catalog ? choose(*catalog, store, id) : error_of(catalog);
   if (const Status good = backup ? verify(store, **backup, run) : error_of(backup); !good) return error_of(good);
   const Manifest manifest = (*backup)->manifest.value_or(Manifest());
-  return TransferResult{{fmt::format("{} is good: {}", store.path_of((*backup)->folder), contents_of(manifest))}, summary_of(manifest)};
+  return TransferResult{{fmt::format("{} is good: {}", store.path_of((*backup)->folder), contents_of(manifest))},
+                        summary_of(manifest)};
 }
 
 Result<TransferResult> do_restore(const Transfer& command, TransferParts& parts, const Run& run) {
-  const Result<Restored> done = restore(*parts.store, *parts.cluster, {command.id, command.replace, command.if_empty, command.missing_ok}, run);
+  const Result<Restored> done =
+      restore(*parts.store, *parts.cluster, {command.id, command.replace, command.if_empty, command.missing_ok}, run);
   if (!done) return error_of(done);
   if (done->outcome == Restored::Outcome::kHadKeys) {
-    return TransferResult{{"nothing was restored: the cluster has keys"}, {{"outcome", "HadKeys"}, {"keys", done->keys}}};
+    return TransferResult{{"nothing was restored: the cluster has keys"},
+                          {{"outcome", "HadKeys"}, {"keys", done->keys}}};
   }
   if (done->outcome == Restored::Outcome::kNoBackup) {
     return TransferResult{{fmt::format("nothing was restored: {} is empty", command.place)}, {{"outcome", "NoBackup"}}};
   }
-  return TransferResult{{fmt::format("restored {} keys from {}", done->keys, done->id.empty() ? command.place : "the backup " + done->id)},
+  return TransferResult{{fmt::format("restored {} keys from {}", done->keys,
+                                     done->id.empty() ? command.place : "the backup " + done->id)},
                         {{"outcome", "Restored"}, {"id", done->id}, {"keys", done->keys}}};
 }
 
 Result<TransferResult> do_import(const Transfer& command, TransferParts& parts, const Run& run) {
   const Result<Imported> done = import_keys(*parts.source, *parts.cluster, command.replace, run);
   if (!done) return error_of(done);
-  TransferResult out{{fmt::format("the import has ended with {} keys", done->keys)}, {{"keys", done->keys}, {"byScan", done->by_scan}}};
+  TransferResult out{{fmt::format("the import has ended with {} keys", done->keys)},
+                     {{"keys", done->keys}, {"byScan", done->by_scan}}};
   if (!done->by_scan) return out;
-  out.lines.emplace_back("The copy is of no single moment: writes and deletions since it began may be missing, and no later ones follow.");
+  out.lines.emplace_back(
+      "The copy is of no single moment: writes and deletions since it began may be missing, and no later ones follow.");
   out.lines.emplace_back("`guccho compare` finds such keys. `guccho takeover` opens the cluster to writes.");
   return out;
 }
@@ -150,7 +161,9 @@ Result<TransferResult> do_import(const Transfer& command, TransferParts& parts, 
 Result<TransferResult> do_compare(TransferParts& parts, const Run& run) {
   const Result<Compared> done = compare(*parts.source, *parts.cluster, run);
   if (!done) return error_of(done);
-  TransferResult out{.json = {{"keys", done->keys}, {"different", done->different}, {"librariesDiffer", done->libraries_differ},
+  TransferResult out{.json = {{"keys", done->keys},
+                              {"different", done->different},
+                              {"librariesDiffer", done->libraries_differ},
                               {"examples", OrderedJson::array()}},
                      .is_good = done->different == 0 && !done->libraries_differ};
   for (const Difference& each : done->examples) {
@@ -163,12 +176,15 @@ Result<TransferResult> do_compare(TransferParts& parts, const Run& run) {
 }
 
 Result<TransferResult> do_takeover(const Transfer& command, TransferParts& parts, const Run& run) {
-  const Result<TakenOver> done = take_over(*parts.cluster, {command.force, command.accept_partial}, run);
+  const Result<TakenOver> done =
+      take_over(*parts.cluster, {command.force, command.or_force, command.accept_partial}, run);
   if (!done) return error_of(done);
-  const std::string line = !done->was_marked ? "no import or restore has marked the cluster"
-                                             : fmt::format("the cluster takes writes, and has {} keys{}", done->keys,
-                                                           done->is_complete ? "" : ". It may lack writes of its source");
-  return TransferResult{{line}, {{"wasMarked", done->was_marked}, {"complete", done->is_complete}, {"keys", done->keys}}};
+  const std::string line = !done->was_marked
+                               ? "no import or restore has marked the cluster"
+                               : fmt::format("the cluster takes writes, and has {} keys{}", done->keys,
+                                             done->is_complete ? "" : ". It may lack writes of its source");
+  return TransferResult{{line},
+                        {{"wasMarked", done->was_marked}, {"complete", done->is_complete}, {"keys", done->keys}}};
 }
 
 Result<TransferResult> carry_out(const Transfer& command, TransferParts& parts, const Run& run) {
@@ -179,14 +195,22 @@ Result<TransferResult> carry_out(const Transfer& command, TransferParts& parts, 
   }
   switch (command.verb) {
     using enum Transfer::Verb;
-    case kBackup: return do_backup(command, parts, run);
-    case kList: return do_list(*parts.store);
-    case kVerify: return do_verify(*parts.store, command.id, run);
-    case kPrune: return do_prune(*parts.store, {command.keep, command.series, command.id}, run);
-    case kRestore: return do_restore(command, parts, run);
-    case kImport: return do_import(command, parts, run);
-    case kCompare: return do_compare(parts, run);
-    case kTakeover: break;
+    case kBackup:
+      return do_backup(command, parts, run);
+    case kList:
+      return do_list(*parts.store);
+    case kVerify:
+      return do_verify(*parts.store, command.id, run);
+    case kPrune:
+      return do_prune(*parts.store, {command.keep, command.series, command.id}, run);
+    case kRestore:
+      return do_restore(command, parts, run);
+    case kImport:
+      return do_import(command, parts, run);
+    case kCompare:
+      return do_compare(parts, run);
+    case kTakeover:
+      break;
   }
   return do_takeover(command, parts, run);
 }

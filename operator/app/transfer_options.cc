@@ -67,10 +67,13 @@ void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transf
     CLI::App* command = parent.add_subcommand(name, help)->footer(kTransferFooter);
     command->preparse_callback([&verb, own](size_t) { verb = own; })->require_subcommand(0, 1);
     command->add_flag("--json", values.json, "progress and result for programs, one object a line");
-    command->add_option("--result-file", values.result_file, "also gets the result's object")->type_name("FILE");
+    command->add_option("--result-file", values.result_file, "also gets the result's object, without its lists")
+        ->type_name("FILE");
     return *command;
   };
-  const auto add_id = [&](CLI::App& command, const char* help) { return command.add_option("--id", values.id, help)->type_name("ID"); };
+  const auto add_id = [&](CLI::App& command, const char* help) {
+    return command.add_option("--id", values.id, help)->type_name("ID");
+  };
   constexpr const char* kBackups = "the place of the backups";
 
   CLI::App& backup = add(app, "backup", kBackup, "back all shards up at one moment; list, verify and prune backups");
@@ -94,26 +97,35 @@ void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transf
   add_place(restore, "--from", "a place of backups, one backup, an RDB file or a folder of such", values)->required();
   add_cluster(restore, "--to", values);
   add_id(restore, "(default: the newest)");
-  auto* replace = restore.add_flag("--replace", values.replace, "delete the cluster's keys and function libraries first");
-  restore.add_flag("--if-empty", values.if_empty, "succeed without a change if the cluster has keys")->excludes(replace);
+  auto* replace =
+      restore.add_flag("--replace", values.replace, "delete the cluster's keys and function libraries first");
+  restore.add_flag("--if-empty", values.if_empty, "succeed without a change if the cluster has keys")
+      ->excludes(replace);
   restore.add_flag("--missing-ok", values.missing_ok, "succeed without a change if the place has no file at all");
 
   CLI::App& import = add(app, "import", kImport, "copy a running server or cluster, and follow it until a takeover");
   add_source(import, values);
   import.add_flag("--replace", values.replace, "delete the cluster's own keys, or an earlier copy");
 
-  add_source(add(app, "compare", kCompare, "compare all keys of a server or cluster with those of this cluster"), values);
+  add_source(add(app, "compare", kCompare, "compare all keys of a server or cluster with those of this cluster"),
+             values);
 
-  CLI::App& takeover = add(app, "takeover", kTakeover, "let an import catch up and end, then open the cluster to writes");
+  CLI::App& takeover =
+      add(app, "takeover", kTakeover, "let an import catch up and end, then open the cluster to writes");
   add_cluster(takeover, "--to", values);
   takeover.add_flag("--force", values.force, "take the copy as it is, since the source or the import is gone");
-  takeover.add_flag("--accept-partial", values.accept_partial, "likewise, even if the keys of some slots are missing");
+  takeover.add_flag("--or-force", values.or_force, "do so only if the import has not caught up within --wait");
+  takeover.add_flag("--accept-partial", values.accept_partial,
+                    "as --force, even if the keys of some slots are missing");
 }
 
 Command transfer_of(Transfer::Verb verb, Transfer values) {
-  const auto usage = [](const std::string& text) { return Print{"guccho: " + text + " (--help shows the usage)\n", kBadUsage}; };
+  const auto usage = [](const std::string& text) {
+    return Print{"guccho: " + text + " (--help shows the usage)\n", kBadUsage};
+  };
   if (verb == Transfer::Verb::kBackup && values.place.empty()) return usage("--to is required");
-  if (verb == Transfer::Verb::kPrune && values.keep == 0 && values.id.empty()) return usage("--keep or --id is required");
+  if (verb == Transfer::Verb::kPrune && values.keep == 0 && values.id.empty())
+    return usage("--keep or --id is required");
   values.verb = verb;
   return values;
 }

@@ -28,6 +28,15 @@ std::string line_of(const nlohmann::ordered_json& json) {
   return json.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace) + "\n";
 }
 
+// Kubernetes keeps 4 kB of a termination message.
+nlohmann::ordered_json without_lists(nlohmann::ordered_json json) {
+  for (nlohmann::ordered_json& part : json) {
+    for (auto each = part.begin(); part.is_object() && each != part.end();)
+      each = each->is_array() ? part.erase(each) : std::next(each);
+  }
+  return json;
+}
+
 double seconds_in(Millis time) {
   return std::chrono::duration<double>(time).count();
 }
@@ -60,7 +69,9 @@ std::string size_text(uint64_t bytes) {
 }
 
 TransferScreen::TransferScreen(bool as_json, std::string result_file)
-    : as_json_(as_json), is_terminal_(!as_json && ::isatty(STDERR_FILENO) == 1), result_file_(std::move(result_file)),
+    : as_json_(as_json),
+      is_terminal_(!as_json && ::isatty(STDERR_FILENO) == 1),
+      result_file_(std::move(result_file)),
       thread_(std::bind_front(&TransferScreen::show_progress, this)) {}
 
 void TransferScreen::show_progress(const std::stop_token& stop) {
@@ -72,7 +83,8 @@ void TransferScreen::show_progress(const std::stop_token& stop) {
     phase = view.phase;
     next = monotonic_now() + period;
     if (as_json_) put(stdout, line_of(progress_json(view)));
-    if (!as_json_) put(stderr, is_terminal_ ? std::string(kEraseLine) + progress_text(view) : progress_text(view) + "\n");
+    if (!as_json_)
+      put(stderr, is_terminal_ ? std::string(kEraseLine) + progress_text(view) : progress_text(view) + "\n");
   }
 }
 
@@ -84,7 +96,8 @@ void TransferScreen::say(const std::string& line) {
 void TransferScreen::stop_progress(const nlohmann::ordered_json& result) {
   thread_ = {};
   if (is_terminal_) put(stderr, std::string(kEraseLine));
-  if (!result_file_.empty() && !(std::ofstream(result_file_) << line_of(result) << std::flush)) say(result_file_ + ": cannot be written");
+  if (!result_file_.empty() && !(std::ofstream(result_file_) << line_of(without_lists(result)) << std::flush))
+    say(result_file_ + ": cannot be written");
   if (as_json_) put(stdout, line_of(result));
 }
 

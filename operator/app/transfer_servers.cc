@@ -20,11 +20,14 @@ std::string without_line_end(std::string text) {
 Result<transfer::Server> server_of(const Endpoint& endpoint, std::string_view side, const std::string& variables) {
   Result<transfer::Server> server = transfer::parse_server(endpoint.uri);
   if (!server) return fail(fmt::format("the URI of the {}: {}", side, server.error().text));
-  const auto variable = [&](const char* name) { return without_line_end(transfer::environment_variable((variables + name).c_str())); };
+  const auto variable = [&](const char* name) {
+    return without_line_end(transfer::environment_variable((variables + name).c_str()));
+  };
   if (server->user.empty()) server->user = variable("USER");
   if (server->password.empty()) server->password = variable("PASSWORD");
   const bool has_tls_flags = !(endpoint.authorities + endpoint.certificate + endpoint.server_name).empty();
-  if (has_tls_flags && !server->tls) return fail(fmt::format("the URI of the {} must begin with rediss:// for TLS", side));
+  if (has_tls_flags && !server->tls)
+    return fail(fmt::format("the URI of the {} must begin with rediss:// for TLS", side));
   if (server->tls) server->tls = {endpoint.authorities, endpoint.certificate, endpoint.key, endpoint.server_name};
   return server;
 }

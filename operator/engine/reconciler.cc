@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "operator/engine/log_lines.h"
+#include "operator/plan/transfers.h"
 #include "operator/plan/wording.h"
 
 namespace guccho::ops {
@@ -48,6 +49,7 @@ bool only_counts_differ(RedisClusterStatus one, RedisClusterStatus other) {
 // Whether the change ends somebody's wait, as that of `kubectl wait` or of Helm.
 bool is_urgent(const RedisClusterStatus& written, const RedisClusterStatus& status) {
   if (written.observed_generation != status.observed_generation) return true;
+  if (written.transfers.follow != status.transfers.follow) return true;  // a Job begins by it
   if (written.conditions.size() != status.conditions.size()) return true;
   return std::ranges::any_of(status.conditions, [&](const Condition& condition) {
     const Condition* before = written.condition(condition.type);
@@ -244,6 +246,7 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
 
   if (!cluster.status.moves) state.refused_moves.clear();
   observed->refused_moves = state.refused_moves;
+  advance_transfers(cluster, *observed);
   if (!cluster.deleting) state.settings.look(settings_round(cluster, *term, stop), *observed);
   Plan plan = ops::plan(*observed, cluster, parts_.clock.wall());
   for (const ShardLoss& loss : plan.status.losses) {
@@ -301,7 +304,9 @@ Answer Reconciler::carry_out(const Plan& plan, const Observed& observed, const R
   // Before the first slot is assigned or moves: an operator that finds some of them owned must know the layout that they
   // are of, and one that finds them uneven, that they are on their way.
   const bool moves = cluster.status.moves.has_value();
-  if (state.written->shards != cluster.status.shards || state.written->moves.has_value() != moves) {
+  // Likewise before nodes wait for a restore or an import, and before they cease to.
+  if (state.written->shards != cluster.status.shards || state.written->moves.has_value() != moves ||
+      state.written->transfers.awaits_data() != cluster.status.transfers.awaits_data()) {
     const Answer written = write_status(state, write_call(stop));
     if (!written.ok()) {
       return {written.kind, "the status, which slots are assigned and moved by, cannot be written: " + written.reason};

@@ -8,6 +8,7 @@
 
 #include "operator/model/access_json.h"
 #include "operator/model/print.h"
+#include "operator/model/transfers_json.h"
 
 namespace guccho::ops {
 namespace {
@@ -114,6 +115,7 @@ RedisClusterSpec spec_of(const json& spec) {
   if (const auto it = spec.find("podTemplate"); it != spec.end() && !it->empty()) out.pod_template = it->dump();
   out.paused = spec.at("paused");
   read_access(spec, out);
+  out.transfers = transfers_spec_of(spec);
   return out;
 }
 
@@ -251,6 +253,7 @@ Result<RedisClusterStatus> status_of(const json& in) {
   if (in.contains("extraReplicaInShard")) out.extra_replica = bounded(in.at("extraReplicaInShard"));
   if (in.contains("podMove")) out.pod_move = pod_move_of(in.at("podMove"));
   if (in.contains("live")) out.live = live_status_of(in.at("live"));
+  out.transfers = transfers_status_of(in);
   if (in.contains("moves")) {
     auto moves = moves_of(in.at("moves"));
     if (!moves) return std::unexpected(moves.error());
@@ -278,6 +281,7 @@ Result<RedisCluster> cluster_of(const json& admitted) {
   out.version = text_at(metadata, "resourceVersion");
   out.generation = metadata.value("generation", int64_t{1});
   out.deleting = metadata.contains("deletionTimestamp");
+  out.created = optional_time_at(metadata, "creationTimestamp").value_or(UnixMillis());
   out.rebalance = text_at(metadata.value("annotations", json::object()), kRebalanceAnnotation);
   out.restart = text_at(metadata.value("annotations", json::object()), kRestartAnnotation);
   out.rotate_password = text_at(metadata.value("annotations", json::object()), kRotatePasswordAnnotation);

@@ -14,6 +14,7 @@
 
 #include "node/base/time.h"
 #include "node/base/types.h"
+#include "operator/model/transfers.h"
 
 namespace guccho::ops {
 
@@ -137,6 +138,15 @@ struct AdminCredentials {
   friend bool operator==(const AdminCredentials&, const AdminCredentials&) = default;
 };
 
+// The news of the programs that back a cluster up or fill it. Each part is absent while there is none.
+struct TransferNews {
+  std::optional<BackupStatus> backup;
+  std::optional<RestoreStatus> restore;
+  std::optional<bool> takeover;  // it has ended: whether the import had all of its source
+  std::vector<Trouble> troubles;
+  friend bool operator==(const TransferNews&, const TransferNews&) = default;
+};
+
 // What the world answered. Every place that exists is listed, also those beyond the desired size, and storage that is
 // left over from removed places.
 struct World {
@@ -155,6 +165,7 @@ struct World {
   std::vector<std::string> open_machines;
   std::map<int, std::string> steered;  // shards whose next pod must start on this machine
   std::vector<Trouble> troubles;
+  std::optional<TransferNews> transfers;  // none: this world runs no such programs
   std::shared_ptr<const AdminCredentials> credentials;  // null: the admin services need none
   UnixMillis at{};
 

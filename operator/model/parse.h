@@ -25,7 +25,7 @@ Result<RedisCluster> parse_manifest(std::string_view bytes);
 Result<std::vector<RedisUser>> parse_users(std::string_view bytes);
 
 // The whole resource as a JSON document that parse_resource() takes; byte-stable: equal values give equal text. All but
-// `deleting`, which only an API server can say.
+// `created` and `deleting`, which only an API server can say.
 std::string to_json(const RedisCluster& cluster);
 std::string status_to_json(const RedisClusterStatus& status);
 Result<RedisClusterStatus> status_from_json(std::string_view json);

@@ -10,6 +10,7 @@
 #include "operator/model/access_json.h"
 #include "operator/model/fields.h"
 #include "operator/model/parse.h"
+#include "operator/model/transfers_json.h"
 
 namespace guccho::ops {
 namespace {
@@ -64,6 +65,7 @@ json spec_json(const RedisClusterSpec& spec) {
   if (!spec.pod_template.empty()) out["podTemplate"] = json::parse(spec.pod_template);
   out["paused"] = spec.paused;
   write_access(spec, out);
+  write_transfers(spec.transfers, out);
   out["local"] = json::object();
   put(out["local"], "host", spec.local.host);
   if (spec.local.first_port) out["local"]["firstPort"] = spec.local.first_port;
@@ -150,6 +152,7 @@ json status_json(const RedisClusterStatus& status) {
   if (status.extra_replica) out["extraReplicaInShard"] = *status.extra_replica;
   if (status.pod_move) out["podMove"] = pod_move_json(*status.pod_move);
   if (status.live) out["live"] = live_status_json(*status.live);
+  write_transfers(status.transfers, out);
   for (const ShardLoss& loss : status.losses) out["losses"].push_back(loss_json(loss));
   out["conditions"] = json::array();
   out["nodes"] = json::array();

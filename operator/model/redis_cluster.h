@@ -132,6 +132,7 @@ struct RedisClusterSpec {
   std::vector<ListenerSpec> listeners;
   std::optional<NetworkPolicySpec> network_policy;
   std::optional<int> rotation_grace_seconds;
+  TransfersSpec transfers;
 
   int shard_size() const { return 1 + replicas_per_primary; }
   int total() const { return primaries * shard_size(); }
@@ -260,6 +261,7 @@ struct RedisClusterStatus {
   std::optional<int> extra_replica;  // this shard has one more replica for a while, so that it never has one copy
   std::optional<PodMove> pod_move;
   std::optional<LiveStatus> live;  // none: the nodes take no live settings
+  TransfersStatus transfers;
   std::vector<ShardLoss> losses;  // the newest first; one for each shard at most
   std::vector<Condition> conditions;
   // Also of nodes that are silent, and of removed places until they are forgotten everywhere and their storage is gone.
@@ -274,6 +276,7 @@ struct RedisCluster {
   std::string uid;         // of this very object; a deleted and remade one has another
   std::string version;     // of the object as it was read (resourceVersion): equal or not, nothing else
   int64_t generation = 1;  // grows with each change of the spec
+  UnixMillis created{};    // only an API server tells it
   bool deleting = false;   // its removal was asked for
   std::string rebalance;   // annotation guccho.io/rebalance: a value that was not there before asks for an even spread
   std::string restart;     // annotation guccho.io/restart: a new value asks for a restart of every node

@@ -40,7 +40,7 @@ bool has_live_settings(const RedisCluster& cluster) {
 
 std::string field_too_new(const RedisCluster& cluster) {
   const RedisClusterSpec& spec = cluster.spec;
-  std::string_view field;
+  std::string_view field = spec.transfers.any_field();
   if (!spec.listeners.empty()) field = "listeners";
   if (spec.node_tls.value_or(NodeTls::kNone) != NodeTls::kNone) field = "nodeTLS";
   if (spec.tls) field = "tls";

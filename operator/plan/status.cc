@@ -5,6 +5,7 @@
 #include <set>
 
 #include "operator/plan/behaviours.h"
+#include "operator/plan/transfers.h"
 
 namespace guccho::ops {
 namespace {
@@ -39,6 +40,7 @@ class StatusMaker {
     out_.extra_replica = draft_.extra_replica;
     out_.pod_move = draft_.pod_move;
     out_.live = picture_.observed.settings.status;
+    out_.transfers = memory_.transfers;
     out_.nodes = nodes_of(picture_, draft_, now_);
     Condition ready = readiness(picture_);
     count(ready.status == ConditionStatus::kUnknown);
@@ -49,6 +51,8 @@ class StatusMaker {
     const Reason degraded = formed ? is_degraded(unformed) : std::nullopt;
     const Reason progress = progressing(formed, unformed);
     if (!unready && !formed) ready = {"Ready", ConditionStatus::kFalse, "NotFormed", unformed.value_or("")};
+    const Reason unfilled = awaited_data(picture_.desired, picture_.observed);
+    if (!unready && unfilled) ready = {"Ready", ConditionStatus::kFalse, unfilled->name, unfilled->message};
     put(std::move(ready));
     put("Degraded", bool(degraded), degraded.value_or(make("AsAskedFor", "every instance does what it shall")));
     put("ClusterFormed", formed,
@@ -68,7 +72,7 @@ class StatusMaker {
     if (const auto use = cross_slot_use(picture_)) put("CrossSlotCommands", true, *use);
     put_foreign_keys();
     put_moves(picture_, draft_, now_, out_);
-    put_change(formed, unready ? unready : degraded, progress);
+    put_change(formed, unready ? unready : unfilled && !progress ? unfilled : degraded, progress);
     return std::move(out_);
   }
 
@@ -174,7 +178,7 @@ Reason StatusMaker::progressing(bool formed, const std::optional<std::string>& u
   if (const std::string& settings = picture_.observed.settings.pending; !settings.empty()) {
     return make("ApplyingSettings", settings);
   }
-  return std::nullopt;
+  return running_transfer(picture_.desired, picture_.observed);
 }
 
 void StatusMaker::put_failover() {

@@ -5,6 +5,7 @@
 #include "operator/plan/behaviours.h"
 #include "operator/plan/capacity.h"
 #include "operator/plan/rollout.h"
+#include "operator/plan/transfers.h"
 
 namespace guccho::ops {
 namespace {
@@ -13,11 +14,12 @@ namespace {
 constexpr Millis kPatience = std::chrono::minutes(5);
 
 // A trouble of the world stalls the change at once, unless its type or reason stands in one of these lists.
-constexpr std::array<std::string_view, 6> kAdvice = {"NoMemoryLimit", "NoCpuRequest",          "DrainBlocked",
-                                                     "NoStorage",     "CertificateLacksNames", "UserNotReady"};
-constexpr std::array<std::string_view, 7> kMayPass = {"ListenerPending",  "SecretMissing",    "EarlierOwner",
+constexpr std::array<std::string_view, 7> kAdvice = {"NoMemoryLimit", "NoCpuRequest",          "DrainBlocked",
+                                                     "NoStorage",     "CertificateLacksNames", "UserNotReady",
+                                                     "BackupFailing"};
+constexpr std::array<std::string_view, 9> kMayPass = {"ListenerPending",  "SecretMissing",    "EarlierOwner",
                                                       "ImageUnavailable", "PodUnschedulable", "PodNotStarted",
-                                                      "PodCrashing"};
+                                                      "PodCrashing",      "RestoreFailing",   "FollowFailing"};
 
 // Holds that name a decision for a person.
 constexpr std::array<std::string_view, 5> kDecisions = {kNotEnoughMemory, "OnlyCopyInPod", "SameIdentity",
@@ -51,7 +53,9 @@ bool makes_progress(const Picture& picture, const Draft& draft) {
   const auto changes_something = [](const Step& step) {
     return std::holds_alternative<Restart>(step) || std::holds_alternative<EnsureShard>(step);
   };
-  return std::ranges::any_of(draft.steps, changes_something) ||
+  const bool is_filled =
+      picture.formed_before && picture.all_wanted_answer && running_transfer(picture.desired, picture.observed);
+  return is_filled || std::ranges::any_of(draft.steps, changes_something) ||
          std::ranges::any_of(picture.members, [](const Member& member) {
            if (!member.answers() || !member.status->sync_error.empty()) return false;
            return member.status->loading || member.status->link == ReplicationLink::kSyncing;

@@ -9,5 +9,8 @@ spec:
   # listeners: [{name: public, target: Router, type: LoadBalancer}]
   # networkPolicy: {clientsFrom: [], metricsFrom: []}
   # rotationGraceSeconds: 3600
+  # backup: {storeName: s3, schedules: [{name: daily, cron: '0 3 * * *', keep: 7}]}
+  # bootstrap: {restore: {storeName: s3, ifMissing: StartEmpty}}
+  # follow: {address: 'old-redis:6379', secretName: old-login}
 # RedisUsers by name, each with its spec but for clusterName: cart: {rules: '~cart:* +@read +@write'}
 users: {}

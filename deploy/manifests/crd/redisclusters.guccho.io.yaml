@@ -385,6 +385,99 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                         description: A NetworkPolicyPeer, with podSelector, namespaceSelector or ipBlock.
+                backup:
+                  type: object
+                  required: [storeName]
+                  description: Backups at set times. Refused locally.
+                  properties:
+                    storeName: {type: string, minLength: 1, maxLength: 253, description: A RedisBackupStore of this namespace.}
+                    schedules:
+                      type: array
+                      maxItems: 10
+                      description: Each makes RedisBackups, and counts them by itself.
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys: [name]
+                      items:
+                        type: object
+                        required: [name, cron]
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 20
+                            pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'
+                            description: A part of its backups' names.
+                          cron:
+                            type: string
+                            maxLength: 200
+                            pattern: '^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$'
+                            description: Minute, hour, day of the month, month and day of the week, in UTC.
+                          keep:
+                            type: integer
+                            minimum: 1
+                            maximum: 1000
+                            default: 7
+                            description: After each success, older backups beyond this number are removed.
+                          suspend: {type: boolean, default: false, description: No backup begins meanwhile.}
+                bootstrap:
+                  type: object
+                  required: [restore]
+                  description: The first keys of a new cluster. One that has pods or claims ignores it. Refused locally.
+                  properties:
+                    restore:
+                      type: object
+                      required: [storeName]
+                      description: A backup, of a cluster of any size.
+                      properties:
+                        storeName: {type: string, minLength: 1, maxLength: 253, description: A RedisBackupStore of this namespace.}
+                        namespace:
+                          type: string
+                          maxLength: 63
+                          pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'
+                          description: Of the cluster that was backed up. Without it, this one's.
+                        cluster:
+                          type: string
+                          maxLength: 40
+                          pattern: '^[a-z]([-a-z0-9]*[a-z0-9])?$'
+                          description: The name of that cluster. Without it, this one's.
+                        backup:
+                          type: string
+                          maxLength: 200
+                          pattern: '^[A-Za-z0-9][-A-Za-z0-9_.]*$'
+                          default: latest
+                          description: The status.id of a RedisBackup, or latest.
+                        ifMissing:
+                          type: string
+                          enum: [Fail, StartEmpty]
+                          default: Fail
+                          description: StartEmpty counts only if the store answers and has no file of that cluster.
+                follow:
+                  type: object
+                  required: [address]
+                  description: >-
+                    The cluster is a read-only copy of a Redis, Valkey or Guccho, single or cluster. Remove the field to
+                    take over. A cluster with keys of its own refuses it. Refused locally.
+                  properties:
+                    address:
+                      type: string
+                      maxLength: 300
+                      pattern: '^([-A-Za-z0-9_.]+|\[[0-9A-Fa-f:.]+\])(:[0-9]{1,5})?$'
+                      description: HOST:PORT of the server, or of any node of the cluster.
+                    secretName: {type: string, minLength: 1, maxLength: 253, description: 'A Secret with password, and optionally username.'}
+                    tls:
+                      type: object
+                      description: Present if the source speaks TLS.
+                      properties:
+                        caSecretName:
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          description: A Secret with ca.crt. Without it, the public authorities count.
+                        secretName: {type: string, minLength: 1, maxLength: 253, description: A Secret with tls.crt and tls.key.}
+                        serverName:
+                          type: string
+                          maxLength: 253
+                          pattern: '^[-A-Za-z0-9_.]+$'
+                          description: The name in the source's certificates, if it is not the host.
                 placement:
                   type: object
                   default: {}
@@ -551,6 +644,33 @@ spec:
                       type: object
                       additionalProperties: {type: string}
                       description: An address of each listener, as host:port.
+                backup:
+                  type: object
+                  description: The newest RedisBackup of this cluster.
+                  properties:
+                    lastID: {type: string, description: Its name in the store.}
+                    lastTime: {type: string, format: date-time, description: The moment that it holds.}
+                    due: {type: string, format: date-time, description: The first scheduled time after it.}
+                restore:
+                  type: object
+                  description: The outcome of spec.bootstrap.restore.
+                  properties:
+                    phase:
+                      type: string
+                      enum: [Running, Restored, StartedEmpty, Skipped]
+                      description: Skipped if the cluster was not new, or the field was removed.
+                    backup: {type: string, description: The ID of the restored backup.}
+                    keys: {type: integer, format: int64, description: The keys that were restored.}
+                    progress: {type: string, description: With an estimate.}
+                follow:
+                  type: object
+                  description: The state of spec.follow.
+                  properties:
+                    phase:
+                      type: string
+                      enum: [Refused, Claiming, Copying, Following, TakingOver, TakenOver]
+                      description: From Copying to TakingOver the cluster refuses writes.
+                    complete: {type: boolean, description: The takeover had every write of the source.}
                 restarted:
                   type: string
                   description: The last value of the annotation guccho.io/restart that the operator took up.

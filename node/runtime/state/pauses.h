@@ -15,9 +15,9 @@ class Pauses {
  public:
   // Whether a command must wait.
   bool holds(UnixMillis now, bool writes) const {
-    return lasts(all_until_, now) || (writes && (lasts(writes_until_, now) || lasts(failover_until_, now) ||
-                                                 lasts(backup_until_, now) ||
-                                                 for_shutdown_.load(std::memory_order_relaxed)));
+    return lasts(all_until_, now) ||
+           (writes && (lasts(writes_until_, now) || lasts(failover_until_, now) || lasts(backup_until_, now) ||
+                       for_shutdown_.load(std::memory_order_relaxed)));
   }
   bool is_for_failover(UnixMillis now) const { return lasts(failover_until_, now); }
   bool is_by_command(UnixMillis now) const { return lasts(all_until_, now) || lasts(writes_until_, now); }

@@ -131,6 +131,7 @@ json network_policy(const RedisCluster& cluster, const SettingsRecord* record, c
   if (const json scrapers = as_stored_peers(cluster.spec.network_policy->metrics_from); !scrapers.empty()) {
     rules.push_back(ingress_rule(scrapers, {kMetricsPort}));
   }
+  rules.push_back(ingress_rule(json::array({pods_with(kTransferLabel, cluster.key.name)}), {kPort}));
   // Traffic from outside may arrive with the address of a machine or a load balancer.
   if (record != nullptr) {
     for (const auto& [name, listener] : record->live.listeners) rules.push_back(ingress_rule({}, {listener.port}));

@@ -195,6 +195,7 @@ Result<World> KubernetesBackend::observe(const RedisCluster& cluster, const Call
   const std::shared_ptr<Basis> basis = basis_of(cluster);
   basis->read_credentials(cluster, labelled);
   world.credentials = basis->credentials;
+  if (options_.transfer_news) world.transfers = options_.transfer_news(cluster);
   basis->shards = labelled.sets;
   basis->places.clear();
   for (const Instance& instance : world.instances) basis->places[instance.id] = instance.incarnation;

@@ -20,6 +20,9 @@ inline constexpr const char* kShardLabel = "guccho.io/shard";
 inline constexpr const char* kRoleLabel = "guccho.io/role";
 inline constexpr const char* kListenerLabel = "guccho.io/listener";
 inline constexpr const char* kUserLabel = "guccho.io/user";
+// Of a Job that backs a cluster up or fills it, and of its pods: the cluster's name. Services must not select these.
+inline constexpr const char* kTransferLabel = "guccho.io/transfer-for";
+inline constexpr const char* kScheduleLabel = "guccho.io/schedule";  // of a RedisBackup that a schedule made
 // By this label the owner of a Secret lets the RedisUsers of one cluster take passwords from it.
 inline constexpr const char* kPasswordForLabel = "guccho.io/password-for";
 

@@ -1,9 +1,11 @@
 // How the operator treats all clusters of one Kubernetes.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "node/base/time.h"
+#include "operator/model/redis_cluster.h"
 
 namespace guccho::ops::kubernetes {
 
@@ -15,6 +17,8 @@ struct KubernetesOptions {
   Millis recheck{10'000};
   // How long a pod may be missing before the operator asks the API server for the reason.
   Millis pod_patience{2'000};
+  // Null: no Jobs are run.
+  std::function<TransferNews(const RedisCluster&)> transfer_news = nullptr;
 };
 
 }  // namespace guccho::ops::kubernetes

@@ -105,6 +105,13 @@ std::string in_terms_of_the_spec(const RedisClusterSpec& spec, const std::string
   return fmt::format("spec.config.{}: {}", name, problem);
 }
 
+// A cluster that ignored these would start empty, or go without backups.
+Status check_transfers(const RedisClusterSpec& spec) {
+  if (spec.transfers.any_field().empty()) return {};
+  return fail(fmt::format("spec.{}: it needs Kubernetes. Here, run `guccho backup`, `restore` or `import`",
+                          spec.transfers.any_field()));
+}
+
 Status check_readable(const char* name, const std::string& path) {
   if (path.empty()) return {};
   if (path[0] != '/') return fail(fmt::format("spec.config.{}: '{}' is not an absolute path", name, path));
@@ -155,7 +162,7 @@ Status check_protected_mode(const RedisClusterSpec& spec) {
 
 Status admissible(const RedisClusterSpec& spec) {
   for (Status (*check)(const RedisClusterSpec&) :
-       {check_version, check_memory, check_shared_ports, check_tls_between_nodes}) {
+       {check_version, check_memory, check_shared_ports, check_tls_between_nodes, check_transfers}) {
     if (auto ok = check(spec); !ok) return ok;
   }
   if (auto ok = check_host(spec.local.host); !ok) return ok;

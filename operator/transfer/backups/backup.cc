@@ -37,7 +37,8 @@ Status write_manifest(Store& store, const Manifest& manifest) {
   return written ? (*file)->finish([](uint64_t) {}) : written;
 }
 
-Status store_files(Store& store, const Manifest& manifest, std::vector<std::unique_ptr<NewFile>>& files, Attempt& attempt) {
+Status store_files(Store& store, const Manifest& manifest, std::vector<std::unique_ptr<NewFile>>& files,
+                   Attempt& attempt) {
   attempt.progress().begin("storing", Progress::Unit::kBytes, manifest.bytes());
   const Status stored = attempt.run_at_once(std::min(files.size(), kUploadsAtOnce), [&](size_t first) {
     Status status;
@@ -63,14 +64,15 @@ Status try_backup(Cluster& cluster, Store& store, CutPlan& plan, Manifest& manif
   const auto run = static_cast<uint32_t>(random_seed());
   std::vector<std::unique_ptr<NewFile>> files;
   for (const ShardCut& each : cut->shards) {
-    manifest.files.push_back({.name = shard_file_name(files.size(), run), .slots = each.shard.slots, .node = each.node});
+    manifest.files.push_back(
+        {.name = shard_file_name(files.size(), run), .slots = each.shard.slots, .node = each.node});
     Result<std::unique_ptr<NewFile>> file = store.create(fmt::format("{}/{}", manifest.id, manifest.files.back().name));
     if (!file) return attempt.give_up(file.error().text);
     files.push_back(std::move(*file));
     attempt.progress().expect_more(each.shard.keys);
   }
-  const Status received =
-      attempt.run_at_once(files.size(), [&](size_t i) { return receive(cut->shards[i], *files[i], manifest.files[i], attempt); });
+  const Status received = attempt.run_at_once(
+      files.size(), [&](size_t i) { return receive(cut->shards[i], *files[i], manifest.files[i], attempt); });
   cut->shards.clear();
   return received ? store_files(store, manifest, files, attempt) : received;
 }
@@ -93,7 +95,8 @@ Result<Manifest> back_up(Cluster& cluster, Store& store, std::string id, const s
   }
   Manifest manifest{.id = id, .series = series};
   CutPlan plan;
-  const Status made = repeat(run, [&](Attempt& attempt) { return try_backup(cluster, store, plan, manifest, attempt); });
+  const Status made =
+      repeat(run, [&](Attempt& attempt) { return try_backup(cluster, store, plan, manifest, attempt); });
   if (!made) return error_of(made);
   return manifest;
 }

@@ -27,7 +27,8 @@ Status look_into(Store& store, Backup& backup) {
   if (stored == nullptr) return {};
   std::string text;
   if (stored->size <= kLongestManifest) {
-    if (Status read = store.read(*stored, [&](std::string_view bytes) { return text += bytes, Status(); }); !read) return read;
+    if (Status read = store.read(*stored, [&](std::string_view bytes) { return text += bytes, Status(); }); !read)
+      return read;
   }
   Result<Manifest> manifest = parse_manifest(text);
   backup.problem = manifest ? "" : fmt::format("{}: {}", kManifestName, manifest.error().text);
@@ -66,8 +67,9 @@ Result<Catalog> read_catalog(Store& store) {
 }
 
 Result<const Backup*> choose(const Catalog& catalog, const Store& store, const std::string& id) {
-  const auto found = std::find_if(catalog.backups.rbegin(), catalog.backups.rend(),
-                                  [&](const Backup& backup) { return id.empty() ? backup.has_manifest : backup.id() == id; });
+  const auto found = std::find_if(catalog.backups.rbegin(), catalog.backups.rend(), [&](const Backup& backup) {
+    return id.empty() ? backup.has_manifest : backup.id() == id;
+  });
   if (found != catalog.backups.rend()) return &*found;
   if (!id.empty()) return fail(fmt::format("{} has no backup '{}'", store.path_of(""), id));
   return fail(fmt::format("{} has no {}backup", store.path_of(""), catalog.backups.empty() ? "" : "finished "));
@@ -78,10 +80,12 @@ SlotSet Input::slots() const {
 }
 
 Result<std::vector<Input>> inputs_of(const Backup& backup, const Store& store) {
-  if (!backup.manifest || !backup.problem.empty()) return fail(fmt::format("{}: {}", store.path_of(backup.folder), backup.problem));
+  if (!backup.manifest || !backup.problem.empty())
+    return fail(fmt::format("{}: {}", store.path_of(backup.folder), backup.problem));
   std::vector<Input> out;
   out.reserve(backup.manifest->files.size());
-  for (const BackupFile& promised : backup.manifest->files) out.push_back({*find_file(backup, promised.name), promised});
+  for (const BackupFile& promised : backup.manifest->files)
+    out.push_back({*find_file(backup, promised.name), promised});
   return out;
 }
 
@@ -99,7 +103,8 @@ Status read_input(Store& store, const Input& input, KeySink& sink, const Run& ru
   if (!status || !input.promised) return status;
   if (digest.finish() != input.promised->sha256) return fail(path + ": its SHA-256 is not the manifest's");
   if (sink.keys() == input.promised->keys) return {};
-  return fail(fmt::format("{}: it has {} keys in its slots, and the manifest says {}", path, sink.keys(), input.promised->keys));
+  return fail(fmt::format("{}: it has {} keys in its slots, and the manifest says {}", path, sink.keys(),
+                          input.promised->keys));
 }
 
 Status verify(Store& store, const Backup& backup, const Run& run) {

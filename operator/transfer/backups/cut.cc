@@ -34,12 +34,14 @@ std::optional<Connection> connect_if_in_sync(Cluster& cluster, const Member& rep
   return std::move(*node);
 }
 
-Result<Party> join(Cluster& cluster, const Topology& topology, const Member& primary, bool from_replica, Attempt& attempt) {
+Result<Party> join(Cluster& cluster, const Topology& topology, const Member& primary, bool from_replica,
+                   Attempt& attempt) {
   Result<Connection> control = cluster.connect(primary, attempt.stop(), kConnectPatience);
   if (!control) return error_of(control);
   for (const Member& member : topology.members) {
     if (!from_replica || member.primary != primary.id || member.has_failed || member.id.empty()) continue;
-    if (auto stream = connect_if_in_sync(cluster, member, attempt)) return Party{primary, std::move(*control), member, std::move(*stream)};
+    if (auto stream = connect_if_in_sync(cluster, member, attempt))
+      return Party{primary, std::move(*control), member, std::move(*stream)};
   }
   Result<Connection> stream = cluster.connect(primary, attempt.stop(), kConnectPatience);
   if (!stream) return error_of(stream);
@@ -102,7 +104,8 @@ Status hold_and_cut(std::vector<Party>& parties, CutPlan& plan) {
     party.control.set_patience(plan.hold);
     party.stream.set_patience(plan.hold);
   }
-  const Result<std::vector<Shard>> held = ask_primaries(parties, {"CLUSTER", "BACKUP", "HOLD", std::to_string(plan.hold.count())});
+  const Result<std::vector<Shard>> held =
+      ask_primaries(parties, {"CLUSTER", "BACKUP", "HOLD", std::to_string(plan.hold.count())});
   Status status = held ? check_division(*held) : error_of(held);
   for (size_t i = 0; status && i < parties.size(); ++i) parties[i].held = (*held)[i];
   if (status) status = cut_while_held(parties, plan, end);

@@ -17,15 +17,19 @@ constexpr int kManifestVersion = 1;
 
 Result<Manifest> manifest_of(const nlohmann::json& json) {
   if (json.at("version") != kManifestVersion) {
-    return fail(fmt::format("it has version {}, and this program reads version {}", json["version"].dump(), kManifestVersion));
+    return fail(
+        fmt::format("it has version {}, and this program reads version {}", json["version"].dump(), kManifestVersion));
   }
-  Manifest out{.id = json.at("id"), .series = json.at("series"), .time = UnixMillis(Millis(json.at("unixMillis").get<int64_t>()))};
+  Manifest out{.id = json.at("id"),
+               .series = json.at("series"),
+               .time = UnixMillis(Millis(json.at("unixMillis").get<int64_t>()))};
   SlotSet unowned = all_slots();
   size_t owned = 0;
   for (const nlohmann::json& file : json.at("files")) {
     const Result<SlotSet> slots = parse_slots(file.at("slots").get<std::string>());
     if (!slots) return std::unexpected(slots.error());
-    out.files.push_back({file.at("name"), file.at("bytes"), file.at("sha256"), *slots, file.at("keys"), file.at("node")});
+    out.files.push_back(
+        {file.at("name"), file.at("bytes"), file.at("sha256"), *slots, file.at("keys"), file.at("node")});
     if (!is_plain_name(out.files.back().name)) return fail("it names a file outside of its folder");
     unowned -= *slots;
     owned += slots->size();
@@ -51,8 +55,12 @@ uint64_t Manifest::bytes() const {
 std::string print_manifest(const Manifest& manifest) {
   nlohmann::ordered_json files = nlohmann::ordered_json::array();
   for (const BackupFile& file : manifest.files) {
-    files.push_back({{"name", file.name}, {"bytes", file.bytes}, {"sha256", file.sha256}, {"slots", file.slots.str()},
-                     {"keys", file.keys}, {"node", file.node}});
+    files.push_back({{"name", file.name},
+                     {"bytes", file.bytes},
+                     {"sha256", file.sha256},
+                     {"slots", file.slots.str()},
+                     {"keys", file.keys},
+                     {"node", file.node}});
   }
   const nlohmann::ordered_json json = {{"version", kManifestVersion},
                                        {"id", manifest.id},
@@ -92,7 +100,8 @@ bool is_shard_file(std::string_view name) {
 
 std::string time_text(UnixMillis time) {
   const int64_t millis = time.time_since_epoch().count();
-  return fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:03}Z", fmt::gmtime(static_cast<std::time_t>(millis / 1000)), millis % 1000);
+  return fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:03}Z", fmt::gmtime(static_cast<std::time_t>(millis / 1000)),
+                     millis % 1000);
 }
 
 }  // namespace guccho::transfer

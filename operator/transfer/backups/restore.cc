@@ -37,10 +37,12 @@ Result<Origin> plain_files(const Catalog& catalog, const Store& store) {
   Origin out;
   for (const StoredFile& file : catalog.other) {
     if (file.name.contains(".incr.aof")) {
-      return fail(store.path_of(file.name) + ": an append-only file has writes that no RDB file has. Give one RDB file, made by SAVE");
+      return fail(store.path_of(file.name) +
+                  ": an append-only file has writes that no RDB file has. Give one RDB file, made by SAVE");
     }
     const bool is_unfinished = file.name.starts_with("temp-");  // of redis-server's own saves
-    if (file.name.empty() || (file.name.ends_with(".rdb") && !file.name.contains('/') && !is_unfinished)) out.inputs.push_back({file});
+    if (file.name.empty() || (file.name.ends_with(".rdb") && !file.name.contains('/') && !is_unfinished))
+      out.inputs.push_back({file});
   }
   if (out.inputs.empty()) return fail(store.path_of("") + ": there is no backup and no file *.rdb");
   return out;
@@ -57,14 +59,19 @@ Result<Origin> find_origin(const Catalog& catalog, const Store& store, const std
 class Restorer {
  public:
   Restorer(Store& store, Cluster& cluster, const RestoreOrder& order, Origin origin)
-      : store_(store), cluster_(cluster), order_(order), origin_(std::move(origin)),
+      : store_(store),
+        cluster_(cluster),
+        order_(order),
+        origin_(std::move(origin)),
         claim_(origin_.name(), MarkState::kRestoring, order.replaces) {}
 
   Status try_once(Attempt& attempt) {
     Result<Target> target = Target::open(cluster_, attempt);
     if (!target) return error_of(target);
     result_ = {.id = origin_.id, .keys = target->keys()};
-    const auto is_complete = [&](const Shard& shard) { return shard.mark.state == MarkState::kComplete && claim_.is_ours(shard.mark); };
+    const auto is_complete = [&](const Shard& shard) {
+      return shard.mark.state == MarkState::kComplete && claim_.is_ours(shard.mark);
+    };
     // A failover may have brought a shard back that lacks the last keys.
     const bool is_partial = target->has(MarkState::kRestoring);
     if (!is_partial && (is_written_ || std::ranges::any_of(target->shards(), is_complete))) return target->release();
@@ -126,7 +133,8 @@ class Restorer {
     for (const Census* count : counts_) expected += count->keys();
     if (target.keys() != expected) {
       const char* hint = origin_.inputs.size() > 1 && origin_.id.empty() ? ". Do two files have the same keys?" : "";
-      return attempt.give_up(fmt::format("the files have {} keys, and the cluster has {}{}", expected, target.keys(), hint));
+      return attempt.give_up(
+          fmt::format("the files have {} keys, and the cluster has {}{}", expected, target.keys(), hint));
     }
     result_.keys = expected;
     Status status = target.set_states([](const Shard&) { return MarkState::kComplete; });
@@ -151,7 +159,8 @@ class Restorer {
 Result<Restored> restore(Store& store, Cluster& cluster, const RestoreOrder& order, const Run& run) {
   const Result<Catalog> catalog = read_catalog(store);
   if (!catalog) return error_of(catalog);
-  if (order.may_be_missing && catalog->backups.empty() && catalog->other.empty()) return Restored{Restored::Outcome::kNoBackup};
+  if (order.may_be_missing && catalog->backups.empty() && catalog->other.empty())
+    return Restored{Restored::Outcome::kNoBackup};
   Result<Origin> origin = find_origin(*catalog, store, order.id);
   if (!origin) return error_of(origin);
   Restorer restorer(store, cluster, order, std::move(*origin));

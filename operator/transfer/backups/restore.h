@@ -9,7 +9,7 @@ namespace guccho::transfer {
 struct RestoreOrder {
   std::string id;  // empty: the newest backup, or the RDB files of the place
   bool replaces = false;
-  bool only_if_empty = false;  // a cluster with keys is no error
+  bool only_if_empty = false;   // a cluster with keys is no error
   bool may_be_missing = false;  // a place without any file is no error
 };
 

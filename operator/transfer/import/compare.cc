@@ -90,7 +90,8 @@ Status read_primary(const Primary& primary, Digests& digests, Attempt& attempt) 
   Status asked = greet_as_replica(*server, Wanted::kSnapshot);
   if (asked) asked = ask_for_sync(*server);
   const Result<SyncAnswer> answer = asked ? read_sync_answer(*server) : error_of(asked);
-  if (!answer && is_sync_refusal(answer.error())) return scan_keys(*server, digests, [&](size_t count) { attempt.progress().add(count); });
+  if (!answer && is_sync_refusal(answer.error()))
+    return scan_keys(*server, digests, [&](size_t count) { attempt.progress().add(count); });
   if (!answer) return error_of(answer);
   RdbInput input(server->name(), digests);
   const Status read = read_snapshot(*server, [&](std::string_view bytes) {
@@ -103,7 +104,8 @@ Status read_primary(const Primary& primary, Digests& digests, Attempt& attempt) 
 }
 
 Status read_again(Connection& server, const Difference& suspect, std::optional<KeyDigest>& digest) {
-  Digests digests(all_slots(), wall_now(), [&](Database, std::string_view, KeyDigest read) { return digest = read, Status(); });
+  Digests digests(all_slots(), wall_now(),
+                  [&](Database, std::string_view, KeyDigest read) { return digest = read, Status(); });
   const bool selects = suspect.db != Database();
   Status status = selects ? status_of(server.call({"SELECT", std::to_string(suspect.db.value)})) : Status();
   if (status) status = dump_key(server, suspect.key, suspect.key, digests);

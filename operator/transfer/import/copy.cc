@@ -7,7 +7,8 @@
 
 namespace guccho::transfer {
 
-Copy::Copy(Target target, ImportMemory& memory) : shards_(target.shards()), target_(std::move(target)), memory_(memory) {
+Copy::Copy(Target target, ImportMemory& memory)
+    : shards_(target.shards()), target_(std::move(target)), memory_(memory) {
   for (const Shard& shard : shards_) {
     if (shard.mark.is_partial()) missing_ |= shard.slots;
   }
@@ -18,10 +19,13 @@ Status Copy::admit(const SlotSet& slots, uint64_t held, const Offer& offer) {
   const std::lock_guard lock(mutex_);
   SlotSet guarded = slots;
   guarded -= memory_.replaceable;
-  const bool is_known = std::ranges::any_of(offer.histories, [&](const std::string& id) { return memory_.histories.contains(id); });
+  const bool is_known =
+      std::ranges::any_of(offer.histories, [&](const std::string& id) { return memory_.histories.contains(id); });
   if (guarded.empty() || is_known || held == 0 || (!offer.is_empty && held <= 2 * offer.keys + kFew)) return {};
-  return fail(fmt::format("the source has {} keys in slots where the copy has {}. It may have lost its data, so the copy "
-                          "stays. --replace copies it all the same", offer.keys, held));
+  return fail(
+      fmt::format("the source has {} keys in slots where the copy has {}. It may have lost its data, so the copy "
+                  "stays. --replace copies it all the same",
+                  offer.keys, held));
 }
 
 void Copy::remember(const std::string& history) {
@@ -57,8 +61,10 @@ bool Copy::is_whole() const {
 Result<bool> Copy::report(Millis lag) {
   const std::lock_guard lock(mutex_);
   const std::vector<Shard> before = target_.shards();
-  if (const Status asked = target_.ask_all({"CLUSTER", "INTAKE", "LAG", std::to_string(lag.count())}); !asked) return error_of(asked);
-  if (!std::ranges::equal(before, target_.shards(), {}, &Shard::mark, &Shard::mark)) return fail("a shard's mark has changed");
+  if (const Status asked = target_.ask_all({"CLUSTER", "INTAKE", "LAG", std::to_string(lag.count())}); !asked)
+    return error_of(asked);
+  if (!std::ranges::equal(before, target_.shards(), {}, &Shard::mark, &Shard::mark))
+    return fail("a shard's mark has changed");
   return std::ranges::all_of(target_.shards(), [](const Shard& shard) { return shard.number("ending") == 1; });
 }
 

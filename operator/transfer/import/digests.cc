@@ -40,7 +40,8 @@ void Digests::add_groups() {
     content_ += of_group;
     for (const store::StreamImage::Consumer& consumer : group.consumers) {
       // A primary does not replicate every consumer that only asked.
-      for (const store::StreamId& id : consumer.pending) content_ += chained(chained(of_group, consumer.name), text_of(id));
+      for (const store::StreamId& id : consumer.pending)
+        content_ += chained(chained(of_group, consumer.name), text_of(id));
     }
   }
   has_elements_ = true;

@@ -35,7 +35,11 @@ bool is_transaction_whole(std::string_view bytes) {
 }  // namespace
 
 Follower::Follower(Cluster& source, const Cluster& target, Copy& copy, Attempt& attempt, Standing standing)
-    : source_(source), copy_(copy), attempt_(attempt), feed_(target, copy.shards(), attempt), slots_(standing.slots),
+    : source_(source),
+      copy_(copy),
+      attempt_(attempt),
+      feed_(target, copy.shards(), attempt),
+      slots_(standing.slots),
       standing_(std::move(standing)) {}
 
 Follower::Standing Follower::standing() const {
@@ -97,7 +101,8 @@ Status Follower::follow(const std::stop_token& stop) {
   if (asked) asked = ask_for_sync(*link, applied_);
   const Result<SyncAnswer> answer = asked ? read_sync_answer(*link, applied_) : error_of(asked);
   if (!answer && is_sync_refusal(answer.error())) {
-    attempt_.progress().say(fmt::format("PSYNC is refused, so the keys are copied by SCAN and DUMP ({})", answer.error().text));
+    attempt_.progress().say(
+        fmt::format("PSYNC is refused, so the keys are copied by SCAN and DUMP ({})", answer.error().text));
     return copy_by_scan();
   }
   if (!answer) return error_of(answer);
@@ -127,7 +132,8 @@ Status Follower::check_offset() {
   const Result<std::string_view> info = control_->call({"INFO", "replication"});
   if (!info) return error_of(info);
   histories_ = {std::string(info_field(*info, "master_replid")), std::string(info_field(*info, "master_replid2"))};
-  if (info_field(*info, "master_link_status") == "down") return fail(control_->name() + " is a replica without its primary");
+  if (info_field(*info, "master_link_status") == "down")
+    return fail(control_->name() + " is a replica without its primary");
   if (goals_.size() == kMostGoals) goals_.pop_back();
   goals_.push_back({now, number_in(info_field(*info, "master_repl_offset"))});
   return check_slots();
@@ -172,17 +178,18 @@ Status Follower::copy_snapshot(Inflow& inflow, const std::stop_token& stop) {
   if (status) status = attempt_.give_up_unless(check_room(copy_.shards(), {&census}));
   if (!status) return status;
   replay_.select(census.stream_database());
-  return fill({.histories = histories_, .keys = census.keys(), .is_empty = census.all_keys() == 0, .is_exact = true}, [&](KeySink& writer) {
-    RdbInput input(name, writer);
-    const Status written = snapshot.read([&](std::string_view bytes) {
-      inflow.acknowledge(0);
-      const uint64_t before = writer.all_keys();
-      const Status fed = input.feed(bytes);
-      progress.add(writer.all_keys() - before);
-      return fed ? inflow.put_aside() : fed;
-    });
-    return feed_.status() ? attempt_.give_up_unless(written) : written;
-  });
+  return fill({.histories = histories_, .keys = census.keys(), .is_empty = census.all_keys() == 0, .is_exact = true},
+              [&](KeySink& writer) {
+                RdbInput input(name, writer);
+                const Status written = snapshot.read([&](std::string_view bytes) {
+                  inflow.acknowledge(0);
+                  const uint64_t before = writer.all_keys();
+                  const Status fed = input.feed(bytes);
+                  progress.add(writer.all_keys() - before);
+                  return fed ? inflow.put_aside() : fed;
+                });
+                return feed_.status() ? attempt_.give_up_unless(written) : written;
+              });
 }
 
 Status Follower::copy_by_scan() {
@@ -234,7 +241,8 @@ Status Follower::apply_commands(Inflow& inflow) {
   bool has_checked = false;
   for (resp::CommandParser parser; feed_.status() && !slots_.empty(); pending.consume(parser.consumed())) {
     const resp::ParseStatus parsed = parser.next(pending.view(), kStreamLimits);
-    if (parsed == resp::ParseStatus::kError) return attempt_.give_up(fmt::format("{}: {}", inflow.link().name(), parser.error()));
+    if (parsed == resp::ParseStatus::kError)
+      return attempt_.give_up(fmt::format("{}: {}", inflow.link().name(), parser.error()));
     if (parsed == resp::ParseStatus::kNeedMore) break;
     const Arguments command = parser.args().empty() ? Arguments(kNothing) : parser.args();
     if (commands::equals_ignore_case("multi", command[0]) && !is_transaction_whole(pending.view())) break;
@@ -251,7 +259,8 @@ Status Follower::apply_commands(Inflow& inflow) {
     // The other follower of this primary stops at the same command. One new follower then takes the slots of both.
     if (*outcome == Replay::Outcome::kSpansFollowers) slots_.clear();
     applied_.offset += static_cast<int64_t>(parser.consumed());
-    if (commands::equals_ignore_case("replconf", command[0]) && feed_.settle()) inflow.acknowledge(applied_.offset, true);
+    if (commands::equals_ignore_case("replconf", command[0]) && feed_.settle())
+      inflow.acknowledge(applied_.offset, true);
   }
   return feed_.status();
 }

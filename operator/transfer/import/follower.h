@@ -13,8 +13,8 @@ namespace guccho::transfer {
 class Follower {
  public:
   struct Standing {
-    std::string primary;  // its node ID
-    SlotSet slots;        // the follower gives up a slot that leaves its primary
+    std::string primary;                          // its node ID
+    SlotSet slots;                                // the follower gives up a slot that leaves its primary
     std::optional<Instant> as_of = std::nullopt;  // the target has all that the source had then
     bool has_scanned = false;                     // so it follows nothing
   };
@@ -52,7 +52,7 @@ class Follower {
   Feed feed_;
   Replay replay_{feed_};
   Member primary_;
-  std::optional<Connection> control_;  // to the primary
+  std::optional<Connection> control_;   // to the primary
   std::vector<std::string> histories_;  // the primary's own, and the one before it
   SlotSet slots_;
   Position applied_;

@@ -53,7 +53,8 @@ class Importer {
       if (!is_ending) return error_of(is_ending);
       show(lag);
       end_asked = *is_ending ? std::optional(end_asked.value_or(monotonic_now())) : std::nullopt;
-      if (is_whole_ && (has_scanned_ || (end_asked && as_of_ >= *end_asked))) return Imported{copy_.keys(), has_scanned_};
+      if (is_whole_ && (has_scanned_ || (end_asked && as_of_ >= *end_asked)))
+        return Imported{copy_.keys(), has_scanned_};
     } while (pause_for(attempt_.stop(), kTurn));
     return fail(std::string(kStopped));
   }
@@ -130,7 +131,8 @@ class Importer {
 
 Status check_apart(const Topology& source, const Target& target) {
   for (const Shard& shard : target.shards()) {
-    if (std::ranges::count(source.members, shard.primary.id, &Member::id) != 0) return fail("the source is the target itself");
+    if (std::ranges::count(source.members, shard.primary.id, &Member::id) != 0)
+      return fail("the source is the target itself");
   }
   return {};
 }
@@ -148,8 +150,11 @@ Result<Imported> import_keys(Cluster& source, Cluster& target, bool replaces, co
   const Status done = repeat({run.stop, run.progress, Millis::max()}, [&](Attempt& attempt) -> Status {
     Result<Target> claimed = Target::open(target, attempt);
     if (!claimed) return error_of(claimed);
-    const auto has_ended = [&](const Shard& shard) { return shard.mark.state == IntakeMark::State::kComplete && claim.is_ours(shard.mark); };
-    if (!replaces && std::ranges::all_of(claimed->shards(), has_ended)) return imported = Imported{claimed->keys()}, Status();
+    const auto has_ended = [&](const Shard& shard) {
+      return shard.mark.state == IntakeMark::State::kComplete && claim.is_ours(shard.mark);
+    };
+    if (!replaces && std::ranges::all_of(claimed->shards(), has_ended))
+      return imported = Imported{claimed->keys()}, Status();
     Status status = attempt.give_up_unless(check_apart(*topology, *claimed));
     if (status) status = claim.renew(*claimed, attempt);
     if (!status) return status;

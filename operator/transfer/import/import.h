@@ -16,6 +16,7 @@ Result<Imported> import_keys(Cluster& source, Cluster& target, bool replaces, co
 
 struct TakeoverOrder {
   bool forces = false;  // without waiting for the import
+  bool forces_after_wait = false;
   bool accepts_partial = false;
 };
 

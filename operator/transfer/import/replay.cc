@@ -26,7 +26,8 @@ bool Replay::may_be_for_a_move(Arguments command) {
 Result<Replay::Outcome> Replay::apply(Arguments command, const SlotSet& slots) {
   const commands::CommandSpec* spec = commands::resolve(command);
   // These change no key that the source owns, or only its memory of repeated stream entries.
-  const bool is_skipped = is_any_of(command[0], {"multi", "exec", "replconf", "publish", "spublish", "trimslots", "xidmprecord", "xcfgset"}) ||
+  const bool is_skipped = is_any_of(command[0], {"multi", "exec", "replconf", "publish", "spublish", "trimslots",
+                                                 "xidmprecord", "xcfgset"}) ||
                           (is_any_of(command[0], {"cluster"}) && (spec == nullptr || spec->name != "flushslot"));
   if (is_skipped) return Outcome::kDone;
   if (spec == nullptr || !commands::arity_fits(*spec, command.size())) {
@@ -45,7 +46,8 @@ Result<Replay::Outcome> Replay::apply(Arguments command, const SlotSet& slots) {
   }
   if (ours == 0) return Outcome::kDone;
   if (!feed_.has_one_shard() && commands::has_patterns_beyond_slot(*spec, command)) {
-    return fail(fmt::format("the source has run SORT of {} with BY or GET, which needs a target of one primary", quoted_key(command[1])));
+    return fail(fmt::format("the source has run SORT of {} with BY or GET, which needs a target of one primary",
+                            quoted_key(command[1])));
   }
   if (ours == keys_.size() && is_one_shard) {
     feed_.add(first, db_, command);
@@ -53,7 +55,8 @@ Result<Replay::Outcome> Replay::apply(Arguments command, const SlotSet& slots) {
     // MSETNX is replicated only when it has set its keys.
     for (const commands::KeyPosition& key : keys_) {
       const Slot slot = key_slot(command[key.index]);
-      if (slots.contains(slot) && spec->name.starts_with("mset")) feed_.add(slot, db_, {"SET", command[key.index], command[key.index + 1]});
+      if (slots.contains(slot) && spec->name.starts_with("mset"))
+        feed_.add(slot, db_, {"SET", command[key.index], command[key.index + 1]});
       if (slots.contains(slot) && !spec->name.starts_with("mset")) feed_.add(slot, db_, {"UNLINK", command[key.index]});
     }
   } else if (ours != keys_.size()) {
@@ -64,13 +67,15 @@ Result<Replay::Outcome> Replay::apply(Arguments command, const SlotSet& slots) {
   return Outcome::kDone;
 }
 
-Result<Replay::Outcome> Replay::apply_without_keys(const commands::CommandSpec& spec, Arguments command, const SlotSet& slots) {
+Result<Replay::Outcome> Replay::apply_without_keys(const commands::CommandSpec& spec, Arguments command,
+                                                   const SlotSet& slots) {
   const std::string_view name = spec.full_name;
   if (name == "select") {
     db_ = Database(static_cast<uint16_t>(number_in(command[1])));
   } else if (name == "ping") {
     const bool is_mark = command.size() == 2 && command[1].starts_with(kIntakePing);
-    if (is_mark && IntakeMark::read(command[1].substr(kIntakePing.size())).is_partial()) return Outcome::kSourceIsPartial;
+    if (is_mark && IntakeMark::read(command[1].substr(kIntakePing.size())).is_partial())
+      return Outcome::kSourceIsPartial;
   } else if (name == "flushall" || name == "flushdb") {
     feed_.clear(slots, name == "flushdb" ? std::optional(db_) : std::nullopt);
   } else if (name == "cluster|flushslot") {
@@ -88,7 +93,8 @@ Result<Replay::Outcome> Replay::apply_without_keys(const commands::CommandSpec& 
   } else if (name.starts_with("function|") || name.starts_with("script|")) {
     feed_.add_to_all(command, "ERR Library not found");
   } else {
-    return fail(fmt::format("the source has replicated {} without a key, so its shard is not known", quoted_key(command[0])));
+    return fail(
+        fmt::format("the source has replicated {} without a key, so its shard is not known", quoted_key(command[0])));
   }
   return Outcome::kDone;
 }
@@ -119,7 +125,8 @@ void Replay::run_beside_copies(Arguments command) {
   if (destination == keys_.rend()) return;
   const Slot home = key_slot(command[destination->index]);
   std::vector<std::string> words(command.begin(), command.end());
-  std::erase_if(keys_, [&](const commands::KeyPosition& key) { return feed_.is_one_shard(home, key_slot(command[key.index])); });
+  std::erase_if(
+      keys_, [&](const commands::KeyPosition& key) { return feed_.is_one_shard(home, key_slot(command[key.index])); });
   for (const commands::KeyPosition& key : keys_) {
     words[key.index] = fmt::format("{{{}}}guccho-import:{}", name_in_slot(home), command[key.index]);
     copy_key(command[key.index], words[key.index]);

@@ -22,17 +22,22 @@ bool lacks_keys(const Target& target) {
   });
 }
 
-Status wait_for_import(Target& target, Instant end, Attempt& attempt) {
+Status wait_for_import(Target& target, Instant end, bool may_force, Attempt& attempt) {
   constexpr Millis kAskPeriod{10};
   constexpr Millis kForHeartbeat{3000};
   const Instant began = monotonic_now();
   while (!is_decided(target) || lacks_keys(target)) {
-    const bool has_writer = std::ranges::any_of(target.shards(), [](const Shard& shard) { return shard.number("writer") == 1; });
-    if (!has_writer && monotonic_now() - began > kForHeartbeat) {
+    const bool has_writer =
+        std::ranges::any_of(target.shards(), [](const Shard& shard) { return shard.number("writer") == 1; });
+    // An import that is about to start again gets the whole time.
+    if (!has_writer && !may_force && monotonic_now() - began > kForHeartbeat) {
       return attempt.give_up("no import is running. Start it again, or take the copy as it is with --force");
     }
     if (monotonic_now() >= end) {
-      return attempt.give_up("the import has not caught up with its source, and goes on. --force takes the copy as it is");
+      return may_force
+                 ? Status()
+                 : attempt.give_up(
+                       "the import has not caught up with its source, and goes on. --force takes the copy as it is");
     }
     if (!pause_for(attempt.stop(), kAskPeriod)) return fail(std::string(kStopped));
     if (Status asked = target.ask_all({"CLUSTER", "INTAKE", "FINISH"}); !asked) return asked;
@@ -52,10 +57,12 @@ Result<TakenOver> take_over(Cluster& target, const TakeoverOrder& order, const R
     if (std::ranges::none_of(marked->shards(), &IntakeMark::is_set, &Shard::mark)) return {};
     out.was_marked = true;
     if (marked->has(IntakeMark::State::kRestoring) && !order.accepts_partial) {
-      return attempt.give_up("a restore has not ended. Run it again, or serve the keys that are there with --accept-partial");
+      return attempt.give_up(
+          "a restore has not ended. Run it again, or serve the keys that are there with --accept-partial");
     }
     const bool waits = !order.forces && !order.accepts_partial;
-    if (Status ended = waits ? wait_for_import(*marked, end, attempt) : Status(); !ended) return ended;
+    if (Status ended = waits ? wait_for_import(*marked, end, order.forces_after_wait, attempt) : Status(); !ended)
+      return ended;
     if (lacks_keys(*marked) && !order.accepts_partial) {
       return attempt.give_up("the import has not copied all slots. --accept-partial serves the keys that are there");
     }

@@ -58,9 +58,11 @@ Status read_key(Connection& server, std::string_view name, KeySink& sink) {
   RdbInput input(fmt::format("{}, key {}", server.name(), quoted_key(name)), sink);
   for (int64_t at = 0; at < size + kLineEnd;) {
     if (Status read = server.input().empty() ? server.read_more() : Status(); !read) return read;
-    const std::string_view bytes = server.input().view().substr(0, at == 0 ? 1 : static_cast<size_t>(size + kLineEnd - at));
+    const std::string_view bytes =
+        server.input().view().substr(0, at == 0 ? 1 : static_cast<size_t>(size + kLineEnd - at));
     const std::string_view value = bytes.substr(0, static_cast<size_t>(std::max<int64_t>(size - kFooter - at, 0)));
-    if (Status fed = at == 0 ? input.feed(head_of_stream(bytes[0], name, *expiry)) : input.feed(value); !fed) return fed;
+    if (Status fed = at == 0 ? input.feed(head_of_stream(bytes[0], name, *expiry)) : input.feed(value); !fed)
+      return fed;
     at += static_cast<int64_t>(bytes.size());
     server.input().consume(bytes.size());
   }
@@ -119,7 +121,8 @@ Status scan_keys(Connection& server, KeySink& sink, const std::function<void(siz
   if (!databases) return std::unexpected(databases.error());
   for (const auto& [database, keys] : *databases) {
     // Some servers refuse SELECT altogether.
-    const auto selected = database == 0 ? Result<std::string_view>() : server.call({"SELECT", std::to_string(database)});
+    const auto selected =
+        database == 0 ? Result<std::string_view>() : server.call({"SELECT", std::to_string(database)});
     Status status = selected ? sink.select(database) : std::unexpected(selected.error());
     if (status) status = scan_database(server, sink, advanced);
     if (!status) return status;

@@ -167,7 +167,8 @@ void add_numbers_and_groups(StreamImage& whole, StreamImage&& part) {
     move_behind(groups.back().pending, group.pending);
     std::vector<StreamImage::Consumer>& consumers = groups.back().consumers;
     for (StreamImage::Consumer& consumer : group.consumers) {
-      consumer.continued ? move_behind(consumers.back().pending, consumer.pending) : consumers.push_back(std::move(consumer));
+      consumer.continued ? move_behind(consumers.back().pending, consumer.pending)
+                         : consumers.push_back(std::move(consumer));
     }
   }
   if (part.has_numbers) whole = std::move(part);

@@ -27,8 +27,10 @@ Result<SyncAnswer> read_sync_answer(Connection& server, const Position& from) {
   const std::string_view word = std::string_view(*line).substr(0, blank);
   const std::string_view rest = std::string_view(*line).substr(std::min(blank + 1, line->size()));
   const std::string history(rest.substr(0, rest.find(' ')));
-  if (word == "+CONTINUE" && from.offset >= 0) return SyncAnswer{false, {history.empty() ? from.history : history, from.offset}};
-  if (word == "+FULLRESYNC" && rest.contains(' ')) return SyncAnswer{true, {history, number_in(rest.substr(history.size() + 1))}};
+  if (word == "+CONTINUE" && from.offset >= 0)
+    return SyncAnswer{false, {history.empty() ? from.history : history, from.offset}};
+  if (word == "+FULLRESYNC" && rest.contains(' '))
+    return SyncAnswer{true, {history, number_in(rest.substr(history.size() + 1))}};
   return fail(fmt::format("{}: '{}' is no answer to PSYNC", server.name(), *line));
 }
 

@@ -54,12 +54,14 @@ class FolderFile final : public NewFile {
     if (!write_all(file_.get(), size_, bytes)) return file_error(path_.native());
     const uint64_t before = std::exchange(size_, size_ + bytes.size());
     // The disk works while the rest arrives.
-    if (size_ / kWritebackBytes != before / kWritebackBytes) ::sync_file_range(file_.get(), 0, 0, SYNC_FILE_RANGE_WRITE);
+    if (size_ / kWritebackBytes != before / kWritebackBytes)
+      ::sync_file_range(file_.get(), 0, 0, SYNC_FILE_RANGE_WRITE);
     return {};
   }
 
   Status finish(const std::function<void(uint64_t)>& stored) override {
-    if (::fsync(file_.get()) != 0 || ::rename(unfinished_.c_str(), path_.c_str()) != 0) return file_error(path_.native());
+    if (::fsync(file_.get()) != 0 || ::rename(unfinished_.c_str(), path_.c_str()) != 0)
+      return file_error(path_.native());
     stored(size_);
     return sync_folder(path_.parent_path());
   }
@@ -115,7 +117,8 @@ class FolderStore final : public Store {
     }
     if (!S_ISDIR(facts.st_mode) || depth == 0 || name == "lost+found") return {};
     std::error_code error;
-    for (fs::directory_iterator entry(path, error); !error && entry != fs::directory_iterator(); entry.increment(error)) {
+    for (fs::directory_iterator entry(path, error); !error && entry != fs::directory_iterator();
+         entry.increment(error)) {
       if (Status added = add_files(fs::path(name) / entry->path().filename(), depth - 1, files); !added) return added;
     }
     const bool is_gone = error == std::errc::no_such_file_or_directory;

@@ -53,11 +53,11 @@ Result<HttpReply> S3Client::call_with(Http& http, const S3Request& request) {
   return http.call([&]() -> Result<HttpRequest> {
     const Result<AccessKey> key = credentials_.key(http);
     if (!key) return std::unexpected(key.error());
-    return HttpRequest{
-        .method = request.method,
-        .url = origin_ + path + (query.empty() ? "" : "?" + query),
-        .headers = signed_headers(headers, {request.method, path, query, request.body, options_.region}, *key, wall_now()),
-        .body = request.body};
+    return HttpRequest{.method = request.method,
+                       .url = origin_ + path + (query.empty() ? "" : "?" + query),
+                       .headers = signed_headers(headers, {request.method, path, query, request.body, options_.region},
+                                                 *key, wall_now()),
+                       .body = request.body};
   });
 }
 

@@ -47,7 +47,8 @@ Headers signed_headers(Headers headers, const SignedParts& request, const Access
   const std::string scope = fmt::format("{}/{}/s3/aws4_request", day, request.region);
   const std::string to_sign = fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, sha256_of(canonical));
   std::string signature = "AWS4" + key.secret;
-  for (const std::string_view part : std::initializer_list<std::string_view>{day, request.region, "s3", "aws4_request", to_sign}) {
+  for (const std::string_view part :
+       std::initializer_list<std::string_view>{day, request.region, "s3", "aws4_request", to_sign}) {
     signature = hmac_sha256(signature, part);
   }
   headers["authorization"] = fmt::format("AWS4-HMAC-SHA256 Credential={}/{},SignedHeaders={},Signature={}", key.id,

@@ -38,8 +38,8 @@ class Store {
 
   // As a user would name it; the place itself for an empty name.
   virtual std::string path_of(std::string_view name) const = 0;
-  // The files in the place and in its folders, but no deeper ones, in the order of their names. A place that is itself a
-  // file has one file with an empty name.
+  // The files in the place and in its folders, but no deeper ones, in the order of their names. A place that is itself
+  // a file has one file with an empty name.
   virtual Result<std::vector<StoredFile>> list() = 0;
   virtual Result<std::unique_ptr<NewFile>> create(const std::string& name) = 0;
   // An error of `take` is returned as it is.

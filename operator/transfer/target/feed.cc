@@ -18,7 +18,8 @@ constexpr size_t kBatchBytes = size_t{128} << 10;
 // Names the request of a batch.
 std::string describe_request(std::string_view batch, size_t index) {
   resp::CommandParser parser;
-  for (size_t i = 0; parser.next(batch, {.max_bulk_length = SIZE_MAX / 2}) == resp::ParseStatus::kCommand && i < index; ++i) {
+  for (size_t i = 0; parser.next(batch, {.max_bulk_length = SIZE_MAX / 2}) == resp::ParseStatus::kCommand && i < index;
+       ++i) {
     batch.remove_prefix(parser.consumed());
   }
   const Arguments words = parser.args();
@@ -51,7 +52,8 @@ void Feed::fail_with(const Status& status) {
   if (status || !status_) return;
   const auto is = [&](std::string_view code) { return is_reply(status.error(), code); };
   const bool passes = std::ranges::any_of(Words{"MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN", "CROSSSLOT", "LOADING",
-                                                "READONLY", "OTHERMARK", "NOREPLICAS", "MASTERDOWN"}, is);
+                                                "READONLY", "OTHERMARK", "NOREPLICAS", "MASTERDOWN"},
+                                          is);
   status_ = is("") && !passes ? attempt_.give_up_unless(status) : status;
   if (is("OOM")) status_ = fail("the cluster is too small: " + status.error().text);
 }
@@ -136,8 +138,9 @@ uint64_t Feed::count_keys(const SlotSet& slots) {
   for (const Lane& lane : lanes_) {
     SlotSet own = lane.slots;
     for (const SlotRange range : (own &= slots).ranges()) {
-      keys += static_cast<uint64_t>(resp::integer_of(call(
-          range.first, lane.db, {"CLUSTER", "INTAKE", "KEYS", std::to_string(range.first.value), std::to_string(range.last.value)})));
+      keys += static_cast<uint64_t>(resp::integer_of(
+          call(range.first, lane.db,
+               {"CLUSTER", "INTAKE", "KEYS", std::to_string(range.first.value), std::to_string(range.last.value)})));
     }
   }
   return keys;

@@ -29,7 +29,8 @@ class Request {
   size_t words_ = 0;
 };
 
-// The first error stays, and makes all further steps do nothing. It gives the attempt up unless the cluster is changing.
+// The first error stays, and makes all further steps do nothing. It gives the attempt up unless the cluster is
+// changing.
 class Feed {
  public:
   Feed(const Cluster& cluster, const std::vector<Shard>& shards, Attempt& attempt);

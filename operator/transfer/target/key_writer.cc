@@ -41,7 +41,8 @@ void KeyWriter::begin(Slot slot, std::string_view command, std::string_view key)
   key_ = key;
 }
 
-Status KeyWriter::take_string(Slot slot, std::string_view key, std::string_view value, std::optional<UnixMillis> expiry) {
+Status KeyWriter::take_string(Slot slot, std::string_view key, std::string_view value,
+                              std::optional<UnixMillis> expiry) {
   if (expiry) {
     if (keys_ == Keys::kMayExist) flush();
     feed_.add(slot, database(), {"SET", key, value, "PXAT", expiry_text(*expiry)});
@@ -58,7 +59,8 @@ Status KeyWriter::take_string(Slot slot, std::string_view key, std::string_view 
 }
 
 Status KeyWriter::take(Slot slot, rdb::Record&& record) {
-  if (const auto* whole = std::get_if<std::string>(&record.value)) return take_string(slot, record.key, *whole, record.expiry);
+  if (const auto* whole = std::get_if<std::string>(&record.value))
+    return take_string(slot, record.key, *whole, record.expiry);
   const KeyType type = type_of(record.value);
   begin(slot, kElementCommands.at(static_cast<size_t>(type)), record.key);
   if (record.first && keys_ == Keys::kMayExist) feed_.add(slot, db_, {"UNLINK", key_});
@@ -111,8 +113,9 @@ Status KeyWriter::write_big_stream() {
     at += sizeof head + head.size;
   }
   const uint64_t added = stream.has_history ? stream.entries_added : stream.length;
-  feed_.add(slot_, db_, {"XSETID", key_, text_of(stream.last_id), "ENTRIESADDED", std::to_string(added), "MAXDELETEDID",
-                         text_of(stream.max_deleted_id)});
+  feed_.add(slot_, db_,
+            {"XSETID", key_, text_of(stream.last_id), "ENTRIESADDED", std::to_string(added), "MAXDELETEDID",
+             text_of(stream.max_deleted_id)});
   return {};
 }
 

@@ -19,7 +19,8 @@ class KeyWriter final : public KeySink, private ElementSink {
 
  private:
   Status take(Slot slot, rdb::Record&& record) override;
-  Status take_string(Slot slot, std::string_view key, std::string_view value, std::optional<UnixMillis> expiry) override;
+  Status take_string(Slot slot, std::string_view key, std::string_view value,
+                     std::optional<UnixMillis> expiry) override;
   void element(Arguments words, int64_t expiry) override;
   void begin(Slot slot, std::string_view command, std::string_view key);
   Status take_stream(rdb::Record&& record);

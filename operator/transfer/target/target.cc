@@ -158,12 +158,13 @@ Status check_room(const std::vector<Shard>& shards, const std::vector<const Cens
     for (const Census* count : counts) {
       bytes += count->least_bytes(shard.slots);
       if (count->databases() <= shard.number("databases")) continue;
-      return fail(fmt::format("there are keys in database {}, and {} has only {} databases", count->databases() - 1, name,
-                              shard.number("databases")));
+      return fail(fmt::format("there are keys in database {}, and {} has only {} databases", count->databases() - 1,
+                              name, shard.number("databases")));
     }
     const auto room = static_cast<uint64_t>(shard.number("room"));
     if (room != 0 && bytes > room) {
-      return fail(fmt::format("the cluster is too small: {} would get at least {} bytes, and has room for {}", name, bytes, room));
+      return fail(fmt::format("the cluster is too small: {} would get at least {} bytes, and has room for {}", name,
+                              bytes, room));
     }
   }
   return {};

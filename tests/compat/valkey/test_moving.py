@@ -11,8 +11,9 @@ from compat import moving
 from compat.valkey.held import expect_same_data
 from integration.lib.case import Case
 from integration.lib.marks import slow
-from integration.lib.server import GUCCHO, ROOT, VALKEY
+from integration.lib.server import BINARIES, GUCCHO, ROOT, VALKEY
 from integration.lib.slots import names_in
+from integration.lib.transfer import LIBRARY, everything, expect_same
 from integration.lib.wait import until
 
 SECTIONS = {text.partition("\n")[0]: "".join(re.findall(r"^    (.*\n)", text, re.MULTILINE))
@@ -120,11 +121,17 @@ class Moving(Case):
                 old = new
 
     def test_keys_are_copied(self):
-        old, new = self.server(VALKEY, cluster=False), self.cluster(3, 0).servers[0]
+        old, cluster = self.server(VALKEY, cluster=False), self.cluster(3, 0)
+        new = cluster.servers[0]
         load = Load(old, names_in(0, 16383, 10))
-        self.type_in("Copy the keys", old, new)
+        old.call("SET", b"\xac\xed\x00name", 1)
+        with old.connect() as connection:
+            connection.pipeline([("SELECT", 2), ("SET", "elsewhere", 1), ("FUNCTION", "LOAD", LIBRARY)])
+        self.type_in("Import", old, new, PATH=f"{BINARIES}:{os.environ['PATH']}")
         load.start_from(new)
         self.expect_all_there(load)
+        expect_same(everything(cluster.servers), everything([old]))
 
     def test_no_section_is_left_out(self):
-        self.assertEqual(set(re.findall(r'type_in\("([^"]+)"', Path(__file__).read_text())), set(SECTIONS))
+        self.assertEqual(set(re.findall(r'type_in\("([^"]+)"', Path(__file__).read_text())),
+                         {name for name, lines in SECTIONS.items() if lines})

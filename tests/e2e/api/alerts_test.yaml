@@ -414,3 +414,31 @@ tests:
               summary: 'web/shop: its nodes run, and no operator reports on it'
               description: Check the operator's watchNamespaces, and that Prometheus scrapes it with honorLabels.
       - {eval_time: 14m, alertname: GucchoClusterNotWatched}
+  - interval: 1m
+    input_series:
+      - {series: 'guccho_backup_due_timestamp_seconds{namespace="web", cluster="shop"}', values: '60x80'}
+      - {series: 'guccho_backup_due_timestamp_seconds{namespace="web", cluster="slow"}', values: '60x50 86460x30'}
+    alert_rule_test:
+      - {eval_time: 65m, alertname: GucchoBackupTooOld}
+      - eval_time: 67m
+        alertname: GucchoBackupTooOld
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: web, cluster: shop}
+            exp_annotations:
+              summary: 'web/shop: a scheduled backup is more than an hour late'
+              description: See `kubectl -n web get redisbackups -o wide`.
+  - interval: 1m
+    input_series:
+      - {series: 'guccho_follow_lag_seconds{namespace="web", cluster="shop", pod="shop-0-0"}', values: '0+60x20'}
+      - {series: 'guccho_slots_owned{namespace="web", cluster="shop", pod="shop-0-0"}', values: '16384x20'}
+      - {series: 'guccho_follow_lag_seconds{namespace="web", cluster="demoted", pod="demoted-0-0"}', values: '0+60x20'}
+      - {series: 'guccho_slots_owned{namespace="web", cluster="demoted", pod="demoted-0-0"}', values: '0x20'}
+    alert_rule_test:
+      - {eval_time: 6m, alertname: GucchoCopyTooOld}
+      - eval_time: 8m
+        alertname: GucchoCopyTooOld
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: web, cluster: shop}
+            exp_annotations:
+              summary: web/shop is more than a minute behind the source that it follows
+              description: See `kubectl -n web describe rdc shop`.

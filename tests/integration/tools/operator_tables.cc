@@ -1,10 +1,12 @@
-// Prints as JSON the operator's table of metrics, and the schema of the resource with its fields in the CRD's order.
+// Prints as JSON the operator's table of metrics, and the CRDs that its arguments name, with their fields in order.
 #include <fmt/core.h>
 
+#include <fstream>
 #include <nlohmann/json.hpp>
+#include <span>
+#include <sstream>
 
 #include "operator/app/metrics_table.h"
-#include "operator/model/crd.h"
 #include "operator/model/yaml.h"
 
 namespace {
@@ -32,7 +34,7 @@ const char* type_name(prometheus::MetricType type) {
 
 }  // namespace
 
-int main() {
+int main(int argc, char** argv) {
   ordered_json out;
   for (const app::MetricRow& row : app::metrics_table()) {
     out["metrics"].push_back({{"name", row.name},
@@ -41,9 +43,11 @@ int main() {
                               {"help", row.help},
                               {"ofCluster", std::holds_alternative<app::ReadCluster>(row.read)}});
   }
-  const YamlDocument crd = documents_of_yaml(kCrdYaml).value().at(0);
-  out["crd"] = in_file_order(crd.value, crd.lines);
-  const YamlDocument users = documents_of_yaml(kUserCrdYaml).value().at(0);
-  out["userCrd"] = in_file_order(users.value, users.lines);
+  for (const char* path : std::span(argv + 1, argv + argc)) {
+    std::ostringstream text;
+    text << std::ifstream(path).rdbuf();
+    const YamlDocument crd = documents_of_yaml(text.str()).value().at(0);
+    out["crds"].push_back(in_file_order(crd.value, crd.lines));
+  }
   fmt::print("{}\n", out.dump());
 }

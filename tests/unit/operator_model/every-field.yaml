@@ -50,6 +50,15 @@ spec:
   listeners:
     - {name: batch, target: Nodes, type: NodePort, host: '{pod}.example.com', annotations: {dns: '{pod}'}}
     - {name: office, target: Router, type: LoadBalancer, nodePort: 30100, allowFrom: [203.0.113.0/24]}
+  backup:
+    storeName: s3
+    schedules: [{name: daily, cron: 0 3 * * *, keep: 5, suspend: true}]
+  bootstrap:
+    restore: {storeName: old, namespace: web, cluster: shop, backup: monday, ifMissing: StartEmpty}
+  follow:
+    address: old-redis:6379
+    secretName: old-login
+    tls: {caSecretName: old-ca, secretName: old-client, serverName: old.example.com}
   networkPolicy:
     clientsFrom: [{podSelector: {matchLabels: {app: cart}}}]
     metricsFrom: [{ipBlock: {cidr: 10.0.0.0/8}}]
@@ -104,6 +113,9 @@ status:
         reason: the target refuses a key
         retryAt: 2024-05-01T10:20:59.000Z
     receivers: [4]
+  backup: {lastID: monday, lastTime: '2024-05-01T03:00:00.123Z', due: '2024-05-02T03:00:00.000Z'}
+  restore: {phase: Restored, backup: monday, keys: 12, progress: 'writing: 42 %'}
+  follow: {phase: TakenOver, complete: false}
   live:
     digest: 0123456789abcdef
     nodeTLS: All

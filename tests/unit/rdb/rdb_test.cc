@@ -361,7 +361,8 @@ TEST(RdbTest, RefusalsNameWhatAndWhere) {
   } cases[] = {
       {"HELLO0010", "rdb: offset 0: not an RDB: no \"REDIS\" at its start"},
       {"REDIS00x0", "rdb: offset 0: not an RDB: its version is not a number"},
-      {"REDIS0099", "rdb: offset 0: RDB version 99 cannot be read, only 1 to 12"},
+      {"REDIS0099", "rdb: offset 0: RDB version 99 cannot be read, only 1 to 14"},
+      {"REDIS0014\x1c\x01k"s, "rdb: offset 9: type 28 (array) is not supported by this version"},
       {kHead + "\x63\x01k"s, "rdb: offset 9: unknown value type 99"},
       {kHead + "\xfe\x02"s, "rdb: offset 9: database 2: only database 0 exists here"},
       {kHead + "\xf7\x02"s, "rdb: offset 9: module data is not supported"},

@@ -25,11 +25,21 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- /* What the operator may do where the clusters are. */}}
 {{- define "guccho.rules" -}}
 - apiGroups: [guccho.io]
-  resources: [redisclusters, redisusers]
+  resources: [redisclusters, redisusers, redisbackupstores]
   verbs: [get, list, watch]
 - apiGroups: [guccho.io]
-  resources: [redisclusters/status, redisusers/status]
+  resources: [redisclusters/status, redisusers/status, redisbackups/status]
   verbs: [update]
+- apiGroups: [guccho.io]
+  resources: [redisbackups]
+  verbs: [get, list, watch, create, patch, delete]
+- apiGroups: [batch]
+  resources: [jobs]
+  verbs: [get, list, watch, create, delete]
+# The progress of a backup or a restore.
+- apiGroups: ['']
+  resources: [pods/log]
+  verbs: [get]
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, list, watch, create, update, patch, delete]

@@ -13,7 +13,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
 rules:
   - apiGroups: [guccho.io]
-    resources: [redisclusters, redisusers]
+    resources: [redisclusters, redisusers, redisbackups, redisbackupstores]
     verbs: [create, update, patch, delete, deletecollection]
   - apiGroups: [guccho.io]
     resources: [redisclusters/scale]
@@ -29,6 +29,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
 rules:
   - apiGroups: [guccho.io]
-    resources: [redisclusters, redisclusters/scale, redisclusters/status, redisusers, redisusers/status]
+    resources: [redisclusters, redisclusters/scale, redisclusters/status, redisusers, redisusers/status,
+                redisbackups, redisbackups/status, redisbackupstores]
     verbs: [get, list, watch]
 {{- end }}

@@ -21,6 +21,9 @@ struct ResourceKind {
 
 inline constexpr ResourceKind kRedisClusters{"guccho.io", "v1", "RedisCluster", "redisclusters"};
 inline constexpr ResourceKind kRedisUsers{"guccho.io", "v1", "RedisUser", "redisusers"};
+inline constexpr ResourceKind kRedisBackups{"guccho.io", "v1", "RedisBackup", "redisbackups"};
+inline constexpr ResourceKind kRedisBackupStores{"guccho.io", "v1", "RedisBackupStore", "redisbackupstores"};
+inline constexpr ResourceKind kJobs{"batch", "v1", "Job", "jobs"};
 inline constexpr ResourceKind kNetworkPolicies{"networking.k8s.io", "v1", "NetworkPolicy", "networkpolicies"};
 inline constexpr ResourceKind kStatefulSets{"apps", "v1", "StatefulSet", "statefulsets"};
 inline constexpr ResourceKind kPods{"", "v1", "Pod", "pods"};

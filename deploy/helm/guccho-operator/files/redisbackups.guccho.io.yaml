@@ -1,0 +1,1 @@
+../../../manifests/crd/redisbackups.guccho.io.yaml

@@ -1,0 +1,1 @@
+../../../manifests/crd/redisbackupstores.guccho.io.yaml

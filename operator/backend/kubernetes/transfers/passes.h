@@ -1,0 +1,20 @@
+// One look at a cluster or at a RedisBackup, with the acts that follow from it.
+#pragma once
+
+#include "operator/backend/kubernetes/transfers/workshop.h"
+
+namespace guccho::ops::kubernetes {
+
+// Runs the Job that the stored status asks for, and removes the others.
+void keep_intake(Workshop& shop, const RedisCluster& cluster, TransferNews& news);
+
+// Makes the RedisBackups that are due, and deletes those whose files are pruned. `backups` are the cluster's.
+void keep_schedules(Workshop& shop, const RedisCluster& cluster, const std::vector<kube::Object>& backups,
+                    TransferNews& news);
+
+// `cluster` is null when there is none of that name. `image` then runs the Job that removes files.
+void keep_backup(Workshop& shop, const json& backup, const RedisCluster* cluster, const std::string& image);
+
+bool holds_true(const RedisCluster& cluster, std::string_view condition);
+
+}  // namespace guccho::ops::kubernetes

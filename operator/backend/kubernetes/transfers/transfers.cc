@@ -1,0 +1,104 @@
+// A pass looks only at clusters that use these features, so the others cost nothing.
+#include "operator/backend/kubernetes/transfers/transfers.h"
+
+#include "node/base/clock.h"
+#include "node/base/encoding.h"
+#include "node/base/log.h"
+#include "operator/backend/kubernetes/json_path.h"
+#include "operator/backend/kubernetes/transfers/passes.h"
+#include "operator/model/releases.h"
+
+namespace guccho::ops::kubernetes {
+namespace {
+
+constexpr Millis kPassPeriod{2000};
+constexpr Millis kBetweenPasses{100};
+constexpr Millis kTransferCall{10'000};
+
+}  // namespace
+
+Transfers::Transfers(kube::Client& client, kube::KubernetesStore& store, Options options)
+    : store_(store),
+      options_(std::move(options)),
+      began_(wall_now()),
+      shop_(client, options_.namespaces, [this] { wake(std::nullopt); }),
+      subscription_(store.watch([this](const ObjectKey& key) { wake(key); })),
+      thread_(std::bind_front(&Transfers::run, this)) {}
+
+TransferNews Transfers::news_of(const RedisCluster& cluster) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = news_.find(cluster.key);
+  return found != news_.end() && found->second.first == cluster.uid ? found->second.second : TransferNews();
+}
+
+void Transfers::wake(const std::optional<ObjectKey>& cluster) {
+  const std::lock_guard lock(mutex_);
+  if (cluster) clusters_.insert(*cluster);
+  is_woken_ = true;
+  woken_.notify_one();
+}
+
+void Transfers::run(const std::stop_token& stop) {
+  std::unique_lock lock(mutex_);
+  while (!stop.stop_requested()) {
+    is_woken_ = false;
+    lock.unlock();
+    const bool leads = options_.leads();
+    if (leads) pass(stop);
+    lock.lock();
+    if (!leads) news_.clear();
+    woken_.wait_for(lock, stop, kBetweenPasses, [] { return false; });
+    woken_.wait_for(lock, stop, kPassPeriod, [this] { return is_woken_; });
+  }
+}
+
+void Transfers::pass(const std::stop_token& stop) {
+  const bool is_fresh = shop_.begin_pass({kTransferCall, stop}, wall_now());
+  std::map<ObjectKey, std::vector<kube::Object>> work;
+  {
+    const std::lock_guard lock(mutex_);
+    for (const ObjectKey& key : std::exchange(clusters_, {})) work.try_emplace(key);
+  }
+  for (const kube::Object& backup : shop_.backups()) {
+    work[{kube::key_of(*backup).namespace_name, string_at(*backup, {"spec", "clusterName"})}].push_back(backup);
+  }
+  for (const auto& [key, backups] : work) {
+    try {
+      keep_cluster(key, backups, is_fresh && options_.leads());
+    } catch (const std::exception& thrown) {
+      log::warning("{}: its backups cannot be kept: {}", key.str(), printable(thrown.what()));
+    }
+  }
+}
+
+void Transfers::keep_cluster(const ObjectKey& key, const std::vector<kube::Object>& backups, bool is_fresh) {
+  const Result<std::optional<RedisCluster>> found = store_.get(key, shop_.call);
+  const RedisCluster* cluster = found && *found && !(*found)->deleting ? &**found : nullptr;
+  const bool has_work = cluster != nullptr && (!cluster->spec.transfers.any_field().empty() ||
+                                               cluster->status.transfers != TransfersStatus());
+  TransferNews news;
+  if (found && is_fresh) {
+    for (const kube::Object& backup : backups) keep_backup(shop_, *backup, cluster, options_.image);
+  }
+  if (cluster != nullptr && is_fresh && has_live_settings(*cluster)) {
+    keep_schedules(shop_, *cluster, backups, news);
+    if (!cluster->spec.paused) keep_intake(shop_, *cluster, news);
+  } else if (has_work && !is_fresh && wall_now() - began_ > kTransferCall) {
+    const TransfersSpec& spec = cluster->spec.transfers;
+    const char* type = cluster->status.transfers.is_restoring() ? "RestoreFailing"
+                       : spec.follow                            ? "FollowFailing"
+                                                                : "BackupFailing";
+    news.troubles.push_back(
+        {type, "NotWatched", printable(shop_.problem() + ". Apply the CRDs and the rights of this release")});
+  }
+  std::unique_lock lock(mutex_);
+  if (!found || has_work) clusters_.insert(key);
+  const auto known = news_.find(key);
+  const bool is_new = news != (known != news_.end() ? known->second.second : TransferNews());
+  news_.erase(key);
+  if (cluster != nullptr && news != TransferNews()) news_[key] = {cluster->uid, std::move(news)};
+  lock.unlock();
+  if (is_new) store_.touch(key);
+}
+
+}  // namespace guccho::ops::kubernetes

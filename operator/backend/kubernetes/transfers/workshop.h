@@ -1,0 +1,49 @@
+// The means of a pass over backups, restores and imports: copies of the objects, and the calls that run Jobs.
+#pragma once
+
+#include <map>
+
+#include "operator/backend/kubernetes/api/reflector.h"
+#include "operator/backend/kubernetes/platform.h"
+#include "operator/backend/kubernetes/transfers/jobs.h"
+
+namespace guccho::ops::kubernetes {
+
+// One thread at a time.
+class Workshop {
+ public:
+  // `changed` comes from the watches' threads. The client must outlive it.
+  Workshop(kube::Client& client, const std::vector<std::string>& namespaces, const std::function<void()>& changed);
+
+  // False: the copies are not fresh, so an absent object means nothing.
+  bool begin_pass(const CallContext& pass_call, UnixMillis pass_time);
+  const std::string& problem() const { return problem_; }
+
+  std::vector<kube::Object> backups() const { return backups_.list(); }
+  kube::Object store(const ObjectKey& key) const { return stores_.get(key); }
+  kube::Object job(const ObjectKey& key) const { return jobs_.get(key); }
+
+  // Makes the Job if it is missing. With `replaces`, it makes it anew when `wanted` has changed.
+  JobOutcome run(const json& wanted, bool replaces);
+  JobOutcome outcome(const json& job) const;
+  // Only a Job of this owner.
+  void remove_job(const ObjectKey& key, const std::string& owner_uid);
+  // From the pod's log, which is read every few seconds.
+  JobNews news_of(const std::string& namespace_name, const JobOutcome& outcome);
+
+  kube::Client& client;
+  CallContext call;
+  UnixMillis now{};
+  PodUser user = PodUser::kOfImage;
+
+ private:
+  Platform platform_{client};
+  std::string problem_;
+  std::map<ObjectKey, std::pair<UnixMillis, JobNews>> logs_;
+  kube::Reflector backups_;
+  kube::Reflector stores_;
+  kube::Reflector jobs_;
+  kube::Reflector pods_;
+};
+
+}  // namespace guccho::ops::kubernetes

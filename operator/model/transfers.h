@@ -1,0 +1,110 @@
+// The parts of the RedisCluster about data that leaves or comes as a whole: backups, the first restore, an import.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/base/time.h"
+
+namespace guccho::ops {
+
+struct BackupSchedule {
+  std::string name;
+  std::string cron;
+  int keep = 0;
+  bool suspend = false;
+  friend bool operator==(const BackupSchedule&, const BackupSchedule&) = default;
+};
+
+struct BackupSpec {
+  std::string store_name;
+  std::vector<BackupSchedule> schedules;
+  friend bool operator==(const BackupSpec&, const BackupSpec&) = default;
+};
+
+inline constexpr std::string_view kLatestBackup = "latest";
+
+struct RestoreSpec {
+  std::string store_name;
+  std::string namespace_name;  // with the next: of the cluster that was backed up; empty: this one's
+  std::string cluster;
+  std::string backup;
+  bool may_start_empty = false;
+  friend bool operator==(const RestoreSpec&, const RestoreSpec&) = default;
+};
+
+struct FollowTls {
+  std::string ca_secret_name;
+  std::string secret_name;  // of a client certificate
+  std::string server_name;
+  friend bool operator==(const FollowTls&, const FollowTls&) = default;
+};
+
+struct FollowSpec {
+  std::string address;
+  std::string secret_name;
+  std::optional<FollowTls> tls;
+  friend bool operator==(const FollowSpec&, const FollowSpec&) = default;
+};
+
+// No part of a revision.
+struct TransfersSpec {
+  std::optional<BackupSpec> backup;
+  std::optional<RestoreSpec> restore;
+  std::optional<FollowSpec> follow;
+
+  // The name of one field that is set; empty: none is.
+  std::string_view any_field() const { return backup ? "backup" : restore ? "bootstrap" : follow ? "follow" : ""; }
+  friend bool operator==(const TransfersSpec&, const TransfersSpec&) = default;
+};
+
+struct BackupStatus {
+  std::string last_id;
+  std::optional<UnixMillis> last_time;  // of the newest backup's cut
+  std::optional<UnixMillis> due;        // the first scheduled time after it
+  friend bool operator==(const BackupStatus&, const BackupStatus&) = default;
+};
+
+struct RestoreStatus {
+  enum class Phase : uint8_t { kRunning, kRestored, kStartedEmpty, kSkipped };
+  Phase phase = Phase::kRunning;
+  std::string backup = {};
+  uint64_t keys = 0;
+  std::string progress = {};
+  friend bool operator==(const RestoreStatus&, const RestoreStatus&) = default;
+};
+
+struct FollowStatus {
+  enum class Phase : uint8_t {
+    kRefused,
+    kClaiming,  // a running cluster serves until the import has found it empty
+    kCopying,
+    kFollowing,
+    kTakingOver,
+    kTakenOver,
+  };
+  Phase phase = Phase::kRefused;
+  std::optional<bool> complete = std::nullopt;  // after a takeover: whether the import had all of its source
+  friend bool operator==(const FollowStatus&, const FollowStatus&) = default;
+};
+
+struct TransfersStatus {
+  std::optional<BackupStatus> backup;
+  std::optional<RestoreStatus> restore;
+  std::optional<FollowStatus> follow;
+
+  bool is_restoring() const { return restore && restore->phase == RestoreStatus::Phase::kRunning; }
+  bool follows_in(FollowStatus::Phase first, FollowStatus::Phase last) const {
+    return follow && first <= follow->phase && follow->phase <= last;
+  }
+  // The nodes then have the directive await-data.
+  bool awaits_data() const {
+    return is_restoring() || follows_in(FollowStatus::Phase::kCopying, FollowStatus::Phase::kTakingOver);
+  }
+  friend bool operator==(const TransfersStatus&, const TransfersStatus&) = default;
+};
+
+}  // namespace guccho::ops

@@ -1,0 +1,117 @@
+// Each field is read and written side by side.
+#include "operator/model/transfers_json.h"
+
+#include <algorithm>
+#include <array>
+
+#include "operator/model/print.h"
+
+namespace guccho::ops {
+namespace {
+
+constexpr std::array<std::string_view, 4> kRestorePhases = {"Running", "Restored", "StartedEmpty", "Skipped"};
+constexpr std::array<std::string_view, 6> kFollowPhases = {"Refused",   "Claiming",   "Copying",
+                                                           "Following", "TakingOver", "TakenOver"};
+
+template <class Phase>
+Phase phase_in(const nlohmann::json& object, const auto& names) {
+  const auto* const found = std::ranges::find(names, object.value("phase", ""));
+  return static_cast<Phase>(found == names.end() ? 0 : found - names.begin());
+}
+
+void put_texts(nlohmann::ordered_json& object, std::initializer_list<std::pair<const char*, std::string>> texts) {
+  if (object.is_null()) object = nlohmann::ordered_json::object();
+  for (const auto& [field, text] : texts) {
+    if (!text.empty()) object[field] = text;
+  }
+}
+
+std::optional<UnixMillis> backup_time(const nlohmann::json& object, const char* field) {
+  const Result<UnixMillis> time = parse_time(object.value(field, ""));
+  return time ? std::optional(*time) : std::nullopt;
+}
+
+}  // namespace
+
+TransfersSpec transfers_spec_of(const nlohmann::json& spec) {
+  TransfersSpec out;
+  if (const auto in = spec.find("backup"); in != spec.end()) {
+    out.backup = {.store_name = in->at("storeName"), .schedules = {}};
+    for (const nlohmann::json& each : in->value("schedules", nlohmann::json::array())) {
+      out.backup->schedules.push_back(
+          {each.at("name"), each.at("cron"), each.at("keep"), each.value("suspend", false)});
+    }
+  }
+  if (spec.contains("bootstrap")) {
+    const nlohmann::json& in = spec.at("bootstrap").at("restore");
+    out.restore = {in.at("storeName"), in.value("namespace", ""), in.value("cluster", ""), in.at("backup"),
+                   in.at("ifMissing") == "StartEmpty"};
+  }
+  if (const auto in = spec.find("follow"); in != spec.end()) {
+    out.follow = {in->at("address"), in->value("secretName", ""), std::nullopt};
+    if (const auto tls = in->find("tls"); tls != in->end()) {
+      out.follow->tls = {tls->value("caSecretName", ""), tls->value("secretName", ""), tls->value("serverName", "")};
+    }
+  }
+  return out;
+}
+
+void write_transfers(const TransfersSpec& transfers, nlohmann::ordered_json& spec) {
+  if (const auto& backup = transfers.backup) {
+    spec["backup"]["storeName"] = backup->store_name;
+    for (const BackupSchedule& each : backup->schedules) {
+      spec["backup"]["schedules"].push_back(
+          {{"name", each.name}, {"cron", each.cron}, {"keep", each.keep}, {"suspend", each.suspend}});
+    }
+  }
+  if (const auto& restore = transfers.restore) {
+    put_texts(spec["bootstrap"]["restore"], {{"storeName", restore->store_name},
+                                             {"namespace", restore->namespace_name},
+                                             {"cluster", restore->cluster},
+                                             {"backup", restore->backup},
+                                             {"ifMissing", restore->may_start_empty ? "StartEmpty" : "Fail"}});
+  }
+  if (const auto& follow = transfers.follow) {
+    put_texts(spec["follow"], {{"address", follow->address}, {"secretName", follow->secret_name}});
+    if (const auto& tls = follow->tls) {
+      put_texts(
+          spec["follow"]["tls"],
+          {{"caSecretName", tls->ca_secret_name}, {"secretName", tls->secret_name}, {"serverName", tls->server_name}});
+    }
+  }
+}
+
+TransfersStatus transfers_status_of(const nlohmann::json& status) {
+  TransfersStatus out;
+  if (const auto in = status.find("backup"); in != status.end()) {
+    out.backup = {in->value("lastID", ""), backup_time(*in, "lastTime"), backup_time(*in, "due")};
+  }
+  if (const auto in = status.find("restore"); in != status.end()) {
+    out.restore = {phase_in<RestoreStatus::Phase>(*in, kRestorePhases), in->value("backup", ""),
+                   in->value("keys", uint64_t{0}), in->value("progress", "")};
+  }
+  if (const auto in = status.find("follow"); in != status.end()) {
+    out.follow = {.phase = phase_in<FollowStatus::Phase>(*in, kFollowPhases)};
+    if (in->contains("complete")) out.follow->complete = in->at("complete").get<bool>();
+  }
+  return out;
+}
+
+void write_transfers(const TransfersStatus& transfers, nlohmann::ordered_json& status) {
+  const auto text = [](std::optional<UnixMillis> time) { return time ? time_text(*time) : ""; };
+  if (const auto& backup = transfers.backup) {
+    put_texts(status["backup"],
+              {{"lastID", backup->last_id}, {"lastTime", text(backup->last_time)}, {"due", text(backup->due)}});
+  }
+  if (const auto& restore = transfers.restore) {
+    status["restore"]["phase"] = kRestorePhases.at(static_cast<size_t>(restore->phase));
+    put_texts(status["restore"], {{"backup", restore->backup}, {"progress", restore->progress}});
+    if (restore->keys != 0) status["restore"]["keys"] = restore->keys;
+  }
+  if (const auto& follow = transfers.follow) {
+    status["follow"]["phase"] = kFollowPhases.at(static_cast<size_t>(follow->phase));
+    if (follow->complete) status["follow"]["complete"] = *follow->complete;
+  }
+}
+
+}  // namespace guccho::ops

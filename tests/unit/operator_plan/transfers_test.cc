@@ -1,0 +1,97 @@
+// When a restore or an import may begin, and when the nodes wait for their data.
+#include "operator/plan/transfers.h"
+
+#include <gtest/gtest.h>
+
+namespace guccho::ops {
+namespace {
+
+class TransferPhases : public testing::Test {
+ protected:
+  TransferPhases() {
+    cluster_.status.version = "0.2.0";
+    observed_.world.complete = true;
+    observed_.world.transfers = TransferNews();
+  }
+
+  // One primary with all slots.
+  void run_node(const std::string& intake, uint64_t keys) {
+    cluster_.status.shards = 1;
+    observed_.world.instances = {Instance()};
+    NodeStatus& node = observed_.nodes[{0, 0}];
+    node.slots = {{Slot(0), Slot(kSlotCount - 1)}};
+    node.intake = intake;
+    node.keys = keys;
+  }
+  const TransfersStatus& advance() {
+    observed_.world.troubles.clear();
+    advance_transfers(cluster_, observed_);
+    return cluster_.status.transfers;
+  }
+  RestoreStatus::Phase restore_phase() { return advance().restore.value_or(RestoreStatus()).phase; }
+  FollowStatus::Phase follow_phase() { return advance().follow.value_or(FollowStatus()).phase; }
+
+  RedisCluster cluster_;
+  Observed observed_;
+};
+
+TEST_F(TransferPhases, ANewClusterWaitsUntilItsRestoreHasEnded) {
+  cluster_.spec.transfers.restore.emplace();
+  EXPECT_TRUE(advance().awaits_data());
+  run_node("awaiting", 5);
+  EXPECT_TRUE(advance().awaits_data());
+  observed_.world.transfers = TransferNews{.restore = RestoreStatus{RestoreStatus::Phase::kRestored}};
+  EXPECT_FALSE(advance().awaits_data());
+  EXPECT_TRUE(awaited_data(cluster_, observed_)) << "the node still refuses clients";
+  run_node("", 0);
+  observed_.world.transfers = TransferNews();
+  EXPECT_EQ(restore_phase(), RestoreStatus::Phase::kRestored);
+  EXPECT_FALSE(awaited_data(cluster_, observed_));
+}
+
+TEST_F(TransferPhases, AClusterWithClaimsOrPodsIsNotRestored) {
+  cluster_.spec.transfers.restore.emplace();
+  observed_.world.unused_claims = {{0, 0}};
+  EXPECT_EQ(restore_phase(), RestoreStatus::Phase::kSkipped);
+  cluster_.status.transfers = {};
+  observed_.world.unused_claims.clear();
+  run_node("", 0);
+  EXPECT_EQ(restore_phase(), RestoreStatus::Phase::kSkipped);
+}
+
+TEST_F(TransferPhases, TheNodesOutliveALostStatus) {
+  cluster_.spec.transfers.restore.emplace();
+  observed_.world.instances = {Instance()};
+  EXPECT_FALSE(advance().restore) << "a silent node may wait for it";
+  run_node("restoring", 5);
+  EXPECT_TRUE(advance().is_restoring());
+}
+
+TEST_F(TransferPhases, ARunningClusterServesUntilTheImportHasMarkedIt) {
+  cluster_.spec.transfers.follow.emplace();
+  run_node("", 0);
+  EXPECT_EQ(follow_phase(), FollowStatus::Phase::kClaiming);
+  EXPECT_FALSE(advance().awaits_data());
+  run_node("copying", 5);
+  EXPECT_TRUE(advance().awaits_data());
+  run_node("following", 9);
+  EXPECT_EQ(follow_phase(), FollowStatus::Phase::kFollowing);
+  run_node("awaiting", 0);
+  EXPECT_EQ(follow_phase(), FollowStatus::Phase::kCopying) << "the shard has lost its data";
+}
+
+TEST_F(TransferPhases, AFieldThatComesBackCannotUndoATakeover) {
+  run_node("following", 9);
+  cluster_.status.transfers.follow = {FollowStatus::Phase::kFollowing};
+  EXPECT_EQ(follow_phase(), FollowStatus::Phase::kTakingOver);
+  cluster_.spec.transfers.follow.emplace();
+  run_node("awaiting", 9);
+  EXPECT_EQ(follow_phase(), FollowStatus::Phase::kTakingOver);
+  observed_.world.transfers = TransferNews{.takeover = true};
+  EXPECT_EQ(follow_phase(), FollowStatus::Phase::kTakenOver);
+  EXPECT_FALSE(advance().awaits_data());
+  EXPECT_EQ(observed_.world.troubles.at(0).type, "FollowRefused");
+}
+
+}  // namespace
+}  // namespace guccho::ops
