@@ -107,7 +107,8 @@ def resource(crd: Object) -> str:
 
 
 def write_pages(built: Path, folder: Path) -> None:
-    tables = json.loads(subprocess.check_output([built / "operator_tables", *(CRDS / f"{name}.guccho.io.yaml" for name in PAGES)]))
+    tables = json.loads(subprocess.check_output([built / "operator_tables",
+                                                 *(CRDS / f"{name}.guccho.io.yaml" for name in PAGES)]))
     folder.mkdir(exist_ok=True)
     (folder / "operator-metrics.md").write_text(metrics(tables["metrics"]))
     for page, crd in zip(PAGES.values(), tables["crds"], strict=True):

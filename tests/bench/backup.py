@@ -89,15 +89,19 @@ class Bench(contextlib.ExitStack):
                            check=True, capture_output=True)
             return time.monotonic() - begin
         times = take_turns({OURS: lambda: self.back_up(ours), PEER: by_redis_cli}, self.rounds)
-        yield Result("backup", "to a folder: speed against redis-cli --cluster backup", Goal(2), {OURS: times[PEER] / times[OURS]}, times, "s")
-        writes: list[tuple[object, ...]] = [("SET", key_in(first, last, "probe"), 1) for first, last in slot_ranges(3)]
-        with Probe(ours.servers[0].port, writes.copy) as probe:
+        yield Result("backup", "to a folder: speed against redis-cli --cluster backup", Goal(2),
+                     {OURS: times[PEER] / times[OURS]}, times, "s")
+        writes: list[list[tuple[object, ...]]] = [[("SET", key_in(first, last, "probe"), 1)] for first, last in slot_ranges(3)]
+        with contextlib.ExitStack() as stack:
+            probes = [stack.enter_context(Probe(ours.servers[0].port, write.copy)) for write in writes]
             for _ in range(self.rounds):
                 self.back_up(ours)
-        yield Result("wait", "longest wait of a write during a backup", Goal(50, at_least=False), {OURS: probe.longest * 1000},
-                     {"errors": probe.errors.total()}, "replies", " ms")
+        yield Result("wait", "longest wait of a write during a backup", Goal(50, at_least=False),
+                     {OURS: max(probe.longest for probe in probes) * 1000},
+                     {"errors": sum(probe.errors.total() for probe in probes)}, "replies", " ms")
         ours.remove()
-        self.guccho("import", "import", "--from", uri(theirs.servers[0]), "--to", uri((target := self.cluster(GUCCHO, 0)).servers[0]))
+        self.guccho("import", "import", "--from", uri(theirs.servers[0]), "--to",
+                    uri((target := self.cluster(GUCCHO, 0)).servers[0]))
         theirs.remove()
         target.remove()
 
@@ -123,9 +127,11 @@ class Bench(contextlib.ExitStack):
         cluster, tag = self.cluster(GUCCHO, 0), key_in(0, 100, "big")
         port, count = cluster.servers[0].port, self.keys // 10_000
         load(port, (("APPEND", f"{{{tag}}}string", os.urandom(400_000)) for _ in range(count)))
-        load(port, (("HSET", f"{{{tag}}}hash", *(word for n in range(5000) for word in (f"{part}:{n}", "v" * 64))) for part in range(count)))
+        load(port, (("HSET", f"{{{tag}}}hash", *(word for n in range(5000) for word in (f"{part}:{n}", "v" * 64)))
+                    for part in range(count)))
         self.back_up(cluster, "backup of big keys")
-        self.guccho("import of big keys", "import", "--from", uri(cluster.servers[0]), "--to", uri(self.cluster(GUCCHO, 0).servers[0]))
+        self.guccho("import of big keys", "import", "--from", uri(cluster.servers[0]), "--to",
+                    uri(self.cluster(GUCCHO, 0).servers[0]))
         self.restore("restore of big keys")
         yield Result("memory", "peak memory of the program", Goal(128, at_least=False), {OURS: max(self.memory.values())},
                      self.memory, "MB", " MB")
@@ -133,7 +139,8 @@ class Bench(contextlib.ExitStack):
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--keys", type=int, default=10_000_000, help="of 64 bytes; the big keys grow with it (default: 10 million)")
+    parser.add_argument("--keys", type=int, default=10_000_000,
+                        help="of 64 bytes; the big keys grow with it (default: 10 million)")
     parser.add_argument("--rounds", type=int, default=3, help="runs for each median (default: 3)")
     arguments = parser.parse_args()
     print(contest.header([OURS]), flush=True)

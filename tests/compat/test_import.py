@@ -59,6 +59,9 @@ class FromOneServer(ImportCase):
             run_all(connection, [("SWAPDB", 5, 6), ("RENAME", "big stream", "b"), ("RENAME", "big zset", "c"), ("MOVE", "log", 2),
                                  ("FUNCTION", "DELETE", "kept"), ("FUNCTION", "LOAD", LIBRARY.replace("7", "8")),
                                  ("SELECT", 3), ("MSET", "a", 1, "b", 2), ("FLUSHDB",), ("SET", "c", 3)])
+            if kind is REDIS_8:
+                run_all(connection, [("XADD", "once", "IDMP", "p", "i", "*", "idmp", 1), ("MSETEX", 2, "x", 1, "y", 2, "EX", 999),
+                                     ("XADD", "once", "NOMKSTREAM", "IDMPAUTO", "p", "MAXLEN", 9, "*", "a", 1)])
         self.switch_over(load, program, lambda: [source], target)
 
     def test_redis_7(self):
@@ -136,7 +139,8 @@ class FromOneServer(ImportCase):
         fill(plain.port, timed_fields=False)
         plain.call("SAVE")
         os.rename(Path(plain.directory, "dump.rdb"), (folder := self.folder()) / "dump.rdb")
-        managed = Server(REDIS, cluster=False, tls=certificates, directory=str(folder), rename_command='PSYNC ""', requirepass="secret",
+        managed = Server(REDIS, cluster=False, tls=certificates, directory=str(folder), rename_command='PSYNC ""',
+                         requirepass="secret",
                          tls_cluster="no")
         self.addCleanup(managed.remove)
         target, login = self.cluster(2, 0), {"GUCCHO_SOURCE_PASSWORD": "secret"}
@@ -152,7 +156,8 @@ class FromOneServer(ImportCase):
         source, (target, port) = self.server(VALKEY, cluster=False), self.routed(2)
         for each in (source.port, port):
             with Connection(each) as connection:
-                run_all(connection, [("RPUSH", "list", 1, 2), ("SET", "soon", 1), ("SADD", "same", "a", "b"), ("XADD", "x", "1-1", "a", 1)])
+                run_all(connection,
+                        [("RPUSH", "list", 1, 2), ("SET", "soon", 1), ("SADD", "same", "a", "b"), ("XADD", "x", "1-1", "a", 1)])
         source.call("SET", b"only\x00\x1b", 1)
         with Connection(port) as connection:
             run_all(connection, [("LMOVE", "list", "list", "LEFT", "RIGHT"), ("EXPIRE", "soon", 100), ("SET", "more", 1),

@@ -48,7 +48,8 @@ class Backups(TransferCase):
             target = self.cluster(primaries, 0, io_threads=2)
             self.assertEqual(restore(place, target).result(), {"outcome": "Restored", "id": made["id"], "keys": made["keys"]})
             expect_same(everything(target.servers), wanted)
-            self.assertEqual(Program("compare", "--from", f"127.0.0.1:{port}", "--to", uri(target.servers[0])).result()["different"], 0)
+            self.assertEqual(Program("compare", "--from", f"127.0.0.1:{port}", "--to",
+                                     uri(target.servers[0])).result()["different"], 0)
 
     def test_redis_server_loads_the_files(self):
         (cluster, port), place = self.routed(2), self.folder()
@@ -227,7 +228,8 @@ class Backups(TransferCase):
         (work / "state" / "guccho" / "test").symlink_to(local.state)
         address = Path(local.state, "logins", "default", "uri").read_text().strip()
         subprocess.run(["redis-cli", "-u", address, "set", "k", "v"], check=True, capture_output=True)
-        environment = os.environ | {"PATH": f"{Path(GUCCHO).parent}:{os.environ['PATH']}", "XDG_STATE_HOME": str(work / "state"), "URI": address}
+        environment = os.environ | {"PATH": f"{Path(GUCCHO).parent}:{os.environ['PATH']}",
+                                    "XDG_STATE_HOME": str(work / "state"), "URI": address}
         for line in lines:
             if "dump.rdb" in line:
                 source = self.server(REDIS, cluster=False, directory=str(work))
@@ -235,4 +237,5 @@ class Backups(TransferCase):
                 source.call("SAVE")
             done = subprocess.run(line, shell=True, cwd=work, env=environment, capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, 0, line + done.stderr)
-        until(lambda: subprocess.run(["redis-cli", "-u", address, "get", "k"], capture_output=True, check=True).stdout == b"v\n", 5, "the key is back")
+        until(lambda: subprocess.run(["redis-cli", "-u", address, "get", "k"], capture_output=True,
+                                     check=True).stdout == b"v\n", 5, "the key is back")

@@ -14,7 +14,7 @@ from integration.lib import moves
 from integration.lib.cluster import covers
 from integration.lib.marks import length, slow
 from integration.lib.resp import ReplyError
-from integration.lib.transfer import Program, uri
+from integration.lib.transfer import uri
 from integration.lib.transfer_case import TransferCase
 from integration.lib.wait import until
 
@@ -87,6 +87,7 @@ class OneMoment(TransferCase):
         self.nodes.wait_healthy(60)
         with contextlib.closing(Client(self.nodes.servers[0].port)) as client:
             self.assertEqual([gap for gap in sorted(gaps) if client.call(f"link:{gap};", "EXISTS", f"link:{gap};")], [])
-        print(f"figure   {made} of {count} backups, {longest} links, {self.moves} moves, {count // 5} kills, {len(gaps)} gaps of the cluster's own")
+        print(f"figure   {made} of {count} backups, {longest} links, {self.moves} moves, "
+              f"{count // 5} kills, {len(gaps)} gaps of the cluster's own")
         self.assertGreaterEqual(made, 0.8 * count)
         self.assertGreater(min(longest, self.moves), 0)

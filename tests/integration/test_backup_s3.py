@@ -56,7 +56,8 @@ class OnS3(TransferCase):
     def test_a_listing_that_fails_is_no_empty_place(self):
         store = self.store(StandIn())
         store.refuse = lambda _method, _path: (404, "NoSuchBucket")
-        self.assertIn("NoSuchBucket", Program("restore", "--from", PLACE, "--to", uri(self.node), "--missing-ok", **store.environment).error())
+        self.assertIn("NoSuchBucket",
+                      Program("restore", "--from", PLACE, "--to", uri(self.node), "--missing-ok", **store.environment).error())
 
     def test_an_own_authority(self):
         certificates = Certificates(str(self.folder()))

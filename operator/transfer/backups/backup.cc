@@ -40,7 +40,7 @@ Status write_manifest(Store& store, const Manifest& manifest) {
 Status store_files(Store& store, const Manifest& manifest, std::vector<std::unique_ptr<NewFile>>& files,
                    Attempt& attempt) {
   attempt.progress().begin("storing", Progress::Unit::kBytes, manifest.bytes());
-  const Status stored = attempt.run_at_once(std::min(files.size(), kUploadsAtOnce), [&](size_t first) {
+  Status stored = attempt.run_at_once(std::min(files.size(), kUploadsAtOnce), [&](size_t first) {
     Status status;
     for (size_t i = first; i < files.size() && status; i += kUploadsAtOnce) {
       status = attempt.give_up_unless(files[i]->finish([&](uint64_t bytes) { attempt.progress().add(bytes); }));

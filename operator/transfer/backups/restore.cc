@@ -137,6 +137,7 @@ class Restorer {
           fmt::format("the files have {} keys, and the cluster has {}{}", expected, target.keys(), hint));
     }
     result_.keys = expected;
+    attempt.progress().begin("replicating", Progress::Unit::kKeys, 0);
     Status status = target.set_states([](const Shard&) { return MarkState::kComplete; });
     if (status) status = status_of(target.wait_for_replicas(kForReplicas));
     is_written_ = status.has_value();

@@ -62,7 +62,7 @@ Status Follower::fail_at_target(const Status& status) {
 Status Follower::run(const std::stop_token& stop) {
   constexpr Millis kPause{200};
   while (feed_.status()) {
-    const Status followed = follow(stop);
+    Status followed = follow(stop);
     if (!feed_.settle()) break;
     if (followed || attempt_.is_given_up()) return followed;
     if (is_login_refusal(followed.error())) return attempt_.give_up_unless(followed);
@@ -167,7 +167,7 @@ Status Follower::copy_snapshot(Inflow& inflow, const std::stop_token& stop) {
   RdbInput check(name, census);
   Status status = read_snapshot(inflow.link(), [&](std::string_view bytes) {
     const uint64_t before = census.all_keys();
-    const Status parsed = check.feed(bytes);
+    Status parsed = check.feed(bytes);
     progress.add(census.all_keys() - before);
     if (census.is_of_partial_shard()) return parsed;
     return attempt_.give_up_unless(parsed ? snapshot.append(bytes) : parsed);

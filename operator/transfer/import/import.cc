@@ -103,7 +103,8 @@ class Importer {
 
   void start_follower(const Member& owner) {
     SlotSet slots = owner.slots;
-    if ((slots &= orphans_).empty()) return;
+    slots &= orphans_;
+    if (slots.empty()) return;
     const auto is_its = [&](const FollowerThread& each) { return each.standing().primary == owner.id; };
     // Each follower gets the primary's whole stream. The next look starts one in the place of all these.
     if (std::cmp_greater_equal(std::ranges::count_if(followers_, is_its), kMostFollowersOfPrimary)) {

@@ -17,6 +17,18 @@ bool is_any_of(std::string_view word, Words names) {
   return std::ranges::any_of(names, [&](std::string_view name) { return commands::equals_ignore_case(name, word); });
 }
 
+// Redis 8.6 replicates the names by which XADD knows a repeated entry. The source has decided that this one is none.
+std::vector<std::string_view> without_producer(Arguments xadd) {
+  std::vector<std::string_view> out(xadd.begin(), xadd.end());
+  for (auto word = out.begin() + 2; word != out.end() && !word->contains('-'); ++word) {
+    const ptrdiff_t words = is_any_of(*word, {"idmp"}) ? 3 : is_any_of(*word, {"idmpauto"}) ? 2 : 0;
+    if (words == 0 || words > out.end() - word) continue;
+    out.erase(word, word + words);
+    break;
+  }
+  return out;
+}
+
 }  // namespace
 
 bool Replay::may_be_for_a_move(Arguments command) {
@@ -49,7 +61,9 @@ Result<Replay::Outcome> Replay::apply(Arguments command, const SlotSet& slots) {
     return fail(fmt::format("the source has run SORT of {} with BY or GET, which needs a target of one primary",
                             quoted_key(command[1])));
   }
-  if (ours == keys_.size() && is_one_shard) {
+  if (spec->name == "xadd") {
+    feed_.add(first, db_, without_producer(command));
+  } else if (ours == keys_.size() && is_one_shard) {
     feed_.add(first, db_, command);
   } else if (is_any_of(spec->name, {"del", "unlink", "mset", "msetnx"})) {
     // MSETNX is replicated only when it has set its keys.

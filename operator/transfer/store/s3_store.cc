@@ -85,7 +85,7 @@ class S3File final : public NewFile {
     const uint64_t part_bytes = std::max(kPartBytes, spool_.size() / kMostParts + 1);
     std::string parts;
     for (uint64_t offset = 0, number = 1; offset < spool_.size(); offset += part_bytes, ++number) {
-      const Result<std::string> part = spool_.part(offset, std::min(part_bytes, spool_.size() - offset));
+      Result<std::string> part = spool_.part(offset, std::min(part_bytes, spool_.size() - offset));
       if (!part) return part;
       query["partNumber"] = std::to_string(number);
       const Result<HttpReply> reply = client_.call({.method = "PUT", .key = key_, .query = query, .body = *part});

@@ -158,7 +158,8 @@ void Feed::clear_slot(Slot slot, Database db) {
 void Feed::clear(const SlotSet& slots, std::optional<Database> db) {
   for (const Lane& lane : lanes_) {
     SlotSet own = lane.slots;
-    if ((own &= slots).empty()) continue;
+    own &= slots;
+    if (own.empty()) continue;
     if (own == lane.slots) {
       add(own.ranges().front().first, db.value_or(lane.db), {db ? "FLUSHDB" : "FLUSHALL"});
     } else if (db) {

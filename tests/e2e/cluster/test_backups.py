@@ -63,7 +63,8 @@ class Disaster(BackupCase):
         namespace = self.kubectl.get("namespace", self.namespace)["metadata"]
         self.kubectl("delete", "namespace", self.namespace, "--wait=false")
         until(lambda: self.kubectl.attempt("get", "namespace", self.namespace).returncode != 0, 180, "the namespace is gone")
-        self.kubectl.apply({"apiVersion": "v1", "kind": "Namespace", "metadata": {key: namespace[key] for key in ("name", "labels")}})
+        self.kubectl.apply({"apiVersion": "v1", "kind": "Namespace",
+                            "metadata": {key: namespace[key] for key in ("name", "labels")}})
 
         spec = {"primaries": 3, "replicasPerPrimary": 0, "tls": {}}
         self.apply_manifest(f"http://{BOX_ADDRESS}:1", **spec)
@@ -94,7 +95,8 @@ class Manual(BackupCase):
         self.apply({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "disk"},
                     "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}},
                    resource("RedisBackupStore", "disk", volume={"claimName": "disk"}),
-                   *(resource("RedisBackup", name, clusterName="restored", storeName="disk", deletionPolicy="Delete") for name in "ab"))
+                   *(resource("RedisBackup", name, clusterName="restored", storeName="disk", deletionPolicy="Delete")
+                     for name in "ab"))
         until(lambda: {"a", "b"} <= {each["metadata"]["name"] for each in self.backups("Completed")}, 120, "both are made")
         for name in "ab":
             self.kubectl("delete", "redisbackup", name, "--namespace", self.namespace)

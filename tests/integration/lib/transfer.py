@@ -121,7 +121,8 @@ def _whole(connection: Connection, key: bytes, kind: str, value: Any) -> Any:
     if kind == "zset":
         return value[::2], [float(score) for score in value[1::2]]
     if kind == "stream":
-        groups = [(group[1], group[7], [(entry[0], entry[1]) for entry in connection.call("XPENDING", key, group[1], "-", "+", 10**6)])
+        groups = [(group[1], group[7],
+                   [(entry[0], entry[1]) for entry in connection.call("XPENDING", key, group[1], "-", "+", 10**6)])
                   for group in connection.call("XINFO", "GROUPS", key)]
         facts = connection.call("XINFO", "STREAM", key)
         return value, groups, facts[facts.index(b"last-generated-id") + 1]
@@ -139,7 +140,8 @@ def everything(primaries: Iterable[Server]) -> dict[Any, Any]:
                 connection.ask("SELECT", name[2:])
                 keys = connection.call("KEYS", "*")
                 kinds = connection.pipeline([("TYPE", key) for key in keys])
-                values = connection.pipeline([(READ[kind][0], key, *READ[kind][1:]) for key, kind in zip(keys, kinds, strict=True)])
+                values = connection.pipeline([(READ[kind][0], key, *READ[kind][1:]) for key,
+                                              kind in zip(keys, kinds, strict=True)])
                 expiries = connection.pipeline([("PEXPIRETIME", key) for key in keys])
                 for key, kind, value, expiry in zip(keys, kinds, values, expiries, strict=True):
                     held[name, key] = kind, _whole(connection, key, kind, value), expiry
