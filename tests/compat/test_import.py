@@ -82,7 +82,7 @@ class FromOneServer(ImportCase):
         self.follow(source, node.start()).wait_following()
         source.call("DEBUG", "SET-ACTIVE-EXPIRE", 0)
         source.call("SET", "k", 1, "PX", 1)
-        until(lambda: node.call("DBSIZE") == 1, 10, "the key has arrived")
+        until(lambda: node.call("DBSIZE") == 1 and node.call("GET", "k") is None, 10, "the key has arrived, and its time is over")
         hold(lambda: node.call("GET", "k") is None and node.call("DBSIZE") == 1, 0.3, "the key is hidden and kept")
         for write in (("SET", "k", 2), ("FLUSHALL",), ("EVAL", "return redis.call('set', 'k', 2)", 0), ("BLPOP", "l", 0)):
             self.assertIn("READONLY", str(node.ask(*write)))

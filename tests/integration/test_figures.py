@@ -212,6 +212,11 @@ class Figures(Case):
         server.call("CLIENT", "PAUSE", 60000, "WRITE")
         self.look(server)
         server.call("CLIENT", "UNPAUSE")
+        primary = cluster.servers[0]
+        primary.call("CLUSTER", "INTAKEMARK", "none", "copying:1:1")
+        primary.call("CLUSTER", "INTAKE", "LAG", 500)
+        self.moves(primary, "guccho_intake_marked", "guccho_intake_partial", "guccho_follow_lag_seconds")
+        primary.call("CLUSTER", "INTAKEMARK", "copying:1:1", "none")
         for server in cluster.servers[1:3]:
             certificates = Certificates(self.enterContext(tempfile.TemporaryDirectory()))
             port = ports.take()[0]

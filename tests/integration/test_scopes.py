@@ -1,11 +1,13 @@
 """The table of docs/commands.md against the truth: at which nodes does a command of the router port arrive?"""
 
 import subprocess
+import time
 from pathlib import Path
 
 from integration.lib import resp
 from integration.lib.router import RouterCase
 from integration.lib.server import BINARIES
+from integration.lib.wait import until
 
 SHA = "0" * 40
 # Where the arity and the first key do not make a request that is of use. "a" is a key of the third primary.
@@ -45,6 +47,12 @@ class Scopes(RouterCase):
             return {number: [line for line in watcher.call("INFO", "commandstats").decode().split()
                              if not line.startswith(BACKGROUND)] for number, watcher in watchers.items()}
 
+        def is_quiet():
+            before = statistics()
+            time.sleep(1)
+            return statistics() == before
+        until(is_quiet, 30, "the new nodes have copied each other's scripts")
+
         for name in sorted(arities.keys() - NOT_SENT.keys(), key=lambda name: (name == "script|flush", name)):
             words = name.split("|")
             words += ARGUMENTS[name].split() if name in ARGUMENTS else ["a"] * (abs(arities[name]) - len(words))
@@ -52,8 +60,9 @@ class Scopes(RouterCase):
                 client.pipeline([("SCRIPT", "LOAD", "return"), ("DEL", "a"), ("WAIT", 1, 0)])
                 before = statistics()
                 reply = client.ask(*words)
-                reached = {number for number, lines in statistics().items() if lines != before[number]}
+                changes = {number: set(lines) - set(before[number]) for number, lines in statistics().items()}
+                reached = {number for number, lines in changes.items() if lines}
                 wanted = REACHED[scopes[name]]
-                self.assertEqual(reached if 4 in wanted else reached - {4, 5}, wanted, reply)
+                self.assertEqual(reached if 4 in wanted else reached - {4, 5}, wanted, (changes, reply))
                 if scopes[name] in ("Refused", "Only with one primary"):
                     self.assertIsInstance(reply, resp.ReplyError)

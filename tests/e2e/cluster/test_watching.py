@@ -40,9 +40,16 @@ class Watching(ClusterCase):
         rendered = helm("template", "guccho", CHART, "--set", EVERYTHING, "--show-only", "templates/metrics.yaml")
         until(lambda: self.kubectl("apply", "--server-side", "--filename", "-", given=rendered), 30, "the kinds are served")
         self.addCleanup(self.kubectl, "delete", "--ignore-not-found", "--filename", "-", given=rendered)
+        self.apply({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "disk"},
+                    "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}},
+                   {"apiVersion": "guccho.io/v1", "kind": "RedisBackupStore", "metadata": {"name": "disk"},
+                    "spec": {"volume": {"claimName": "disk"}}})
         self.make(primaries=3, resources={**REQUESTS, "limits": {"memory": "256Mi"}},
+                  backup={"storeName": "disk", "schedules": [{"name": "yearly", "cron": "0 0 1 1 *", "keep": 1}]},
                   persistence={"mode": "log", "storage": {"size": "1Gi", "storageClassName": "local"}})
         self.wait_settled(6)
+        self.apply({"apiVersion": "guccho.io/v1", "kind": "RedisBackup", "metadata": {"name": "now"},
+                    "spec": {"clusterName": "shop", "storeName": "disk"}})
         with self.load(), Prometheus(self.kubernetes, self.client(), SYSTEM) as prometheus:
             missing = sorted({*self.dashboard_queries(), *self.alerts(prometheus)})
             self.assertGreater(len(missing), 40)

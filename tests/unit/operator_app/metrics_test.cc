@@ -34,11 +34,15 @@ class OperatorPage : public testing::Test {
 };
 
 TEST_F(OperatorPage, HasEveryRowOfTheTableAfterOneRound) {
+  BackupStatus& backup = plan_.status.transfers.backup.emplace();
+  backup.last_time = UnixMillis(Millis(1'714'558'830'000));
+  backup.due = UnixMillis(Millis(1'714'558'890'000));
   round();
   for (const MetricRow& row : metrics_table()) EXPECT_THAT(metrics_.text(), HasSubstr("\n" + std::string(row.name)));
   EXPECT_THAT(metrics_.text(), HasSubstr("\nguccho_operator_leader 1\n"));
   EXPECT_THAT(metrics_.text(), HasSubstr("\nguccho_operator_round_seconds_count 1\n"));
   EXPECT_THAT(metrics_.text(), has("guccho_cluster_instances_wanted", "", "2"));
+  EXPECT_THAT(metrics_.text(), has("guccho_backup_due_timestamp_seconds", "", "1714558890"));
   EXPECT_THAT(metrics_.text(), has("guccho_operator_steps_total", R"(,step="EnsureShard")", "1"));
   EXPECT_THAT(metrics_.text(), has("guccho_operator_steps_total", R"(,step="Forget")", "0"));
 }

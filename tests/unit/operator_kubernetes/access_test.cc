@@ -120,7 +120,7 @@ TEST(Access, ThePolicyOpensOnlyTheListenersToEverybody) {
   scene.cluster.spec.network_policy.emplace();
   scene.cluster.spec.listeners = {{.name = "out", .type = "NodePort"}};
   const auto rules = [&] { return scene.get(kube::kNetworkPolicies, "shop")["spec"]["ingress"]; };
-  ASSERT_TRUE(scene.settles_to([&] { return rules().size() == 4; }));
+  ASSERT_TRUE(scene.settles_to([&] { return rules().size() == 5; }));
   const json wanted = rules();
   for (const json& rule : wanted) EXPECT_EQ(rule.contains("from"), rule["ports"][0]["port"] != 6381) << rule;
   EXPECT_THAT(wanted.dump(), testing::Not(HasSubstr(std::to_string(kMetricsPort))));
