@@ -5,6 +5,7 @@
 
 #include "node/supervise/files.h"
 #include "operator/app/state_path.h"
+#include "operator/backend/local/ended_runs.h"
 #include "operator/transfer/client/connection.h"
 #include "operator/transfer/store/spool.h"
 
@@ -32,6 +33,17 @@ Result<transfer::Server> server_of(const Endpoint& endpoint, std::string_view si
   return server;
 }
 
+// Another server may have the port of a node that has stopped, and a restore would replace its keys.
+Status expect_node(const transfer::Server& server, const NodeId& node) {
+  Result<transfer::Connection> connection = transfer::Connection::open(server, {}, Millis(5000));
+  if (!connection) return std::unexpected(connection.error());
+  const Result<std::string_view> id = connection->call({"CLUSTER", "MYID"});
+  if (!id) return std::unexpected(id.error());
+  if (!id->contains(node.view())) return fail(fmt::format("{}: another server answers there", connection->name()));
+  return {};
+}
+
+// The login's URI gives the password and the scheme. The address is always that of a node.
 Result<transfer::Server> local_cluster(const Transfer& command) {
   const Result<local::StateDir> state = find_state(command.where);
   const auto places = state ? state->places() : std::unexpected(state.error());
@@ -42,13 +54,17 @@ Result<transfer::Server> local_cluster(const Transfer& command) {
   if (endpoint.authorities.empty() && endpoint.uri.starts_with("rediss")) endpoint.authorities = login + "ca.crt";
   Result<transfer::Server> server = server_of(endpoint, "cluster", "GUCCHO_");
   if (!server) return server;
+  std::string obstacle = "none has started";
   for (const InstanceId place : *places) {
     const auto facts = state->facts(place);
-    if (!facts) continue;
+    const std::optional<NodeId> node = local::owner_of(state->data_path(place));
+    if (!facts || !node) continue;
     server->address = {facts->place.host, facts->place.port};
-    if (transfer::Connection::open(*server, {}, Millis(1000))) break;
+    const Status answers = expect_node(*server, *node);
+    if (answers) return server;
+    obstacle = answers.error().text;
   }
-  return server;
+  return fail(fmt::format("no node of the cluster in {} answers: {}", state->path(), obstacle));
 }
 
 }  // namespace

@@ -215,6 +215,20 @@ class Backups(TransferCase):
         expect_same(everything(target.current_primaries()), wanted)
 
     @slow
+    def test_a_state_directory_never_leads_to_another_server(self):
+        local, place = LocalCluster(1, 0), self.folder()
+        self.addCleanup(local.remove)
+        local.up().wait_settled()
+        Program("backup", "--state", local.state, "--to", place).result()
+        local.run("down", "--yes")
+        stranger = self.server(cluster=False, port=local.spec["local"]["firstPort"])
+        stranger.call("SET", "precious", 1)
+        restoring = ("restore", "--state", local.state, "--from", place, "--replace")
+        self.assertIn("another server answers", Program(*restoring).error())
+        self.assertEqual(stranger.call("GET", "precious"), b"1")
+        shutil.rmtree(Path(local.state, "nodes", "0-0"))
+        self.assertIn("none has started", Program(*restoring).error())
+
     def test_the_lines_of_the_manual(self):
         local = LocalCluster(2, 1, auth={"passwordFile": "password"})
         self.addCleanup(local.remove)

@@ -11,21 +11,6 @@
 namespace guccho::ops::local {
 namespace {
 
-// Whose data a directory holds: the node that calls itself "myself" in nodes.conf. Nothing while that cannot be read.
-std::optional<NodeId> owner_of(const std::string& data_directory) {
-  const auto text = supervise::read_file_if_there(data_directory + "/nodes.conf");
-  if (!text || !*text) return std::nullopt;
-  std::string_view rest = **text;
-  while (!rest.empty()) {
-    const size_t end = std::min(rest.find('\n'), rest.size());
-    const auto words = split_line(rest.substr(0, end));
-    rest.remove_prefix(std::min(end + 1, rest.size()));
-    // "ID ADDRESS FLAGS ...", flags separated by commas.
-    if (words && words->size() > 2 && (*words)[2].contains("myself")) return NodeId::parse((*words)[0]);
-  }
-  return std::nullopt;
-}
-
 std::optional<EndedRun> end_of(const StateDir& state, const PlaceFacts& place, const NodeSummary& node) {
   const Incarnation last = incarnation_of(place);
   if (last.value.empty()) return std::nullopt;
@@ -42,6 +27,20 @@ std::optional<EndedRun> end_of(const StateDir& state, const PlaceFacts& place, c
 }
 
 }  // namespace
+
+std::optional<NodeId> owner_of(const std::string& data_directory) {
+  const auto text = supervise::read_file_if_there(data_directory + "/nodes.conf");
+  if (!text || !*text) return std::nullopt;
+  std::string_view rest = **text;
+  while (!rest.empty()) {
+    const size_t end = std::min(rest.find('\n'), rest.size());
+    const auto words = split_line(rest.substr(0, end));
+    rest.remove_prefix(std::min(end + 1, rest.size()));
+    // "ID ADDRESS FLAGS ...", flags separated by commas.
+    if (words && words->size() > 2 && (*words)[2].contains("myself")) return NodeId::parse((*words)[0]);
+  }
+  return std::nullopt;
+}
 
 std::vector<EndedRun> ended_runs(const StateDir& state, const std::vector<PlaceFacts>& places,
                                  const RedisClusterStatus& status) {

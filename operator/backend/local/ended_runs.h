@@ -1,6 +1,8 @@
 // Which runs that a status remembers certainly ended, from the supervisors' records.
 #pragma once
 
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "operator/backend/local/place.h"
@@ -9,6 +11,9 @@
 #include "operator/model/redis_cluster.h"
 
 namespace guccho::ops::local {
+
+// The node that calls itself "myself" in the directory's nodes.conf. Nothing while that cannot be read.
+std::optional<NodeId> owner_of(const std::string& data_directory);
 
 // A supervisor starts a process only after it reaped the one before, and one that is put back looks first for a process
 // that it may have left: whatever ran in a place before the present run has ended. The evidence is kStorageDeleted
