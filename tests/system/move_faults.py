@@ -10,27 +10,14 @@ A correct cluster may lose a confirmed write in some cases, so the faults keep t
 
 import collections
 import contextlib
-import os
 import signal
-import subprocess
 import time
-from pathlib import Path
 from typing import NamedTuple
 
-from integration.lib.local import parse_identity, running
-from integration.lib.resp import Connection, ReplyError
-from integration.lib.server import GUCCHO, NodeLine
-from system.isolation import run
+from system import firewall
+from system.local_nodes import answering_nodes, whole_shards
 
 SOURCE, TARGET, SOURCE_REPLICA, TARGET_REPLICA = ROLES = "source", "target", "source's replica", "target's replica"
-
-# All nodes have the address 127.0.0.1. So each place runs with a group ID of its own, and that marks its connections.
-FIRST_GROUP = 20000
-MOST_SHARDS, MOST_PLACES = 6, 4
-NODE_PROGRAM = f"""#!/bin/sh
-place=${{2##*/}}
-exec setpriv --clear-groups --regid $(({FIRST_GROUP} + ${{place%-*}} * {MOST_PLACES} + ${{place#*-}})) '{GUCCHO.executable}' "$@"
-"""
 
 
 class Blow(NamedTuple):
@@ -67,67 +54,6 @@ def schedule(dice):
         yield from dice.sample(every, len(every))
 
 
-def prepare_network(directory):
-    """Call it in a network of the test's own. Returns the program that the operator has to run nodes with."""
-    for group in range(FIRST_GROUP, FIRST_GROUP + MOST_SHARDS * MOST_PLACES):
-        run("iptables", "-A", "OUTPUT", "-p", "tcp", "--syn", "-m", "owner", "--gid-owner", group,
-            "-j", "CONNMARK", "--set-mark", group)
-    program = Path(directory, "node-in-its-group")
-    program.write_text(NODE_PROGRAM)
-    program.chmod(0o755)
-    return str(program)
-
-
-def fields_of(path):
-    return dict(line.partition(" ")[::2] for line in path.read_text().splitlines())
-
-
-class Node:
-    """A running node, as its files and its own answers describe it."""
-
-    def __init__(self, directory):
-        self.place = directory.name
-        shard, ordinal = map(int, self.place.split("-"))
-        self.group = FIRST_GROUP + shard * MOST_PLACES + ordinal
-        place = fields_of(directory / "place")
-        self.port, self.ports = int(place["port"]), ",".join(place[name] for name in ("port", "bus-port", "router-port"))
-        self.process = parse_identity(fields_of(directory / "record")["process"])
-        with Connection(self.port, timeout=5.0) as connection:
-            self.role = connection.call("ROLE")
-            self.view = [NodeLine(line) for line in connection.call("CLUSTER", "NODES").decode().splitlines()]
-        self.line = next(line for line in self.view if "myself" in line.flags)
-
-    def is_in_sync_with(self, primary):
-        return (self.role[0] == b"slave" and self.role[2:4] == [primary.port, b"connected"]
-                and any(int(port) == self.port for _, port, _ in primary.role[2]))
-
-    def signal(self, number):
-        with contextlib.suppress(ProcessLookupError):  # the operator may have removed it
-            if running(*self.process):
-                os.kill(self.process[0], number)
-
-
-def answering_nodes(state):
-    nodes = []
-    for directory in sorted(Path(state, "nodes").iterdir()):
-        with contextlib.suppress(OSError, EOFError, KeyError, ReplyError):
-            nodes.append(Node(directory))
-    return nodes
-
-
-def whole_shards(nodes):
-    """Primary -> its replicas, for each primary that has replicas, all of them in sync."""
-    shards = {}
-    for primary in nodes:
-        if primary.role[0] != b"master" or any(line.flags & {"fail", "fail?"} for line in primary.view):
-            continue
-        known = {line.id for node in nodes for line in node.view if line.primary == primary.line.id}
-        replicas = [node for node in nodes if node.is_in_sync_with(primary)]
-        if replicas and known == {replica.line.id for replica in replicas}:
-            shards[primary] = replicas
-    return shards
-
-
 class Faults:
     def __init__(self, state, journal, dice):
         self._state, self._journal, self._dice = state, journal, dice
@@ -139,7 +65,7 @@ class Faults:
         nodes = answering_nodes(self._state)
         shards = whole_shards(nodes)
         # Started ahead, because a move takes little longer than the start of a program.
-        with subprocess.Popen(["iptables-restore", "--noflush"], stdin=subprocess.PIPE, text=True) as firewall:
+        with firewall.start() as program:
             if not (move := self._journal.next_move(0.4)):
                 return False
             source = next((node for node in shards if node.place == move.source), None)
@@ -151,7 +77,7 @@ class Faults:
             scenario = next(self._schedule)
             # A move copies for some milliseconds and then switches. It takes longer on a busy machine.
             time.sleep(self._dice.random() * self._dice.choice((0.002, 0.01, 0.02, 0.05)))
-            with self._suffering(scenario.first, cast, nodes, firewall):
+            with self._suffering(scenario.first, cast, nodes, program):
                 self._go_on(scenario, cast)
         return True
 
@@ -166,15 +92,15 @@ class Faults:
             time.sleep(self._dice.choice((0, 0.5, 3)))
 
     @contextlib.contextmanager
-    def _suffering(self, blow, cast, nodes, firewall):
+    def _suffering(self, blow, cast, nodes, program):
         victims = [cast[role] for role in blow.roles]
         if blow.kind in ("stall", "kill"):
             for victim in victims:
                 victim.signal(signal.SIGSTOP if blow.kind == "stall" else signal.SIGKILL)
         elif blow.kind == "cut":
-            drop_packets(firewall, victims[:1], victims[1:])
+            firewall.drop(firewall.between(victims[:1], victims[1:]), program)
         else:
-            drop_packets(firewall, victims, [node for node in nodes if node not in victims])
+            firewall.drop(firewall.between(victims, [node for node in nodes if node not in victims]), program)
         self._record(blow, cast)
         try:
             yield
@@ -183,18 +109,10 @@ class Faults:
                 for victim in victims:
                     victim.signal(signal.SIGCONT)
             elif blow.kind != "kill":
-                run("iptables", "-F", "INPUT")
+                firewall.heal()
         if blow.kind != "kill":
             self._journal.note(f"the {blow.kind} ends")
 
     def _record(self, blow, cast):
         self.counts[blow.kind] += 1
         self._journal.note(f"FAULT: {blow} ({', '.join(f'{role} {node.place}' for role, node in cast.items())})")
-
-
-def drop_packets(firewall, side, other_side):
-    """Drops both directions of each connection between the sides. Clients and the operator still reach all nodes."""
-    rules = [f"-A INPUT -p tcp -m connmark --mark {caller.group} -m multiport --ports {called.ports} -j DROP"
-             for one in side for other in other_side for caller, called in ((one, other), (other, one))]
-    firewall.communicate("\n".join(["*filter", *rules, "COMMIT", ""]), timeout=120)
-    assert firewall.returncode == 0, f"iptables-restore ended with {firewall.returncode}"

@@ -8,27 +8,22 @@ nodes keep an AOF. GUCCHO_MOVES_FAULTS=0 leaves the faults out.
 import contextlib
 import os
 import random
-import shutil
-import signal
-import tempfile
 import time
-import unittest
 
 from integration.lib.cluster import SLOTS
-from integration.lib.local import LocalCluster
 from integration.lib.marks import length
 from integration.lib.resp import Connection, ReplyError
 from integration.lib.wait import until
-from system.isolation import isolate
-from system.move_faults import Faults, answering_nodes, prepare_network, whole_shards
-from system.move_journal import MOVE_BEGINS, Journal, contains, parse_ranges
+from system.fault_case import PATIENCE, FaultCase, listed
+from system.local_nodes import answering_nodes, whole_shards
+from system.move_faults import Faults
+from system.move_journal import MOVE_BEGINS, contains, parse_ranges
 from system.move_load import Load, slot_of_key
 
 SECONDS = length("GUCCHO_MOVES_SECONDS", 90, 600)
 SEED = int(os.environ.get("GUCCHO_MOVES_SEED", "1"))
 WITH_FAULTS = os.environ.get("GUCCHO_MOVES_FAULTS") != "0"
 SIZES = (3, 4, 5)  # with five primaries, a majority remains when the source and the target are cut off together
-PATIENCE = 180  # seconds, for each wait
 
 
 def slots_of(node):
@@ -39,54 +34,27 @@ def layout_of(node):
     return {(line.id, line.primary, *line.slots) for line in node.view}
 
 
-def interrupt(*_):
-    raise AssertionError("the run was interrupted")
-
-
-class Moves(unittest.TestCase):
+class Moves(FaultCase):
     def setUp(self):
-        isolate()
-        if signal.getsignal(signal.SIGINT) is signal.default_int_handler:
-            # After a KeyboardInterrupt, unittest would not clean up, and the nodes would go on running.
-            for number in (signal.SIGINT, signal.SIGTERM):
-                signal.signal(number, interrupt)
         self.dice, self.rounds, self.load = random.Random(SEED), 0, None
-        self.cluster = LocalCluster(max(SIZES), 1, config={"io-threads": 2},
-                                    persistence={"mode": "none" if SEED % 2 else "log"})
-        self.addCleanup(self.cluster.remove)
-        self.cluster.write(primaries=SIZES[0])
-        self.kept = tempfile.mkdtemp(prefix="guccho-moves-")
-        self.journal = Journal(self.cluster, os.path.join(self.kept, "all.log"), self.hurry_writers)
-        self.journal.start()
-        self.addCleanup(self.journal.close)
+        self.prepare(SIZES, self.hurry_writers, config={"io-threads": 2}, persistence={"mode": "none" if SEED % 2 else "log"})
         self.faults = Faults(self.cluster.state, self.journal, self.dice)
 
     def test_no_confirmed_write_is_lost(self):
-        try:
+        with self.reporting():
             self.start()
             end = time.monotonic() + SECONDS
             while time.monotonic() < end:
                 self.play_round()
             self.assertGreater(self.journal.moves, 0, f"no line of a node's log matches {MOVE_BEGINS.pattern}")
             self.assertTrue(self.faults.counts or not WITH_FAULTS, "no move could be struck")
-        except Exception as error:
-            status = self.cluster.run("status", check=False)
-            error.add_note(f"--- guccho status\n{status.stdout}{status.stderr}--- the last rounds\n{self.journal.history()}\n"
-                           f"--- the logs of the nodes, the operator and the test are kept in {self.journal.path}")
-            raise
-        finally:
-            print(self.summary())
-        shutil.rmtree(self.kept)
 
     def summary(self):
-        def listed(counts):
-            return ", ".join(f"{name}: {count}" for name, count in sorted(counts.items())) or "none"
-
         return (f"seed {SEED}: {self.rounds} rounds, {self.journal.moves} moves\nfaults: {listed(self.faults.counts)}\n"
                 f"load: {listed(self.load.counts() if self.load else {})}")
 
     def start(self):
-        self.cluster.up("--node-program", prepare_network(self.cluster.directory)).wait_settled(PATIENCE)
+        self.start_operator().wait_settled(PATIENCE)
         shards = until(self.agreed_shards, PATIENCE, "all nodes agree")
         # The first shards are never removed.
         self.load = Load([node.port for node in answering_nodes(self.cluster.state)], SEED, self.journal)
