@@ -170,6 +170,10 @@ void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* o
   out->set_foreign_keys(facts.foreign_keys);
   out->set_live_settings(facts.live_settings);
   out->set_intake(std::string(facts.intake));
+  if (const auto& members = facts.view->members) {
+    v1::Members* shown = out->mutable_members();
+    for (const NodeId& id : *members) shown->add_ids(id.str());
+  }
   out->set_zone(facts.view->self().zone);
   out->set_persistence(std::string(facts.persistence));
   for (const char* name : kCapabilities) out->add_capabilities(name);

@@ -72,7 +72,7 @@ class AdminBridge final : public admin::AdminHost {
     const commands::ReplicationStatus replication = node_.replica_commands().replication_status();
     facts.offset = replication.offset;
     facts.link = link_of(replication);
-    facts.in_sync = replication.is_primary || facts.link == admin::ReplicationLink::kUp;
+    facts.in_sync = replication.is_primary || (facts.link == admin::ReplicationLink::kUp && !facts.view->is_non_member());
     if (replication.is_primary) facts.in_sync_replicas = node_.hand_over().synced_replicas();
     facts.migration = facts_of(node_.slot_moves().log().last_export());
     facts.persistence_error = node_.persistence().measure().error;

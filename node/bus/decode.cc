@@ -108,7 +108,8 @@ std::optional<std::string> decode_human_name(std::string_view data) {
   return std::string(text);
 }
 
-GenerationInfo decode_generation(const wire::Generation& w) {
+GenerationInfo decode_generation(Reader& in) {
+  const auto w = in.pod<wire::Generation>(Reject::kBadExtension);
   return {.generation = DataGeneration(w.generation.get()),
           .base = DataGeneration(w.base.get()),
           .awaiting_takeover = (w.flags & 1) != 0,
@@ -117,7 +118,10 @@ GenerationInfo decode_generation(const wire::Generation& w) {
           .held_source = get_optional_name(w.held_source),
           .held_generation = DataGeneration(w.held_generation.get()),
           .held_partial = (w.flags & 4) != 0,
-          .receiving = (w.flags & 8) != 0};
+          .receiving = (w.flags & 8) != 0,
+          .boot = in.left() >= sizeof(wire::Be64) ? in.pod<wire::Be64>(Reject::kBadExtension).get() : 0,
+          .keeps_roster = (w.flags & 16) != 0,
+          .names_non_member = (w.flags & 32) != 0};
 }
 
 VoterList decode_voters(Reader& in) {
@@ -155,7 +159,7 @@ void decode_extension(uint16_t type, std::string_view data, Extensions& out) {
       break;
     }
     case wire::kExtGeneration:
-      out.generation = decode_generation(in.pod<wire::Generation>(Reject::kBadExtension));
+      out.generation = decode_generation(in);
       break;
     case wire::kExtClientAddress: {
       const auto w = in.pod<wire::ClientAddress>(Reject::kBadExtension);
@@ -266,10 +270,26 @@ Claim decode_claim(Reader& in) {
           .kept = decode_ranges(in)};
 }
 
+void decode_rosters(Reader& in, ClaimBody& body) {
+  const auto head = in.pod<wire::RosterHead>(Reject::kBadLength);
+  body.standing = {.boot = head.boot.get(), .accepts_loss = head.accepts_loss != 0};
+  for (size_t left = head.rosters.get(); left > 0; --left) {
+    const auto w = in.pod<wire::Roster>(Reject::kBadCount);
+    Roster& roster = body.ledger.rosters.emplace_back(Roster{.primary = get_name(w.primary),
+                                                             .epoch = ConfigEpoch(w.epoch.get()),
+                                                             .number = w.number.get(),
+                                                             .binds = w.binds != 0});
+    for (size_t members = w.members.get(); members > 0; --members) {
+      const auto member = in.pod<wire::RosterMember>(Reject::kBadCount);
+      roster.members.push_back({get_name(member.name), member.boot.get()});
+    }
+  }
+}
+
 ClaimBody decode_claim_body(Reader& in) {
   using Step = ClaimBody::Step;
   const auto head = in.pod<wire::ClaimHead>(Reject::kBadLength);
-  if (head.step < static_cast<uint8_t>(Step::kNews) || head.step > static_cast<uint8_t>(Step::kPromises)) {
+  if (head.step < static_cast<uint8_t>(Step::kNews) || head.step > static_cast<uint8_t>(Step::kRosterStored)) {
     refuse(Reject::kUnknownType);
   }
   if (head.owners.get() > kSlotCount) refuse(Reject::kBadCount);
@@ -285,6 +305,7 @@ ClaimBody decode_claim_body(Reader& in) {
     const auto w = in.pod<wire::OpenVote>(Reject::kBadCount);
     body.ledger.votes.push_back({get_name(w.candidate), get_name(w.primary), CurrentEpoch(w.epoch.get())});
   }
+  if (in.left() != 0) decode_rosters(in, body);
   return body;
 }
 
@@ -338,6 +359,7 @@ Body decode_body(MessageType type, const wire::Header& header, Reader& in) {
     case MessageType::kClaim:
       return decode_claim_body(in);
     case MessageType::kFailoverAuthRequest:
+      return in.left() != 0 && header.own_version >= OwnHeader::kRosterVersion ? Body(decode_claim_body(in)) : Body();
     case MessageType::kManualFailoverStart:
       return EmptyBody{};
     case MessageType::kUpdate:

@@ -77,7 +77,7 @@ std::string encode_voters(const VoterList& list) {
   return out;
 }
 
-wire::Generation encode_generation(const GenerationInfo& info) {
+std::string encode_generation(const GenerationInfo& info) {
   wire::Generation g{};
   g.generation.set(info.generation.value);
   g.base.set(info.base.value);
@@ -85,8 +85,13 @@ wire::Generation encode_generation(const GenerationInfo& info) {
   put_optional_name(g.held_source, info.held_source);
   put_optional_name(g.candidate, info.candidate);
   g.flags = static_cast<uint8_t>((info.awaiting_takeover ? 1 : 0) | (info.loss_accepted ? 2 : 0) |
-                                 (info.held_partial ? 4 : 0) | (info.receiving ? 8 : 0));
-  return g;
+                                 (info.held_partial ? 4 : 0) | (info.receiving ? 8 : 0) | (info.keeps_roster ? 16 : 0) |
+                                 (info.names_non_member ? 32 : 0));
+  std::string out(bytes_of(g));
+  wire::Be64 boot{};
+  boot.set(info.boot);
+  if (info.boot != 0) append(out, boot);
+  return out;
 }
 
 wire::ClientAddress encode_client(const ClientAddress& a) {
@@ -123,7 +128,7 @@ uint16_t append_extensions(std::string& out, const Extensions& e) {
     writer.add(wire::kExtForgotten, bytes_of(w));
   }
   if (e.shard_id) writer.add(wire::kExtShardId, e.shard_id->view());
-  if (e.generation) writer.add(wire::kExtGeneration, bytes_of(encode_generation(*e.generation)));
+  if (e.generation) writer.add(wire::kExtGeneration, encode_generation(*e.generation));
   if (e.client_address) writer.add(wire::kExtClientAddress, bytes_of(encode_client(*e.client_address)));
   if (e.voters) writer.add(wire::kExtVoters, encode_voters(*e.voters));
   return writer.count();
@@ -217,6 +222,29 @@ void append_ledger(std::string& out, const Ledger& ledger) {
   }
 }
 
+void append_rosters(std::string& out, const std::vector<Roster>& rosters, const Standing& standing) {
+  wire::RosterHead head{};
+  head.boot.set(standing.boot);
+  head.accepts_loss = standing.accepts_loss ? 1 : 0;
+  head.rosters.set(static_cast<uint16_t>(rosters.size()));
+  append(out, head);
+  for (const Roster& roster : rosters) {
+    wire::Roster w{};
+    put_name(w.primary, roster.primary);
+    w.epoch.set(roster.epoch.value);
+    w.number.set(roster.number);
+    w.binds = roster.binds ? 1 : 0;
+    w.members.set(static_cast<uint16_t>(roster.members.size()));
+    append(out, w);
+    for (const Roster::Member& member : roster.members) {
+      wire::RosterMember m{};
+      put_name(m.name, member.node);
+      m.boot.set(member.boot);
+      append(out, m);
+    }
+  }
+}
+
 // Appends the body; sets count and extensions in the header.
 struct BodyWriter {
   std::string& out;
@@ -275,6 +303,7 @@ struct BodyWriter {
     append(out, w);
     append_claim(out, body.claim);
     append_ledger(out, body.ledger);
+    if (!body.ledger.rosters.empty() || body.standing != Standing()) append_rosters(out, body.ledger.rosters, body.standing);
   }
 };
 

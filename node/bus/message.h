@@ -69,8 +69,10 @@ struct OwnHeader {
   static constexpr uint8_t kOneServerVersion = 2;
   // From this version on a node knows ClaimBody, and the steps of CLUSTER IMPORTSLOTS that lead to a claim.
   static constexpr uint8_t kClaimVersion = 3;
+  // From this version on a node knows Roster, and keeps the outcomes of forwarded writes.
+  static constexpr uint8_t kRosterVersion = 4;
 
-  uint8_t version = kClaimVersion;  // of our dialect; a greater one is read as this one
+  uint8_t version = kRosterVersion;  // of our dialect; a greater one is read as this one
   Release release = {};
   uint64_t electorate_tag = 0;     // names the voter list that the sender knows (cluster/electorate.h); 0: none
   uint32_t electorate_digest = 0;  // of what that list says; 0: none, or the sender's version does not tell it
@@ -137,6 +139,10 @@ struct GenerationInfo {
   DataGeneration held_generation;
   bool held_partial = false;  // read from disk at a restart and not synced since: may lack the newest writes
   bool receiving = false;     // it loads its files or a full sync: in a moment it may hold all data
+  // For cluster/roster.cc.
+  uint64_t boot = 0;              // names the data in its memory; 0: not told
+  bool keeps_roster = false;      // a primary: its replies wait for its members
+  bool names_non_member = false;  // `candidate` may lack acknowledged writes
   friend bool operator==(const GenerationInfo&, const GenerationInfo&) = default;
 };
 
@@ -199,7 +205,7 @@ struct ModuleBody {
   uint8_t type = 0;
   std::string payload;
 };
-struct EmptyBody {};  // FAILOVER_AUTH_REQUEST, MFSTART, and FAILOVER_AUTH_ACK to a peer that lacks ClaimBody
+struct EmptyBody {};  // MFSTART, and FAILOVER_AUTH_REQUEST and _ACK without a ClaimBody
 
 // One step of the agreement on a voter list (cluster/electorate.h).
 struct ElectorateBody {
@@ -233,14 +239,38 @@ struct OpenVote {
   friend bool operator==(const OpenVote&, const OpenVote&) = default;
 };
 
+// The members of a shard: the replicas that have each acknowledged write, and alone may be elected (cluster/roster.cc).
+struct Roster {
+  struct Member {
+    NodeId node;
+    uint64_t boot = 0;
+    friend bool operator==(const Member&, const Member&) = default;
+  };
+  NodeId primary;
+  // These two order the rosters of one primary. Number 0 is the empty roster of a node that stands for election.
+  ConfigEpoch epoch;
+  uint64_t number = 0;
+  bool binds = true;  // false: the primary waits for nobody any more, and any replica may be elected
+  std::vector<Member> members = {};
+  friend bool operator==(const Roster&, const Roster&) = default;
+};
+
 // All that the sender knows of the owners of slots, and of changes that may have been decided (cluster/ledger.cc).
 struct Ledger {
   std::vector<UpdateBody> owners;
   std::vector<Claim> claims;
   std::vector<OpenVote> votes;
+  std::vector<Roster> rosters = {};
 };
 
-// Of a message of the type kClaim, and of a vote.
+// The right by which a candidate stands where a roster binds. Both empty: it knows of no such roster.
+struct Standing {
+  uint64_t boot = 0;
+  bool accepts_loss = false;
+  friend bool operator==(const Standing&, const Standing&) = default;
+};
+
+// Of a message of the type kClaim, of a vote, and of the request for one.
 struct ClaimBody {
   enum class Step : uint8_t {
     kNews = 1,      // only the ledger counts
@@ -252,10 +282,13 @@ struct ClaimBody {
     kQuery = 7,     // `to` holds a copy of `moved`, and asks for the outcome; `epoch` numbers the question
     kIdle = 8,      // `from` neither holds nor prepares a claim for these slots
     kPromises = 9,  // the voter list is about to change: the receiver takes over the ledger's claims and votes
+    kAskRoster = 10,     // to voters and replicas: store the sender's roster, which is in the ledger
+    kRosterStored = 11,  // the ledger is on the sender's disk, and no vote of it contradicts the receiver's roster
   };
   Step step = Step::kNews;
   Claim claim = {};
   Ledger ledger = {};
+  Standing standing = {};
 };
 
 using Body =

@@ -9,7 +9,7 @@
 //   MODULE          u64 module id, u32 length, u8 type, payload
 //   AUTH_REQUEST AUTH_ACK MFSTART  nothing
 //   ELECTORATE      ours, see Electorate
-//   CLAIM           ours, see ClaimHead; also the body of an AUTH_ACK between nodes that know it
+//   CLAIM           ours, see ClaimHead; also the body of an AUTH_REQUEST or AUTH_ACK between nodes that know it
 #pragma once
 
 #include <bit>
@@ -179,11 +179,12 @@ struct Generation {
   Be64 held_generation;
   char held_source[kNameLength];  // zero bytes: none
   char candidate[kNameLength];    // zero bytes: none
-  // Bit 0: awaiting takeover, 1: loss accepted, 2: held data may be old, 3: receiving data.
+  // Bit 0: awaiting takeover, 1: loss accepted, 2: held data may be old, 3: receiving data, 4: keeps a
+  // roster, 5: the candidate is no member.
   uint8_t flags;
   uint8_t zero[7];
 };
-static_assert(sizeof(Generation) == 112);
+static_assert(sizeof(Generation) == 112);  // a Be64 with the boot may follow
 
 struct ClientAddress {
   char ipv4[kIpLength];
@@ -251,6 +252,29 @@ struct OpenVote {
   char candidate[kNameLength];
   char primary[kNameLength];
   Be64 epoch;
+};
+
+// May end a CLAIM between nodes that know rosters. Followed by the Rosters.
+struct RosterHead {
+  Be64 boot;
+  uint8_t accepts_loss;
+  uint8_t zero;
+  Be16 rosters;
+};
+
+// Followed by the RosterMembers.
+struct Roster {
+  char primary[kNameLength];
+  Be64 epoch;
+  Be64 number;
+  uint8_t binds;
+  uint8_t zero;
+  Be16 members;
+};
+
+struct RosterMember {
+  char name[kNameLength];
+  Be64 boot;
 };
 
 }  // namespace guccho::bus::wire

@@ -36,6 +36,10 @@ std::string_view admission_refusal(const Core& c, const bus::Header& h) {
   if (sender_version(h).is_older() && uses_databases(c)) {
     return "DatabasesUnknown: other databases than 0 hold keys, and it is not Guccho or is an earlier version";
   }
+  if (c.config.acknowledge_replica && sender_version(h).lacks_rosters()) {
+    return "AcknowledgeUnknown: 'acknowledge replica' is set, and it is not Guccho or is an earlier version. Upgrade "
+           "it, or set 'acknowledge primary'";
+  }
   return {};
 }
 
@@ -75,7 +79,7 @@ void before_handshake(Core& c) {
 }
 
 bool may_refuse(const Core& c) {
-  return has_keys_alone(c) || uses_databases(c);
+  return has_keys_alone(c) || uses_databases(c) || c.config.acknowledge_replica;
 }
 
 bool admits(Core& c, const bus::Header& h) {

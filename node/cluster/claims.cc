@@ -259,6 +259,10 @@ void on_claim_message(Core& c, Node& sender, const bus::Message& m) {
       return on_arrival_query(c, sender, body.claim);
     case Step::kIdle:
       return on_source_idle(c, sender, body.claim);
+    case Step::kAskRoster:
+      return on_roster_request(c, sender);
+    case Step::kRosterStored:
+      return on_roster_stored(c, sender, m);
   }
 }
 

@@ -41,6 +41,7 @@ struct Config {
   bool allow_reads_when_down = false;
   bool allow_pubsubshard_when_down = true;
   bool replica_no_failover = false;
+  bool acknowledge_replica = false;  // roster.cc
   bool tls_cluster = false;  // the bus uses TLS: then the base port on the wire is the TLS port
   EndpointType preferred_endpoint = EndpointType::kIp;
   // For the view: see there.

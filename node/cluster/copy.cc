@@ -49,7 +49,7 @@ void forget_empty_copy(Core& c, const Node& primary) {
   c.save_own = true;
 }
 
-// What we were as an empty primary of our own, and the data of another shard, are nothing here. Where shards have no
+// This node's data as an empty primary, and the data of another shard, are nothing here. Where shards have no
 // names (Redis 7.0 primaries) any replica's data may be the shard's.
 bool holds_nothing_of(const Core& c, const Node& primary) {
   const NodeId& source = c.own.held.source;
@@ -103,8 +103,9 @@ void record_loss_by_promotion(Core& c, const Node& primary) {
     c.log(LogLevel::kWarning, "DataLost: this replica takes over without a copy of its primary's data.");
     return record_loss(c, DataLoss::Kind::kPromotedEmpty);
   }
+  if (is_member(c) && !c.replication.diverged) return;
   const int64_t missed = std::max<int64_t>(furthest_offset(c, primary).value - c.replication.offset.value, 0);
-  if (missed == 0 && !c.held_partial && !c.replication.diverged) return;
+  if (missed == 0 && !c.held_partial && !c.replication.diverged && !is_non_member(c)) return;
   c.log(LogLevel::kWarning, fmt::format("DataLost: this replica was not in sync and takes over: it {}.",
                                         missed == 0 ? "may lack the last writes"
                                                     : fmt::format("lacks at least {} bytes of writes", missed)));

@@ -47,6 +47,7 @@ struct ElectionState {
   uint32_t rank = 0;
   std::vector<NodeId> votes;              // without doubles
   ConfigEpoch primary_epoch;              // when the votes were asked for
+  bus::Standing standing = {};            // likewise
   const char* reported_reason = nullptr;  // why no election can start, as last logged
 };
 
@@ -57,6 +58,7 @@ struct ManualFailover {
   bool writes_stopped = false;               // primary side: the runtime said so, our offset is final
   std::optional<ReplOffset> primary_offset;  // replica side: the final offset of the primary
   bool may_start = false;                    // replica side: ask for votes now, with FORCEACK
+  bool accepts_loss = false;                 // replica side: also as no member
 };
 
 // Restarted without the data we held (generation.cc).
@@ -69,6 +71,7 @@ struct AwaitingTakeover {
   NodeId candidate;
   Instant asked_at{};
   std::optional<Instant> first_holder_heard;
+  bool no_member_left = false;
 };
 
 // Back after not running for a while (absence.cc).
@@ -115,6 +118,35 @@ struct ClaimRound {
   std::vector<NodeId> accepted = {};
   std::vector<NodeId> refused = {};
   bus::Ledger told = {};  // the open claims and votes of all answers
+};
+
+// A primary's side of `acknowledge replica` (members.cc).
+struct MemberState {
+  // A replica that replies wait for.
+  struct Awaited {
+    bus::Roster::Member member;
+    uint64_t since_version = 0;            // of the rule
+    std::optional<ReplOffset> needs = {};  // to have each write that was acknowledged without it
+    ReplOffset received = {};
+    Instant progress_at{};
+    bool keeps_up = true;
+    bool listed = false;  // some roster has named it
+    bool is_whole() const { return needs && received >= *needs; }
+  };
+  MemberRule rule;
+  std::vector<Awaited> awaited;
+  bool proposed = false;  // this node has made a roster since the rule became active
+  bool opened = false;    // ... and a majority has stored one
+  Instant serves_since{};
+  Instant reviewed_at{};
+  // The end of the log at the last two marks. A replica that has the older one is near enough to join.
+  ReplOffset older_mark;
+  ReplOffset newer_mark;
+  Instant marked_at{};
+  // About this node's roster (roster.cc).
+  ClaimRound round;
+  bool confirmed = false;
+  std::vector<NodeId> confirmed_members;
 };
 
 // The part of OwnState::arrival that a restart may forget (arrival.cc).
@@ -224,6 +256,7 @@ struct Core {
   ElectionState election;
   ManualFailover manual;
   AwaitingTakeover awaiting;
+  MemberState members;
   Absence absence;
   std::optional<Instant> last_step;  // of any event (notice_stand_still)
   std::optional<Instant> last_tick;

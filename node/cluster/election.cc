@@ -31,6 +31,7 @@ constexpr Millis kAskAgain{200};
 constexpr Millis kListRetry{500};
 // repl-ping-replica-period, which voters of Redis assume when they judge how old data may be.
 constexpr Millis kReplicationPing{10000};
+constexpr const char* kPrimaryIsBack = "PrimaryIsBack: the primary answers again, and may hold more than we do";
 
 Millis auth_timeout(const Core& c) {
   return std::max(c.config.node_timeout * 2, kMinTimeout);
@@ -46,7 +47,7 @@ bool forced(const Core& c) {
 template <class F>
 void for_each_sibling(const Core& c, F&& f) {
   for (Node* r : c.self->primary->replicas) {
-    if (r != c.self && !r->has(bus::kFlagNoFailover)) f(*r);
+    if (r != c.self && !r->has(bus::kFlagNoFailover) && may_be_elected(c, *r, {.boot = r->generation.boot})) f(*r);
   }
 }
 
@@ -147,8 +148,12 @@ const char* reason_not_to_stand(Core& c) {
   if (c.now < c.withdrawn_until || claim_about(c, c.self->primary->id) != nullptr) {
     return "ClaimOpen: a move of the primary's slots is being decided";
   }
-  if (forced(c)) return nullptr;
   Node& primary = *c.self->primary;
+  if (is_non_member(c) && !c.manual.accepts_loss && (forced(c) || primary.failed())) {
+    return "NoMember: this replica may lack acknowledged writes. The primary or a member must come back; or an "
+           "administrator sends CLUSTER FAILOVER FORCE ACCEPT-LOSS";
+  }
+  if (forced(c)) return nullptr;
   if (!primary.failed() || !primary.owns_slots()) return "";  // the ordinary case: nothing to report
   // What it gave up before it died we would not take over: a winner of nothing would follow nobody any more.
   if (const auto slots = claimed_slots_of(c, primary); slots == nullptr || slots->empty()) return "";
@@ -160,8 +165,9 @@ const char* reason_not_to_stand(Core& c) {
   if (c.replication.diverged) {
     return "ReplicaDiverged: a write of the primary could not be applied here. CLUSTER FAILOVER FORCE accepts its loss";
   }
+  if (is_member(c)) return primary_is_back_with_more(c) ? kPrimaryIsBack : nullptr;
   if (const char* reason = data_too_old(c); reason != nullptr) return reason;
-  if (primary_is_back_with_more(c)) return "PrimaryIsBack: the primary answers again, and may hold more than we do";
+  if (primary_is_back_with_more(c)) return kPrimaryIsBack;
   return sibling_holds_more(c) ? "OlderData: we never synced with the failed primary, and a sibling did" : nullptr;
 }
 
@@ -204,6 +210,9 @@ void send_request(Core& c, Node& voter) {
   // The epoch that we stand in, also when the cluster has moved on: a vote of another epoch must not count here.
   m.header.current_epoch = c.election.epoch;
   if (forced(c)) m.header.message_flags |= bus::kMessageForceAck;
+  if (c.election.standing != bus::Standing() && voter.version.knows_rosters()) {
+    m.body = bus::ClaimBody{.ledger = make_ledger(c), .standing = c.election.standing};
+  }
   send_message(c, voter.link, std::move(m));
 }
 
@@ -231,6 +240,7 @@ void ask_for_votes(Core& c) {
   e.requested = true;
   e.asked = c.now;
   e.primary_epoch = c.self->primary->config_epoch;
+  e.standing = own_standing(c);
   e.votes.clear();
   c.save_now();
   c.notice(fmt::format("Starting a failover election for epoch {}.", e.epoch.value));
@@ -247,10 +257,12 @@ void ask_for_votes(Core& c) {
   }
 }
 
-// The votes were asked for other slots than the primary has now, and perhaps in its new epoch.
+// The votes were asked for other slots than the primary has now, and perhaps in its new epoch. Or they
+// were asked for by another right than this replica has now.
 bool is_overtaken(const Core& c) {
-  return c.election.requested && c.self->primary != nullptr &&
-         c.self->primary->config_epoch != c.election.primary_epoch;
+  if (!c.election.requested || c.self->primary == nullptr) return false;
+  if (c.election.standing != own_standing(c) || (is_non_member(c) && !c.election.standing.accepts_loss)) return true;
+  return c.self->primary->config_epoch != c.election.primary_epoch;
 }
 
 void count_votes(Core& c) {
@@ -277,7 +289,7 @@ void count_votes(Core& c) {
 }
 
 // Why a vote is refused; empty: it is given.
-std::string reason_to_refuse(Core& c, const Node& sender, const bus::Header& h) {
+std::string reason_to_refuse(Core& c, const Node& sender, const bus::Header& h, const bus::Standing& standing) {
   const bool force = (h.message_flags & bus::kMessageForceAck) != 0;
   if (!c.can_save()) return "StateNotSaved: " + c.disk_error;
   if (h.current_epoch < c.current_epoch) {
@@ -290,6 +302,7 @@ std::string reason_to_refuse(Core& c, const Node& sender, const bus::Header& h) 
   if (&primary == c.self ? !force : (!primary.failed() && !force)) return "its master is up";
   if (h.own && !may_elect_for(c, primary, h.own->electorate_tag)) return "its master counts by another voter list";
   if (claim_about(c, primary.id) != nullptr) return "a move of its master's slots is being decided";
+  if (!may_be_elected(c, sender, standing)) return "it is no member of its shard";
   const Millis wait = c.config.node_timeout * 2;
   // The one that we voted for may stand again: it has not won, or it would not ask.
   const bool another = primary.voted_replica != sender.id || !sender.is_guccho();
@@ -330,7 +343,11 @@ bool same_electorate(Core& c, const bus::Header& h) {
 
 }  // namespace
 
-void on_auth_request(Core& c, Node& sender, const bus::Header& h) {
+void on_auth_request(Core& c, Node& sender, const bus::Message& request) {
+  const bus::Header& h = request.header;
+  const auto* body = std::get_if<bus::ClaimBody>(&request.body);
+  const bus::Standing standing = body != nullptr ? body->standing : bus::Standing();
+  if (body != nullptr) learn_rosters(c, body->ledger);
   if (!same_electorate(c, h)) {
     if (is_voter(c, *c.self)) report_refusal(c, sender, h, "it counts by other voters, or ours are not certain");
     return;
@@ -346,9 +363,10 @@ void on_auth_request(Core& c, Node& sender, const bus::Header& h) {
     vote();  // in case the first was lost
     return;
   }
-  if (const std::string why = reason_to_refuse(c, sender, h); !why.empty()) {
+  if (const std::string why = reason_to_refuse(c, sender, h, standing); !why.empty()) {
     report_refusal(c, sender, h, why);
-    if (sender.primary != nullptr && sender.primary->config_epoch > h.config_epoch) {
+    if (sender.primary != nullptr &&
+        (sender.primary->config_epoch > h.config_epoch || !may_be_elected(c, sender, standing))) {
       send_claim_message(c, sender, bus::ClaimBody::Step::kNews);
     }
     return;
@@ -358,6 +376,7 @@ void on_auth_request(Core& c, Node& sender, const bus::Header& h) {
   sender.primary->voted_time = c.now;
   sender.primary->voted_replica = sender.id;
   if (sender.version.knows_claims()) remember_vote(c, {sender.id, sender.primary->id, c.current_epoch});
+  if (standing != bus::Standing()) void_rosters_of(c, sender.id, ConfigEpoch(c.current_epoch.value));
   c.save_now();
   c.notice(fmt::format("Failover auth granted to {} for epoch {}", sender.id.view(), c.current_epoch.value));
   c.count("guccho_cluster_votes_total");
@@ -416,6 +435,7 @@ void take_over(Core& c, const std::string& reason) {
   Node* old = c.self->primary;
   c.notice(reason);
   if (old != nullptr && old->owns_slots()) record_loss_by_promotion(c, *old);
+  if (own_standing(c) != bus::Standing()) void_rosters_of(c, c.self->id, c.self->config_epoch);
   c.make_primary(*c.self);
   if (old != nullptr) {
     if (old->shard_id.is_null()) old->shard_id = c.self->shard_id;  // it was not heard since our start

@@ -101,6 +101,7 @@ struct Detach {};  // REPLICATE NO ONE: a replica becomes an empty primary, and 
 struct Failover {
   enum class Mode { kDefault, kForce, kTakeover };
   Mode mode = Mode::kDefault;
+  bool accepts_loss = false;  // without it, `acknowledge replica` refuses the two forced modes
 };
 struct Reset {
   bool hard = false;
@@ -237,7 +238,14 @@ struct DatasetStatus {
   bool other_databases = false;  // than 0 hold keys
 };
 
-// Sent at most every 100 ms, and at once when `link_up` changes or, during a manual failover (Effect PauseWrites, or as
+// A replica that tells its primary at once how much of the log it has received.
+struct ReplicaProgress {
+  NodeId node;
+  uint64_t boot = 0;
+  ReplOffset received;
+};
+
+// Sent at most every 100 ms, and at once when `link_up` changes, when an element of `replicas` comes or goes, or, during a manual failover (Effect PauseWrites, or as
 // its replica), when the offset changes.
 struct ReplicationStatus {
   ReplOffset offset;     // produced (primary) or applied (replica)
@@ -252,6 +260,11 @@ struct ReplicationStatus {
   bool diverged = false;
   // Replica: it receives or loads a full sync.
   bool full_sync = false;
+  // Names the data in memory: a random number, new at each start and before the data is given up.
+  uint64_t boot = 0;
+  // Primary: the MemberRule::version that was in force before `offset` was read.
+  uint64_t rule_version = 0;
+  std::vector<ReplicaProgress> replicas = {};
 };
 
 // The replica drops its data to load a full sync. It holds no copy until SyncedFrom.

@@ -129,6 +129,30 @@ void name_candidate(Core& c, Node& candidate) {
   for (Node* r : c.self->replicas) send_ping(c, *r);
 }
 
+// Where a roster binds, only a member has each acknowledged write. So the members are waited for without a limit.
+// False: none is left, and any replica may hold the best copy.
+bool turn_to_members(Core& c) {
+  AwaitingTakeover& a = c.awaiting;
+  const bus::Roster* roster = binding_roster(c, c.self->id);
+  if (roster == nullptr) {
+    // This node may have lost its own file. The voters answer with the newest roster.
+    const bool has_forgotten = c.own.forgot && c.config.acknowledge_replica && roster_of(c, c.self->id) == nullptr;
+    if (has_forgotten) void_rosters_of(c, c.self->id, ConfigEpoch());
+    return has_forgotten;
+  }
+  Node* best = nullptr;
+  bool pending = false;
+  for (const bus::Roster::Member& member : roster->members) {
+    Node* n = c.find(member.node);
+    if (n == nullptr || (n->generation_heard && n->generation.boot != member.boot)) continue;
+    pending = true;
+    if (n->generation_heard && n->primary == c.self && n->link_open && !n->failed() && better(c, *n, best)) best = n;
+  }
+  a.no_member_left = !pending && (c.members.confirmed || !c.self->owns_slots());
+  if (best != nullptr && (a.candidate.is_null() || c.now - a.asked_at >= kAskAgain)) name_candidate(c, *best);
+  return !a.no_member_left;
+}
+
 void load_as_primary(Core& c, const DatasetLoaded& e) {
   using Outcome = DatasetLoaded::Outcome;
   const bool known = c.own.generation.value != 0;
@@ -243,12 +267,15 @@ bus::GenerationInfo own_generation_info(const Core& c) {
           .held_source = held.source,
           .held_generation = held.generation,
           .held_partial = c.held_partial || !c.loaded,
-          .receiving = receives_copy(c)};
+          .receiving = receives_copy(c),
+          .boot = c.replication.boot,
+          .keeps_roster = c.config.acknowledge_replica && c.self->is_primary(),
+          .names_non_member = c.awaiting.no_member_left};
 }
 
 void awaiting_tick(Core& c) {
   AwaitingTakeover& a = c.awaiting;
-  if (!a.active) return;
+  if (!a.active || turn_to_members(c)) return;
   const Holders holders = look_for_holders(c);
   if (holders.best != nullptr) {
     if (!a.first_holder_heard) a.first_holder_heard = c.now;
@@ -285,10 +312,11 @@ void on_generation(Core& c, Node& sender) {
   if (!g.awaiting_takeover || g.candidate != c.self->id || c.self->primary != &sender) return;
   if (!c.loaded) return;  // until then `held` is what the last run held
   if (held.source != sender.id && !is_our_shards(c, offered_copy(c).source)) return;
-  if (c.manual.until) return;
+  if (c.manual.until && c.manual.accepts_loss == g.names_non_member) return;
   c.notice(fmt::format("Primary {} lost its data and asks us to take over.", sender.id.view()));
   cancel_election(c);
   c.manual = ManualFailover{.until = c.now + c.config.manual_failover_timeout, .may_start = true};
+  c.manual.accepts_loss = g.names_non_member;
 }
 
 Answer accept_loss(Core& c) {

@@ -89,6 +89,7 @@ bus::Extensions extensions_for(Core& c, const Node* to) {
   if (!to->is_guccho()) return x;
   // Before loading ended we cannot say what we hold.
   if (c.loaded) x.generation = own_generation_info(c);
+  if (x.generation && !to->version.knows_rosters()) x.generation->boot = 0;
   if (c.own.electorate.list.version != 0) x.voters = c.own.electorate.list;
   return x;
 }
@@ -137,6 +138,9 @@ void send_message(Core& c, LinkId link, bus::Message message) {
 }
 
 void send_to(Core& c, Node& node, bus::Message message) {
+  if (auto* body = std::get_if<bus::ClaimBody>(&message.body); body != nullptr && !node.version.knows_rosters()) {
+    body->ledger.rosters.clear();
+  }
   if (node.link_open) send_message(c, node.link, std::move(message));
 }
 

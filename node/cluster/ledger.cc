@@ -16,8 +16,11 @@ namespace {
 // A win by this vote would still take slots from their owner.
 bool still_matters(Core& c, const bus::OpenVote& vote) {
   const Node* primary = c.find(vote.primary);
-  return c.find(vote.candidate) != nullptr && primary != nullptr && primary->is_primary() &&
-         primary->config_epoch.value <= vote.epoch.value;
+  if (c.find(vote.candidate) == nullptr || primary == nullptr) return false;
+  if (primary->is_primary()) return primary->config_epoch.value <= vote.epoch.value;
+  // It has a successor, which may have won in an earlier epoch.
+  return binding_roster(c, vote.candidate) != nullptr &&
+         (primary->primary == nullptr || primary->primary->config_epoch.value < vote.epoch.value);
 }
 
 // Keeps the newest vote for each candidate. False: the list is as it was.
@@ -53,7 +56,7 @@ void send_claim_message(Core& c, Node& to, bus::ClaimBody::Step step, const bus:
 }
 
 bus::Ledger make_ledger(Core& c) {
-  bus::Ledger ledger{.owners = {}, .claims = c.own.claims, .votes = c.own.votes};
+  bus::Ledger ledger{.owners = {}, .claims = c.own.claims, .votes = c.own.votes, .rosters = c.own.rosters};
   for (Node* n : c.order) {
     if (slot_primary(*n)) ledger.owners.push_back({n->config_epoch, n->id, claimed_slots_of(c, *n)});
   }
@@ -66,6 +69,7 @@ void learn_owners(Core& c, const bus::Ledger& ledger) {
   for (const bus::UpdateBody& owner : ledger.owners) {
     owner.node == c.self->id ? on_own_slots(c, owner) : on_update(c, owner);
   }
+  learn_rosters(c, ledger);
 }
 
 void inherit_promises(Core& c, const bus::Ledger& ledger) {
@@ -87,6 +91,7 @@ void close_votes(Core& c, const Node& sender, const bus::Header& h) {
   const auto is_over = [&](const bus::OpenVote& v) { return v.candidate == sender.id && v.epoch <= h.current_epoch; };
   if (std::erase_if(c.own.votes, is_over) != 0) c.own_outdated = c.save_later = true;
   for (ClaimRound& round : c.rounds) std::erase_if(round.told.votes, is_over);
+  std::erase_if(c.members.round.told.votes, is_over);
 }
 
 void drop_outdated_votes(Core& c) {

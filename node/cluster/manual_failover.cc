@@ -75,8 +75,9 @@ void end_manual_failover(Core& c) {
   c.changed(Urgency::kNow);
 }
 
-Answer request_failover(Core& c, request::Failover::Mode mode) {
+Answer request_failover(Core& c, const request::Failover& order) {
   using Mode = request::Failover::Mode;
+  const Mode mode = order.mode;
   Node* primary = c.self->primary;
   if (c.self->is_primary() && mode == Mode::kTakeover && found_list_again(c)) return "OK";
   if (c.self->is_primary())
@@ -88,8 +89,13 @@ Answer request_failover(Core& c, request::Failover::Mode mode) {
                   "ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
   }
   if (!c.loaded) return refuse(Refusal::Kind::kLoading, "LOADING Redis is loading the dataset in memory");
+  if (mode != Mode::kDefault && !order.accepts_loss) {
+    const auto kept = check_promise(c, "A forced failover", "Add ACCEPT-LOSS to force it all the same");
+    if (!kept) return std::unexpected(kept.error());
+  }
   cancel_election(c);
   start(c);
+  c.manual.accepts_loss = order.accepts_loss && is_non_member(c);
   switch (mode) {
     case Mode::kTakeover:
       c.log(LogLevel::kWarning, "Taking over the master (user request).");

@@ -56,6 +56,7 @@ void on_event(Core& c, const Tick&) {
   shard_moves_tick(c);
   settle_awaited(c);
   drop_outdated_votes(c);
+  drop_outdated_rosters(c);
   if (c.self->is_replica() && (!c.orphans_looked_for || c.now - *c.orphans_looked_for >= c.pace())) {
     c.orphans_looked_for = c.now;
     track_orphans(c);
@@ -78,8 +79,8 @@ void on_event(Core& c, const DatasetStatus& e) {
 }
 
 void on_event(Core& c, const ReplicationStatus& e) {
+  c.changed(e.boot != c.replication.boot ? Urgency::kTick : Urgency::kRefresh);
   c.replication = e;
-  c.changed(Urgency::kRefresh);
   if (c.manual.until && c.self->is_primary() && e.writes_stopped) c.manual.writes_stopped = true;
   manual_failover_tick(c);
 }
@@ -157,6 +158,7 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   review_arrival(c);
   run_election(c);
   check_presence(c);
+  review_members(c);
   const bool tick = std::holds_alternative<Tick>(event);
   if (tick || c.publish >= Urgency::kSoon) update_state(c);
   publish_if_due(c, tick);

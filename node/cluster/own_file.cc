@@ -13,6 +13,7 @@
 //   optional-refused <epoch>
 //   optional-vote <candidate id> <primary id> <epoch>                (one line for each open vote)
 //   optional-arrival <source id> <slots>
+//   optional-roster <primary id> <epoch> <number> <binds: 0 or 1> [<member id> <boot>]...   (one line for each)
 //   optional-<name> <values>                                         (for later versions; skipped when not known)
 #include <fmt/core.h>
 
@@ -91,9 +92,16 @@ class Values {
     if (!parsed) ok_ = false;
     return SlotSet::of(parsed.value_or(std::vector<SlotRange>()));
   }
-  bool ok() const { return ok_ && rest_.find_first_not_of(' ') == std::string_view::npos; }
+  bus::Roster roster() {
+    bus::Roster out{.primary = id(), .epoch = ConfigEpoch(number()), .number = number(), .binds = number() != 0};
+    while (ok_ && !at_end()) out.members.push_back({.node = id(), .boot = number()});
+    return out;
+  }
+  bool ok() const { return ok_ && at_end(); }
 
  private:
+  bool at_end() const { return rest_.find_first_not_of(' ') == std::string_view::npos; }
+
   std::string_view rest_;
   bool ok_ = true;
 };
@@ -136,6 +144,8 @@ bool parse_line(std::string_view name, Values& v, OwnState& own) {
     own.votes.push_back({.candidate = v.id(), .primary = v.id(), .epoch = CurrentEpoch(v.number())});
   } else if (name == "optional-arrival") {
     own.arrival = {.from = v.id(), .slots = v.slots()};
+  } else if (name == "optional-roster") {
+    own.rosters.push_back(v.roster());
   } else {
     return false;
   }
@@ -194,6 +204,11 @@ std::string print_own_file(const OwnState& own) {
   }
   if (const Arrival& arrival = own.arrival; !arrival.from.is_null()) {
     out += fmt::format("optional-arrival {} {}\n", arrival.from.view(), print_slot_list(arrival.slots.ranges()));
+  }
+  for (const bus::Roster& r : own.rosters) {
+    out += fmt::format("optional-roster {} {} {} {}", r.primary.view(), r.epoch.value, r.number, r.binds ? 1 : 0);
+    for (const bus::Roster::Member& member : r.members) out += fmt::format(" {} {}", member.node.view(), member.boot);
+    out += '\n';
   }
   return out;
 }

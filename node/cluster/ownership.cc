@@ -48,6 +48,12 @@ void note_unclaimed(Core& c, Node& owner, ConfigEpoch epoch, const SlotSet& clai
   });
 }
 
+// Replies that wait for the members must not leave any more.
+void note_lost_slots(Core& c) {
+  ++c.members.rule.losses;
+  c.changed(Urgency::kNow);
+}
+
 // The node that took the place of a primary. It may have gained or given away slots since.
 Node* successor_of(const Core& c, const Node& primary) {
   const auto found = std::ranges::find_if(c.order, [&](const Node* n) {
@@ -90,6 +96,7 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
     if (epoch < claimant.slots_epoch) c.unclaimed[s.value] = {.since = c.now, .claimed_in = epoch};  // a late message
     c.learned();
   });
+  if (!lost_slots.empty()) note_lost_slots(c);
   for (const NodeId& old : replaced) replace_in_moves(c, old, claimant.id);
   if (new_primary == nullptr) {
     // Our primary became a replica of another: follow that one.
@@ -152,6 +159,7 @@ void follow(Core& c, Node& primary, const std::string& reason) {
   forget_empty_copy(c, primary);
   if (c.self->primary != &primary) c.primary_reached = ReplOffset();
   if (c.self->is_primary()) {
+    note_lost_slots(c);
     c.unassign_all(*c.self);
     c.self->clear(bus::kFlagPrimary | bus::kFlagMigrateTo);
     c.self->set(bus::kFlagReplica);

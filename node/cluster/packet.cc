@@ -177,8 +177,10 @@ void on_event(Core& c, const MessageReceived& e) {
     c.count("guccho_cluster_bus_unknown_sender_total");
     return;
   }
-  // An epoch without its slots would lend its weight to slots that the sender has given away.
-  if (sender->is_primary() && !h.primary && sender_version(h).knows_claims()) {
+  // An epoch without its slots would lend its weight to slots that the sender has given away. And a winner whose
+  // announcement was lost would seem to have its new epoch as a replica, so that no news of its slots would count.
+  const bool is_primary = sender->is_primary() || ((h.flags & bus::kFlagPrimary) != 0 && h.slots != nullptr);
+  if (is_primary && !h.primary && sender_version(h).knows_claims()) {
     on_update(c, {.config_epoch = h.config_epoch, .node = sender->id, .slots = h.slots});
   }
   learn_from_header(c, *sender, h);
@@ -187,7 +189,7 @@ void on_event(Core& c, const MessageReceived& e) {
       on_fail_message(c, *sender, std::get<bus::FailBody>(e.message->body).failed);
       break;
     case MessageType::kFailoverAuthRequest:
-      on_auth_request(c, *sender, h);
+      on_auth_request(c, *sender, *e.message);
       break;
     case MessageType::kFailoverAuthAck:
       on_auth_ack(c, *sender, *e.message);

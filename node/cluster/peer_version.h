@@ -27,6 +27,8 @@ struct PeerVersion {
   // The member is known to lack the features of bus::OwnHeader::kOneServerVersion.
   bool is_older() const { return is_known() && dialect < bus::OwnHeader::kOneServerVersion; }
   bool knows_claims() const { return dialect >= bus::OwnHeader::kClaimVersion; }
+  bool knows_rosters() const { return dialect >= bus::OwnHeader::kRosterVersion; }
+  bool lacks_rosters() const { return is_known() && !knows_rosters(); }
   // A silent member does not count: its silence must not switch the confirmation of claims off.
   bool lacks_claims() const { return is_known() && !knows_claims(); }
 

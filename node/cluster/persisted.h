@@ -96,6 +96,7 @@ struct OwnState {
   ConfigEpoch refused_up_to;       // this node accepts no further claim up to this epoch
   std::vector<bus::OpenVote> votes;
   Arrival arrival;
+  std::vector<bus::Roster> rosters;  // the newest one of each primary (roster.cc)
 };
 
 // Lines "name value ..."; an empty text is an empty state. Errors name the line.

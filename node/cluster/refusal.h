@@ -34,6 +34,7 @@ struct Refusal : Error {
     kNoCopy,  // it never held its primary's data
     kNoLoss,  // it does not wait for a takeover of lost data
     kVoteNeeded,
+    kMayLoseWrites,  // that `acknowledge replica` has promised to keep
     kLoading,
     kStateNotSaved,
     kStopping,

@@ -121,7 +121,12 @@ Answer opened(Core& c) {
   return "OK";
 }
 
+OrRefusal<void> may_move_by_key(const Core& c) {
+  return check_promise(c, "A move key by key", "Use CLUSTER MIGRATESLOTS");
+}
+
 Answer handle(Core& c, const request::SetSlotMigrating& r) {
+  if (const auto s = may_move_by_key(c); !s) return std::unexpected(s.error());
   if (c.self->is_primary() && c.owner[r.slot.value] != c.self) {
     return refuse(Kind::kWrongOwner, fmt::format("ERR I'm not the owner of hash slot {}", r.slot.value));
   }
@@ -133,6 +138,7 @@ Answer handle(Core& c, const request::SetSlotMigrating& r) {
 }
 
 Answer handle(Core& c, const request::SetSlotImporting& r) {
+  if (const auto s = may_move_by_key(c); !s) return std::unexpected(s.error());
   if (c.self->is_primary() && c.owner[r.slot.value] == c.self) {
     return refuse(Kind::kWrongOwner, fmt::format("ERR I'm already the owner of hash slot {}", r.slot.value));
   }
@@ -217,7 +223,7 @@ Answer handle(Core& c, const request::Detach&) {
 }
 
 Answer handle(Core& c, const request::Failover& r) {
-  return request_failover(c, r.mode);
+  return request_failover(c, r);
 }
 
 Answer handle(Core& c, const request::Reset& r) {
@@ -277,6 +283,8 @@ Answer handle(Core& c, const request::SetConfigEpoch& r) {
 }
 
 Answer handle(Core& c, const request::BumpEpoch&) {
+  const auto kept = check_promise(c, "An epoch without a vote", "Set 'acknowledge primary' first");
+  if (!kept) return std::unexpected(kept.error());
   if (claim_about(c, c.self->id) != nullptr || c.arrival.offered) {
     return refuse(Kind::kUndecided, "TRYAGAIN A move of slots is being decided");
   }
@@ -302,7 +310,7 @@ Answer handle(Core& c, const request::ElectOnProof& r) {
   if (!is_replica_of(c, r.node))
     return refuse(Kind::kWrongRole, fmt::format("ERR This node is not a replica of {}", r.node.view()));
   if (stands_for_election(c)) return "OK";
-  return request_failover(c, request::Failover::Mode::kForce);
+  return request_failover(c, {.mode = request::Failover::Mode::kForce, .accepts_loss = true});
 }
 
 // A voter that is linked from here is alive, whatever the proof says.

@@ -123,7 +123,7 @@ void remember_if_harmless(Core& c);
 bool may_be_replaced_unseen(Core& c);
 
 // election.cc: votes and failover.
-void on_auth_request(Core& c, Node& sender, const bus::Header& h);
+void on_auth_request(Core& c, Node& sender, const bus::Message& m);
 void on_auth_ack(Core& c, Node& sender, const bus::Message& m);
 bool stands_for_election(Core& c);  // of a replica that knows its primary
 void run_election(Core& c);
@@ -137,7 +137,7 @@ void on_manual_start(Core& c, Node& sender);
 void on_paused_primary(Core& c, ReplOffset offset);
 void manual_failover_tick(Core& c);
 void end_manual_failover(Core& c);
-Answer request_failover(Core& c, request::Failover::Mode mode);
+Answer request_failover(Core& c, const request::Failover& order);
 
 // absence.cc: back after not running for a while.
 void on_event(Core& c, const WasAbsent& e);
@@ -215,6 +215,7 @@ bool needs_disk(const Core& c, const Request& r);
 // ledger.cc: the knowledge that travels with each vote and each step of a claim.
 void send_claim_message(Core& c, Node& to, bus::ClaimBody::Step step, const bus::Claim& claim = {});
 bus::Ledger make_ledger(Core& c);
+// And its rosters.
 void learn_owners(Core& c, const bus::Ledger& ledger);
 // For a node that is about to become a voter: it stands in for the voters before it.
 void inherit_promises(Core& c, const bus::Ledger& ledger);
@@ -249,6 +250,35 @@ bool is_replaced(Core& c, Node& to, const bus::Claim& claim);
 void store_claim(Core& c, const bus::Claim& claim);
 // After each event.
 void review_claims(Core& c);
+
+// roster.cc: a majority of the voters stores which replicas may be elected.
+// Null: none is known.
+const bus::Roster* roster_of(const Core& c, const NodeId& primary);
+// Null: any replica of that primary may be elected.
+const bus::Roster* binding_roster(const Core& c, const NodeId& primary);
+// Of this replica, by the newest roster that it knows.
+bool is_member(const Core& c);
+bool is_non_member(const Core& c);
+bus::Standing own_standing(const Core& c);
+bool may_be_elected(const Core& c, const Node& candidate, const bus::Standing& standing);
+// With a vote for the candidate, or its promotion.
+void void_rosters_of(Core& c, const NodeId& candidate, ConfigEpoch epoch);
+void learn_rosters(Core& c, const bus::Ledger& ledger);
+void propose_roster(Core& c, bool binds, std::vector<bus::Roster::Member> members);
+void on_roster_request(Core& c, Node& sender);
+void on_roster_stored(Core& c, const Node& sender, const bus::Message& m);
+// Before a heartbeat's generation is taken in.
+void compare_rosters(Core& c, Node& sender, const bus::GenerationInfo& told);
+// Asks the nodes that lack this primary's roster, and counts the answers.
+void pursue_roster(Core& c);
+void drop_outdated_rosters(Core& c);
+// The refusal of an order that could lose acknowledged writes. `way_out` ends its text.
+OrRefusal<void> check_promise(const Core& c, std::string_view order, std::string_view way_out);
+
+// members.cc: which replicas a primary waits for.
+// After each event.
+void review_members(Core& c);
+std::optional<std::vector<NodeId>> shown_members(const Core& c);
 
 // arrival.cc: the target's side.
 Answer handle(Core& c, const request::ExpectSlots& r);

@@ -112,7 +112,7 @@ void on_event(Core& c, const PrimaryOrder& e) {
     case kTakeOver:
       if (e.node != primary->id || c.config.replica_no_failover || !c.can_save()) break;
       c.notice("The primary has shut down and chose this replica to take over.");
-      (void)request_failover(c, request::Failover::Mode::kForce);
+      (void)request_failover(c, {.mode = request::Failover::Mode::kForce});
       break;
   }
 }

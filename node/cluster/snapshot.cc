@@ -126,6 +126,8 @@ void publish_view(Core& c) {
   if (!c.own.arrival.from.is_null()) {
     for (const Node* peer : shard_peers(c, *c.self)) v.shard_peers.push_back(peer->id);
   }
+  v.member_rule = c.members.rule;
+  v.members = shown_members(c);
   v.writes_paused = c.self->is_primary() && c.manual.until.has_value();
   v.forgotten = std::ranges::any_of(c.order, [&c](const Node* n) { return n->forgot_us_until > c.now; });
   v.stats = c.stats;

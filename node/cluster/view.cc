@@ -159,6 +159,20 @@ View as_owner_of_all(const View& lone) {
   return view;
 }
 
+bool View::is_non_member() const {
+  return members ? self().is_replica() && std::ranges::count(*members, self().id) == 0 : primary_keeps_roster();
+}
+
+std::string obstacle_to_rosters(const View& view) {
+  for (const NodeView& n : view.nodes) {
+    if (!n.version.lacks_rosters()) continue;
+    return fmt::format("node {} ({}) does not know 'acknowledge replica'. Upgrade it, or remove it from the cluster",
+                       n.id.view(), print_version(n.version));
+  }
+  if (!view.electorate.no_automatic_failover || view.size == 0) return {};
+  return "the cluster has fewer than three voters, so no majority could drop a dead replica. Add a node";
+}
+
 std::string databases_refusal(const View& view) {
   const auto older = std::ranges::find_if(view.nodes, &NodeView::is_older);
   if (older == view.nodes.end()) return {};

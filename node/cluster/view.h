@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,6 +15,7 @@
 #include "node/bus/message.h"
 #include "node/cluster/config.h"
 #include "node/cluster/generation.h"
+#include "node/cluster/member_wait.h"
 #include "node/cluster/peer_version.h"
 #include "node/slots/slots.h"
 
@@ -113,6 +115,9 @@ struct View {
   HeldData held;               // whose data we hold, for decide_full_sync()
   DataLoss loss;
   std::vector<NodeId> shard_peers;  // while slots arrive: the other nodes that must have their keys
+  MemberRule member_rule;
+  // Of this node's shard, as far as it is known here; nothing: no roster binds. A primary shows its confirmed roster.
+  std::optional<std::vector<NodeId>> members;
   bool writes_paused = false;  // by a manual failover
   bool forgotten = false;      // a member has forgotten this node: messages of PUBLISH do not pass between them
   MessageStats stats;
@@ -128,6 +133,10 @@ struct View {
   UnixMillis made_at{};
 
   const NodeView& self() const { return nodes.front(); }
+  // Of a replica: its primary's replies wait for its acknowledgements.
+  bool primary_keeps_roster() const { return self().primary != kNoNode && nodes[self().primary].generation.keeps_roster; }
+  // Of a replica: its shard has members, and it is none of them.
+  bool is_non_member() const;
   // Null when unknown. O(log n).
   const NodeView* find(const NodeId& id) const;
   NodeIndex index_of(const NodeId& id) const;
@@ -145,6 +154,9 @@ View as_owner_of_all(const View& lone);
 
 // The error for other databases than 0, which names the member that lacks them. Empty: all have them.
 std::string databases_refusal(const View& view);
+
+// Why `acknowledge replica` cannot keep its promise in this cluster, and the way out. Empty: it can.
+std::string obstacle_to_rosters(const View& view);
 
 // CLUSTER NODES (Redis 7): one line a node, '\n' after each. With `tls` the port shown is the TLS port.
 std::string print_nodes(const View& view, bool tls);

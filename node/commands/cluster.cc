@@ -70,9 +70,10 @@ void cluster_count_failure_reports(Context& c) {
 
 void cluster_failover(Context& c) {
   using Mode = request::Failover::Mode;
-  if (c.argc() > 3) return subcommand_syntax_error(c);
+  const bool accepts_loss = c.argc() == 4 && equals_ignore_case("accept-loss", c.arg(3));
+  if (c.argc() > 3 && !accepts_loss) return subcommand_syntax_error(c);
   Mode mode = Mode::kDefault;
-  if (c.argc() == 3) {
+  if (c.argc() >= 3) {
     if (equals_ignore_case("force", c.arg(2))) {
       mode = Mode::kForce;
     } else if (equals_ignore_case("takeover", c.arg(2))) {
@@ -81,7 +82,7 @@ void cluster_failover(Context& c) {
       return c.syntax_error();
     }
   }
-  ask_core(c, request::Failover{mode});
+  ask_core(c, request::Failover{mode, accepts_loss});
 }
 
 void cluster_reset(Context& c) {

@@ -1,6 +1,8 @@
 // CLUSTER ROUTER: what the router of a member asks beyond the commands of its clients.
 //
 //   HELLO              marks the connection as a router's (Session::of_router); answers this node's ID
+//   NUMBER             from the next request on, the replies to writes are kept; answers lineage, session and shard
+//   OUTCOMES lineage session number   the replies that were kept from that request on (runtime/outcome_commands.cc)
 //   OFFSET             the replication ID, and the offset up to which this node has applied it
 //   PATTERNS           the patterns that have subscribers here
 //   RECEIVERS channel  how many would get a message here
@@ -70,6 +72,10 @@ void handlers::cluster_router(Context& c) {
   if (is("receipt", 1)) {
     c.session->receipt = number(3);
     return c.reply.ok();
+  }
+  if (is("number", 0) || is("outcomes", 3)) {
+    if (!c.session->trusted_router || c.caller.in_exec) return c.reply.error("NOPERM only for routers that may replicate");
+    return c.argc() == 3 ? c.host.replicas.number_requests(c) : c.host.replicas.tell_outcomes(c);
   }
   if (is("offset", 0)) return reply_offset(c);
   if (is("patterns", 0)) return reply_names(c, c.host.messages.pattern_names());

@@ -311,6 +311,9 @@ class ReplicationHost {
   virtual void wait_for_replicas(Acknowledged what, int64_t replicas, Millis timeout, Deferred reply_to) = 0;
   // PSYNC, SYNC, REPLCONF: the connection becomes, or speaks as, a replica. Writes its own replies.
   virtual void replication_command(Session& session, Context& context) = 0;
+  // CLUSTER ROUTER NUMBER, and CLUSTER ROUTER OUTCOMES. They write their own replies.
+  virtual void number_requests(Context& context) = 0;
+  virtual void tell_outcomes(Context& context) = 0;
   // Whether a blocking command with this receipt took an element within that time. True also when that is not known.
   virtual bool may_have_taken(uint32_t receipt, Millis within) const = 0;
 };

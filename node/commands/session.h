@@ -47,6 +47,9 @@ struct Caller {
   Reach reach = Reach::kSlot;
   bool any_keys = false;      // it takes the cluster for one server: its keys may lie in several slots
   uint32_t receipt = 0;       // see Session
+  // The reply is kept under this number of a router's session (outcomes/outcomes.h). Number 0: it is not.
+  uint64_t kept_session = 0;
+  uint64_t kept_number = 0;
   bool tracked = false;       // the keys that it reads are remembered for this client (CLIENT TRACKING)
   bool in_exec = false;       // inside EXEC
   bool in_script = false;     // called by a script

@@ -40,6 +40,7 @@ enum class TlsAuthClients : uint8_t { kNo, kYes, kOptional };
 // What CLUSTER SLOTS, CLUSTER SHARDS and redirections name as a node's address.
 enum class EndpointType : uint8_t { kIp, kHostname, kUnknown };
 enum class RouterUncertain : uint8_t { kReply, kClose };
+enum class Acknowledge : uint8_t { kPrimary, kReplica };
 enum class ReadFrom : uint8_t { kPrimary, kReplica, kNearest };
 
 inline constexpr uint32_t kMaxDatabases = 4096;
@@ -124,6 +125,8 @@ struct Config {
   bool router_tls = false;                        // the router port speaks TLS
   Millis router_max_wait{5000};                   // how long a forwarded command waits for a shard without a primary
   RouterUncertain router_uncertain = RouterUncertain::kReply;
+  bool router_retry_writes = true;
+  Acknowledge acknowledge = Acknowledge::kPrimary;
   ReadFrom router_read_from = ReadFrom::kPrimary;
   std::string unixsocket;                         // empty: none
   uint32_t unixsocketperm = 0;                    // file mode; 0: what the umask leaves

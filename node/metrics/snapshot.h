@@ -220,6 +220,10 @@ struct ClusterPart {
   uint64_t slots_importing = 0;
   bool awaiting_data = false;  // see cluster::DownReason::kAwaitingTakeover
   bool intake_partial = false;
+  uint64_t acknowledge_copies = 0;
+  std::string acknowledge_members;
+  bool acknowledge_member = false;
+  uint64_t unacknowledged_bytes = 0;
   bool intake_marked = false;
   double follow_lag_seconds = 0;
 };
@@ -273,7 +277,7 @@ struct WorkerTotals {
   uint64_t memory_waits = 0, memory_refusals = 0;
   uint64_t exclusive_sections = 0, exclusive_nanos = 0;
   HistogramTotals exclusive_latency;
-  uint64_t router_commands = 0, router_waits = 0, router_timeouts = 0, router_uncertain = 0;
+  uint64_t router_commands = 0, router_waits = 0, router_retries = 0, router_timeouts = 0, router_uncertain = 0;
   uint64_t loop_turns = 0, loop_busy_nanos = 0, loop_command_nanos = 0;
   HistogramTotals loop_latency, loop_cpu;
   uint64_t loop_cpu_max_nanos = 0;

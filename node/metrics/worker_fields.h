@@ -64,6 +64,7 @@ inline constexpr auto kWorkerFields = std::to_array<WorkerField>({
     GUCCHO_FIELD(exclusive_nanos),
     GUCCHO_FIELD(router_commands),
     GUCCHO_FIELD(router_waits),
+    GUCCHO_FIELD(router_retries),
     GUCCHO_FIELD(router_timeouts),
     GUCCHO_FIELD(router_uncertain),
     GUCCHO_FIELD(loop_turns),

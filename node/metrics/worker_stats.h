@@ -116,6 +116,7 @@ struct alignas(kCacheLine) WorkerStats {
 
   // Router port.
   Counter router_commands;
+  Counter router_retries;    // commands whose outcome an inquiry found
   Counter router_waits;      // commands that waited for a primary
   Counter router_timeouts;   // commands that waited in vain
   Counter router_uncertain;  // writes whose outcome was lost with their primary

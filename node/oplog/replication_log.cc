@@ -55,12 +55,12 @@ ReplicationLog::Segment* ReplicationLog::segment_for_writing(int64_t number) {
   return s;
 }
 
-int64_t ReplicationLog::append(size_t writer, std::string_view bytes) {
+int64_t ReplicationLog::append(size_t writer, std::string_view bytes, std::string_view more) {
   if (!active() || bytes.empty()) return head_.load(std::memory_order_seq_cst);
   std::atomic<int64_t>& mine = in_flight_[writer].from;
   // Announce a lower bound before reserving, so that committed() never passes a range that is reserved but not copied.
   mine.store(head_.load(std::memory_order_seq_cst), std::memory_order_seq_cst);
-  const int64_t start = head_.fetch_add(static_cast<int64_t>(bytes.size()), std::memory_order_seq_cst);
+  const int64_t start = head_.fetch_add(static_cast<int64_t>(bytes.size() + more.size()), std::memory_order_seq_cst);
   int64_t at = start;
   while (!bytes.empty()) {
     Segment* s = segment_for_writing(at / static_cast<int64_t>(kSegmentBytes));
@@ -69,6 +69,7 @@ int64_t ReplicationLog::append(size_t writer, std::string_view bytes) {
     std::memcpy(s->bytes + offset, bytes.data(), n);
     bytes.remove_prefix(n);
     at += static_cast<int64_t>(n);
+    if (bytes.empty()) bytes.swap(more);
     // What is there may be read and trimmed, lest a range for which there is no room waits for itself.
     if (!bytes.empty()) mine.store(at, std::memory_order_seq_cst);
   }

@@ -47,7 +47,8 @@ class ReplicationLog {
 
   // A writer's thread: adds bytes; returns the position after them. Nothing happens while inactive (returns the head).
   // No reply of the batch may leave before this has returned.
-  int64_t append(size_t writer, std::string_view bytes);
+  // Nothing comes between `bytes` and `more`.
+  int64_t append(size_t writer, std::string_view bytes, std::string_view more = {});
 
   // Any thread: everything below is complete. A later call may answer less; what was once complete stays so.
   int64_t committed() const;

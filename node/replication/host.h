@@ -14,6 +14,8 @@
 #include "node/net/tls.h"
 #include "node/oplog/replication_log.h"
 #include "node/replication/dialect.h"
+#include "node/replication/member_gate.h"
+#include "node/replication/shared_outcomes.h"
 
 namespace guccho::replication {
 
@@ -27,6 +29,10 @@ class Host : public virtual dataset::Host {
   // The writer index of the replication thread.
   virtual size_t replication_writer() const = 0;
   virtual LogDialect& log_dialect() = 0;
+  virtual SharedOutcomes& outcomes() = 0;
+  virtual MemberGate& member_gate() = 0;
+  // Replies that wait for the members may leave now.
+  virtual void members_advanced() = 0;
   // Whether other databases than 0 hold keys.
   virtual bool uses_other_databases() const = 0;
 

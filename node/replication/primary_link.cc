@@ -140,6 +140,7 @@ void PrimaryLink::disconnect(const std::string& why) {
   out_.clear();
   parser_.reset();
   scanned_ = 0;
+  receipted_ = -1;
   reading_ = true;
   applier_.drop_transaction();
   state_ = State::kIdle;
@@ -259,9 +260,10 @@ void PrimaryLink::send_handshake() {
   const auto view = replication_.node_.view();
   if (const cluster::NodeView* n = view->find(primary_); n != nullptr && !n->is_guccho()) {
     request({"REPLCONF", "version", kValkeyVersion});
-    request({"REPLCONF", "set-cluster-node-id", view->self().id.view()});
-    answers_.insert(answers_.end(), 2, Answer::kOther);
+    answers_.push_back(Answer::kOther);
   }
+  request({"REPLCONF", "set-cluster-node-id", view->self().id.view()});
+  answers_.push_back(Answer::kOther);
   connected_at_ = wall_now();
   send(b.view());
 }
@@ -463,6 +465,9 @@ void PrimaryLink::finish_transfer() {
   // A snapshot for our own replicas would keep the old data in memory.
   replication_.drop_feeds("our data set was replaced");
   replication_.full_sync_.reset();
+  replication_.renew_boot();
+  node.outcomes().with([](auto& state) { state.kept.forget(); });
+  node.tell_core(replication_.status_event());
   node.before_full_sync();
   Status loaded;
   const auto begin_stream = [&] {
@@ -551,12 +556,26 @@ void PrimaryLink::take_order(std::span<const std::string_view> request) {
   named_successor_ = order->node == replication_.node_.view()->self().id;
 }
 
+bool PrimaryLink::take_outcomes(std::string_view record, size_t bytes_behind) {
+  SharedOutcomes& shared = replication_.node_.outcomes();
+  if (const std::optional<outcomes::BatchRecord> batch = outcomes::parse_batch(record)) {
+    if (batch->covered_bytes > bytes_behind) return false;
+    shared.with([&](auto& state) { state.kept.take_batch(*batch); });
+  } else if (record.starts_with(outcomes::kSummaryPrefix)) {
+    shared.with([&](auto& state) { state.kept.read_summary(record); });
+  }
+  return true;
+}
+
 void PrimaryLink::take_stream() {
   resp::ParserLimits limits;
   limits.max_bulk_length = UINT32_MAX;  // what a batch's lengths can say
   size_t boundary = 0;
   resp::ParseStatus status;
   while ((status = parser_.next(in_.view().substr(scanned_), limits)) == resp::ParseStatus::kCommand) {
+    if (const auto args = parser_.args(); args.size() == 2 && args[0] == "PING") {
+      if (!take_outcomes(args[1], in_.size() - scanned_ - parser_.consumed())) break;
+    }
     if (!parser_.args().empty() && !replication_.diverged_.load(std::memory_order_relaxed)) {
       replication_.node_.log_dialect().note(parser_.args());
       named_successor_ = false;
@@ -616,6 +635,21 @@ void PrimaryLink::acknowledge(Instant now) {
   send(b.view());
 }
 
+// A promotion applies all that was received. With `appendfsync always` the writes must also outlast this process.
+void PrimaryLink::send_receipt() {
+  if (!replication_.node_.view()->primary_keeps_roster()) return;
+  int64_t received = applier_.read_offset();
+  const auto config = replication_.node_.config();
+  const int64_t in_file = replication_.in_file_.load();
+  if (config->appendfsync == config::Fsync::kAlways && in_file >= 0) received = std::min(received, in_file);
+  if (std::exchange(receipted_, received) == received) return;
+  const std::string offset = std::to_string(received);
+  const std::string boot = std::to_string(replication_.boot_.load());
+  const std::string_view request[] = {"REPLCONF", "RECEIVED", offset, boot};
+  resp::append_request(out_, request);
+  flush();
+}
+
 void PrimaryLink::turn(Instant now) {
   input_memory_.set(in_.capacity());
   dealer_.push();
@@ -630,6 +664,7 @@ void PrimaryLink::turn(Instant now) {
     connect();
   }
   if (state_ == State::kOnline) acknowledge(now);
+  if (state_ == State::kOnline) send_receipt();
   const auto silent = [&] { return monotonic_now() - last_io_ > replication_.node_.config()->repl_timeout; };
   if (state_ == State::kIdle || !reading_ || !silent()) return;
   // This thread may have waited for workers for long: what came meanwhile says that the primary is there.

@@ -95,7 +95,10 @@ class PrimaryLink final : public EventHandler {
   void take_stream();
   void take_order(std::span<const std::string_view> request);
   void note_sync_error(std::string_view why);
+  // False: the writes that the record is about have not all arrived.
+  bool take_outcomes(std::string_view record, size_t bytes_behind);
   void acknowledge(Instant now);
+  void send_receipt();
   void send(std::string_view bytes);
   void flush();
   bool write_out();
@@ -136,6 +139,7 @@ class PrimaryLink final : public EventHandler {
   dataset::Dealer dealer_;
   dataset::StreamApplier applier_;
   int64_t acknowledged_ = -1;
+  int64_t receipted_ = -1;  // by REPLCONF RECEIVED on this connection
   int64_t acknowledged_in_file_ = -1;
   int64_t requested_at_ = -1;  // the offset of the last request for an acknowledgement
   Instant last_ack_{};

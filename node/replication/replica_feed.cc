@@ -7,6 +7,7 @@
 #include "node/base/clock.h"
 #include "node/base/log.h"
 #include "node/commands/command.h"
+#include "node/commands/numbers.h"
 #include "node/files/spool.h"
 #include "node/net/sockets.h"
 #include "node/replication/host.h"
@@ -42,6 +43,7 @@ ReplicaFeed::~ReplicaFeed() {
 void ReplicaFeed::fail(const std::string& why) {
   if (dead) return;
   dead = true;
+  if (boot != 0) replication_.forget_member(*this);
   if (hello.rdb_only && state == State::kSent) return;
   log::warning("Connection with replica {}:{} lost: {}", ip, hello.listening_port, why);
 }
@@ -66,8 +68,23 @@ void ReplicaFeed::read() {
   take_requests();
 }
 
-// A replica sends nothing but REPLCONF ACK, and FACK behind it when it has an append-only file; anything else is
-// ignored, as redis-server does with its replies.
+// REPLCONF RECEIVED offset boot. Replies to clients depend on it, so a wrong one ends the link.
+bool ReplicaFeed::take_receipt(std::span<const std::string_view> args) {
+  const auto offset = args.size() == 4 ? commands::parse_integer(args[2]) : std::nullopt;
+  const auto named_boot = args.size() == 4 ? commands::parse_integer(args[3]) : std::nullopt;
+  if (offset.value_or(-1) < 0 || named_boot.value_or(0) <= 0 || hello.node.is_null()) {
+    fail("its acknowledgement is malformed");
+  } else if (!needs_log() || *offset > position) {
+    fail("it acknowledges offset " + std::to_string(*offset) + ", which it was not sent");
+  } else if (state == State::kOnline) {
+    boot = static_cast<uint64_t>(*named_boot);
+    replication_.note_member({.node = hello.node, .boot = boot, .received = ReplOffset(*offset)});
+  }
+  return !dead;
+}
+
+// A replica sends nothing but REPLCONF ACK, with FACK behind it when it has an append-only file, and REPLCONF RECEIVED.
+// Anything else is ignored, as redis-server does with its replies.
 void ReplicaFeed::take_requests() {
   for (;;) {
     const resp::ParseStatus s = parser_.next(in_.view(), {});
@@ -76,6 +93,7 @@ void ReplicaFeed::take_requests() {
     const auto args = parser_.args();
     if (args.empty()) last_acknowledged = monotonic_now();  // an empty line: it is busy loading
     if (!args.empty()) session_.last_command = commands::resolve(args);
+    if (args.size() >= 2 && args[0] == "REPLCONF" && args[1] == "RECEIVED" && !take_receipt(args)) return;
     if (args.size() >= 3 && (args[0] == "REPLCONF" || args[0] == "replconf") &&
         (args[1] == "ACK" || args[1] == "ack")) {
       int64_t offset = 0;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -78,12 +79,15 @@ class ReplicaFeed final : public EventHandler {
   Instant last_written{};  // when the socket last took bytes
   net::OutputLimit<Instant> output_limit;
   bool knows_field_expiry = false;
+  uint64_t boot = 0;  // of its last REPLCONF RECEIVED; 0: none
   bool dead = false;
   const uint64_t client_id;
 
  private:
   void read();
   void take_requests();
+  // False: the link has ended over it.
+  bool take_receipt(std::span<const std::string_view> args);
   bool write_queued();
   bool write_file();
   bool write_log(int64_t committed);

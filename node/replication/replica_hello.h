@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <string>
 
+#include "node/base/types.h"
+
 namespace guccho::replication {
 
 // From REPLCONF listening-port, ip-address, capa, version, rdb-only, rdb-filter-only.
@@ -15,6 +17,7 @@ struct ReplicaHello {
   bool rdb_only = false;        // wants the data set and not what follows (redis-cli --rdb)
   bool functions_only = false;  // ... and of that no keys (redis-cli --functions-rdb)
   bool can_field_expiry = false;
+  NodeId node;            // null: not told
   int major_version = 0;  // Valkey tells it
 };
 

@@ -12,6 +12,7 @@
 #include "node/replication/host.h"
 #include "node/replication/primary_link.h"
 #include "node/replication/replica_feed.h"
+#include "node/resp/writer.h"
 
 namespace guccho::replication {
 namespace {
@@ -26,6 +27,7 @@ constexpr std::string_view kGetAck = "*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1
 
 Replication::Replication(Host& node) : node_(node), replid_(random_node_id().str()) {
   poller_.add(wakeup_.fd(), EPOLLIN, wakeup_);
+  renew_boot();
   publish_status();
 }
 
@@ -114,6 +116,7 @@ void Replication::run() {
     });
     take_posted();
     if (acknowledgements_wanted_.exchange(false)) append_own(kGetAck);
+    append_summary();
     feed_all();
     make_room();
     const Instant now = monotonic_now();
@@ -187,6 +190,7 @@ void Replication::serve(ReplicaFeed& feed, const SyncRequest& request) {
     log::notice("Partial resynchronization request from {}:{} accepted, from offset {}", feed.ip,
                 feed.hello.listening_port, request.offset);
     feed.send(feed.hello.can_psync2 ? "+CONTINUE " + replid_ + "\r\n" : "+CONTINUE\r\n");
+    node_.outcomes().with([](auto& state) { state.kept.want_summary(); });
     return feed.go_online(request.offset - 1);
   }
   if (request.offset > 0) ++partial_refused_;
@@ -258,6 +262,7 @@ void Replication::begin_transfer() {
     }
   }
   full_sync_->begin(std::move(waiting), replid_);
+  node_.outcomes().with([](auto& state) { state.kept.want_summary(); });
 }
 
 // We follow another node from now on, whose data may replace ours.
@@ -308,9 +313,42 @@ void Replication::reap() {
   if (feeds_.size() != before) publish_status();
 }
 
+bool Replication::may_append() const {
+  if (!node_.replication_log().active() || link_ || !node_.view()->self().is_primary()) return false;
+  return !node_.paused_for_failover(wall_now());  // the offset that the replica waits for is final
+}
+
+void Replication::append_summary() {
+  const auto is_due = [](const auto& state) { return state.kept.is_summary_due(); };
+  if (!node_.outcomes().with(is_due) || !may_append()) return;
+  const std::string summary = node_.outcomes().with([](auto& state) { return state.kept.take_summary(); });
+  const std::string_view words[] = {"PING", summary};
+  resp::Buffer request;
+  resp::append_request(request, words);
+  append_own(request.view());
+}
+
+// ---- members ----
+
+void Replication::note_member(const cluster::ReplicaProgress& progress) {
+  if (node_.member_gate().note(progress)) node_.tell_core(status_event());
+  node_.members_advanced();
+}
+
+// The replica may have a newer link already.
+void Replication::forget_member(const ReplicaFeed& feed) {
+  const auto is_same = [&](const auto& f) { return !f->dead && f->hello.node == feed.hello.node && f->boot == feed.boot; };
+  if (std::ranges::any_of(feeds_, is_same)) return;
+  node_.member_gate().forget(feed.hello.node, feed.boot);
+  if (!stopping_.load()) node_.tell_core(status_event());
+}
+
+void Replication::renew_boot() {
+  boot_.store(random_seed() >> 1 | 1U);
+}
+
 void Replication::append_own(std::string_view request) {
-  if (!node_.replication_log().active() || link_ || !node_.view()->self().is_primary()) return;
-  if (node_.paused_for_failover(wall_now())) return;  // the offset that the replica waits for is final
+  if (!may_append()) return;
   node_.replication_log().append(node_.replication_writer(), request);
   node_.wake_aof();
   fed_ = std::max(fed_, node_.replication_log().committed());
@@ -495,6 +533,7 @@ void Replication::diverge(std::string_view command, std::string_view why) {
       fmt::format("ReplicaDiverged: '{}' of the primary's stream cannot be applied: {}", command, why));
   divergence_.store(text);
   if (diverged_.exchange(true)) return;
+  renew_boot();
   divergences_.fetch_add(1);
   log::warning("{}. This replica needs a full sync.", *text);
   wakeup_.notify();
@@ -649,6 +688,8 @@ cluster::ReplicationStatus Replication::status_event() const {
   std::lock_guard lock(published_mutex_);
   cluster::ReplicationStatus e = published_.event;
   e.diverged = diverged_.load();
+  e.boot = boot_.load();
+  node_.member_gate().report(e);
   e.offset = ReplOffset(published_.status.is_primary ? node_.replication_log().head() : offset());
   return e;
 }

@@ -77,6 +77,8 @@ class Replication {
   // A write of the primary's stream could not be applied. Until a full sync has replaced the data, this replica
   // acknowledges nothing and does not stand for election.
   void diverge(std::string_view command, std::string_view why);
+  // The view has news for this thread.
+  void look_at_view() { wakeup_.notify(); }
   // See dataset::Host.
   void request_cut(std::function<void()> work);
 
@@ -134,7 +136,13 @@ class Replication {
   // Every replica must start over.
   void drop_feeds(const std::string& why);
   void publish_status();
+  // False: this node's log takes nothing of its own now.
+  bool may_append() const;
   void append_own(std::string_view request);
+  void append_summary();
+  void note_member(const cluster::ReplicaProgress& progress);
+  void forget_member(const ReplicaFeed& feed);
+  void renew_boot();
 
   Host& node_;
   net::Poller poller_;
@@ -178,6 +186,7 @@ class Replication {
   bool follows_ = false;  // of the control thread
 
   std::atomic<bool> link_up_{false};
+  std::atomic<uint64_t> boot_{0};  // see cluster::ReplicationStatus
   std::atomic<bool> diverged_{false};
   std::atomic<uint64_t> divergences_{0};
   std::atomic<std::shared_ptr<const std::string>> divergence_;  // what could not be applied last, and why

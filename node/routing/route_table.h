@@ -19,6 +19,7 @@ struct RouteTable {
   bool has_one_primary = false;  // which owns all slots
   bool is_alone = false;         // it knows no other member
   bool has_older = false;        // see NodeView::is_older
+  bool keeps_outcomes = true;    // no member is known to lack the outcomes of forwarded writes
   // By node: it or one of its replicas is older, and cannot apply a command with keys of several slots.
   std::vector<bool> needs_one_slot;
   // One slot of each primary that owns some, ascending.

@@ -8,15 +8,16 @@ guccho_library(guccho_runtime
           worker/section.cc worker/target.cc worker/task_runner.cc worker/tracking.cc worker/transaction.cc
           worker/watch_table.cc worker/worker.cc worker/workers.cc
           cluster_commands.cc data.cc diagnostics.cc exclusive.cc exec_requests.cc hand_over.cc host.cc huge_pages.cc
-          listener.cc measure.cc memory_keeper.cc node.cc ports.cc replica_commands.cc sessions.cc settings.cc
+          listener.cc measure.cc memory_keeper.cc node.cc ports.cc outcome_commands.cc replica_commands.cc sessions.cc settings.cc
           shutdown.cc single_job.cc users.cc
           control/cluster_config.cc control/control.cc control/control_link.cc control/control_wait.cc
-          router/client.cc router/info_totals.cc router/job.cc router/lanes.cc router/message.cc router/on_channels.cc
+          router/client.cc router/info_totals.cc router/inquiries.cc router/job.cc router/lanes.cc router/message.cc router/on_channels.cc
           router/on_clients.cc router/on_info.cc router/on_keys.cc router/on_logs.cc router/on_nodes.cc
           router/on_scan.cc router/on_scripts.cc router/on_settings.cc router/on_shards.cc router/on_transactions.cc
           router/relay.cc router/remote_tracking.cc router/replica_reads.cc router/route.cc router/router.cc
           router/router_reply.cc router/router_upstream.cc router/upstreams.cc
   DEPS guccho_acl guccho_base guccho_bus guccho_cluster guccho_commands guccho_config guccho_dataset guccho_files
-       guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_persistence guccho_rdb
+       guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
+       guccho_persistence guccho_rdb
        guccho_replication guccho_resp guccho_routing guccho_scripting guccho_slots guccho_store)
 guccho_compile_apart(listener.cc router/router_upstream.cc worker/script.cc)

@@ -75,7 +75,8 @@ std::vector<NodeId> HandOver::synced_replicas() const {
     if (!link.online) continue;
     for (const cluster::NodeView& n : v->nodes) {
       const bool same_address = n.ip == link.ip && (n.tcp_port == link.port || n.tls_port == link.port);
-      if (n.is_replica() && n.primary_id == v->self().id && same_address) out.push_back(n.id);
+      const bool may_stand = !v->members || std::ranges::count(*v->members, n.id) != 0;
+      if (n.is_replica() && n.primary_id == v->self().id && same_address && may_stand) out.push_back(n.id);
     }
   }
   return out;

@@ -100,8 +100,12 @@ void Host::replication_id_changed(const std::string& id) {
 }
 
 void Host::aof_advanced() {
-  for (auto& w : state_.workers.all()) w->output().aof_advanced();
+  for (auto& w : state_.workers.all()) w->output().copies_advanced();
   node_.replication().aof_synced(node_.persistence().aof().synced());
+}
+
+void Host::members_advanced() {
+  for (auto& w : state_.workers.all()) w->output().copies_advanced();
 }
 
 // After the longest wait, the stream goes on up to the ceiling: its own deletions may be what frees memory.

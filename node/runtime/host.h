@@ -79,6 +79,9 @@ class Host final : public migration::Host, public replication::Host, public pers
   void aof_advanced() override;
   bool must_pause_stream() const override;
   void before_full_sync() override;
+  replication::SharedOutcomes& outcomes() override { return state_.outcomes; }
+  replication::MemberGate& member_gate() override { return state_.member_gate; }
+  void members_advanced() override;
 
  private:
   Node& node_;

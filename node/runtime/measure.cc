@@ -59,6 +59,11 @@ void measure_cluster(const cluster::View& view, metrics::ClusterPart& out) {
   out.slots_importing = view.slots->importing.size();
   out.awaiting_data = view.down_reason == cluster::DownReason::kAwaitingTakeover;
   out.electorate_size = view.electorate.primaries ? view.size : view.electorate.voters.voters.size();
+  if (view.members) {
+    if (view.self().is_primary()) out.acknowledge_copies = 1 + view.members->size();
+    out.acknowledge_member = std::ranges::count(*view.members, view.self().id) != 0;
+    for (const NodeId& id : *view.members) out.acknowledge_members += (out.acknowledge_members.empty() ? "" : ",") + id.str();
+  }
   out.data_generation = view.self().generation.generation.value;
 }
 
@@ -200,6 +205,8 @@ metrics::Snapshot Diagnostics::measure() const {
 
   measure_cluster(*state_.view(), s.cluster);
   s.cluster.state_not_saved = node_.control().disk_failed();
+  const int64_t head = state_.log.head();
+  s.cluster.unacknowledged_bytes = static_cast<uint64_t>(head - std::clamp<int64_t>(state_.member_gate.released(), 0, head));
   s.cluster.intake_marked = state_.intake.is_marked();
   s.cluster.intake_partial = !state_.intake.refusal(commands::kReadonly, state_.config()->await_data).empty();
   s.cluster.follow_lag_seconds = std::chrono::duration<double>(state_.intake.lag(wall_now()).value_or(Millis(0))).count();

@@ -125,7 +125,10 @@ Node::ViewChange Node::change_view(std::shared_ptr<const cluster::View> view) {
   std::shared_ptr<const RouteTable> fresh = std::make_shared<const RouteTable>(routing::make_routes(view, old.get()));
   const auto swap = [this, view, fresh] {
     log::set_role(fresh->is_primary ? 'M' : 'S');
+    state_.take_role(*view, *fresh);
+    const auto before = state_.routes.view();
     state_.routes.publish(view, fresh);
+    if (!before || before->primary_keeps_roster() != view->primary_keeps_roster()) replication().look_at_view();
     files_.mark_origin(*view);
   };
   // Who was told that a slot is expected here (SETSLOT IMPORTING) sends its keys at once.
@@ -145,6 +148,7 @@ Node::ViewChange Node::change_view(std::shared_ptr<const cluster::View> view) {
               [this, swap] {
                 swap();
                 for (auto& w : state_.workers.all()) w->refresh_routes();
+                state_.log_summary();
               },
           .exclusively = true,
           .takes_away = takes_away(*old, *fresh)};

@@ -55,8 +55,9 @@ bool read_hello(const commands::Context& c, replication::ReplicaHello& hello) {
         return false;
       }
       hello.rdb_only = value == "1";
-    } else if (!equals(option, "ack") && !equals(option, "fack") && !equals(option, "getack") &&
-               !equals(option, "set-cluster-node-id")) {
+    } else if (equals(option, "set-cluster-node-id")) {
+      hello.node = NodeId::parse(value).value_or(NodeId());
+    } else if (!equals(option, "ack") && !equals(option, "fack") && !equals(option, "getack")) {
       c.reply.error("ERR Unrecognized REPLCONF option: " + std::string(option));
       return false;
     }

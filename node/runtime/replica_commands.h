@@ -19,6 +19,9 @@ class ReplicaCommands final : public commands::ReplicationHost {
   void wait_for_replicas(commands::Acknowledged what, int64_t replicas, Millis timeout,
                          commands::Deferred reply_to) override;
   void replication_command(commands::Session& session, commands::Context& context) override;
+  // outcome_commands.cc
+  void number_requests(commands::Context& context) override;
+  void tell_outcomes(commands::Context& context) override;
   bool may_have_taken(uint32_t receipt, Millis within) const override;
   // As dataset::Host::note_receipt().
   void note_receipt(std::string_view text);

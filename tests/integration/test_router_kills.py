@@ -71,7 +71,8 @@ class Kills(RouterCase):
         self.play(1, 2, ["abcd"])
 
     def test_a_pop_that_took_nothing_waits_on_and_an_unknown_outcome_closes(self):
-        cluster = self.routed(1, 2, cluster_node_timeout=1000, router_max_wait=20000, router_uncertain="close")
+        cluster = self.routed(1, 2, cluster_node_timeout=1000, router_max_wait=20000, router_uncertain="close",
+                              router_retry_writes="no")
         primary, entry, _ = cluster.servers
         waiter, writer = self.raw(entry), self.raw(entry)
         writer.call("SET", "n", 0)

@@ -3,15 +3,15 @@
 if(NOT GUCCHO_SANITIZE)
   set(GUCCHO_SIM_OPTIONS -O2)
 endif()
-foreach(library guccho_base guccho_slots guccho_bus guccho_cluster)
+foreach(library guccho_base guccho_slots guccho_bus guccho_cluster guccho_outcomes)
   target_compile_options(${library} PRIVATE ${GUCCHO_SIM_OPTIONS})
 endforeach()
 
 guccho_library(guccho_sim
   SOURCES check_data.cc check_electorate.cc check_slots.cc check_votes.cc checker.cc clients.cc convergence.cc dataset.cc
-          loss.cc move_faults.cc mover.cc moves.cc nemesis.cc network.cc options.cc plots.cc
-          process.cc replication_model.cc scenario.cc shape.cc trace.cc transport.cc world.cc
-  DEPS guccho_cluster guccho_bus guccho_slots guccho_base fmt::fmt)
+          gate_model.cc loss.cc member_faults.cc move_faults.cc mover.cc moves.cc nemesis.cc network.cc options.cc plots.cc
+          process.cc replication_model.cc routers.cc scenario.cc shape.cc trace.cc transport.cc world.cc
+  DEPS guccho_cluster guccho_outcomes guccho_bus guccho_slots guccho_base fmt::fmt)
 target_compile_options(guccho_sim PRIVATE ${GUCCHO_SIM_OPTIONS})
 
 guccho_executable(sim SOURCES main.cc DEPS guccho_sim Threads::Threads)
@@ -25,12 +25,13 @@ if(NOT GUCCHO_SIM_ONLY)
     add_test(NAME sim_100 COMMAND sim --seeds 1..100 --jobs 2)
     add_test(NAME sim_500 COMMAND sim --seeds 1..500 --jobs 2)
     add_test(NAME sim_moves COMMAND sim --moves --seeds 1..1000 --jobs 2)
+    add_test(NAME sim_acknowledge COMMAND sim --acknowledge --seeds 1..1000 --jobs 2)
     add_test(NAME sim_plots COMMAND sim --plots --seeds 1..70 --jobs 2)
     # The simulator finds the losses of the switch that clusters with older members still use.
     add_test(NAME sim_old_switch COMMAND sim --moves --old-switch --seeds 1..200 --jobs 2 --expect move_keeps_acknowledged)
     add_test(NAME sim_replay COMMAND sim --seeds 1..20 --replay --jobs 2)
     add_test(NAME sim_mutants COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py)
-    set_tests_properties(sim_100 sim_500 sim_moves sim_plots sim_old_switch sim_replay sim_mutants
+    set_tests_properties(sim_100 sim_500 sim_moves sim_acknowledge sim_plots sim_old_switch sim_replay sim_mutants
                          PROPERTIES PROCESSORS 2 TIMEOUT 900)
   endif()
 endif()

@@ -83,12 +83,23 @@ void Clients::use(int node) {
     if (!serves(node, cell)) continue;
     read(node, cell);
     if (leader_of(shard_of(node)) == node) confirm(node, cell);
-    const bool may_write = hold_on(node, cell) == cluster::MoveStep::Hold::kNone && !p.view()->writes_paused;
-    if (!may_write || !world_.writes_on() || world_.rng.below(3) != 0) continue;
-    parent_.push_back(p.data.cells()[cell]);
-    p.data.set_cell(cell, static_cast<Version>(parent_.size() - 1));
-    read(node, cell);
+    // With acknowledge replica, the routers write (routers.h).
+    if (takes_write(node, cell) && !world_.acknowledges() && world_.rng.below(3) == 0) write(node, cell);
   }
+}
+
+bool Clients::takes_write(int node, size_t cell) const {
+  return serves(node, cell) && hold_on(node, cell) == cluster::MoveStep::Hold::kNone &&
+         !world_.process(node).view()->writes_paused && world_.writes_on();
+}
+
+Version Clients::write(int node, size_t cell) {
+  Process& p = world_.process(node);
+  const auto version = static_cast<Version>(parent_.size());
+  parent_.push_back(p.data.cells()[cell]);
+  p.data.set_cell(cell, version);
+  read(node, cell);
+  return version;
 }
 
 void Clients::tick() {

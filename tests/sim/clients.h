@@ -31,6 +31,13 @@ class Clients {
   void read(int node, size_t cell);
   bool serves(int node, size_t cell) const;
 
+  bool takes_write(int node, size_t cell) const;
+  // Returns the new version of the cell.
+  Version write(int node, size_t cell);
+  // Whether that version came about by writes on top of the earlier one.
+  bool includes(Version version, Version earlier) const;
+  Version parent_of(Version version) const { return parent_[version]; }
+
   int shard_of(int node) const { return shard_[static_cast<size_t>(node)]; }
   int leader_of(int shard) const { return shards_[static_cast<size_t>(shard)].leader; }
   // The shard has owned the cell, or has changed its primary.
@@ -58,7 +65,6 @@ class Clients {
   void use(int node);
   void confirm(int node, size_t cell);
   cluster::MoveStep::Hold hold_on(int node, size_t cell) const;
-  bool includes(Version version, Version earlier) const;
 
   World& world_;
   std::vector<int> shard_;  // by node

@@ -41,6 +41,17 @@ Cells Histories::cells(const Position& p) const {
   }
 }
 
+std::vector<std::string> Histories::notes(int64_t after, const Position& to) const {
+  std::vector<std::string> out;
+  const Node& node = nodes_[to.history];
+  if (node.parent != to.history && after < node.forked_at) {
+    out = notes(after, {node.parent, std::min(to.offset, node.forked_at)});
+  }
+  auto next = std::ranges::upper_bound(node.notes, after, {}, &std::pair<int64_t, std::string>::first);
+  for (; next != node.notes.end() && next->first <= to.offset; ++next) out.push_back(next->second);
+  return out;
+}
+
 bool Histories::contains(const Position& a, const Position& b) const {
   return b.empty() || common(a, b).offset == b.offset;
 }

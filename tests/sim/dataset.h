@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -45,6 +46,11 @@ class Histories {
   Cells cells(const Position& p) const;
   void record(const Position& p, const Cells& cells) { nodes_[p.history].cells.emplace_back(p.offset, cells); }
 
+  // Records of the log that change no cell. note() adds one at the end of a history.
+  void note(const Position& p, std::string text) { nodes_[p.history].notes.emplace_back(p.offset, std::move(text)); }
+  // Those of `to` behind that offset, in order.
+  std::vector<std::string> notes(int64_t after, const Position& to) const;
+
  private:
   struct Node {
     HistoryId parent = 0;
@@ -52,6 +58,7 @@ class Histories {
     int shard = -1;
     uint32_t depth = 0;
     std::vector<std::pair<int64_t, Cells>> cells = {};  // ascending by offset
+    std::vector<std::pair<int64_t, std::string>> notes = {};
   };
   Position up(const Position& p) const { return {nodes_[p.history].parent, nodes_[p.history].forked_at}; }
 

@@ -28,12 +28,18 @@ struct Totals {
   std::vector<Millis> killed;
   std::vector<Millis> silent;
   MoveCounts moves;
+  WriteCounts writes;
 };
+
+const char* scenario_flag(const Options& options) {
+  if (options.acknowledge) return " --acknowledge";
+  return options.plots ? " --plots" : options.moves ? " --moves" : "";
+}
 
 void print_break(const Options& options, const Outcome& o, bool in_full) {
   if (in_full) fmt::print("{}{}", o.last_events, o.state);
   fmt::print("BROKEN {}: {}\n  shape {}; again with: sim --seed {}{}\n", o.violation->invariant, o.violation->detail,
-             o.shape.str(), o.seed, options.plots ? " --plots" : options.moves ? " --moves" : "");
+             o.shape.str(), o.seed, scenario_flag(options));
 }
 
 void run_one(const Options& options, uint64_t seed, Totals& totals) {
@@ -50,6 +56,10 @@ void run_one(const Options& options, uint64_t seed, Totals& totals) {
   totals.moves.done += o.moves.done;
   totals.moves.failed += o.moves.failed;
   totals.moves.struck += o.moves.struck;
+  totals.writes.acknowledged += o.writes.acknowledged;
+  totals.writes.replayed += o.writes.replayed;
+  totals.writes.repeated += o.writes.repeated;
+  totals.writes.uncertain += o.writes.uncertain;
   if (!o.violation) return;
   if (!options.expect) print_break(options, o, totals.breaks.size() < kMaxReported);
   totals.breaks.push_back(std::move(o));
@@ -98,6 +108,11 @@ int run(const Options& options) {
   const double wall = std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
   fmt::print("{} seeds, {} broken, {} events, {:.2f} simulated hours in {:.1f} s\n", totals.seeds, totals.breaks.size(),
              totals.events, totals.simulated_seconds / 3600, wall);
+  if (options.acknowledge) {
+    const WriteCounts& w = totals.writes;
+    fmt::print("writes: {} acknowledged; after a lost link {} got their kept reply, {} ran again, {} stayed uncertain\n",
+               w.acknowledged, w.replayed, w.repeated, w.uncertain);
+  }
   if (options.moves) {
     fmt::print("moves: {} done, {} failed or cancelled; {} switches met a fault\n", totals.moves.done,
                totals.moves.failed, totals.moves.struck);

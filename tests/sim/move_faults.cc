@@ -91,6 +91,10 @@ bool MoveFaults::has_other_copies(int node) const {
     const Process& p = world_.process(other);
     const bool follows = p.data.in_sync() && p.data.following() == leader.id();
     if (!p.running() || !p.data.is_loaded() || p.data.was_emptied() || (&p != &leader && !follows)) return false;
+    // The primary may have begun to acknowledge writes without this replica.
+    const int64_t offset = p.data.position().offset;
+    const bool lacks_some = offset < leader.data.position().offset && leader.data.gate.releases(offset + 1);
+    if (world_.acknowledges() && (p.view() == nullptr || !p.view()->members || lacks_some)) return false;
     others += other != node ? 1 : 0;
   }
   return others > 0;
@@ -115,7 +119,9 @@ void MoveFaults::stall(int node) {
 void MoveFaults::force_failover(int replica) {
   Process& p = world_.process(replica);
   if (!p.running() || !p.data.in_sync()) return;
-  p.request(cluster::request::Failover{cluster::request::Failover::Mode::kForce}, nullptr);
+  // A member accepts no loss by this. It only stands while its primary lives.
+  if (world_.acknowledges() && (p.view() == nullptr || !p.view()->members || p.view()->is_non_member() || !p.is_idle())) return;
+  p.request(cluster::request::Failover{cluster::request::Failover::Mode::kForce, world_.acknowledges()}, nullptr);
 }
 
 void MoveFaults::cut_off(const std::vector<int>& nodes) {

@@ -20,12 +20,17 @@ class MoveFaults {
 
   // One fault at any node.
   void anywhere();
+  // With acknowledge replica: a replica falls behind, and then its primary fails (member_faults.cc).
+  void at_members();
   // Faults at the nodes of this move, in the next milliseconds.
   void strike(const MoveOrder& order);
   // All processes run again, and no planned fault happens any more.
   void calm_down();
 
  private:
+  void hold_back(int replica, int primary);
+  void depose(int primary, int replica);
+  void restart_with_less(int replica);
   void soon(Micros longest, std::function<void()> fault);
   void hit(const MoveOrder& order);
   int node_of(const MoveOrder& order);

@@ -18,6 +18,7 @@ constexpr double kShareOfMinutes = 0.3;
 
 bool Moves::play() {
   world_.set_writes(true);
+  if (options_.acknowledge) routers_.emplace(world_, clients_);
   operate();
   if (!(options_.plots ? plots_.play() : rage())) return false;
   scaling_ = false;
@@ -27,14 +28,21 @@ bool Moves::play() {
          demand("no_copy_stays", [this] { return leftover(); }) &&
          demand("move_ends", [&] { return last_move(move); }) &&
          demand("moves_settle", [this] { return unsettled(); }) &&
-         demand("replicated_data_kept", [this] { return missing_data(world_); });
+         demand("replicated_data_kept", [this] { return missing_data(world_); }) && writes_go_on();
+}
+
+bool Moves::writes_go_on() {
+  if (!routers_) return true;
+  routers_->expect_writes();
+  return demand("writes_go_on", [this] { return routers_->stuck_cell(); });
 }
 
 bool Moves::rage() {
   const Instant end = world_.now() + Micros(static_cast<int64_t>(options_.minutes * kShareOfMinutes * 60e6));
   while (world_.now() < end) {
     if (!world_.run_for(Micros(static_cast<int64_t>(500'000 + world_.rng.below(8'000'000))))) return false;
-    if (options_.faults) faults_.anywhere();
+    if (!options_.faults) continue;
+    options_.acknowledge && world_.rng.below(3) != 0 ? faults_.at_members() : faults_.anywhere();
   }
   return true;
 }

@@ -8,6 +8,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,7 @@
 #include "tests/sim/move_faults.h"
 #include "tests/sim/mover.h"
 #include "tests/sim/plots.h"
+#include "tests/sim/routers.h"
 #include "tests/sim/scenario.h"
 
 namespace guccho::sim {
@@ -27,6 +29,7 @@ class Moves {
   // False when an invariant broke.
   bool play();
   const MoveCounts& counts() const { return counts_; }
+  WriteCounts writes() const { return routers_ ? routers_->counts() : WriteCounts(); }
 
  private:
   bool rage();
@@ -35,6 +38,7 @@ class Moves {
   void reap();
   bool is_free(int node) const;
   std::shared_ptr<Mover> begin_move(bool with_faults);
+  bool writes_go_on();
   std::string unsettled() const;
   std::string leftover() const;
   std::string last_move(std::shared_ptr<Mover>& move);
@@ -44,6 +48,7 @@ class Moves {
   const Options& options_;
   Clients clients_;
   MoveFaults faults_;
+  std::optional<Routers> routers_;
   Plots plots_{world_, clients_};
   std::vector<std::shared_ptr<Mover>> movers_;
   MoveCounts counts_;

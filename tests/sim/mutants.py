@@ -16,7 +16,7 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 import planted  # noqa: E402
 
-COPIED = ["cmake", "node/base", "node/slots", "node/bus", "node/cluster", "tests/sim"]
+COPIED = ["cmake", "node/base", "node/slots", "node/bus", "node/cluster", "node/outcomes", "tests/sim"]
 RUN_SECONDS = 20  # limit for one mutant's seeds
 
 TOP = """cmake_minimum_required(VERSION 3.25)
@@ -34,6 +34,7 @@ add_subdirectory(node/base)
 add_subdirectory(node/slots)
 add_subdirectory(node/bus)
 add_subdirectory(node/cluster)
+add_subdirectory(node/outcomes)
 set_target_properties(guccho_cluster PROPERTIES UNITY_BUILD OFF)  # a patch then costs one small file
 set(GUCCHO_SIM_ONLY ON)
 add_subdirectory(tests/sim)

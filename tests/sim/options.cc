@@ -23,6 +23,7 @@ const char* const kUsage =
   --jobs J            threads that share the seeds (default 1)
   --moves             clients write while slots move, and faults aim at the moves
   --plots             moves in written executions, one for each rule that chance hardly reaches
+  --acknowledge       as --moves with acknowledge replica; routers send writes again, and faults aim at the members
   --old-switch        with --moves: the unconfirmed switch of clusters with older members, which loses writes
   --no-faults         a quiet world
   --no-codec          hand messages over without encoding them
@@ -89,6 +90,7 @@ bool set_flag(std::string_view name, Options& o) {
   if (name == "--no-codec") return o.codec = false, true;
   if (name == "--moves") return o.moves = true;
   if (name == "--plots") return o.moves = o.plots = true;
+  if (name == "--acknowledge") return o.moves = o.acknowledge = true;
   if (name == "--old-switch") return o.old_switch = true;
   if (name == "--trace") return o.trace = true;
   if (name == "--replay") return o.replay = true;

@@ -286,6 +286,7 @@ void Process::apply_one(const cluster::Effect& effect) {
 
 void Process::publish(const std::shared_ptr<const cluster::View>& view) {
   const auto old = std::exchange(view_, view);
+  data.gate.take_view(*view_);
   world_.checker.on_view(index_, old.get(), *view_);
   if (world_.on_view) world_.on_view(index_, old.get());
 }

@@ -33,6 +33,8 @@ class Process {
   bool frozen() const { return frozen_; }
   bool host_silent() const { return host_silent_; }
   bool running() const { return alive() && !frozen_; }
+  // It takes an event at once.
+  bool is_idle() const { return running() && !writing_ && !handling_; }
   // Since its start or its last thaw.
   Instant running_since() const { return running_since_; }
   // Its last thaw; nothing if it was never stopped.

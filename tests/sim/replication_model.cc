@@ -19,6 +19,7 @@ constexpr Millis kConnectEvery{500};
 // --- process life ---
 
 void ReplicationModel::load(Loaded outcome) {
+  gate.start();
   outcome_ = position_.empty() ? Loaded::kNothing : outcome;
   const Position before = position_;
   emptied_ = !before.empty() && outcome_ != Loaded::kComplete;
@@ -111,6 +112,15 @@ void ReplicationModel::set_cell(size_t cell, Version version) {
   self_.post(status());
 }
 
+bool ReplicationModel::may_append() const {
+  return following_.is_null() && !position_.empty() && !paused_until_ && !self_.view()->writes_paused;
+}
+
+void ReplicationModel::append_note(std::string text, bool joined) {
+  if (!joined) ++position_.offset;
+  world_.histories.note(position_, std::move(text));
+}
+
 void ReplicationModel::catch_up() {
   if (self_.running() && state_ == State::kOnline) pull();
 }
@@ -123,6 +133,7 @@ void ReplicationModel::tick() {
   if (!following_.is_null() && self_.view()->self().is_primary()) promote();
   if (paused_until_ && self_.local_now() >= *paused_until_) paused_until_.reset();
   if (following_.is_null()) {
+    gate.append_summary();
     if (serves()) write_some();
   } else if (state_ == State::kOnline) {
     pull();
@@ -160,7 +171,7 @@ bool ReplicationModel::reachable(const Process& peer) const {
 }
 
 void ReplicationModel::pull() {
-  const Process* from = primary();
+  Process* from = primary();
   if (from == nullptr) return link_down();  // it is no more
   const bool cut =
       world_.network.is_cut(self_.index(), from->index()) || world_.network.is_cut(from->index(), self_.index());
@@ -175,7 +186,9 @@ void ReplicationModel::pull() {
   if (!world_.histories.contains(from->data.position(), position_)) return link_down();
   const bool was_empty = position_.empty();
   const Cells before = cells();
+  gate.take_stream(position_.offset, from->data.position());
   position_ = from->data.position();
+  gate.send_receipt(*from);
   if ((was_empty && !position_.empty()) || cells() != before) self_.post(status());
 }
 
@@ -224,6 +237,8 @@ void ReplicationModel::finish_full_sync(int index, uint32_t incarnation, uint32_
     return;
   }
   // The payload is here. A load that has begun ends whatever becomes of the primary.
+  gate.drop_data();
+  from.data.gate.outcomes().want_summary();
   replace(from.data.position(), "full sync");
   state_ = State::kLoading;
   has_copy_ = true;
@@ -254,6 +269,8 @@ void ReplicationModel::online(Process& from) {
   last_interaction_ = world_.now();
   down_since_.reset();
   const Position before = position_;
+  from.data.gate.outcomes().want_summary();
+  gate.take_stream(position_.offset, from.data.position());
   position_ = from.data.position();
   if (before.empty() != position_.empty()) self_.post(status());
   self_.post(cluster::SyncedFrom{from.id()});
@@ -269,6 +286,7 @@ void ReplicationModel::report() {
   const Instant local = self_.local_now();
   status.last_interaction = local - (world_.now() - last_interaction_);
   if (down_since_) status.down_since = local - (world_.now() - *down_since_);
+  gate.report(status);
   self_.post(status);
 }
 

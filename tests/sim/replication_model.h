@@ -4,9 +4,11 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "node/cluster/events.h"
 #include "tests/sim/dataset.h"
+#include "tests/sim/gate_model.h"
 
 namespace guccho::sim {
 
@@ -17,7 +19,9 @@ class ReplicationModel {
  public:
   using Loaded = cluster::DatasetLoaded::Outcome;
 
-  ReplicationModel(World& world, Process& self) : world_(world), self_(self) {}
+  ReplicationModel(World& world, Process& self) : gate(world, self), world_(world), self_(self) {}
+
+  GateModel gate;
 
   // What the node holds; of a process that is down, what its disk holds.
   const Position& position() const { return position_; }
@@ -37,6 +41,9 @@ class ReplicationModel {
   Cells cells() const;
   // A write of a primary.
   void set_cell(size_t cell, Version version);
+  // A primary's record that changes no cell. With `joined`, it is one unit with the write before it.
+  bool may_append() const;
+  void append_note(std::string text, bool joined = false);
   // A replica takes what its primary has, if its link allows that.
   void catch_up();
 

@@ -222,6 +222,7 @@ bool Run::move_slots() {
   moves_.emplace(world_, nemesis_, options_);
   const bool finished = moves_->play();
   out_.moves = moves_->counts();
+  out_.writes = moves_->writes();
   return finished;
 }
 

@@ -18,6 +18,13 @@ struct MoveCounts {
   uint64_t struck = 0;  // a fault came at the switch
 };
 
+struct WriteCounts {
+  uint64_t acknowledged = 0;
+  uint64_t replayed = 0;
+  uint64_t repeated = 0;
+  uint64_t uncertain = 0;
+};
+
 struct Outcome {
   uint64_t seed = 0;
   Shape shape;
@@ -31,6 +38,7 @@ struct Outcome {
   std::vector<Millis> killed_failovers;  // the process died, its kernel refuses
   std::vector<Millis> silent_failovers;  // the machine died, or the process was stopped
   MoveCounts moves;
+  WriteCounts writes;
 };
 
 Outcome run_seed(const Options& options, uint64_t seed);

@@ -32,9 +32,10 @@ Shape from_mixture(uint64_t seed) {
 Shape shape_for_moves(const Options& o, uint64_t seed) {
   if (o.plots) return {.primaries = 4, .replicas = 1, .empty = 1};
   constexpr int kReplicas[] = {1, 2, 1, 0, 1};
+  constexpr int kMembers[] = {1, 2, 1, 2, 1};
   const int primaries = o.primaries.value_or(2 + static_cast<int>(seed % 6));
   const int empty = static_cast<int>(seed / 30 % static_cast<uint64_t>(std::min(primaries, 4)));
-  return {.primaries = primaries, .replicas = o.replicas.value_or(kReplicas[seed % 5]), .empty = empty};
+  return {.primaries = primaries, .replicas = o.replicas.value_or((o.acknowledge ? kMembers : kReplicas)[seed % 5]), .empty = empty};
 }
 
 }  // namespace

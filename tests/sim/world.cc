@@ -57,6 +57,7 @@ void World::make_processes() {
     cluster::Config config;
     config.node_timeout = node_timeout_;
     config.allow_replica_migration = !options_.moves;  // as under the operator
+    config.acknowledge_replica = options_.acknowledge;
     config.announce.tcp_port = 6379;
     config.announce.bus_port = 16379;
     if (announce) config.announce.ip = address(i, 0);

@@ -34,6 +34,7 @@ cluster::Config cluster_config_of(const config::Config& c, uint16_t bus_port) {
   out.allow_reads_when_down = c.cluster_allow_reads_when_down;
   out.allow_pubsubshard_when_down = c.cluster_allow_pubsubshard_when_down;
   out.replica_no_failover = c.cluster_replica_no_failover;
+  out.acknowledge_replica = c.acknowledge == config::Acknowledge::kReplica;
   out.may_be_lone = !c.cluster_enabled;
   out.tls_cluster = c.tls_cluster;
   out.preferred_endpoint = endpoint_type(c.cluster_preferred_endpoint_type);

@@ -82,6 +82,7 @@ Steps Job::at_owners(std::span<Call> calls) {
     const Instant began = jobs_.upstreams_.now();
     for (Call* call : open) {
       const cluster::NodeView* node = call->route.next_node(view());
+      call->message.kept = call->message.writes;
       const bool paused_here = node == &view().self() && worker.node().pauses.holds(worker.now(), call->message.writes);
       if (node != nullptr && !paused_here) send(*call, *node);
     }
@@ -320,6 +321,13 @@ void Jobs::replied(uint64_t ticket, std::string_view reply, std::string_view fir
 
 void Jobs::lost(uint64_t ticket, bool sent) {
   if (Call* call = end_call(ticket).call) call->state = sent ? Call::State::kUnknown : Call::State::kNotDone;
+}
+
+void Jobs::undone(uint64_t ticket) {
+  const auto [job, call] = end_call(ticket);
+  if (call == nullptr) return;
+  call->state = Call::State::kNotDone;
+  if (job->blocks) job->renew_deadline();
 }
 
 }  // namespace guccho::runtime

@@ -154,6 +154,7 @@ class Jobs final : public Sender {
 
   void replied(uint64_t ticket, std::string_view reply, std::string_view first_error, const Upstream& from) override;
   void lost(uint64_t ticket, bool sent) override;
+  void undone(uint64_t ticket) override;
 
  private:
   friend class Job;

@@ -16,6 +16,9 @@ constexpr std::string_view kOvertaken =
     "TRYAGAIN The slot changed hands; the command was not executed, but a later one of the same pipeline was";
 constexpr size_t kKeptRequestBytes = 1024;
 constexpr size_t kKeptForwards = 4096;
+// In Connection::Routed::read_slots: the node keeps the reply to that read.
+constexpr uint16_t kKeptRead = 0x8000;
+constexpr uint32_t kReadsToKeep = 64;
 
 }  // namespace
 
@@ -40,7 +43,7 @@ Connection* Lanes::release(Forward& forward) {
   spare_.push_back(&forward);
   Connection* c = std::exchange(forward.client, nullptr);
   if (c == nullptr) return nullptr;
-  --c->routed.in_lanes;
+  if (--c->routed.in_lanes == 0) c->routed.read_slots.clear();
   return c->closing() ? nullptr : c;
 }
 
@@ -71,10 +74,32 @@ void Lanes::take(Connection& c, uint64_t sequence, const commands::CommandSpec& 
   scratch_.clear();
   scratch_.shrink(Connection::kBigArgument);
   f.message.describe(worker_, spec, args);
+  f.message.kept = f.message.writes;
+  if (!f.message.writes && !f.at_replica) note_read(c, f);
   held_bytes_ += f.message.request.size();
   ++c.routed.in_lanes;
   // A replica is given up as soon as it is suspected, since the primary can answer.
   f.at_replica ? replica->send(f.message, false, Instant(), *this, f.ticket) : submit(f);
+}
+
+// A read that is done again after a broken link must not see a later write of its client. So that write waits for the
+// read. To save this wait from then on, the node keeps the replies to the client's next reads too.
+bool Lanes::may_follow_reads(Connection& c, Slot slot) const {
+  if (!hold(c, slot)) return true;
+  const std::vector<uint16_t>& all = c.routed.read_slots;
+  const auto recent = std::span(all).last(std::min(all.size(), c.outstanding()));
+  const bool waits = std::ranges::count(recent, slot.value) != 0;
+  if (waits || std::ranges::count(recent, slot.value | kKeptRead) != 0) c.routed.reads_to_keep = kReadsToKeep;
+  return !waits;
+}
+
+void Lanes::note_read(Connection& c, Forward& f) {
+  if (!upstreams_.retries_writes()) return;
+  f.message.kept = c.routed.reads_to_keep != 0;
+  c.routed.reads_to_keep -= f.message.kept ? 1 : 0;
+  std::vector<uint16_t>& slots = c.routed.read_slots;
+  if (slots.size() == 2 * Connection::kMaxOutstanding) slots.erase(slots.begin(), slots.begin() + Connection::kMaxOutstanding);
+  slots.push_back(f.route.slot().value | (f.message.kept ? kKeptRead : 0));
 }
 
 // ---- sending ----

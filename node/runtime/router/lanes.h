@@ -36,6 +36,9 @@ class Lanes final : public Sender {
            (loads_[slot.value].count != 0 || (!lanes_.empty() && lanes_.contains(slot.value)));
   }
 
+  // False: a write to the slot has to wait for the connection's reads.
+  bool may_follow_reads(Connection& c, Slot slot) const;
+
   // `replica`: where a read is tried first; null: nowhere.
   void take(Connection& c, uint64_t sequence, const commands::CommandSpec& spec, std::span<const std::string_view> args,
             Slot slot, Upstream* replica = nullptr);
@@ -74,6 +77,7 @@ class Lanes final : public Sender {
   enum class Attempt : uint8_t { kSent, kEnded, kWaits };
 
   Forward& make_forward();
+  void note_read(Connection& c, Forward& forward);
   void submit(Forward& forward);
   void read_at_primary(Forward& forward);
   Attempt try_send(Forward& forward);

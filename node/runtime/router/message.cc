@@ -22,7 +22,11 @@ size_t Message::write_to(resp::Buffer& out, bool asking) const {
   if (asking) out.append("*1\r\n$6\r\nASKING\r\n");
   const bool in_multi = transaction || wrapped();
   if (in_multi) out.append(resp::kMultiRequest);
+  // The node keeps the reply to a read only if an empty request comes before it.
+  const std::string_view keep = kept && !writes ? "*0\r\n" : "";
+  if (!in_multi && !keep.empty()) out.append(keep);
   out.append(request);
+  if (in_multi) out.append(keep);
   if (in_multi) out.append(proxy_exec.empty() ? resp::kExecRequest : proxy_exec);
   return (asking ? 1 : 0) + (in_multi ? commands + 1 : commands - 1);
 }

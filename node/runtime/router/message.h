@@ -22,6 +22,7 @@ struct Message {
   size_t commands = 1;  // in `request`
   bool transaction = false;
   bool writes = false;
+  bool kept = false;  // the node is asked for its outcome if the link breaks
   bool script = false;
   bool checks_rights = false;                          // commands::checks_rights_itself, of it or of a command in it
   std::string proxy_exec;                              // ends its transaction (proxy_exec.h); empty: EXEC does

@@ -241,7 +241,7 @@ Steps blocking(Job& job) {
   Call call = job.call_of_command(job.slot);
   call.alone = true;
   const std::string receipt = std::to_string(job.router.random().below(UINT32_MAX) + 1);
-  if (call.message.writes && !job.worker.routes().has_older)
+  if (call.message.writes && !job.worker.routes().has_older && !job.router.upstreams().retries_writes())
     call.preface = encode({"CLUSTER", "ROUTER", "RECEIPT", receipt});
   for (;;) {
     const Instant sent = job.router.upstreams().now();

@@ -51,6 +51,7 @@ std::optional<Call> call_of_transaction(Job& job) {
     ++call.message.commands;
   }
   call.message.request = request.view();
+  call.message.kept = call.message.writes;
   return call;
 }
 

@@ -124,7 +124,7 @@ Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<
   if (target.reach != Reach::kSlot && c.has_outstanding()) return Way::kLater;
   if (const std::optional<Way> way = choose_replica(c, spec, args, target)) return *way;
   if (!leaves(c, spec, args, target)) return Way::kHere;
-  if (procedure_of(spec, args, target.reach) == nullptr) return enter_lane(c);
+  if (procedure_of(spec, args, target.reach) == nullptr) return enter_lane(c, spec, target.slot);
   return c.has_outstanding() ? Way::kLater : Way::kAway;
 }
 
@@ -223,13 +223,15 @@ std::optional<Forwarder::Way> Router::choose_replica(Connection& c, const Comman
   const cluster::NodeView* replica = replica_reads_.replica_for(c, *target.slot);
   if (replica != nullptr && replica != &worker_.view().self()) {
     chosen_replica_ = &replica_reads_.upstream_to(c, *replica);
-    return enter_lane(c);
+    return enter_lane(c, spec, target.slot);
   }
   target = {.slot = target.slot};
   return Way::kHere;
 }
 
-Forwarder::Way Router::enter_lane(Connection& c) {
+Forwarder::Way Router::enter_lane(Connection& c, const CommandSpec& spec, std::optional<Slot> slot) {
+  if (slot && !c.routed.read_slots.empty() && !spec.has(commands::kReadonly) && !lanes_.may_follow_reads(c, *slot))
+    return Way::kLater;
   // What went to another worker by other routes may come back to be sent elsewhere, and comes first.
   if (c.has_outstanding() && (lanes_.full() || c.routes_version != worker_.routes_version())) return Way::kLater;
   c.routes_version = worker_.routes_version();
@@ -241,7 +243,7 @@ Forwarder::Way Router::enter_lane(Connection& c) {
 Forwarder::Way Router::take_plain(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                                   Slot slot) {
   if (worker_.routes().served.contains(slot) && !lanes_.hold(c, slot)) return Way::kHere;
-  const Way way = enter_lane(c);
+  const Way way = enter_lane(c, spec, slot);
   if (way == Way::kAway) lanes_.take(c, c.reserve_reply(), spec, args, slot);
   return way;
 }
@@ -378,7 +380,8 @@ void Router::flush() {
 
 void Router::step() {
   const cluster::View& view = worker_.view();
-  if (upstreams_.now() < next_tick_ && view.version == seen_view_) return;
+  const bool inquiry_ended = upstreams_.inquiries().take_ended();
+  if (upstreams_.now() < next_tick_ && view.version == seen_view_ && !inquiry_ended) return;
   next_tick_ = upstreams_.now() + kTick;
   seen_view_ = view.version;
   upstreams_.check();

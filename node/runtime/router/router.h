@@ -3,8 +3,7 @@
 // or it becomes a job (job.h).
 //
 // Replies come in the order sent. A command that was not executed waits up to router-max-wait for a node that serves
-// it. A write that was sent and whose reply was lost with the connection is answered UNCERTAIN. A read is sent again,
-// and may then see a later write of the same pipeline that was answered UNCERTAIN.
+// it. The outcome of a write whose reply was lost with the connection is inquired (inquiries.h). A read is sent again.
 //
 // Rights are those that the client has at this node when its command leaves or runs. What checks rights while it runs
 // takes them along (proxy_exec.h).
@@ -63,7 +62,7 @@ class Router final : public Forwarder {
   void rights_changed(const Connection& c) override;
   void send_away(uint64_t client) override;
   void flush() override;
-  bool active() const override { return !lanes_.empty() || jobs_.has_sleepers(); }
+  bool active() const override { return !lanes_.empty() || jobs_.has_sleepers() || !upstreams_.inquiries().empty(); }
   void step() override;
 
   // ---- for procedures ----
@@ -92,7 +91,7 @@ class Router final : public Forwarder {
               const Target& target) const;
   std::optional<Way> choose_replica(Connection& c, const commands::CommandSpec& spec,
                                     std::span<const std::string_view> args, Target& target);
-  Way enter_lane(Connection& c);
+  Way enter_lane(Connection& c, const commands::CommandSpec& spec, std::optional<Slot> slot);
   void copy_if_due(const cluster::View& view);
   void forward(Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
                std::span<const std::string_view> args, const Target& target);

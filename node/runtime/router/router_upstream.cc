@@ -41,7 +41,7 @@ Upstream::~Upstream() {
 bool Upstream::ready(const cluster::NodeView& node) {
   if (state_ != State::kClosed) return true;
   const Instant now = pool_.now();
-  if (now < not_before_) return false;
+  if (now < not_before_ || is_inquired()) return false;
   not_before_ = now + kRetryPause;
   const bool is_self = node.id == worker_.view().self().id;
   if (!(is_self ? connect_to_self() : connect_to(node))) return false;
@@ -95,6 +95,30 @@ void Upstream::greet(const cluster::NodeView& node, bool is_self) {
   say(Greeting::kId, {"CLUSTER", "MYID"});
   if (kind_.db != Database()) say(Greeting::kRequired, {"SELECT", std::to_string(kind_.db.value)});
   if (kind_.purpose == Purpose::kReplicaReads) say(Greeting::kRequired, {"READONLY"});
+  numbering_ = Numbering::kNotAsked;
+  if (wants_numbers()) say(Greeting::kNumber, {"CLUSTER", "ROUTER", "NUMBER"});
+}
+
+bool Upstream::wants_numbers() const {
+  return kind_.purpose == Purpose::kCommands && !listener_ && pool_.retries_writes();
+}
+
+bool Upstream::is_inquired() const {
+  return inquiry_ != 0 && pool_.inquiries().is_open(inquiry_);
+}
+
+void Upstream::take_session(std::string_view reply) {
+  resp::Elements parts(reply);
+  if (!reply.starts_with("*3\r\n")) {
+    numbering_ = reply.starts_with('-') && !reply.starts_with("-LOADING") && !reply.starts_with("-BUSY")
+                     ? Numbering::kRefused
+                     : Numbering::kAtReplica;
+    return;
+  }
+  numbering_ = Numbering::kOn;
+  session_ = {.lineage = resp::integer_of(parts.next()), 
+              .number = resp::integer_of(parts.next()),
+              .shard = NodeId::parse(resp::text_of(parts.next())).value_or(NodeId())};
 }
 
 // Ahead of the message, and not after a NOSCRIPT, so that later commands of a pipeline do not overtake it. Returns the
@@ -120,12 +144,15 @@ void Upstream::send(const Message& message, bool asking, Instant deadline, Sende
   const bool names_scripts = !message.scripts.empty();
   const size_t loads = names_scripts ? give_scripts(message) : 0;
   const size_t replies_before = loads + message.write_to(out_, asking);
-  under_way_.push_back({&sender, ticket, sent_ + out_.size(), deadline, replies_before, names_scripts});
+  requests_ += replies_before + 1;
+  under_way_.push_back(
+      {&sender, ticket, sent_ + out_.size(), deadline, replies_before, names_scripts, message.kept ? requests_ : 0});
   flush_later();
 }
 
 void Upstream::tell(std::string_view request) {
   out_.append(request);
+  ++requests_;
   if (!listener_) under_way_.emplace_back();
   flush_later();
 }
@@ -232,6 +259,16 @@ void Upstream::read() {
 
 void Upstream::end_if_plain() {
   if (state_ == State::kClosed || stream_.is_tls() || node_ == worker_.view().self().id) return;
+  end_when_idle();
+}
+
+// A session ends with its node's time as a primary.
+void Upstream::end_if_misnumbered(const cluster::NodeView* node) {
+  if (state_ != State::kOpen || !greeting_steps_.empty() || node == nullptr || numbering_ == Numbering::kRefused) return;
+  if ((numbering_ == Numbering::kOn) != (wants_numbers() && node->is_primary())) end_when_idle();
+}
+
+void Upstream::end_when_idle() {
   ends_when_idle_ = true;
   if (idle() && out_.empty()) lose(Millis(0));
 }
@@ -285,7 +322,9 @@ void Upstream::take_greeting(std::string_view reply) {
   greeting_steps_.pop_front();
   const std::string_view text = resp::text_of(reply);
   if (step == Greeting::kHello) remote_client_ = client_id_in(reply);
-  if (step == Greeting::kMark) {
+  if (step == Greeting::kNumber) {
+    take_session(reply);
+  } else if (step == Greeting::kMark) {
     marked_ = text == node_.view();
   } else if (step == Greeting::kId && reply.starts_with("-NOPERM")) {
     if (!marked_)
@@ -319,10 +358,10 @@ void Upstream::check(Instant now, const cluster::NodeView* node) {
   if (waits_since_ != 0) read();
   if (state_ == State::kClosed) return;
   if (under_way_.empty()) return;
-  if (suspected && now >= under_way_.front().deadline) lose(kRetryPause);
+  if (suspected && now >= under_way_.front().deadline) lose(kRetryPause, false);
 }
 
-void Upstream::lose(Millis pause) {
+void Upstream::lose(Millis pause, bool inquires) {
   worker_.poller().remove(stream_.fd());
   stream_.close();
   stream_ = net::Stream();
@@ -343,10 +382,15 @@ void Upstream::lose(Millis pause) {
   first_error_.clear();
   remote_client_ = 0;
   const uint64_t sent = std::exchange(sent_, 0);
-  for (UnderWay& u : std::exchange(under_way_, {})) {
+  requests_ = 0;
+  const bool numbered = std::exchange(numbering_, Numbering::kNotAsked) == Numbering::kOn && inquires;
+  std::vector<Inquiries::Lost> lost;
+  for (const UnderWay& u : std::exchange(under_way_, {})) {
     // A request of which the last byte never left cannot have been executed.
-    if (u.sender != nullptr) u.sender->lost(u.ticket, u.end <= sent);
+    const bool left = u.end <= sent;
+    if (u.sender != nullptr) lost.push_back({u.sender, u.ticket, left, numbered && left ? u.kept_number : 0});
   }
+  if (const uint64_t inquiry = pool_.inquiries().take(node_, session_, std::move(lost))) inquiry_ = inquiry;
 }
 
 }  // namespace guccho::runtime

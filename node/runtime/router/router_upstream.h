@@ -35,6 +35,13 @@ struct UpstreamKind {
   friend auto operator<=>(const UpstreamKind&, const UpstreamKind&) = default;
 };
 
+// The names under which a node keeps the outcomes of a link's writes (outcomes/outcomes.h).
+struct LinkSession {
+  int64_t lineage = 0;
+  int64_t number = 0;
+  NodeId shard;
+};
+
 // Who sent a message, under a ticket of its own choice.
 class Sender {
  public:
@@ -42,6 +49,8 @@ class Sender {
   virtual void replied(uint64_t ticket, std::string_view reply, std::string_view first_error, const Upstream& from) = 0;
   // The connection broke before the reply. `sent`: it may have been executed.
   virtual void lost(uint64_t ticket, bool sent) = 0;
+  // The connection broke, and an inquiry has shown that the message has no effect.
+  virtual void undone(uint64_t ticket) { lost(ticket, false); }
 };
 
 class Upstream final : public EventHandler {
@@ -53,7 +62,7 @@ class Upstream final : public EventHandler {
   const NodeId& node() const { return node_; }
   uint32_t number() const { return number_; }
   UpstreamKind kind() const { return kind_; }
-  bool idle() const { return under_way_.empty(); }
+  bool idle() const { return under_way_.empty() && !is_inquired(); }
   bool is_closed() const { return state_ == State::kClosed; }
   // Changes when the socket is lost, and with it all that the node knew of this connection.
   uint64_t generation() const { return generation_; }
@@ -68,7 +77,8 @@ class Upstream final : public EventHandler {
   // The same, once the requests that it was given have left.
   void hang_up_when_sent();
 
-  // Connects if necessary; false: not now, the last attempt failed a moment ago.
+  // Connects if necessary; false: not now. The last attempt failed a moment ago, or the outcomes of the last socket
+  // are not known yet.
   bool ready(const cluster::NodeView& node);
   // ready() was true. The bytes leave with flush(). `deadline`: until when a suspected node may take.
   void send(const Message& message, bool asking, Instant deadline, Sender& sender, uint64_t ticket);
@@ -84,13 +94,16 @@ class Upstream final : public EventHandler {
 
   // Links must use TLS now: a plain one is closed as soon as no command waits for a reply on it.
   void end_if_plain();
+  // Likewise when it is numbered and should not be, or the reverse.
+  void end_if_misnumbered(const cluster::NodeView* node);
   bool listens() const { return static_cast<bool>(listener_); }
 
   void on_events(uint32_t events) override;
 
  private:
   enum class State : uint8_t { kClosed, kConnecting, kOpen };
-  enum class Greeting : uint8_t { kRequired, kHello, kMark, kId };
+  enum class Greeting : uint8_t { kRequired, kHello, kMark, kId, kNumber };
+  enum class Numbering : uint8_t { kNotAsked, kAtReplica, kRefused, kOn };
   struct UnderWay {
     Sender* sender = nullptr;
     uint64_t ticket = 0;
@@ -98,6 +111,7 @@ class Upstream final : public EventHandler {
     Instant deadline = Instant::max();
     size_t replies_before = 0;
     bool names_scripts = false;
+    uint64_t kept_number = 0;  // of its last request; 0: its outcome is not kept
   };
 
   bool connect_to_self();
@@ -111,7 +125,12 @@ class Upstream final : public EventHandler {
   void take_reply(std::string_view reply);
   void greet(const cluster::NodeView& node, bool is_self);
   void take_greeting(std::string_view reply);
-  void lose(Millis pause);
+  void take_session(std::string_view reply);
+  bool wants_numbers() const;
+  bool is_inquired() const;
+  void end_when_idle();
+  // `inquires`: false when the senders have waited long enough.
+  void lose(Millis pause, bool inquires = true);
   void watch(bool writes);
   void update_interest();
   bool find_room();
@@ -143,6 +162,10 @@ class Upstream final : public EventHandler {
   std::string refusal_;
   bool marked_ = false;
   uint64_t remote_client_ = 0;
+  Numbering numbering_ = Numbering::kNotAsked;
+  LinkSession session_;
+  uint64_t requests_ = 0;  // behind the greeting
+  uint64_t inquiry_ = 0;   // about the last socket
   std::set<scripting::Sha1> given_scripts_;
   uint64_t scripts_generation_ = 0;  // of this node's cache, when they were given
   resp::Buffer out_;

@@ -50,6 +50,10 @@ void Upstreams::give_back(Upstream& upstream, bool reusable) {
   dead_.push_back(&upstream);
 }
 
+bool Upstreams::retries_writes() const {
+  return worker_.config().router_retry_writes && worker_.routes().keeps_outcomes;
+}
+
 Instant Upstreams::now() {
   if (!now_) now_ = monotonic_now();
   return *now_;
@@ -87,6 +91,9 @@ void Upstreams::check() {
   for (const auto& [upstream, owned] : all_) upstreams.push_back(upstream);
   for (Upstream* upstream : upstreams) upstream->check(now(), view.find(upstream->node()));
   if (config::live_of(worker_.config()).links_tls) end_plain_links();
+  for (const auto& [key, upstream] : shared_) upstream->end_if_misnumbered(view.find(upstream->node()));
+  for (Upstream* upstream : idle_) upstream->end_if_misnumbered(view.find(upstream->node()));
+  inquiries_.step();
   const auto drop_if_forgotten = [&](Upstream* upstream) {
     if (view.find(upstream->node()) != nullptr) return false;
     dead_.push_back(upstream);

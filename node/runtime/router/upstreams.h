@@ -8,6 +8,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "node/runtime/router/inquiries.h"
 #include "node/runtime/router/router_upstream.h"
 
 namespace guccho::runtime {
@@ -43,6 +44,11 @@ class Upstreams {
   // See Upstream::number().
   const NodeId& node_of(uint32_t number) const { return nodes_[number]; }
 
+  // Whether nodes keep the outcomes of writes, so that these can be sent again.
+  bool retries_writes() const;
+  Inquiries& inquiries() { return inquiries_; }
+  const Inquiries& inquiries() const { return inquiries_; }
+
   // Read once in a turn.
   Instant now();
   void flush_later(Upstream& upstream) { dirty_.push_back(&upstream); }
@@ -60,6 +66,7 @@ class Upstreams {
   void give_back(Upstream& upstream, bool reusable);
 
   Worker& worker_;
+  Inquiries inquiries_{worker_, *this};
   std::optional<Instant> now_;
   std::vector<NodeId> nodes_;
   std::unordered_map<Upstream*, std::unique_ptr<Upstream>> all_;

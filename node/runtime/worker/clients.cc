@@ -253,6 +253,15 @@ void Clients::count_blocked() {
 
 // ---- the end ----
 
+// Commands that it has handed to other workers may still run.
+void Clients::end_session(const Connection& c) {
+  const bool unsettled = c.has_outstanding() && c.blocked_at != worker_.index();
+  node_.outcomes.with([&](auto& state) {
+    state.links.erase(c.numbering.session);
+    state.kept.close_session(c.numbering.session, unsettled ? c.numbering.next : 0);
+  });
+}
+
 void Clients::reap() {
   for (const uint64_t id : dead_) {
     const auto it = connections_.find(id);
@@ -262,6 +271,7 @@ void Clients::reap() {
     if (it->second->tracking) worker_.tracker().leave(*it->second);
     leave_blocked(*it->second);
     it->second->resume_deferred();
+    if (it->second->numbering.session != 0) end_session(*it->second);
     node_.command_logs.client_closed(id, it->second->address, it->second->name);
     count_memory(*it->second);
     if (it->second->internal) {

@@ -71,6 +71,7 @@ class Clients {
   bool finish();
 
  private:
+  void end_session(const Connection& c);
   bool over_output_limit(Connection& c) const;
   uint64_t memory_of_all_clients() const;
   void leave_blocked(const Connection& c);

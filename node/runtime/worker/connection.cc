@@ -82,6 +82,8 @@ void Connection::read_long_requests() {
 
 void Connection::consume_request(size_t bytes, size_t arguments) {
   query_.consume(bytes);
+  numbering.keeps_read = arguments == 0;
+  numbering.next += arguments != 0 ? 1 : 0;
   sends_long_values_ = bytes >= kLongRequest && bytes <= kLongRead && bytes >= arguments * kLongArgument;
 }
 
@@ -180,7 +182,10 @@ void Connection::dispatch_all(Ahead& ahead) {
       close_after_reply = true;
       break;
     }
-    if (skips) continue;
+    if (skips) {
+      ++numbering.next;
+      continue;
+    }
     if (std::exchange(admitted_, 0) != 0) admitted_command_ = commands + 1;
     if (!large_request_) request_room_.release();
     const size_t consumed = parser_.consumed();

@@ -130,6 +130,7 @@ class Connection final : public EventHandler, public commands::Session {
   // The same from another worker, whose batch is not read again.
   void take_reply(uint64_t sequence, std::string_view bytes);
   bool has_outstanding() const { return !pending_.empty(); }
+  size_t outstanding() const { return pending_.size(); }
   // The place that reserve_reply() would reserve now.
   uint64_t next_sequence() const { return pending_.next(); }
   // Bytes outside of the reply order (MONITOR lines).
@@ -167,6 +168,8 @@ class Connection final : public EventHandler, public commands::Session {
   void stop_waiting();
   // The node stops: the commands that have arrived are the last ones.
   void stop_reading();
+  // Its router has given it up: no further command runs, and it ends when those that were taken have.
+  void abandon();
   // A command runs, or a reply has not left yet.
   bool owes_replies() const;
   // The command that Hold::kPaused keeps back is a blocking one.
@@ -222,14 +225,35 @@ class Connection final : public EventHandler, public commands::Session {
     int64_t position = 0;        // of the replication log, which the waiting bytes need
     bool waiting_wrote = false;  // they may answer a write
     bool wrote = false;          // the rest may
+    bool waiting_shows_data = false;  // of this node
   };
   Durability durability;
+  // The command that is dispatched now reads or writes this node's data.
+  void note_use_of_data() { data_used_until_ = pending_.next() + 1; }
+  // Whether output that was not judged yet, or is still to come, may tell of this node's data.
+  bool shows_data() const { return data_used_until_ != 0; }
+  // All output so far is judged.
+  void end_use_of_data() {
+    const bool answered = pending_.empty() || pending_.first() >= data_used_until_;
+    if (answered && hold_ != Hold::kDeferred && hold_ != Hold::kExclusive) data_used_until_ = 0;
+  }
+
+  // Of a router's link whose replies to writes are kept (outcomes/outcomes.h).
+  struct Numbering {
+    uint64_t session = 0;     // 0: none
+    uint64_t next = 1;        // the request that is dispatched now
+    uint64_t kept = 0;        // for Caller::kept_number
+    bool keeps_read = false;  // an empty request came before it
+  };
+  Numbering numbering;
   size_t ready_bytes() const { return out_.size(); }
 
   // Bookkeeping of the router.
   struct Routed {
     std::vector<uint32_t> wrote_at;  // for WAIT: Upstream::number() of the nodes
+    std::vector<uint16_t> read_slots;  // of its last reads in lanes (Lanes::may_follow_reads)
     uint32_t in_lanes = 0;           // commands
+    uint32_t reads_to_keep = 0;
     bool read_replica = false;       // since it last had nothing outstanding
     bool wrote_here = false;
     bool lost_writes = false;  // the last WAIT found one of those nodes replaced
@@ -291,6 +315,7 @@ class Connection final : public EventHandler, public commands::Session {
   resp::CommandParser parser_;
   ReplyOrder pending_;
   std::unique_ptr<resp::Buffer> unsent_;  // replies of commands while replies are off, to be forgotten
+  uint64_t data_used_until_ = 0;  // the places in the reply order before this one may show data; 0: none
   Hold hold_ = Hold::kNone;
   uint32_t interest_ = 0;
   bool closing_ = false;

@@ -39,6 +39,15 @@ void Connection::stop_reading() {
   end_input();
 }
 
+void Connection::abandon() {
+  if (closing_) return;
+  close_after_reply = true;
+  end_output();
+  if (processing_) return;
+  stop_waiting();
+  home_.output().schedule(*this);
+}
+
 bool Connection::owes_replies() const {
   return !closing_ && (!pending_.empty() || !out_.empty() || hold_ == Hold::kExclusive);
 }

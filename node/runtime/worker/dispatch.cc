@@ -65,6 +65,10 @@ bool is_closed_to(const Connection& c, const CommandSpec& spec) {
   return c.kind == commands::SessionKind::kPubsub && c.resp == resp::Version::kResp2 && !allowed_to_subscribers(spec);
 }
 
+uint64_t number_to_keep(const Connection& c, uint32_t flags) {
+  return c.numbering.session != 0 && (has_effect(flags) || c.numbering.keeps_read) ? c.numbering.next : 0;
+}
+
 // The first word of an HTTP request or header: a browser was made to attack us, and its body may hold commands.
 bool is_http(std::string_view word) {
   return commands::equals_ignore_case("post", word) || commands::equals_ignore_case("host:", word);
@@ -93,12 +97,23 @@ Dispatcher::Check Dispatcher::refused(Connection& c, const CommandSpec* spec, st
 
 void Dispatcher::look_at_files() {
   const WorkerHost::FileTrouble trouble = node_.host.file_trouble(worker_.config());
+  // A stalled shard takes so many bytes of writes, and then lets writers wait.
+  constexpr int64_t kMostUnacknowledged = int64_t{32} << 20;
+  bool members_lag = false;
+  roster_refusal_.clear();
+  if (node_.member_gate.is_active()) [[unlikely]] {
+    const int64_t released = node_.member_gate.released();
+    members_lag = node_.log.head() - kMostUnacknowledged > released;
+    if (released < 0 && !worker_.routes().keeps_outcomes) {
+      roster_refusal_ = "NOREPLICAS No write can be acknowledged: " + cluster::obstacle_to_rosters(worker_.view());
+    }
+  }
   if (!trouble.refuses_writes) {
     disk_refusal_.clear();
   } else if (disk_refusal_.empty()) {
     disk_refusal_ = node_.host.file_refusal();
   }
-  const bool congested = trouble.congested && worker_.routes().is_primary;
+  const bool congested = (trouble.congested || members_lag) && worker_.routes().is_primary;
   if (std::exchange(aof_congested_, congested) && !congested) worker_.held().release_paused();
 }
 
@@ -116,6 +131,7 @@ std::string_view Dispatcher::node_refusal(uint32_t flags) {
     memory_wait_ = memory == Eviction::Memory::kWait;
   }
   if ((flags & commands::kWrite) != 0 && worker_.routes().is_primary && !disk_refusal_.empty()) return disk_refusal_;
+  if ((flags & commands::kWrite) != 0 && !roster_refusal_.empty()) return roster_refusal_;
   if ((flags & commands::kWrite) != 0 && worker_.routes().is_primary && node_.lacks_replicas(worker_.config())) {
     return "NOREPLICAS Not enough good replicas to write.";
   }
@@ -165,6 +181,8 @@ commands::Caller Dispatcher::caller_of(const Connection& c) const {
           .db = c.db,
           .any_keys = takes_any_keys(c),
           .receipt = c.receipt,
+          .kept_session = c.numbering.session,
+          .kept_number = c.numbering.kept,
           .tracked = c.tracking && c.tracking->remembers(),
           .in_exec = false,
           .may_block = c.intake_run == 0,
@@ -188,7 +206,8 @@ bool Dispatcher::is_plain(const Connection& c, const Ahead::Command& known_befor
       !worker_.eviction().has_room())
     return false;
   if (memory_pressure() >= Pressure::kHold) return false;
-  const bool checks_writes = worker_.config().min_replicas_to_write != 0 || aof_congested_ || !disk_refusal_.empty();
+  const bool checks_writes = worker_.config().min_replicas_to_write != 0 || aof_congested_ || !disk_refusal_.empty() ||
+                             !roster_refusal_.empty();
   if (checks_writes && has_effect(spec->flags)) return false;
   return !node_.loading() && !node_.fence.is_up() && !node_.channels.has_monitors() &&
          !node_.pauses.holds(worker_.now(), spec->has(commands::kWrite));
@@ -220,7 +239,10 @@ Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string
                                 .listener = c.listener,
                                 .worker = worker_.index(),
                                 .db = c.db,
-                                .any_keys = takes_any_keys(c)};
+                                .any_keys = takes_any_keys(c),
+                                .kept_session = c.numbering.session,
+                                .kept_number = number_to_keep(c, spec.flags)};
+  c.note_use_of_data();
   if (has_effect(spec.flags)) c.wrote = c.durability.wrote = true;
   if (!known_before.here) {
     worker_.tasks().hand_over(node_.workers.owner_of(slot), c,
@@ -459,7 +481,10 @@ Dispatched Dispatcher::run_dispatched(Connection& c, const Dispatch& d) {
   c.last_command = &spec;
   ++c.commands;
   if (c.router) worker_.stats().router_commands.add();
+  c.numbering.kept = number_to_keep(c, d.flags);
   if (!d.plan.forward && !d.queueing) {
+    if (spec.where == Where::kOwner || d.runs_queue || spec.has(commands::kWrite) || spec.has(commands::kReadonly))
+      c.note_use_of_data();
     // CLUSTER IMPORTSLOTS deletes keys.
     c.wrote |= c.router ? has_effect(d.flags) && !spec.has(commands::kPubsub) && worker_.routes().is_primary
                         : has_effect(d.flags) || spec.has(commands::kAdmin);

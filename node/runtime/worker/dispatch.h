@@ -36,7 +36,7 @@ class Dispatcher {
   void look_at_files();
   // The error for writes while the files fail; else empty.
   const std::string& disk_refusal() const { return disk_refusal_; }
-  // The AOF is so far behind that writes wait.
+  // The AOF, or a member of the shard, is so far behind that writes wait.
   bool is_aof_congested() const { return aof_congested_; }
 
  private:
@@ -70,6 +70,7 @@ class Dispatcher {
   Worker& worker_;
   NodeState& node_;
   std::string disk_refusal_;
+  std::string roster_refusal_;
   bool aof_congested_ = false;
   bool memory_wait_ = false;  // node_refusal(): the command must wait until keys are evicted
 };

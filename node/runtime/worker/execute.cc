@@ -105,6 +105,8 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
     return false;
   }
   if (context.dirty() && !context.rewritten()) replicate(args);
+  if (caller.kept_number != 0 && !caller.in_exec)
+    keep_outcome(caller, context.deferred() ? std::nullopt : std::optional(out.view().substr(mark)));
   if (caller.tracked && spec.has(commands::kReadonly)) [[unlikely]]
     worker_.tracker().remember_keys(spec, args, caller);
   metrics::CommandStats& command_stats = worker_.stats().commands[spec.id];
@@ -138,6 +140,13 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
     worker_.clock().command_start = nanos_now();
   }
   return !context.deferred();
+}
+
+// During a pause only reads run, and the log must stand still.
+void Executor::keep_outcome(const commands::Caller& caller, std::optional<std::string_view> reply) {
+  LogBatch& log = worker_.log_batch();
+  if (!worker_.routes().is_primary || (log.empty() && node_.pauses.holds(worker_.now(), true))) return;
+  log.outcomes().add({.session = caller.kept_session, .number = caller.kept_number}, reply);
 }
 
 std::string_view Executor::apply(dataset::Source source, const commands::CommandSpec& spec,

@@ -1,6 +1,7 @@
 // Runs commands' handlers on a worker, and carries out their effects.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -26,6 +27,8 @@ class Executor final : public commands::EffectSink {
   bool execute(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                const commands::Caller& caller, commands::Session* session, resp::Buffer& out,
                uint64_t* missing_room = nullptr);
+  // For a caller with a kept_number, after its command has run. Nothing: the reply comes later.
+  void keep_outcome(const commands::Caller& caller, std::optional<std::string_view> reply);
   // As dataset::Worker::apply().
   std::string_view apply(dataset::Source source, const commands::CommandSpec& spec,
                          std::span<const std::string_view> args, dataset::Place place);

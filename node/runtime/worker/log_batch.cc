@@ -71,7 +71,22 @@ void LogBatch::empty_unit() {
   db_ = Database();
 }
 
+std::string_view LogBatch::record_of_outcomes(uint64_t lineage) {
+  record_.clear();
+  outcomes::print_batch(record_, {.lineage = lineage, .covered_bytes = finished().size(), .entries = outcomes_.bytes()});
+  const std::string_view request[] = {"PING", record_};
+  record_request_.clear();
+  resp::append_request(record_request_, request);
+  return record_request_.view();
+}
+
 void LogBatch::consume_finished() {
+  if (!outcomes_.empty()) {
+    outcomes_.clear();
+    record_request_.clear();
+    record_request_.shrink(outcomes::kLongestReply);
+    if (record_.capacity() > outcomes::kLongestReply) std::string().swap(record_);
+  }
   bytes_.consume(finished().size());
   bytes_.shrink(most_spare_bytes());
   unit_begin_ = 0;

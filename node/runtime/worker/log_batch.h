@@ -5,8 +5,10 @@
 #pragma once
 
 #include <span>
+#include <string>
 #include <string_view>
 
+#include "node/outcomes/record.h"
 #include "node/resp/buffer.h"
 #include "node/slots/slots.h"
 
@@ -24,8 +26,13 @@ class LogBatch {
   // Forgets what the open unit has so far.
   void empty_unit();
 
+  // The replies to forwarded writes that are finished. They go into the log in front of the writes.
+  outcomes::Entries& outcomes() { return outcomes_; }
+  // Their record as a request. Valid until the next call.
+  std::string_view record_of_outcomes(uint64_t lineage);
+
   size_t size() const { return bytes_.size(); }
-  bool empty() const { return bytes_.empty(); }
+  bool empty() const { return bytes_.empty() && outcomes_.empty(); }
   // All but the open unit.
   std::string_view finished() const { return bytes_.view().substr(0, depth_ == 0 ? size() : unit_begin_); }
   void consume_finished();
@@ -37,6 +44,9 @@ class LogBatch {
   void add_alone(Database db, std::span<const std::string_view> request);
 
   resp::Buffer bytes_;
+  outcomes::Entries outcomes_;
+  std::string record_;
+  resp::Buffer record_request_;
   Database db_;
   size_t depth_ = 0;
   size_t unit_begin_ = 0;

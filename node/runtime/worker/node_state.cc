@@ -37,6 +37,32 @@ std::shared_ptr<const cluster::View> NodeState::view() const {
   return newest && newest->lone && workers.key_count() != 0 ? routes.current().first->view : newest;
 }
 
+void NodeState::take_role(const cluster::View& view, const routing::RouteTable& fresh) {
+  if (member_gate.set_rule(view.member_rule, log.head())) workers.wake_all();
+  uint64_t digest = 0;
+  for (const SlotSet* slots : {&fresh.owned, &fresh.arriving}) {
+    for (const SlotRange& range : slots->ranges()) {
+      digest = (digest ^ (uint64_t{range.first.value} << 16 | range.last.value)) * 0x100000001b3 + 1;
+    }
+    ++digest;
+  }
+  outcomes.with([&](auto& state) {
+    fresh.is_primary ? state.kept.lead(view.self().config_epoch.value, digest) : state.kept.follow();
+  });
+}
+
+// Replicas confirm the keys of slots that arrive, and so have this summary before the slots are ours. With an older one,
+// they could take the slots for unchanged after these have left again.
+void NodeState::log_summary() {
+  if (!log.active() || pauses.is_for_failover(wall_now())) return;
+  const std::string summary =
+      outcomes.with([](auto& state) { return state.kept.is_summary_due() ? state.kept.take_summary() : ""; });
+  if (summary.empty()) return;
+  const std::string_view request[] = {"PING", summary};
+  workers.at(0).log_batch().add(Database(), request);
+  workers.at(0).append_finished_units();
+}
+
 void NodeState::notice_absence() {
   const std::optional<cluster::WasAbsent> absence = fence.overdue(monotonic_now());
   // Peers suspect a node after the whole timeout. Half of it is far from that, and far above a busy turn.

@@ -13,6 +13,8 @@
 #include "node/net/tls.h"
 #include "node/oplog/replication_log.h"
 #include "node/replication/dialect.h"
+#include "node/replication/member_gate.h"
+#include "node/replication/shared_outcomes.h"
 #include "node/runtime/exclusive.h"
 #include "node/runtime/huge_pages.h"
 #include "node/runtime/memory_keeper.h"
@@ -51,7 +53,8 @@ class NodeState {
 
   // Whether min-replicas-to-write refuses writes.
   bool lacks_replicas(const config::Config& config) const {
-    return config.counts_good_replicas() && host.good_replicas() < config.min_replicas_to_write;
+    if (!config.counts_good_replicas()) return false;
+    return (member_gate.is_active() ? member_gate.members() : host.good_replicas()) < config.min_replicas_to_write;
   }
   // Whether some writes wait: for a pause, or for a move of slots from this node.
   bool holds_writes(UnixMillis now) const {
@@ -59,6 +62,10 @@ class NodeState {
   }
   // Whether keys may expire or be evicted now.
   bool may_drop_keys(UnixMillis now) const { return !pauses.holds(now, true) && !intake.is_marked(); }
+  // Before the routes are published: the view's rule for replies, and its role for the outcomes of forwarded writes.
+  void take_role(const cluster::View& view, const routing::RouteTable& fresh);
+  // Inside the exclusive section, after the slots have changed.
+  void log_summary();
   // Raises the fence if the control thread is so late that peers may suspect this node.
   void notice_absence();
   // Whether some script was seen to touch keys of several workers: only then are scripts looked up before they run.
@@ -81,6 +88,8 @@ class NodeState {
   Channels channels{*this};
   oplog::ReplicationLog log;
   replication::LogDialect log_dialect;
+  replication::MemberGate member_gate;
+  replication::SharedOutcomes outcomes;
   scripting::ScriptCache scripts;
   scripting::Catalog functions;
   scripting::BusyScripts busy_scripts;

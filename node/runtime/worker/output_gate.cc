@@ -9,7 +9,8 @@
 
 namespace guccho::runtime {
 
-OutputGate::OutputGate(Worker& worker, NodeState& node) : worker_(worker), node_(node), aof_(node.host.aof_gate()) {}
+OutputGate::OutputGate(Worker& worker, NodeState& node)
+    : worker_(worker), node_(node), aof_(node.host.aof_gate()), members_(node.member_gate) {}
 
 // A connection's output waits for one turn while other workers are about to add to it. That most often saves one of two
 // sends. A longer wait only adds latency.
@@ -18,7 +19,7 @@ void OutputGate::flush() {
   if (node_.fence.is_up()) return withhold();
   const bool counting = client_memory_limit(worker_.config()) != 0;
   const bool away = node_.shutdown.sends_clients_away();
-  schedule_aof_waiters();
+  schedule_waiters();
   // A flush only writes, and schedules nothing.
   later_.clear();
   for (Connection* c : flush_list_) {
@@ -48,13 +49,13 @@ void OutputGate::flush() {
     if (counting) worker_.clients().count_memory(*c);
   }
   flush_list_.swap(later_);
-  if (aof_waiters_.empty()) return;
-  wants_aof_news_.store(true);
-  if (aof_.version() != aof_version_) aof_advanced();
+  if (waiters_.empty()) return;
+  wants_news_.store(true);
+  if (aof_.version() != aof_version_ || members_.released() != released_) copies_advanced();
 }
 
 bool OutputGate::is_open_for(Connection& c) {
-  if (aof_.is_active() || c.durability.waiting != 0 || !worker_.log_batch().empty()) return false;
+  if (waits_for_copies(c) || members_.losses() != losses_ || !worker_.log_batch().empty()) return false;
   if (worker_.mailbox().has_news() || !worker_.tracker().state().changed.empty()) return false;
   if (node_.exclusive.inside() || client_memory_limit(worker_.config()) != 0) return false;
   node_.notice_absence();
@@ -66,7 +67,10 @@ bool OutputGate::is_open_for(Connection& c) {
 void OutputGate::flush_for_exit() {
   if (node_.fence.is_up()) return;
   (void)node_.host.sync_aof();
-  for (const auto& [id, c] : worker_.clients().all()) pass(*c, false, SIZE_MAX);
+  schedule_waiters();
+  for (const auto& [id, c] : worker_.clients().all()) {
+    if (!c->closing()) pass(*c, false, SIZE_MAX);
+  }
 }
 
 // ---- the fence ----
@@ -105,31 +109,57 @@ void OutputGate::end_absence() {
   worker_.held().release_paused();
 }
 
-// ---- the AOF ----
+// ---- the AOF and the members ----
 
-void OutputGate::schedule_aof_waiters() {
+void OutputGate::schedule_waiters() {
   const uint64_t version = aof_.version();
-  if (std::exchange(aof_version_, version) == version) return;
-  for (const uint64_t id : aof_waiters_) {
+  const int64_t released = members_.released();
+  if (members_.losses() != losses_) [[unlikely]]
+    end_doubtful_connections();
+  if (version == aof_version_ && released == released_) return;
+  aof_version_ = version;
+  released_ = released;
+  for (const uint64_t id : waiters_) {
     if (Connection* c = worker_.find_connection(id)) schedule(*c);
   }
-  aof_waiters_.clear();
+  waiters_.clear();
 }
 
-bool OutputGate::pass_with_aof(Connection& c, bool all_logged, size_t most) {
+void OutputGate::end_doubtful_connections() {
+  losses_ = members_.losses();
+  for (const auto& [id, c] : worker_.clients().all()) {
+    if (c->shows_data() || (c->durability.waiting != 0 && c->durability.waiting_shows_data)) c->close_soon();
+  }
+}
+
+persistence::ReplyGate::Verdict OutputGate::judge(const Connection::Durability& d) const {
+  using Verdict = persistence::ReplyGate::Verdict;
+  const Verdict by_files = aof_.judge(d.position, d.waiting_wrote);
+  if (by_files != Verdict::kSend || !d.waiting_shows_data) return by_files;
+  if (d.position > members_.released()) return Verdict::kWait;
+  // A member has left since the write was taken, and min-replicas-to-write does not allow an OK without it.
+  const bool too_few = d.waiting_wrote && members_.is_active() && node_.lacks_replicas(worker_.config());
+  return too_few ? Verdict::kUncertain : Verdict::kSend;
+}
+
+bool OutputGate::pass_with_copies(Connection& c, bool all_logged, size_t most) {
   using Verdict = persistence::ReplyGate::Verdict;
   Connection::Durability& d = c.durability;
   while (d.cleared < c.ready_bytes()) {
     if (d.waiting == 0) {
       d.waiting = c.ready_bytes() - d.cleared;
       d.waiting_wrote = std::exchange(d.wrote, d.wrote && !all_logged);
-      // A replica's reads do not wait for its AOF, since its primary has acknowledged those writes.
-      d.position = d.waiting_wrote || worker_.routes().is_primary ? node_.log.head() : -1;
+      d.waiting_shows_data = c.shows_data();
+      c.end_use_of_data();
+      // A replica's reads do not wait for its AOF, since its primary has acknowledged those writes. Nor do the replies
+      // of other nodes.
+      const bool is_own = worker_.routes().is_primary && (d.waiting_shows_data || !c.router);
+      d.position = d.waiting_wrote || is_own ? node_.log.head() : -1;
     }
-    const Verdict verdict = aof_.judge(d.position, d.waiting_wrote);
+    const Verdict verdict = judge(d);
     if (verdict == Verdict::kUncertain) return false;
     if (verdict == Verdict::kWait) {
-      aof_waiters_.push_back(c.id);
+      waiters_.push_back(c.id);
       break;
     }
     d.cleared += std::exchange(d.waiting, 0);
@@ -137,8 +167,8 @@ bool OutputGate::pass_with_aof(Connection& c, bool all_logged, size_t most) {
   return c.flush(std::min(most, d.cleared));
 }
 
-void OutputGate::aof_advanced() {
-  if (wants_aof_news_.exchange(false)) worker_.wake();
+void OutputGate::copies_advanced() {
+  if (wants_news_.exchange(false)) worker_.wake();
 }
 
 }  // namespace guccho::runtime

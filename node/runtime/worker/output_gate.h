@@ -1,10 +1,12 @@
 // The one gate that replies pass on their way to the sockets. It opens at the end of a turn, when the replication log
-// has the turn's writes. It keeps replies back for two reasons:
+// has the turn's writes. It keeps replies back for three reasons:
 //
 // - The node's fence is up (state/fence.h). If slots are lost when it falls, the replies may tell of lost writes. Their
 //   connections then end without them, since the client cannot know the outcome.
 // - The AOF has not passed their position (persistence/reply_gate.h). Output leaves in stretches, each with its own
 //   position, so a client that never stops sending still gets its earlier replies.
+// - A member of the shard lacks their position (replication/member_gate.h), likewise. If this node loses slots meanwhile,
+//   their connections end. Replies that tell nothing of this node's data do not wait.
 #pragma once
 
 #include <atomic>
@@ -13,6 +15,7 @@
 #include <vector>
 
 #include "node/persistence/reply_gate.h"
+#include "node/replication/member_gate.h"
 #include "node/runtime/worker/connection.h"
 #include "node/slots/slots.h"
 
@@ -47,20 +50,26 @@ class OutputGate {
   void note_fenced() { fenced_ = true; }
   // The fence has fallen.
   void end_absence();
-  // Any thread: the AOF has moved.
-  void aof_advanced();
+  // Any thread: the AOF or a member has moved.
+  void copies_advanced();
 
  private:
   void withhold();
-  void schedule_aof_waiters();
+  void schedule_waiters();
+  void end_doubtful_connections();
   // Sends about `most` bytes. `all_logged`: the replication log has all writes of the connection. False: the connection
   // is to be closed.
   bool pass(Connection& c, bool all_logged, size_t most = Connection::kMostWritten) {
-    if (aof_.is_active() || c.durability.waiting != 0) return pass_with_aof(c, all_logged, most);
+    if (waits_for_copies(c)) return pass_with_copies(c, all_logged, most);
     c.durability = {.wrote = c.durability.wrote && !all_logged};
+    c.end_use_of_data();
     return c.flush(most);
   }
-  bool pass_with_aof(Connection& c, bool all_logged, size_t most);
+  bool waits_for_copies(const Connection& c) const {
+    return aof_.is_active() || members_.is_active() || c.durability.waiting != 0;
+  }
+  bool pass_with_copies(Connection& c, bool all_logged, size_t most);
+  persistence::ReplyGate::Verdict judge(const Connection::Durability& d) const;
 
   Worker& worker_;
   NodeState& node_;
@@ -72,9 +81,13 @@ class OutputGate {
   std::optional<SlotSet> withheld_slots_;  // served when their replies were made
 
   const persistence::ReplyGate& aof_;
-  std::vector<uint64_t> aof_waiters_;  // may repeat
-  uint64_t aof_version_ = 0;           // at the beginning of the last flush()
-  std::atomic<bool> wants_aof_news_{false};
+  const replication::MemberGate& members_;
+  std::vector<uint64_t> waiters_;  // may repeat
+  // At the beginning of the last flush().
+  uint64_t aof_version_ = 0;
+  int64_t released_ = 0;
+  uint64_t losses_ = 0;
+  std::atomic<bool> wants_news_{false};
 };
 
 }  // namespace guccho::runtime

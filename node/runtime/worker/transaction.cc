@@ -289,6 +289,7 @@ void Transactions::execute_exec(const ExecJob& job, commands::Caller caller, com
     show(request, exec);
     return reply.null_array();
   }
+  const size_t mark = out.size();
   caller.in_exec = true;
   caller.may_block = false;
   worker_.log_batch().begin_unit(LogBatch::Wrap::kAlways);
@@ -319,6 +320,7 @@ void Transactions::execute_exec(const ExecJob& job, commands::Caller caller, com
   }
   show(request, exec);
   worker_.log_batch().end_unit();
+  if (caller.kept_number != 0) worker_.executor().keep_outcome(caller, out.view().substr(mark));
   worker_.clock().now = wall_now();  // time stood still for the transaction
 }
 

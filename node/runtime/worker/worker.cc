@@ -283,13 +283,22 @@ void Worker::finish_unit_slowly() {
 }
 
 int64_t Worker::append_log_batch() {
-  const int64_t end = node_.log.append(index_, log_batch_.finished());
+  std::string_view record;
+  if (!log_batch_.outcomes().empty()) {
+    const uint64_t lineage = node_.outcomes.with([this](auto& state) {
+      state.kept.add(log_batch_.outcomes().bytes());
+      return state.kept.lineage();
+    });
+    if (node_.log.active()) record = log_batch_.record_of_outcomes(lineage);
+  }
+  const int64_t end = record.empty() ? node_.log.append(index_, log_batch_.finished())
+                                     : node_.log.append(index_, record, log_batch_.finished());
   log_batch_.consume_finished();
   return end;
 }
 
 void Worker::append_finished_units() {
-  if (log_batch_.finished().empty()) return;
+  if (log_batch_.finished().empty() && log_batch_.outcomes().empty()) return;
   append_log_batch();
   node_.host.log_grew();
 }

@@ -113,6 +113,8 @@ struct FakeHost : ClusterHost, ConfigHost, DiagnosticsHost, DataHost, ClientsHos
   std::vector<store::Keyspace*> keyspaces() const override { return all; }
   std::vector<store::Keyspace*> keyspaces(Database) const override { return all; }
   void swap_databases(Database, Database) override { calls.push_back("swap"); }
+  void number_requests(Context&) override {}
+  void tell_outcomes(Context&) override {}
   bool may_have_taken(uint32_t, Millis) const override { return true; }
   uint64_t keys_in_slot(Slot slot, Database) const override { return keys_in_slot(slot); }
   store::Keyspace& keyspace_of(Slot slot, Database = {}) override { return *all[slot.value % 2]; }

@@ -1,0 +1,3 @@
+guccho_library(guccho_outcomes
+  SOURCES outcomes.cc record.cc
+  DEPS guccho_base)

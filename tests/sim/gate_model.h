@@ -1,0 +1,57 @@
+// A node's part in acknowledged and repeated writes. The rule for replies and the kept outcomes are the node's own
+// classes; this is the runtime around them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+
+#include "node/cluster/events.h"
+#include "node/cluster/view.h"
+#include "node/outcomes/outcomes.h"
+#include "tests/sim/dataset.h"
+
+namespace guccho::sim {
+
+class World;
+class Process;
+
+class GateModel {
+ public:
+  GateModel(World& world, Process& self) : world_(world), self_(self) {}
+
+  void start();
+  void take_view(const cluster::View& view);
+  // Each tick.
+  void report(cluster::ReplicationStatus& status);
+
+  // ---- as a primary ----
+  bool releases(int64_t position) const { return wait_.rule().active && position <= wait_.released(); }
+  // Grows when the replies that wait must never leave.
+  uint64_t losses() const { return losses_; }
+  outcomes::Outcomes& outcomes() { return *outcomes_; }
+  void append_summary();
+
+  // ---- as a replica ----
+  void drop_data();
+  void take_stream(int64_t after, const Position& to);
+  void send_receipt(Process& primary);
+
+ private:
+  struct Feed {
+    cluster::ReplicaProgress progress;
+    uint32_t incarnation = 0;
+  };
+
+  void take_receipt(int replica, const Feed& feed);
+
+  World& world_;
+  Process& self_;
+  uint64_t boot_ = 0;
+  cluster::MemberWait wait_;
+  uint64_t losses_ = 0;
+  std::map<int, Feed> feeds_;  // by node
+  std::optional<outcomes::Outcomes> outcomes_;
+};
+
+}  // namespace guccho::sim
