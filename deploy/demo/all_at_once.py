@@ -12,6 +12,8 @@ WRITE_SECONDS, HEAL_SECONDS = 3.0, 60
 
 
 class Node(Protocol):
+    place: str
+    role: str
     host: str
     port: int
     router_port: int

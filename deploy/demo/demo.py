@@ -1,6 +1,7 @@
 """The demo: a cluster forms, real clients load it with a real data set, one primary is killed and one frozen under them, and
 every record is read back. Exit status 0 only if nothing was wrong that had been acknowledged and replicated, and the cluster
-ended healthy with 3 primaries and 3 replicas. Before that, all nodes of a cluster with an AOF are killed at once.
+ended healthy with 3 primaries and 3 replicas. Before that, all nodes of a cluster with an AOF are killed at once, and a
+primary with `acknowledge: replica` is killed while its replica stalls.
 Started by `./dev run [--keep] [--verbose]`."""
 
 import argparse
@@ -16,12 +17,14 @@ import records as data
 from all_at_once import kill_all
 from redis.cluster import ClusterNode, RedisCluster
 from replication import Watermarks
+from stalled_replica import stall_and_kill
 from workers import CLUSTER, ROUTER, Load
 from world import ROOT, World
 
 RESOURCE = os.path.join(ROOT, "deploy", "manifests", "samples", "demo.yaml")
 
 DURABLE = os.path.join(ROOT, "deploy", "manifests", "samples", "durable.yaml")
+ACKNOWLEDGED = os.path.join(ROOT, "deploy", "manifests", "samples", "acknowledged.yaml")
 WRITERS_PER_PORT = 2
 READERS_PER_PORT = 1
 RATE = 1500            # most operations a second of each worker, so that the failures fall into the middle
@@ -102,10 +105,13 @@ class Demo:
 
     def run(self):
         tell = self._story.tell
-        self._all_at_once()
+        self._prologue("part 1: data outlives its processes", DURABLE, "each node has an append-only file",
+                       lambda world: kill_all(world, "always", 0, tell) + kill_all(world, "everysec", 1, tell))
+        self._prologue("part 2: no error and no lost write", ACKNOWLEDGED, "each reply waits for the replica",
+                       lambda world: stall_and_kill(world, tell))
         records = data.load()
         self._workload = Load(records, WRITERS_PER_PORT, READERS_PER_PORT, RATE)
-        tell(f"Guccho demo, part 2: failover under a load of {len(records):,} records of {data.FILE}")
+        tell(f"Guccho demo, part 3: failover under a load of {len(records):,} records of {data.FILE}")
         tell(f"`guccho up -f {os.path.relpath(RESOURCE, ROOT)}` makes the cluster; its nodes find each other by gossip")
         left_up = False
         try:
@@ -135,16 +141,16 @@ class Demo:
         tell("PASSED: every acknowledged and replicated record was there and right, and the cluster ended healthy with 3+3")
         return 0
 
-    def _all_at_once(self):
+    def _prologue(self, title, resource, special, play):
         tell = self._story.tell
-        tell(f"Guccho demo, part 1: data outlives its processes ({os.path.relpath(DURABLE, ROOT)})")
-        world = World(DURABLE, self._operator_says)
+        tell(f"Guccho demo, {title} ({os.path.relpath(resource, ROOT)})")
+        world = World(resource, self._operator_says)
         try:
             world.up()
             if not world.wait_ready(FORM_SECONDS):
                 raise SystemExit(f"the cluster did not form within {FORM_SECONDS} s\n{world.table()}")
-            self._tell_shards(world, "the cluster is ready, and each node has an append-only file")
-            self._problems += kill_all(world, "always", 0, tell) + kill_all(world, "everysec", 1, tell)
+            self._tell_shards(world, f"the cluster is ready, and {special}")
+            self._problems += play(world)
         finally:
             if left := world.down():
                 self._problems.append(f"processes are still there: {left}")

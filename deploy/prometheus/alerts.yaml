@@ -81,6 +81,13 @@ groups:
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: {{ $value }} primaries have no replica in sync'
           description: *describe
+      - alert: GucchoOneCopy
+        expr: max by (namespace, cluster, pod) (guccho_acknowledge_copies == 1 and guccho_slots_owned > 0)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.pod }} acknowledges writes that only it has'
+          description: *describe
       - alert: GucchoClusterDegraded
         expr: >-
           max by (namespace, cluster) (guccho_cluster_condition{condition="Degraded"}) == 1

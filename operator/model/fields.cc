@@ -106,6 +106,7 @@ RedisClusterSpec spec_of(const json& spec) {
   out.placement = {.topology_key = placement.at("topologyKey"), .required = placement.at("required")};
   if (placement.contains("spread")) out.placement.spread = placement.at("spread").get<bool>();
   out.slot_moves = slot_moves_of(spec.value("slotMoves", json::object()));
+  out.acknowledge_replica = text_at(spec.value("durability", json::object()), "acknowledge") == "replica";
   out.allow_pause = spec.at("updateStrategy").value("allowPause", false);
   out.service_metadata = metadata_of(spec.value("service", json::object()));
   out.claim_metadata = metadata_of(spec.at("persistence").at("storage"));
@@ -184,6 +185,8 @@ NodeSummary node_of(const json& in) {
                      .zone = text_at(in, "zone"),
                      .slots = text_at(in, "slots"),
                      .in_sync = in.value("inSync", false),
+                     .copies = in.contains("copies") ? std::optional(bounded(in.at("copies"))) : std::nullopt,
+                     .member = in.value("member", false),
                      .generation = DataGeneration(in.value("generation", uint64_t{0})),
                      .run = {text_at(in, "run")},
                      .machine = text_at(in, "machine"),

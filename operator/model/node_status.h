@@ -106,6 +106,7 @@ struct NodeStatus {
   ReplicationLink link = ReplicationLink::kNone;
   bool in_sync = false;  // true for a primary
   std::vector<NodeId> in_sync_replicas;
+  std::optional<std::vector<NodeId>> members;  // of its shard, with `acknowledge replica`
   DataGeneration generation;  // of the data that it holds
   DataGeneration base;        // of a primary: the oldest generation of its own that this data continues
   // A primary that came back without the data it held: serves nothing until a replica took over.
@@ -121,6 +122,7 @@ struct NodeStatus {
   std::vector<SlotRange> importing;    // from another node
   std::optional<Migration> migration;  // from this node: the one that runs, or the last one of this process
 
+  bool is_member() const { return members && std::ranges::count(*members, id) != 0; }
   bool lacks_intake() const { return intake == "awaiting" || intake == "restoring" || intake == "copying"; }
   const PeerView* peer(const NodeId& peer_id) const;
 };

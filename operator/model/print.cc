@@ -58,6 +58,7 @@ json spec_json(const RedisClusterSpec& spec) {
   const SlotMovesSpec& moves = spec.slot_moves;
   if (!moves.bytes_per_second.empty()) out["slotMoves"]["bytesPerSecond"] = moves.bytes_per_second;
   if (moves.balance_by) out["slotMoves"]["balanceBy"] = to_string(*moves.balance_by);
+  if (spec.acknowledge_replica) out["durability"]["acknowledge"] = "replica";
   if (spec.service_metadata != ExtraMetadata()) put(out["service"], spec.service_metadata);
   out["podDisruptionBudget"] = {{"enabled", spec.disruption_budget}};
   out["updateStrategy"] = {{"type", to_string(spec.update_strategy)}};
@@ -90,6 +91,8 @@ json node_json(const NodeSummary& in) {
   put(out, "zone", in.zone);
   put(out, "slots", in.slots);
   out["inSync"] = in.in_sync;
+  if (in.copies) out["copies"] = *in.copies;
+  if (in.member) out["member"] = true;
   out["generation"] = in.generation.value;
   put(out, "run", in.run.value);
   put(out, "machine", in.machine);

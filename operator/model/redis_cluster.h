@@ -119,6 +119,7 @@ struct RedisClusterSpec {
   LocalSpec local;
   PlacementSpec placement;
   SlotMovesSpec slot_moves;
+  bool acknowledge_replica = false;  // spec.durability.acknowledge
   bool disruption_budget = true;  // one for each shard
   UpdateStrategy update_strategy = UpdateStrategy::kRollingUpdate;
   bool allow_pause = false;        // a shard without replicas may restart from its files, and serves nothing meanwhile
@@ -170,6 +171,8 @@ struct NodeSummary {
   std::string zone;
   std::string slots;  // "0-5460", empty for a replica
   bool in_sync = false;
+  std::optional<int> copies = {};  // of a primary with `acknowledge replica`: itself and its members
+  bool member = false;
   DataGeneration generation;  // of the data that it held last; 0: none
   // Its last run, as its world names it, and where that was: what a proof of its end is about.
   Incarnation run;

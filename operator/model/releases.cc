@@ -43,6 +43,7 @@ std::string field_too_new(const RedisCluster& cluster) {
   std::string_view field = spec.transfers.any_field();
   if (!spec.listeners.empty()) field = "listeners";
   if (spec.node_tls.value_or(NodeTls::kNone) != NodeTls::kNone) field = "nodeTLS";
+  if (spec.acknowledge_replica) field = "durability";
   if (spec.tls) field = "tls";
   if (field.empty() || has_live_settings(cluster)) return {};
   return fmt::format("spec.{}: nodes before {} lack it, so raise spec.version", field, kFirstLiveRelease);

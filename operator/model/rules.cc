@@ -21,10 +21,17 @@ struct KnownRule {
   bool (*holds)(const json& self);
 };
 
-constexpr std::array<KnownRule, 9> kKnownRules = {{
+constexpr std::array<KnownRule, 10> kKnownRules = {{
     {"self.primaries * (1 + self.replicasPerPrimary) <= 1000",
      [](const json& self) {
        return self.at("primaries").get<int64_t>() * (1 + self.at("replicasPerPrimary").get<int64_t>()) <= 1000;
+     }},
+    {"!has(self.durability) || self.durability.acknowledge != 'replica' || "
+     "(self.replicasPerPrimary > 0 && self.primaries + self.replicasPerPrimary > 2)",
+     [](const json& self) {
+       const auto replicas = self.at("replicasPerPrimary").get<int64_t>();
+       return !self.contains("durability") || self.at("durability").at("acknowledge") != "replica" ||
+              (replicas > 0 && self.at("primaries").get<int64_t>() + replicas > 2);
      }},
     {"!(has(self.secretName) && has(self.passwordFile))",
      [](const json& self) { return !(self.contains("secretName") && self.contains("passwordFile")); }},

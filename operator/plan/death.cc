@@ -46,6 +46,7 @@ bool is_final(Evidence evidence) {
 }
 
 bool was_in_sync(const Picture& picture, const Member& follower) {
+  if (follower.status->members && follower.status->role == Role::kReplica) return follower.status->is_member();
   if (follower.status->in_sync) return true;
   const NodeSummary* before = picture.remembered(follower.id);
   if (!before || before->role != Role::kReplica || !before->in_sync) return false;

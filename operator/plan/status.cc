@@ -71,6 +71,7 @@ class StatusMaker {
     if (const auto failing = failing_files(picture_)) put("PersistenceFailing", true, *failing);
     if (const auto use = cross_slot_use(picture_)) put("CrossSlotCommands", true, *use);
     put_foreign_keys();
+    put_one_copy();
     put_moves(picture_, draft_, now_, out_);
     put_change(formed, unready ? unready : unfilled && !progress ? unfilled : degraded, progress);
     return std::move(out_);
@@ -100,6 +101,7 @@ class StatusMaker {
   void put_paused();
   void put_troubles();
   void put_foreign_keys();
+  void put_one_copy();
   void put_change(bool formed, const Reason& unwell, Reason progress);
 
   const Picture& picture_;
@@ -284,6 +286,14 @@ void StatusMaker::put_foreign_keys() {
                make("SlotsOfOthers", fmt::format("{} holds {} keys in slots that other nodes own: no client can read them",
                                                  member.str(), status.foreign_keys)));
   }
+}
+
+void StatusMaker::put_one_copy() {
+  const auto alone = std::ranges::find(out_.nodes, 1, &NodeSummary::copies);
+  if (alone == out_.nodes.end()) return;
+  put("OneCopy", true,
+      make("NoMember", fmt::format("{} acknowledges writes alone: none of its replicas keeps up, and none can be elected",
+                                   picture_.words.place(alone->instance))));
 }
 
 // What one wanted member sees of another, as far as it is not as it should be.

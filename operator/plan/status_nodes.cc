@@ -81,6 +81,10 @@ NodeSummary summary_of(const Picture& picture, const Draft& draft, const Member&
   out.role = member.status->role;
   if (picture.owns_slots(member.id)) out.slots = picture.slots_of(member.id).str();
   out.in_sync = in_sync_of(picture, member);
+  out.member = member.status->is_member();
+  if (const auto& members = member.status->members; members && picture.owns_slots(member.id)) {
+    out.copies = 1 + static_cast<int>(members->size());
+  }
   out.generation = keep ? before->generation : member.status->generation;
   out.keys = keys_of(picture, member);
   if (member.status->last_loss) out.last_loss = member.status->last_loss->at;

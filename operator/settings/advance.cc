@@ -61,6 +61,7 @@ void advance_directives(SettingsStep& step) {
   // Protected mode would refuse the clients that may still come without a password.
   if (step.next.live.open && value_of(directives, "protected-mode") == "no") wanted["protected-mode"] = "no";
   if (step.situation.cluster.status.transfers.awaits_data()) wanted["await-data"] = "yes";
+  if (step.spec.acknowledge_replica) wanted["acknowledge"] = "replica";
   if (wanted == directives) return;
   if (auto obstacle = obstacle_to(step, wanted)) return step.trouble(std::move(*obstacle));
   directives = std::move(wanted);

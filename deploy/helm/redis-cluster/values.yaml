@@ -4,6 +4,7 @@ annotations: {}
 spec:
   primaries: 3
   replicasPerPrimary: 1
+  # durability: {acknowledge: replica}
   # tls: {secretName: shop-tls}
   # nodeTLS: All
   # listeners: [{name: public, target: Router, type: LoadBalancer}]

@@ -57,6 +57,11 @@ spec:
                 - rule: "!has(self.tls) || !has(self.nodeTLS) || self.nodeTLS == 'All' || self.tls.plaintext == 'Allow'"
                   message: the nodes use the clients' ports too, so tls.plaintext Refuse needs nodeTLS All
                   fieldPath: .nodeTLS
+                - rule: >-
+                    !has(self.durability) || self.durability.acknowledge != 'replica' ||
+                    (self.replicasPerPrimary > 0 && self.primaries + self.replicasPerPrimary > 2)
+                  message: acknowledge replica needs replicas and at least three nodes. Add some, or use acknowledge primary
+                  fieldPath: .durability.acknowledge
               properties:
                 # Without a default: one would remove primaries when a manifest stops naming the field.
                 primaries:
@@ -119,6 +124,8 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(k, !k.matches('(?i)^(requirepass|(master|primary)(auth|user)|aclfile)$'))
                       message: spec.auth says who may enter, not requirepass, masterauth, masteruser or aclfile
+                    - rule: self.all(k, !k.matches('(?i)^acknowledge$'))
+                      message: spec.durability says when a write is acknowledged, not the directive acknowledge
                     - rule: self.all(k, !k.matches('(?i)^(appendonly|save)$'))
                       message: spec.persistence says what is kept on disk, not appendonly or save
                     - rule: >-
@@ -502,6 +509,17 @@ spec:
                         true: the pods of all shards are spread over machines and zones, and the operator moves a
                         replica's pod when that takes a majority of the voters off one machine. A change restarts the
                         pods. Without it: status.spread, which is true unless the first release made the cluster.
+                durability:
+                  description: When a write counts as done. A change restarts no pod.
+                  type: object
+                  properties:
+                    acknowledge:
+                      type: string
+                      enum: [primary, replica]
+                      default: primary
+                      description: >-
+                        With replica, a reply waits until each replica that can be elected has the write, so a failover
+                        loses no acknowledged write.
                 slotMoves:
                   description: How slots move in a scaling or a rebalance. A change restarts no pod.
                   type: object
@@ -780,6 +798,8 @@ spec:
                       zone: {type: string, description: The zone of its machine.}
                       slots: {type: string, description: The ranges that it owns.}
                       inSync: {type: boolean, description: It has the data of its shard.}
+                      copies: {type: integer, format: int32, description: 'With acknowledge replica: a primary and its members.'}
+                      member: {type: boolean, description: A replica that has each acknowledged write.}
                       generation: {type: integer, format: int64, description: Names the data that it holds.}
                       # The node's last run and where that was: what a proof of its end is about.
                       run: {type: string, description: Names its last process.}

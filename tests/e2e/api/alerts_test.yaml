@@ -104,6 +104,21 @@ tests:
               description: See `kubectl -n web logs shop-2-0`.
   - interval: 1m
     input_series:
+      - {series: 'guccho_acknowledge_copies{namespace="web", cluster="shop", pod="shop-0-0"}', values: '2 1x10'}
+      - {series: 'guccho_slots_owned{namespace="web", cluster="shop", pod="shop-0-0"}', values: '16384x11'}
+      - {series: 'guccho_acknowledge_copies{namespace="web", cluster="shop", pod="shop-1-0"}', values: '1x11'}
+      - {series: 'guccho_slots_owned{namespace="web", cluster="shop", pod="shop-1-0"}', values: '0x11'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: GucchoOneCopy}
+      - eval_time: 4m
+        alertname: GucchoOneCopy
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: web, cluster: shop, pod: shop-0-0}
+            exp_annotations:
+              summary: web/shop-0-0 acknowledges writes that only it has
+              description: See `kubectl -n web describe rdc shop`.
+  - interval: 1m
+    input_series:
       - {series: 'guccho_slots_owned{namespace="web", cluster="shop", pod="shop-0-0", job="one"}', values: '8192x20'}
       - {series: 'guccho_slots_owned{namespace="web", cluster="shop", pod="shop-0-0", job="two"}', values: '8192x20'}
       - series: 'redis_connected_slave_lag_seconds{namespace="web", cluster="shop", pod="shop-0-0", slave_state="send_bulk"}'

@@ -66,6 +66,7 @@ spec:
     topologyKey: topology.kubernetes.io/zone
     required: true
     spread: false
+  durability: {acknowledge: replica}
   slotMoves: {bytesPerSecond: 50Mi, balanceBy: memory}
   podDisruptionBudget:
     enabled: false
@@ -151,6 +152,8 @@ status:
       zone: north
       slots: 0-5460
       inSync: true
+      copies: 2
+      member: true
       generation: 9
       run: 5d2f/1
       machine: worker-2
