@@ -31,6 +31,7 @@ VALKEY = Step("Valkey and redis-py", dev("deps valkey"), [PACKAGES])
 # A step in the background cannot ask for sudo's password, so its needs install its packages.
 SYSTEM_PACKAGES = Step("packages of the system tests", dev("deps system"), [PACKAGES])
 CLIENTS = Step("client programs", dev("deps clients"), [VALKEY, SYSTEM_PACKAGES], beside=True)
+HISTORY_CHECKER = Step("the checker of histories", dev("deps checker"), [SYSTEM_PACKAGES])
 LAST_RELEASE = Step("the last release", dev("deps last-release"), [PACKAGES], beside=True)
 DEBIAN_PACKAGE = Step("Debian package", dev("package"), [PROGRAMS_BUILD])
 KUBERNETES = Step("Kubernetes' programs", dev("e2e build"), [PACKAGES])
@@ -43,14 +44,14 @@ CLUSTER = Step("Kubernetes of three nodes", [*_IN_OWN_CLUSTER, *dev("e2e again")
 
 # Stages that a filter looks in. They need no root and no sanitizer.
 
-SIMULATIONS = r"^sim_(\d+|moves|plots|old_switch|replay|mutants)$"
+SIMULATIONS = r"^sim_(\d+|moves|acknowledge|plots|old_switch|replay|mutants)$"
 TIDY = PythonTests(name="tidy", needs=[PACKAGES], folders=["tidy"])
 UNIT = CTests(name="unit tests", needs=[RELEASE_BUILD], folder="build/release", without=SIMULATIONS)
 SEEDS = CTests(name="simulator, 100 seeds", needs=[RELEASE_BUILD], folder="build/release", only="^sim_100$")
 INTEGRATION = PythonTests(name="comparison and integration", needs=[RELEASE_BUILD, VALKEY],
                           folders=["compat", "integration", "tiers"], marks=["plain"], jobs=6)
 MORE_SEEDS = CTests(name="simulator, more seeds, moves and replay", needs=[SIMULATOR_BUILD], folder="build/release",
-                    only="^sim_(500|moves|plots|old_switch|replay)$")
+                    only="^sim_(500|moves|acknowledge|plots|old_switch|replay)$")
 SLOW = PythonTests(name="slow integration", needs=[PROGRAMS_BUILD, VALKEY, CLIENTS, LAST_RELEASE],
                    folders=["compat", "integration"], marks=["slow"], jobs=5)
 MUTANTS = CTests(name="the simulator's mutants", needs=[SIMULATOR_BUILD], folder="build/release", only="^sim_mutants$")
@@ -106,11 +107,11 @@ TIERS = [
     ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, "node", "proto", "tests/tsan.supp", "tests/integration", "tests/unit/CMakeLists.txt",
                *(f"tests/unit/{name.removesuffix('_test')}" for name in THREADED_TESTS)]),
     Tier("sim", [MORE_SEEDS],
-         inputs=[*EVERY_TIER, "tests/sim", *(f"node/{name}" for name in ("CMakeLists.txt", "base", "slots", "bus", "cluster"))]),
+         inputs=[*EVERY_TIER, "tests/sim", *(f"node/{name}" for name in ("CMakeLists.txt", "base", "slots", "bus", "cluster", "outcomes"))]),
     Tier("system", [
         SLOW,
-        PythonTests(name="package, file system and soaks", needs=[SYSTEM_PACKAGES, DEBIAN_PACKAGE], folders=["system"],
-                    root=True),
+        PythonTests(name="package, file system and soaks", needs=[SYSTEM_PACKAGES, HISTORY_CHECKER, DEBIAN_PACKAGE],
+                    folders=["system"], root=True),
         PythonTests(name="the files of a release", needs=[KUBERNETES, IMAGE], folders=["release"]),  # Helm is among the programs
     ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, *PRODUCT, "README.md",
                *(f"tests/{name}" for name in ("integration", "compat", "system", "release"))]),
