@@ -135,7 +135,7 @@ void Outcomes::take_batch(const BatchRecord& record) {
 
 Findings Outcomes::find(uint64_t lineage, Request first) const {
   Findings out;
-  if (lineage != lineage_) return out;
+  if (lineage != lineage_ || is_of_successor(lineage, first.session)) return out;
   if (const auto s = sessions_.find(first.session); s != sessions_.end()) {
     out.unknown_up_to = std::min(s->second.unknown_up_to, Findings::kAll);
   } else if (first.session >= unlisted_below_) {

@@ -56,6 +56,10 @@ class Outcomes {
   std::string take_summary();
   // The session is closed, or never was this process's.
   Findings find(uint64_t lineage, Request first) const;
+  // A later primary has opened the session, so this node was replaced and does not know it yet.
+  bool is_of_successor(uint64_t lineage, uint64_t session) const {
+    return leads_ && lineage == lineage_ && session >= next_session_;
+  }
 
   // ---- at a replica ----
   void follow() { leads_ = summary_due_ = false; }

@@ -31,6 +31,9 @@ void ReplicaCommands::tell_outcomes(commands::Context& context) {
     return context.reply.error("TRYAGAIN This node does not serve writes now");
   }
   const outcomes::Request first{.session = number(4), .number = number(5)};
+  if (state_.outcomes.with([&](auto& state) { return state.kept.is_of_successor(number(3), first.session); })) {
+    return context.reply.error("TRYAGAIN This node has a successor");
+  }
   std::optional<replication::SharedOutcomes::Link> link;
   const outcomes::Findings findings = state_.outcomes.with([&](auto& state) {
     const auto open = state.links.find(first.session);
