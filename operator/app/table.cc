@@ -67,7 +67,7 @@ Row row_of(const Instance& instance, const Observed& observed, const RedisCluste
   row.in_sync = status.in_sync ? "yes" : "no";
   row.state = state_text(status);
   if (status.is_member()) row.state += ", member";
-  if (status.role == Role::kPrimary && status.members && status.members->empty()) row.state += ", one copy";
+  if (!status.slots.empty() && status.members && status.members->empty()) row.state += ", one copy";
   return row;
 }
 

@@ -131,6 +131,8 @@ void SettingsKeeper::look(const Round& round, Observed& observed) {
       .agreed = stored_ && observed.world.complete && !first_without(observed, config::digest_of(stored_->live)),
       .all_live = is_all_live(observed, cluster, stored_),
       .has_strangers = has_strangers(observed, cluster),
+      .lacks_voters =
+          std::ranges::any_of(observed.nodes, [](const auto& n) { return !n.second.electorate.can_decide; }),
       .rolled_out = runs_everywhere(observed.world, revision_of(cluster)),
       .lacks_room = stored_ ? trouble_of_room(observed, cluster, *stored_) : std::nullopt,
       .judge = [&](const config::LiveSettings& settings) { return judge(round, observed, settings); }};
@@ -207,6 +209,8 @@ void SettingsKeeper::continue_record(const Round& round, const Situation& situat
   } else if (next_ && (next_->live != stored_->live || next_->logins != stored_->logins ||
                        next_->publishes_tls != stored_->publishes_tls)) {
     progress.pending = "the nodes get new settings";
+  } else if (round.cluster.spec.acknowledge_replica && !stored_->live.directives.contains("acknowledge")) {
+    progress.pending = "acknowledge replica is not on yet. It needs three voters, and 0.2.0 on all nodes";
   } else if (!situation.sources.password.shown) {
     progress.pending = "applications do not see the newest settings yet";
   } else if (std::ranges::count(observed.world.troubles, "ListenerPending", &Trouble::type) != 0) {

@@ -61,7 +61,10 @@ void advance_directives(SettingsStep& step) {
   // Protected mode would refuse the clients that may still come without a password.
   if (step.next.live.open && value_of(directives, "protected-mode") == "no") wanted["protected-mode"] = "no";
   if (step.situation.cluster.status.transfers.awaits_data()) wanted["await-data"] = "yes";
-  if (step.spec.acknowledge_replica) wanted["acknowledge"] = "replica";
+  // The same change of the spec may bring the nodes, or the release, that the mode needs.
+  const bool can_acknowledge =
+      directives.contains("acknowledge") || (step.situation.all_live && !step.situation.lacks_voters);
+  if (step.spec.acknowledge_replica && can_acknowledge) wanted["acknowledge"] = "replica";
   if (wanted == directives) return;
   if (auto obstacle = obstacle_to(step, wanted)) return step.trouble(std::move(*obstacle));
   directives = std::move(wanted);
@@ -175,7 +178,11 @@ Result<Advanced> advance(const SettingsRecord& stored, const Situation& situatio
   for (const auto part : {advance_default_login, advance_users, advance_node_trust, advance_client_tls}) {
     if (const Status done = part(step); !done) return std::unexpected(done.error());
   }
-  if (has_live_settings(cluster)) advance_directives(step);
+  if (has_live_settings(cluster)) {
+    advance_directives(step);
+  } else {
+    step.next.live.directives.erase("acknowledge");  // it would shut the earlier release's nodes out
+  }
   show_password_in_directives(step.next);
   advance_listeners(step);
   step.next.rotated_authority = cluster.rotate_authority;

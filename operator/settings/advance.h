@@ -27,6 +27,7 @@ struct Situation {
   bool agreed = false;                // every node that takes live settings and may run has the stored ones
   bool all_live = false;              // no node runs without them, or may start so
   bool has_strangers = false;         // the cluster has members that the operator did not make
+  bool lacks_voters = false;          // some node counts fewer than three
   bool rolled_out = false;            // every node runs the spec's revision
   std::optional<Trouble> lacks_room;  // the data does not fit the spec's maxmemory
   std::function<Judgement(const config::LiveSettings&)> judge;

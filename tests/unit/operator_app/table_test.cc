@@ -50,6 +50,18 @@ TEST(Table, AHealthyPair) {
                   "0-1   bbbbbbbb  replica of 0-0            12    yes      127.0.0.1:7001, router 7401  following"));
 }
 
+TEST(Table, MembersAndOneCopy) {
+  Observed observed = pair();
+  for (auto& [place, node] : observed.nodes) node.members = {kB};
+  EXPECT_EQ(rows_of(observed, {})[0].state, "serving");
+  EXPECT_EQ(rows_of(observed, {})[1].state, "following, member");
+  for (auto& [place, node] : observed.nodes) node.members->clear();
+  EXPECT_EQ(rows_of(observed, {})[0].state, "serving, one copy");
+  EXPECT_EQ(rows_of(observed, {})[1].state, "following");
+  observed.nodes.at({0, 0}).slots.clear();
+  EXPECT_EQ(rows_of(observed, {})[0].state, "empty");
+}
+
 TEST(Table, StatesOfNodesThatAreNotWell) {
   Observed observed = pair();
   observed.nodes.at({0, 0}).awaiting_data = true;

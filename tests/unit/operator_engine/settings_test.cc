@@ -50,6 +50,51 @@ TEST(Settings, ARefusedDirectiveReachesNoNodeAndHoldsNoPasswordUp) {
   EXPECT_TRUE(d.settle()) << d.story();
 }
 
+TEST(Settings, DurabilityIsSwitchedWithoutARestart) {
+  LiveDriver d;
+  ASSERT_TRUE(d.settle());
+  for (const bool on : {true, false}) {
+    d.change([on](RedisCluster& c) { c.spec.acknowledge_replica = on; });
+    ASSERT_TRUE(d.settle()) << d.story();
+    for (const config::LiveSettings& node : d.of_nodes()) EXPECT_EQ(node.directives.contains("acknowledge"), on);
+  }
+  EXPECT_EQ(d.count("restart"), 0);
+}
+
+// How many nodes have the directive.
+long acknowledging(LiveDriver& d) {
+  return std::ranges::count_if(d.of_nodes(), [](const auto& node) { return node.directives.contains("acknowledge"); });
+}
+
+TEST(Settings, DurabilityWaitsForTheThirdNode) {
+  LiveDriver d([](RedisClusterSpec& spec) { spec.replicas_per_primary = 1; });
+  ASSERT_TRUE(d.settle());
+  d.change([](RedisCluster& c) { c.spec.acknowledge_replica = true; });
+  d.rounds(5);
+  EXPECT_EQ(acknowledging(d), 0);
+  EXPECT_THAT(d.message_of("Progressing"), HasSubstr("acknowledge replica is not on yet"));
+  d.change([](RedisCluster& c) { c.spec.replicas_per_primary = 2; });
+  ASSERT_TRUE(d.settle()) << d.story();
+  EXPECT_EQ(acknowledging(d), 3);
+}
+
+TEST(Settings, DurabilityNeverMeetsAnEarlierRelease) {
+  LiveDriver d([](RedisClusterSpec& spec) { spec.version = "0.1.0"; });
+  ASSERT_TRUE(d.settle());
+  d.world.after_act = [&d] {
+    const auto is_old = [](const SimNode* node) { return node->running && !node->live; };
+    EXPECT_FALSE(acknowledging(d) != 0 && std::ranges::any_of(d.world.nodes().all(), is_old));
+  };
+  for (const bool on : {true, false}) {
+    d.change([on](RedisCluster& c) {
+      c.spec.version = on ? "0.2.0" : "0.1.0";
+      c.spec.acknowledge_replica = on;
+    });
+    ASSERT_TRUE(d.settle()) << d.story();
+    EXPECT_EQ(acknowledging(d), on ? 3 : 0);
+  }
+}
+
 TEST(Settings, ARefusalStopsAtThatNode) {
   LiveDriver d;
   ASSERT_TRUE(d.settle());
