@@ -126,7 +126,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .group = "cluster",
         .summary = "Forces a replica to perform a manual failover of its master.",
         .complexity = "O(1)",
-        .arguments = "options/oneof?{force/pure-token=FORCE takeover/pure-token=TAKEOVER}",
+        .arguments = "options/oneof?{force/pure-token=FORCE takeover/pure-token=TAKEOVER} "
+                     "accept-loss/pure-token=ACCEPT-LOSS?",
     },
     {
         .name = "flushslot",

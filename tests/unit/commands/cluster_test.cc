@@ -44,7 +44,7 @@ TEST(Cluster, MembershipGoesToTheCore) {
                                "CLUSTER COUNT-FAILURE-REPORTS " + two,
                                "CLUSTER FAILOVER",
                                "CLUSTER FAILOVER force",
-                               "CLUSTER FAILOVER TAKEOVER",
+                               "CLUSTER FAILOVER TAKEOVER accept-loss",
                                "CLUSTER RESET",
                                "CLUSTER RESET hard",
                                "CLUSTER SET-CONFIG-EPOCH 5",
@@ -64,6 +64,8 @@ TEST(Cluster, MembershipGoesToTheCore) {
   EXPECT_EQ(std::get<request::Failover>(sent[5]).mode, request::Failover::Mode::kDefault);
   EXPECT_EQ(std::get<request::Failover>(sent[6]).mode, request::Failover::Mode::kForce);
   EXPECT_EQ(std::get<request::Failover>(sent[7]).mode, request::Failover::Mode::kTakeover);
+  EXPECT_FALSE(std::get<request::Failover>(sent[6]).accepts_loss);
+  EXPECT_TRUE(std::get<request::Failover>(sent[7]).accepts_loss);
   EXPECT_FALSE(std::get<request::Reset>(sent[8]).hard);
   EXPECT_TRUE(std::get<request::Reset>(sent[9]).hard);
   EXPECT_EQ(std::get<request::SetConfigEpoch>(sent[10]).epoch.value, 5u);
