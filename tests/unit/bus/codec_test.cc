@@ -144,6 +144,38 @@ TEST(Codec, KeepsEveryExtension) {
   EXPECT_EQ(a.extensions.voters, b.extensions.voters);
 }
 
+TEST(Codec, KeepsTheBootAndTheFlagsOfRosters) {
+  for (const bool keeps : {true, false}) {
+    Message m = full_ping();
+    auto& told = std::get<PingBody>(m.body).extensions.generation;
+    told = GenerationInfo{.boot = UINT64_MAX, .keeps_roster = keeps, .names_non_member = !keeps};
+    EXPECT_EQ(std::get<PingBody>(decode(encode(m)).value().body).extensions.generation, told);
+  }
+}
+
+TEST(Codec, KeepsRostersAndRefusesCutOnes) {
+  Message m = claim_message();
+  m.header.own = OwnHeader();
+  const size_t without_rosters = encode(m).size();
+  auto& body = std::get<ClaimBody>(m.body);
+  body.standing = {.boot = 9, .accepts_loss = true};
+  body.ledger.rosters = {{id(1), ConfigEpoch(3), 4, false, {}}, {id(2), ConfigEpoch(5), 6, true, {{id(3), 7}, {id(4), 8}}}};
+  for (const MessageType type : {MessageType::kClaim, MessageType::kFailoverAuthRequest}) {
+    m.header.type = type;
+    std::string bytes = encode(m);
+    const auto back = std::get<ClaimBody>(decode(bytes).value().body);
+    EXPECT_EQ(back.ledger.rosters, body.ledger.rosters);
+    EXPECT_EQ(back.standing, body.standing);
+    while (bytes.size() > without_rosters + 1) {
+      bytes.pop_back();
+      wire::Be32 length;
+      length.set(static_cast<uint32_t>(bytes.size()));
+      std::memcpy(bytes.data() + 4, &length, sizeof length);
+      EXPECT_FALSE(decode(bytes).has_value()) << bytes.size();
+    }
+  }
+}
+
 TEST(Codec, RefusesEveryTruncation) {
   for (const Message& m : one_of_each()) {
     const std::string bytes = encode(m);

@@ -110,6 +110,15 @@ TEST(OwnFile, RoundTripsAndRefusesDamage) {
   EXPECT_FALSE(parse_own_file(text.substr(0, text.size() - 1)).has_value());
 }
 
+TEST(OwnFile, KeepsRosters) {
+  OwnState own;
+  own.rosters = {{Rng(1).node_id(), ConfigEpoch(3), 4, false, {}},
+                 {Rng(2).node_id(), ConfigEpoch(5), 6, true, {{Rng(3).node_id(), 7}, {Rng(4).node_id(), UINT64_MAX}}}};
+  const std::string text = print_own_file(own);
+  EXPECT_EQ(parse_own_file(text).value().rosters, own.rosters);
+  EXPECT_FALSE(parse_own_file(text.substr(0, text.rfind(' ')) + "\n").has_value()) << "a member without its boot";
+}
+
 TEST(Print, ClusterNodesAndInfo) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));

@@ -112,6 +112,9 @@ TEST(Refusals, AConfigurationIsJudgedForTheReleaseOfItsNodes) {
   EXPECT_THAT(problem("0.2.0", "", "router-tls", "yes"), HasSubstr("spec.config: router-tls needs"));
   EXPECT_THAT(problem("", "guccho:main", "of-tomorrow", "1"), HasSubstr("name its release in spec.version"));
   EXPECT_EQ(problem("99.0.0", "", "of-tomorrow", "1"), "perhaps");
+  EXPECT_THAT(problem("0.1.0", "", "router-retry-writes", "no"), HasSubstr("raise spec.version"));
+  cluster.spec = {.version = "0.1.0", .acknowledge_replica = true};
+  EXPECT_THAT(config_problem(cluster).value().message, HasSubstr("spec.durability: nodes before 0.2.0 lack it"));
 }
 
 TEST(Refusals, ANewerNodeJudgesItsConfigurationItself) {
