@@ -68,7 +68,8 @@ class Figures(Case):
         cluster.start()
         until(lambda: self.look(*cluster.servers) or True, 10, "the pages are there")
         cluster.form()
-        for drive in (self.clients, self.limits, self.memory, self.busy_worker, self.settings, self.failures, self.full_sync):
+        for drive in (self.clients, self.limits, self.memory, self.busy_worker, self.settings, self.members, self.retry,
+                      self.failures, self.full_sync):
             self.look(*cluster.living())
             drive(cluster)
         self.look(*cluster.living())
@@ -225,6 +226,31 @@ class Figures(Case):
                         "tls-client-key-file", certificates.key)
             self.client(port, ("PING",))
             time.sleep(1)  # the next certificate ends later
+
+    def members(self, cluster):
+        primary, replica = cluster.servers[0], cluster.servers[3]
+        primary.call("CONFIG", "SET", "acknowledge", "replica")
+        self.moves(replica, "acknowledge_member", "guccho_acknowledge_member")
+        self.moves(primary, "acknowledge_members")
+        replica.freeze()
+        self.client(primary.port, ("SET", "b", 1))
+        self.moves(primary, "unacknowledged_bytes", "guccho_unacknowledged_bytes")
+        replica.thaw()
+        primary.call("CONFIG", "SET", "acknowledge", "primary")
+        cluster.wait_healthy()
+
+    def retry(self, cluster):
+        entry, owner = cluster.servers[:2]
+        entry.call("CONFIG", "SET", "router-max-wait", 10000)
+        routed = self.client(entry.directives["router-port"])
+        routed.call("SET", "c", 1)
+        owner.call("CLIENT", "PAUSE", 10000, "WRITE")
+        routed.send(resp.encode("SET", "c", 2))
+        self.assertFalse(routed.has_input(0.2))
+        owner.call("CLIENT", "KILL", "TYPE", "normal")
+        owner.call("CLIENT", "UNPAUSE")
+        self.assertEqual(routed.read(), "OK")
+        entry.call("CONFIG", "SET", "router-max-wait", 50)
 
     def failures(self, cluster):
         observer, frozen, restarted, _, successor, replica = cluster.servers

@@ -1,4 +1,4 @@
-"""The router port through failovers: commands wait for the new primary, and a write is in doubt only when its reply was lost."""
+"""The router port through failovers: commands wait for the new primary, and no write is in doubt."""
 
 import tempfile
 import threading
@@ -10,21 +10,17 @@ from integration.lib import resp, tls
 from integration.lib.router import RouterCase, Units, key_in
 from integration.lib.wait import until
 
-UNCERTAIN = "UNCERTAIN"
-
 
 class Counter:
     """A plain client of one node that counts keys up and checks each answer, until told to stop.
 
-    A key's value is known exactly unless an increment was answered UNCERTAIN: then it may be there or not, once. When a
-    primary dies, increments that it acknowledged but had not yet sent to its replica are lost (replication is
+    When a primary dies, increments that it acknowledged but had not yet sent to its replica are lost (replication is
     asynchronous, README): such a step back is noted, and allowed once for each key."""
 
     def __init__(self, port, name, count=24):
         self.client = redis.Redis(port=port, socket_timeout=30)
         self.values = {f"{name}:{number}": 0 for number in range(count)}
-        self.maybe = dict.fromkeys(self.values, 0)  # increments of unknown outcome since the value was last known
-        self.uncertain, self.steps_back, self.problems, self.done, self.slowest = 0, [], [], 0, 0.0
+        self.steps_back, self.problems, self.done, self.slowest = [], [], 0, 0.0
         self._stop = threading.Event()
         self._thread = threading.Thread(target=self._run)
 
@@ -49,10 +45,7 @@ class Counter:
                     self._expect(key, self.client.incr(key), "INCR", 1)
                     self.done += 1
                 except redis.ResponseError as error:
-                    if not str(error).startswith(UNCERTAIN):
-                        self.problems.append(f"{key}: {error}")
-                    self.maybe[key] += 1
-                    self.uncertain += 1
+                    self.problems.append(f"{key}: {error}")
                 except redis.RedisError as error:
                     self.problems.append(f"{key}: {error!r}")
                     return
@@ -60,9 +53,9 @@ class Counter:
 
     def _expect(self, key, seen, where, more=0):
         low = self.values[key] + more
-        if not low <= seen <= low + self.maybe[key]:
+        if seen != low:
             (self.steps_back if seen < low else self.problems).append(f"{key}: {seen} at {where}, expected {low}")
-        self.values[key], self.maybe[key] = seen, 0
+        self.values[key] = seen
 
 
 class Appender:
@@ -103,7 +96,7 @@ class Appender:
         for command, reply in zip(commands, self._connection.pipeline(commands)):
             if isinstance(reply, int):
                 continue
-            kept = str(reply).startswith((UNCERTAIN, "TRYAGAIN The slot changed hands"))
+            kept = str(reply).startswith("TRYAGAIN The slot changed hands")
             (self.refused if kept else self.problems).append(f"{command}: {reply}")
         self.rounds += 1
 
@@ -127,8 +120,6 @@ class Failovers(RouterCase):
             self.assertEqual(counter.problems, [])
             keys_back = [text.split(": ")[0] for text in counter.steps_back]
             self.assertEqual(len(keys_back), len(set(keys_back)), counter.steps_back)
-            # One command at a time: at most one was under way when the primary died.
-            self.assertLessEqual(counter.uncertain, 1)
         return counters
 
     def test_a_primary_is_killed_under_writers(self):
@@ -155,7 +146,7 @@ class Failovers(RouterCase):
         old = cluster.owner_of(0)
         (replica,) = cluster.replicas_of(old)
         counters = self.counting(cluster, old, lambda: replica.call("CLUSTER", "FAILOVER"))
-        self.assertEqual([(counter.uncertain, counter.steps_back) for counter in counters], [(0, [])] * len(counters))
+        self.assertEqual([counter.steps_back for counter in counters], [[]] * len(counters))
 
     def test_a_handover_is_not_noticed_on_the_node_that_hands_over(self):
         """Its workers have commands for each other under way, and some wait for its pause to end."""
@@ -217,7 +208,7 @@ class Failovers(RouterCase):
         for appender in appenders:
             self.assertEqual(appender.problems, [])
 
-    def test_a_lost_reply_makes_writes_uncertain_and_reads_wait(self):
+    def test_what_a_frozen_primary_took_runs_at_its_successor(self):
         cluster = self.routed(3, 1)
         victim = cluster.owner_of(0)
         router = cluster.owner_of(16000)
@@ -239,7 +230,7 @@ class Failovers(RouterCase):
         self.assertEqual(connection.call("GET", written), b"new")
         victim.thaw()
         cluster.wait_healthy()
-        self.assertEqual(connection.call("GET", written), b"old")
+        self.assertEqual(connection.call("GET", written), b"new")
 
     def test_waiting_ends_after_router_max_wait(self):
         cluster = self.routed(3, 0, router_max_wait=700)

@@ -31,7 +31,7 @@ class Journal(Background):
             commands += [("MULTI",), *(("RPUSH", key, name) for key in lists), ("EXEC",)]
         replies = connection.pipeline([*commands, ("MGET", *kept), ("WAIT", self.replicas, 50)])
         errors = [str(reply) for reply in replies if isinstance(reply, resp.ReplyError)]
-        self.problems += [error for error in errors if not error.startswith("UNCERTAIN")]
+        self.problems += errors
         if not errors and replies[-1] >= self.replicas:
             self.safe.append(name)
             if (replies[1], replies[-2]) != (3, [name] * 3):  # a part of DEL that ran twice would count less

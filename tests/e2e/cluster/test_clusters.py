@@ -3,6 +3,8 @@
 import signal
 
 from e2e.lib.clusters import ClusterCase
+from e2e.lib.kubernetes import until
+from e2e.lib.load import Load
 
 GAP = 2.0  # seconds in which writes may stand still when a primary dies
 
@@ -32,6 +34,24 @@ class Clusters(ClusterCase):
                     self.wait_replaced(primary)
                     self.wait_settled(6)
                     self.expect_clean(load, GAP)
+            self.lose_a_primary_and_no_write(load)
+
+    def lose_a_primary_and_no_write(self, load: Load) -> None:
+        def members() -> list[tuple[int, bool]]:
+            return sorted((node.get("copies", 0), node.get("member", False)) for node in self.status()["nodes"])
+        runs, all_members = self.runs(), [(0, True)] * 3 + [(2, False)] * 3
+        self.patch(durability={"acknowledge": "replica"})
+        until(lambda: members() == all_members, 30, "the status shows each replica as a member")
+        self.assertEqual(self.runs(), runs)
+        load.replicated = 0
+        load.forget_gaps()
+        primary = self.node("primary")
+        self.kubectl("delete", "pod", primary["metadata"]["name"], "--namespace", self.namespace, "--wait=false", "--force",
+                     "--grace-period=0")
+        self.wait_replaced(primary)
+        until(lambda: members() == all_members, 30, "its new pod is a member")
+        self.expect_clean(load, GAP)
+        self.assertEqual(self.status().get("losses", []), [])
 
     def test_all_pods_at_once(self) -> None:
         self.make(primaries=3)

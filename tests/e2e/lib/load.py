@@ -38,12 +38,13 @@ class Value:
 
 
 class Load:
-    """Plain clients of the router port. `errors` has every error reply but UNCERTAIN, `wrong` every value that is none of
+    """Plain clients of the router port. `errors` has every error reply, `wrong` every value that is none of
     those that may be there. `longest_gap` is the longest time between two writes of any one client that succeeded;
     `longest_wait` leaves out those between which its connection broke, and `slowest` says which command it was."""
 
     port = 6380
-    excused = "UNCERTAIN"  # how errors begin that say no more than they should
+    excused = ""  # how errors begin that a test expects
+    replicated = REPLICATED  # 0 where no acknowledged write may be lost
 
     def __init__(self, cluster: Kubernetes, client_pod: Object | None, host: str, login: str | Dialer, clients: int = 4,
                  port: int = 0) -> None:
@@ -133,10 +134,10 @@ class Load:
             self._note("GET", key, refusal)
             return
         found = int(reply) if isinstance(reply, bytes) else 0
-        before = time.monotonic() - REPLICATED
+        before = time.monotonic() - self.replicated
         certain = max((number for when, number in value.acknowledged if when < before), default=0)
         if not certain <= found <= value.asked:
-            self.wrong.append(f"{key} is {found}, {certain} was acknowledged long before")
+            self.wrong.append(f"{key} is {found}, {certain} was acknowledged before")
 
     def _note(self, command: str, key: str, refusal: resp.ReplyError) -> None:
         if not self.excused or not str(refusal).startswith(self.excused):
@@ -157,7 +158,6 @@ class ClusterLoad(Load):
     """Clients of the cluster port. There every error counts but redirections and TRYAGAIN, which they follow."""
 
     port = 6379
-    excused = ""
 
     def _connect(self) -> ClusterClient:
         return ClusterClient(self._address, self._dial)
