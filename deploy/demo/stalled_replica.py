@@ -48,7 +48,8 @@ def stall_and_kill(world: World, tell: Callable[[str], None]) -> list[str]:
         client.join()
     reader = Client(replica.host, replica.router_port)
     differing = sum(reader.ask(f"INCRBY {key} 0") != b":%d" % value for key, value in counts.items())
-    tell(f"{sum(counts.values()):,} INCRs: {len(wrong)} errors or wrong replies, {differing} counters with a lost or repeated write")
+    tell(f"{sum(counts.values()):,} INCRs: {len(wrong)} errors or wrong replies, "
+         f"{differing} counters with a lost or repeated write")
     problems = [f"a client got {reply!r}" for reply in wrong]
     problems += [f"{differing} counters are wrong"] if differing else []
     return problems + ([] if healed else ["the cluster did not heal after the kill"])

@@ -207,6 +207,9 @@ spec:
                 - message: spec.auth says who may enter, not requirepass, masterauth,
                     masteruser or aclfile
                   rule: self.all(k, !k.matches('(?i)^(requirepass|(master|primary)(auth|user)|aclfile)$'))
+                - message: spec.durability says when a write is acknowledged, not
+                    the directive acknowledge
+                  rule: self.all(k, !k.matches('(?i)^acknowledge$'))
                 - message: spec.persistence says what is kept on disk, not appendonly
                     or save
                   rule: self.all(k, !k.matches('(?i)^(appendonly|save)$'))
@@ -226,6 +229,19 @@ spec:
                   rule: self.all(k, !k.matches('(?i)^(dir|pidfile|daemonize|supervised|include|rename-command|loadmodule)$'))
                 - message: directive names are lower-case letters, digits and dashes
                   rule: self.all(k, k.matches('^[a-z][a-z0-9-]*$'))
+              durability:
+                description: When a write counts as done. A change restarts no pod.
+                properties:
+                  acknowledge:
+                    default: primary
+                    description: With replica, a reply waits until each replica that
+                      can be elected has the write, so a failover loses no acknowledged
+                      write.
+                    enum:
+                    - primary
+                    - replica
+                    type: string
+                type: object
               follow:
                 description: The cluster is a read-only copy of a Redis, Valkey or
                   Guccho, single or cluster. Remove the field to take over. A cluster
@@ -747,6 +763,12 @@ spec:
                 needs nodeTLS All
               rule: '!has(self.tls) || !has(self.nodeTLS) || self.nodeTLS == ''All''
                 || self.tls.plaintext == ''Allow'''
+            - fieldPath: .durability.acknowledge
+              message: acknowledge replica needs replicas and at least three nodes.
+                Add some, or use acknowledge primary
+              rule: '!has(self.durability) || self.durability.acknowledge != ''replica''
+                || (self.replicasPerPrimary > 0 && self.primaries + self.replicasPerPrimary
+                > 2)'
           status:
             default:
               observedGeneration: -1
@@ -1000,6 +1022,10 @@ spec:
                     boot:
                       description: The boot ID of that machine.
                       type: string
+                    copies:
+                      description: 'With acknowledge replica: a primary and its members.'
+                      format: int32
+                      type: integer
                     endNoticed:
                       description: When the operator first knew of that end.
                       format: date-time
@@ -1054,6 +1080,9 @@ spec:
                       type: string
                     maxmemoryLowered:
                       description: The operator has shrunk this cache for a rollout.
+                      type: boolean
+                    member:
+                      description: A replica that has each acknowledged write.
                       type: boolean
                     ordinal:
                       description: Its place in the shard, whatever its role.

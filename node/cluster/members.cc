@@ -22,9 +22,8 @@ constexpr Millis kMarkPeriod{100};
 constexpr Millis kLookAtJoiner{2};
 
 const ReplicaProgress* progress_of(const Core& c, const bus::Roster::Member& member) {
-  const auto found = std::ranges::find_if(c.replication.replicas, [&](const ReplicaProgress& p) {
-    return p.node == member.node && p.boot == member.boot;
-  });
+  const auto found = std::ranges::find_if(
+      c.replication.replicas, [&](const ReplicaProgress& p) { return p.node == member.node && p.boot == member.boot; });
   return found != c.replication.replicas.end() ? &*found : nullptr;
 }
 
@@ -36,7 +35,8 @@ void follow_progress(Core& c, Awaited& a, bool stood_still) {
     a.received = std::max(a.received, progress->received);
   }
   if (stood_still && a.keeps_up) a.progress_at = c.now;
-  a.keeps_up = progress != nullptr && c.find(a.member.node) != nullptr && c.now - a.progress_at <= c.config.node_timeout;
+  a.keeps_up =
+      progress != nullptr && c.find(a.member.node) != nullptr && c.now - a.progress_at <= c.config.node_timeout;
 }
 
 bool is_awaited(const Core& c, const NodeId& node) {
@@ -103,8 +103,9 @@ void take_confirmation(Core& c) {
   std::string names;
   for (const NodeId& id : members) names += " " + id.str();
   c.log(members.empty() ? LogLevel::kWarning : LogLevel::kNotice,
-        members.empty() ? "OneCopy: no replica keeps up. This primary acknowledges writes alone, and nobody can be elected."
-                        : "Members of this shard:" + names);
+        members.empty()
+            ? "OneCopy: no replica keeps up. This primary acknowledges writes alone, and nobody can be elected."
+            : "Members of this shard:" + names);
   m.confirmed_members = std::move(members);
   c.changed(Urgency::kNow);
 }

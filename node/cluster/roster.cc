@@ -2,8 +2,8 @@
 //
 // A primary names its members in a roster, and asks the voters to store it. A voter elects no replica that its newest
 // roster leaves out. It confirms no roster that leaves out a replica for which it has voted, until it hears that this
-// one has lost. So of a removal and an election of one replica, only one finds a majority. Rosters travel in the ledger,
-// by which new voters learn them too.
+// one has lost. So of a removal and an election of one replica, only one finds a majority. Rosters travel in the
+// ledger, by which new voters learn them too.
 #include <fmt/core.h>
 
 #include <algorithm>

@@ -74,7 +74,8 @@ void handlers::cluster_router(Context& c) {
     return c.reply.ok();
   }
   if (is("number", 0) || is("outcomes", 3)) {
-    if (!c.session->trusted_router || c.caller.in_exec) return c.reply.error("NOPERM only for routers that may replicate");
+    if (!c.session->trusted_router || c.caller.in_exec)
+      return c.reply.error("NOPERM only for routers that may replicate");
     return c.argc() == 3 ? c.host.replicas.number_requests(c) : c.host.replicas.tell_outcomes(c);
   }
   if (is("offset", 0)) return reply_offset(c);

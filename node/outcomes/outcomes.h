@@ -1,5 +1,5 @@
-// The replies to the newest forwarded writes of a shard, at its primary and at its replicas. After a link has broken, its
-// router asks for them. So it learns which writes ran, and sends only the others again.
+// The replies to the newest forwarded writes of a shard, at its primary and at its replicas. After a link has broken,
+// its router asks for them. So it learns which writes ran, and sends only the others again.
 //
 // A missing reply means "did not run" only where the replies are known to be complete. They are not after a restart
 // (another *lineage*), before a replica's first summary, for replies that made room for newer ones, or when slots moved

@@ -1,4 +1,5 @@
-// The node's outcomes of forwarded writes (outcomes/outcomes.h), for any thread. A worker takes the lock once in a turn.
+// The node's outcomes of forwarded writes (outcomes/outcomes.h), for any thread. A worker takes the lock once in a
+// turn.
 #pragma once
 
 #include <mutex>

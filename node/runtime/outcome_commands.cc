@@ -24,7 +24,9 @@ void ReplicaCommands::number_requests(commands::Context& context) {
 
 // The answer: up to which number a missing reply proves nothing; then pairs of a number and its reply.
 void ReplicaCommands::tell_outcomes(commands::Context& context) {
-  const auto number = [&](size_t i) { return static_cast<uint64_t>(commands::parse_integer(context.arg(i)).value_or(0)); };
+  const auto number = [&](size_t i) {
+    return static_cast<uint64_t>(commands::parse_integer(context.arg(i)).value_or(0));
+  };
   auto& asker = static_cast<Connection&>(*context.session);
   const bool lacks_members = state_.member_gate.is_active() && state_.lacks_replicas(asker.home().config());
   if (!context.is_primary || !asker.home().view().cluster_ok || lacks_members) {

@@ -42,7 +42,7 @@ bool Moves::rage() {
   while (world_.now() < end) {
     if (!world_.run_for(Micros(static_cast<int64_t>(500'000 + world_.rng.below(8'000'000))))) return false;
     if (!options_.faults) continue;
-    options_.acknowledge && world_.rng.below(3) != 0 ? faults_.at_members() : faults_.anywhere();
+    options_.acknowledge&& world_.rng.below(3) != 0 ? faults_.at_members() : faults_.anywhere();
   }
   return true;
 }

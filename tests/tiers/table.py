@@ -107,7 +107,8 @@ TIERS = [
     ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, "node", "proto", "tests/tsan.supp", "tests/integration", "tests/unit/CMakeLists.txt",
                *(f"tests/unit/{name.removesuffix('_test')}" for name in THREADED_TESTS)]),
     Tier("sim", [MORE_SEEDS],
-         inputs=[*EVERY_TIER, "tests/sim", *(f"node/{name}" for name in ("CMakeLists.txt", "base", "slots", "bus", "cluster", "outcomes"))]),
+         inputs=[*EVERY_TIER, "tests/sim",
+                 *(f"node/{name}" for name in ("CMakeLists.txt", "base", "slots", "bus", "cluster", "outcomes"))]),
     Tier("system", [
         SLOW,
         PythonTests(name="package, file system and soaks", needs=[SYSTEM_PACKAGES, HISTORY_CHECKER, DEBIAN_PACKAGE],

@@ -98,7 +98,8 @@ void Lanes::note_read(Connection& c, Forward& f) {
   f.message.kept = c.routed.reads_to_keep != 0;
   c.routed.reads_to_keep -= f.message.kept ? 1 : 0;
   std::vector<uint16_t>& slots = c.routed.read_slots;
-  if (slots.size() == 2 * Connection::kMaxOutstanding) slots.erase(slots.begin(), slots.begin() + Connection::kMaxOutstanding);
+  if (slots.size() == 2 * Connection::kMaxOutstanding)
+    slots.erase(slots.begin(), slots.begin() + Connection::kMaxOutstanding);
   slots.push_back(f.route.slot().value | (f.message.kept ? kKeptRead : 0));
 }
 

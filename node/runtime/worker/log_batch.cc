@@ -73,7 +73,8 @@ void LogBatch::empty_unit() {
 
 std::string_view LogBatch::record_of_outcomes(uint64_t lineage) {
   record_.clear();
-  outcomes::print_batch(record_, {.lineage = lineage, .covered_bytes = finished().size(), .entries = outcomes_.bytes()});
+  outcomes::print_batch(record_,
+                        {.lineage = lineage, .covered_bytes = finished().size(), .entries = outcomes_.bytes()});
   const std::string_view request[] = {"PING", record_};
   record_request_.clear();
   resp::append_request(record_request_, request);

@@ -51,8 +51,8 @@ void NodeState::take_role(const cluster::View& view, const routing::RouteTable& 
   });
 }
 
-// Replicas confirm the keys of slots that arrive, and so have this summary before the slots are ours. With an older one,
-// they could take the slots for unchanged after these have left again.
+// Replicas confirm the keys of slots that arrive, and so have this summary before the slots are ours. With an older
+// one, they could take the slots for unchanged after these have left again.
 void NodeState::log_summary() {
   if (!log.active() || pauses.is_for_failover(wall_now())) return;
   const std::string summary =
