@@ -38,7 +38,10 @@ class Clusters(ClusterCase):
 
     def lose_a_primary_and_no_write(self, load: Load) -> None:
         def members() -> list[tuple[int, bool]]:
-            return sorted((node.get("copies", 0), node.get("member", False)) for node in self.status()["nodes"])
+            """The status also remembers the nodes of pods that were deleted by force."""
+            present = {f"{uid}/{restarts}" for uid, restarts, _ in self.runs()}
+            return sorted((node.get("copies", 0), node.get("member", False)) for node in self.status()["nodes"]
+                          if node.get("run") in present)
         runs, all_members = self.runs(), [(0, True)] * 3 + [(2, False)] * 3
         self.patch(durability={"acknowledge": "replica"})
         until(lambda: members() == all_members, 30, "the status shows each replica as a member")
