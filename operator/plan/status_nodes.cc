@@ -122,6 +122,9 @@ std::optional<NodeSummary> kept_of(const Picture& picture, NodeSummary old, bool
   } else if (picture.unowned().empty()) {
     old.slots.clear();
   }
+  // Only a node that answers vouches for these.
+  old.copies.reset();
+  old.member = false;
   return old;
 }
 

@@ -32,6 +32,17 @@ TEST(Members, TheStatusCountsCopiesAndWarnsOfOne) {
   EXPECT_EQ(s.run().status.condition("OneCopy"), nullptr);
 }
 
+TEST(Members, ASilentNodeKeepsNoWarningUp) {
+  Scene s(1, 2);
+  s.formed();
+  list_members(s, {});
+  s.remember();
+  s.silence({0, 0});
+  s.fail_over({0, 1});
+  list_members(s, {s.id({0, 2})});
+  EXPECT_EQ(s.run().status.condition("OneCopy"), nullptr);
+}
+
 TEST(Members, OnlyAMemberIsPromotedWithoutALoss) {
   for (const bool member : {true, false}) {
     Scene s(1, 1);
