@@ -289,7 +289,7 @@ void decode_rosters(Reader& in, ClaimBody& body) {
 ClaimBody decode_claim_body(Reader& in) {
   using Step = ClaimBody::Step;
   const auto head = in.pod<wire::ClaimHead>(Reject::kBadLength);
-  if (head.step < static_cast<uint8_t>(Step::kNews) || head.step > static_cast<uint8_t>(Step::kRosterStored)) {
+  if (head.step < static_cast<uint8_t>(Step::kNews) || head.step > static_cast<uint8_t>(Step::kAskPromises)) {
     refuse(Reject::kUnknownType);
   }
   if (head.owners.get() > kSlotCount) refuse(Reject::kBadCount);

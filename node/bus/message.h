@@ -284,6 +284,7 @@ struct ClaimBody {
     kPromises = 9,  // the voter list is about to change: the receiver takes over the ledger's claims and votes
     kAskRoster = 10,     // to voters and replicas: store the sender's roster, which is in the ledger
     kRosterStored = 11,  // the ledger is on the sender's disk, and no vote of it contradicts the receiver's roster
+    kAskPromises = 12,   // before the sender takes the receiver's voter list over
   };
   Step step = Step::kNews;
   Claim claim = {};

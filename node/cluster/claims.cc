@@ -242,8 +242,13 @@ void on_claim_message(Core& c, Node& sender, const bus::Message& m) {
   if (body.step == Step::kPromises || (!was_voter && is_voter(c, *c.self))) inherit_promises(c, body.ledger);
   switch (body.step) {
     case Step::kNews:
-    case Step::kPromises:
       break;
+    case Step::kPromises:
+      sender.promises_of_list = m.header.own ? m.header.own->electorate_tag : 0;
+      break;
+    case Step::kAskPromises:
+      send_claim_message(c, sender, Step::kPromises);
+      return send_ping(c, sender);
     case Step::kAsk:
       send_claim_message(c, sender, judge_claim(c, body.claim), body.claim);
       break;

@@ -507,6 +507,16 @@ void electorate_tick(Core& c) {
   if (const VoterList next = next_list(c); next.version != 0) propose(c, next);
 }
 
+// A node that has missed elections would else count replaced primaries as voters, and confirm their rosters.
+bool knows_history_of(Core& c, Node& sender, const VoterList& list) {
+  const VoterList& mine = c.own.electorate.list;
+  const bool is_newer = mine.version == 0 || (list.founder == mine.founder && list.version > mine.version);
+  if (!is_newer || !c.config.acknowledge_replica || !sender.version.knows_rosters()) return true;
+  if (sender.promises_of_list == electorate_tag(list)) return true;
+  send_claim_message(c, sender, bus::ClaimBody::Step::kAskPromises);
+  return false;
+}
+
 void on_voter_list(Core& c, const Node& sender, const VoterList& list) {
   const VoterList& mine = c.own.electorate.list;
   if (list.version == 0 || !c.can_save()) return;

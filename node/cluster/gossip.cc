@@ -116,7 +116,7 @@ void on_extensions(Core& c, Node& sender, const bus::Extensions& x) {
     sender.generation_heard = true;
     on_generation(c, sender);
   }
-  if (x.voters) on_voter_list(c, sender, *x.voters);
+  if (x.voters && knows_history_of(c, sender, *x.voters)) on_voter_list(c, sender, *x.voters);
   // What somebody else was told to forget. Never our own primary or ourselves.
   for (const bus::ForgottenNode& f : x.forgotten) {
     Node* n = c.find(f.id);

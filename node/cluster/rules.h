@@ -104,6 +104,8 @@ bool meets_every_majority(const Core& c, size_t voters, size_t heard, size_t ste
 
 // electorate.cc: agreement on the voter list.
 void electorate_tick(Core& c);
+// False: the sender is asked for its ledger, and the list has to wait for that.
+bool knows_history_of(Core& c, Node& sender, const bus::VoterList& list);
 void on_voter_list(Core& c, const Node& sender, const bus::VoterList& list);
 void on_electorate_message(Core& c, Node& sender, const bus::ElectorateBody& body);
 // CLUSTER FORGET must wait: without this voter's answer the list could not be changed any more.

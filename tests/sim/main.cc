@@ -32,7 +32,7 @@ struct Totals {
 };
 
 const char* scenario_flag(const Options& options) {
-  if (options.acknowledge) return " --acknowledge";
+  if (options.acknowledge) return options.plots ? " --acknowledge --plots" : " --acknowledge";
   return options.plots ? " --plots" : options.moves ? " --moves" : "";
 }
 

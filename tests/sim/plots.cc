@@ -43,7 +43,9 @@ bool Plots::play() {
       &Plots::the_source_dies_with_its_claim,     &Plots::the_replica_misses_the_first_slots,
       &Plots::a_voter_is_replaced_with_the_claim, &Plots::a_voter_is_replaced_with_the_outcome,
       &Plots::a_replaced_voter_accepts,           &Plots::the_voters_restart_after_a_hidden_election};
-  if (world_.run_for(Millis(3000))) (this->*kPlots[world_.seed() % std::size(kPlots)])();
+  const auto plot =
+      world_.acknowledges() ? &Plots::a_voter_is_replaced_with_the_roster : kPlots[world_.seed() % std::size(kPlots)];
+  if (world_.run_for(Millis(3000))) (this->*plot)();
   world_.loses = nullptr;
   return world_.ok();
 }
@@ -195,6 +197,26 @@ void Plots::the_voters_restart_after_a_hidden_election() {
   begin_move();
   wait_for_decision();
   world_.run_for(Millis(1000));
+}
+
+// Of the voters that are left, only the new one can know that the replica is no member. The votes have told it.
+void Plots::a_voter_is_replaced_with_the_roster() {
+  constexpr int kDropped = replica_of(kSource);
+  world_.loses = [](int, int to, const bus::Message& message) {
+    return message.header.type == MessageType::kClaim && to != kSource && to != kVoter;
+  };
+  const auto cut_link = [this](bool on) {
+    world_.network.cut(kSource, kDropped, on);
+    world_.network.cut(kDropped, kSource, on);
+  };
+  cut_link(true);
+  world_.run_for(3 * Micros(world_.node_timeout()));
+  force_failover(replica_of(kVoter));
+  world_.run_for(Millis(1000));
+  world_.process(kSource).stop(false);
+  world_.run_for(5 * Micros(world_.node_timeout()));
+  cut_link(false);
+  world_.process(kSource).start(Process::Loaded::kComplete);
 }
 
 }  // namespace guccho::sim

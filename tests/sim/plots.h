@@ -30,6 +30,8 @@ class Plots {
   void a_voter_is_replaced_with_the_outcome();
   void a_replaced_voter_accepts();
   void the_voters_restart_after_a_hidden_election();
+  // With `acknowledge replica`.
+  void a_voter_is_replaced_with_the_roster();
 
   void begin_move(std::function<void()> at_switch = [] {});
   void wait_for_decision();
