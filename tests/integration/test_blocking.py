@@ -375,7 +375,7 @@ class Blocking:
             thread.join()
         with self.node.connect() as connection:
             for _ in threads:
-                connection.call("RPUSH", "{q}jobs", "end")
+                connection.call("RPUSH", "{q}more", "end")  # behind all items of both keys
         for thread in threads:
             thread.join()
         self.assertEqual(problems, [])
