@@ -25,10 +25,11 @@ redis.conf that have no meaning here, and warns when they differ from their defa
 """
 COMMANDS = """# Commands on the router port
 
-`./dev docs` makes this page from the node's table. [The router port](router.md) has the details.
+`./dev docs` makes this page from the node's table. [The router port](router.md) and [transactions](transactions.md)
+have the details.
 
-| scope | meaning | commands |
-|---|---|---|
+| scope | meaning |
+|---|---|
 """
 COMPATIBILITY = """# Compatibility
 
@@ -61,8 +62,10 @@ def metrics(built: Path) -> str:
 
 def commands(built: Path) -> str:
     table = [line.split("\t") for line in subprocess.check_output(built / "scope_table", text=True).splitlines()]
-    return COMMANDS + "".join(row(title, meaning, names.upper().replace(" ", ", ").replace("|", " "))
-                              for title, meaning, names in table)
+    each = [line.split("\t") for line in subprocess.check_output([built / "scope_table", "each"], text=True).splitlines()]
+    return (COMMANDS + "".join(row(title, meaning) for title, meaning, _ in table)
+            + "\n| command | scope | with keys of several primaries |\n|---|---|---|\n"
+            + "".join(row(name.upper().replace("|", " "), title, spanning) for name, title, spanning in sorted(each)))
 
 
 def subject(entry: dict[str, str]) -> str:

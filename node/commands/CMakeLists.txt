@@ -5,10 +5,11 @@ guccho_library(guccho_commands
           expire.cc function.cc generic.cc geo.cc
           geo_arguments.cc geo_search.cc geohash.cc hash.cc hash_expire.cc hash_fields.cc
           hash_getex.cc hash_random.cc help.cc hyperloglog.cc introspection.cc
-          keys.cc latency.cc lcs.cc list.cc list_ends.cc list_move.cc list_pop.cc memory.cc migrate.cc numbers.cc permission.cc
+          keys.cc latency.cc lcs.cc list.cc list_ends.cc list_move.cc list_pop.cc memory.cc migrate.cc numbers.cc part.cc
+          permission.cc
           client_filter.cc persistence.cc replicated.cc restored_size.cc room.cc scope.cc stream_references.cc string_condition.cc
           pubsub.cc random_choice.cc ranges.cc scan.cc scripting.cc secrets.cc server.cc set.cc set_combine.cc set_random.cc
-          slot_stats.cc command_log.cc sort.cc stream.cc stream_arguments.cc stream_claim.cc stream_group.cc stream_info.cc
+          slot_stats.cc command_log.cc sort.cc spanning.cc stream.cc stream_arguments.cc stream_claim.cc stream_group.cc stream_info.cc
           stream_read.cc string.cc string_number.cc table.cc times.cc transaction.cc zset.cc zset_bounds.cc
           zset_combine.cc zset_pop.cc zset_random.cc zset_range.cc zset_support.cc records/acl.cc records/bitmap.cc
           records/cluster.cc records/connection.cc records/generic.cc records/geo.cc records/hash.cc

@@ -3,6 +3,9 @@
 //   HELLO              marks the connection as a router's (Session::of_router); answers this node's ID
 //   NUMBER             from the next request on, the replies to writes are kept; answers lineage, session and shard
 //   OUTCOMES lineage session number   the replies that were kept from that request on (runtime/outcome_commands.cc)
+//   PEEK               the connection's blocking pops take nothing (Session::peeks)
+//   REOPEN slot        the connection has no command for that slot under way (locks/lock_table.h)
+//   USES lock          whether a transaction of this node still uses that lock
 //   OFFSET             the replication ID, and the offset up to which this node has applied it
 //   PATTERNS           the patterns that have subscribers here
 //   RECEIVERS channel  how many would get a message here
@@ -77,6 +80,18 @@ void handlers::cluster_router(Context& c) {
     if (!c.session->trusted_router || c.caller.in_exec)
       return c.reply.error("NOPERM only for routers that may replicate");
     return c.argc() == 3 ? c.host.replicas.number_requests(c) : c.host.replicas.tell_outcomes(c);
+  }
+  if (is("peek", 0) && c.session->of_router) {
+    c.session->peeks = true;
+    return c.reply.ok();
+  }
+  if (is("reopen", 1)) {
+    c.host.replicas.reopen_slot(c.caller.client_id, Slot(static_cast<uint16_t>(number(3) % kSlotCount)));
+    return c.reply.ok();
+  }
+  if (is("uses", 1)) {
+    return c.reply.integer(c.host.replicas.uses_lock(static_cast<uint64_t>(parse_integer(c.arg(3)).value_or(0))) ? 1
+                                                                                                                 : 0);
   }
   if (is("offset", 0)) return reply_offset(c);
   if (is("patterns", 0)) return reply_names(c, c.host.messages.pattern_names());

@@ -75,7 +75,7 @@ enum class Where : uint8_t {
 
 // What a command is about when it comes in on the router port. scope.cc has the table.
 enum class Scope : uint8_t {
-  kKeys,        // its keys, which one primary must have
+  kKeys,        // its keys; spanning.h says how, when they lie on several primaries
   kEachKey,     // its keys, wherever each one is
   kAllShards,   // the data of all primaries
   kAnyShard,    // what each primary has a copy of

@@ -1,6 +1,7 @@
 // Looking keys up with the rules of expiry, and recording what a handler changed.
 #include "node/commands/context.h"
 
+#include <algorithm>
 #include <string>
 
 #include "node/commands/host.h"
@@ -73,6 +74,13 @@ void Context::replicate_as(std::initializer_list<std::string_view> request) {
 void Context::replicate_as(std::span<const std::string_view> request) {
   rewritten_ = true;
   effects.replicate(request);
+}
+
+bool Context::answer_peek(std::span<const std::string_view> keys) {
+  const auto exists = [this](std::string_view name) { return find(key_named(name), store::Touch::kNo, true) != nullptr; };
+  if (std::ranges::none_of(keys, exists)) return false;
+  reply.ok();
+  return true;
 }
 
 Deferred Context::defer() {

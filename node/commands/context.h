@@ -156,6 +156,9 @@ class Context {
     effects.block(*this, what);
   }
 
+  // For Caller::peeks. False: none of the keys exists, and nothing was answered.
+  bool answer_peek(std::span<const std::string_view> keys);
+
   // The reply comes later, by Workers::complete(). The connection's further commands wait for it. Not in EXEC.
   Deferred defer();
 

@@ -52,7 +52,7 @@ bool pop_first_found(Context& c, const PopRequest& request) {
 }
 
 void pop_or_wait(Context& c, const PopRequest& request, Millis timeout) {
-  if (pop_first_found(c, request)) return;
+  if (c.caller.peeks ? c.answer_peek(request.keys) : pop_first_found(c, request)) return;
   if (!c.may_block()) return c.reply.null_array();
   c.block({.keys = request.keys, .type = store::Type::kList, .timeout = timeout});
 }

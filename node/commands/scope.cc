@@ -8,8 +8,8 @@ namespace guccho::commands {
 namespace {
 
 constexpr ScopeRow kScopes[] = {
-    {Scope::kKeys, "Within a slot or one primary",
-     "The primary that has the keys runs the command. Keys of two primaries get CROSSSLOT.", "exec"},
+    {Scope::kKeys, "At its keys",
+     "The primary that has the keys runs the command. For keys of several primaries, see the command's row.", "exec"},
     {Scope::kEachKey, "Over the cluster: key by key",
      "Each primary gets its keys in one command. That is atomic within a primary, and not between primaries.",
      "del exists mget mset touch unlink"},

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "node/base/time.h"
+#include "node/commands/part.h"
 #include "node/resp/writer.h"
 #include "node/slots/slots.h"
 
@@ -39,6 +40,8 @@ struct Caller {
   bool importing = false;     // see Session
   bool no_touch = false;      // CLIENT NO-TOUCH: reads leave the access clock alone
   bool router = false;        // came in on the router port
+  bool of_router = false;     // see Session
+  bool peeks = false;         // see Session
   bool tls = false;           // with the next two: which address of another node it is told
   bool ipv6 = false;
   uint16_t listener = 0;
@@ -50,6 +53,7 @@ struct Caller {
   // The reply is kept under this number of a router's session (outcomes/outcomes.h). Number 0: it is not.
   uint64_t kept_session = 0;
   uint64_t kept_number = 0;
+  uint64_t lock = 0;          // of the part that it belongs to (part.h)
   bool tracked = false;       // the keys that it reads are remembered for this client (CLIENT TRACKING)
   bool in_exec = false;       // inside EXEC
   bool in_script = false;     // called by a script
@@ -82,6 +86,7 @@ struct Transaction {
   WatchFlag watch_broken;  // null: nothing is watched
   std::vector<WatchedKey> watched_keys;  // ascending
   bool watches_elsewhere = false;        // the router has some of them watched at another node
+  Part part;
 };
 
 // What a connection subscribed to. Made with its first subscription; copies of a session are for show and share it.
@@ -138,6 +143,8 @@ struct Session {
   // Such a router, whose user may also replicate. Its node has applied the limits for one client already, and to close
   // this connection would harm all the clients that share it.
   bool trusted_router = false;
+  // Its BLPOP and BZPOPMIN take nothing, and answer when one of their keys exists (CLUSTER ROUTER PEEK).
+  bool peeks = false;
   // The source of a move (CLUSTER IMPORTSLOTS OPEN). It writes to the slots that arrive, and to no others. Its writes
   // are applied as those of a primary are on a replica, and its node has applied the limits and rights of clients.
   bool importing = false;

@@ -87,7 +87,7 @@ bool pop(Context& c, const PopRequest& request) {
 }
 
 void pop_or_wait(Context& c, const PopRequest& request, Millis timeout) {
-  if (pop(c, request)) return;
+  if (c.caller.peeks ? c.answer_peek(request.keys) : pop(c, request)) return;
   if (!c.may_block()) return c.reply.null_array();
   c.block({.keys = request.keys, .type = store::Type::kZset, .timeout = timeout});
 }

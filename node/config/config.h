@@ -126,6 +126,7 @@ struct Config {
   Millis router_max_wait{5000};                   // how long a forwarded command waits for a shard without a primary
   RouterUncertain router_uncertain = RouterUncertain::kReply;
   bool router_retry_writes = true;
+  bool router_span_primaries = true;
   Acknowledge acknowledge = Acknowledge::kPrimary;
   ReadFrom router_read_from = ReadFrom::kPrimary;
   std::string unixsocket;                         // empty: none

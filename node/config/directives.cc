@@ -107,6 +107,8 @@ constexpr Directive kDirectives[] = {
                                       "when the outcome of a write is lost: answer UNCERTAIN, or close the connection"),
     yes_no<&Config::router_retry_writes>("router-retry-writes", kPlain,
                                          "after a failover, the router finds out which writes ran, and sends the others again"),
+    yes_no<&Config::router_span_primaries>("router-span-primaries", kPlain,
+                                           "a command, transaction or script may use keys of several primaries"),
     one_of<&Config::router_read_from>("router-read-from", kPlain, "primary, replica, nearest",
                                       "where the router port reads; nearest: at this node, else in its zone"),
     text<&Config::unixsocket>("unixsocket", kImmutable, "path of a Unix socket to listen on, relative to dir"),

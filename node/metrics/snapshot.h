@@ -277,6 +277,7 @@ struct WorkerTotals {
   uint64_t memory_waits = 0, memory_refusals = 0;
   uint64_t exclusive_sections = 0, exclusive_nanos = 0;
   HistogramTotals exclusive_latency;
+  uint64_t router_spans = 0, router_lock_conflicts = 0, locks_ended = 0;
   uint64_t router_commands = 0, router_waits = 0, router_retries = 0, router_timeouts = 0, router_uncertain = 0;
   uint64_t loop_turns = 0, loop_busy_nanos = 0, loop_command_nanos = 0;
   HistogramTotals loop_latency, loop_cpu;

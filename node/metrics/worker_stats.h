@@ -116,6 +116,9 @@ struct alignas(kCacheLine) WorkerStats {
 
   // Router port.
   Counter router_commands;
+  Counter router_spans;      // commands and transactions on keys of several primaries
+  Counter router_lock_conflicts;
+  Counter locks_ended;       // without their coordinator
   Counter router_retries;    // commands whose outcome an inquiry found
   Counter router_waits;      // commands that waited for a primary
   Counter router_timeouts;   // commands that waited in vain

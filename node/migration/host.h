@@ -87,6 +87,8 @@ class Host {
   // For one thread. Commands on these slots wait until release_slots(), or for `longest`.
   virtual void hold_slots(const SlotSet& slots, HoldKind kind, Millis longest) = 0;
   virtual void release_slots() = 0;
+  // Whether a transaction over several primaries holds one of these. None begins to while hold_slots() has them.
+  virtual bool has_locks(const SlotSet& slots) = 0;
 };
 
 }  // namespace guccho::migration

@@ -250,6 +250,10 @@ SlotMove::Progress SlotMove::send(const Step& step) {
   if (!all_ours) return fail("this node lost the slots to another one");
   const cluster::NodeView* target = view->find(order_.target);
   if (target == nullptr || !target->is_primary()) return fail(fmt::format("{} was replaced", order_.target.view()));
+  while (step.hold == Step::Hold::kAll && node_.has_locks(whole_)) {
+    if (monotonic_now() >= step.until) return waiting("a transaction over several primaries holds a slot");
+    if (!pause_for(control_.stop, Micros(200))) return fail("this node stops");
+  }
   Progress progress = sender_->send(link_, step);
   if (progress && progress->blocked) (void)waiting("a big value waits for the end of a snapshot of the source");
   return progress;

@@ -114,7 +114,12 @@ struct Maker {
 }  // namespace
 
 Status load(store::Keyspace& keyspace, Record&& record) {
-  const store::KeyRef key(key_slot(record.key), record.key);
+  const Slot slot = key_slot(record.key);
+  return load(keyspace, slot, std::move(record));
+}
+
+Status load(store::Keyspace& keyspace, Slot slot, Record&& record) {
+  const store::KeyRef key(slot, record.key);
   Entry* begun = record.first ? nullptr : keyspace.find(key);
   if (!record.first && begun == nullptr) return fail("an earlier part of the value did not load");
   if (record.first && !std::holds_alternative<std::string>(record.value)) keyspace.erase(key);

@@ -13,5 +13,7 @@ namespace guccho::rdb {
 // The parts of a value must come in their order, and no command may use the key before the last one. After an error
 // the key is gone.
 Status load(store::Keyspace& keyspace, Record&& record);
+// For a caller that knows the key's slot.
+Status load(store::Keyspace& keyspace, Slot slot, Record&& record);
 
 }  // namespace guccho::rdb

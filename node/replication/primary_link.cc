@@ -5,6 +5,7 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
+#include "node/locks/record.h"
 #include "node/base/memory_limit.h"
 #include "node/base/version.h"
 #include "node/cluster/generation.h"
@@ -140,6 +141,7 @@ void PrimaryLink::disconnect(const std::string& why) {
   out_.clear();
   parser_.reset();
   scanned_ = 0;
+  lock_records_.clear();
   receipted_ = -1;
   reading_ = true;
   applier_.drop_transaction();
@@ -467,6 +469,7 @@ void PrimaryLink::finish_transfer() {
   replication_.full_sync_.reset();
   replication_.renew_boot();
   node.outcomes().with([](auto& state) { state.kept.forget(); });
+  node.forget_locks();
   node.tell_core(replication_.status_event());
   node.before_full_sync();
   Status loaded;
@@ -575,6 +578,7 @@ void PrimaryLink::take_stream() {
   while ((status = parser_.next(in_.view().substr(scanned_), limits)) == resp::ParseStatus::kCommand) {
     if (const auto args = parser_.args(); args.size() == 2 && args[0] == "PING") {
       if (!take_outcomes(args[1], in_.size() - scanned_ - parser_.consumed())) break;
+      if (args[1].starts_with(locks::kRecordPrefix)) lock_records_.emplace_back(args[1]);
     }
     if (!parser_.args().empty() && !replication_.diverged_.load(std::memory_order_relaxed)) {
       replication_.node_.log_dialect().note(parser_.args());
@@ -584,7 +588,10 @@ void PrimaryLink::take_stream() {
     // What follows may mean something else here: it may be of another database.
     if (replication_.diverged_.load(std::memory_order_relaxed)) break;
     scanned_ += parser_.consumed();
-    if (!applier_.in_transaction()) boundary = scanned_;
+    if (applier_.in_transaction()) continue;
+    boundary = scanned_;
+    for (const std::string& record : lock_records_) replication_.node_.take_lock_record(record);
+    lock_records_.clear();
   }
   if (boundary != 0) {
     replication_.append_received(in_.view().substr(0, boundary));

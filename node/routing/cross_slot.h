@@ -16,5 +16,7 @@ enum class Apart : uint8_t {
 };
 
 std::string cross_slot_advice(std::string_view key, std::string_view other, Apart how);
+// Whether the reply is such advice, of kPrimaries.
+bool is_about_primaries(std::string_view reply);
 
 }  // namespace guccho::routing

@@ -2,7 +2,7 @@ guccho_library(guccho_runtime
   SOURCES worker/blocked_clients.cc worker/blocking.cc worker/channels.cc worker/clients.cc worker/connection.cc
           worker/connection_end.cc worker/connection_memory.cc worker/defragment.cc worker/dispatch.cc worker/effects.cc
           worker/eviction.cc worker/exec_job.cc worker/execute.cc worker/expiry.cc worker/held_commands.cc
-          worker/invalidate.cc worker/locate.cc worker/log_batch.cc worker/mailbox.cc worker/memory_gate.cc
+          worker/invalidate.cc worker/locate.cc worker/lock_gate.cc worker/parts.cc worker/log_batch.cc worker/mailbox.cc worker/memory_gate.cc
           worker/node_state.cc worker/output_gate.cc worker/proxy_exec.cc worker/publish.cc worker/pubsub.cc
           worker/read_ahead.cc worker/reply_order.cc worker/rights.cc worker/script.cc worker/script_busy.cc
           worker/section.cc worker/target.cc worker/task_runner.cc worker/tracking.cc worker/transaction.cc
@@ -16,8 +16,10 @@ guccho_library(guccho_runtime
           router/on_scan.cc router/on_scripts.cc router/on_settings.cc router/on_shards.cc router/on_transactions.cc
           router/relay.cc router/remote_tracking.cc router/replica_reads.cc router/route.cc router/router.cc
           router/router_reply.cc router/router_upstream.cc router/upstreams.cc
+          router/on_spans.cc router/peeks.cc router/scratch.cc router/script_thread.cc router/span_commands.cc
+          router/span_keys.cc router/span_locks.cc router/span_parts.cc router/span_script.cc router/span_values.cc
   DEPS guccho_acl guccho_base guccho_bus guccho_cluster guccho_commands guccho_config guccho_dataset guccho_files
-       guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
+       guccho_locks guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
        guccho_persistence guccho_rdb
        guccho_replication guccho_resp guccho_routing guccho_scripting guccho_slots guccho_store)
 guccho_compile_apart(listener.cc router/router_upstream.cc worker/script.cc)

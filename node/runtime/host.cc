@@ -2,6 +2,7 @@
 #include "node/runtime/host.h"
 
 #include "node/base/clock.h"
+#include "node/locks/record.h"
 #include "node/rdb/functions.h"
 #include "node/replication/replication.h"
 #include "node/runtime/control/control.h"
@@ -26,6 +27,14 @@ void Host::release_slots() {
       w->held().release_paused();
     });
   }
+}
+
+void Host::take_lock_record(std::string_view record) {
+  state_.locks.with([record](locks::LockTable& table) { locks::apply_record(table, record, monotonic_now()); });
+}
+
+void Host::forget_locks() {
+  state_.locks.with([](locks::LockTable& table) { table.drop_locks(true, monotonic_now()); });
 }
 
 commands::ReplicationStatus Host::replication_status() const {

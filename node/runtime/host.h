@@ -59,6 +59,7 @@ class Host final : public migration::Host, public replication::Host, public pers
 
   void hold_slots(const SlotSet& slots, migration::HoldKind kind, Millis longest) override;
   void release_slots() override;
+  bool has_locks(const SlotSet& slots) override { return state_.locked_slots().intersects(slots); }
   commands::ReplicationStatus replication_status() const override;
   bool has_diverged() const override;
   void save_snapshot(std::function<void(const Status&)> done) override;
@@ -80,6 +81,8 @@ class Host final : public migration::Host, public replication::Host, public pers
   bool must_pause_stream() const override;
   void before_full_sync() override;
   replication::SharedOutcomes& outcomes() override { return state_.outcomes; }
+  void take_lock_record(std::string_view record) override;
+  void forget_locks() override;
   replication::MemberGate& member_gate() override { return state_.member_gate; }
   void members_advanced() override;
 

@@ -148,7 +148,7 @@ Node::ViewChange Node::change_view(std::shared_ptr<const cluster::View> view) {
               [this, swap] {
                 swap();
                 for (auto& w : state_.workers.all()) w->refresh_routes();
-                state_.log_summary();
+                state_.log_summary(state_.workers.at(0));
               },
           .exclusively = true,
           .takes_away = takes_away(*old, *fresh)};

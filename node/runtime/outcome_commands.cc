@@ -9,13 +9,15 @@ namespace guccho::runtime {
 void ReplicaCommands::number_requests(commands::Context& context) {
   auto& c = static_cast<Connection&>(*context.session);
   if (!context.is_primary || c.numbering.session != 0) return context.reply.null();
+  bool is_first = false;
   const uint64_t lineage = state_.outcomes.with([&](auto& state) {
+    is_first = state.kept.lineage() == 0;
     c.numbering.session = state.kept.open_session();
     state.links[c.numbering.session] = {.worker = c.worker, .client = c.id};
     return state.kept.lineage();
   });
-  c.numbering.next = 0;  // this request's
-  state_.host.log_grew();
+  c.numbering.next = 0;                        // this request's
+  if (is_first) state_.log_summary(c.home());  // without it, a successor could say nothing of this link
   context.reply.array(3);
   context.reply.integer(static_cast<int64_t>(lineage));
   context.reply.integer(static_cast<int64_t>(c.numbering.session));
@@ -58,6 +60,14 @@ void ReplicaCommands::tell_outcomes(commands::Context& context) {
     context.reply.integer(static_cast<int64_t>(request));
     reply ? context.reply.bulk(*reply) : context.reply.null();
   }
+}
+
+void ReplicaCommands::reopen_slot(uint64_t client, Slot slot) {
+  state_.locks.with([&](locks::LockTable& table) { table.reopen(client, slot); });
+}
+
+bool ReplicaCommands::uses_lock(uint64_t lock) {
+  return state_.locks.is_used(lock);
 }
 
 }  // namespace guccho::runtime

@@ -22,6 +22,8 @@ class ReplicaCommands final : public commands::ReplicationHost {
   // outcome_commands.cc
   void number_requests(commands::Context& context) override;
   void tell_outcomes(commands::Context& context) override;
+  void reopen_slot(uint64_t client, Slot slot) override;
+  bool uses_lock(uint64_t lock) override;
   bool may_have_taken(uint32_t receipt, Millis within) const override;
   // As dataset::Host::note_receipt().
   void note_receipt(std::string_view text);

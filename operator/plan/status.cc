@@ -336,8 +336,8 @@ std::optional<Hold> cross_slot_use(const Picture& picture) {
   }
   if (names.empty()) return std::nullopt;
   return Hold{"NeedOnePrimary",
-              fmt::format("clients send {} with keys of several slots; with more than one primary these can "
-                          "fail with CROSSSLOT (see guccho_cross_slot_commands_total)",
+              fmt::format("clients send {} with keys of several slots; with more than one primary these take "
+                          "longer, and a few fail with CROSSSLOT (see guccho_cross_slot_commands_total)",
                           fmt::join(names, ", "))};
 }
 

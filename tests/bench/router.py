@@ -18,6 +18,7 @@ from integration.lib import resp
 from integration.lib.cluster import offset
 from integration.lib.router import routed_cluster
 from integration.lib.slots import slot_of
+from integration.lib.spans import BESIDE_A, A, B
 
 KEYS = 1_000_000
 VALUE = "x" * 16
@@ -147,6 +148,41 @@ def multi(options):
         print(f"multi_p99        {second - first:+.2f} ms (at most +0.5)  {second:.2f} against {first:.2f} ms")
 
 
+def spans(options):
+    """The client is at a replica, so each primary is another node."""
+    def request(keys):
+        return b"".join(resp.encode(*command) for command in (("MULTI",), *(("SET", key, VALUE) for key in keys), ("EXEC",)))
+    reply = b"+OK\r\n" + b"+QUEUED\r\n" * 2 + b"*2\r\n" + b"+OK\r\n" * 2
+
+    def run(client, keys):
+        client.sendall(request(keys))
+        assert client.recv(len(reply), socket.MSG_WAITALL) == reply
+
+    with servers_of(3, 1) as servers, socket.create_connection(("127.0.0.1", servers[5].router_port)) as client:
+        def micros(keys):
+            return statistics.median(seconds_of(lambda: run(client, keys)) for _ in range(5000)) * 1e6
+
+        def p99(rate):
+            done, count, began = threading.Event(), itertools.count(1), time.monotonic()
+
+            def pace():
+                while rate and not done.wait(began + next(count) / rate - time.monotonic()):
+                    run(client, (A, B))
+            beside = threading.Thread(target=pace)
+            beside.start()
+            try:
+                return benchmark(servers[5].router_port, ["GET", "key:__rand_int__"], pipeline=1, operations=100_000, keys=KEYS,
+                                 clients=4).p99
+            finally:
+                done.set()
+                beside.join()
+                assert next(count) > 0.9 * rate * (time.monotonic() - began), "the transactions have not kept their rate"
+
+        report("span_multi", 2.5, "us", options.rounds, lambda: micros((A, BESIDE_A)), lambda: micros((A, B)))
+        first, second = (statistics.median(p99(rate) for _ in range(options.rounds)) for rate in (0, 1000))
+        print(f"span_p99         {second - first:+.2f} ms (at most +1)  {second:.2f} against {first:.2f} ms")
+
+
 def memory(_):
     with servers_of(1, 1) as (primary, replica), contextlib.ExitStack() as stack:
         def connect(count):
@@ -163,7 +199,7 @@ def memory(_):
 
 
 def main():
-    parts = {part.__name__: part for part in (get, mget, scan, multi, memory)}
+    parts = {part.__name__: part for part in (get, mget, scan, multi, spans, memory)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rows", nargs="+", choices=parts, default=list(parts))
     parser.add_argument("--rounds", type=int, default=5)

@@ -69,7 +69,7 @@ class Figures(Case):
         until(lambda: self.look(*cluster.servers) or True, 10, "the pages are there")
         cluster.form()
         for drive in (self.clients, self.limits, self.memory, self.busy_worker, self.settings, self.members, self.retry,
-                      self.failures, self.full_sync):
+                      self.spans, self.failures, self.full_sync):
             self.look(*cluster.living())
             drive(cluster)
         self.look(*cluster.living())
@@ -253,6 +253,15 @@ class Figures(Case):
         owner.call("CLUSTER", "FAILOVER")
         cluster.wait_failover(6000, successor)
         cluster.wait_healthy()
+        entry.call("CONFIG", "SET", "router-max-wait", 50)
+
+    def spans(self, cluster):
+        entry, owner = cluster.servers[:2]
+        entry.call("CONFIG", "SET", "router-max-wait", 10000)
+        with owner.connect() as link:  # a lock that its coordinator does not know
+            link.pipeline([("CLUSTER", "ROUTER", "HELLO"), ("MULTI", "TRYLOCK", 1, 0, "READ", entry.node_id()),
+                           ("EXISTS", "c"), ("EXEC",)])
+        self.client(entry.directives["router-port"]).ask("COPY", "c", "a")
         entry.call("CONFIG", "SET", "router-max-wait", 50)
 
     def failures(self, cluster):

@@ -100,6 +100,17 @@ class LostReplies(RouterCase):
     def test_the_primary_has_them_after_a_broken_link(self):
         self.expect_pipeline(self.proxy.reset_router)
 
+    def test_a_late_request_does_not_run_when_its_node_is_the_primary_again(self):
+        link = self.enterContext(self.primary.connect())
+        link.pipeline([("CLUSTER", "ROUTER", "HELLO"), ("CLUSTER", "ROUTER", "NUMBER"), ("INCR", "n")])
+        for successor in (self.entry, self.primary):
+            self.nodes.wait_healthy()
+            successor.call("CLUSTER", "FAILOVER")
+            until(lambda node=successor: node.role() == "master", 20, "the role has passed")
+        self.nodes.wait_healthy()
+        self.assertRaises((EOFError, OSError), link.call, "INCR", "n")
+        self.assertEqual(self.primary.call("GET", "n"), b"2")
+
     def test_a_transaction_and_a_command_over_several_slots(self):
         self.client.pipeline([("MULTI",), ("INCR", "n"), ("SET", "done", 1)])
         self.lose_replies([("EXEC",)], "done")

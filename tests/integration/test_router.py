@@ -226,7 +226,7 @@ class Transactions(RouterCase):
             server.call("CLUSTER", "SETSLOT", slot, "NODE", target.node_id())
 
     def test_what_cannot_be_one_unit_is_refused(self):
-        cluster = self.routed(3, 0)
+        cluster = self.routed(3, 0, router_span_primaries="no")
         low, high = key_in(0, 5000), key_in(11000, 16383)
         connection = self.raw(cluster.servers[0])
         replies = connection.pipeline([("MULTI",), ("SET", low, "1"), ("SET", high, "1"), ("EXEC",)])

@@ -67,7 +67,7 @@ class SeveralKeys(RouterCase):
         self.assertEqual(client.delete(*keys), 5)
 
     def test_crossslot_names_the_keys_and_the_setting(self):
-        server = self.join(self.routed(), metrics_port=self.spare_port())
+        server = self.join(self.routed(), metrics_port=self.spare_port(), router_span_primaries="no")
         self.assertRegex(str(self.raw(server).ask("RENAME", "a", "b")), r'^CROSSSLOT .*"a" and "b".*"\{tag\}a"')
         self.assertIn("global_keyprefix", str(self.raw(server).ask("BRPOP", "celery", "a", "b", 1)))
         self.assertEqual(pages.metrics(server)['guccho_cross_slot_commands_total{command="rename"}'], 1)

@@ -26,7 +26,7 @@ NOT_SENT = {"sync": "its reply is no RESP", "psync": "likewise", "exec": "it goe
             "info": "it is what this test asks the nodes with"}
 # The client is at node 3, a replica of node 0. Nodes 0 to 2 are the primaries.
 REACHED = {
-    "Within a slot or one primary": {2}, "Over the cluster: key by key": {1, 2}, "Over the cluster: all primaries": {0, 1, 2},
+    "At its keys": {2}, "Over the cluster: key by key": {1, 2}, "Over the cluster: all primaries": {0, 1, 2},
     "Over the cluster: any primary": {0}, "Over the cluster: all nodes": {0, 1, 2, 4, 5}, "Only with one primary": set(),
     "Over the cluster: an order to each node": {0, 1, 2, 4, 5},
     "About the connection": set(), "About the node": set(), "Refused": set(),

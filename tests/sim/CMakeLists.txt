@@ -19,6 +19,7 @@ guccho_executable(sim SOURCES main.cc DEPS guccho_sim Threads::Threads)
 # The mutants' copy of this folder builds `sim` alone.
 if(NOT GUCCHO_SIM_ONLY)
   guccho_test(sim_test SOURCES sim_test.cc DEPS guccho_sim)
+  guccho_test(sim_locks_test SOURCES lock_world.cc locks_test.cc DEPS guccho_locks guccho_slots guccho_base fmt::fmt)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   # A sanitized build plays only the few seeds of sim_test.
   if(NOT GUCCHO_SANITIZE)
@@ -27,11 +28,12 @@ if(NOT GUCCHO_SIM_ONLY)
     add_test(NAME sim_moves COMMAND sim --moves --seeds 1..1000 --jobs 2)
     add_test(NAME sim_acknowledge COMMAND sim --acknowledge --seeds 1..1000 --jobs 2)
     add_test(NAME sim_plots COMMAND sim --plots --seeds 1..70 --jobs 2)
+    add_test(NAME sim_member_plots COMMAND sim --acknowledge --plots --seeds 1..20 --jobs 2)
     # The simulator finds the losses of the switch that clusters with older members still use.
     add_test(NAME sim_old_switch COMMAND sim --moves --old-switch --seeds 1..200 --jobs 2 --expect move_keeps_acknowledged)
     add_test(NAME sim_replay COMMAND sim --seeds 1..20 --replay --jobs 2)
     add_test(NAME sim_mutants COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py)
-    set_tests_properties(sim_100 sim_500 sim_moves sim_acknowledge sim_plots sim_old_switch sim_replay sim_mutants
+    set_tests_properties(sim_100 sim_500 sim_moves sim_acknowledge sim_plots sim_member_plots sim_old_switch sim_replay sim_mutants
                          PROPERTIES PROCESSORS 2 TIMEOUT 900)
   endif()
 endif()

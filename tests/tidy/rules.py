@@ -22,11 +22,12 @@ ALLOWED = {
     "node/files": ["node/base"],
     "node/oplog": ["node/base", "node/config"],
     "node/outcomes": ["node/base"],
+    "node/locks": ["node/base", "node/slots"],
     "node/dataset": ["node/base", "node/config", "node/resp", "node/slots", "node/store", "node/rdb", "node/commands",
                      "node/files"],
     "node/replication": ["node/base", "node/dataset", "node/oplog", "node/net", "node/files", "node/config", "node/resp",
                          "node/slots", "node/store", "node/rdb", "node/cluster", "node/commands", "node/metrics",
-                         "node/outcomes"],
+                         "node/outcomes", "node/locks"],
     # With node/files, since it keeps the record of its last order on disk.
     "node/migration": ["node/base", "node/net", "node/files", "node/config", "node/resp", "node/slots", "node/store",
                        "node/rdb", "node/cluster", "node/commands", "node/dataset"],
@@ -35,7 +36,7 @@ ALLOWED = {
     "node/runtime": ["node/base", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing",
                      "node/config", "node/acl", "node/metrics", "node/rdb", "node/scripting", "node/commands",
                      "node/machine", "node/net", "node/files", "node/oplog", "node/dataset", "node/replication",
-                     "node/migration", "node/persistence", "node/memory", "node/outcomes"],
+                     "node/migration", "node/persistence", "node/memory", "node/outcomes", "node/locks"],
     "node/admin": ["node/base", "node/files", "node/slots", "node/cluster", "node/config", "node/metrics"],
     "node/supervise": ["node/base"],
     "node/app": ["node"],
@@ -68,7 +69,7 @@ WALLS = {
 
 # Folders that compute only: time is passed in, effects are returned. They may link each other, and nothing else of ours
 # but node/base, whose log and random sources they may not include.
-PURE = ["node/outcomes",
+PURE = ["node/outcomes", "node/locks",
         "node/memory", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing", "node/config",
         "node/acl", "operator/model", "operator/plan"]
 

@@ -45,14 +45,16 @@ std::string Job::run_here(const commands::CommandSpec& command, std::span<const 
 void Job::send(Call& call, const cluster::NodeView& node) {
   Upstreams& upstreams = jobs_.upstreams_;
   UpstreamKind kind{.purpose = call.purpose};
-  if (client != nullptr && call.purpose != Purpose::kQuestions) kind = {call.purpose, client->resp, client->db};
+  const bool is_clients = call.purpose == Purpose::kCommands || call.purpose == Purpose::kReplicaReads;
+  if (client != nullptr && is_clients) kind = {call.purpose, client->resp, client->db};
+  kind = call.kind.value_or(kind);
   if (call.alone && (!call.lease || call.lease->upstream().node() != node.id))
     call.lease = upstreams.lease(node.id, kind);
   Upstream& upstream = call.alone ? call.lease->upstream() : upstreams.shared(node, kind);
   call.node = node.id;
   if (!upstream.ready(node)) return call.route.note_refused_connection(view(), node.id, upstream.refusal());
   set_counted(blocks && &node != &view().self());  // this node counts who waits at it
-  if (client != nullptr) attach_rights(call.message, *client);
+  if (client != nullptr && !outlives_client) attach_rights(call.message, *client);
   if (missing_++ == 0) tickets_.clear();
   const uint64_t ticket = tickets_.emplace_back(++jobs_.last_id_);
   jobs_.sent_[ticket] = {this, &call};
@@ -82,7 +84,7 @@ Steps Job::at_owners(std::span<Call> calls) {
     const Instant began = jobs_.upstreams_.now();
     for (Call* call : open) {
       const cluster::NodeView* node = call->route.next_node(view());
-      call->message.kept = call->message.writes;
+      call->message.kept = call->message.writes && !call->message.repeatable;
       const bool paused_here = node == &view().self() && worker.node().pauses.holds(worker.now(), call->message.writes);
       if (node != nullptr && !paused_here) send(*call, *node);
     }
@@ -128,6 +130,14 @@ Job::Suspension Job::sleep() {
   return {*this};
 }
 
+std::function<void()> Job::waker() const {
+  return [&home = worker, &jobs = jobs_, id = id_] { home.post([&jobs, id] { jobs.wake(id); }); };
+}
+
+Millis Job::time_left() const {
+  return std::max(std::chrono::ceil<Millis>(deadline_ - jobs_.upstreams_.now()), Forwarder::kTick);
+}
+
 bool Job::is_overdue() const {
   return jobs_.upstreams_.now() >= deadline_;
 }
@@ -139,6 +149,7 @@ void Job::renew_deadline() {
 // ---- the end ----
 
 Connection* Job::take_client() {
+  if (client == nullptr) return nullptr;
   jobs_.by_client_.erase(client->id);
   Connection* c = std::exchange(client, nullptr);
   return c->closing() ? nullptr : c;
@@ -178,7 +189,7 @@ std::string Job::failure(const Call& call) const {
 // ---- from outside ----
 
 void Job::judge_again() {
-  if (client == nullptr || client->user->unrestricted() || !interruption.empty()) return;
+  if (client == nullptr || outlives_client || client->user->unrestricted() || !interruption.empty()) return;
   const std::string denial =
       late_denial(worker.node(), worker.dispatcher().caller_of(*client), *spec, args, exec.get());
   if (!denial.empty()) interruption = "-" + denial + "\r\n";
@@ -259,12 +270,19 @@ void Jobs::count_as_blocked(Job& job) {
   job.set_counted(true);
 }
 
+void Jobs::end_blocking(Job& job) {
+  job.blocks = false;
+  job.set_counted(false);
+}
+
 void Job::set_counted(bool counted) {
-  if (std::exchange(counted_, counted) != counted) counted ? ++jobs_.blocked_ : --jobs_.blocked_;
+  if (std::exchange(counted_, counted) == counted) return;
+  counted ? ++jobs_.blocked_ : --jobs_.blocked_;
+  worker.clients().count_blocked();
 }
 
 void Jobs::client_gone(uint64_t client) {
-  if (const Job* job = of_client(client)) remove(job->id_);
+  if (Job* job = of_client(client)) job->outlives_client ? void(job->take_client()) : remove(job->id_);
 }
 
 void Jobs::remove(uint64_t id) {
@@ -292,6 +310,10 @@ void Jobs::wake_sleepers() {
   sleepers_.clear();
 }
 
+void Jobs::wake(uint64_t id) {
+  if (std::erase(sleepers_, id) != 0) ready_.push_back(id);
+}
+
 void Jobs::step() {
   wake_sleepers();
   for (const auto& [id, job] : jobs_) {
@@ -314,6 +336,7 @@ void Jobs::replied(uint64_t ticket, std::string_view reply, std::string_view fir
   const Outcome outcome(call->message, reply, first_error);
   call->state = outcome.refused() ? Call::State::kRefused : Call::State::kDone;
   call->reply = outcome.reply();
+  call->keys_apart = outcome.keys_apart();
   call->marked = from.is_marked();
   call->generation = from.generation();
   if (!outcome.refused() && call->message.writes && job->client != nullptr) note_write(*job->client, from.number());

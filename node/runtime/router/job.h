@@ -1,6 +1,6 @@
 // A command of the router port that is more than one message to the owner of one slot: it asks several nodes, asks in
 // rounds, or waits. It is a coroutine (procedures.h) and a barrier of its connection, so it need not keep an order with
-// anything. When the client goes, the job ends where it is.
+// anything. When the client goes, the job ends where it is, unless it outlives the client.
 #pragma once
 
 #include <memory>
@@ -30,14 +30,16 @@ struct Call {
   Message message;
   Route route;
   Purpose purpose = Purpose::kCommands;
-  std::string preface;  // a command that goes first, and whose reply does not count
+  std::optional<UpstreamKind> kind = {};  // in place of `purpose` and the client's state
+  std::string preface;                    // a command that goes first, and whose reply does not count
   bool asking = false;
   bool alone = false;              // on a connection of its own, where it may wait
   std::string_view stops_at = {};  // Job::at_owners() leaves a refusal that begins so to the procedure
 
   State state = State::kNotDone;
   std::string reply;
-  NodeId node;  // that was asked last
+  bool keys_apart = false;  // see Outcome
+  NodeId node;              // that was asked last
   // Of the Upstream, when the reply came.
   bool marked = false;
   uint64_t generation = 0;
@@ -60,6 +62,10 @@ class Job {
   std::vector<std::string_view> args;  // into `request`
   Slot slot;                           // of its first key
   std::unique_ptr<ExecJob> exec;
+  bool spans_primaries = false;  // its keys
+  bool outlives_client = false;  // `client` may become null at any co_await
+
+  uint64_t id() const { return id_; }
 
   // Not to be kept over a co_await.
   const cluster::View& view() const { return worker.view(); }
@@ -85,7 +91,10 @@ class Job {
   };
   // Until the next tick, or Jobs::wake_sleepers().
   Suspension sleep();
+  // For any thread: it ends a sleep().
+  std::function<void()> waker() const;
   bool is_overdue() const;
+  Millis time_left() const;
   void renew_deadline();
 
   // ---- the end. The client's next commands run inside these ----
@@ -145,11 +154,13 @@ class Jobs final : public Sender {
   void client_gone(uint64_t client);
   size_t blocked_count() const { return blocked_; }
   void count_as_blocked(Job& job);
+  void end_blocking(Job& job);
 
   // False: none could go on.
   bool run();
   bool has_sleepers() const { return !sleepers_.empty(); }
   void wake_sleepers();
+  void wake(uint64_t id);
   void step();
 
   void replied(uint64_t ticket, std::string_view reply, std::string_view first_error, const Upstream& from) override;

@@ -36,6 +36,11 @@ class Lanes final : public Sender {
            (loads_[slot.value].count != 0 || (!lanes_.empty() && lanes_.contains(slot.value)));
   }
 
+  // No command of the slot leaves before those that are under way are answered.
+  bool is_settled(Slot slot) const {
+    return loads_.empty() || loads_[slot.value].count == 0 || lanes_.contains(slot.value);
+  }
+
   // False: a write to the slot has to wait for the connection's reads.
   bool may_follow_reads(Connection& c, Slot slot) const;
 

@@ -4,6 +4,7 @@
 #include "node/commands/permission.h"
 #include "node/commands/scripting.h"
 #include "node/resp/reply_reader.h"
+#include "node/routing/cross_slot.h"
 #include "node/runtime/router/router_reply.h"
 #include "node/runtime/worker/worker.h"
 
@@ -21,7 +22,7 @@ void Message::describe(Worker& worker, const commands::CommandSpec& spec, std::s
 size_t Message::write_to(resp::Buffer& out, bool asking) const {
   if (asking) out.append("*1\r\n$6\r\nASKING\r\n");
   const bool in_multi = transaction || wrapped();
-  if (in_multi) out.append(resp::kMultiRequest);
+  if (in_multi) out.append(opening.empty() ? resp::kMultiRequest : opening);
   // The node keeps the reply to a read only if an empty request comes before it.
   const std::string_view keep = kept && !writes ? "*0\r\n" : "";
   if (!in_multi && !keep.empty()) out.append(keep);
@@ -61,6 +62,7 @@ Outcome::Outcome(const Message& message, std::string_view reply, std::string_vie
         "SORT; "
         "use the cluster port\r\n";
   }
+  keys_apart_ = routing::is_about_primaries(this->reply());
   refused_ = read_refusal(this->reply()).kind != RefusalKind::kNone;
   if (!refused_ && message.transaction && !reworded_.empty()) {
     reworded_.insert(1, "EXECABORT Transaction discarded because of: ");

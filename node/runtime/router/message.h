@@ -22,9 +22,11 @@ struct Message {
   size_t commands = 1;  // in `request`
   bool transaction = false;
   bool writes = false;
-  bool kept = false;  // the node is asked for its outcome if the link breaks
+  bool kept = false;        // the node is asked for its outcome if the link breaks
+  bool repeatable = false;  // the node knows by itself whether it has run
   bool script = false;
   bool checks_rights = false;                          // commands::checks_rights_itself, of it or of a command in it
+  std::string opening;                                 // begins its transaction (commands/part.h); empty: MULTI does
   std::string proxy_exec;                              // ends its transaction (proxy_exec.h); empty: EXEC does
   std::vector<scripting::ScriptCache::Entry> scripts;  // that it names by SHA-1: the node is given them first
 
@@ -51,6 +53,8 @@ class Outcome {
 
   // Nothing was executed, and another node or a later attempt may do it.
   bool refused() const { return refused_; }
+  // Nothing was executed, since the node has only some of the keys.
+  bool keys_apart() const { return keys_apart_; }
   // The refusal, or else the client's reply.
   std::string_view reply() const { return reworded_.empty() ? reply_ : reworded_; }
 
@@ -58,6 +62,7 @@ class Outcome {
   std::string_view reply_;
   std::string reworded_;
   bool refused_ = false;
+  bool keys_apart_ = false;
 };
 
 inline constexpr std::string_view kNoScriptReply = "-NOSCRIPT No matching script. Please use EVAL.\r\n";

@@ -154,8 +154,29 @@ bool waits_for_ever(const commands::CommandSpec& spec, std::span<const std::stri
   return timeout.find_first_not_of("0.") == std::string_view::npos;
 }
 
-// XREAD's "$", and "+" at an empty stream, mean another entry each time that the command is sent. This puts the ID of
-// the stream's last entry in their place. `failed`: the job has its answer.
+// After the connection of a blocking write broke: asks the primary's successor for the receipt (worker/receipts.h).
+// Without one the call becomes kNotDone.
+Steps look_for_receipt(Job& job, Call& call, const std::string& receipt, Instant sent) {
+  job.renew_deadline();
+  const auto has_successor = [&] {
+    const cluster::NodeView* owner = job.view().owner_of(job.slot);
+    return owner != nullptr && owner->id != call.node;
+  };
+  while (!has_successor()) {
+    if (job.is_overdue() || !job.interruption.empty()) co_return;
+    co_await job.sleep();
+  }
+  const auto age = std::chrono::ceil<Millis>(job.router.upstreams().now() - sent) + job.worker.config().router_max_wait;
+  const std::string within = std::to_string(std::min<int64_t>(age.count(), INT32_MAX));
+  Call question{.message = {.request = encode({"CLUSTER", "ROUTER", "TAKEN", receipt, within})},
+                .route = Route(job.slot),
+                .purpose = Purpose::kQuestions};
+  co_await job.at_owner(question);
+  if (question.ok() && resp::integer_of(question.reply) == 0) call.state = Call::State::kNotDone;
+}
+
+}  // namespace
+
 Steps pin_stream_positions(Job& job, bool& failed) {
   std::vector<commands::KeyPosition> keys;
   if (!commands::find_keys(*job.spec, job.args, keys) || keys.empty()) co_return;
@@ -190,32 +211,10 @@ Steps pin_stream_positions(Job& job, bool& failed) {
   job.args = decode(job.request);
 }
 
-// After the connection of a blocking write broke: asks the primary's successor for the receipt (worker/receipts.h).
-// Without one the call becomes kNotDone.
-Steps look_for_receipt(Job& job, Call& call, const std::string& receipt, Instant sent) {
-  job.renew_deadline();
-  const auto has_successor = [&] {
-    const cluster::NodeView* owner = job.view().owner_of(job.slot);
-    return owner != nullptr && owner->id != call.node;
-  };
-  while (!has_successor()) {
-    if (job.is_overdue() || !job.interruption.empty()) co_return;
-    co_await job.sleep();
-  }
-  const auto age = std::chrono::ceil<Millis>(job.router.upstreams().now() - sent) + job.worker.config().router_max_wait;
-  const std::string within = std::to_string(std::min<int64_t>(age.count(), INT32_MAX));
-  Call question{.message = {.request = encode({"CLUSTER", "ROUTER", "TAKEN", receipt, within})},
-                .route = Route(job.slot),
-                .purpose = Purpose::kQuestions};
-  co_await job.at_owner(question);
-  if (question.ok() && resp::integer_of(question.reply) == 0) call.state = Call::State::kNotDone;
-}
-
-}  // namespace
-
 Steps whole(Job& job) {
   Call call = job.call_of_command(job.slot);
   co_await job.at_owner(call);
+  if (call.keys_apart && job.router.may_span()) co_return co_await across(job);
   job.answer(call);
 }
 
@@ -246,6 +245,7 @@ Steps blocking(Job& job) {
   for (;;) {
     const Instant sent = job.router.upstreams().now();
     co_await job.at_owner(call);
+    if (call.keys_apart && job.router.may_span() && job.interruption.empty()) co_return co_await blocking_across(job);
     if (call.state != Call::State::kUnknown || !job.interruption.empty()) co_return job.answer(call);
     if (!call.preface.empty() && call.lease->upstream().is_marked())
       co_await look_for_receipt(job, call, receipt, sent);

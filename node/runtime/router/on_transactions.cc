@@ -1,14 +1,16 @@
-// WATCH and EXEC at another node. A watch lives on a connection of its own, and the transaction is sent on the same
+// WATCH and EXEC at other nodes. A watch lives on a connection of its own, and the transaction is sent on the same
 // one. Where the watch was lost with the connection or the slot, EXEC answers as if a key had changed: clients try
 // again.
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <map>
 
 #include "node/commands/scope.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/procedures.h"
 #include "node/runtime/router/router.h"
+#include "node/runtime/router/span_commands.h"
 
 namespace guccho::runtime::procedures {
 
@@ -109,44 +111,139 @@ Steps on_connection_of(Job& job, RemoteWatch& watch, Call& call) {
   co_await job.at_node(call, std::nullopt);
 }
 
-}  // namespace
-
-Steps watch(Job& job) {
-  Call call = job.call_of_command(job.slot);
-  RemoteWatch watch = job.router.take_watch(*job.client);
-  if (std::exchange(job.client->transaction.watches_elsewhere, true)) {
-    co_await on_connection_of(job, watch, call);
-    if (!call.ok()) co_return job.answer("+OK\r\n");  // EXEC will find no watch
+// One owner's keys of a WATCH. Not `good`: the job was answered with an error.
+Steps watch_at(Job& job, RemoteWatches& watches, const NodeId& owner, Words words, bool& good) {
+  Call call{.message = {.request = encode(words)}, .route = Route(key_slot(words[1]))};
+  const auto known = std::ranges::find(watches.at, owner, &RemoteWatch::owner);
+  if (known != watches.at.end()) {
+    co_await on_connection_of(job, *known, call);
+    known->lease = std::move(call.lease);
   } else {
-    watch = {};
     call.alone = true;
     call.preface = encode({"UNWATCH"});  // what an earlier lease left
     co_await job.at_owner(call);
-    if (!call.ok()) co_return job.answer(call);
-    watch = {.generation = call.generation, .db = job.client->db, .asking = call.route.asks()};
+    good = call.ok() || (call.keys_apart && job.router.may_span());
+    watches.at.push_back({owner, std::move(call.lease), call.generation, job.client->db, call.route.asks()});
   }
-  watch.lease = std::move(call.lease);
-  job.router.keep_watch(*job.client, std::move(watch));
-  job.answer(call);
+  watches.lost |= !call.ok();
+  if (!good) job.answer(call);
+}
+
+// With the locks held, no watched key can change any more. A watch counts only at the node that gave the lock.
+Steps check_watches(Span& span, RemoteWatches& watches, bool& hold) {
+  Job& job = span.job;
+  const auto is_locked_here = [&](Slot slot) { return span.holds_at(job.view().self().id, slot); };
+  const std::shared_ptr<Watch>& own = job.exec->watch;
+  hold =
+      !watches.lost && (!own || (!own->is_broken(job.worker.now()) && std::ranges::all_of(own->slots, is_locked_here)));
+  std::vector<Call> calls;
+  for (RemoteWatch& watch : std::exchange(watches.at, {})) {
+    hold = hold && watch.lease && watch.lease->upstream().generation() == watch.generation &&
+           span.holds_at(watch.lease->upstream().node());
+    if (!hold) co_return;
+    Call& call = calls.emplace_back(Call{.message = {.commands = 0, .transaction = true}, .alone = true});
+    call.message.opening = span.opening_of_check();
+    call.kind = watch.lease->upstream().kind();
+    call.node = watch.lease->upstream().node();
+    call.lease = std::move(watch.lease);
+  }
+  co_await job.at_nodes(calls, job.worker.config().router_max_wait);
+  hold = hold && std::ranges::all_of(calls, [](const Call& call) { return call.ok() && call.reply.starts_with('+'); });
+}
+
+// `replies` has a place for each command that does not run here.
+Steps run_queue(Span& span, std::vector<std::string>& replies) {
+  constexpr size_t kLongestPart = 1000;  // commands; the owner's other clients run between parts
+  size_t at = 0;
+  for (const commands::QueuedCommand& q : span.job.exec->queue) {
+    if (!runs_there(*q.spec) || !span.is_good()) continue;
+    const std::vector<std::string_view> args = views_of(q);
+    const SpanCommand command(*q.spec, args, replies[at++]);
+    if (q.spec->name == "select") {
+      co_await select_in_span(span, args, command.reply);
+    } else {
+      co_await run_in_span(span, command);
+    }
+    if (at % kLongestPart == 0) co_await span.flush();
+  }
+}
+
+Steps exec_across(Job& job, RemoteWatches watches) {
+  constexpr size_t kMostCommands = 100'000;
+  const ExecJob& exec = *job.exec;
+  job.worker.stats().commands[job.spec->id].cross_slot.add();
+  if (exec.queue.size() > kMostCommands) {
+    co_return job.fail(
+        exec_abort(fmt::format("a transaction over several primaries has at most {} commands", kMostCommands)));
+  }
+  job.worker.stats().router_spans.add();
+  Span span(job);
+  for (const commands::WatchedKey& key : exec.watched) span.need(key_slot(key.name), 0);
+  size_t count = 0;
+  for (const commands::QueuedCommand& q : exec.queue) {
+    span.need(*q.spec, views_of(q));
+    count += runs_there(*q.spec) ? 1 : 0;
+  }
+  std::vector<std::string> replies(count);
+  bool watches_hold = true;
+  do {
+    span.reset();
+    co_await span.lock();
+    if (span.is_good() && !exec.watched.empty()) co_await check_watches(span, watches, watches_hold);
+    if (watches_hold) co_await run_queue(span, replies);
+    co_await span.finish();
+  } while (span.state() == Span::State::kRepeat && exec.watched.empty());
+  if (job.client == nullptr) co_return;
+  if (span.state() == Span::State::kFailed)
+    co_return job.fail(span.was_refused() ? exec_abort(span.failure()) : span.failure());
+  if (!watches_hold || !span.is_good()) co_return answer_watch_broken(job);
+  Call whole{.state = Call::State::kDone, .reply = fmt::format("*{}\r\n", count)};
+  for (const std::string& reply : replies) whole.reply += reply;
+  co_await answer_transaction(job, whole);
+}
+
+}  // namespace
+
+Steps watch(Job& job) {
+  RemoteWatches watches = job.router.take_watches(*job.client);
+  if (!std::exchange(job.client->transaction.watches_elsewhere, true)) watches = {};
+  std::map<NodeId, std::vector<std::string_view>> by_owner;
+  for (const std::string_view key : std::span(job.args).subspan(1)) {
+    const cluster::NodeView* owner = job.view().owner_of(key_slot(key));
+    by_owner.try_emplace(owner != nullptr ? owner->id : NodeId(), 1, job.args[0]).first->second.push_back(key);
+  }
+  bool good = true;
+  for (const auto& [owner, words] : by_owner) {
+    if (!watches.lost) co_await watch_at(job, watches, owner, words, good);
+    if (!good) co_return;
+  }
+  job.router.keep_watches(*job.client, std::move(watches));
+  job.answer("+OK\r\n");
 }
 
 Steps exec(Job& job) {
+  if (job.spans_primaries && job.router.may_span()) co_return co_await exec_across(job, {});
   std::optional<Call> call = call_of_transaction(job);
   if (!call) co_return;
   call->alone = selects(*job.exec);
   if (call->alone) call->preface = encode({"UNWATCH"});
   co_await job.at_owner(*call);
+  if (call->keys_apart && job.router.may_span()) co_return co_await exec_across(job, {});
   co_await answer_transaction(job, *call);
 }
 
 Steps exec_watched(Job& job) {
-  RemoteWatch watch = job.router.take_watch(*job.client);
+  RemoteWatches watches = job.router.take_watches(*job.client);
+  if (job.router.may_span() && (job.spans_primaries || watches.at.size() > 1)) {
+    co_return co_await exec_across(job, std::move(watches));
+  }
+  if (watches.lost || watches.at.size() != 1) co_return answer_watch_broken(job);
   std::optional<Call> call = call_of_transaction(job);
   if (!call) co_return;
-  co_await on_connection_of(job, watch, *call);
+  co_await on_connection_of(job, watches.at.front(), *call);
   const bool may_have_run =
       call->state == Call::State::kDone || (call->state == Call::State::kUnknown && call->message.writes);
-  if (!may_have_run) co_return answer_watch_broken(job);
+  if (!may_have_run || (call->keys_apart && job.router.may_span())) co_return answer_watch_broken(job);
   co_await answer_transaction(job, *call);
 }
 

@@ -12,6 +12,18 @@ Steps whole(Job& job);
 Steps each_key(Job& job);
 // BLPOP and its kin.
 Steps blocking(Job& job);
+// XREAD's "$", and "+" at an empty stream, mean another entry each time that the command is sent. This puts the ID of
+// the stream's last entry in their place. `failed`: the job has its answer.
+Steps pin_stream_positions(Job& job, bool& failed);
+
+// ---- on_spans.cc: as whole() and blocking(), for keys of several primaries ----
+Steps across(Job& job);
+Steps blocking_across(Job& job);
+
+// ---- span_locks.cc ----
+inline constexpr Millis kLockCheckAge{500};
+// The node's own job: asks the coordinators of older locks whether they still use them.
+Steps check_locks(Job& job);
 
 // ---- on_transactions.cc ----
 Steps watch(Job& job);

@@ -93,12 +93,31 @@ bool has_all_keys(const RouteTable& routes) {
 
 }  // namespace
 
+Router::Router(Worker& worker) : worker_(worker) {
+  upstreams_.set_reopen_check([this](Slot slot) { return lanes_.is_settled(slot); });
+}
+
 // ---- choosing ----
+
+bool Router::may_span() const {
+  return worker_.config().router_span_primaries && worker_.routes().keeps_outcomes;
+}
+
+Procedure Router::procedure_for(const CommandSpec& spec, std::span<const std::string_view> args,
+                                const Target& target) const {
+  if (!target.spans_primaries || !may_span() || spec.scope != Scope::kKeys || spec.name == "watch") {
+    return procedure_of(spec, args, target.reach);
+  }
+  return spec.has(commands::kBlocking) ? procedures::blocking_across : procedures::across;
+}
 
 Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                               Target& target, bool queueing) {
   chosen_replica_ = nullptr;
   const bool prepared = std::exchange(prepared_client_, 0) == c.id;
+  if (target.spans_primaries && may_span()) {
+    target = {.slot = target.slot, .reach = target.reach, .elsewhere = true, .spans_primaries = true};
+  }
   const bool needs_all = spec.scope == Scope::kOnePrimary || (queueing && spec.scope == Scope::kAllShards);
   if (needs_all && worker_.routes().shard_slots.size() > 1) {
     target = {.nowhere_whole = true, .refusal = Refusal::other(routing::kNeedsOnePrimary)};
@@ -257,7 +276,7 @@ void Router::forward(Connection& c, uint64_t sequence, const CommandSpec& spec, 
                      const Target& target) {
   if (c.tracking) tracking_.remember(c, spec, args);
   const Slot slot = target.slot.value_or(worker_.routes().home_slot.value_or(Slot()));
-  if (const Procedure procedure = procedure_of(spec, args, target.reach))
+  if (const Procedure procedure = procedure_for(spec, args, target))
     return start(procedure, c, sequence, spec, args, slot);
   lanes_.take(c, sequence, spec, args, slot, std::exchange(chosen_replica_, nullptr));
 }
@@ -287,6 +306,7 @@ void Router::start_exec(Procedure procedure, Connection& c, uint64_t sequence, s
   job.spec = commands::find_command("exec");
   job.slot = target.slot.value_or(Slot());
   job.exec = std::move(exec);
+  job.spans_primaries = target.spans_primaries;
 }
 
 void Router::take_back(uint64_t client, uint64_t sequence, std::string_view request) {
@@ -308,9 +328,25 @@ void Router::take_back(uint64_t client, uint64_t sequence, std::string_view requ
 
 // ---- for procedures ----
 
-RemoteWatch Router::take_watch(const Connection& c) {
+RemoteWatches Router::take_watches(const Connection& c) {
   auto found = watches_.extract(c.id);
-  return found ? std::move(found.mapped()) : RemoteWatch();
+  return found ? std::move(found.mapped()) : RemoteWatches{.at = {}, .lost = true};
+}
+
+std::unique_ptr<ScriptThread> Router::take_script_thread() {
+  if (idle_script_threads_.empty()) {
+    if (script_threads_ == kMostScriptThreads) return nullptr;
+    ++script_threads_;
+    return std::make_unique<ScriptThread>(worker_.node());
+  }
+  std::unique_ptr<ScriptThread> thread = std::move(idle_script_threads_.back());
+  idle_script_threads_.pop_back();
+  return thread;
+}
+
+void Router::give_back(std::unique_ptr<ScriptThread> thread) {
+  if (idle_script_threads_.empty() && script_threads_ == kMostScriptThreads) jobs_.wake_sleepers();
+  idle_script_threads_.push_back(std::move(thread));
 }
 
 void Router::proceed(Job& job) {
@@ -395,6 +431,16 @@ void Router::step() {
            jobs_.of_client(entry.first) == nullptr;
   });
   if (worker_.index() == 0 && worker_.config().router_port != 0) copy_if_due(view);
+  if (worker_.index() == 0) check_locks_if_due();
+}
+
+void Router::check_locks_if_due() {
+  constexpr Millis kPeriod{100};
+  if (worker_.node().locks.is_idle() || !worker_.routes().is_primary) return;
+  if (checks_locks_ || upstreams_.now() < next_lock_check_) return;
+  checks_locks_ = true;
+  next_lock_check_ = upstreams_.now() + kPeriod;
+  jobs_.start(procedures::check_locks, nullptr, 0);
 }
 
 // A new primary copies when it has met the cluster, and again with its first slots: a router that did not know it yet

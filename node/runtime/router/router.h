@@ -1,6 +1,6 @@
 // The router port of one worker: it makes the cluster look like one server. By the command's scope (commands/scope.h)
 // and its keys it chooses one of three ways: this node serves it as on the cluster port, it goes into a lane (lanes.h),
-// or it becomes a job (job.h).
+// or it becomes a job (job.h). A job on keys of several primaries runs in a span (span.h).
 //
 // Replies come in the order sent. A command that was not executed waits up to router-max-wait for a node that serves
 // it. The outcome of a write whose reply was lost with the connection is inquired (inquiries.h). A read is sent again.
@@ -12,19 +12,14 @@
 #include "node/base/random.h"
 #include "node/runtime/router/job.h"
 #include "node/runtime/router/lanes.h"
+#include "node/runtime/router/peeks.h"
 #include "node/runtime/router/relay.h"
+#include "node/runtime/router/remote_watches.h"
 #include "node/runtime/router/replica_reads.h"
+#include "node/runtime/router/script_thread.h"
 #include "node/runtime/worker/forwarder.h"
 
 namespace guccho::runtime {
-
-// A client's WATCH at another node.
-struct RemoteWatch {
-  std::unique_ptr<Lease> lease;  // null: it is lost
-  uint64_t generation = 0;       // of the socket that has it
-  Database db = {};              // selected there
-  bool asking = false;
-};
 
 // The state of procedures::copy_scripts.
 struct ScriptCopying {
@@ -39,7 +34,10 @@ struct ScriptCopying {
 
 class Router final : public Forwarder {
  public:
-  explicit Router(Worker& worker) : worker_(worker) {}
+  // For scripts on keys of several primaries. Further ones wait.
+  static constexpr size_t kMostScriptThreads = 16;
+
+  explicit Router(Worker& worker);
 
   // ---- Forwarder ----
   Way choose(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args, Target& target,
@@ -71,8 +69,15 @@ class Router final : public Forwarder {
   Relay& relay() { return relay_; }
   ReplicaReads& replica_reads() { return replica_reads_; }
   Rng& random() { return random_; }
-  RemoteWatch take_watch(const Connection& c);
-  void keep_watch(const Connection& c, RemoteWatch watch) { watches_[c.id] = std::move(watch); }
+  Peeks& peeks() { return peeks_; }
+  RemoteWatches take_watches(const Connection& c);
+  void keep_watches(const Connection& c, RemoteWatches watches) { watches_[c.id] = std::move(watches); }
+  // Whether a command may use keys of several primaries.
+  bool may_span() const;
+  // Null: all are in use.
+  std::unique_ptr<ScriptThread> take_script_thread();
+  void give_back(std::unique_ptr<ScriptThread> thread);
+  void end_lock_check() { checks_locks_ = false; }
   // Ends a job that came before its command: the connection dispatches the command now.
   void proceed(Job& job);
   // The count holds for all PUBLISH to the channel that the connection can run now.
@@ -87,11 +92,14 @@ class Router final : public Forwarder {
                         bool queueing);
   Way prepare(Connection& c, Procedure procedure, const commands::CommandSpec& spec,
               std::span<const std::string_view> args, Slot slot);
+  Procedure procedure_for(const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                          const Target& target) const;
   bool leaves(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
               const Target& target) const;
   std::optional<Way> choose_replica(Connection& c, const commands::CommandSpec& spec,
                                     std::span<const std::string_view> args, Target& target);
   Way enter_lane(Connection& c, const commands::CommandSpec& spec, std::optional<Slot> slot);
+  void check_locks_if_due();
   void copy_if_due(const cluster::View& view);
   void forward(Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
                std::span<const std::string_view> args, const Target& target);
@@ -107,7 +115,12 @@ class Router final : public Forwarder {
   Lanes lanes_{worker_, upstreams_, replica_reads_};
   RemoteTracking tracking_{worker_};
   Relay relay_{worker_, upstreams_, tracking_, [this] { jobs_.wake_sleepers(); }};
-  std::unordered_map<uint64_t, RemoteWatch> watches_;  // by client
+  std::unordered_map<uint64_t, RemoteWatches> watches_;  // by client
+  Peeks peeks_;
+  std::vector<std::unique_ptr<ScriptThread>> idle_script_threads_;
+  size_t script_threads_ = 0;
+  bool checks_locks_ = false;
+  Instant next_lock_check_{};
   Jobs jobs_{*this, worker_, upstreams_};
   uint64_t prepared_client_ = 0;  // whose next command has had its job
   struct Receivers {

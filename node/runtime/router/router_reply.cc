@@ -5,6 +5,8 @@
 #include <array>
 #include <charconv>
 
+#include "node/commands/part.h"
+
 namespace guccho::runtime {
 namespace {
 
@@ -50,6 +52,18 @@ std::string abort_reason(std::string_view exec_reply, std::string_view queueing_
   if (!queueing_error.empty()) return std::string(queueing_error);
   if (!exec_reply.starts_with(kBecause)) return {};
   return "-" + std::string(exec_reply.substr(kBecause.size()));
+}
+
+std::string_view without_abort(std::string_view error) {
+  constexpr std::string_view kBefore = "EXECABORT Transaction discarded because of: ";
+  return error.substr(error.starts_with(kBefore) ? kBefore.size() : 0);
+}
+
+std::optional<Slot> locked_slot_in(std::string_view reply) {
+  if (!reply.substr(1).starts_with(commands::kSlotLocked)) return std::nullopt;
+  reply.remove_prefix(1 + commands::kSlotLocked.size());
+  const Result<Slot> slot = parse_slot(reply.substr(0, reply.find('\r')));
+  return slot ? std::optional(*slot) : std::nullopt;
 }
 
 const cluster::NodeView* named_node(const cluster::View& view, const RefusalReply& refusal,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -29,6 +30,12 @@ RefusalReply read_refusal(std::string_view reply);
 // (`queueing_error`, whole; empty: none), or what an EXECABORT names. Empty: the reply is no EXECABORT, or tells
 // nothing.
 std::string abort_reason(std::string_view exec_reply, std::string_view queueing_error);
+
+// The text of an error without the words that EXEC puts before its reason.
+std::string_view without_abort(std::string_view error);
+
+// The slot of an error reply that begins with commands::kSlotLocked.
+std::optional<Slot> locked_slot_in(std::string_view reply);
 
 // The node that a MOVED or ASK of `asked` names, by any of its addresses; null when the view has none such.
 const cluster::NodeView* named_node(const cluster::View& view, const RefusalReply& refusal,

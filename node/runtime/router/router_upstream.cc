@@ -95,12 +95,13 @@ void Upstream::greet(const cluster::NodeView& node, bool is_self) {
   say(Greeting::kId, {"CLUSTER", "MYID"});
   if (kind_.db != Database()) say(Greeting::kRequired, {"SELECT", std::to_string(kind_.db.value)});
   if (kind_.purpose == Purpose::kReplicaReads) say(Greeting::kRequired, {"READONLY"});
+  if (kind_.purpose == Purpose::kPeeks) say(Greeting::kRequired, {"CLUSTER", "ROUTER", "PEEK"});
   numbering_ = Numbering::kNotAsked;
   if (wants_numbers()) say(Greeting::kNumber, {"CLUSTER", "ROUTER", "NUMBER"});
 }
 
 bool Upstream::wants_numbers() const {
-  return kind_.purpose == Purpose::kCommands && !listener_ && pool_.retries_writes();
+  return (kind_.purpose == Purpose::kCommands || kind_.purpose == Purpose::kParts) && !listener_ && pool_.retries_writes();
 }
 
 bool Upstream::is_inquired() const {
@@ -315,6 +316,11 @@ void Upstream::take_reply(std::string_view reply) {
   if (first.names_scripts && (!first_error_.empty() || reply.contains(kNoScriptReply))) given_scripts_.clear();
   if (first.sender != nullptr) first.sender->replied(first.ticket, reply, first_error_, *this);
   first_error_.clear();
+  if (reply.front() != '-' || state_ != State::kOpen) [[likely]]
+    return;
+  if (const std::optional<Slot> slot = locked_slot_in(reply); slot && pool_.may_reopen(*slot)) {
+    tell(encode({"CLUSTER", "ROUTER", "REOPEN", std::to_string(slot->value)}));
+  }
 }
 
 void Upstream::take_greeting(std::string_view reply) {

@@ -25,6 +25,10 @@ enum class Purpose : uint8_t {
   kCommands,
   kQuestions,  // that must not wait behind paused writes
   kReplicaReads,
+  // Of transactions over several primaries. A request for a lock may wait for memory, and a part must not wait behind it.
+  kLocks,
+  kParts,
+  kPeeks,  // see peeks.h
 };
 
 // The state that a connection is given when it opens.

@@ -49,6 +49,11 @@ class Upstreams {
   Inquiries& inquiries() { return inquiries_; }
   const Inquiries& inquiries() const { return inquiries_; }
 
+  // A node that has refused a command for a lock goes on refusing the link's commands for that slot, until it is told
+  // to stop (locks/lock_table.h). That is safe when no command could overtake an earlier one afterwards.
+  void set_reopen_check(std::function<bool(Slot)> check) { may_reopen_ = std::move(check); }
+  bool may_reopen(Slot slot) const { return !may_reopen_ || may_reopen_(slot); }
+
   // Read once in a turn.
   Instant now();
   void flush_later(Upstream& upstream) { dirty_.push_back(&upstream); }
@@ -67,6 +72,7 @@ class Upstreams {
 
   Worker& worker_;
   Inquiries inquiries_{worker_, *this};
+  std::function<bool(Slot)> may_reopen_;
   std::optional<Instant> now_;
   std::vector<NodeId> nodes_;
   std::unordered_map<Upstream*, std::unique_ptr<Upstream>> all_;

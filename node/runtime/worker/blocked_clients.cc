@@ -12,7 +12,7 @@ BlockedClients::Ticket BlockedClients::add(BlockedCommand command) {
   std::sort(command.keys.begin(), command.keys.end());
   command.keys.erase(std::unique(command.keys.begin(), command.keys.end()), command.keys.end());
   const Ticket ticket = ++last_;
-  if (command.is_stand_in) ++stand_ins_;
+  if (command.is_stand_in || command.caller.peeks) ++uncounted_;
   for (const std::string& key : command.keys) {
     Key& k = keys_[key];
     k.waiters.insert(ticket);
@@ -45,7 +45,7 @@ BlockedCommand BlockedClients::remove(Ticket ticket) {
   }
   if (command.deadline != 0) deadlines_.erase({command.deadline, ticket});
   clients_.erase(command.place.client);
-  if (command.is_stand_in) --stand_ins_;
+  if (command.is_stand_in || command.caller.peeks) --uncounted_;
   return command;
 }
 

@@ -60,8 +60,8 @@ class BlockedClients {
   using Ticket = uint64_t;
 
   bool empty() const { return waiting_.empty(); }
-  // Without stand-ins.
-  size_t size() const { return waiting_.size() - stand_ins_; }
+  // Without stand-ins and peeks.
+  size_t size() const { return waiting_.size() - uncounted_; }
   size_t keys() const { return keys_.size(); }
   // Of these, keys whose end also interests somebody.
   size_t keys_when_gone() const { return keys_when_gone_; }
@@ -113,7 +113,7 @@ class BlockedClients {
   };
 
   Ticket last_ = 0;
-  size_t stand_ins_ = 0;
+  size_t uncounted_ = 0;
   size_t keys_when_gone_ = 0;
   std::map<Ticket, BlockedCommand> waiting_;
   std::unordered_map<uint64_t, Ticket> clients_;

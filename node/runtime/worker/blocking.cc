@@ -168,12 +168,33 @@ void Blocking::serve_waiters_of(const std::string& key) {
       deferred_keys_.insert(key);
       return;
     }
+    if (!worker_.node().locks.is_idle() && !passes_locks(command)) {
+      locked_keys_.insert(key);
+      return;
+    }
     command.is_stand_in ? serve_at_home(command.place) : serve(*ticket);
   }
 }
 
 void Blocking::retry_deferred() {
   for (const std::string& key : std::exchange(deferred_keys_, {})) blocked_.touch(key);
+}
+
+void Blocking::retry_locked() {
+  for (const std::string& key : std::exchange(locked_keys_, {})) blocked_.touch(key);
+}
+
+bool Blocking::passes_locks(const BlockedCommand& command) {
+  const BlockedCommand* whole = &command;
+  if (command.is_stand_in) {
+    Blocking& home = worker_.node().workers.at(command.place.worker).blocking();
+    const auto ticket = home.ticket_of(command.place);
+    if (!ticket) return true;
+    whole = home.blocked_.find(*ticket);
+  }
+  const std::vector<std::string_view> args(whole->args.begin(), whole->args.end());
+  LockGate& gate = worker_.lock_gate();
+  return gate.admit(gate.request_of(whole->caller, *whole->spec, args)) == locks::Verdict::kGo;
 }
 
 void Blocking::serve_at_home(ReplyPlace place) {

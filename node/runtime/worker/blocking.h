@@ -32,6 +32,8 @@ class Blocking {
   // Keys are ready whose waiters need the exclusive section, which was refused.
   bool has_deferred() const { return !deferred_keys_.empty(); }
   void retry_deferred();
+  // Likewise for keys whose waiters need a locked slot.
+  void retry_locked();
   void time_out();
   void recheck(bool was_primary);
   // CLIENT UNBLOCK; false when the client does not wait here.
@@ -49,6 +51,8 @@ class Blocking {
   std::optional<BlockedClients::Ticket> ticket_of(const ReplyPlace& place) const;
   BlockedCommand remove(BlockedClients::Ticket ticket);
   void serve_waiters_of(const std::string& key);
+  // False: the command waits for a lock.
+  bool passes_locks(const BlockedCommand& command);
   void serve_at_home(ReplyPlace place);
   void serve(BlockedClients::Ticket ticket);
   void end_block(BlockedClients::Ticket ticket, std::string_view reply,
@@ -59,6 +63,7 @@ class Blocking {
   Worker& worker_;
   BlockedClients blocked_;
   std::set<std::string> deferred_keys_;
+  std::set<std::string> locked_keys_;
   const ReplyPlace* place_ = nullptr;  // of the command that runs and may wait
   bool blocked_now_ = false;
   bool serving_ = false;  // a waiting command runs again

@@ -174,6 +174,8 @@ commands::Caller Dispatcher::caller_of(const Connection& c) const {
           .importing = c.importing,
           .no_touch = c.no_touch,
           .router = c.router,
+          .of_router = c.of_router,
+          .peeks = c.peeks,
           .tls = c.tls,
           .ipv6 = c.ipv6,
           .listener = c.listener,
@@ -183,6 +185,7 @@ commands::Caller Dispatcher::caller_of(const Connection& c) const {
           .receipt = c.receipt,
           .kept_session = c.numbering.session,
           .kept_number = c.numbering.kept,
+          .lock = c.transaction.part.lock,
           .tracked = c.tracking && c.tracking->remembers(),
           .in_exec = false,
           .may_block = c.intake_run == 0,
@@ -201,6 +204,7 @@ bool Dispatcher::is_plain(const Connection& c, const Ahead::Command& known_befor
     return false;
   }
   if (worker_.routes().has_older && c.db != Database()) return false;
+  if (!node_.locks.is_idle() && node_.locks.is_marked(known_before.key->slot)) return false;
   if (node_.intake.is_marked() || worker_.config().await_data) return false;
   if (spec->has(commands::kDenyOom) && (worker_.config().maxmemory != 0 || memory_limit() != 0) &&
       !worker_.eviction().has_room())
@@ -234,6 +238,7 @@ Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string
                                 .resp = c.resp,
                                 .readonly = c.readonly,
                                 .router = c.router,
+                                .of_router = c.of_router,
                                 .tls = c.tls,
                                 .ipv6 = c.ipv6,
                                 .listener = c.listener,
@@ -308,6 +313,7 @@ Dispatched Dispatcher::dispatch_once(Connection& c, std::span<const std::string_
     check = check_node(c, d);
   }
   if (check == Check::kPassed) check = check_context(c, d);
+  if (check == Check::kPassed && !node_.locks.is_idle()) check = check_locks(c, d);
   return check == Check::kPassed ? run_dispatched(c, d) : stopped(check);
 }
 
@@ -321,7 +327,8 @@ Dispatcher::Check Dispatcher::check_client(Connection& c, const CommandSpec* spe
     return Check::kWaits;
   }
   const bool by_proxy = spec == known().exec && !c.router && is_proxy_exec(args);
-  if (spec == nullptr || (!commands::arity_fits(*spec, args.size()) && !by_proxy)) {
+  const bool is_part = spec == known().multi && c.trusted_router && commands::parse_part(args);
+  if (spec == nullptr || (!commands::arity_fits(*spec, args.size()) && !by_proxy && !is_part)) {
     return refused(c, spec, commands::arity_error(spec, args));
   }
   if (!c.authenticated && !spec->has(commands::kNoAuth)) {
@@ -347,7 +354,7 @@ Dispatcher::Check Dispatcher::check_pauses(Connection& c, const Dispatch& d) {
   const auto queue = d.runs_queue ? std::span(c.transaction.queue) : std::span<commands::QueuedCommand>();
   const bool waits = node_.pauses.holds(worker_.now(), effect) || (aof_congested_ && effect) ||
                      (node_.slot_hold.is_on() && worker_.held().waits_for_slots(caller_of(c), spec, d.args, queue, effect));
-  if ((is_pausable(c) && waits) || (about_data && node_.fence.is_up())) {
+  if ((is_pausable(c) && waits && !c.transaction.part.takes_lock()) || (about_data && node_.fence.is_up())) {
     worker_.held().pause_client(c, spec.has(commands::kBlocking));
     if (node_.fence.is_up()) worker_.output().note_fenced();  // to be released as soon as it falls
     return Check::kWaits;
@@ -410,6 +417,9 @@ Dispatcher::Check Dispatcher::find_way(Connection& c, Dispatch& d, std::optional
 // Whether the state of this node lets the command run here.
 Dispatcher::Check Dispatcher::check_node(Connection& c, const Dispatch& d) {
   const CommandSpec& spec = d.spec;
+  // No part may be refused after another one has run.
+  const commands::Part& part = c.transaction.part;
+  if (part && !node_.loading() && (d.queueing || part.need < commands::Part::Need::kWrite)) return Check::kPassed;
   // A queued command takes memory, whatever it does later. A router sends each script as a transaction of its own.
   const bool wrapped = c.transaction.queue.empty() && commands::checks_rights_itself(spec, d.args) &&
                        (c.of_router || (!has_effect(spec.flags) && commands::is_script_call(spec)));
@@ -471,6 +481,27 @@ Dispatcher::Check Dispatcher::check_context(Connection& c, const Dispatch& d) {
     return refused(c, &spec, busy->refusal());
   }
   return asks_for_section || worker_.section().take_for(c) ? Check::kPassed : Check::kWaits;
+}
+
+// For a command that runs at once. Others ask where they run.
+Dispatcher::Check Dispatcher::check_locks(Connection& c, const Dispatch& d) {
+  const Target& target = d.plan.target;
+  const bool by_keys = d.spec.where == Where::kOwner && !d.about_transaction;
+  if (d.queueing || d.plan.forward || d.plan.exclusive || !(by_keys || d.runs_queue)) return Check::kPassed;
+  const uint16_t owner = target.slot && !target.several_workers ? node_.workers.owner_of(*target.slot) : worker_.index();
+  if ((d.runs_queue ? d.plan.worker : owner) != worker_.index()) return Check::kPassed;
+  LockGate& gate = worker_.lock_gate();
+  const commands::Transaction& t = c.transaction;
+  const locks::Request request = d.runs_queue ? gate.request_of(caller_of(c), t.queue, t.watched_keys, t.part)
+                                              : gate.request_of(caller_of(c), d.spec, d.args);
+  const locks::Verdict verdict = gate.admit(request);
+  if (verdict == locks::Verdict::kGo) return Check::kPassed;
+  if (verdict == locks::Verdict::kWait) {
+    gate.hold(c);
+    return Check::kWaits;
+  }
+  refuse(c, &d.spec, LockGate::refusal_of(request));
+  return Check::kRefused;
 }
 
 // ---- running ----
@@ -599,8 +630,10 @@ void Dispatcher::run_exclusive(Connection& c, const CommandSpec& spec, std::span
     worker_.clients().release_later(connection.id);
   };
   c.hold(Hold::kExclusive);
-  worker_.section().request(
-      {.client_id = c.id, .writes = worker_.scripts().may_write(spec, args), .run = std::move(run)});
+  worker_.section().request({.client_id = c.id,
+                             .writes = worker_.scripts().may_write(spec, args),
+                             .slots = worker_.lock_gate().request_of(caller_of(c), spec, args),
+                             .run = std::move(run)});
 }
 
 }  // namespace guccho::runtime

@@ -55,6 +55,7 @@ class Dispatcher {
   Check find_way(Connection& c, Dispatch& d, std::optional<Slot> first_slot);
   Check check_node(Connection& c, const Dispatch& d);
   Check check_context(Connection& c, const Dispatch& d);
+  Check check_locks(Connection& c, const Dispatch& d);
   Check refused(Connection& c, const commands::CommandSpec* spec, std::string_view error);
   bool is_permitted(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
   bool takes_any_keys(const Connection& c) const;

@@ -150,6 +150,10 @@ void Eviction::evict_until(store::EvictionPolicy policy, uint64_t end) {
     if (!databases_.free_step(kFreedAtOnce)) {
       const auto victim = sample_victim(policy);
       if (!victim) return;
+      if (node_.locks.is_marked(victim->slot)) {
+        if (nanos_now() > end) return ask_to_evict();
+        continue;
+      }
       if (count_ > 1 && evicted++ % in_a_row == 0) {
         if (Eviction* other = better_place_to_evict(policy, victim->score)) return other->ask_to_evict();
       }

@@ -25,8 +25,11 @@ void Expiry::step() {
     return;
   }
   has_more_ = false;
+  const bool has_locks = !node_.locks.is_idle();
+  if (has_locks) worker_.databases().spare(node_.locked_slots() |= worker_.routes().arriving);
   worker_.databases().for_each(
       [this](Database db, store::Keyspace& keyspace) { has_more_ |= expire_in(db, keyspace); });
+  if (has_locks) worker_.databases().spare(worker_.routes().arriving);
   if (has_more_) worker_.stats().expire_time_cap_reached.add();
   const uint64_t took = nanos_now() - start;
   worker_.stats().expire_cycle_nanos.add(took);

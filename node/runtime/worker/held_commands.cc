@@ -34,6 +34,10 @@ void HeldCommands::release_paused() {
   for (const uint64_t id : std::exchange(paused_clients_, {})) {
     if (Connection* c = worker_.find_connection(id); c != nullptr && c->held() == Hold::kPaused) c->release();
   }
+  release_jobs();
+}
+
+void HeldCommands::release_jobs() {
   if (paused_jobs_.empty() || node_.holds_writes(worker_.now())) return;
   for (SectionJob& job : std::exchange(paused_jobs_, {})) worker_.section().request(std::move(job));
 }
@@ -57,6 +61,7 @@ bool HeldCommands::waits_for_slots(const commands::Caller& caller, const command
                                    std::span<const commands::QueuedCommand> queue, bool writes) {
   const SlotHold& hold = node_.slot_hold;
   if (!hold.holds(worker_.now(), writes) || caller.importing || (caller.router && !hold.is_at_source())) return false;
+  if (caller.lock != 0) return false;  // the move waits for it
   return may_touch_held(spec, args) || std::ranges::any_of(queue, [this](const auto& queued) {
            return may_touch_held(*queued.spec, views_of(queued));
          });
@@ -65,14 +70,34 @@ bool HeldCommands::waits_for_slots(const commands::Caller& caller, const command
 // Whether clients are paused for this command, or its client has an earlier one that waits.
 bool HeldCommands::must_wait(const Task& task, std::span<const std::string_view> args) {
   if (paused_task_clients_.contains(task.client_id)) return true;
-  if (task.watch) return false;
+  if (task.watch || (task.exec && task.exec->part.takes_lock())) return false;
   const bool writes = task.exec ? task.exec->effect : worker_.scripts().may_write(*task.spec, args);
   const auto queue = task.exec ? std::span(task.exec->queue) : std::span<commands::QueuedCommand>();
   return node_.pauses.holds(worker_.now(), writes) || waits_for_slots(task.caller, *task.spec, args, queue, writes);
 }
 
+locks::Verdict HeldCommands::ask_locks(uint16_t from, const Task& task, std::span<const std::string_view> args) {
+  if (node_.locks.is_idle() || task.watch) return locks::Verdict::kGo;
+  if (task.spec->plain && !node_.locks.is_marked(task.slot)) return locks::Verdict::kGo;
+  LockGate& gate = worker_.lock_gate();
+  const ExecJob* exec = task.exec.get();
+  const locks::Request request = exec != nullptr ? gate.request_of(task.caller, exec->queue, exec->watched, exec->part)
+                                                 : gate.request_of(task.caller, *task.spec, args);
+  const locks::Verdict verdict = gate.admit(request);
+  if (verdict == locks::Verdict::kRefuse) {
+    worker_.tasks().refuse(task, LockGate::refusal_of(request), worker_.mailbox().replies_to(from));
+  }
+  return verdict;
+}
+
 bool HeldCommands::take_if_paused(uint16_t from, Task& task, std::span<const std::string_view> args) {
-  if (!must_wait(task, args)) return false;
+  if (!may_pause_tasks() || !must_wait(task, args)) {
+    const locks::Verdict verdict = ask_locks(from, task, args);
+    task.answered |= verdict == locks::Verdict::kRefuse;
+    if (verdict != locks::Verdict::kWait) return verdict == locks::Verdict::kRefuse;
+  } else if (!paused_task_clients_.contains(task.client_id)) {
+    tasks_due_ = true;
+  }
   paused_task_clients_.insert(task.client_id);
   task.answered = true;  // not here and now: nobody else may answer the task in its batch
   paused_tasks_.push_back({.from = from, .task = std::move(task), .args = {args.begin(), args.end()}});
@@ -81,12 +106,18 @@ bool HeldCommands::take_if_paused(uint16_t from, Task& task, std::span<const std
 
 void HeldCommands::run_paused_tasks() {
   if (node_.holds_writes(worker_.now())) return;
+  tasks_due_ = false;
   paused_task_clients_.clear();
   for (HeldTask& held : std::exchange(paused_tasks_, {})) {
+    if (paused_task_clients_.contains(held.task.client_id)) {
+      paused_tasks_.push_back(std::move(held));
+      continue;
+    }
     const std::vector<std::string_view> args(held.args.begin(), held.args.end());
     Task& task = held.task;
     ReplyBatch& replies = worker_.mailbox().replies_to(held.from);
     if (may_take(replies) && take(held.from, task, args, replies)) continue;
+    if (take_if_paused(held.from, task, args)) continue;
     const std::string denied = task.watch ? "" : late_denial(node_, task.caller, *task.spec, args, task.exec.get());
     if (denied.empty()) {
       worker_.tasks().run_or_defer(held.from, task, args, true, replies);
@@ -219,6 +250,9 @@ bool HeldCommands::run_first(Queue& queue, ReplyBatch& replies) {
   if (const std::string denied = late_denial(node_, task.caller, *task.spec, args, nullptr); !denied.empty()) {
     worker_.tasks().refuse(task, Refusal::other(denied), replies);
     return true;
+  }
+  if (const locks::Verdict verdict = ask_locks(held.from, task, args); verdict != locks::Verdict::kGo) {
+    return verdict == locks::Verdict::kRefuse;
   }
   const uint64_t missing = worker_.tasks().run_task(held.from, task, args, true, replies);
   if (missing == 0) return true;

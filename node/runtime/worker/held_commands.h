@@ -1,5 +1,5 @@
-// The one place where a worker holds commands back, for a pause, a move of slots, or memory. A client's commands keep
-// their order.
+// The one place where a worker holds commands back, for a pause, a move of slots, a lock, or memory. A client's
+// commands keep their order.
 //
 // A pause holds three things: a connection whose next command it forbids, a task that was on its way from another
 // worker when the pause began, and a job that was waiting for the exclusive section.
@@ -39,13 +39,15 @@ class HeldCommands {
   size_t paused_clients() const { return paused_clients_.size(); }
   // Connections and jobs try again.
   void release_paused();
+  void release_jobs();
+  void retry_tasks() { tasks_due_ = true; }
   // Whether a command, or the transaction `queue` of an EXEC, waits for the switch of a move (state/slot_hold.h).
   bool waits_for_slots(const commands::Caller& caller, const commands::CommandSpec& spec,
                        std::span<const std::string_view> args, std::span<const commands::QueuedCommand> queue,
                        bool writes);
   // False for nearly every batch: take_if_paused() would take none of its tasks.
   bool may_pause_tasks() const;
-  // True: the task waits here.
+  // True: the task waits here, or was refused for a lock.
   bool take_if_paused(uint16_t from, Task& task, std::span<const std::string_view> args);
   // The client is gone, or has closed its side: its blocking command does not wait for the pause.
   void forget_client(uint64_t client);
@@ -72,7 +74,7 @@ class HeldCommands {
   bool is_holding() const { return !paused_tasks_.empty() || !queues_.empty(); }
   // Runs the tasks that need not wait any longer.
   void run_due() {
-    if (!paused_tasks_.empty()) [[unlikely]]
+    if (!paused_tasks_.empty() && tasks_due_) [[unlikely]]
       run_paused_tasks();
     if (due_) [[unlikely]]
       run_queues();
@@ -95,6 +97,8 @@ class HeldCommands {
 
   bool may_touch_held(const commands::CommandSpec& spec, std::span<const std::string_view> args);
   bool must_wait(const Task& task, std::span<const std::string_view> args);
+  // A refused task is answered.
+  locks::Verdict ask_locks(uint16_t from, const Task& task, std::span<const std::string_view> args);
   void run_paused_tasks();
   void run_queues();
   Queue& add(uint16_t from, Task& task, std::span<const std::string_view> args);
@@ -113,6 +117,7 @@ class HeldCommands {
   size_t bytes_ = 0;
   CountedMemory awaited_{MemoryUse::kAwaited};
   bool due_ = false;
+  bool tasks_due_ = false;  // not all paused tasks wait for a turn at a lock
 };
 
 }  // namespace guccho::runtime

@@ -16,6 +16,10 @@ acl::Users default_users(const config::Config& config) {
 
 NodeState::NodeState(const config::Config& config, WorkerHost& node)
     : host(node),
+      locks([this](const locks::Waiter& waiter) {
+        Worker& worker = workers.at(waiter.worker);
+        worker.post([&worker, client = waiter.client] { worker.lock_gate().wake(client); });
+      }),
       users(default_users(config)),
       directory(static_cast<uint16_t>(config.io_threads)),
       relay_directory(static_cast<uint16_t>(config.io_threads)),
@@ -37,7 +41,19 @@ std::shared_ptr<const cluster::View> NodeState::view() const {
   return newest && newest->lone && workers.key_count() != 0 ? routes.current().first->view : newest;
 }
 
+SlotSet NodeState::locked_slots() {
+  SlotSet slots;
+  locks.with([&slots](const locks::LockTable& table) {
+    for (const auto& [id, lock] : table.locks()) {
+      for (const Slot slot : lock.slots) slots.insert(slot);
+    }
+  });
+  return slots;
+}
+
 void NodeState::take_role(const cluster::View& view, const routing::RouteTable& fresh) {
+  if (!std::exchange(leads_, fresh.is_primary) && leads_) ++term_;
+  if (!fresh.is_primary) locks.with([](locks::LockTable& table) { table.drop_locks(false, monotonic_now()); });
   if (member_gate.set_rule(view.member_rule, log.head())) workers.wake_all();
   uint64_t digest = 0;
   for (const SlotSet* slots : {&fresh.owned, &fresh.arriving}) {
@@ -53,14 +69,14 @@ void NodeState::take_role(const cluster::View& view, const routing::RouteTable& 
 
 // Replicas confirm the keys of slots that arrive, and so have this summary before the slots are ours. With an older
 // one, they could take the slots for unchanged after these have left again.
-void NodeState::log_summary() {
+void NodeState::log_summary(Worker& worker) {
   if (!log.active() || pauses.is_for_failover(wall_now())) return;
   const std::string summary =
       outcomes.with([](auto& state) { return state.kept.is_summary_due() ? state.kept.take_summary() : ""; });
   if (summary.empty()) return;
   const std::string_view request[] = {"PING", summary};
-  workers.at(0).log_batch().add(Database(), request);
-  workers.at(0).append_finished_units();
+  worker.log_batch().add(Database(), request);
+  worker.append_finished_units();
 }
 
 void NodeState::notice_absence() {

@@ -23,6 +23,7 @@
 #include "node/runtime/state/latency_log.h"
 #include "node/runtime/state/pauses.h"
 #include "node/runtime/state/routes.h"
+#include "node/runtime/state/shared_locks.h"
 #include "node/runtime/state/shutdown_state.h"
 #include "node/runtime/state/slot_hold.h"
 #include "node/runtime/state/user_registry.h"
@@ -62,10 +63,15 @@ class NodeState {
   }
   // Whether keys may expire or be evicted now.
   bool may_drop_keys(UnixMillis now) const { return !pauses.holds(now, true) && !intake.is_marked(); }
+  // The slots that transactions over several primaries hold.
+  SlotSet locked_slots();
   // Before the routes are published: the view's rule for replies, and its role for the outcomes of forwarded writes.
   void take_role(const cluster::View& view, const routing::RouteTable& fresh);
-  // Inside the exclusive section, after the slots have changed.
-  void log_summary();
+  // On that worker's thread, or inside the exclusive section: after the slots have changed, or the first link was
+  // numbered.
+  void log_summary(Worker& worker);
+  // How often this node has become a primary.
+  uint64_t term() const { return term_.load(); }
   // Raises the fence if the control thread is so late that peers may suspect this node.
   void notice_absence();
   // Whether some script was seen to touch keys of several workers: only then are scripts looked up before they run.
@@ -75,6 +81,7 @@ class NodeState {
   WorkerHost& host;
   Pauses pauses;
   SlotHold slot_hold;
+  SharedLocks locks;
   commands::Intake intake;
   Fence fence;
   ShutdownState shutdown;
@@ -106,6 +113,8 @@ class NodeState {
   std::atomic<std::shared_ptr<const net::TlsContexts>> tls_;
   std::atomic<bool> loading_{true};
   std::atomic<bool> far_scripts_{false};
+  std::atomic<uint64_t> term_{0};
+  bool leads_ = false;  // for take_role()
 };
 
 // The users that `requirepass` alone gives.

@@ -34,6 +34,11 @@ constexpr std::string_view kAnotherReaches =
 constexpr std::string_view kAnotherReachesLate =
     "ERR Another script is using the keys of several workers at the moment; what this one wrote before stays";
 
+constexpr std::string_view kUndeclaredLocked =
+    "TRYAGAIN A transaction over several primaries holds a key that the script has not declared";
+constexpr std::string_view kUndeclaredLockedLate =
+    "ERR A transaction over several primaries holds a key that the script has not declared; its earlier writes stay";
+
 void put_error(resp::Buffer& reply, resp::Version version, std::string_view text) {
   resp::ReplyWriter(reply, version).error(text);
 }
@@ -89,14 +94,25 @@ bool ScriptRunner::reaches_far(const commands::Caller& caller, commands::Reach r
   if (reach != commands::Reach::kSlot) return true;
   const bool doubts_new = caller.any_keys && worker_.routes().has_one_primary;
   if (!node_.has_far_scripts() && !doubts_new) return false;
-  const auto may = [&](const scripting::Habits& h) { return h.uses_undeclared_slots() || (doubts_new && h.is_new()); };
+  const auto habits = habits_of(caller, spec, args);
+  return habits && (habits->uses_undeclared_slots() || (doubts_new && habits->is_new()));
+}
+
+bool ScriptRunner::may_use_undeclared_keys(const commands::Caller& caller, const CommandSpec& spec,
+                                           std::span<const std::string_view> args) {
+  const auto habits = commands::is_script_call(spec) ? habits_of(caller, spec, args) : nullptr;
+  return habits && (habits->uses_undeclared_slots() || (habits->is_new() && is_script_without_keys(spec, args)));
+}
+
+std::shared_ptr<const scripting::Habits> ScriptRunner::habits_of(const commands::Caller& caller, const CommandSpec& spec,
+                                                                 std::span<const std::string_view> args) {
   if (is_function(spec)) {
     const auto function = node_.functions.find(args[1]);
-    return function && may(*function->library->habits);
+    return function ? function->library->habits : nullptr;
   }
   const scripting::Evaluator::Compiled* script =
       is_by_sha(spec) ? evaluator().by_sha(args[1]) : evaluator().by_body(args[1], origin_of(caller)).value_or(nullptr);
-  return script != nullptr && may(*script->script->habits);
+  return script != nullptr ? script->script->habits : nullptr;
 }
 
 scripting::Evaluator& ScriptRunner::evaluator() {
@@ -227,7 +243,7 @@ void ScriptRun::note_undeclared(const Target& target) {
   if (!std::exchange(counted_cross_slot_, true)) worker_.stats().commands[context_.spec.id].cross_slot.add();
 }
 
-void ScriptRun::log(int level, std::string_view text) {
+void log_for_script(int level, std::string_view text) {
   switch (level) {
     case 0:
       return log::debug("{}", text);
@@ -240,23 +256,30 @@ void ScriptRun::log(int level, std::string_view text) {
   }
 }
 
-scripting::Permission ScriptRun::may_call(std::span<const std::string_view> args) {
+scripting::Permission permission_to_call(const acl::User* user, std::span<const std::string_view> args) {
   const CommandSpec* spec = commands::resolve(args);
   if (spec == nullptr) return scripting::Permission::kUnknownCommand;
-  const acl::User* user = context_.caller.user.get();
   if (user == nullptr || commands::check_permission(*user, *spec, args)) return scripting::Permission::kAllowed;
   return scripting::Permission::kDenied;
 }
 
-// The rules before the keys are looked at, in redis-server's order.
-std::string ScriptRun::why_not(const CommandSpec* spec, std::span<const std::string_view> args) const {
+std::string why_script_may_not(NodeState& node, const commands::Caller& caller, const CommandSpec* spec,
+                               std::span<const std::string_view> args, bool read_only, bool is_stale) {
   if (spec == nullptr) return "ERR Unknown Redis command called from script";
   if (!commands::arity_fits(*spec, args.size())) return "ERR Wrong number of args calling Redis command from script";
   if (spec->has(commands::kNoScript)) return "ERR This Redis command is not allowed from script";
-  if (!spec->has(commands::kStale) && is_stale()) return "ERR Can not execute the command on a stale replica";
-  const std::string why = denial(node_, context_.caller, *spec, args, acl::LogContext::kLua);
+  if (!spec->has(commands::kStale) && is_stale) return "ERR Can not execute the command on a stale replica";
+  const std::string why = denial(node, caller, *spec, args, acl::LogContext::kLua);
   if (!why.empty()) return "NOPERM ACL failure in script: " + why;
-  if (read_only_ && has_effect(spec->flags)) return "ERR Write commands are not allowed from read-only scripts.";
+  if (read_only && has_effect(spec->flags)) return "ERR Write commands are not allowed from read-only scripts.";
+  return {};
+}
+
+// The rules before the keys are looked at, in redis-server's order.
+std::string ScriptRun::why_not(const CommandSpec* spec, std::span<const std::string_view> args) const {
+  if (std::string why = why_script_may_not(node_, context_.caller, spec, args, read_only_, is_stale()); !why.empty()) {
+    return why;
+  }
   if (!from_primary_) {
     const std::string_view closed = node_.intake.refusal(spec->flags, worker_.config().await_data);
     if (!closed.empty()) return std::string(closed);
@@ -314,6 +337,10 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
     }
     if (refusal) {
       return put_error(reply, version, "ERR Script attempted to access a non local key in a cluster node");
+    }
+    if (!from_primary_ && worker_.lock_gate().is_locked_against(caller, *spec, args)) {
+      habits_.note_undeclared_slot();  // from now on it waits for all locks
+      return put_error(reply, version, written_ ? kUndeclaredLockedLate : kUndeclaredLocked);
     }
     if (target.slot) {
       slot = *target.slot;

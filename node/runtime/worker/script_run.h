@@ -21,6 +21,13 @@ namespace guccho::runtime {
 // The worker whose thread this is; null on other threads.
 extern thread_local Worker* current_worker;
 
+// The rules of a script's commands that hold wherever it runs. `spec` is null for an unknown command. Empty: it may.
+std::string why_script_may_not(NodeState& node, const commands::Caller& caller, const commands::CommandSpec* spec,
+                               std::span<const std::string_view> args, bool read_only, bool is_stale = false);
+// As in ScriptHost. `user` is null for one who may do everything.
+scripting::Permission permission_to_call(const acl::User* user, std::span<const std::string_view> args);
+void log_for_script(int level, std::string_view text);
+
 class ScriptRun final : public scripting::ScriptHost {
  public:
   ScriptRun(Worker& worker, commands::Context& context, const commands::ScriptCall& call, uint32_t flags,
@@ -36,8 +43,10 @@ class ScriptRun final : public scripting::ScriptHost {
 
   // ---- ScriptHost ----
   void call(std::span<const std::string_view> args, resp::Version version, resp::Buffer& reply) override;
-  scripting::Permission may_call(std::span<const std::string_view> args) override;
-  void log(int level, std::string_view text) override;
+  scripting::Permission may_call(std::span<const std::string_view> args) override {
+    return permission_to_call(context_.caller.user.get(), args);
+  }
+  void log(int level, std::string_view text) override { log_for_script(level, text); }
   void set_replication(unsigned targets) override { targets_ = targets; }
   std::string_view interrupt() override;
   bool limits_memory() const override { return !from_primary_; }

@@ -27,6 +27,9 @@ class ScriptRunner {
   // Whether it is a script that may touch keys of other workers than that of its first key.
   bool reaches_far(const commands::Caller& caller, commands::Reach reach, const commands::CommandSpec& spec,
                    std::span<const std::string_view> args);
+  // Whether it is a script that may touch other slots than those of its keys.
+  bool may_use_undeclared_keys(const commands::Caller& caller, const commands::CommandSpec& spec,
+                               std::span<const std::string_view> args);
   // As in EffectSink.
   void run_script(commands::Context& context, const commands::ScriptCall& call);
   scripting::Evaluator& evaluator();
@@ -45,6 +48,10 @@ class ScriptRunner {
  private:
   friend class NestedTurn;
   friend class ScriptRun;
+
+  // Null: the node does not have that script.
+  std::shared_ptr<const scripting::Habits> habits_of(const commands::Caller& caller, const commands::CommandSpec& spec,
+                                                     std::span<const std::string_view> args);
 
   Worker& worker_;
   NodeState& node_;

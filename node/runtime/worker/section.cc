@@ -16,11 +16,13 @@ constexpr uint64_t kLongestHold = 200'000;  // nanoseconds
 
 // The command has left its connection's buffer, so the job repeats the dispatcher's checks when its turn comes.
 void SectionAccess::request(SectionJob job) {
+  job.slots.kind = locks::Request::Kind::kCommand;  // it cannot be refused any more
   node_.exclusive.request([this, job = std::move(job)] {
     Connection* connection = worker_.find_connection(job.client_id);
     if (connection == nullptr || connection->closing()) return;
     worker_.clock().now = wall_now();
-    if (job.writes ? node_.holds_writes(worker_.now()) : node_.pauses.holds(worker_.now(), false)) {
+    const bool paused = job.writes ? node_.holds_writes(worker_.now()) : node_.pauses.holds(worker_.now(), false);
+    if (paused || worker_.lock_gate().admit(job.slots) != locks::Verdict::kGo) {
       worker_.held().pause_job(job);
     } else {
       worker_.clock().command_start = nanos_now();

@@ -10,6 +10,7 @@
 #include <functional>
 #include <vector>
 
+#include "node/locks/lock_table.h"
 #include "node/runtime/worker/connection.h"
 
 namespace guccho::runtime {
@@ -20,7 +21,8 @@ class Worker;
 // A command or transaction of a connection, to be run in the exclusive section.
 struct SectionJob {
   uint64_t client_id = 0;
-  bool writes = false;  // a pause of writes holds it back
+  bool writes = false;        // a pause of writes holds it back
+  locks::Request slots = {};  // so do locks on these
   std::function<void(Connection&)> run;
 };
 

@@ -77,6 +77,7 @@ Target KeySurvey::target(bool writes) const {
     target.several_workers = several_workers_ || (all_slots_ && workers_ > 1);
     target.refusal = Refusal::other(why_nowhere_whole(*query.slot));
     target.nowhere_whole = static_cast<bool>(target.refusal);
+    target.spans_primaries = target.nowhere_whole && of_other_primary_ && !all_slots_;
     if (target.nowhere_whole) return target;
     query.crosses_slots = false;
     if (unowned_) query.slot = unowned_;

@@ -19,9 +19,10 @@ struct Target {
   std::optional<Slot> slot;  // of the first key; nothing: it has none
   commands::Reach reach = commands::Reach::kSlot;
   bool several_workers = false;
-  bool route_at_owner = false;  // a slot is moving: its worker must look whether the keys are there
-  bool elsewhere = false;       // not served here (now)
-  bool nowhere_whole = false;   // the caller may name any keys, but no node takes all of these
+  bool route_at_owner = false;   // a slot is moving: its worker must look whether the keys are there
+  bool elsewhere = false;        // not served here (now)
+  bool nowhere_whole = false;    // the caller may name any keys, but no node takes all of these
+  bool spans_primaries = false;  // ... only since they lie on several primaries
   Refusal refusal;
 };
 

@@ -118,7 +118,7 @@ void TaskRunner::run_tasks(uint16_t from, TaskBatch& batch) {
   ReplyBatch& replies = worker_.mailbox().replies_to(from);
   const bool look_again = batch.routes_version != worker_.routes_version();
   HeldCommands& held = worker_.held();
-  const bool may_pause = held.may_pause_tasks();
+  bool may_pause = held.may_pause_tasks();
   ArgumentReader reader(batch);
   ArgumentReader ahead(batch);
   size_t number = 0;
@@ -129,8 +129,10 @@ void TaskRunner::run_tasks(uint16_t from, TaskBatch& batch) {
     if (task.answered) continue;
     if (held.may_take(replies) && held.take(from, task, args, replies)) [[unlikely]]
       continue;
-    if (may_pause && held.take_if_paused(from, task, args)) [[unlikely]]
+    if ((may_pause || !node_.locks.is_idle()) && held.take_if_paused(from, task, args)) [[unlikely]] {
+      may_pause = true;
       continue;
+    }
     tasks_behind_ = {.from = from, .tasks = std::span(batch.tasks).subspan(number), .client = task.client_id};
     run_or_defer(from, task, args, look_again, replies);
   }

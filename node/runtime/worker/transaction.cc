@@ -106,6 +106,11 @@ void Transactions::run_command(Connection& c, const Dispatch& d) {
   worker_.stats().commands[spec.id].record(0);
   if (spec.name == "multi") {
     if (c.transaction.active) return fail_command(worker_, c, spec, "ERR MULTI calls can not be nested");
+    if (const std::optional<commands::Part> part = commands::parse_part(args)) {
+      if (part->step != commands::Part::Step::kCheck) end_transaction(c);
+      c.transaction.part = *part;
+      c.transaction.flags_of_any = worker_.parts().flags_of(*part);
+    }
     c.transaction.active = true;
     reply.ok();
   } else if (spec.name == "discard") {
@@ -133,6 +138,7 @@ void Transactions::run_watch(Connection& c, const Dispatch& d) {
   if (!c.transaction.watch_broken) c.transaction.watch_broken = std::make_shared<Watch>();
   const uint16_t owner = node_.workers.owner_of(*target.slot);
   WatchJob job{watch_of(c.transaction)};
+  for (const std::string_view key : fresh) job.watch->slots.push_back(key_slot(key));
   if (owner == worker_.index() || target.several_workers || fresh.empty()) {
     execute_watch(job, c.db, fresh);
     return resp::ReplyWriter(c.reply_target(), c.resp).ok();
@@ -205,6 +211,8 @@ void Transactions::run_exec(Connection& c, std::span<const std::string_view> arg
   job->queue = std::move(c.transaction.queue);
   job->watch = watch_of(c.transaction);
   job->effect = has_effect(c.transaction.flags_of_any);
+  job->watched = std::move(c.transaction.watched_keys);
+  job->part = c.transaction.part;
   if (plan.forward) return forward_exec(c, args[0], std::move(job), target);
   job->on_behalf_of = std::move(*on_behalf_of);
   if (node_.channels.has_monitors() && !c.internal) {
@@ -213,6 +221,7 @@ void Transactions::run_exec(Connection& c, std::span<const std::string_view> arg
   end_transaction(c);
   commands::Caller caller = worker_.dispatcher().caller_of(c);
   caller.reach = target.reach;
+  caller.lock = job->part.lock;
 
   if (plan.exclusive) {
     run_exec_in_section(c, std::move(job), caller, plan);
@@ -249,7 +258,8 @@ void Transactions::run_exec_in_section(Connection& c, const std::shared_ptr<Exec
     deferred ? connection.hold(Hold::kDeferred) : worker_.clients().release_later(connection.id);
   };
   c.hold(Hold::kExclusive);
-  worker_.section().request({.client_id = c.id, .writes = job->effect, .run = run});
+  worker_.section().request({.client_id = c.id, .writes = job->effect,
+                             .slots = worker_.lock_gate().request_of(caller, job->queue, job->watched, job->part), .run = run});
 }
 
 // The other node knows nothing of the user, nor our monitors of that node.
@@ -280,19 +290,33 @@ void Transactions::execute_exec(const ExecJob& job, commands::Caller caller, com
                                 resp::Buffer& out) {
   resp::ReplyWriter reply(out, caller.resp);
   // To monitors EXEC comes last, as in redis-server, which shows a command after it ran.
-  const auto show = [&](std::span<const std::string_view> args, const CommandSpec& spec) {
-    if (job.shown) worker_.executor().feed_monitors(job.shown->client, caller.db, args, spec);
+  const auto show_exec = [&] {
+    if (!job.shown) return;
+    const std::string_view request[] = {job.shown->word};
+    worker_.executor().feed_monitors(job.shown->client, caller.db, request, *commands::find_command("exec"));
   };
-  const std::string_view request[] = {job.shown ? std::string_view(job.shown->word) : std::string_view()};
-  const CommandSpec& exec = *commands::find_command("exec");
   if (job.watch && job.watch->is_broken(worker_.now())) {
-    show(request, exec);
+    show_exec();
     return reply.null_array();
   }
   const size_t mark = out.size();
   caller.in_exec = true;
   caller.may_block = false;
-  worker_.log_batch().begin_unit(LogBatch::Wrap::kAlways);
+  worker_.log_batch().begin_unit(job.part ? LogBatch::Wrap::kIfSeveral : LogBatch::Wrap::kAlways);
+  if (job.part) {
+    worker_.parts().execute(job, caller, out, [&] { run_queue(job, caller, session, out); });
+  } else {
+    run_queue(job, caller, session, out);
+  }
+  show_exec();
+  worker_.log_batch().end_unit();
+  if (caller.kept_number != 0) worker_.executor().keep_outcome(caller, out.view().substr(mark));
+  worker_.clock().now = wall_now();  // time stood still for the transaction
+}
+
+void Transactions::run_queue(const ExecJob& job, commands::Caller& caller, commands::Session* session,
+                             resp::Buffer& out) {
+  resp::ReplyWriter reply(out, caller.resp);
   reply.array(job.queue.size());
   for (size_t i = 0; i < job.queue.size(); ++i) {
     const QueuedCommand& q = job.queue[i];
@@ -314,14 +338,10 @@ void Transactions::execute_exec(const ExecJob& job, commands::Caller caller, com
     }
     if (session != nullptr) caller.user = session->user->unrestricted() ? nullptr : session->user;
     if (job.on_behalf_of) caller.user = job.on_behalf_of;
-    show(args, *q.spec);
+    if (job.shown) worker_.executor().feed_monitors(job.shown->client, caller.db, args, *q.spec);
     worker_.executor().execute(*q.spec, args, slot, caller, session, out);
     if (session != nullptr) caller.db = session->db;
   }
-  show(request, exec);
-  worker_.log_batch().end_unit();
-  if (caller.kept_number != 0) worker_.executor().keep_outcome(caller, out.view().substr(mark));
-  worker_.clock().now = wall_now();  // time stood still for the transaction
 }
 
 }  // namespace guccho::runtime

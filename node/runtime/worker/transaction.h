@@ -44,6 +44,7 @@ class Transactions {
  private:
   void run_watch(Connection& c, const Dispatch& d);
   void run_exec(Connection& c, std::span<const std::string_view> args, const ExecPlan& plan);
+  void run_queue(const ExecJob& job, commands::Caller& caller, commands::Session* session, resp::Buffer& out);
   // For each queued command: the error if the connection's user may no longer run it, else an empty text.
   std::vector<std::string> exec_denials(Connection& c, std::span<const commands::QueuedCommand> queue);
   void forward_exec(Connection& c, std::string_view word, std::unique_ptr<ExecJob> job, const Target& target);

@@ -23,6 +23,8 @@ namespace guccho::runtime {
 struct Watch : std::atomic<bool> {
   Watch() : std::atomic<bool>(false) {}
 
+  std::vector<Slot> slots;  // of its keys; for the client's worker
+
   // A watched key expires then, as it is now. Any worker.
   void note_expiry(UnixMillis when);
   // Whether a watched key changed, or expired since it was watched.

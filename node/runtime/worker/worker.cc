@@ -116,6 +116,12 @@ void Worker::refresh_routes() {
     SlotSet lost = before->served;
     (lost -= routes_->served).for_each([this](Slot slot) { stats_.slots.clear(slot.value); });
   }
+  // A successor has told the routers that the rest of these links never ran. TCP may still deliver it, seconds later.
+  if (const uint64_t term = node_.term(); std::exchange(term_, term) != term) {
+    for (const auto& [id, c] : clients_.all()) {
+      if (c->numbering.session != 0) c->abandon();
+    }
+  }
   databases_.spare(routes_->arriving);
   if (!blocked().empty()) blocking_.recheck(was_primary);
   pubsub_.drop_foreign_shard_channels();
@@ -150,6 +156,7 @@ Millis Worker::sleep_time(bool parked) {
     timeout = std::min(timeout, Millis(1));
   }
   if (router_->active()) timeout = std::min(timeout, Forwarder::kTick);
+  if (!node_.locks.is_idle() && routes_->is_primary) timeout = std::min(timeout, LockGate::kTick);
   if (defragmenter_.is_active()) timeout = std::min(timeout, millis_until(defragmenter_.next_step(), now));
   if (const uint64_t due = blocked().next_deadline(); due != 0) timeout = std::min(timeout, millis_until(due, now));
   return timeout;
@@ -185,6 +192,7 @@ void Worker::turn(Millis longest_sleep) {
   read_ahead_.run_gathered();
   if (output_.was_fenced() && !node_.fence.is_up()) output_.end_absence();
   if (section_.is_wanted()) section_.retry();
+  if (!node_.locks.is_idle()) lock_gate_.step();
   mailbox_.run_posted();
   tasks_.run_due();
   tasks_.run_at_sleepers();

@@ -31,11 +31,13 @@
 #include "node/runtime/worker/held_commands.h"
 #include "node/runtime/worker/invalidate.h"
 #include "node/runtime/worker/locate.h"
+#include "node/runtime/worker/lock_gate.h"
 #include "node/runtime/worker/log_batch.h"
 #include "node/runtime/worker/mailbox.h"
 #include "node/runtime/worker/memory_gate.h"
 #include "node/runtime/worker/node_state.h"
 #include "node/runtime/worker/output_gate.h"
+#include "node/runtime/worker/parts.h"
 #include "node/runtime/worker/publish.h"
 #include "node/runtime/worker/read_ahead.h"
 #include "node/runtime/worker/script_runner.h"
@@ -145,6 +147,8 @@ class Worker final : public migration::Worker, public dataset::Worker {
   SectionAccess& section() { return section_; }
   ScriptRunner& scripts() { return scripts_; }
   Transactions& transactions() { return transactions_; }
+  Parts& parts() { return parts_; }
+  LockGate& lock_gate() { return lock_gate_; }
   PubSub& pubsub() { return pubsub_; }
   Tracker& tracker() { return tracker_; }
   Clients& clients() { return clients_; }
@@ -170,6 +174,7 @@ class Worker final : public migration::Worker, public dataset::Worker {
   std::shared_ptr<const config::Config> config_;
   std::shared_ptr<const RouteTable> routes_;
   uint64_t routes_version_ = 0;
+  uint64_t term_ = 0;  // NodeState::term() at these routes
   TurnClock clock_;
   uint64_t next_periodic_ = 0;
   uint64_t periodic_count_ = 0;
@@ -194,6 +199,8 @@ class Worker final : public migration::Worker, public dataset::Worker {
   SectionAccess section_{*this, node_};
   ScriptRunner scripts_{*this, node_};
   Transactions transactions_{*this, node_};
+  Parts parts_{*this, node_};
+  LockGate lock_gate_{*this, node_};
   PubSub pubsub_{*this, node_};
   Tracker tracker_{*this, node_};
   Clients clients_{*this, node_};

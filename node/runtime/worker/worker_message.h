@@ -40,6 +40,8 @@ struct ExecJob {
     std::string word;
   };
   std::optional<Shown> shown = {};
+  std::vector<commands::WatchedKey> watched = {};
+  commands::Part part = {};
 };
 
 // The queue as another node is sent it, from MULTI to EXEC; and back, null for what does not begin with MULTI.

@@ -114,6 +114,8 @@ struct FakeHost : ClusterHost, ConfigHost, DiagnosticsHost, DataHost, ClientsHos
   std::vector<store::Keyspace*> keyspaces(Database) const override { return all; }
   void swap_databases(Database, Database) override { calls.push_back("swap"); }
   void number_requests(Context&) override {}
+  void reopen_slot(uint64_t, Slot) override {}
+  bool uses_lock(uint64_t) override { return false; }
   void tell_outcomes(Context&) override {}
   bool may_have_taken(uint32_t, Millis) const override { return true; }
   uint64_t keys_in_slot(Slot slot, Database) const override { return keys_in_slot(slot); }

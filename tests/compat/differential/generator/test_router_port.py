@@ -21,15 +21,17 @@ UNEQUAL = {
     **dict.fromkeys(["asking", "readwrite"], "the router port has always accepted it"),
     "client|kill": "it counts the connections of replicas and of other routers too",
 }
-UNDER_FAULTS = {
-    "object|encoding": "a value that was moved or replicated is packed anew, as after a restart of redis-server",
+PACKED_ANEW = {
+    "object|encoding": "a value that has come from another node is packed anew, as after a restart of redis-server",
     "dump": "it follows the encoding",
+}
+UNDER_FAULTS = {
+    **PACKED_ANEW,
     "watch": "it is lost when its slot moves, and EXEC answers as if the key had changed",
     **dict.fromkeys(["script|flush", "acl|log", *routed.ORDERS], "it names the dead node"),
 }
 # What a cluster of several primaries refuses. This list may only shrink.
 REFUSALS = {
-    rb"^-CROSSSLOT .* are on different primaries": "a command, transaction or script needs keys of two primaries at once",
     rb"^-(CROSSSLOT|ERR SWAPDB) .*one primary": "SWAPDB, SORT with a pattern, and commands about all data in MULTI or a script",
     rb"Script attempted to access a non local key": "a script touches an undeclared key of another primary",
 }
@@ -85,7 +87,7 @@ class RouterPort(RouterCase):
     def test_three_primaries_refuse_what_is_listed(self):
         seen = set()
         for number, server in enumerate(self.ours(3).servers[2:4], 2):
-            with self.game(server, number, REFUSALS, UNEQUAL) as game:
+            with self.game(server, number, REFUSALS, UNEQUAL | PACKED_ANEW) as game:
                 game.play(BATCHES)
             seen |= game.refused.keys()
         self.assertEqual(seen, REFUSALS.keys(), "what is no longer refused leaves the list")

@@ -1,0 +1,56 @@
+// The words of a part.
+#include "node/commands/part.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "node/commands/command.h"
+#include "node/commands/numbers.h"
+
+namespace guccho::commands {
+namespace {
+
+constexpr std::array<std::string_view, 7> kStepWords = {"", "TRYLOCK", "LOCK", "CHECK", "PART", "LASTPART", "UNLOCK"};
+constexpr std::array<std::string_view, 4> kNeedWords = {"READ", "KEEP", "WRITE", "STORE"};
+constexpr std::array<uint32_t, 4> kNeedFlags = {0, kMayReplicate, kWrite, kWrite | kDenyOom};
+
+}  // namespace
+
+Part::Need need_of(uint32_t command_flags) {
+  if ((command_flags & kDenyOom) != 0) return Part::Need::kStore;
+  if ((command_flags & kWrite) != 0) return Part::Need::kWrite;
+  return (command_flags & kMayReplicate) != 0 ? Part::Need::kKeep : Part::Need::kRead;
+}
+
+uint32_t flags_of(Part::Need need) {
+  return kNeedFlags[std::to_underlying(need)];
+}
+
+std::vector<std::string> words_of(const Part& part) {
+  return {"MULTI",
+          std::string(kStepWords[std::to_underlying(part.step)]),
+          std::to_string(part.lock),
+          std::to_string(part.number),
+          std::string(kNeedWords[std::to_underlying(part.need)]),
+          part.coordinator.str()};
+}
+
+std::optional<Part> parse_part(std::span<const std::string_view> words) {
+  if (words.size() != kPartWords || words[1].empty()) return std::nullopt;
+  const auto* const step = std::ranges::find(kStepWords, words[1]);
+  const int64_t lock = parse_integer(words[2]).value_or(0);
+  const int64_t number = parse_integer(words[3]).value_or(-1);
+  const auto* const need = std::ranges::find(kNeedWords, words[4]);
+  const auto coordinator = NodeId::parse(words[5]);
+  if (step == kStepWords.end() || need == kNeedWords.end() || lock <= 0 || number < 0 || !coordinator) {
+    return std::nullopt;
+  }
+  return Part{.step = static_cast<Part::Step>(step - kStepWords.begin()),
+              .need = static_cast<Part::Need>(need - kNeedWords.begin()),
+              .lock = static_cast<uint64_t>(lock),
+              .number = static_cast<uint64_t>(number),
+              .coordinator = *coordinator};
+}
+
+}  // namespace guccho::commands

@@ -1,0 +1,223 @@
+// The queue of each slot, and the turns.
+#include "node/locks/lock_table.h"
+
+#include <algorithm>
+
+namespace guccho::locks {
+namespace {
+
+using Kind = Request::Kind;
+
+// A refused command comes again some time later. Until then a stand-in keeps its place.
+constexpr uint16_t kStandIn = UINT16_MAX;
+
+Waiter stand_in_for(const Request& request) {
+  return {.client = request.all ? kSlotCount : request.slots.front().value, .worker = kStandIn};
+}
+
+bool is_lock(const Request& request) {
+  return request.kind == Kind::kLock || request.kind == Kind::kTryLock;
+}
+
+// Routers pipeline only such commands.
+bool is_in_lane(const Request& request) {
+  return request.kind == Kind::kSharedLink && !request.all && request.slots.size() == 1;
+}
+
+}  // namespace
+
+LockTable::SlotState& LockTable::state_of(Slot slot) {
+  marks_[slot.value].set(true);
+  busy_.set(true);
+  return slots_[slot];
+}
+
+void LockTable::tidy(Slot slot) {
+  const auto found = slots_.find(slot);
+  if (found == slots_.end()) return;
+  const SlotState& state = found->second;
+  if (state.holder != 0 || !state.waiters.empty() || !state.refused_links.empty()) return;
+  slots_.erase(found);
+  marks_[slot.value].set(false);
+  busy_.set(!slots_.empty() || !entries_.empty());
+}
+
+// ---- waiting ----
+
+bool LockTable::is_clear(const Request& request, Place place) const {
+  if (request.all) return locks_.empty();
+  const auto has_earlier = [&](const std::set<Place>& places) {
+    return is_lock(request) && !places.empty() && *places.begin() < place;
+  };
+  return !has_earlier(for_all_) && std::ranges::none_of(request.slots, [&](Slot slot) {
+    const auto found = slots_.find(slot);
+    return found != slots_.end() && (found->second.holder != 0 || has_earlier(found->second.waiters));
+  });
+}
+
+bool LockTable::is_held_long(const Request& request, Instant now) const {
+  const auto is_old = [now](const auto& entry) { return now - entry.second.since >= kLinkPatience; };
+  if (request.all) return std::ranges::any_of(locks_, is_old);
+  return std::ranges::any_of(request.slots, [&](Slot slot) {
+    const auto holder = locks_.find(holder_of(slot));
+    return holder != locks_.end() && is_old(*holder);
+  });
+}
+
+bool LockTable::was_refused(const Request& request) const {
+  const auto found = is_in_lane(request) ? slots_.find(request.slots.front()) : slots_.end();
+  return found != slots_.end() && found->second.refused_links.contains(request.waiter.client);
+}
+
+Verdict LockTable::admit(const Request& request, Instant now) {
+  if (request.slots.empty() && !request.all) return Verdict::kGo;
+  auto known = places_.find(request.waiter);
+  const auto is_same = [&](const Request& old) { return old.slots == request.slots && old.all == request.all; };
+  if (known != places_.end() && !is_same(entries_[known->second].request)) {
+    leave(request.waiter, now);
+    known = places_.end();
+  }
+  Entry* entry = known != places_.end() ? &entries_[known->second] : nullptr;
+  const bool on_link = request.kind == Kind::kSharedLink;
+  if (!was_refused(request) && is_clear(request, entry != nullptr ? known->second : next_place_)) {
+    leave(request.waiter, now);
+    if (on_link) leave(stand_in_for(request), now);
+    return Verdict::kGo;
+  }
+  if (request.kind == Kind::kTryLock) return Verdict::kRefuse;
+  const bool waited_long = entry != nullptr && now - entry->since >= kLinkPatience;
+  if (on_link && (waited_long || was_refused(request) || is_held_long(request, now))) {
+    refuse_link(request, now);
+    return Verdict::kRefuse;
+  }
+  entry != nullptr ? entry->turn.reset() : enqueue(request, now);
+  return Verdict::kWait;
+}
+
+void LockTable::refuse_link(const Request& request, Instant now) {
+  if (is_in_lane(request)) state_of(request.slots.front()).refused_links[request.waiter.client] = now;
+  const Request stand_in{.waiter = stand_in_for(request), .slots = request.slots, .all = request.all};
+  if (!places_.contains(stand_in.waiter)) {
+    enqueue(stand_in, now);
+    offer_turn(places_[stand_in.waiter], now);
+  }
+  leave(request.waiter, now);
+}
+
+void LockTable::reopen(uint64_t client, Slot slot) {
+  if (const auto found = slots_.find(slot); found != slots_.end()) found->second.refused_links.erase(client);
+  tidy(slot);
+}
+
+void LockTable::enqueue(const Request& request, Instant now) {
+  const Place place = places_[request.waiter] = next_place_++;
+  entries_[place] = {.request = request, .since = now};
+  busy_.set(true);
+  if (request.all) for_all_.insert(place);
+  for (const Slot slot : request.slots) state_of(slot).waiters.insert(place);
+}
+
+// Only a lock can have waited for this waiter, and only one that is first now.
+void LockTable::leave(const Waiter& waiter, Instant now) {
+  const auto known = places_.extract(waiter);
+  if (!known) return;
+  const Request request = std::move(entries_.extract(known.mapped()).mapped().request);
+  for_all_.erase(known.mapped());
+  std::set<Place> first;
+  const auto note_first = [&first](const SlotState& state) {
+    if (!state.waiters.empty()) first.insert(*state.waiters.begin());
+  };
+  for (const Slot slot : request.slots) {
+    slots_[slot].waiters.erase(known.mapped());
+    note_first(slots_[slot]);
+    tidy(slot);
+  }
+  if (request.all) {
+    for (const auto& [slot, state] : slots_) note_first(state);
+  }
+  for (const Place place : first) offer_turn(place, now);
+  busy_.set(!slots_.empty() || !entries_.empty());
+}
+
+void LockTable::offer_turn(Place place, Instant now) {
+  Entry& entry = entries_[place];
+  if (entry.turn || !is_clear(entry.request, place)) return;
+  entry.turn = now;
+  if (entry.request.waiter.worker != kStandIn) woken_.push_back(entry.request.waiter);
+}
+
+void LockTable::tick(Instant now) {
+  std::vector<Waiter> absent;
+  for (auto& [place, entry] : entries_) {
+    const Request& request = entry.request;
+    if (entry.turn && request.waiter.worker == kStandIn && !is_clear(request, place)) entry.turn.reset();
+    if (entry.turn && now - *entry.turn >= kTurn) absent.push_back(request.waiter);
+    if (entry.turn || request.kind != Kind::kSharedLink || now - entry.since < kLinkPatience) continue;
+    entry.turn = now;  // to be refused
+    woken_.push_back(request.waiter);
+  }
+  for (const Waiter& waiter : absent) leave(waiter, now);
+  std::vector<Slot> reopened;
+  const auto is_old = [now](const auto& link) { return now - link.second >= kLongestRefusal; };
+  for (auto& [slot, state] : slots_) {
+    if (std::erase_if(state.refused_links, is_old) != 0) reopened.push_back(slot);
+  }
+  for (const Slot slot : reopened) tidy(slot);
+}
+
+// ---- locks ----
+
+// In the log, a lock can come before the release of the slot's last one. It takes the slot over.
+bool LockTable::add(LockId id, Lock lock) {
+  if (was_ended(id) || locks_.contains(id)) return false;
+  for (const Slot slot : lock.slots) state_of(slot).holder = id;
+  locks_.emplace(id, std::move(lock));
+  return true;
+}
+
+Lock* LockTable::find(LockId id) {
+  const auto found = locks_.find(id);
+  return found != locks_.end() ? &found->second : nullptr;
+}
+
+LockId LockTable::holder_of(Slot slot) const {
+  const auto found = slots_.find(slot);
+  return found != slots_.end() ? found->second.holder : 0;
+}
+
+void LockTable::release(LockId id, Instant now) {
+  const auto lock = locks_.extract(id);
+  if (!lock) return;
+  std::set<Place> waiters = for_all_;
+  for (const Slot slot : lock.mapped().slots) {
+    if (holder_of(slot) != id) continue;
+    SlotState& state = slots_[slot];
+    state.holder = 0;
+    waiters.insert(state.waiters.begin(), state.waiters.end());
+    tidy(slot);
+  }
+  for (const Place place : waiters) offer_turn(place, now);
+}
+
+void LockTable::end(LockId id, Instant now) {
+  release(id, now);
+  if (!ended_.insert(id).second) return;
+  ended_order_.push_back(id);
+  if (ended_order_.size() <= kMostEnded) return;
+  ended_.erase(ended_order_.front());
+  ended_order_.pop_front();
+}
+
+void LockTable::drop_locks(bool all, Instant now) {
+  std::vector<LockId> dropped;
+  for (const auto& [id, lock] : locks_) {
+    if (all || !lock.logged) dropped.push_back(id);
+  }
+  for (const LockId id : dropped) release(id, now);
+  for (auto& [place, entry] : entries_) {
+    if (!std::exchange(entry.turn, now) && entry.request.waiter.worker != kStandIn)
+      woken_.push_back(entry.request.waiter);
+  }
+}
+
+}  // namespace guccho::locks

@@ -1,0 +1,111 @@
+// The locks of one node, and the commands and locks that wait for them.
+//
+// A command runs when none of its slots is locked. A lock is also behind all earlier waiters for its slots, so no
+// waiter starves. A waiter whose turn has come is told so, and asks again. If it does not, it loses its place.
+//
+// A router's shared link must not stand still for one slot, so its command is refused after a short wait. The table
+// then refuses that link's later commands for the slot too, until reopen(): else they would overtake the refused one.
+#pragma once
+
+#include <array>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <unordered_map>
+#include <vector>
+
+#include "node/base/relaxed.h"
+#include "node/locks/lock.h"
+
+namespace guccho::locks {
+
+struct Waiter {
+  uint64_t client = 0;
+  uint16_t worker = 0;  // where it waits
+  friend auto operator<=>(const Waiter&, const Waiter&) = default;
+};
+
+struct Request {
+  enum class Kind : uint8_t { kCommand, kSharedLink, kLock, kTryLock };
+  Kind kind = Kind::kCommand;
+  Waiter waiter = {};
+  std::vector<Slot> slots = {};  // ascending, each once
+  bool all = false;              // it may touch any slot
+};
+
+enum class Verdict : uint8_t { kGo, kWait, kRefuse };
+
+class LockTable {
+ public:
+  static constexpr Millis kLinkPatience{20};
+  // A waiter keeps its place for so long after its turn has come.
+  static constexpr Millis kTurn{50};
+  static constexpr Millis kLongestRefusal{2000};
+  static constexpr size_t kMostEnded = 4096;
+
+  // ---- any thread, at any time ----
+  bool is_idle() const { return !busy_.get(); }
+  // False: a command on this slot may run without a question.
+  bool is_marked(Slot slot) const { return marks_[slot.value].get(); }
+
+  // With kGo, the command must run, or the lock be added, before another lock can be added for its slots.
+  Verdict admit(const Request& request, Instant now);
+  // The link's router has no further command for the slot under way.
+  void reopen(uint64_t client, Slot slot);
+  // Every few milliseconds, unless it is idle.
+  void tick(Instant now);
+  // The waiters that should ask again.
+  std::vector<Waiter> take_woken() { return std::exchange(woken_, {}); }
+
+  // False: the lock was ended before it came.
+  bool add(LockId id, Lock lock);
+  Lock* find(LockId id);
+  // 0: none.
+  LockId holder_of(Slot slot) const;
+  const std::unordered_map<LockId, Lock>& locks() const { return locks_; }
+  // After its last part.
+  void release(LockId id, Instant now);
+  // Without its last part. The ID is remembered, so that neither a late part nor the late lock itself takes effect.
+  void end(LockId id, Instant now);
+  bool was_ended(LockId id) const { return ended_.contains(id); }
+  // The node is a replica, which has only the locks of its primary's log. `all`: its data was replaced.
+  void drop_locks(bool all, Instant now);
+
+ private:
+  using Place = uint64_t;  // grows with each waiter
+  struct Entry {
+    Request request;
+    Instant since{};
+    std::optional<Instant> turn = {};  // since when it need not wait
+  };
+  struct SlotState {
+    LockId holder = 0;
+    std::set<Place> waiters;
+    std::map<uint64_t, Instant> refused_links;
+  };
+
+  SlotState& state_of(Slot slot);
+  void tidy(Slot slot);
+  bool is_clear(const Request& request, Place place) const;
+  bool is_held_long(const Request& request, Instant now) const;
+  bool was_refused(const Request& request) const;
+  void refuse_link(const Request& request, Instant now);
+  void enqueue(const Request& request, Instant now);
+  void leave(const Waiter& waiter, Instant now);
+  void offer_turn(Place place, Instant now);
+
+  std::unordered_map<LockId, Lock> locks_;
+  std::map<Slot, SlotState> slots_;  // the marked ones
+  std::map<Place, Entry> entries_;
+  std::map<Waiter, Place> places_;
+  std::set<Place> for_all_;
+  Place next_place_ = 1;
+  std::vector<Waiter> woken_;
+  std::set<LockId> ended_;
+  std::deque<LockId> ended_order_;
+  Relaxed<bool> busy_;
+  std::array<Relaxed<bool>, kSlotCount> marks_;
+};
+
+}  // namespace guccho::locks

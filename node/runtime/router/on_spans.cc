@@ -1,0 +1,147 @@
+// One command whose keys lie on several primaries, with and without a wait.
+#include <algorithm>
+#include <map>
+
+#include "node/commands/numbers.h"
+#include "node/commands/text.h"
+#include "node/resp/reply_reader.h"
+#include "node/runtime/router/procedures.h"
+#include "node/runtime/router/router.h"
+#include "node/runtime/router/scratch.h"
+#include "node/runtime/router/span_commands.h"
+
+namespace guccho::runtime::procedures {
+namespace {
+
+// Runs the command once. A failure is its reply.
+Steps run_once(Span& span, const SpanCommand& command, bool locks) {
+  do {
+    span.reset();
+    if (locks) co_await span.lock();
+    if (span.is_good()) co_await run_in_span(span, command);
+    co_await span.finish();
+  } while (span.state() == Span::State::kRepeat);
+  if (!span.is_good()) command.reply = "-" + span.failure() + "\r\n";
+}
+
+void answer_with(Job& job, std::string_view reply) {
+  is_error_reply(reply) ? job.fail(resp::text_of(reply)) : job.answer(reply);
+}
+
+// The words before a stream command's keys are valid. Null: it has no such option.
+const std::string_view* stream_option(const SpanCommand& c, std::string_view name) {
+  const std::string_view* found = nullptr;
+  for (size_t i = 1; i + 1 < c.keys.front().index;) {
+    const auto is = [&](std::string_view word) { return commands::equals_ignore_case(word, c.args[i]); };
+    if (is(name)) found = &c.args[i + 1];
+    i += is("noack") ? 1 : is("group") ? 3 : 2;
+  }
+  return found;
+}
+
+// Nothing: it does not wait. 0: for ever.
+std::optional<Millis> timeout_of(Span& span, const SpanCommand& c) {
+  if (c.spec.group == "stream") {
+    const std::string_view* block = stream_option(c, "block");
+    return block != nullptr ? std::optional(Millis(commands::parse_integer(*block).value_or(0))) : std::nullopt;
+  }
+  Scratch scratch(span.job.worker, span.caller);
+  scratch.run(c.args);
+  return scratch.timeout();
+}
+
+// From a reply to XINFO GROUPS. If the group is gone, any entry ends the wait.
+std::string_view last_delivered(std::string_view groups, std::string_view name) {
+  for (resp::Elements all(groups); all.left() != 0;) {
+    std::map<std::string_view, std::string_view> fields;
+    for (resp::Elements group(all.next()); group.left() >= 2;) {
+      const std::string_view field = resp::text_of(group.next());
+      fields[field] = resp::text_of(group.next());
+    }
+    if (fields["name"] == name) return fields["last-delivered-id"];
+  }
+  return "0-0";
+}
+
+// The IDs behind which entries would serve the command.
+Steps find_positions(Span& span, const SpanCommand& c, std::vector<std::string>& ids) {
+  const Words given = c.args.subspan(c.keys.front().index + c.keys.size());
+  ids.assign(given.begin(), given.end());
+  if (!c.spec.has(commands::kWrite)) co_return;
+  span.reset();
+  co_await span.use(span.db(), resp::Version::kResp2);
+  for (size_t i = 0; i < ids.size(); ++i) {
+    const std::string_view words[] = {"XINFO", "GROUPS", c.key(i)};
+    span.add(c.slot(i), words, &ids[i]);
+  }
+  co_await span.finish();
+  for (std::string& id : ids) id = std::string(last_delivered(id, *stream_option(c, "group")));
+}
+
+// One for each owner. `ids` is empty unless the keys are streams.
+std::vector<Peeks::Peek> peeks_for(const Span& span, const SpanCommand& c, size_t keys,
+                                   std::span<const std::string> ids) {
+  std::map<cluster::NodeIndex, std::vector<size_t>> by_owner;
+  for (size_t i = 0; i < keys; ++i) by_owner[span.job.view().slots->owner[c.slot(i).value]].push_back(i);
+  std::vector<Peeks::Peek> peeks;
+  for (const auto& [owner, own] : by_owner) {
+    std::vector<std::string_view> words{c.spec.group == "list" ? "BLPOP" : "BZPOPMIN"};
+    if (!ids.empty()) words = {"XREAD", "COUNT", "1", "BLOCK", Peeks::kMillis, "STREAMS"};
+    for (const size_t i : own) words.push_back(c.key(i));
+    if (ids.empty()) words.push_back(Peeks::kSeconds);
+    for (const size_t i : ids.empty() ? std::span<const size_t>() : own) words.emplace_back(ids[i]);
+    peeks.push_back({.db = span.caller.db, .slot = c.slot(own.front()), .request = encode(words)});
+  }
+  return peeks;
+}
+
+}  // namespace
+
+Steps across(Job& job) {
+  job.worker.stats().commands[job.spec->id].cross_slot.add();
+  job.worker.stats().router_spans.add();
+  std::string reply;
+  const SpanCommand command(*job.spec, job.args, reply);
+  Span span(job);
+  span.need(*job.spec, job.args);
+  co_await run_once(span, command, true);
+  answer_with(job, reply);
+}
+
+// A pop changes one key, so it needs no lock.
+Steps blocking_across(Job& job) {
+  job.router.jobs().end_blocking(job);
+  job.worker.stats().commands[job.spec->id].cross_slot.add();
+  job.worker.stats().router_spans.add();
+  bool failed = false;
+  if (job.spec->name == "xread") co_await pin_stream_positions(job, failed);
+  if (failed) co_return;
+  const Instant began = job.router.upstreams().now();
+  const bool moves = job.spec->name == "blmove" || job.spec->name == "brpoplpush";
+  std::string reply;
+  const SpanCommand command(*job.spec, job.args, reply);
+  Span span(job);
+  span.need(*job.spec, job.args);
+  std::vector<std::string> ids;
+  for (;;) {
+    job.renew_deadline();
+    co_await run_once(span, command, moves);
+    const std::optional<Millis> timeout = is_null_reply(reply) ? timeout_of(span, command) : std::nullopt;
+    if (!timeout || job.client == nullptr) co_return answer_with(job, reply);
+    if (job.spec->group == "stream") co_await find_positions(span, command, ids);
+    job.endless = *timeout == Millis(0);
+    const auto is_late = [&] {
+      return !job.endless && std::chrono::floor<Millis>(job.router.upstreams().now() - began) >= *timeout;
+    };
+    const Peeks::Wait wait(job, peeks_for(span, command, moves ? 1 : command.keys.size(), ids));
+    job.router.jobs().count_as_blocked(job);
+    job.rights_changed();
+    if (job.client->client_closed()) job.client_closed();
+    while (!wait.is_over() && job.interruption.empty() && !is_late()) co_await job.sleep();
+    if (!job.interruption.empty()) co_return job.answer(job.interruption);
+    if (!wait.is_over()) co_return job.answer(span.caller.resp == resp::Version::kResp3 ? "_\r\n" : "*-1\r\n");
+    job.router.jobs().end_blocking(job);
+  }
+}
+
+}  // namespace guccho::runtime::procedures

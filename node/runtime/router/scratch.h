@@ -1,0 +1,52 @@
+// A keyspace of the router's own, in which a command's real handler runs on copies of values from several primaries.
+// Nothing in it is replicated, announced or counted, and nothing expires.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "node/commands/context.h"
+#include "node/store/keyspace.h"
+
+namespace guccho::runtime {
+
+class Worker;
+
+class Scratch final : private commands::EffectSink {
+ public:
+  Scratch(Worker& worker, const commands::Caller& caller);
+
+  // Returns the reply. It is empty when the command would wait.
+  std::string run(std::span<const std::string_view> words);
+  std::string run(std::initializer_list<std::string_view> words) { return run(std::span(words.begin(), words.size())); }
+  // Of the last command.
+  const std::set<std::string>& changed_keys() const { return changed_; }
+  std::optional<Millis> timeout() const { return timeout_; }
+
+ private:
+  void key_changed(Slot /*slot*/, std::string_view key, uint32_t /*event_class*/, std::string_view /*event*/) override {
+    changed_.emplace(key);
+  }
+  void block(const commands::Context& /*context*/, const commands::Block& block) override { timeout_ = block.timeout; }
+  scripting::Evaluator& evaluator() override;
+  void use_database(Database /*db*/) override {}
+  void replicate(std::span<const std::string_view> /*args*/) override {}
+  void key_missed(Slot /*slot*/, std::string_view /*key*/) override {}
+  uint64_t publish(bool /*sharded*/, std::string_view /*channel*/, std::string_view /*message*/) override { return 0; }
+  void removing_all_keys() override {}
+  void replacing_databases(Database /*a*/, Database /*b*/) override {}
+  void run_script(commands::Context& /*context*/, const commands::ScriptCall& /*call*/) override {}
+  void count_hit() override {}
+  void count_miss() override {}
+  void count_expired() override {}
+  void count_expired_fields(size_t /*fields*/) override {}
+
+  Worker& worker_;
+  const commands::Caller caller_;
+  store::Keyspace data_{0, kSlotCount};  // all keys count as slot 0
+  std::set<std::string> changed_;
+  std::optional<Millis> timeout_;
+};
+
+}  // namespace guccho::runtime

@@ -1,0 +1,79 @@
+// Which way a command takes within a span.
+#include "node/runtime/router/span_commands.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/commands/numbers.h"
+#include "node/commands/spanning.h"
+#include "node/routing/cross_slot.h"
+
+namespace guccho::runtime {
+namespace {
+
+using SpanningWay = Steps (*)(Span&, const SpanCommand&);
+
+Steps refuse_keys_apart(Span& /*span*/, const SpanCommand& c) {
+  co_return void(c.reply = "-" +
+                           routing::cross_slot_advice(c.key(0), c.key(c.keys.size() - 1), routing::Apart::kPrimaries) +
+                           "\r\n");
+}
+
+SpanningWay spanning_way_of(const commands::CommandSpec& spec) {
+  using commands::Spanning;
+  switch (commands::spanning_of(spec)) {
+    case Spanning::kByKey:
+      return spanning::by_key;
+    case Spanning::kSetTogether:
+      return spanning::set_together;
+    case Spanning::kPop:
+      return spanning::pop_first;
+    case Spanning::kStreams:
+      return spanning::read_streams;
+    case Spanning::kElement:
+      return spanning::move_element;
+    case Spanning::kMember:
+      return spanning::move_member;
+    case Spanning::kValue:
+      return spanning::move_value;
+    case Spanning::kSort:
+      return spanning::sort_and_store;
+    case Spanning::kCombine:
+      return spanning::combine;
+    case Spanning::kScript:
+      return spanning::script;
+    case Spanning::kNever:
+    case Spanning::kTransaction:
+      break;
+  }
+  return refuse_keys_apart;
+}
+
+}  // namespace
+
+SpanCommand::SpanCommand(const commands::CommandSpec& its_spec, Words its_args, std::string& its_reply)
+    : spec(its_spec), args(its_args), reply(its_reply) {
+  if (spec.keys.empty() || !commands::find_keys(spec, args, keys)) keys.clear();
+}
+
+Steps run_in_span(Span& span, const SpanCommand& command) {
+  const Slot first = command.keys.empty() ? span.any_slot() : command.slot(0);
+  const auto is_with_first = [&](const commands::KeyPosition& key) {
+    return span.group_of(key_slot(command.args[key.index])) == span.group_of(first);
+  };
+  if (std::ranges::all_of(command.keys, is_with_first)) co_return span.add(first, command.args, &command.reply);
+  co_await spanning_way_of(command.spec)(span, command);
+}
+
+Steps select_in_span(Span& span, Words args, std::string& reply) {
+  const std::optional<int64_t> number = commands::parse_integer(args[1]);
+  if (!number || !std::in_range<int32_t>(*number))
+    co_return void(reply = "-ERR value is not an integer or out of range\r\n");
+  if (*number < 0 || *number >= span.job.worker.config().database_count()) {
+    co_return void(reply = "-ERR DB index is out of range\r\n");
+  }
+  reply = "+OK\r\n";
+  co_await span.use(Database(static_cast<uint16_t>(*number)), span.version());
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,18 @@
+"""For tests of commands on keys of several primaries."""
+
+from integration.lib.resp import Connection
+from integration.lib.router import key_in
+from integration.lib.server import Server
+
+# Keys of the first, the second and the third of three primaries.
+A, B, C = key_in(0, 5000, "a"), key_in(5500, 10900, "b"), key_in(11000, 16383, "c")
+BESIDE_A = key_in(5001, 5400, "beside")
+
+
+def transaction(client: Connection, *commands: tuple[object, ...]) -> object:
+    """The reply of EXEC."""
+    return client.pipeline([("MULTI",), *commands, ("EXEC",)])[-1]
+
+
+def counter(server: Server, name: str) -> int:
+    return int(server.info("guccho")[name])

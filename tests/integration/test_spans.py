@@ -1,0 +1,212 @@
+"""Commands, transactions and scripts on keys of several primaries. The differential test compares their replies with Redis'."""
+
+import time
+
+from integration.lib import resp
+from integration.lib.background import Background
+from integration.lib.router import RouterCase, move_slots
+from integration.lib.slots import slot_of
+from integration.lib.spans import A, B, C, counter, transaction
+from integration.lib.wait import until
+
+SWAP = "local a = redis.call('GET', KEYS[1]); redis.call('SET', KEYS[1], redis.call('GET', KEYS[2])); " \
+       "return redis.call('SET', KEYS[2], a)"
+
+
+class SpanCase(RouterCase):
+    def setUp(self):
+        super().setUp()
+        self.nodes = self.routed(3, 0, io_threads=2)
+        self.first, self.second, self.third = self.nodes.servers
+        self.client, self.other = self.raw(self.first), self.raw(self.third)
+
+
+class Transactions(SpanCase):
+    def test_a_watch_holds_at_each_primary(self):
+        for watches in ([(A, B, C)], [(A,), (B,), (C,)], [(C,), (B, A)]):
+            for changed in (A, B, C, None):
+                self.client.pipeline([("WATCH", *keys) for keys in watches])
+                if changed:
+                    self.other.call("SET", changed, "theirs")
+                self.assertEqual(transaction(self.client, ("SET", B, "mine")), None if changed else ["OK"], (watches, changed))
+
+    def test_a_watch_is_lost_with_its_slot(self):
+        for key, source in ((A, self.first), (B, self.second)):
+            self.client.call("WATCH", key)
+            move_slots(source, self.third, [slot_of(key)], key[0])
+            self.other.call("SET", key, "theirs")
+            self.assertIsNone(transaction(self.client, ("SET", "x", 1), ("SET", "b", 1), ("SET", "c", 1)))
+
+    def test_one_owner_that_refuses_stops_all_parts(self):
+        self.client.call("MSET", A, 1, B, 1)
+        for setting, error in ((("maxmemory", 1), "OOM"), (("min-replicas-to-write", 1), "NOREPLICAS")):
+            self.second.call("CONFIG", "SET", *setting)
+            self.assertRegex(str(transaction(self.client, ("INCR", A), ("INCR", B), ("INCR", C))), f"^EXECABORT .*{error}")
+            self.assertRegex(str(self.client.ask("EVAL", SWAP, 2, B, A)), f"^{error}")
+            self.assertEqual(transaction(self.client, ("GET", A), ("GET", B), ("GET", C)), [b"1", b"1", None])
+            self.second.call("CONFIG", "SET", setting[0], 0)
+
+    def test_a_pause_holds_all_parts_back(self):
+        self.second.call("CLIENT", "PAUSE", 20000, "WRITE")
+        self.client.pipeline([("MULTI",), ("INCR", A), ("INCR", B)])
+        self.client.send(resp.encode("EXEC"))
+        self.assertFalse(self.client.has_input(0.2))
+        self.assertEqual(transaction(self.other, ("GET", A), ("GET", B)), [None, None])
+        self.second.call("CLIENT", "UNPAUSE")
+        self.assertEqual(self.client.read(), [1, 1])
+
+    def test_databases_and_rights(self):
+        self.assertEqual(transaction(self.client, ("SET", A, 0), ("SELECT", 2), ("MSET", A, 2, B, 2), ("SELECT", 99))[:3],
+                         ["OK"] * 3)
+        self.assertEqual((self.client.call("MGET", A, B), self.other.call("MGET", A, B)), ([b"2", b"2"], [b"0", None]))
+        self.other.call("ACL", "SETUSER", "app", "on", "nopass", "+@all", "-dump", "-restore", f"~{A}", f"~{B}")
+        self.client.call("AUTH", "app", "any")
+        self.assertEqual(self.client.call("RENAME", A, B), "OK")
+        self.assertRegex(str(self.client.ask("EVAL", "return redis.call('GET', ARGV[1])", 2, A, B, C)), "ACL failure in script")
+
+    def test_msetex_which_redis_7_lacks(self):
+        setting = ("MSETEX", 2, A, 1, B, 2)
+        self.assertEqual(self.client.pipeline([(*setting, "XX"), (*setting, "NX", "EX", 100), (*setting, "NX"),
+                                               (*setting, "XX", "KEEPTTL"), ("MGET", A, B)]), [0, 1, 0, 1, [b"1", b"2"]])
+        self.assertEqual([self.client.call("TTL", key) > 90 for key in (A, B)], [True, True])
+        self.assertRegex(str(self.client.ask(*setting, "EX", 0)), "invalid expire time")
+
+    def test_the_limits(self):
+        self.client.send(resp.encode("MULTI") + resp.encode("INCR", A) + resp.encode("INCR", B) * 100_000 + resp.encode("EXEC"))
+        self.assertRegex(str([self.client.read() for _ in range(100_003)][-1]), "^EXECABORT .* at most 100000 commands")
+        self.client.call("SETRANGE", A, 65 << 20, "x")
+        for command in (("RENAME", A, B), ("BITOP", "NOT", B, A)):
+            self.assertRegex(str(self.client.ask(*command)), "^CROSSSLOT .* above the limit of 64 MB")
+        self.assertEqual(self.client.pipeline([("EXISTS", A), ("EXISTS", B)]), [1, 0])
+
+    def test_a_directive_keeps_the_refusal(self):
+        self.client.call("CONFIG", "SET", "router-span-primaries", "no")
+        for reply in (self.other.ask("RENAME", A, B), self.other.ask("BLPOP", A, B, 0), self.other.ask("EVAL", SWAP, 2, A, B),
+                      transaction(self.other, ("INCR", A), ("INCR", B))):
+            self.assertRegex(str(reply), "^CROSSSLOT")
+
+    def test_only_a_router_sends_parts(self):
+        words = ("MULTI", "TRYLOCK", 1, 0, "READ", self.first.node_id())
+        for reply in (self.client.ask(*words), self.first.ask(*words)):
+            self.assertRegex(str(reply), "wrong number of arguments")
+
+
+class Counting(Background):
+    """Half of the clients count two keys together. The others count one of them down and up again, in a pipeline."""
+
+    def __init__(self, ports):
+        self.ports = iter(ports)
+        super().__init__(self, len(ports))
+
+    def connect(self):
+        return resp.Connection(next(self.ports))
+
+    def work(self, connection, client, turn):
+        if client % 2 == 0:
+            first, second = transaction(connection, ("INCR", A), ("INCR", B)) if client % 4 else \
+                connection.call("EVAL", "return {redis.call('INCR', KEYS[1]), redis.call('INCR', KEYS[2])}", 2, B, A)
+            self.problems += [] if first == second else [(first, second)]
+            return
+        key = f"{{{B}}}{client}"
+        replies = connection.pipeline([("INCR", key)] * 20)
+        self.problems += [] if replies == list(range(20 * turn - 19, 20 * turn + 1)) else [replies]
+
+
+class Scripts(SpanCase):
+    def test_scripts_functions_and_undeclared_keys(self):
+        self.client.call("MSET", A, "a", B, "b", C, "c")
+        self.client.call("EVALSHA", self.other.call("SCRIPT", "LOAD", SWAP), 2, A, B)
+        self.client.call("FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('all', function(keys, more) "
+                         "return redis.call('MGET', keys[1], keys[2], more[1]) end)")
+        self.assertEqual(self.other.call("FCALL", "all", 2, A, B, C), [b"b", b"a", b"c"])
+
+    def test_a_script_that_never_ends_is_ended(self):
+        self.first.call("CONFIG", "SET", "busy-reply-threshold", 300)
+        for loop in ("while true do end", "while true do redis.pcall('GET', KEYS[2]) end",
+                     "while true do pcall(function() while true do end end) end"):
+            self.client.send(resp.encode("EVAL", loop, 2, A, B))
+            self.assertEqual(self.raw(self.first).call("GET", C), None)
+            self.assertRegex(str(self.client.read()), "may run for busy-reply-threshold only")
+            self.assertEqual(self.other.call("MGET", A, B), [None, None])
+
+    def test_keys_do_not_expire_within_it(self):
+        self.client.call("SET", B, "here", "PX", 250)
+        script = ("local before = redis.call('GET', KEYS[2]); "
+                  "for i = 1, 100 do redis.call('GET', KEYS[1]); for j = 1, 1e6 do end end; "
+                  "return {before, redis.call('GET', KEYS[2])}")
+        before, after = self.client.call("EVAL", script, 2, A, B)
+        self.assertEqual(before, after)
+        until(lambda: not self.client.call("EXISTS", B), 5, "it expires afterwards")
+
+    def test_they_are_isolated_and_pipelines_keep_their_order(self):
+        with Counting([server.router_port for server in self.nodes.servers] * 4) as counting:
+            until(lambda: not counting.is_short_of(3000), 60, "all have counted")
+        self.assertEqual(counting.problems, [])
+        self.assertGreater(sum(counter(server, "router_lock_conflicts") for server in self.nodes.servers), 0)
+
+
+class BlockingPops(SpanCase):
+    def wait_in(self, client, *command):
+        before = int(self.first.info("clients")["blocked_clients"])
+        client.send(resp.encode(*command))
+        until(lambda: int(self.first.info("clients")["blocked_clients"]) > before, 5, "it waits")
+        self.assertFalse(client.has_input(0.03))
+
+    def test_each_kind_is_served_by_any_of_its_keys(self):
+        a, b, c = (key.encode() for key in (A, B, C))
+        entry = [[b"1-1", [b"f", b"v"]]]
+        self.client.pipeline([("XGROUP", "CREATE", key, "g", "$", "MKSTREAM") for key in ("{a}s", "{b}s")])
+        for command, push, reply in (
+                (("BRPOP", A, B, C, 0), ("LPUSH", C, "x"), [c, b"x"]),
+                (("BLMPOP", 0, 2, A, B, "LEFT", "COUNT", 5), ("RPUSH", A, "x", "y"), [a, [b"x", b"y"]]),
+                (("BZPOPMIN", A, B, 0), ("ZADD", B, 1, "x"), [b, b"x", b"1"]),
+                (("BZMPOP", 0, 2, C, B, "MAX"), ("ZADD", C, 1, "x"), [c, [[b"x", b"1"]]]),
+                (("BLMOVE", C, A, "LEFT", "LEFT", 0), ("LPUSH", C, "x"), b"x"),
+                (("XREAD", "BLOCK", 0, "STREAMS", B, C, "$", "$"), ("XADD", C, "1-1", "f", "v"), [[c, entry]]),
+                (("XREADGROUP", "GROUP", "g", "me", "BLOCK", 0, "STREAMS", "{a}s", "{b}s", ">", ">"),
+                 ("XADD", "{b}s", "1-1", "f", "v"), [[b"{b}s", entry]])):
+            self.client.send(resp.encode(*command))
+            self.assertFalse(self.client.has_input(0.1), command)
+            self.other.call(*push)
+            self.assertTrue(self.client.has_input(0.7), "its peek wakes it, and not the peek's timeout")
+            self.assertEqual(self.client.read(), reply)
+        self.assertEqual(self.client.call("LRANGE", A, 0, -1), [b"x"])
+
+    def test_each_element_goes_to_one_of_many_waiters(self):
+        waiters = [self.raw(server) for server in self.nodes.servers for _ in range(10)]
+        for waiter in waiters:
+            waiter.send(resp.encode("BLPOP", A, B, C, 0))
+        self.assertFalse(waiters[-1].has_input(0.2))
+        self.other.pipeline([("RPUSH", key, *range(first, first + 10)) for key, first in ((A, 0), (B, 10), (C, 20))])
+        self.assertEqual(sorted(int(waiter.read()[1]) for waiter in waiters), list(range(30)))
+
+    def test_a_wait_ends_without_taking(self):
+        began = time.monotonic()
+        self.assertIsNone(self.client.call("BLPOP", B, C, 0.2))
+        self.assertGreaterEqual(time.monotonic() - began, 0.2)
+        number = self.client.call("CLIENT", "ID")
+        self.wait_in(self.client, "BLPOP", B, C, 0)
+        self.assertEqual(self.other.call("CLIENT", "UNBLOCK", number, "ERROR"), 1)
+        self.assertRegex(str(self.client.read()), "^UNBLOCKED")
+        self.wait_in(self.client, "BLPOP", B, C, 0)
+        self.client.close()
+        until(lambda: self.first.info("clients")["blocked_clients"] == "0", 5, "its wait has ended")
+        self.other.call("RPUSH", B, "x")
+        time.sleep(0.1)
+        self.assertEqual(self.other.call("LLEN", B), 1)
+
+    def test_a_wait_goes_on_when_its_keys_move_apart(self):
+        for near, source in ((f"{{{A}}}", self.first), (f"{{{B}}}", self.second)):
+            far = next(key for key in map(str, range(1000)) if self.nodes.owner_of(slot_of(key)) is source)
+            self.client.send(resp.encode("BLPOP", near, far, 0))
+            self.assertFalse(self.client.has_input(0.1))
+            move_slots(source, self.third, [slot_of(far)], far)
+            self.other.call("RPUSH", far, "x")
+            self.assertEqual(self.client.read(), [far.encode(), b"x"])
+
+    def test_a_waiter_sees_nothing_before_the_transaction_ends(self):
+        self.other.send(resp.encode("BLPOP", B, 0))
+        self.assertFalse(self.other.has_input(0.1))
+        script = "redis.call('RPUSH', KEYS[2], 'x'); redis.call('GET', KEYS[1]); return redis.call('LLEN', KEYS[2])"
+        self.assertEqual(self.client.call("EVAL", script, 2, A, B), 1)
+        self.assertEqual(self.other.read(), [B.encode(), b"x"])
