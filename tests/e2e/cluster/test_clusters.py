@@ -46,7 +46,7 @@ class Clusters(ClusterCase):
         self.patch(durability={"acknowledge": "replica"})
         until(lambda: members() == all_members, 30, "the status shows each replica as a member")
         self.assertEqual(self.runs(), runs)
-        load.replicated = 0
+        load.replicated, load.excused = 0, ""
         load.forget_gaps()
         primary = self.node("primary")
         self.kubectl("delete", "pod", primary["metadata"]["name"], "--namespace", self.namespace, "--wait=false", "--force",

@@ -55,7 +55,6 @@ class Upgrade(ClusterCase):
         before, ids = self.runs(), {node["id"] for node in self.status()["nodes"]}
         self.assertEqual({image for _, _, image in before}, {OLD_IMAGE})
         with self.load() as load, self.cluster_load() as cluster_load:
-            load.excused = "UNCERTAIN"  # the last release does not send writes again
             helm("upgrade", "guccho", CHART, "--reset-then-reuse-values", "--set-string", f"image.tag={IMAGE.rpartition(':')[2]}",
                  "--wait", "--timeout", "60s")
             # The status of a changed spec shows that the new operator leads and has looked at the cluster.
@@ -70,7 +69,6 @@ class Upgrade(ClusterCase):
                 until(lambda: {image for _, _, image in self.runs()} == {IMAGE}, 240, "every pod has the new image")
                 self.wait_settled(4)
                 self.assertEqual(len(record.replaced()), 4)
-            load.excused = ""
             self.assertEqual(self.status()["live"]["nodeTLS"], "None")
 
             rolled = self.runs()

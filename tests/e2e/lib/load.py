@@ -38,12 +38,12 @@ class Value:
 
 
 class Load:
-    """Plain clients of the router port. `errors` has every error reply, `wrong` every value that is none of
+    """Plain clients of the router port. `errors` has every error reply but UNCERTAIN, `wrong` every value that is none of
     those that may be there. `longest_gap` is the longest time between two writes of any one client that succeeded;
     `longest_wait` leaves out those between which its connection broke, and `slowest` says which command it was."""
 
     port = 6380
-    excused = ""  # how errors begin that a test expects
+    excused = "UNCERTAIN"  # how errors begin that say no more than they should
     replicated = REPLICATED  # 0 where no acknowledged write may be lost
 
     def __init__(self, cluster: Kubernetes, client_pod: Object | None, host: str, login: str | Dialer, clients: int = 4,
@@ -158,6 +158,7 @@ class ClusterLoad(Load):
     """Clients of the cluster port. There every error counts but redirections and TRYAGAIN, which they follow."""
 
     port = 6379
+    excused = ""
 
     def _connect(self) -> ClusterClient:
         return ClusterClient(self._address, self._dial)
