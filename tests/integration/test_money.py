@@ -7,6 +7,7 @@ import collections
 import contextlib
 import itertools
 import random
+import re
 import shutil
 import threading
 import time
@@ -76,7 +77,7 @@ class Bank(Background):
         with self.lock:
             if isinstance(reply, ReplyError):
                 self.errors[str(reply)] += 1
-                self.in_doubt |= set() if action in self.READERS else {source, target}
+                self.in_doubt |= {source, target} if action in self.PAYERS and str(reply).startswith("UNCERTAIN") else set()
             elif reply is not None:
                 self.counts[action.__name__] += 1
                 if action in self.PAYERS:
@@ -140,7 +141,8 @@ class Money(RouterCase, TransferCase):
         self.assertEqual(sum(balances.values()), TOTAL)
         self.assertEqual({name: balance - BALANCE for name, balance in balances.items() if name not in bank.in_doubt},
                          {name: bank.paid[name] for name in ACCOUNTS if name not in bank.in_doubt})
-        # A reply can be lost where a move meets a failover (docs/guarantees.md).
-        self.assertEqual([error for error in bank.errors if not error.startswith("UNCERTAIN") or "only a part" in error], [])
+        # A reply can be lost where a move meets a failover (docs/guarantees.md). A refused payment has counted as none above.
+        self.assertEqual([error for error in bank.errors if not re.match("UNCERTAIN (?!only a part)|CLUSTERDOWN", error)], [])
+        self.assertLess(bank.errors.total(), bank.counts.total() / 1000)
         self.assertEqual(len(bank.counts), 5, "each kind of client got through")
         self.assertGreater(min(self.events["backups"], sum(counter(server, "router_spans") for server in lasting)), 0)
