@@ -35,13 +35,13 @@ def python(requirements):
     return [folder / "bin/python", "-X", f"pycache_prefix={folder}/cache", SOURCES / "python/jobs.py"]
 
 
-def node():
+def node(name, packages):
     def install(folder):
         program = Path(shutil.which(NODE))
         fetch.run("npm", "install", "--silent", "--no-audit", "--no-fund", "--ignore-scripts", cwd=folder,
                   env=dict(os.environ, PATH=f"{program.parent}:{os.environ['PATH']}"))
         (folder / "node").symlink_to(program)
-    folder = once("node", ["node/package.json", "node/jobs.mjs"], install)
+    folder = once(name, [packages, "node/jobs.mjs"], install)
     return [folder / "node", folder / "jobs.mjs"]
 
 
@@ -60,8 +60,11 @@ def java():
 
 
 PROGRAMS = {
-    **{name: functools.partial(python, name) for name in ("celery-and-django", "arq", "others")},
-    "node": node, "go": go, "java": java,
+    **{name: functools.partial(python, name) for name in ("celery-and-django", "arq", "schedulers-and-caches", "others")},
+    "node": functools.partial(node, "node", "node/package.json"),
+    # Apart, since `./dev test system` installs the packages above.
+    "rsmq-and-keyv": functools.partial(node, "rsmq-and-keyv", "node/rsmq-and-keyv/package.json"),
+    "go": go, "java": java,
     # Debian has these.
     "ruby": lambda: ["ruby", SOURCES / "ruby/jobs.rb"],
     "php": lambda: ["php", SOURCES / "php/jobs.php"],

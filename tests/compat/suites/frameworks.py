@@ -16,18 +16,21 @@ from integration.lib.wait import until
 from .framework_programs import PROGRAMS
 from .report import FAILED, PASSED
 
-AS_IT_IS, TAGGED, ONE_PRIMARY = "as it is", "with a hash tag as its prefix", "needs one primary"
-# By program: framework -> how it works with several primaries.
+AS_IT_IS, TAGGED = "as it is", "with a hash tag as its prefix"
+# By program: framework -> how it works with several primaries. Those with a tag have scripts that use keys which they
+# do not declare: README.md names them.
 BY_PROGRAM = {
-    "celery-and-django": {"celery": TAGGED, "django": TAGGED, "django-redis": TAGGED},
-    "arq": {"arq": ONE_PRIMARY},
-    "others": {"rq": ONE_PRIMARY, "flask-caching": AS_IT_IS, "flask-session": AS_IT_IS, "limits": AS_IT_IS, "huey": AS_IT_IS,
+    "celery-and-django": dict.fromkeys(["celery", "django", "django-redis"], AS_IT_IS),
+    "arq": {"arq": AS_IT_IS},
+    "schedulers-and-caches": dict.fromkeys(["saq", "apscheduler", "cashews", "dogpile"], AS_IT_IS),
+    "others": {"rq": AS_IT_IS, "flask-caching": AS_IT_IS, "flask-session": AS_IT_IS, "limits": AS_IT_IS, "huey": AS_IT_IS,
                "dramatiq": TAGGED, "channels_redis": TAGGED, "aiocache": AS_IT_IS, "pottery": AS_IT_IS,
-               "redis-py-lock": AS_IT_IS, "python-redis-lock": TAGGED, "redis-om": AS_IT_IS},
-    "node": {"bullmq": TAGGED, "bull": TAGGED, "ioredis": AS_IT_IS, "node-redis": AS_IT_IS, "connect-redis": AS_IT_IS,
+               "redis-py-lock": AS_IT_IS, "python-redis-lock": AS_IT_IS, "redis-om": AS_IT_IS},
+    "node": {"bullmq": AS_IT_IS, "bull": TAGGED, "ioredis": AS_IT_IS, "node-redis": AS_IT_IS, "connect-redis": AS_IT_IS,
              "rate-limiter-flexible": AS_IT_IS, "redlock": AS_IT_IS, "socket.io": AS_IT_IS},
-    "ruby": {"sidekiq": ONE_PRIMARY, "rails": AS_IT_IS},
-    "php": dict.fromkeys(["phpredis", "predis", "php-sessions"], AS_IT_IS),
+    "rsmq-and-keyv": {"rsmq": TAGGED, "keyv": AS_IT_IS},
+    "ruby": {"sidekiq": AS_IT_IS, "rails": AS_IT_IS},
+    "php": dict.fromkeys(["phpredis", "predis", "php-sessions", "laravel-limiter", "laravel-cache"], AS_IT_IS),
     "go": dict.fromkeys(["go-redis", "asynq", "redsync", "redis_rate"], AS_IT_IS),
     "java": dict.fromkeys(["spring-data-redis", "spring-session", "redisson", "jedis"], AS_IT_IS),
 }
@@ -109,9 +112,8 @@ def run_together(commands, primaries, replicas):
 
 def run(_kind, _exclusions, only=None):
     commands, results = prepare(only), {}
+    names, groups = list(commands), -(-len(commands) // TOGETHER)
     for primaries, replicas in ((1, 2), (3, 1)):
-        names = [name for name in commands if primaries == 1 or FRAMEWORKS[name][1] != ONE_PRIMARY]
-        groups = -(-len(names) // TOGETHER)
         for group in range(groups):
             results |= run_together({name: commands[name] for name in names[group::groups]}, primaries, replicas)
     return results

@@ -12,4 +12,4 @@ class Frameworks(unittest.TestCase):
     def test_they_work_while_a_primary_dies(self):
         report = Report(frameworks.run(None, None, frameworks.QUICK), Exclusions("frameworks"))
         report.print()
-        self.assertEqual((len(report.passed), report.failed), (7, []))
+        self.assertEqual((len(report.passed), report.failed), (8, []))

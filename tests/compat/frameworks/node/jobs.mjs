@@ -60,6 +60,42 @@ const frameworks = {
     };
   },
 
+  async rsmq() {
+    const { default: RedisSMQ } = await import("rsmq");
+    const ns = process.env.TAGGED ? "{rsmq}" : "rsmq";
+    const rsmq = new RedisSMQ({ host: connection.host, port: connection.port, options: { db: connection.db }, ns });
+    logged(rsmq.redis);
+    return async (n) => {
+      for (const qname of [`mail${n}`, `reports${n}`]) {
+        await rsmq.createQueueAsync({ qname });
+        const id = await rsmq.sendMessageAsync({ qname, message: "hello" });
+        same((await rsmq.receiveMessageAsync({ qname })).id, id);
+        same(await rsmq.receiveMessageAsync({ qname }), {});
+        same(await rsmq.changeMessageVisibilityAsync({ qname, id, vt: 0 }), 1);
+        same((await rsmq.popMessageAsync({ qname })).message, "hello");
+        same(await rsmq.deleteMessageAsync({ qname, id: await rsmq.sendMessageAsync({ qname, message: "unwanted" }) }), 1);
+        const { msgs, totalsent } = await rsmq.getQueueAttributesAsync({ qname });
+        same([msgs, totalsent], [0, 2]);
+        await rsmq.deleteQueueAsync({ qname });
+        same((await rsmq.listQueuesAsync()).includes(qname), false);
+      }
+    };
+  },
+
+  async keyv() {
+    const { createKeyv } = await import("@keyv/redis");
+    const url = `redis://127.0.0.1:${connection.port}/${connection.db}`;
+    const keyv = logged(createKeyv(url, { namespace: "cache", throwOnErrors: true }));
+    return async () => {
+      await keyv.setMany(names.map((name) => ({ key: name, value: name, ttl: 60000 })));
+      same(await keyv.getMany(names), names);
+      same(await keyv.deleteMany(names.slice(10)), true);
+      same(await keyv.hasMany(names), names.map((_, n) => n < 10));
+      await keyv.clear();
+      same(await keyv.hasMany(names), names.map(() => false));
+    };
+  },
+
   async ioredis() {
     const redis = await ioredis();
     return async () => {

@@ -1,11 +1,9 @@
 """The application that Celery's worker and its caller both import."""
 
 from celery import Celery
-from jobs import TAGGED, URL
+from jobs import URL
 
 app = Celery("tasks", broker=URL, backend=URL)
-if TAGGED:
-    app.conf.broker_transport_options = app.conf.result_backend_transport_options = {"global_keyprefix": "{celery}"}
 
 
 @app.task

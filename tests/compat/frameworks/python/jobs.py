@@ -64,8 +64,7 @@ def django_cache(backend, **options):
     import django
     from django.conf import settings
     settings.configure(SECRET_KEY="of a test", SESSION_ENGINE="django.contrib.sessions.backends.cache",
-                       CACHES={"default": {"BACKEND": backend, "LOCATION": URL, "KEY_PREFIX": "{cache}" if TAGGED else "",
-                                           "OPTIONS": options}})
+                       CACHES={"default": {"BACKEND": backend, "LOCATION": URL, "OPTIONS": options}})
     django.setup()
     from django.contrib.sessions.backends.cache import SessionStore
     from django.core.cache import cache
@@ -227,6 +226,106 @@ def arq():
     return in_one_loop(work)
 
 
+def saq():
+    from saq import Queue, Worker
+    queues, workers = [Queue.from_url(URL, name=name) for name in ("high", "default")], []
+
+    async def add(_, *, a, b):
+        return a + b
+
+    async def flaky(context):
+        assert context["job"].attempts > 1, "once"
+        return context["job"].attempts
+
+    async def work(number):
+        if not workers:
+            workers.extend(asyncio.create_task(Worker(queue, [("add", add), ("flaky", flaky)], concurrency=2).start())
+                           for queue in queues)
+            await asyncio.sleep(2)  # a worker sweeps when it starts, and aborts a job that is just being taken
+        for queue in queues:
+            jobs = [await queue.enqueue("add", a=number, b=1), await queue.enqueue("flaky", retries=2),
+                    await queue.enqueue("add", a=1, b=2, scheduled=int(time.time()) + 1)]
+            for job in jobs:
+                while not job.completed:
+                    await asyncio.sleep(0.02)
+                    await job.refresh()
+            same([job.result for job in jobs], [number + 1, 2, 3])
+    return in_one_loop(work)
+
+
+def note(name, number):
+    """APScheduler's job: it stores a function by its name."""
+    client().sadd(name, number)
+
+
+def apscheduler():
+    from apscheduler.jobstores.redis import RedisJobStore
+    from apscheduler.schedulers.background import BackgroundScheduler
+    scheduler = BackgroundScheduler(jobstores={"default": RedisJobStore(db=DB, host="127.0.0.1", port=PORT)}, timezone="UTC",
+                                    job_defaults={"misfire_grace_time": None, "coalesce": True}, jobstore_retry_interval=1)
+    scheduler.start()
+    redis = client()
+
+    def work(number):
+        scheduler.add_job(note, args=(f"done{number}", 1))
+        repeated = scheduler.add_job(note, "interval", seconds=0.2, args=(f"done{number}", 2))
+        hourly = scheduler.add_job(note, "interval", hours=1, args=(f"done{number}", 3))
+        eventually(lambda: redis.smembers(f"done{number}") == {b"1", b"2"})
+        hourly.pause()
+        same(scheduler.get_job(hourly.id).next_run_time, None)
+        repeated.remove()
+        same(scheduler.get_job(repeated.id), None)
+        scheduler.remove_all_jobs()
+        same(scheduler.get_jobs(), [])
+    return work
+
+
+def cashews():
+    from cashews import Cache
+    cache, calls = Cache(), []
+    cache.setup(URL, suppress=False, socket_timeout=SECONDS)
+
+    @cache(ttl="1m", key="square:{number}", tags=["squares"])
+    async def square(number):
+        calls.append(number)
+        return number * number
+
+    async def work(number):
+        await cache.set_many(VALUES, expire=60)
+        same(await cache.get_many(*VALUES), tuple(VALUES.values()))
+        await cache.delete_many("item2", "item3")
+        await cache.delete_match("item1*")
+        same(len([key async for key in cache.scan("item*")]), 7)
+        async with cache.transaction():
+            await cache.set("from", number)
+            await cache.set("to", number + 1)
+        same(await cache.get_many("from", "to"), (number, number + 1))
+        same([await square(number), await square(number), calls.count(number)], [number * number, number * number, 1])
+        await cache.delete_tags("squares")
+        same([await square(number), calls.count(number)], [number * number, 2])
+        await cache.clear()
+        same(set(await cache.get_many(*VALUES)), {None})
+    return in_one_loop(work)
+
+
+def dogpile():
+    from dogpile.cache import make_region
+    from dogpile.cache.api import NO_VALUE
+    # Without an expiration time set_multi is MSET, with one it is a transaction.
+    regions = [make_region().configure("dogpile.cache.redis", arguments={"url": URL, **more}) for more in (
+        {}, {"redis_expiration_time": 60, "distributed_lock": True, "thread_local_lock": False, "lock_timeout": 5})]
+
+    def work(_):
+        for region in regions:
+            region.set_multi(VALUES)
+            same(region.get_multi(list(VALUES)), list(VALUES.values()))
+            region.delete_multi(list(VALUES)[10:])
+            same(region.get_or_create_multi(list(VALUES), lambda *keys: [-1] * len(keys)), [*range(10), *[-1] * 10])
+            region.delete_multi(list(VALUES))
+            same(region.get_multi(list(VALUES)), [NO_VALUE] * len(VALUES))
+    return work
+
+
 def aiocache():
     from aiocache import Cache
     cache = Cache.from_url(URL)
@@ -268,7 +367,7 @@ def redis_py_lock():
 def python_redis_lock():
     import redis_lock
     redis = client()
-    return locking(lambda name: redis_lock.Lock(redis, f"{{{name}}}" if TAGGED else name, expire=10))
+    return locking(lambda name: redis_lock.Lock(redis, name, expire=10))
 
 
 def redis_om():
