@@ -26,7 +26,7 @@ BY_PROGRAM = {
     "others": {"rq": AS_IT_IS, "flask-caching": AS_IT_IS, "flask-session": AS_IT_IS, "limits": AS_IT_IS, "huey": AS_IT_IS,
                "dramatiq": TAGGED, "channels_redis": TAGGED, "aiocache": AS_IT_IS, "pottery": AS_IT_IS,
                "redis-py-lock": AS_IT_IS, "python-redis-lock": AS_IT_IS, "redis-om": AS_IT_IS},
-    "node": {"bullmq": AS_IT_IS, "bull": TAGGED, "ioredis": AS_IT_IS, "node-redis": AS_IT_IS, "connect-redis": AS_IT_IS,
+    "node": {"bullmq": TAGGED, "bull": TAGGED, "ioredis": AS_IT_IS, "node-redis": AS_IT_IS, "connect-redis": AS_IT_IS,
              "rate-limiter-flexible": AS_IT_IS, "redlock": AS_IT_IS, "socket.io": AS_IT_IS},
     "rsmq-and-keyv": {"rsmq": TAGGED, "keyv": AS_IT_IS},
     "ruby": {"sidekiq": AS_IT_IS, "rails": AS_IT_IS},
