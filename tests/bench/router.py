@@ -14,6 +14,7 @@ import time
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
 from bench.lib.load import benchmark, load
+from bench.lib.sidekiq import sidekiq
 from integration.lib import resp
 from integration.lib.cluster import offset
 from integration.lib.router import routed_cluster
@@ -199,7 +200,7 @@ def memory(_):
 
 
 def main():
-    parts = {part.__name__: part for part in (get, mget, scan, multi, spans, memory)}
+    parts = {part.__name__: part for part in (get, mget, scan, multi, spans, sidekiq, memory)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rows", nargs="+", choices=parts, default=list(parts))
     parser.add_argument("--rounds", type=int, default=5)
