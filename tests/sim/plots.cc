@@ -202,6 +202,7 @@ void Plots::the_voters_restart_after_a_hidden_election() {
 // Of the voters that are left, only the new one can know that the replica is no member. The votes have told it.
 void Plots::a_voter_is_replaced_with_the_roster() {
   constexpr int kDropped = replica_of(kSource);
+  world_.run_for(Millis(3000));  // until it is a member
   world_.loses = [](int, int to, const bus::Message& message) {
     return message.header.type == MessageType::kClaim && to != kSource && to != kVoter;
   };
@@ -211,7 +212,7 @@ void Plots::a_voter_is_replaced_with_the_roster() {
   };
   cut_link(true);
   world_.run_for(3 * Micros(world_.node_timeout()));
-  force_failover(replica_of(kVoter));
+  world_.process(replica_of(kVoter)).request(cluster::request::Failover{}, nullptr);
   world_.run_for(Millis(1000));
   world_.process(kSource).stop(false);
   world_.run_for(5 * Micros(world_.node_timeout()));
