@@ -10,6 +10,7 @@ using Kind = Request::Kind;
 
 // A refused command comes again some time later. Until then a stand-in keeps its place.
 constexpr uint16_t kStandIn = UINT16_MAX;
+constexpr Millis kRestOfLane{15};
 
 Waiter stand_in_for(const Request& request) {
   return {.client = request.all ? kSlotCount : request.slots.front().value, .worker = kStandIn};
@@ -81,7 +82,11 @@ Verdict LockTable::admit(const Request& request, Instant now) {
   const bool on_link = request.kind == Kind::kSharedLink;
   if (!was_refused(request) && is_clear(request, entry != nullptr ? known->second : next_place_)) {
     leave(request.waiter, now);
-    if (on_link) leave(stand_in_for(request), now);
+    // The router sends the rest of its lane when this command has succeeded. The stand-in keeps the place for that.
+    if (const auto place = on_link ? places_.find(stand_in_for(request)) : places_.end(); place != places_.end()) {
+      std::optional<Instant>& turn = entries_[place->second].turn;
+      turn = std::min(turn.value_or(now), now - kTurn + kRestOfLane);
+    }
     return Verdict::kGo;
   }
   if (request.kind == Kind::kTryLock) return Verdict::kRefuse;

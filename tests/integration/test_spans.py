@@ -16,7 +16,7 @@ SWAP = "local a = redis.call('GET', KEYS[1]); redis.call('SET', KEYS[1], redis.c
 class SpanCase(RouterCase):
     def setUp(self):
         super().setUp()
-        self.nodes = self.routed(3, 0, io_threads=2)
+        self.nodes = self.routed(3, 0, io_threads=2, router_max_wait=20000)
         self.first, self.second, self.third = self.nodes.servers
         self.client, self.other = self.raw(self.first), self.raw(self.third)
 
