@@ -6,7 +6,7 @@
 namespace guccho::ops {
 namespace {
 
-// What each node of shard 0 says.
+// The report of each node of shard 0.
 void list_members(Scene& s, const std::vector<NodeId>& members) {
   for (auto& [place, node] : s.observed.nodes) {
     if (place.shard == 0) node.members = members;
