@@ -42,6 +42,14 @@ bool is_void_here(Core& c, const bus::Claim& claim) {
   return is_replaced(c, *c.find(claim.to), claim);
 }
 
+// All slots of a claim pass at once. So the others may have passed too, and have left the target's shard since.
+bool is_partly_lost(Core& c, const bus::Claim& claim) {
+  Node* from = c.find(claim.from);
+  if (from == nullptr || c.find(claim.to) == nullptr || from->config_epoch >= claim.epoch) return false;
+  const auto owned = c.slots_of(*from);
+  return owned && owned->intersects(SlotSet::of(claim.moved)) && !is_open(c, claim);
+}
+
 void refuse_for_good(Core& c, const bus::Claim& claim) {
   if (c.own.refused_up_to >= claim.epoch) return;
   c.own.refused_up_to = claim.epoch;
@@ -108,9 +116,10 @@ void ask_voters(Core& c, ClaimRound& round) {
 }
 
 void pursue(Core& c, const bus::Claim& claim) {
-  if (!is_open(c, claim)) return drop_claim(c, claim);
+  const bool partly_lost = is_partly_lost(c, claim);
+  if (!partly_lost && !is_open(c, claim)) return drop_claim(c, claim);
   if (!c.can_save()) return;
-  const bool is_void = is_void_here(c, claim);
+  const bool is_void = partly_lost || is_void_here(c, claim);
   if (is_void) refuse_for_good(c, claim);
   // The source must be sure, since it serves the slots again.
   if (is_void && claim.from != c.self->id) return drop_claim(c, claim);
@@ -136,10 +145,11 @@ void give_way(Core& c, const bus::Claim& claim) {
 }
 
 Step judge_claim(Core& c, const bus::Claim& claim) {
-  if (!is_open(c, claim) || !c.can_save()) return Step::kNews;
+  const bool partly_lost = is_partly_lost(c, claim);
+  if ((!partly_lost && !is_open(c, claim)) || !c.can_save()) return Step::kNews;
   // Only the source makes a claim valid, by storing it.
   const bool unknown = !holds(c, claim) && (claim.from == c.self->id || claim.epoch <= c.own.refused_up_to);
-  if (unknown || is_void_here(c, claim)) {
+  if (unknown || partly_lost || is_void_here(c, claim)) {
     refuse_for_good(c, claim);
     return Step::kRefused;
   }
@@ -245,6 +255,7 @@ void on_claim_message(Core& c, Node& sender, const bus::Message& m) {
       break;
     case Step::kPromises:
       sender.promises_of_list = m.header.own ? m.header.own->electorate_tag : 0;
+      sender.promises_at = c.now;
       break;
     case Step::kAskPromises:
       send_claim_message(c, sender, Step::kPromises);

@@ -41,6 +41,9 @@ Core::Core(Config c, const PersistedData& data, Rng r)
     for (const auto& m : p.migrating) restore_move(m, migrating);
     for (const auto& m : p.importing) restore_move(m, importing);
   }
+  for (const auto& [id, shard] : own.shards) {
+    if (Node* n = find(id)) n->shard_id = shard;
+  }
   self->shard_id = own.shard_id;
   for (const NodeId& id : own.shard_members) {
     if (Node* n = find(id); n != nullptr && n->primary == nullptr) n->shard_id = own.shard_id;

@@ -212,6 +212,18 @@ NodeId founder_name(Core& c) {
   return c.own.forgot ? c.rng.node_id() : c.self->id;
 }
 
+// A node that still counts three primaries could be elected without the founder. The question tells it the owners, and
+// its answer tells the elections so far.
+bool has_heard_all_promises(Core& c) {
+  bool all = true;
+  for (Node* n : c.order) {
+    if (n == c.self || !n->version.knows_rosters() || n->promises_at >= c.slots_changed + kFoundingDelay) continue;
+    send_claim_message(c, *n, bus::ClaimBody::Step::kAskPromises);
+    all = false;
+  }
+  return all;
+}
+
 // The first list of a cluster, made by the slot-owning primary with the smallest name once it knows its cluster.
 void found_if_due(Core& c) {
   if (!slot_primary(*c.self) || c.assigned < kSlotCount || wants_primaries(c)) return;
@@ -223,6 +235,7 @@ void found_if_due(Core& c) {
     if (n == c.self) break;
     if (slot_primary(*n)) return;
   }
+  if (c.config.acknowledge_replica && !has_heard_all_promises(c)) return;
   adopt(c, VoterList{.version = 1, .founder = founder_name(c), .voters = {c.self->id}}, By::kUs);
 }
 

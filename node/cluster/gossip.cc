@@ -92,7 +92,10 @@ void on_extensions(Core& c, Node& sender, const bus::Extensions& x) {
   if (x.shard_id) {
     // Until Valkey knows our shard it puts our replicas into others, and would mistake a failover among them.
     if (!std::exchange(sender.takes_shard_id, true) && sender.version.is_valkey()) send_ping(c, sender);
-    if (std::exchange(sender.shard_id, *x.shard_id) != *x.shard_id) c.changed(Urgency::kTick);
+    if (std::exchange(sender.shard_id, *x.shard_id) != *x.shard_id) {
+      c.changed(Urgency::kTick);
+      c.save_later |= !(sender.primary != nullptr ? *sender.primary : sender).owns_slots();
+    }
     // A primary may have taken another one (its own file was lost): a replica is of its primary's shard. Until that
     // primary has heard a replica it does not say which one it took: data that an earlier primary of the shard left
     // must still be known for what it is (generation.cc).

@@ -94,6 +94,7 @@ struct Node {
   bool generation_heard = false;   // since this process started
   bus::OwnHeader own;              // as last heard and meant: by which list it votes
   uint64_t promises_of_list = 0;   // the tag of the list that it held when it last sent its promises
+  Instant promises_at{};           // ... and when that came
   size_t watch = 0;                // its place in Core::watches
   NodeIndex view_index = kNoNode;  // in the view that is being made
 

@@ -9,6 +9,7 @@
 //   forgot <still unsure: 0 or 1>                                    (absent: nothing was forgotten)
 //   optional-loss <kind> <Unix milliseconds> <missed bytes>          (absent: no loss)
 //   optional-shard-member <id>                                       (one line for each)
+//   optional-shard-of <node id> <shard id>                           (one line for each)
 //   optional-claim <see claim_text.h>                                (one line for each open claim)
 //   optional-refused <epoch>
 //   optional-vote <candidate id> <primary id> <epoch>                (one line for each open vote)
@@ -136,6 +137,8 @@ bool parse_line(std::string_view name, Values& v, OwnState& own) {
     own.loss.missed_bytes = v.number();
   } else if (name == "optional-shard-member") {
     own.shard_members.push_back(v.id());
+  } else if (name == "optional-shard-of") {
+    own.shards.push_back({v.id(), v.id()});
   } else if (name == "optional-claim") {
     own.claims.push_back(v.claim());
   } else if (name == "optional-refused") {
@@ -197,6 +200,9 @@ std::string print_own_file(const OwnState& own) {
                        static_cast<uint64_t>(own.loss.at.time_since_epoch().count()), own.loss.missed_bytes);
   }
   for (const NodeId& id : own.shard_members) out += fmt::format("optional-shard-member {}\n", id.view());
+  for (const auto& [node, shard] : own.shards) {
+    out += fmt::format("optional-shard-of {} {}\n", node.view(), shard.view());
+  }
   for (const bus::Claim& claim : own.claims) out += fmt::format("optional-claim {}\n", print_claim(claim));
   if (own.refused_up_to.value != 0) out += fmt::format("optional-refused {}\n", own.refused_up_to.value);
   for (const bus::OpenVote& vote : own.votes) {

@@ -92,6 +92,8 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
       // What was on its way is on the new owner's disk, which outweighs ours.
       if (!expected) c.save_now();
     }
+    // It may have told its primary's epoch as a replica, and that must lend no weight to a late claim of its own.
+    if (!claimant.owns_slots()) claimant.config_epoch = epoch;
     c.assign(s, claimant);
     if (epoch < claimant.slots_epoch) c.unclaimed[s.value] = {.since = c.now, .claimed_in = epoch};  // a late message
     c.learned();

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "node/base/result.h"
@@ -90,6 +91,8 @@ struct OwnState {
   NodeId shard_id;
   // The shard's other nodes that follow no known primary. After a restart nothing else tells that they belong to it.
   std::vector<NodeId> shard_members;
+  // The shard of each node whose shard has a primary without slots. Nothing else tells that such a one was replaced.
+  std::vector<std::pair<NodeId, NodeId>> shards;
   bool forgot = false;  // we may have been a voter under this name, and what we did as one is not known any more
   ElectorateState electorate;
   std::vector<bus::Claim> claims;  // accepted, and neither decided nor void as far as this node knows (claims.cc)

@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <set>
 
 #include "node/cluster/rules.h"
 
@@ -42,6 +43,18 @@ std::vector<NodeId> shard_members(const Core& c) {
   return ids;
 }
 
+std::vector<std::pair<NodeId, NodeId>> shards_without_slots(const Core& c) {
+  std::set<NodeId> shards;
+  for (const Node* n : c.order) {
+    if (n->is_primary() && !n->owns_slots() && !n->shard_id.is_null()) shards.insert(n->shard_id);
+  }
+  std::vector<std::pair<NodeId, NodeId>> out;
+  for (const Node* n : c.order) {
+    if (n != c.self && shards.contains(n->shard_id)) out.emplace_back(n->id, n->shard_id);
+  }
+  return out;
+}
+
 bool is_vote_or_ballot(const Effect& effect) {
   const auto* send = std::get_if<SendMessage>(&effect);
   if (send == nullptr) return false;
@@ -59,6 +72,7 @@ bool is_any(const Request& r) {
 
 void save_if_due(Core& c) {
   note_what_is_due(c);
+  if (c.save_conf && !c.save_own) c.save_own = c.own.shards != shards_without_slots(c);
   if (c.own_outdated && (c.save_conf || c.save_own)) {
     c.save_conf = c.save_own = true;
     c.own_outdated = false;
@@ -70,6 +84,7 @@ void save_if_due(Core& c) {
   const auto save_own = [&c] {
     if (!c.save_own) return;
     c.own.shard_members = shard_members(c);
+    c.own.shards = shards_without_slots(c);
     c.fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(c.own)});
   };
   if (promoted) save_own();

@@ -43,11 +43,10 @@ std::vector<int> Checker::judges_of(const cluster::View& view) const {
 }
 
 // A report counts for 2T from its arrival; half a second more covers the clocks' skew and the period of the ticks.
-bool Checker::fail_is_justified(int node, int suspect, const cluster::View& view) const {
+bool Checker::fail_is_justified(int node, int suspect, const std::vector<int>& voters) const {
   const Books& b = books_[static_cast<size_t>(node)];
   if (b.told_failed.contains(suspect)) return true;
   const auto valid = 2 * world_.process(node).node_timeout() + Millis(500);
-  const auto voters = judges_of(view);
   size_t count = 0;
   for (const int voter : voters) {
     if (voter == node) {
@@ -58,6 +57,17 @@ bool Checker::fail_is_justified(int node, int suspect, const cluster::View& view
     if (it != b.reports.end() && world_.process(node).last_step() - it->second <= valid) ++count;
   }
   return count >= voters.size() / 2 + 1;
+}
+
+// One step can take a judge away, mark the node, and add another judge.
+bool Checker::fail_is_justified(int node, int suspect, const cluster::View& old, const cluster::View& view) const {
+  const std::vector<int> before = judges_of(old);
+  const std::vector<int> after = judges_of(view);
+  std::vector<int> both = before;
+  std::erase_if(both, [&after](int judge) { return std::ranges::count(after, judge) == 0; });
+  const bool one_replaced = before.size() == after.size() && both.size() + 1 == after.size();
+  return fail_is_justified(node, suspect, before) || fail_is_justified(node, suspect, after) ||
+         (one_replaced && fail_is_justified(node, suspect, both));
 }
 
 void Checker::check_failed_flags(int node, const cluster::View* old, const cluster::View& view) {
@@ -71,7 +81,7 @@ void Checker::check_failed_flags(int node, const cluster::View* old, const clust
     if (!n.has(bus::kFlagFail)) {
       // It was told of a failure that it has now seen end: the next FAIL needs new grounds.
       books(node).told_failed.erase(who);
-    } else if (!fail_is_justified(node, who, view) && !fail_is_justified(node, who, *old)) {
+    } else if (!fail_is_justified(node, who, *old, view)) {
       broken("fail_needs_majority", name(node) + " takes " + name(who) + " for failed without a majority");
     } else {
       // The same step may change the voters, before its FAIL messages leave.

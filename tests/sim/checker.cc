@@ -68,7 +68,7 @@ void Checker::on_send(int node, int to, const bus::Message& message) {
     case bus::MessageType::kFail: {
       const int failed = index(std::get<bus::FailBody>(message.body).failed);
       const auto* view = world_.process(node).view();
-      if (failed >= 0 && view != nullptr && !fail_is_justified(node, failed, *view)) {
+      if (failed >= 0 && view != nullptr && !fail_is_justified(node, failed, judges_of(*view))) {
         broken("fail_needs_majority", name(node) + " declares " + name(failed) + " failed without a majority");
       }
       break;

@@ -99,7 +99,8 @@ class Checker {
   void check_restart(int node, const cluster::View& view);
   void check_votes_got(int node, const cluster::View& old, const cluster::View& view);
   void check_failed_flags(int node, const cluster::View* old, const cluster::View& view);
-  bool fail_is_justified(int node, int suspect, const cluster::View& view) const;
+  bool fail_is_justified(int node, int suspect, const std::vector<int>& voters) const;
+  bool fail_is_justified(int node, int suspect, const cluster::View& old, const cluster::View& view) const;
   std::vector<int> slot_primaries_of(const cluster::View& view) const;
   std::vector<int> voters_of(const cluster::View& view) const;
   std::vector<int> judges_of(const cluster::View& view) const;

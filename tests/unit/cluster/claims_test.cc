@@ -192,5 +192,61 @@ TEST(Claims, AReplacedPrimaryLendsItsSlotsNotTheEpochOfItsSuccessor) {
   EXPECT_EQ(f.view(1).find(f.id(0))->config_epoch, own_epoch);
 }
 
+TEST(Claims, ALateClaimOfAReplacedPrimaryHasNotTheEpochOfItsSuccessor) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  const bus::Header as_primary = f.peers[0].sent.back().header;
+  ASSERT_TRUE(elect(f, 3));
+  ASSERT_GT(f.view(3).self().config_epoch, as_primary.config_epoch);
+  f.run(Millis(3000));
+  f.partition({1});
+  f.request(1, request::DelSlots{kClaimed});
+  ASSERT_FALSE(f.owner(1, 5));
+  hear(f, 1, as_primary, bus::MessageType::kPong, bus::PingBody{});
+  ASSERT_EQ(f.owner(1, 5), 0);
+  EXPECT_EQ(f.view(1).find(f.id(0))->config_epoch, as_primary.config_epoch);
+}
+
+TEST(Claims, ASourceThatHasLostOneSlotServesTheOthersOnlyOnTheWordOfTheVoters) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  const bus::Claim claim = parse_claim(offer(f)).value_or(bus::Claim());
+  f.partition({0});
+  f.step(0, ClientRequest{RequestId(1000), request::HandOver{claim}});
+  const bus::Header third = f.peers[2].sent.back().header;
+  SlotSet slots = *third.slots;
+  slots.insert(Slot(5));
+  hear(f, 0, third, bus::MessageType::kUpdate,
+       bus::UpdateBody{ConfigEpoch(claim.epoch.value + 2), f.id(2), std::make_shared<const SlotSet>(slots)});
+  f.run(Millis(300));
+  ASSERT_EQ(f.owner(0, 5), 2);
+  const SlotTable::Moving* moving = f.view(0).slots->migration_of(Slot(20));
+  EXPECT_TRUE(moving != nullptr && moving->in_doubt);
+  f.partition({});
+  EXPECT_TRUE(f.run_until([&f] { return !f.peers[0].own.contains("optional-claim"); }));
+  EXPECT_EQ(f.owner(0, 20), 0);
+}
+
+TEST(Claims, ARestartedVoterKnowsThatATargetWithoutSlotsWasReplaced) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  const size_t target = join(f);
+  const size_t replica = join(f);
+  ASSERT_EQ(f.request(replica, request::Replicate{f.id(target)}), "OK");
+  f.run(Millis(3000));
+  ASSERT_EQ(f.request(0, request::LeaveSlots{kClaimed, f.id(target)}), kConfirmedSwitch);
+  ASSERT_EQ(f.request(target, request::ExpectSlots{kClaimed, f.id(0)}), "OK");
+  const auto claim = parse_claim(f.request(target, request::OfferClaim{{f.id(replica)}}));
+  f.partition({0, target});
+  f.step(0, ClientRequest{RequestId(1000), request::HandOver{claim.value_or(bus::Claim())}});
+  ASSERT_TRUE(elect(f, replica));
+  f.run(Millis(1500));
+  for (const size_t node : {target, replica, size_t{1}, size_t{2}}) f.kill(node);
+  for (const size_t voter : {size_t{1}, size_t{2}}) f.start(voter, DatasetLoaded::Outcome::kComplete);
+  f.partition({});
+  EXPECT_TRUE(f.run_until([&f] { return !f.peers[0].own.contains("optional-claim"); }));
+  EXPECT_EQ(f.owner(0, 5), 0);
+}
+
 }  // namespace
 }  // namespace guccho::cluster
