@@ -26,6 +26,10 @@ void Outcomes::lead(uint64_t epoch, uint64_t slots) {
   want_summary();
 }
 
+void Outcomes::drop_replies() {
+  while (!chunks_.empty()) drop_oldest_chunk();
+}
+
 uint64_t Outcomes::open_session() {
   if (lineage_ == 0) {
     lineage_ = seed_ += 2;

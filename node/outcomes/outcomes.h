@@ -44,6 +44,8 @@ class Outcomes {
   // ---- at a primary ----
   // With each view. `slots` is a digest of the node's slots, and of those that arrive.
   void lead(uint64_t epoch, uint64_t slots);
+  // Another node has taken slots by an election, which may have undone the writes of the kept replies.
+  void drop_replies();
   // Returns the session's number within lineage().
   uint64_t open_session();
   // `unsettled`: requests up to this number may still run. 0: none.

@@ -23,6 +23,7 @@ void GateModel::drop_data() {
 
 void GateModel::take_view(const cluster::View& view) {
   if (!world_.acknowledges()) return;
+  if (view.member_rule.losses != wait_.rule().losses && view.self().is_primary()) outcomes_->drop_replies();
   if (!wait_.set(view.member_rule, self_.data.position().offset)) ++losses_;
   if (!view.self().is_primary()) {
     feeds_.clear();

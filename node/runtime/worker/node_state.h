@@ -114,7 +114,9 @@ class NodeState {
   std::atomic<bool> loading_{true};
   std::atomic<bool> far_scripts_{false};
   std::atomic<uint64_t> term_{0};
-  bool leads_ = false;  // for take_role()
+  // For take_role().
+  bool leads_ = false;
+  decltype(cluster::MemberRule::losses) slot_losses_ = 0;
 };
 
 // The users that `requirepass` alone gives.

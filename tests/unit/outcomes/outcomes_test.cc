@@ -67,6 +67,13 @@ TEST_F(Shard, ASuccessorWithOtherSlotsKnowsNothing) {
   EXPECT_EQ(ask(replica).unknown_up_to, Findings::kAll);
 }
 
+TEST_F(Shard, APrimaryThatHasLostSlotsVouchesForNoReply) {
+  write(1, ":1\r\n", false);
+  primary.drop_replies();
+  EXPECT_TRUE(ask(primary).found.empty());
+  EXPECT_EQ(ask(primary).unknown_up_to, 1U);
+}
+
 TEST_F(Shard, RepliesThatMadeRoomAreUnknown) {
   primary.set_capacity(2 * Outcomes::kChunkBytes);
   for (uint64_t number = 1; number <= 5; ++number) write(number, std::string(40'000, 'x'));
