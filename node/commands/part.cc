@@ -11,7 +11,8 @@
 namespace guccho::commands {
 namespace {
 
-constexpr std::array<std::string_view, 7> kStepWords = {"", "TRYLOCK", "LOCK", "CHECK", "PART", "LASTPART", "UNLOCK"};
+constexpr std::array<std::string_view, 8> kStepWords = {"",      "TRYLOCK", "LOCK",     "FIRSTLOCK",
+                                                        "CHECK", "PART",    "LASTPART", "UNLOCK"};
 constexpr std::array<std::string_view, 4> kNeedWords = {"READ", "KEEP", "WRITE", "STORE"};
 constexpr std::array<uint32_t, 4> kNeedFlags = {0, kMayReplicate, kWrite, kWrite | kDenyOom};
 

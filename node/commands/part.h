@@ -20,8 +20,9 @@ struct Part {
   enum class Step : uint8_t {
     kNone,
     kTryLock,
-    kLock,   // waits for its turn
-    kCheck,  // the connection's watch
+    kLock,       // waits for its turn
+    kFirstLock,  // waits ahead of all others, since its transaction is running
+    kCheck,      // the connection's watch
     kPart,
     kLastPart,  // releases the lock
     kUnlock,
@@ -41,11 +42,14 @@ struct Part {
   NodeId coordinator = {};
 
   explicit operator bool() const { return step != Step::kNone; }
-  bool takes_lock() const { return step == Step::kTryLock || step == Step::kLock; }
+  bool takes_lock() const { return step == Step::kTryLock || step == Step::kLock || step == Step::kFirstLock; }
   bool runs_commands() const { return step == Step::kPart || step == Step::kLastPart; }
 };
 
 inline constexpr size_t kPartWords = 6;
+inline constexpr size_t kMostSpanningCommands = 100'000;
+inline constexpr std::string_view kTooManyCommands =
+    "CROSSSLOT A transaction over several primaries has at most 100000 commands";
 
 Part::Need need_of(uint32_t command_flags);
 uint32_t flags_of(Part::Need need);

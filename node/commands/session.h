@@ -86,6 +86,8 @@ struct Transaction {
   WatchFlag watch_broken;  // null: nothing is watched
   std::vector<WatchedKey> watched_keys;  // ascending
   bool watches_elsewhere = false;        // the router has some of them watched at another node
+  std::optional<Slot> first_slot;        // of the queued commands
+  bool spans_primaries = false;          // when the commands were queued
   Part part;
 };
 

@@ -80,7 +80,7 @@ Verdict LockTable::admit(const Request& request, Instant now) {
   }
   Entry* entry = known != places_.end() ? &entries_[known->second] : nullptr;
   const bool on_link = request.kind == Kind::kSharedLink;
-  if (!was_refused(request) && is_clear(request, entry != nullptr ? known->second : next_place_)) {
+  if (!was_refused(request) && is_clear(request, entry != nullptr ? known->second : new_place(request))) {
     leave(request.waiter, now);
     // The router sends the rest of its lane when this command has succeeded. The stand-in keeps the place for that.
     if (const auto place = on_link ? places_.find(stand_in_for(request)) : places_.end(); place != places_.end()) {
@@ -115,7 +115,8 @@ void LockTable::reopen(uint64_t client, Slot slot) {
 }
 
 void LockTable::enqueue(const Request& request, Instant now) {
-  const Place place = places_[request.waiter] = next_place_++;
+  const Place place = places_[request.waiter] = new_place(request);
+  ++next_place_;
   entries_[place] = {.request = request, .since = now};
   busy_.set(true);
   if (request.all) for_all_.insert(place);

@@ -32,6 +32,7 @@ struct Request {
   Waiter waiter = {};
   std::vector<Slot> slots = {};  // ascending, each once
   bool all = false;              // it may touch any slot
+  bool first = false;  // a further lock of a running transaction. The other waiters may be waiting for its end
 };
 
 enum class Verdict : uint8_t { kGo, kWait, kRefuse };
@@ -73,7 +74,7 @@ class LockTable {
   void drop_locks(bool all, Instant now);
 
  private:
-  using Place = uint64_t;  // grows with each waiter
+  using Place = int64_t;  // grows with each waiter; negative for those that go first
   struct Entry {
     Request request;
     Instant since{};
@@ -87,6 +88,7 @@ class LockTable {
 
   SlotState& state_of(Slot slot);
   void tidy(Slot slot);
+  Place new_place(const Request& request) const { return request.first ? INT64_MIN + next_place_ : next_place_; }
   bool is_clear(const Request& request, Place place) const;
   bool is_held_long(const Request& request, Instant now) const;
   bool was_refused(const Request& request) const;

@@ -141,8 +141,8 @@ class Money(RouterCase, TransferCase):
         self.assertEqual(sum(balances.values()), TOTAL)
         self.assertEqual({name: balance - BALANCE for name, balance in balances.items() if name not in bank.in_doubt},
                          {name: bank.paid[name] for name in ACCOUNTS if name not in bank.in_doubt})
-        # A reply can be lost where a move meets a failover (docs/guarantees.md). A refused payment has counted as none above.
-        self.assertEqual([error for error in bank.errors if not re.match("UNCERTAIN (?!only a part)|CLUSTERDOWN", error)], [])
+        # A reply can be lost where a move meets a failover (docs/guarantees.md).
+        self.assertEqual([error for error in bank.errors if not re.match("UNCERTAIN (?!only a part)", error)], [])
         self.assertLess(bank.errors.total(), bank.counts.total() / 1000)
         self.assertEqual(len(bank.counts), 5, "each kind of client got through")
         self.assertGreater(min(self.events["backups"], sum(counter(server, "router_spans") for server in lasting)), 0)

@@ -57,6 +57,16 @@ class Halted(RouterCase):
         self.assertEqual(moves.ended(self.first)["state"], "success")
         self.assertEqual(self.other.call("MGET", A, B), [b"1", b"1"], "it has ended without its client")
 
+    def test_a_waiting_transaction_follows_keys_that_move_apart(self):
+        self.begin(router_max_wait=8000)
+        self.other.pipeline([("MULTI",), ("INCR", A), ("INCR", BESIDE_A)])
+        self.expect_waiting(self.other, ("EXEC",))
+        moves.begin(self.first, self.second, slot_of(BESIDE_A), slot_of(BESIDE_A))
+        self.assertEqual(moves.ended(self.first)["state"], "success")
+        self.go_on()
+        self.assertEqual(self.other.read(), [2, 1])
+        self.assertNotIn("errorstat_TRYAGAIN", self.first.info("errorstats"))
+
     def test_the_successors_keep_the_locks(self):
         self.begin(acknowledge="replica")
         for victim, key in ((self.first, A), (self.second, B)):

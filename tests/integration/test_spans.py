@@ -6,7 +6,7 @@ from integration.lib import resp
 from integration.lib.background import Background
 from integration.lib.router import RouterCase, move_slots
 from integration.lib.slots import slot_of
-from integration.lib.spans import A, B, C, counter, transaction
+from integration.lib.spans import BESIDE_A, A, B, C, counter, transaction
 from integration.lib.wait import until
 
 SWAP = "local a = redis.call('GET', KEYS[1]); redis.call('SET', KEYS[1], redis.call('GET', KEYS[2])); " \
@@ -73,7 +73,8 @@ class Transactions(SpanCase):
 
     def test_the_limits(self):
         self.client.send(resp.encode("MULTI") + resp.encode("INCR", A) + resp.encode("INCR", B) * 100_000 + resp.encode("EXEC"))
-        self.assertRegex(str([self.client.read() for _ in range(100_003)][-1]), "^EXECABORT .* at most 100000 commands")
+        self.assertRegex(str([self.client.read() for _ in range(100_002)][-1]), "^CROSSSLOT .* at most 100000 commands")
+        self.assertRegex(str(self.client.read()), "^EXECABORT")
         self.client.call("SETRANGE", A, 65 << 20, "x")
         for command in (("RENAME", A, B), ("BITOP", "NOT", B, A)):
             self.assertRegex(str(self.client.ask(*command)), "^CROSSSLOT .* above the limit of 64 MB")
@@ -84,6 +85,8 @@ class Transactions(SpanCase):
         for reply in (self.other.ask("RENAME", A, B), self.other.ask("BLPOP", A, B, 0), self.other.ask("EVAL", SWAP, 2, A, B),
                       transaction(self.other, ("INCR", A), ("INCR", B))):
             self.assertRegex(str(reply), "^CROSSSLOT")
+        self.assertEqual(self.other.pipeline([("MULTI",), ("INCR", A), ("INCR", BESIDE_A)]), ["OK", "QUEUED", "QUEUED"])
+        self.assertRegex(str(self.other.ask("INCR", B)), "^CROSSSLOT", "where phpredis looks for an error")
 
     def test_only_a_router_sends_parts(self):
         words = ("MULTI", "TRYLOCK", 1, 0, "READ", self.first.node_id())
@@ -112,7 +115,25 @@ class Counting(Background):
         self.problems += [] if replies == list(range(20 * turn - 19, 20 * turn + 1)) else [replies]
 
 
+class Reaching(Counting):
+    """Each client counts all three keys. Two scripts do not declare the first, and one of these has written by then."""
+
+    WRITTEN = "return {redis.call('INCR', KEYS[1]), redis.call('INCR', ARGV[1]), redis.call('INCR', KEYS[2])}"
+    UNWRITTEN = "return {redis.call('INCR', ARGV[1]), redis.call('INCR', KEYS[1]), redis.call('INCR', KEYS[2])}"
+
+    def work(self, connection, client, turn):
+        key, *declared = [(A, B, C), (B, C, A), (C, A, B)][turn % 3]
+        counts = transaction(connection, ("INCR", A), ("INCR", B), ("INCR", C)) if client % 3 == 0 else \
+            connection.ask("EVAL", self.WRITTEN if client % 3 == 1 else self.UNWRITTEN, 2, *declared, key)
+        self.problems += [] if isinstance(counts, list) and len(set(counts)) == 1 else [counts]
+
+
 class Scripts(SpanCase):
+    def test_an_undeclared_key_is_locked_beside_waiting_transactions(self):
+        with Reaching([server.router_port for server in self.nodes.servers] * 2) as reaching:
+            until(lambda: not reaching.is_short_of(40), 60, "all have counted")
+        self.assertEqual(reaching.problems, [])
+
     def test_scripts_functions_and_undeclared_keys(self):
         self.client.call("MSET", A, "a", B, "b", C, "c")
         self.client.call("EVALSHA", self.other.call("SCRIPT", "LOAD", SWAP), 2, A, B)

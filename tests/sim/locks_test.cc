@@ -37,6 +37,20 @@ TEST(LockSimulation, AllGoOnBesideFrozenCoordinatorsAndLateRequests) {
   play_lock_seeds(true);
 }
 
+TEST(LockQueue, AFurtherLockOfARunningTransactionGoesFirst) {
+  using locks::Verdict;
+  const auto table = std::make_unique<locks::LockTable>();
+  const locks::Request waiting{.kind = locks::Request::Kind::kLock, .waiter = {1}, .slots = {Slot(1)}};
+  const locks::Request further{.kind = locks::Request::Kind::kLock, .waiter = {2}, .slots = {Slot(1)}, .first = true};
+  table->add(7, {.coordinator = {}, .slots = {Slot(1)}});
+  EXPECT_EQ(table->admit(waiting, Instant()), Verdict::kWait);
+  EXPECT_EQ(table->admit(further, Instant()), Verdict::kWait);
+  table->release(7, Instant());
+  EXPECT_EQ(table->take_woken(), std::vector{further.waiter});
+  EXPECT_EQ(table->admit(waiting, Instant()), Verdict::kWait);
+  EXPECT_EQ(table->admit(further, Instant()), Verdict::kGo);
+}
+
 class LockRecords : public testing::Test {
  protected:
   void apply(const std::string& record) { locks::apply_record(*table_, record, Instant()); }

@@ -63,10 +63,21 @@ void Job::send(Call& call, const cluster::NodeView& node) {
   upstream.send(call.message, call.asking || call.route.asks(), blocks ? Instant::max() : deadline_, jobs_, ticket);
 }
 
+// A node redirects each queued command by itself, so no node says that a move has parted the keys of a transaction.
+bool Job::find_keys_apart(Call& call) {
+  const Target target = worker.locator().find_target(worker.dispatcher().caller_of(*client), exec->queue, {});
+  if (!target.spans_primaries) return false;
+  call.state = Call::State::kDone;
+  call.reply = "-" + target.refusal.text + "\r\n";
+  call.keys_apart = true;
+  return true;
+}
+
 // Makes a call kNotDone that is to be sent again. False: not before the next tick.
 bool Job::prepare_retry(Call& call) {
   if (call.state == Call::State::kUnknown && !call.message.writes) call.state = Call::State::kNotDone;
   if (call.state != Call::State::kRefused) return call.state != Call::State::kNotDone;
+  if (call.is_exec && find_keys_apart(call)) return true;
   const bool at_once = call.route.follow(view(), call.reply, call.node);
   if (!call.stops_at.empty() && call.reply.starts_with(call.stops_at)) return true;
   // The node closes the connection after these words: a command sent on it now would be lost with it.

@@ -34,6 +34,7 @@ struct Call {
   std::string preface;                    // a command that goes first, and whose reply does not count
   bool asking = false;
   bool alone = false;              // on a connection of its own, where it may wait
+  bool is_exec = false;            // it is the job's whole transaction
   std::string_view stops_at = {};  // Job::at_owners() leaves a refusal that begins so to the procedure
 
   State state = State::kNotDone;
@@ -120,6 +121,7 @@ class Job {
 
   void send(Call& call, const cluster::NodeView& node);
   bool prepare_retry(Call& call);
+  bool find_keys_apart(Call& call);
   void judge_again();
   void hang_up();
   std::vector<Lease*> waiting_leases() const;

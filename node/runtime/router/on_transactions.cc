@@ -43,7 +43,7 @@ std::optional<Call> call_of_transaction(Job& job) {
     answer_watch_broken(job);
     return std::nullopt;
   }
-  Call call{.message = {.commands = 0, .transaction = true}, .route = Route(job.slot)};
+  Call call{.message = {.commands = 0, .transaction = true}, .route = Route(job.slot), .is_exec = true};
   resp::Buffer request;
   for (const commands::QueuedCommand& q : job.exec->queue) {
     if (!runs_there(*q.spec)) continue;
@@ -169,13 +169,9 @@ Steps run_queue(Span& span, std::vector<std::string>& replies) {
 }
 
 Steps exec_across(Job& job, RemoteWatches watches) {
-  constexpr size_t kMostCommands = 100'000;
   const ExecJob& exec = *job.exec;
   job.worker.stats().commands[job.spec->id].cross_slot.add();
-  if (exec.queue.size() > kMostCommands) {
-    co_return job.fail(
-        exec_abort(fmt::format("a transaction over several primaries has at most {} commands", kMostCommands)));
-  }
+  if (exec.queue.size() > commands::kMostSpanningCommands) co_return job.fail(exec_abort(commands::kTooManyCommands));
   job.worker.stats().router_spans.add();
   Span span(job);
   for (const commands::WatchedKey& key : exec.watched) span.need(key_slot(key.name), 0);

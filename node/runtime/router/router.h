@@ -72,8 +72,7 @@ class Router final : public Forwarder {
   Peeks& peeks() { return peeks_; }
   RemoteWatches take_watches(const Connection& c);
   void keep_watches(const Connection& c, RemoteWatches watches) { watches_[c.id] = std::move(watches); }
-  // Whether a command may use keys of several primaries.
-  bool may_span() const;
+  bool may_span() const override;
   // Null: all are in use.
   std::unique_ptr<ScriptThread> take_script_thread();
   void give_back(std::unique_ptr<ScriptThread> thread);

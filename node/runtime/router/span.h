@@ -39,7 +39,7 @@ class Span {
   // Without it the span is *unlocked*: each slot's commands are a transaction of their own, and an error is their
   // reply.
   Steps lock();
-  // Locks a further slot, if that takes no long wait. See holds().
+  // Locks a further slot, if that takes no long wait. See holds(). Else the next attempt, if any, locks it first.
   Steps extend(Slot slot);
   bool holds(Slot slot) const { return group_of_.contains(slot); }
   bool holds_at(const NodeId& node, Slot slot) const { return holds(slot) && groups_[group_of_.at(slot)].node == node; }

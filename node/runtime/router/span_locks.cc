@@ -17,7 +17,10 @@ using locks::Acquisition;
 
 namespace {
 
-constexpr Millis kLongestExtension{1000};
+// A transaction that waits for this one while it has the slot gives up within a second.
+constexpr Millis kLongestExtension{3000};
+// For a transaction that can still begin again.
+constexpr Millis kShortExtension{40};
 
 // The job's request is the opening of the message.
 Steps send_unlock(Job& job) {
@@ -109,7 +112,7 @@ Call Span::call_about_lock(Group& group, Part::Step step) {
   Call call{.message = {.request = encode(words), .transaction = true},
             .route = Route(group.slots.front()),
             .purpose = Purpose::kLocks,
-            .alone = step == Part::Step::kLock};
+            .alone = step != Part::Step::kTryLock};
   call.message.opening = opening(group, step, group.need);
   call.node = group.node;
   return call;
@@ -174,14 +177,15 @@ Steps Span::lock() {
   }
 }
 
-// Out of order, so it must not wait in a queue.
+// It is out of order, so only the time limit ends a cycle.
 Steps Span::lock_again(Group& group, Millis longest) {
   const Instant end = job.router.upstreams().now() + longest;
   for (;;) {
     if (const cluster::NodeView* owner = Route(group.slots.front()).next_node(job.view())) {
       group.node = owner->id;
-      Call call = call_about_lock(group, Part::Step::kTryLock);
-      co_await job.at_node(call, Acquisition::kFirstPatience);
+      Call call = call_about_lock(group, Part::Step::kFirstLock);
+      const auto left = std::chrono::ceil<Millis>(end - job.router.upstreams().now());
+      co_await job.at_node(call, std::min(left, kLongestExtension));
       if (call.ok()) co_return;
       unlock(group);
     }
@@ -192,7 +196,9 @@ Steps Span::lock_again(Group& group, Millis longest) {
 
 Steps Span::extend(Slot slot) {
   Group group{.slots = {slot}, .need = std::min(groups_.front().need, Part::Need::kKeep)};
-  co_await lock_again(group, kLongestExtension);
+  need(slot, commands::flags_of(group.need));
+  co_await lock_again(group, written_ || repeats_ == kMostRepeats ? kLongestExtension : kShortExtension);
+  if (group.lock == 0 && !written_) state_ = State::kRepeat;
   if (group.lock == 0) co_return;
   group_of_[slot] = groups_.size();
   groups_.push_back(std::move(group));

@@ -79,7 +79,7 @@ Steps serve_command(Span& span, const FoundScript& found, const ScriptThread::Co
   if (spec->name == "select") co_return co_await select_in_span(span, asked.args, reply);
   const SpanCommand command(*spec, asked.args, reply);
   for (size_t i = 0; i < command.keys.size(); ++i) {
-    if (!span.holds(command.slot(i))) co_await span.extend(command.slot(i));
+    if (!span.holds(command.slot(i)) && span.is_good()) co_await span.extend(command.slot(i));
     if (span.holds(command.slot(i))) continue;
     co_return void(reply = error_reply_of("ERR The script could not lock a key that it has not declared"));
   }

@@ -532,7 +532,7 @@ Dispatched Dispatcher::run_dispatched(Connection& c, const Dispatch& d) {
 
   Dispatched done = Dispatched::kTaken;
   if (d.queueing) {
-    worker_.transactions().queue_command(c, spec, d.args, d.flags);
+    worker_.transactions().queue_command(c, d);
   } else if (d.about_transaction) {
     worker_.transactions().run_command(c, d);
   } else if (d.plan.forward) {

@@ -22,6 +22,8 @@ class Forwarder {
 
   virtual ~Forwarder() = default;
 
+  // Whether a command may use keys of several primaries.
+  virtual bool may_span() const = 0;
   // For a command of the router port. `target` is that of the queue for EXEC. With kHere its refusal holds.
   virtual Way choose(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                      Target& target, bool queueing) = 0;

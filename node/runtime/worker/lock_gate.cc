@@ -54,7 +54,8 @@ locks::Request LockGate::request_of(const commands::Caller& caller, std::span<co
   locks::Request request{.waiter = {caller.client_id, worker_.index()}};
   if (part && !part.takes_lock()) return request;
   if (caller.of_router && watched.empty()) request.kind = RequestKind::kSharedLink;
-  if (part) request.kind = part.step == commands::Part::Step::kLock ? RequestKind::kLock : RequestKind::kTryLock;
+  if (part) request.kind = part.step == commands::Part::Step::kTryLock ? RequestKind::kTryLock : RequestKind::kLock;
+  request.first = part.step == commands::Part::Step::kFirstLock;
   for (const commands::QueuedCommand& q : queue) add_command(request, caller, *q.spec, views_of(q));
   for (const commands::WatchedKey& key : watched) request.slots.push_back(key_slot(key.name));
   sort_slots(request);
@@ -70,8 +71,10 @@ locks::Verdict LockGate::admit(const locks::Request& request) {
 }
 
 Refusal LockGate::refusal_of(const locks::Request& request) {
-  if (request.kind == RequestKind::kTryLock || request.slots.empty()) return Refusal::other(commands::kLockBusy);
-  return Refusal::other(std::string(commands::kSlotLocked) + std::to_string(request.slots.front().value));
+  if (request.kind == RequestKind::kTryLock || request.slots.empty()) {
+    return {Refusal::Kind::kLocked, std::string(commands::kLockBusy)};
+  }
+  return {Refusal::Kind::kLocked, std::string(commands::kSlotLocked) + std::to_string(request.slots.front().value)};
 }
 
 void LockGate::hold(Connection& c) {

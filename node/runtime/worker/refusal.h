@@ -19,6 +19,7 @@ struct Refusal {
     kClusterDown,
     kReadsOnly,  // the cluster is down, and serves reads
     kNoMemory,
+    kLocked,  // only a router gets it, and tries again
     kOther,
   };
   Kind kind = Kind::kNone;
@@ -46,6 +47,7 @@ inline std::string exec_abort(std::string_view reason) {
 
 // For a refusal that its client is told. `spec` is null for an unknown command.
 inline void count_refusal(metrics::WorkerStats& stats, const commands::CommandSpec* spec, const Refusal& refusal) {
+  if (refusal.kind == Refusal::Kind::kLocked) return;
   if (spec != nullptr) stats.commands[spec->id].rejected.add();
   stats.errors.record(refusal.text);
   if (refusal.kind == Refusal::Kind::kMoved) stats.redirects_moved.add();

@@ -84,8 +84,27 @@ std::vector<std::string_view> note_watched(std::vector<commands::WatchedKey>& wa
 
 }  // namespace
 
-void Transactions::queue_command(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
-                                 uint32_t flags) {
+// Client libraries expect an error at a queued command. phpredis takes any reply to EXEC for an array, and waits.
+Refusal Transactions::refusal_of_spanning(Connection& c, const Target& target) {
+  commands::Transaction& t = c.transaction;
+  if (target.slot) {
+    if (!t.first_slot) t.first_slot = t.watched_keys.empty() ? *target.slot : key_slot(t.watched_keys.front().name);
+    const auto& owners = worker_.view().slots->owner;
+    t.spans_primaries |= target.spans_primaries || owners[t.first_slot->value] != owners[target.slot->value];
+  }
+  if (!t.spans_primaries) return {};
+  if (worker_.router().may_span()) {
+    return Refusal::other(t.queue.size() > commands::kMostSpanningCommands ? commands::kTooManyCommands : "");
+  }
+  const Target whole = plan_exec(c).target;
+  t.spans_primaries = whole.spans_primaries;
+  return whole.spans_primaries ? whole.refusal : Refusal();
+}
+
+void Transactions::queue_command(Connection& c, const Dispatch& d) {
+  const CommandSpec& spec = d.spec;
+  const std::span<const std::string_view> args = d.args;
+  const uint32_t flags = d.flags;
   if (c.transaction.poisoned) {  // it will not run: nothing is kept of it, and EXEC does not look at its slot
     resp::ReplyWriter(c.reply_target(), c.resp).simple("QUEUED");
     return;
@@ -95,6 +114,9 @@ void Transactions::queue_command(Connection& c, const CommandSpec& spec, std::sp
   c.transaction.queue.push_back(std::move(queued));
   c.transaction.flags_of_any |= flags;
   c.transaction.flags_of_all &= (flags & commands::kViewOnly) ? flags | commands::kLoading : flags;
+  if (const Refusal refusal = c.router ? refusal_of_spanning(c, d.plan.target) : Refusal()) {
+    return worker_.dispatcher().refuse(c, &spec, refusal);
+  }
   resp::ReplyWriter(c.reply_target(), c.resp).simple("QUEUED");
 }
 
@@ -118,7 +140,7 @@ void Transactions::run_command(Connection& c, const Dispatch& d) {
     end_transaction(c);
     reply.ok();
   } else if (spec.name == "unwatch") {
-    if (c.transaction.active) return queue_command(c, spec, args, spec.flags);
+    if (c.transaction.active) return queue_command(c, d);
     end_transaction(c);
     reply.ok();
   } else if (spec.name == "watch") {

@@ -25,8 +25,7 @@ class Transactions {
   Transactions(Worker& worker, NodeState& node) : worker_(worker), node_(node) {}
 
   // ---- on the connection's worker ----
-  void queue_command(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
-                     uint32_t flags);
+  void queue_command(Connection& c, const Dispatch& d);
   // One of the five commands.
   void run_command(Connection& c, const Dispatch& d);
   ExecPlan plan_exec(const Connection& c);
@@ -42,6 +41,8 @@ class Transactions {
   WatchTable& watches() { return watches_; }
 
  private:
+  // For a client of the router port, whose last queued command has this target.
+  Refusal refusal_of_spanning(Connection& c, const Target& target);
   void run_watch(Connection& c, const Dispatch& d);
   void run_exec(Connection& c, std::span<const std::string_view> args, const ExecPlan& plan);
   void run_queue(const ExecJob& job, commands::Caller& caller, commands::Session* session, resp::Buffer& out);
