@@ -227,7 +227,8 @@ bool has_heard_all_promises(Core& c) {
 // The first list of a cluster, made by the slot-owning primary with the smallest name once it knows its cluster.
 void found_if_due(Core& c) {
   if (!slot_primary(*c.self) || c.assigned < kSlotCount || wants_primaries(c)) return;
-  if (c.now - c.slots_changed < kFoundingDelay) return;
+  // An open claim may have made a third primary, and with it a majority without the founder.
+  if (c.now - c.slots_changed < kFoundingDelay || !c.own.claims.empty()) return;
   for (const Node* n : c.order) {
     if (n != c.self && (!n->is_guccho() || !reachable(c, *n) || !n->own.meant || n->own.electorate_tag != 0)) return;
   }

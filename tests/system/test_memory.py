@@ -11,10 +11,12 @@ from integration.lib import admin, ports
 from integration.lib.case import Case
 from integration.lib.cluster import Cluster, offset
 from integration.lib.marks import length
-from integration.lib.resp import encode
+from integration.lib.members import wait_members
+from integration.lib.resp import Connection, encode
 from integration.lib.router import routed_cluster
 from integration.lib.server import GUCCHO, SUBJECT, Server
 from integration.lib.slots import names_in, slot_of
+from integration.lib.spans import A, B, C
 from integration.lib.wait import until
 from system.cgroup import MIB, MemoryGroup
 from system.isolation import run
@@ -129,6 +131,28 @@ class OrdinaryDays(Limited):
         cluster.wait_replicated(PATIENCE)
         # The primary may still evict, and the replica follows.
         until(lambda: replica.call("DBSIZE") == primary.call("DBSIZE"), PATIENCE, "both have the same number of keys")
+
+    def test_a_thousand_writers_wait_for_a_stalled_member(self):
+        cluster = routed_cluster(3, 1, save='""', acknowledge="replica", cluster_node_timeout=30000, router_max_wait=30000)
+        self._started.append(cluster)
+        for server in cluster.servers:
+            self.confine(server, 128 * MIB)
+        self.addCleanup(cluster.remove)
+        self.addCleanup(self.assert_none_killed, *cluster.servers)
+        resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+        primary, other = cluster.start().form().servers[:2]
+        wait_members(cluster)
+        cluster.servers[3].freeze()
+        request = (encode("SET", A, NOISE[:30_000]) + encode("GET", A)) * 3
+        writers = [Connection(port, timeout=60) for port in (primary.port, other.router_port) * 500]
+        for writer in writers:
+            self.addCleanup(writer.close)
+            writer.send(request)
+        time.sleep(1)
+        with Connection(other.router_port, timeout=2) as bystander:
+            self.assertEqual(bystander.pipeline([("INCR", B), ("INCR", C)]), [1, 1], "other shards do not notice")
+        cluster.servers[3].thaw()
+        self.assertEqual({str(writer.read())[:60] for writer in writers for _ in range(6)}, {"OK", str(NOISE[:30_000])[:60]})
 
     def test_one_big_string_is_saved_and_loaded_while_it_changes(self):
         server = self.node()
