@@ -187,12 +187,32 @@ void LockWorld::hold(Coordinator& c) {
   for (const Group& group : c.groups) {
     if (owners_[group.owner]->table.find(group.lock) == nullptr) broken("exclusion: a lock was not given");
   }
+  if (faults_ && c.client == 0 && rng_.below(40) == 0 && extend(c)) return;
   ++transactions_;
   const bool is_slow = faults_ && rng_.below(100) == 0;
   after(is_slow ? up_to(kFreeze) : delay(), [this, &c] {
     for (Group& group : c.groups) unlock(group);
     begin(c);
   });
+}
+
+bool LockWorld::extend(Coordinator& c) {
+  const Group further{.owner = rng_.below(owners_.size()), .slots = {some_slots().back()}, .lock = ++last_lock_};
+  const auto has_it = [&](const Group& g) {
+    return g.owner == further.owner && std::ranges::count(g.slots, further.slots.front()) != 0;
+  };
+  if (std::ranges::any_of(c.groups, has_it)) return false;
+  c.groups.push_back(further);
+  Owner& owner = *owners_[further.owner];
+  const Request request{
+      .kind = Request::Kind::kLock, .waiter = {.client = 1000 + further.lock}, .slots = further.slots, .first = true};
+  admit(owner, request, [this, &c, &owner, request, id = further.lock](Verdict) {
+    owner.table.add(id, {.coordinator = {}, .slots = request.slots, .since = now_});
+    touch(owner, request);
+    owner.inside[request.slots.front()] = id;
+    after(delay(), [this, &c] { hold(c); });
+  });
+  return true;
 }
 
 // ---- plain clients ----

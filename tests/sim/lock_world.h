@@ -21,7 +21,8 @@ namespace guccho::sim {
 
 class LockWorld {
  public:
-  // With `faults`, coordinators freeze while they hold locks, and requests for locks are late.
+  // With `faults`, coordinators freeze while they hold locks, and requests for locks are late. One coordinator also
+  // locks further slots out of order, as a script with undeclared keys does.
   LockWorld(uint64_t seed, bool faults);
 
   // Returns the first broken invariant. Empty: none.
@@ -80,6 +81,8 @@ class LockWorld {
   void take_answer(Coordinator& c, uint64_t step, size_t place, Answer answer);
   void unlock(Group& group);
   void hold(Coordinator& c);
+  // False: it has that slot already.
+  bool extend(Coordinator& c);
 
   void send_command(size_t client);
   void run_on_link(Link& link, uint64_t number, uint64_t end, bool was_refused);

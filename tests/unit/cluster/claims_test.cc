@@ -42,7 +42,7 @@ void hear(Fabric& f, size_t node, bus::Header header, bus::MessageType type, bus
 }
 
 size_t join(Fabric& f) {
-  const size_t node = f.add();
+  const size_t node = f.add(f.peers[0].config);
   f.request(0, request::Meet{.ip = f.peers[node].ip, .port = 7000, .bus_port = 17000});
   f.run(Millis(3000));
   return node;
@@ -168,6 +168,28 @@ TEST(Claims, AChangeOfTheVoterListHandsOpenVotesOn) {
   ASSERT_FALSE(f.peers[3].own.contains("optional-vote"));
   join(f);
   EXPECT_TRUE(f.run_until([&f] { return f.peers[3].own.contains("optional-vote"); }));
+}
+
+TEST(Claims, NoVoterListIsFoundedWhileOneIsOpen) {
+  Fabric f;
+  f.add({.node_timeout = Millis(15000)});
+  join(f);
+  for (const size_t node : {size_t{0}, size_t{1}}) {
+    f.request(node, request::AddSlots{SlotSet::where([&](Slot s) { return s.value / (kSlotCount / 2U) == node; })});
+  }
+  f.run(Millis(1500));
+  const size_t founder = f.id(0) < f.id(1) ? 0 : 1;
+  const size_t other = 1 - founder;
+  const SlotSet slots = SlotSet::where([&](Slot s) { return s.value == founder * (kSlotCount - 1); });
+  ASSERT_EQ(f.request(founder, request::LeaveSlots{slots, f.id(other)}), kConfirmedSwitch);
+  ASSERT_EQ(f.request(other, request::ExpectSlots{slots, f.id(founder)}), "OK");
+  const auto claim = parse_claim(f.request(other, request::OfferClaim{}));
+  f.partition({founder});
+  f.step(founder, ClientRequest{RequestId(1000), request::HandOver{claim.value_or(bus::Claim())}});
+  f.run(Millis(3000));
+  EXPECT_FALSE(f.logged(founder, "Voter list version"));
+  f.partition({});
+  EXPECT_TRUE(f.run_until([&] { return f.logged(founder, "Voter list version"); }));
 }
 
 TEST(Claims, ALateHeartbeatOfACandidateDoesNotUndoItsElection) {
