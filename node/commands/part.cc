@@ -34,7 +34,8 @@ std::vector<std::string> words_of(const Part& part) {
           std::to_string(part.lock),
           std::to_string(part.number),
           std::string(kNeedWords[std::to_underlying(part.need)]),
-          part.coordinator.str()};
+          part.coordinator.str(),
+          std::to_string(part.bytes)};
 }
 
 std::optional<Part> parse_part(std::span<const std::string_view> words) {
@@ -44,14 +45,16 @@ std::optional<Part> parse_part(std::span<const std::string_view> words) {
   const int64_t number = parse_integer(words[3]).value_or(-1);
   const auto* const need = std::ranges::find(kNeedWords, words[4]);
   const auto coordinator = NodeId::parse(words[5]);
-  if (step == kStepWords.end() || need == kNeedWords.end() || lock <= 0 || number < 0 || !coordinator) {
+  const int64_t bytes = parse_integer(words[6]).value_or(-1);
+  if (step == kStepWords.end() || need == kNeedWords.end() || lock <= 0 || number < 0 || !coordinator || bytes < 0) {
     return std::nullopt;
   }
   return Part{.step = static_cast<Part::Step>(step - kStepWords.begin()),
               .need = static_cast<Part::Need>(need - kNeedWords.begin()),
               .lock = static_cast<uint64_t>(lock),
               .number = static_cast<uint64_t>(number),
-              .coordinator = *coordinator};
+              .coordinator = *coordinator,
+              .bytes = static_cast<uint64_t>(bytes)};
 }
 
 }  // namespace guccho::commands

@@ -1,6 +1,6 @@
 // A transaction that a router sends on behalf of a transaction over several primaries (docs/transactions.md). It begins
 //
-//   MULTI <step> <lock> <number> <need> <coordinator>
+//   MULTI <step> <lock> <number> <need> <coordinator> <bytes>
 //
 // For all steps but PART and LASTPART, the queued commands only name the slots, and do not run.
 #pragma once
@@ -40,13 +40,14 @@ struct Part {
   uint64_t lock = 0;
   uint64_t number = 0;  // a lock's parts count from 1
   NodeId coordinator = {};
+  uint64_t bytes = 0;  // of a lock: its parts will store so much, as far as the coordinator knows
 
   explicit operator bool() const { return step != Step::kNone; }
   bool takes_lock() const { return step == Step::kTryLock || step == Step::kLock || step == Step::kFirstLock; }
   bool runs_commands() const { return step == Step::kPart || step == Step::kLastPart; }
 };
 
-inline constexpr size_t kPartWords = 6;
+inline constexpr size_t kPartWords = 7;
 inline constexpr size_t kMostSpanningCommands = 100'000;
 inline constexpr std::string_view kTooManyCommands =
     "CROSSSLOT A transaction over several primaries has at most 100000 commands";

@@ -58,6 +58,9 @@ class Replies(MemberCase):
         self.assertEqual(self.sent(primary, "SET", KEY, 1).read_to_end(), b"")
         self.assertRegex(str(primary.ask("SET", KEY, 2)), "^NOREPLICAS")
         self.assertEqual(primary.call("EXISTS", KEY), 1)
+        for client in (self.raw(primary), self.raw(self.nodes.servers[1])):
+            self.assertEqual(client.pipeline([("EVAL", "return 1", 1, KEY), ("EVAL", "return 2", 2, KEY, OTHER)]), [1, 2])
+            self.assertRegex(str(client.ask("EVAL", "redis.call('DEL', KEYS[2])", 2, KEY, OTHER)), "^NOREPLICAS")
 
     def test_a_wrong_acknowledgement_ends_the_link(self):
         primary, replica = self.shard(1, 2)[:2]

@@ -234,7 +234,7 @@ class Figures(Case):
         self.moves(primary, "acknowledge_members")
         replica.freeze()
         self.client(primary.port, ("SET", "b", 1))
-        self.moves(primary, "unacknowledged_bytes", "guccho_unacknowledged_bytes")
+        self.moves(primary, "unacknowledged_bytes", "guccho_unacknowledged_bytes", "redis_connected_slave_lag_seconds")
         replica.thaw()
         primary.call("CONFIG", "SET", "acknowledge", "primary")
         cluster.wait_healthy()
@@ -259,7 +259,7 @@ class Figures(Case):
         entry, owner = cluster.servers[:2]
         entry.call("CONFIG", "SET", "router-max-wait", 10000)
         with owner.connect() as link:  # a lock that its coordinator does not know
-            link.pipeline([("CLUSTER", "ROUTER", "HELLO"), ("MULTI", "TRYLOCK", 1, 0, "READ", entry.node_id()),
+            link.pipeline([("CLUSTER", "ROUTER", "HELLO"), ("MULTI", "TRYLOCK", 1, 0, "READ", entry.node_id(), 0),
                            ("EXISTS", "c"), ("EXEC",)])
         self.client(entry.directives["router-port"]).ask("COPY", "c", "a")
         entry.call("CONFIG", "SET", "router-max-wait", 50)

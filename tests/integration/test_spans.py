@@ -1,5 +1,6 @@
 """Commands, transactions and scripts on keys of several primaries. The differential test compares their replies with Redis'."""
 
+import os
 import time
 
 from integration.lib import resp
@@ -42,9 +43,19 @@ class Transactions(SpanCase):
         for setting, error in ((("maxmemory", 1), "OOM"), (("min-replicas-to-write", 1), "NOREPLICAS")):
             self.second.call("CONFIG", "SET", *setting)
             self.assertRegex(str(transaction(self.client, ("INCR", A), ("INCR", B), ("INCR", C))), f"^EXECABORT .*{error}")
-            self.assertRegex(str(self.client.ask("EVAL", SWAP, 2, B, A)), f"^{error}")
+            for keys in ((B, A), (A, B)):
+                self.assertRegex(str(self.client.ask("EVAL", SWAP, 2, *keys)), f"^{error}")
             self.assertEqual(transaction(self.client, ("GET", A), ("GET", B), ("GET", C)), [b"1", b"1", None])
             self.second.call("CONFIG", "SET", setting[0], 0)
+
+    def test_a_value_that_does_not_fit_its_owner_holds_nobody_up(self):
+        self.second.call("CONFIG", "SET", "memory-limit", "64mb")
+        value = os.urandom(24 << 20)
+        self.assertRegex(str(transaction(self.client, ("INCR", C), ("MSET", A, 1, B, value))), "^EXECABORT .*OOM")
+        self.client.call("SET", A, value)
+        counted, renamed = transaction(self.client, ("INCR", C), ("RENAME", A, B))
+        self.assertEqual((counted, str(renamed)[:3]), (1, "OOM"))
+        self.assertEqual(self.other.pipeline([("STRLEN", A), ("EXISTS", B)]), [len(value), 0])
 
     def test_a_pause_holds_all_parts_back(self):
         self.second.call("CLIENT", "PAUSE", 20000, "WRITE")
@@ -89,7 +100,7 @@ class Transactions(SpanCase):
         self.assertRegex(str(self.other.ask("INCR", B)), "^CROSSSLOT", "where phpredis looks for an error")
 
     def test_only_a_router_sends_parts(self):
-        words = ("MULTI", "TRYLOCK", 1, 0, "READ", self.first.node_id())
+        words = ("MULTI", "TRYLOCK", 1, 0, "READ", self.first.node_id(), 0)
         for reply in (self.client.ask(*words), self.first.ask(*words)):
             self.assertRegex(str(reply), "wrong number of arguments")
 

@@ -65,6 +65,8 @@ class Span {
   resp::Version version() const { return version_; }
   // The next flush() is refused where a command of these flags would be. The refusal is the commands' reply.
   void judge_next(uint32_t command_flags) { judged_ = commands::need_of(command_flags); }
+  // Asks the other owners than this slot's whether they would refuse a command of these flags. Empty: none would.
+  Steps judge_at_others(Slot slot, uint32_t command_flags, std::string& refusal);
   // Sends the last commands, and gives all locks up. Each span that was locked needs it, in any state.
   Steps finish();
 
@@ -86,6 +88,7 @@ class Span {
     std::vector<Slot> slots;
     NodeId node = {};
     commands::Part::Need need = commands::Part::Need::kRead;
+    uint64_t bytes = 0;      // see Part
     locks::LockId lock = 0;  // 0: none was asked for
     uint64_t parts = 0;
     Message pending = {.commands = 0, .transaction = true};
@@ -109,6 +112,7 @@ class Span {
 
   const std::string rights_;  // Message::proxy_exec
   std::map<Slot, commands::Part::Need> needs_;
+  std::map<Slot, uint64_t> stored_bytes_;
   std::vector<Group> groups_;  // in the order of locking
   std::map<Slot, size_t> group_of_;
   Database db_;

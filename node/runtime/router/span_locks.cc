@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "node/base/log.h"
+#include "node/commands/scripting.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/procedures.h"
 #include "node/runtime/router/router.h"
@@ -61,6 +62,13 @@ void Span::need(const commands::CommandSpec& spec, Words args) {
     const bool only_read = (key.flags & commands::kKeyRO) != 0 && spec.group != "stream" && has_effect(flags);
     need(key_slot(args[key.index]), only_read ? uint32_t{commands::kMayReplicate} : flags);
   }
+  if ((flags & commands::kDenyOom) == 0 || commands::is_script_call(spec)) return;
+  // A key's values follow it.
+  for (size_t i = 0; i < keys.size(); ++i) {
+    const size_t end = i + 1 < keys.size() ? keys[i + 1].index : args.size();
+    uint64_t& bytes = stored_bytes_[key_slot(args[keys[i].index])];
+    for (size_t at = keys[i].index; at < end; ++at) bytes += args[at].size();
+  }
 }
 
 bool Span::holds_at(const NodeId& node) const {
@@ -81,6 +89,7 @@ bool Span::form_groups(std::string& obstacle) {
     Group& group = by_shard[{owner->shard_id, owner->id}];
     group.node = owner->id;
     group.slots.push_back(slot);
+    group.bytes += stored_bytes_[slot];
     group.need = std::max({group.need, need, writes ? Part::Need::kKeep : Part::Need::kRead});
   }
   groups_.clear();
@@ -93,8 +102,9 @@ bool Span::form_groups(std::string& obstacle) {
 }
 
 std::string Span::opening(const Group& group, Part::Step step, Part::Need need) const {
-  const std::vector<std::string> words = commands::words_of(
-      {.step = step, .need = need, .lock = group.lock, .number = group.parts, .coordinator = job.view().self().id});
+  Part part{.step = step, .need = need, .lock = group.lock, .number = group.parts, .coordinator = job.view().self().id};
+  if (part.takes_lock() && !written_) part.bytes = group.bytes;
+  const std::vector<std::string> words = commands::words_of(part);
   return encode(std::vector<std::string_view>(words.begin(), words.end()));
 }
 

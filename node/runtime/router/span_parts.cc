@@ -74,6 +74,10 @@ bool Span::take_result(Group& group, const Call& call, bool last) {
   // Only the last part itself takes the lock out of the log.
   const bool has_run = is_error(call, commands::kPartRan) || (lacks_lock && last && group.sent_twice);
   const bool is_judged = call.state == Call::State::kDone && judged_ != Part::Need::kRead;
+  // The owner has waited for room already. A single command can fail as it would for a wrong type.
+  const bool is_too_big = call.state == Call::State::kDone && call.reply.starts_with('-') &&
+                          without_abort(resp::text_of(call.reply)).starts_with("OOM");
+  const bool fails_alone = is_too_big && group.replies.size() == 1 && group.replies.front() != nullptr;
   if (call.ok()) {
     resp::Elements replies(call.reply);
     for (std::string* place : group.replies) {
@@ -86,9 +90,9 @@ bool Span::take_result(Group& group, const Call& call, bool last) {
   } else if (locked_ && (lacks_lock || is_error(call, commands::kLockEnded))) {
     if (lacks_lock && written_ && !group.sent_twice) return false;
     written_ ? give_up(without_abort(resp::text_of(call.reply))) : void(state_ = State::kRepeat);
-  } else if (!locked_ || is_judged) {
+  } else if (!locked_ || is_judged || fails_alone) {
     answer_all(group, "-" + std::string(without_abort(job.failure(call))) + "\r\n");
-  } else if (written_ && job.router.upstreams().now() - locked_at_ < locks::kLongestLock) {
+  } else if (written_ && !is_too_big && job.router.upstreams().now() - locked_at_ < locks::kLongestLock) {
     return false;
   } else {
     give_up(without_abort(job.failure(call)));
@@ -136,6 +140,18 @@ Steps Span::send(bool last) {
     group->pending = {.commands = 0, .transaction = true};
     group->replies.clear();
   }
+}
+
+Steps Span::judge_at_others(Slot slot, uint32_t command_flags, std::string& refusal) {
+  co_await flush();
+  std::vector<std::string> replies(groups_.size());
+  for (size_t i = 0; i < groups_.size(); ++i) {
+    if (i != group_of(slot)) add({"EXISTS", name_in_slot(groups_[i].slots.front())}, &replies[i]);
+  }
+  judge_next(command_flags);
+  co_await flush();
+  const auto refused = std::ranges::find_if(replies, [](const std::string& reply) { return reply.starts_with('-'); });
+  if (refused != replies.end()) refusal = *refused;
 }
 
 Steps Span::finish() {

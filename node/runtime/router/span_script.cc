@@ -84,9 +84,12 @@ Steps serve_command(Span& span, const FoundScript& found, const ScriptThread::Co
     co_return void(reply = error_reply_of("ERR The script could not lock a key that it has not declared"));
   }
   co_await span.use(span.db(), asked.version);
-  // A script without flags is judged at its first write.
-  if ((found.flags & scripting::kCompatible) != 0 && !span.has_written())
-    span.judge_next(spec->flags & ~commands::kMayReplicate);
+  // A script without flags is judged at its first write, and then at all owners.
+  if ((found.flags & scripting::kCompatible) != 0 && !span.has_written() && spec->has(commands::kWrite)) {
+    co_await span.judge_at_others(command.keys.empty() ? span.any_slot() : command.slot(0), spec->flags, reply);
+    if (!reply.empty()) co_return;
+    span.judge_next(spec->flags);
+  }
   co_await run_in_span(span, command);
   co_await span.flush();
 }

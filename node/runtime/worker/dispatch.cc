@@ -450,6 +450,10 @@ Dispatcher::Check Dispatcher::check_node(Connection& c, const Dispatch& d) {
     worker_.memory_gate().hold_writer(c, refused_for);
     return Check::kWaits;
   }
+  if (d.runs_queue && part && !worker_.memory_gate().has_room_for_writes(part.bytes)) {
+    reject(c, &spec, Refusal::no_memory(kNoRoomForRequest));
+    return Check::kRefused;
+  }
   if (!memory_wait_ && d.runs_queue && (d.flags & commands::kDenyOom) != 0) {
     const MemoryGate::Verdict room = c.admit_transaction(spec);
     if (room == MemoryGate::Verdict::kRefuse) reject(c, &spec, Refusal::no_memory(kNoRoomForRequest));
@@ -519,8 +523,10 @@ Dispatched Dispatcher::run_dispatched(Connection& c, const Dispatch& d) {
     // CLUSTER IMPORTSLOTS deletes keys.
     c.wrote |= c.router ? has_effect(d.flags) && !spec.has(commands::kPubsub) && worker_.routes().is_primary
                         : has_effect(d.flags) || spec.has(commands::kAdmin);
-    // While the files fail, a command that came this far cannot write here.
-    c.durability.wrote |= has_effect(d.flags) && disk_refusal_.empty() && worker_.routes().is_primary;
+    // While the files fail, a command that came this far cannot write here. Nor can a script while members are missing.
+    const bool lacks_members =
+        (d.flags & commands::kWrite) == 0 && node_.member_gate.is_active() && node_.lacks_replicas(worker_.config());
+    c.durability.wrote |= has_effect(d.flags) && disk_refusal_.empty() && !lacks_members && worker_.routes().is_primary;
     if (target.reach != commands::Reach::kSlot && spec.scope != commands::Scope::kEachKey) {
       worker_.stats().commands[spec.id].cross_slot.add();
     }

@@ -72,13 +72,24 @@ bool MemoryGate::may_evict_for(uint64_t bytes) const {
   return evicts && worker_.routes().is_primary && bytes <= memory_limit() / 2;
 }
 
+// The request and the value. With a log also the log's batch, and then the log in place of the request. A replica needs
+// as much.
+uint64_t MemoryGate::copies_of_write() const {
+  return worker_.node().log.active() ? 3 : 2;
+}
+
+bool MemoryGate::has_room_for_writes(uint64_t size) const {
+  if (memory_limit() == 0 || size < large_request()) return true;
+  const MemoryLines lines = memory_lines();
+  const uint64_t bytes = copies_of_write() * size;
+  return may_evict_for(bytes) || bytes <= room_at_rest(lines.stop - lines.band / 4);
+}
+
 MemoryGate::Verdict MemoryGate::admit_request(Connection& c, const commands::CommandSpec* spec, uint64_t size,
                                               uint64_t present, MemoryPromise& promise) {
   const MemoryLines lines = memory_lines();
   const bool reads = spec != nullptr && spec->has(commands::kReadonly);
-  // The request and the value. With a log also the log's batch, and then the log in place of the request. A replica
-  // needs as much.
-  uint64_t copies = !reads && worker_.node().log.active() ? 3 : 2;
+  uint64_t copies = reads ? 2 : copies_of_write();
   if (spec != nullptr && spec->has(commands::kPubsub)) {
     const size_t others = worker_.view().nodes.size() - 1;
     // The other nodes cannot refuse a message.

@@ -43,6 +43,8 @@ class MemoryGate final : public GrowthGuard {
   // copies. On kWait, the connection is held.
   Verdict admit_request(Connection& c, const commands::CommandSpec* spec, uint64_t size, uint64_t present,
                         MemoryPromise& promise);
+  // False: requests that store so much would be refused, however long they wait.
+  bool has_room_for_writes(uint64_t size) const;
   // From this size on, a request keeps its room until it is answered, and evictions make room for it.
   static uint64_t large_request() { return memory_lines().band / 8; }
 
@@ -115,6 +117,7 @@ class MemoryGate final : public GrowthGuard {
   void hold(Connection& c, const Waiter& waiter);
   uint64_t line_of(Waiter::Kind kind, uint64_t bytes) const;
   uint64_t room_at_rest(uint64_t line) const;
+  uint64_t copies_of_write() const;
   bool may_evict_for(uint64_t bytes) const;
   bool may_be_refused(const Running& command) const;
   bool is_ready(const Waiter& waiter) const;
