@@ -140,6 +140,16 @@ Millis auth_retry(const Core& c) {
   return votes_by_list(c) ? kListRetry + step_for(c) * (1 + c.election.rank) : auth_timeout(c) * 2;
 }
 
+// Another shard's election or a move has taken the epoch or a later one, so the voters refuse this one from now on.
+// A Redis voter would refuse an early second attempt too.
+bool is_outrun(Core& c) {
+  const ElectionState& e = c.election;
+  if (!e.requested || c.now - *e.scheduled < kAskAgain) return false;
+  const auto has_taken_it = [&e](const Node* n) { return slot_primary(*n) && n->config_epoch.value >= e.epoch.value; };
+  const auto is_other_kind = [&c](const Node* n) { return is_voter(c, *n) && n->is_redis(); };
+  return std::ranges::any_of(c.order, has_taken_it) && std::ranges::none_of(c.order, is_other_kind);
+}
+
 // Why this replica does not stand. Null: it may.
 const char* reason_not_to_stand(Core& c) {
   if (c.own.electorate.unsure) return "VotesForgotten: what we did as a voter is not known";
@@ -411,7 +421,7 @@ bool stands_for_election(Core& c) {
 
 void run_election(Core& c) {
   if (!c.self->is_replica() || c.self->primary == nullptr || !c.loaded) return;
-  if (is_overtaken(c)) cancel_election(c);
+  if (is_overtaken(c) || is_outrun(c)) cancel_election(c);
   if (const char* reason = reason_not_to_stand(c); reason != nullptr) {
     report(c, reason);
     if (*reason == '\0' && c.election.scheduled) cancel_election(c);

@@ -192,6 +192,16 @@ TEST(Claims, NoVoterListIsFoundedWhileOneIsOpen) {
   EXPECT_TRUE(f.run_until([&] { return f.logged(founder, "Voter list version"); }));
 }
 
+TEST(Claims, ACandidateWhoseEpochWasTakenStandsAgainAtOnce) {
+  Fabric f;
+  ASSERT_TRUE(f.form(5, 1));
+  f.partition({5});
+  stand(f, 5);
+  ASSERT_TRUE(elect(f, 6));
+  f.partition({});
+  EXPECT_TRUE(f.run_until([&f] { return f.view(5).self().is_primary(); }, Millis(1500)));
+}
+
 TEST(Claims, ALateHeartbeatOfACandidateDoesNotUndoItsElection) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));
