@@ -54,9 +54,10 @@ void ask_for_outcome(Core& c) {
 }  // namespace
 
 Answer handle(Core& c, const request::ExpectSlots& r) {
-  if (const auto source = check_import(c, r.slots, r.from); !source) return std::unexpected(source.error());
+  const auto source = check_import(c, r.slots, r.from);
+  if (!source) return std::unexpected(source.error());
   if (!c.own.arrival.from.is_null()) end_arrival(c);
-  c.own.arrival = {.from = r.from, .slots = r.slots};
+  c.own.arrival = {.from = r.from, .slots = r.slots, .from_epoch = std::max(r.from_epoch, (*source)->config_epoch)};
   c.save_own_with_members();
   c.must_save_own();
   c.topology_changed = true;
@@ -132,10 +133,14 @@ void review_arrival(Core& c) {
   const Arrival& arrival = c.own.arrival;
   if (arrival.from.is_null()) return;
   const Node* source = c.find(arrival.from);
-  Node* owner = c.owner[arrival.slots.ranges().front().first.value];
+  const Slot slot = arrival.slots.ranges().front().first;
+  Node* owner = c.owner[slot.value];
   // A replica gets its primary's data. The copy of a forgotten source's slots may be the only one, and stays.
   if (c.self->is_replica() || owner == c.self || source == nullptr) return end_arrival(c);
-  const bool elsewhere = owner != nullptr && owner != source;
+  // Once the source has given the slots up, the table may show a former owner again. That proves nothing.
+  const bool is_later =
+      owner != nullptr && owner->config_epoch > arrival.from_epoch && !c.unclaimed.contains(slot.value);
+  const bool elsewhere = owner != nullptr && owner != source && (is_later || !c.arrival.offered);
   if (elsewhere && owner->shard_id == c.self->shard_id && !c.self->owns_slots()) {
     // Our replicas would delete the keys with us, and one of them may have to replace that owner.
     follow(c, *owner, "it took our place, with the slots that were arriving");

@@ -152,6 +152,7 @@ struct LeaveSlots {
 struct ExpectSlots {
   SlotSet slots;
   NodeId from;
+  ConfigEpoch from_epoch = {};  // by the source's own word: the target may not have heard of it yet
 };
 // At the target, once it has all keys. The answer is a claim (claim_text.h) for the source's HandOver.
 struct OfferClaim {

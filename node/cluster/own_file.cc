@@ -14,6 +14,7 @@
 //   optional-refused <epoch>
 //   optional-vote <candidate id> <primary id> <epoch>                (one line for each open vote)
 //   optional-arrival <source id> <slots>
+//   optional-arrival-epoch <config epoch of the source>
 //   optional-roster <primary id> <epoch> <number> <binds: 0 or 1> [<member id> <boot>]...   (one line for each)
 //   optional-<name> <values>                                         (for later versions; skipped when not known)
 #include <fmt/core.h>
@@ -138,7 +139,7 @@ bool parse_line(std::string_view name, Values& v, OwnState& own) {
   } else if (name == "optional-shard-member") {
     own.shard_members.push_back(v.id());
   } else if (name == "optional-shard-of") {
-    own.shards.push_back({v.id(), v.id()});
+    own.shards.emplace_back(std::pair{v.id(), v.id()});
   } else if (name == "optional-claim") {
     own.claims.push_back(v.claim());
   } else if (name == "optional-refused") {
@@ -147,6 +148,8 @@ bool parse_line(std::string_view name, Values& v, OwnState& own) {
     own.votes.push_back({.candidate = v.id(), .primary = v.id(), .epoch = CurrentEpoch(v.number())});
   } else if (name == "optional-arrival") {
     own.arrival = {.from = v.id(), .slots = v.slots()};
+  } else if (name == "optional-arrival-epoch") {
+    own.arrival.from_epoch = ConfigEpoch(v.number());
   } else if (name == "optional-roster") {
     own.rosters.push_back(v.roster());
   } else {
@@ -210,6 +213,7 @@ std::string print_own_file(const OwnState& own) {
   }
   if (const Arrival& arrival = own.arrival; !arrival.from.is_null()) {
     out += fmt::format("optional-arrival {} {}\n", arrival.from.view(), print_slot_list(arrival.slots.ranges()));
+    out += fmt::format("optional-arrival-epoch {}\n", arrival.from_epoch.value);
   }
   for (const bus::Roster& r : own.rosters) {
     out += fmt::format("optional-roster {} {} {} {}", r.primary.view(), r.epoch.value, r.number, r.binds ? 1 : 0);

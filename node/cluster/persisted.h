@@ -79,6 +79,7 @@ struct ElectorateState {
 struct Arrival {
   NodeId from;  // null: none
   SlotSet slots;
+  ConfigEpoch from_epoch = {};  // when the move began
 };
 
 // Our own file: what Redis' format has no place for.

@@ -15,7 +15,7 @@ namespace guccho::commands::handlers {
 namespace {
 
 // The arguments that follow the token of a step.
-enum class StepTakes : uint8_t { kNothing, kRanges, kPatience, kPatienceAndNumber };
+enum class StepTakes : uint8_t { kNothing, kRanges, kRangesAndNumber, kPatience, kPatienceAndNumber };
 
 struct ImportStep {
   std::string_view name;
@@ -24,7 +24,7 @@ struct ImportStep {
 };
 
 constexpr std::array<ImportStep, 11> kImportSteps{{
-    {"open", SlotImport::Step::kOpen, StepTakes::kRanges},
+    {"open", SlotImport::Step::kOpen, StepTakes::kRangesAndNumber},
     {"save", SlotImport::Step::kSave, StepTakes::kPatience},
     {"sync", SlotImport::Step::kSync, StepTakes::kPatience},
     {"prepare", SlotImport::Step::kPrepare, StepTakes::kPatienceAndNumber},
@@ -39,9 +39,9 @@ constexpr std::array<ImportStep, 11> kImportSteps{{
 constexpr size_t kFirstOfStep = 5;
 
 // False after an error reply.
-bool read_import_ranges(Context& c, SlotImport& import) {
-  if (c.argc() == kFirstOfStep || c.argc() % 2 == 0) return c.wrong_arity(), false;
-  for (size_t i = kFirstOfStep; i < c.argc(); i += 2) {
+bool read_import_ranges(Context& c, size_t end, SlotImport& import) {
+  if (end <= kFirstOfStep || end % 2 == 0) return c.wrong_arity(), false;
+  for (size_t i = kFirstOfStep; i < end; i += 2) {
     const auto first = read_slot(c, c.arg(i));
     const auto last = first ? read_slot(c, c.arg(i + 1)) : std::nullopt;
     if (!first || !last) return false;
@@ -53,7 +53,11 @@ bool read_import_ranges(Context& c, SlotImport& import) {
 
 bool read_step_arguments(Context& c, StepTakes takes, SlotImport& import) {
   constexpr int64_t kMostPatience = 5000;
-  if (takes == StepTakes::kRanges) return read_import_ranges(c, import);
+  if (takes == StepTakes::kRanges) return read_import_ranges(c, c.argc(), import);
+  if (takes == StepTakes::kRangesAndNumber) {
+    import.number = parse_integer(c.arg(c.argc() - 1)).value_or(-1);
+    return import.number >= 0 ? read_import_ranges(c, c.argc() - 1, import) : (c.not_an_integer(), false);
+  }
   const size_t count = takes == StepTakes::kNothing ? 0 : takes == StepTakes::kPatience ? 1 : 2;
   if (c.argc() != kFirstOfStep + count) return c.wrong_arity(), false;
   const auto patience = count > 0 ? parse_integer(c.arg(kFirstOfStep)) : 0;

@@ -84,7 +84,7 @@ struct Migration {
 struct SlotImport {
   enum class Step : uint8_t {
     // From the source to the target (cluster/move_protocol.h).
-    kOpen,
+    kOpen,  // `number` is the source's config epoch
     kSave,
     kSync,
     kPrepare,  // `number` keys have been sent

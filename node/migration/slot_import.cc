@@ -93,7 +93,8 @@ std::string SlotImporter::begin(const commands::SlotImport& step, commands::Defe
                                    confirmed ? "TRYAGAIN" : "ERR", import_.from.view()));
   }
   if (Status s = record_source(step.from); !s) return error_reply("ERR " + s.error().text);
-  const auto taken = confirmed ? ask_core(node_, request::ExpectSlots{step.slots, step.from}, stop_)
+  const ConfigEpoch epoch(static_cast<uint64_t>(step.number));
+  const auto taken = confirmed ? ask_core(node_, request::ExpectSlots{step.slots, step.from, epoch}, stop_)
                                : ask_core(node_, request::ReceiveSlots{step.slots, step.from}, stop_);
   if (!taken) return confirmed ? reply_to_open(taken.error()) : error_reply(taken.error().text);
   import_ = {.worker = asking.worker,

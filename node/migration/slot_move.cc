@@ -217,7 +217,9 @@ SlotMove::Progress SlotMove::open(const Step& step) {
     return wait_to_open(step, leaves.error().text);
   if (!leaves) return fail(plain_error(leaves.error().text));
   confirmed_ = *leaves == cluster::kConfirmedSwitch;
-  const auto answer = link_.call(name_.request(confirmed_ ? "OPEN" : "BEGIN", whole_));
+  std::vector<std::string> opening = name_.request(confirmed_ ? "OPEN" : "BEGIN", whole_);
+  if (confirmed_) opening.push_back(std::to_string(node_.view()->self().config_epoch.value));
+  const auto answer = link_.call(opening);
   if (!answer) return std::unexpected(answer.error());
   if (*answer == "+OK") {
     if (Status s = control_.on_begin(); !s) return std::unexpected(s.error());

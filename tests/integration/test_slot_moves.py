@@ -260,7 +260,7 @@ class Switch(MoveCase):
         self.expect_keys(0, 10)
         with Connection(self.target.port) as mover:
             mover.call("AUTH", "mover", "secret")
-            mover.ask("CLUSTER", "IMPORTSLOTS", "OPEN", self.source.node_id(), "token", SLOT, SLOT)
+            mover.ask("CLUSTER", "IMPORTSLOTS", "OPEN", self.source.node_id(), "token", SLOT, SLOT, 0)
             self.assertIn("not arriving", str(mover.ask("SET", TAG, "x")))
             self.assertIn("NOPERM", str(mover.ask("GET", TAG)))
 

@@ -124,8 +124,9 @@ void Mover::open() {
     if (target().incarnation() != target_run_) return;
     opened_ = true;
     const NodeId& from = source().id();
+    const ConfigEpoch epoch = source().view()->self().config_epoch;
     const auto request = order_.old_switch ? cluster::Request(asked::ReceiveSlots{slots_, from})
-                                           : cluster::Request(asked::ExpectSlots{slots_, from});
+                                           : cluster::Request(asked::ExpectSlots{slots_, from, epoch});
     ask_target(request, [this](const auto& taken) {
       opened_ = taken.has_value();
       if (!taken) return report(Outcome::kFailed, taken.error().text);

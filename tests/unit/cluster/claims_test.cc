@@ -202,6 +202,26 @@ TEST(Claims, ACandidateWhoseEpochWasTakenStandsAgainAtOnce) {
   EXPECT_TRUE(f.run_until([&f] { return f.view(5).self().is_primary(); }, Millis(1500)));
 }
 
+TEST(Claims, TheTargetKeepsItsCopyWhenAFormerOwnerClaimsTheSlots) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  const bus::Header of_former_owner = f.peers[0].sent.back().header;
+  ASSERT_TRUE(elect(f, 3));
+  f.run(Millis(2000));
+  ASSERT_EQ(f.request(1, request::ExpectSlots{kClaimed, f.id(3)}), "OK");
+  ASSERT_TRUE(parse_claim(f.request(1, request::OfferClaim{{f.id(4)}})));
+  f.partition({1});
+  f.run(Millis(10));
+  bus::Header of_source = f.peers[3].sent.back().header;
+  SlotSet rest = *of_source.slots;
+  of_source.slots = std::make_shared<const SlotSet>(rest -= kClaimed);
+  hear(f, 1, of_source, bus::MessageType::kPong, bus::PingBody{});
+  f.run(f.peers[1].config.node_timeout + Millis(100));
+  hear(f, 1, of_former_owner, bus::MessageType::kPong, bus::PingBody{});
+  ASSERT_EQ(f.owner(1, 5), 0);
+  EXPECT_NE(f.view(1).slots->import_of(Slot(5)), nullptr);
+}
+
 TEST(Claims, ALateHeartbeatOfACandidateDoesNotUndoItsElection) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));
