@@ -53,7 +53,7 @@ SlotSet NodeState::locked_slots() {
 
 void NodeState::take_role(const cluster::View& view, const routing::RouteTable& fresh) {
   if (!std::exchange(leads_, fresh.is_primary) && leads_) ++term_;
-  if (std::exchange(slot_losses_, view.member_rule.losses) != slot_losses_ && leads_) {
+  if (std::exchange(slot_losses_, view.member_rule.losses) != view.member_rule.losses && leads_) {
     outcomes.with([](auto& state) { state.kept.drop_replies(); });
   }
   if (!fresh.is_primary) locks.with([](locks::LockTable& table) { table.drop_locks(false, monotonic_now()); });
