@@ -34,6 +34,24 @@ TEST_F(OutputGateTest, AReplyNeverLeavesIfSlotsWereLost) {
   EXPECT_EQ(client.read(), "closed");
 }
 
+TEST_F(OutputGateTest, KeptRepliesGoOnlyWhenAnElectionTakesSlots) {
+  cluster::View view = *node.view();
+  const auto take_role = [&] { node.take_role(view, *node.routes.current().first); };
+  take_role();
+  const uint64_t session = node.outcomes.with([](auto& state) { return state.kept.open_session(); });
+  outcomes::Entries entries;
+  entries.add({session, 1}, "+OK\r\n");
+  node.outcomes.with([&](auto& state) { state.kept.add(entries.bytes()); });
+  const auto replies = [&] {
+    return node.outcomes.with([&](auto& state) { return state.kept.find(state.kept.lineage(), {session, 1}).found; });
+  };
+  take_role();
+  EXPECT_EQ(replies().size(), 1U);
+  ++view.member_rule.losses;
+  take_role();
+  EXPECT_TRUE(replies().empty());
+}
+
 TEST_F(OutputGateTest, RepliesOfBothWorkersLeaveInOneWrite) {
   const Client client = connect(0);
   EXPECT_EQ(ask(client, "GET b;GET a"), "$-1|$-1|");
