@@ -48,6 +48,15 @@ size_t join(Fabric& f) {
   return node;
 }
 
+// Node 0 has the slots, and two nodes that have just joined get them.
+std::string offer_by_new_shard(Fabric& f, size_t target, size_t replica) {
+  EXPECT_EQ(f.request(replica, request::Replicate{f.id(target)}), "OK");
+  f.run(Millis(3000));
+  EXPECT_EQ(f.request(0, request::LeaveSlots{kClaimed, f.id(target)}), kConfirmedSwitch);
+  EXPECT_EQ(f.request(target, request::ExpectSlots{kClaimed, f.id(0)}), "OK");
+  return f.request(target, request::OfferClaim{{f.id(replica)}});
+}
+
 TEST(Claims, TextIsReadBackOrRefused) {
   Rng rng(1);
   const bus::Claim claim{rng.node_id(), rng.node_id(), ConfigEpoch(9), ConfigEpoch(3), kClaimed.ranges(), {}};
@@ -112,11 +121,7 @@ TEST(Claims, AReplacedTargetFollowsItsSuccessorAndDeletesNothing) {
   ASSERT_TRUE(f.form(3, 1));
   const size_t target = join(f);
   const size_t replica = join(f);
-  ASSERT_EQ(f.request(replica, request::Replicate{f.id(target)}), "OK");
-  f.run(Millis(3000));
-  ASSERT_EQ(f.request(0, request::LeaveSlots{kClaimed, f.id(target)}), kConfirmedSwitch);
-  ASSERT_EQ(f.request(target, request::ExpectSlots{kClaimed, f.id(0)}), "OK");
-  const auto claim = parse_claim(f.request(target, request::OfferClaim{{f.id(replica)}}));
+  const auto claim = parse_claim(offer_by_new_shard(f, target, replica));
   ASSERT_TRUE(claim);
   f.partition({target});
   f.step(0, ClientRequest{RequestId(1000), request::HandOver{claim.value_or(bus::Claim())}});
@@ -284,11 +289,7 @@ TEST(Claims, ARestartedVoterKnowsThatATargetWithoutSlotsWasReplaced) {
   ASSERT_TRUE(f.form(3, 1));
   const size_t target = join(f);
   const size_t replica = join(f);
-  ASSERT_EQ(f.request(replica, request::Replicate{f.id(target)}), "OK");
-  f.run(Millis(3000));
-  ASSERT_EQ(f.request(0, request::LeaveSlots{kClaimed, f.id(target)}), kConfirmedSwitch);
-  ASSERT_EQ(f.request(target, request::ExpectSlots{kClaimed, f.id(0)}), "OK");
-  const auto claim = parse_claim(f.request(target, request::OfferClaim{{f.id(replica)}}));
+  const auto claim = parse_claim(offer_by_new_shard(f, target, replica));
   f.partition({0, target});
   f.step(0, ClientRequest{RequestId(1000), request::HandOver{claim.value_or(bus::Claim())}});
   ASSERT_TRUE(elect(f, replica));
