@@ -104,7 +104,7 @@ void take_confirmation(Core& c) {
   for (const NodeId& id : members) names += " " + id.str();
   c.log(members.empty() ? LogLevel::kWarning : LogLevel::kNotice,
         members.empty()
-            ? "OneCopy: no replica keeps up. This primary acknowledges writes alone, and nobody can be elected."
+            ? "OneCopy: no replica keeps up. This primary has the only current copy, and nobody can be elected."
             : "Members of this shard:" + names);
   m.confirmed_members = std::move(members);
   c.changed(Urgency::kNow);

@@ -292,7 +292,7 @@ void StatusMaker::put_one_copy() {
   const auto alone = std::ranges::find(out_.nodes, 1, &NodeSummary::copies);
   if (alone == out_.nodes.end()) return;
   put("OneCopy", true,
-      make("NoMember", fmt::format("{} acknowledges writes alone: none of its replicas keeps up, and none can be elected",
+      make("NoMember", fmt::format("{} has the only current copy: none of its replicas keeps up, and none can be elected",
                                    picture_.words.place(alone->instance))));
 }
 

@@ -27,7 +27,7 @@ TEST(Members, TheStatusCountsCopiesAndWarnsOfOne) {
   list_members(s, {});
   s.remember();
   ASSERT_NE(status.condition("OneCopy"), nullptr);
-  EXPECT_THAT(status.condition("OneCopy")->message, testing::HasSubstr("0-0 acknowledges writes alone"));
+  EXPECT_THAT(status.condition("OneCopy")->message, testing::HasSubstr("0-0 has the only current copy"));
   list_members(s, {s.id({0, 1})});
   EXPECT_EQ(s.run().status.condition("OneCopy"), nullptr);
 }
