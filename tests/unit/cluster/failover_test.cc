@@ -314,26 +314,65 @@ TEST(Failover, NobodyStandsForAPrimaryThatGaveItsSlotsUp) {
   EXPECT_TRUE(f.view(3).self().is_replica());
 }
 
+bus::Message last_ping_of(const Fabric& f, size_t i) {
+  const auto& sent = f.peers[i].sent;
+  const auto is_ping = [](const bus::Message& m) { return m.header.type == bus::MessageType::kPing; };
+  const auto ping = std::find_if(sent.rbegin(), sent.rend(), is_ping);
+  return ping != sent.rend() ? *ping : bus::Message();
+}
+
+void hand_in(Fabric& f, size_t from, size_t to, const bus::Message& message) {
+  f.step(to, MessageReceived{.link = LinkId(LinkId::kInbound | 999),
+                             .message = std::make_shared<const bus::Message>(message),
+                             .remote_ip = f.peers[from].ip,
+                             .local_ip = f.peers[to].ip});
+}
+
 // As after an absence, when the sockets of all peers are read in some order.
 TEST(Failover, WhatTheWinnerSaidBeforeComesTooLate) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));
-  const auto from_replica = [](const bus::Message& m) {
-    return m.header.type == bus::MessageType::kPing && m.header.primary.has_value();
-  };
-  const auto& sent = f.peers[3].sent;
-  const auto before = std::find_if(sent.rbegin(), sent.rend(), from_replica);
-  ASSERT_NE(before, sent.rend());
-  const auto message = std::make_shared<const bus::Message>(*before);
+  const bus::Message before = last_ping_of(f, 3);
+  ASSERT_TRUE(before.header.primary);
   f.kill(0);
   ASSERT_TRUE(f.run_until([&] { return f.owner(1, 0) == 3u && f.view(1).cluster_ok; }));
-  f.step(1, MessageReceived{.link = LinkId(LinkId::kInbound | 999),
-                            .message = message,
-                            .remote_ip = f.peers[3].ip,
-                            .local_ip = f.peers[1].ip});
+  hand_in(f, 3, 1, before);
   EXPECT_EQ(f.owner(1, 0), 3u);
   EXPECT_TRUE(f.view(1).cluster_ok);
   EXPECT_TRUE(f.view(1).find(f.id(3))->is_primary());
+}
+
+TEST(Failover, WhatTheWinnerSaidAsACandidateComesTooLate) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  ASSERT_EQ(f.request(3, request::Failover{request::Failover::Mode::kForce}), "OK");
+  bus::Message ping = last_ping_of(f, 1);
+  hand_in(f, 1, 3, ping);
+  const bus::Message pong = f.peers[3].sent.back();
+  ping.header.own->version = bus::OwnHeader::kOneServerVersion;
+  hand_in(f, 1, 3, ping);
+  const bus::Message pong_to_older = f.peers[3].sent.back();
+  hand_in(f, 1, 3, last_ping_of(f, 1));
+  ASSERT_TRUE(f.run_until([&] { return took_over(f, 3, 1); }));
+  const uint64_t won = f.view(3).self().config_epoch.value;
+  ASSERT_EQ(pong.header.current_epoch.value, won);
+  hand_in(f, 3, 1, pong);
+  EXPECT_EQ(f.owner(1, 0), 3u);
+  ASSERT_EQ(pong_to_older.header.type, bus::MessageType::kPong);
+  EXPECT_LT(pong_to_older.header.current_epoch.value, won) << "release 0.1.0 knows a late heartbeat only by its epoch";
+}
+
+TEST(Failover, VotesFromBeforeThePrimarysNewEpochDoNotCount) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  ASSERT_EQ(f.request(3, request::Failover{request::Failover::Mode::kForce}), "OK");
+  ASSERT_TRUE(f.logged(3, "Starting a failover election"));
+  bus::Message ping = last_ping_of(f, 0);
+  ping.header.current_epoch = CurrentEpoch(100);
+  ping.header.config_epoch = ConfigEpoch(100);
+  hand_in(f, 0, 3, ping);
+  ASSERT_TRUE(f.run_until([&] { return f.view(3).self().is_primary(); }));
+  EXPECT_GT(f.view(3).self().config_epoch, ConfigEpoch(100));
 }
 
 }  // namespace
