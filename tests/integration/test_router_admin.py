@@ -37,6 +37,9 @@ class TwoShards(RouterCase):
             entries, length = self.client.pipeline([("SLOWLOG", "GET", -1), ("SLOWLOG", "LEN")])
             return sorted(entry[3][1] for entry in entries if entry[3][0] == b"SET") == [b"a", b"b"] and length == len(entries)
         until(shows_each_write_once, 20, "SLOWLOG shows each write once")
+        commands = [entry[3] for entry in self.client.call("SLOWLOG", "GET", -1)]
+        since_reset = commands[commands.index([b"SLOWLOG", b"RESET"]):]
+        self.assertNotIn(b"SET", [words[0] for words in since_reset], "the newest entries come first")
         self.assertEqual(len(self.client.call("COMMANDLOG", "GET", 2, "slow")), 2)
         self.assertEqual(self.client.pipeline([("SLOWLOG", "RESET"), ("SLOWLOG", "LEN")]), ["OK", 0])
 

@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "node/base/real.h"
 #include "node/commands/numbers.h"
@@ -36,6 +37,18 @@ std::vector<std::string_view> commands_of_clients(const Job& job, std::span<cons
   return entries;
 }
 
+// Entries have whole seconds. A reset stands in each node's log, and precedes the other entries of its second.
+std::pair<int64_t, bool> recency_of(std::string_view entry) {
+  constexpr size_t kTime = 1;
+  constexpr size_t kWords = 3;
+  resp::Elements words(element_of(entry, kWords));
+  const auto next_is = [&words](std::string_view word) {
+    return words.left() != 0 && commands::equals_ignore_case(word, resp::text_of(words.next()));
+  };
+  const bool of_log = words.left() == 2 ? next_is("slowlog") : next_is("commandlog");
+  return {resp::integer_of(element_of(entry, kTime)), !(of_log && next_is("reset"))};
+}
+
 // An entry of ACL LOG in RESP2 is a list of names and values.
 double age_of_denial(std::string_view entry) {
   for (resp::Elements fields(entry); fields.left() != 0; fields.next()) {
@@ -63,13 +76,11 @@ size_t entries_asked_for(const Job& job) {
 }  // namespace
 
 Steps read_command_log(Job& job) {
-  constexpr size_t kTime = 1;
   std::vector<Call> calls = for_other_nodes(job, job.request);
   co_await others_then_here(job, calls, kNodePatience);
   if (!calls.back().ok()) co_return job.answer(calls.back().reply);
   std::vector<std::string_view> entries = commands_of_clients(job, calls);
-  std::ranges::stable_sort(entries, std::greater(),
-                           [](auto entry) { return resp::integer_of(element_of(entry, kTime)); });
+  std::ranges::stable_sort(entries, std::greater(), recency_of);
   entries.resize(std::min(entries.size(), entries_asked_for(job)));
   std::string reply = fmt::format("*{}\r\n", entries.size());
   for (const std::string_view entry : entries) reply += entry;
