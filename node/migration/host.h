@@ -57,7 +57,8 @@ class Host {
   virtual std::shared_ptr<const config::Config> config() const = 0;
   virtual std::shared_ptr<const net::TlsContexts> tls() const = 0;
   virtual files::DataDir& data_dir() = 0;
-  virtual void complete(commands::Deferred reply_to, std::string resp_bytes) = 0;
+  // Answers a step of an import. TRYAGAIN there is a word between two nodes, and does not count as an error.
+  virtual void answer_source(commands::Deferred reply_to, std::string resp_bytes) = 0;
 
   virtual NodeId my_id() const = 0;
   virtual std::shared_ptr<const cluster::View> view() const = 0;

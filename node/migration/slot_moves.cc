@@ -168,12 +168,12 @@ void SlotMoves::import(commands::SlotImport import, commands::Deferred reply_to)
     // The thread would have time for it only when those have ended.
     if (jobs_.empty() || importer_.client() == reply_to.client_id) {
       return post([this, import = std::move(import), reply_to] {
-        node_.complete(reply_to, importer_.answer(import, reply_to));
+        node_.answer_source(reply_to, importer_.answer(import, reply_to));
       });
     }
   }
-  node_.complete(reply_to, error_reply(fmt::format("{} This node moves slots itself: one migration at a time",
-                                                   may_wait ? "TRYAGAIN" : "ERR")));
+  node_.answer_source(reply_to, error_reply(fmt::format("{} This node moves slots itself: one migration at a time",
+                                                        may_wait ? "TRYAGAIN" : "ERR")));
 }
 
 void SlotMoves::connection_closed(uint64_t client) {

@@ -52,6 +52,10 @@ class Host final : public migration::Host, public replication::Host, public pers
   void complete(commands::Deferred reply_to, std::string resp_bytes) override {
     state_.workers.complete(reply_to, std::move(resp_bytes));
   }
+  void answer_source(commands::Deferred reply_to, std::string resp_bytes) override {
+    const auto errors = resp_bytes.starts_with("-TRYAGAIN") ? Workers::Errors::kUncounted : Workers::Errors::kCounted;
+    state_.workers.complete(reply_to, std::move(resp_bytes), errors);
+  }
   void end_wait_by_role(commands::Deferred reply_to) override { state_.workers.end_wait_by_role(reply_to); }
   dataset::SnapshotQueue& snapshots() override { return snapshots_; }
 

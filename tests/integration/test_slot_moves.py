@@ -236,6 +236,7 @@ class Switch(MoveCase):
         hold(lambda: self.source.call("SET", names[0], "new") == "OK", 0.5, "the source serves")
         stalled.thaw()
         self.assertEqual("success", moves.ended(self.source)["state"])
+        self.assertNotIn("errorstat_TRYAGAIN", self.target.info("errorstats"), "the source's asking again is no error")
         self.assertEqual(1000, self.keys_at(stalled))
         self.expect_keys(0, 1000)
 

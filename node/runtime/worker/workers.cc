@@ -47,12 +47,13 @@ void Workers::wake_all() {
   for (auto& w : workers_) w->wake();
 }
 
-void Workers::complete(Deferred reply_to, std::string resp_bytes) {
+void Workers::complete(Deferred reply_to, std::string resp_bytes, Errors errors) {
   Worker& w = at(reply_to.worker);
-  w.post([&w, id = reply_to.client_id, bytes = std::move(resp_bytes)] {
+  w.post([&w, errors, id = reply_to.client_id, bytes = std::move(resp_bytes)] {
     Connection* c = w.find_connection(id);
     if (c == nullptr || c->closing()) return;
-    if (bytes.starts_with('-')) w.stats().errors.record(std::string_view(bytes).substr(1));
+    if (errors == Errors::kCounted && bytes.starts_with('-'))
+      w.stats().errors.record(std::string_view(bytes).substr(1));
     c->push_output(bytes);
     c->release();
   });
