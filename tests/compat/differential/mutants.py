@@ -20,7 +20,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 import planted  # noqa: E402
 
 COPIED = ["cmake", "node", "proto"]
-LEFT_OUT = ["operator", "tests"]
+LEFT_OUT = ["add_subdirectory(operator)", "add_subdirectory(tests)", "include(GucchoPackage)"]  # of CMakeLists.txt
 RUN_SECONDS = 600  # limit for one mutant's commands on a busy machine
 
 
@@ -29,7 +29,7 @@ def prepare(tree, jobs):
     for name in ("CMakePresets.json", "version.txt"):
         (tree / name).write_bytes((planted.ROOT / name).read_bytes())
     lines = (planted.ROOT / "CMakeLists.txt").read_text().splitlines()
-    kept = [line for line in lines if line.strip() not in {f"add_subdirectory({part})" for part in LEFT_OUT}]
+    kept = [line for line in lines if line.strip() not in LEFT_OUT]
     (tree / "CMakeLists.txt").write_text("\n".join(kept) + "\n")
     planted.configure(tree, "--preset", "release")
     planted.build(tree, "build/release", "guccho-node", jobs)

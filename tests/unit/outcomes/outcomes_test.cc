@@ -67,6 +67,14 @@ TEST_F(Shard, ASuccessorWithOtherSlotsKnowsNothing) {
   EXPECT_EQ(ask(replica).unknown_up_to, Findings::kAll);
 }
 
+TEST_F(Shard, AReplacedPrimaryKnowsNothingOfItsSuccessorsSessions) {
+  summarize();
+  replica.lead(2, kSlots);
+  ASSERT_EQ(replica.lineage(), primary.lineage());
+  session = replica.open_session();
+  EXPECT_EQ(ask(primary).unknown_up_to, Findings::kAll);
+}
+
 TEST_F(Shard, APrimaryThatHasLostSlotsVouchesForNoReply) {
   write(1, ":1\r\n", false);
   primary.drop_replies();
