@@ -330,6 +330,33 @@ def xadd_by_clock(g):
                  plain("xread", b"COUNT", 100, b"STREAMS", key, b"$"), plain("del", key)])
 
 
+def positions(g):
+    """LPOS in a list of two letters, so that matches lie at the edge of MAXLEN."""
+    rng, key = g.rng, g.key("list")
+    searches = [plain("lpos", key, b"a", b"RANK", rng.choice([-2, -1, 1, 2]), b"COUNT", rng.randrange(3), b"MAXLEN", rng.randrange(9))
+                for _ in range(3)]
+    return Unit([plain("del", key), plain("rpush", key, *rng.choices([b"a", b"b"], k=8)), *searches])
+
+
+def deliveries(g):
+    """Claims of entries that are pending, which ids from the grammar seldom are."""
+    rng, key = g.rng, g.key("stream")
+    steps = [plain("del", key), *(plain("xadd", key, f"1-{n}", b"f", b"v") for n in (1, 2)), plain("xgroup|create", key, b"g1", 0),
+             plain("xreadgroup", b"GROUP", b"g1", b"alice", b"STREAMS", key, b">")]
+    for name, options in (("xclaim", [[], [b"RETRYCOUNT", 7]]), ("xautoclaim", [[], [b"COUNT", 1]])):
+        steps += [plain(name, key, b"g1", b"bob", 0, b"1-1", *rng.choice(options), *rng.choice([[], [b"JUSTID"]])),
+                  plain("xpending", key, b"g1", b"-", b"+", 10)]
+    return Unit(steps)
+
+
+def packed_limit(g):
+    """A new hash or sorted set of about as many entries as may be packed (campaign.SETTINGS)."""
+    kind, name = g.rng.choice([("hash", "hset"), ("zset", "zadd")])
+    key, entries = g.key(kind), [word for n in range(g.rng.randint(11, 14)) for word in (n, f"m{n}")]
+    return Unit([plain("del", key), plain(name, key, *entries), plain("object|encoding", key)],
+                lambda redis, ours: None if redis[-1] == ours[-1] else f"the encoding is {ours[-1]}, not {redis[-1]}")
+
+
 def object_freq(g):
     """The counter grows by chance."""
     key = g.key(g.rng.choice(TYPES))
@@ -352,5 +379,5 @@ def empty_a_slot(g):
 UNITS = [
     (24, transaction), (6, spop), (6, srandmember), (10, hrandfield), (10, zrandmember), (4, randomkey),
     (8, scan_keys), (6, scan_set), (6, scan_hash), (6, scan_zset), (4, xadd_by_clock), (4, object_freq), (3, flush),
-    (2, empty_a_slot),
+    (2, empty_a_slot), (2, positions), (2, deliveries), (1, packed_limit),
 ]
