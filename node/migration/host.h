@@ -57,7 +57,7 @@ class Host {
   virtual std::shared_ptr<const config::Config> config() const = 0;
   virtual std::shared_ptr<const net::TlsContexts> tls() const = 0;
   virtual files::DataDir& data_dir() = 0;
-  // Answers a step of an import. TRYAGAIN there is a word between two nodes, and does not count as an error.
+  // Answers a step of an import. TRYAGAIN only makes the source ask again, so INFO errorstats leaves it out.
   virtual void answer_source(commands::Deferred reply_to, std::string resp_bytes) = 0;
 
   virtual NodeId my_id() const = 0;

@@ -30,8 +30,8 @@ class Workers final : public commands::DataHost {
   const std::vector<std::unique_ptr<Worker>>& all() const { return workers_; }
   uint16_t owner_of(Slot slot) const { return static_cast<uint16_t>(slot.value % count_); }
   void wake_all();
-  // Gives a deferred reply to its client.
   enum class Errors : bool { kCounted, kUncounted };
+  // Gives a deferred reply to its client. `errors` says whether an error reply counts in INFO errorstats.
   void complete(commands::Deferred reply_to, std::string resp_bytes, Errors errors = Errors::kCounted);
   // Likewise for a client whose wait ends because this node is a primary no more. Its connection ends too.
   void end_wait_by_role(commands::Deferred reply_to);
