@@ -8,12 +8,14 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS version.txt)
 # Sanitizer builds leave these out: instrumented gRPC reports third-party noise.
 option(GUCCHO_WITH_GRPC "Build the targets that need gRPC, protobuf or prometheus-cpp" ON)
 option(GUCCHO_BUILD_TESTS "Build the unit tests and the simulator" ON)
+option(GUCCHO_WERROR "Treat warnings as errors; ./dev sets it on the systems that the project is tested on" OFF)
 option(GUCCHO_FUZZ "Build the fuzzer, which needs clang" OFF)
 set(GUCCHO_SANITIZE "" CACHE STRING "Value of -fsanitize=, empty for none")
 
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # the project has none, and the scan would turn off unity builds and ccache
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 

@@ -1,20 +1,26 @@
-# The image of nodes and operator: built in one stage on Debian 12, run from a second one with the libraries alone. Where there
-# is no registry, ./dev image makes the same from the last stage of this file.
+# The image of nodes and operator: built in one stage on Debian 12 or 13, run from a second one with the libraries alone. Where
+# there is no registry, ./dev image makes the same from the last stage of this file.
 ARG BASE=docker.io/library/debian:bookworm-slim
 
-FROM ${BASE} AS build
+# The packages have a layer before the sources, so a change of the code does not install them again.
+FROM ${BASE} AS tools
 WORKDIR /src
+COPY dev .
+RUN ./dev deps build
+
+FROM tools AS build
 COPY . .
-RUN ./dev deps build \
- && ./dev build release guccho-node guccho-operator guccho \
+RUN ./dev build release guccho-node guccho-operator guccho \
  && strip build/release/bin/guccho-node build/release/bin/guccho-operator build/release/bin/guccho
 
 FROM ${BASE}
-ARG PACKAGES="libgrpc++1.51 libprotobuf32 libprometheus-cpp-core1.0 libcpprest2.10 \
-      libfmt9 libspdlog1.10 libyaml-cpp0.7 libre2-9 liblzf1 libssl3 liblua5.1-0 lua-bitop redis-tools \
-      libcurl4 ca-certificates"
-RUN apt-get update -q \
- && apt-get install -y -q --no-install-recommends ${PACKAGES} \
+ARG PACKAGES="libprometheus-cpp-core1.0 libcpprest2.10 liblzf1 liblua5.1-0 lua-bitop redis-tools ca-certificates"
+ARG PACKAGES_bookworm="libgrpc++1.51 libprotobuf32 libfmt9 libspdlog1.10 libyaml-cpp0.7 libre2-9 libssl3 libcurl4"
+ARG PACKAGES_trixie="libgrpc++1.51t64 libprotobuf32t64 libfmt10 libspdlog1.15 libyaml-cpp0.8 libre2-11 libssl3t64 libcurl4t64"
+RUN . /etc/os-release \
+ && libraries=$(printenv "PACKAGES_$VERSION_CODENAME" || { echo "BASE must be Debian 12 or 13" >&2; exit 1; }) \
+ && apt-get update -q \
+ && apt-get install -y -q --no-install-recommends ${PACKAGES} $libraries \
  && rm -rf /var/lib/apt/lists/*
 # Numbers that stay: files on volumes belong to them.
 RUN echo 'guccho:x:10001:10001::/data:/usr/sbin/nologin' >>/etc/passwd \
@@ -26,7 +32,7 @@ COPY --from=build /src/build/release/bin/guccho-node /src/build/release/bin/gucc
 USER 10001:10001
 WORKDIR /data
 # RESP, router, cluster bus, admin, metrics, health
-EXPOSE 6379 6380 16379 9379 9121 9122
+EXPOSE 6379 6380 16379 7379 9121 9122
 ENTRYPOINT ["guccho-node"]
 # Protected mode would answer every other container, and what comes through a published port, with -DENIED, since there is no
 # password. It guards machines whose ports are open by accident; a container's are reached over the networks it was given and

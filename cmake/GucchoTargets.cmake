@@ -4,7 +4,7 @@ add_library(guccho_flags INTERFACE)
 target_compile_options(guccho_flags INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Woverloaded-virtual
   -Wno-missing-field-initializers  # a designated initializer leaves the rest at its default on purpose
-  -Werror -fno-omit-frame-pointer
+  $<$<BOOL:${GUCCHO_WERROR}>:-Werror> -fno-omit-frame-pointer
   -pthread)  # some of the libraries that we use ask for it, and a precompiled header is good for one set of macros only
 target_include_directories(guccho_flags INTERFACE ${CMAKE_SOURCE_DIR})
 # Without the checkout's path in __FILE__, ccache finds the objects of tests again from another clone.

@@ -9,6 +9,7 @@ import argparse
 import fcntl
 import hashlib
 import os
+import platform
 import shlex
 import subprocess
 import sys
@@ -19,7 +20,6 @@ import archive
 import dockerfile
 
 ROOT = Path(__file__).resolve().parents[2]
-SUITE = "bookworm"
 # Nobody reads these in a container. Licences stay.
 UNREAD = ["/usr/share/man/*", "/usr/share/info/*", "/usr/share/locale/*", "/usr/share/doc/*"]
 MAKE_BASE = ["mmdebstrap", "--quiet", "--mode=root", "--variant=essential", "--format=tar",
@@ -30,7 +30,7 @@ MAKE_BASE = ["mmdebstrap", "--quiet", "--mode=root", "--variant=essential", "--f
 KEPT = 3  # layers of packages: checkouts of several versions use one each
 
 
-def packages_layer(image: dockerfile.Image, architecture: str) -> Path:
+def packages_layer(image: dockerfile.Image, suite: str, architecture: str) -> Path:
     """The layer below the programs, with its digest in a file beside it."""
     home = Path(os.environ.get("XDG_CACHE_HOME") or Path("~/.cache").expanduser()) / "guccho"
     home.mkdir(parents=True, exist_ok=True)
@@ -38,7 +38,7 @@ def packages_layer(image: dockerfile.Image, architecture: str) -> Path:
     offered = subprocess.run(["apt-cache", "policy", *image.packages], capture_output=True, text=True, check=True,
                              env={**os.environ, "LC_ALL": "C"}).stdout
     versions = [line for line in offered.splitlines() if not line.startswith(" ") or "Candidate:" in line]
-    recipe = "\n".join([SUITE, architecture, *MAKE_BASE, *image.packages, *image.commands, *versions])
+    recipe = "\n".join([suite, architecture, *MAKE_BASE, *image.packages, *image.commands, *versions])
     wanted = home / f"image-{hashlib.sha256(recipe.encode()).hexdigest()[:16]}.tar"
     with open(home / "image.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # whoever wants the same waits for it
@@ -50,7 +50,7 @@ def packages_layer(image: dockerfile.Image, architecture: str) -> Path:
                 made = Path(work) / "layer.tar"
                 hooks = [f'--customize-hook=chroot "$1" sh -ec {shlex.quote(command)}' for command in image.commands]
                 subprocess.run([*MAKE_BASE, f"--architectures={architecture}", f"--include={' '.join(image.packages)}",
-                                *hooks, SUITE, made], check=True)
+                                *hooks, suite, made], check=True)
                 made.rename(wanted)
         drop_unused(home)
     return wanted
@@ -73,20 +73,21 @@ def known_digest(path: Path) -> str:
     return beside.read_text()
 
 
-def build(out: Path, name: str, preset: str) -> None:
+def build(out: Path, name: str, preset: str, tree: Path) -> None:
+    suite = platform.freedesktop_os_release()["VERSION_CODENAME"]  # the programs need this system's libraries
     is_cross = preset == "arm64"
     architecture = "arm64" if is_cross else subprocess.check_output(["dpkg", "--print-architecture"], text=True).strip()
-    image = dockerfile.last_stage((ROOT / "Dockerfile").read_text())
-    base = packages_layer(image, architecture)
+    image = dockerfile.last_stage((ROOT / "Dockerfile").read_text(), suite)
+    base = packages_layer(image, suite, architecture)
     out.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="image.", dir=out.parent) as work:
         stripped = {}
         for inside, source in image.files.items():
             is_program = source.startswith("build/")
-            stripped[inside] = Path(work) / Path(source).name if is_program else ROOT / source
+            stripped[inside] = Path(work) / Path(source).name if is_program else tree / source
             if is_program:
                 subprocess.run(["aarch64-linux-gnu-strip" if is_cross else "strip", "-o", stripped[inside],
-                                ROOT / source.replace("build/release/", f"build/{preset}/")], check=True)
+                                tree / source.replace("build/release/", f"build/{preset}/")], check=True)
         programs = Path(work) / "programs.tar"
         archive.layer(programs, stripped)
         archive.write(out, name, architecture, image.config,
@@ -97,9 +98,10 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--out", type=Path, required=True)
     parser.add_argument("--name", default="localhost/guccho:dev")
+    parser.add_argument("--tree", type=Path, default=ROOT, help="the checkout whose programs to take")
     parser.add_argument("--preset", choices=("release", "arm64"), default="release", help="the build to take")
     arguments = parser.parse_args()
-    build(arguments.out, arguments.name, arguments.preset)
+    build(arguments.out, arguments.name, arguments.preset, arguments.tree)
     print(f"{arguments.out}: {arguments.name}, {arguments.out.stat().st_size >> 20} MB")
     return 0
 

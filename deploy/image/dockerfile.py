@@ -27,15 +27,17 @@ def instructions(text: str) -> list[tuple[str, str]]:
     return [(word, rest.strip()) for word, _, rest in (line.strip().partition(" ") for line in lines) if word]
 
 
-def last_stage(text: str) -> Image:
+def last_stage(text: str, suite: str) -> Image:
     """Refuses what it does not know: the image would silently differ from the one that a container program builds."""
     all_of_them = instructions(text)
     start = max(number for number, (word, _) in enumerate(all_of_them) if word == "FROM")
     image = Image(config={"Env": [PATH]})
     for word, rest in all_of_them[start + 1:]:
         match word:
-            case "ARG" if rest.startswith("PACKAGES="):
-                image.packages = shlex.split(rest.removeprefix("PACKAGES="))[0].split()
+            case "ARG" if rest.startswith("PACKAGES"):
+                name, _, packages = rest.partition("=")
+                if name in ("PACKAGES", f"PACKAGES_{suite}"):
+                    image.packages += shlex.split(packages)[0].split()
             case "RUN" if "apt-get install" in rest:
                 if "${PACKAGES}" not in rest:
                     raise ValueError("Dockerfile: the last stage installs packages that are not in PACKAGES")

@@ -26,6 +26,16 @@ class Help(unittest.TestCase):
                 self.assertIn("./dev test", subprocess.check_output([dev, *words], text=True, timeout=30))
             self.assertEqual(os.listdir(project), ["dev"])
 
+    def test_a_system_without_apt_gets_help_and_the_way_by_container(self):
+        with tempfile.TemporaryDirectory(prefix="guccho-dev-") as tools:
+            for name in ("bash", "dirname", "cat"):
+                os.symlink(shutil.which(name), os.path.join(tools, name))
+            helped, ran = (subprocess.run([os.path.join(ROOT, "dev"), word], env={"PATH": tools, "HOME": tools}, text=True,
+                                          capture_output=True, timeout=30) for word in ("help", "run"))
+        self.assertEqual((helped.returncode, helped.stderr), (0, ""))
+        self.assertEqual(ran.returncode, 1)
+        self.assertIn("docker build", ran.stderr)
+
 
 class Up(unittest.TestCase):
     def test_files_are_found_where_the_caller_stands(self):

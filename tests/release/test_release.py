@@ -9,6 +9,7 @@ from pathlib import Path
 from integration.lib.server import ROOT, VERSION
 from system.isolation import run
 
+REPOSITORY = "registry.example/team/guccho"
 CHARTS = ("guccho-operator", "redis-cluster")
 
 
@@ -16,7 +17,7 @@ class Release(unittest.TestCase):
     def test_its_files_belong_together(self):
         work = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="guccho-release-")))
         out = work / "out"
-        run(f"{ROOT}/dev", "release", out)
+        run("env", f"GUCCHO_IMAGE={REPOSITORY}", f"{ROOT}/dev", "release", out)
         package = out / f"guccho_{VERSION}_{run('dpkg', '--print-architecture').strip()}.deb"
         image, manifest = out / f"guccho-image-{VERSION}.tar", out / f"guccho-operator-{VERSION}.yaml"
         charts = [out / f"{chart}-{VERSION}.tgz" for chart in CHARTS]
@@ -34,11 +35,12 @@ class Release(unittest.TestCase):
                 self.assertEqual(run(work / folder / program, "--version").split()[:2], [program, VERSION])
 
         # The manifest and the chart ask for the image by the name that it has when it is loaded.
-        self.assertEqual(described["RepoTags"], [f"guccho:{VERSION}"])
-        self.assertIn(f"image: guccho:{VERSION}\n", manifest.read_text())
+        self.assertEqual(described["RepoTags"], [f"{REPOSITORY}:{VERSION}"])
+        self.assertIn(f"image: {REPOSITORY}:{VERSION}\n", manifest.read_text())
         for chart, path in zip(CHARTS, charts, strict=True):
             with tarfile.open(path) as archive:
                 self.assertIn(f"appVersion: {VERSION}\n", archive.extractfile(f"{chart}/Chart.yaml").read().decode())
-        with tarfile.open(charts[0]) as archive:  # in the checkout it is a link out of the chart
+        with tarfile.open(charts[0]) as archive:
+            self.assertIn(f"repository: {REPOSITORY}\n", archive.extractfile(f"{CHARTS[0]}/values.yaml").read().decode())
             crd = archive.extractfile(f"{CHARTS[0]}/files/redisclusters.guccho.io.yaml").read()
         self.assertIn(b"kind: CustomResourceDefinition", crd)

@@ -1,5 +1,6 @@
-"""The Debian package in a bare Debian 12 without the sources: README.md's lines as typed, an upgrade, the removal."""
+"""The Debian package in a bare Debian without the sources: README.md's lines as typed, an upgrade, the removal."""
 
+import platform
 import re
 import shutil
 import subprocess
@@ -29,7 +30,7 @@ class Package(unittest.TestCase):
         self.root.chmod(0o755)
         run("unshare", "--mount", "mmdebstrap", "--quiet", "--variant=minbase", "--include=sudo", "--skip=cleanup/apt/lists",
             "--dpkgopt=force-unsafe-io", '--aptopt=APT::Get::Assume-Yes "true"', '--aptopt=APT::Install-Recommends "false"',
-            "bookworm", self.root)
+            platform.freedesktop_os_release()["VERSION_CODENAME"], self.root)
         (self.root / "build").mkdir()
         shutil.copy(Path(ROOT, PACKAGE), self.root / PACKAGE)
 

@@ -100,7 +100,7 @@ def checks(tools: str, clang_tidy: str, chosen: list[str]) -> list[Callable[[], 
 
     python = [name for name in files if name.endswith(".py")]
     groups, alone = write_groups(files)
-    runs = [(["clang-format", "--dry-run", "--Werror"], [name for name in files if name.endswith((".cc", ".h", ".proto"))]),
+    runs = [(["clang-format-19", "--dry-run", "--Werror"], [name for name in files if name.endswith((".cc", ".h", ".proto"))]),
             ([f"{tools}/ruff", "check", "--no-cache", "--quiet", "--output-format=concise"], python),
             ([f"{tools}/mypy", "--strict", f"--cache-dir={WORK}/mypy"],
              [name for name in python if not name.startswith("tests/") or TYPED_TESTS.match(name)]),

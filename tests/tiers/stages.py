@@ -134,7 +134,8 @@ class PythonTests(Stage):
 
     def run(self, names: Sequence[str]) -> list[Outcome]:
         # sudo drops the environment, so the variables that tests read are named.
-        kept = {name: value for name, value in os.environ.items() if name.startswith(("GUCCHO_", "XDG_CACHE_")) or name == "HOME"}
+        kept = {name: value for name, value in os.environ.items()
+                if name.startswith(("GUCCHO_", "XDG_CACHE_")) or name in ("HOME", "PATH")}
         variables = [f"{name}={value}" for name, value in {**kept, **self.environment}.items()]
         sudo = ["sudo"] if self.root and os.geteuid() != 0 else []
         # Not in /tmp, where root may not append to another user's file.
