@@ -1,10 +1,11 @@
-# The tiers of .ci/run, on Debian 12. CONTRIBUTING.md says what each one runs.
+# The tiers of .ci/run, on Debian 12, and the quick tier on Debian 13. CONTRIBUTING.md says what each one runs.
 name: test
 
 on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
@@ -17,8 +18,15 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        debian: [12, 13]
+    defaults:
+      run:
+        shell: bash # with pipefail, so that tee hides no failure
     container:
-      image: debian:12
+      image: debian:${{ matrix.debian }}
       # The tests make namespaces, control groups and loop devices, and their supervisors need a first process that reaps.
       options: --privileged --init --cgroupns=host --volume /dev:/dev
     steps:
@@ -38,8 +46,18 @@ jobs:
             ~/.cache/guccho/stamps
             ~/.cache/guccho/kubernetes-*
             ~/.cache/guccho/release-*
-          key: guccho-${{ github.sha }}
-          restore-keys: guccho-
-      - run: ./dev test
-      - if: ${{ !cancelled() }}
-        run: ./dev test --changed asan kubernetes-smoke tsan sim kubernetes system
+          key: guccho-${{ matrix.debian }}-${{ github.sha }}
+          restore-keys: guccho-${{ matrix.debian }}-
+      - run: mkdir -p build && ./dev test 2>&1 | tee build/quick.log
+      - if: ${{ !cancelled() && matrix.debian == 12 }}
+        run: ./dev test --changed asan kubernetes-smoke tsan sim kubernetes system 2>&1 | tee build/deeper.log
+      - name: Collect the logs
+        if: ${{ failure() }}
+        run: |
+          shopt -s nullglob
+          find build /tmp/guccho-* -xdev -type f -name '*.log' -print0 | tar --null -T - -czf logs.tar.gz
+      - if: ${{ failure() }}
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-debian-${{ matrix.debian }}
+          path: logs.tar.gz
