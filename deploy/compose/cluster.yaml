@@ -1,0 +1,13 @@
+# The cluster of compose.yaml, which replaces the value of `host`. It has no password, and keeps nothing on disk.
+apiVersion: guccho.io/v1
+kind: RedisCluster
+metadata:
+  name: demo
+spec:
+  primaries: 3
+  replicasPerPrimary: 1
+  resources:
+    limits: {memory: 256Mi}
+  config:
+    protected-mode: 'no'
+  local: {host: ADDRESS, firstRouterPort: 7400, firstMetricsPort: 9121}
