@@ -5,6 +5,8 @@
 """
 
 import itertools
+import json
+import re
 import subprocess
 import sys
 import tomllib
@@ -16,12 +18,27 @@ from markdown_table import code, row
 
 DIRECTIVES = """# Directives
 
-`./dev docs` makes this page from `guccho-node --help`. A directive stands in the configuration file, on the command line
-as `--name value`, or in `spec.config` of a resource. The node refuses an unknown directive by name. It accepts those of
-redis.conf that have no meaning here, and warns when they differ from their default.
+`./dev docs` makes this page from the tables of the node and the operator. Set a directive in the configuration file, on the
+command line as `--name value`, or in `spec.config` of a resource. The node refuses an unknown directive by name. It accepts
+those of redis.conf that have no meaning here, and warns when they differ from their default.
 
-| directive | default | meaning |
+## Which directives need a restart
+
+| value | by hand | in `spec.config` |
 |---|---|---|
+| live | CONFIG SET changes it. | The operator [changes it on the running nodes](kubernetes/changes.md). |
+| restart | The node reads it only when it starts. | The operator restarts the nodes one at a time. |
+| protected | It needs a restart, unless `enable-protected-configs` allows CONFIG SET. | |
+| refused | | The resource [does not accept it](kubernetes/resource.md#rules). |
+
+The operator restarts nodes of 0.1.0 for every change. It also overrides a few directives that the resource accepts. On
+Kubernetes these include `metrics-port`, `health-port`, `admin-port`, `admin-tls-*`, `live-settings-file`, `shutdown-linger`
+and `cluster-allow-replica-migration`. Under `guccho up` they include `logfile` and `admin-socket`.
+
+## All directives
+
+| directive | default | by hand | in `spec.config` | meaning |
+|---|---|---|---|---|
 """
 COMMANDS = """# Commands on the router port
 
@@ -43,11 +60,31 @@ Names that begin with `redis_` are those of redis_exporter. A field without a de
 """
 
 
+def refused_directives(crd: operator_reference.Object) -> list[str]:
+    """Returns the patterns of the names that the CRD's rules keep out of spec.config."""
+    spec = crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"]
+    rules = spec["properties"]["config"]["x-kubernetes-validations"]
+    return [pattern for rule in rules for pattern in re.findall(r"!k\.matches\('([^']*)'\)", rule["rule"])]
+
+
+def how_it_changes(name: str, flags: dict[str, bool], refused: list[str]) -> tuple[str, str]:
+    by_hand = "restart" if flags["immutable"] else "protected" if flags["protected"] else "live"
+    if any(re.search(pattern, name) for pattern in refused):
+        return by_hand, "refused"
+    return by_hand, "restart" if flags["operatorRestarts"] else "live"
+
+
 def directives(built: Path) -> str:
+    crd = operator_reference.CRDS / "redisclusters.guccho.io.yaml"
+    tables = json.loads(subprocess.check_output([built / "operator_tables", crd]))
+    refused = refused_directives(tables["crds"][0])
+    # The loader of the configuration file handles these two itself, so the node's table lacks them.
+    flags = dict.fromkeys(("include", "user"), {"immutable": True, "operatorRestarts": True}) | tables["directives"]
     page = DIRECTIVES
     for written, meaning in read_help(built / "guccho-node").options.items():
         name, _, default = written.removeprefix("--").partition(" (")
-        page += row(code(name), code(default.removesuffix(")")), meaning)
+        keyword = name.split()[0]
+        page += row(code(name), code(default.removesuffix(")")), *how_it_changes(keyword, flags[keyword], refused), meaning)
     return page
 
 

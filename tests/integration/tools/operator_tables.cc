@@ -1,4 +1,5 @@
-// Prints as JSON the operator's table of metrics, and the CRDs that its arguments name, with their fields in order.
+// Prints as JSON the operator's table of metrics, which directives need a restart, and the CRDs that its arguments
+// name, with their fields in order.
 #include <fmt/core.h>
 
 #include <fstream>
@@ -6,7 +7,9 @@
 #include <span>
 #include <sstream>
 
+#include "node/config/directives.h"
 #include "operator/app/metrics_table.h"
+#include "operator/model/render.h"
 #include "operator/model/yaml.h"
 
 namespace {
@@ -42,6 +45,12 @@ int main(int argc, char** argv) {
                               {"labels", row.labels},
                               {"help", row.help},
                               {"ofCluster", std::holds_alternative<app::ReadCluster>(row.read)}});
+  }
+  for (const guccho::config::Directive& directive : guccho::config::directives()) {
+    ordered_json& entry = out["directives"][std::string(directive.name)];
+    entry["immutable"] = directive.has(guccho::config::kImmutable);
+    entry["protected"] = directive.has(guccho::config::kProtected);
+    entry["operatorRestarts"] = needs_restart(directive.name);
   }
   for (const char* path : std::span(argv + 1, argv + argc)) {
     std::ostringstream text;
