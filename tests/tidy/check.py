@@ -4,7 +4,7 @@ import os
 import re
 import subprocess
 
-from tidy import rules
+from tidy import markdown, rules
 
 
 class Tree:
@@ -244,6 +244,10 @@ def no_path_of_one_machine(tree):
     return _lines_matching(tree, rules.MACHINE_PATHS, "exists on one machine only")
 
 
+def markdown_links_resolve(tree: Tree) -> list[str]:
+    return list(markdown.broken_links(tree.files, tree.text))
+
+
 CHECKS = [includes_follow_the_rule, links_follow_the_rule, includes_are_linked, sources_are_built, pure_folders_are_pure,
           third_party_headers_stay_confined, runtime_types_do_not_leak, only_one_file_prefetches, bytes_are_copied_as_blocks,
-          files_say_what_they_are_for, nothing_is_marked_unfinished, no_path_of_one_machine]
+          files_say_what_they_are_for, nothing_is_marked_unfinished, no_path_of_one_machine, markdown_links_resolve]

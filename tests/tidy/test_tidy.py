@@ -49,6 +49,8 @@ class PlantedBugs(unittest.TestCase):
 
 
 CLEAN = {
+    "docs/a.md": "# The `a.b` page\n## Twice\n## Twice\n[a](#the-ab-page) [b](a.md#twice-1) [c](../node) `[d](code)`\n"
+                 "[e](https://example.com/e.md)\n```\n# Comment\n[f](code)\n```\n",
     "node/base/CMakeLists.txt": "guccho_library(guccho_base SOURCES a.cc)\n",
     "node/base/a.cc": "// A file of the base.\n",
     "node/base/a.h": "// A header of the base.\n",
@@ -100,6 +102,11 @@ PLANTED = [
     ("files_say_what_they_are_for", "node/base/a.h", "// short\n", "node/base/a.h:1: the first line"),
     ("nothing_is_marked_unfinished", "node/base/a.h", "// A header.\n// TO" "DO: the rest\n", "node/base/a.h:2: marks unfin"),
     ("no_path_of_one_machine", "README.md", "Look in /wor" "k/main for it.\n", "README.md:1: exists on one machine only"),
+    ("markdown_links_resolve", "README.md", "```\n```\n[a link\nof two lines](a.md)\n", "README.md:4: no such file"),
+    ("markdown_links_resolve", "README.md", '<img src="docs/a.svg">\n', "README.md:1: no such file"),
+    ("markdown_links_resolve", "README.md", "[a]: docs/b.md\n", "README.md:1: no such file"),
+    ("markdown_links_resolve", "README.md", "[`a`](docs/a.md#comment)\n", "README.md:1: no such heading"),
+    ("markdown_links_resolve", "README.md", "[a](#twice)\n", "README.md:1: no such heading"),
 ]
 
 
