@@ -1,4 +1,4 @@
-// The mark that a shard carries while a restore or an import fills it. docs/transfers.md has the protocol.
+// The mark that a shard carries while a restore or an import fills it. docs/internals/transfers.md has the protocol.
 #pragma once
 
 #include <cstdint>

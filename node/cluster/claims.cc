@@ -1,4 +1,4 @@
-// A majority of the voters decides that slots change their owner. docs/slot-moves.md has the whole protocol.
+// A majority of the voters decides that slots change their owner. docs/internals/slot-moves.md has the whole protocol.
 //
 // The target offers a claim once its shard has the keys. The source stores it, serves the slots no more, and asks the
 // voters to store it too. The claim is decided when a majority has. Only then does it enter a table of slots, so no

@@ -1,4 +1,4 @@
-// With `acknowledge replica`, only a *member* of a shard is elected. docs/guarantees.md has the whole protocol.
+// With `acknowledge replica`, only a *member* of a shard is elected. See docs/internals/in-sync-replicas.md.
 //
 // A primary names its members in a roster, and asks the voters to store it. A voter elects no replica that its newest
 // roster leaves out. It confirms no roster that leaves out a replica for which it has voted, until it hears that this

@@ -1,4 +1,4 @@
-// The commands by which `guccho backup`, `restore` and `import` work. docs/transfers.md lists them.
+// The commands by which `guccho backup`, `restore` and `import` work. docs/internals/transfers.md lists them.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Live settings: all that an operator changes at a running node, as one text. docs/live-settings.md has the format.
+// Live settings: all that an operator changes at a running node, as one text. See docs/internals/live-settings.md.
 //
 // A node reads the text from live-settings-file at its start, and later gets it over the admin service. It reports the
 // text's digest, so the operator knows which nodes have taken a change.

@@ -1,4 +1,4 @@
-// From one record to the next. docs/live-settings.md has the steps of each change.
+// From one record to the next. docs/internals/live-settings.md has the steps of each change.
 //
 // A step that takes something away, or that relies on the nodes, waits until every node has the stored record. So the
 // nodes of two successive records always work together, and the operator may end between any two.

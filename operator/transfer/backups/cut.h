@@ -1,4 +1,4 @@
-// Snapshots of all shards at one moment. docs/transfers.md has the protocol.
+// Snapshots of all shards at one moment. docs/internals/transfers.md has the protocol.
 #pragma once
 
 #include "operator/transfer/attempt.h"

@@ -1,4 +1,4 @@
-// The primaries that a restore or an import fills, and their marks. docs/transfers.md has the rules.
+// The primaries that a restore or an import fills, and their marks. docs/internals/transfers.md has the rules.
 #pragma once
 
 #include <set>
