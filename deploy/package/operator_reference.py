@@ -12,9 +12,9 @@ Object = dict[str, Any]
 
 METRICS = """# The operator's metrics
 
-`./dev docs` makes this page from the operator's table. The operator serves them at `/metrics` on port 9402. A *round* is one
-pass over one cluster: the operator observes it, plans and acts. The nodes have [metrics of their own](../metrics.md), and
-[Alerts](alerts.md) says how to scrape both.
+`./dev docs` makes this page from the operator's table. The operator serves them at `/metrics` on port 9402. A *reconcile* is one
+pass over one cluster: the operator observes it, plans and acts. The names of metrics call it `round`.
+The nodes have [metrics of their own](../metrics.md), and [Alerts](alerts.md) says how to scrape both.
 """
 OF_CLUSTERS = """
 ## About each cluster

@@ -71,7 +71,7 @@ spec:
               properties:
                 phase: {type: string, enum: [Pending, Running, Completed, Failed], description: The last two are final.}
                 message: {type: string, description: 'Why it waits, or the last error.'}
-                progress: {type: string, description: With an estimate.}
+                progress: {type: string, description: Backup progress and estimated time left.}
                 id: {type: string, description: 'Its name in the store, for spec.bootstrap.restore.backup.'}
                 time: {type: string, format: date-time, description: The moment that it holds.}
                 keys: {type: integer, format: int64, description: In all databases.}

@@ -166,7 +166,7 @@ spec:
                         time to time and before an orderly end. log: the append-only file, synced each second unless
                         config.appendfsync says otherwise.
                     storage:
-                      description: The claim of each node.
+                      description: The PVC of each node.
                       type: object
                       default: {}
                       properties:
@@ -179,23 +179,23 @@ spec:
                         storageClassName:
                           type: string
                           maxLength: 253
-                          description: Without it, the default class. It is fixed once a claim is bound.
+                          description: Without it, the default class. It is fixed once a PVC is bound.
                         reclaimPolicy:
                           type: string
                           enum: [Retain, Delete]
                           description: >-
-                            What becomes of the claims when the RedisCluster is deleted; Retain unless given. The
-                            claims of nodes that a scale-in removed are deleted either way.
+                            What becomes of the PVCs when the RedisCluster is deleted; Retain unless given. The
+                            PVCs of nodes that a scale-in removed are deleted either way.
                         labels:
                           type: object
                           maxProperties: 100
                           additionalProperties: {type: string, maxLength: 63}
-                          description: Labels for the claims. Not used locally.
+                          description: Labels for the PVCs. Not used locally.
                         annotations:
                           type: object
                           maxProperties: 100
                           additionalProperties: {type: string}
-                          description: Annotations for the claims. Not used locally.
+                          description: Annotations for the PVCs. Not used locally.
                 service:
                   description: Metadata for the Service that applications connect to.
                   type: object
@@ -267,13 +267,13 @@ spec:
                   minimum: 0
                   maximum: 31536000
                   description: >-
-                    How long a replaced password or authority still works, and how long applications have to learn a
-                    new authority. Without it, an hour.
+                    How long a replaced password or CA still works, and how long applications have to learn a
+                    new CA. Without it, an hour.
                 nodeTLS:
                   type: string
                   enum: [None, Bus, All]
                   description: >-
-                    The links between nodes that use mutual TLS by the cluster's own authority. All adds replication,
+                    The links between nodes that use mutual TLS by the cluster's own CA. All adds replication,
                     forwarding and slot moves to the bus. Without it: All with tls, else Bus for a cluster that began on
                     Kubernetes with a version after 0.1.0, else None.
                 tls:
@@ -285,7 +285,7 @@ spec:
                     - rule: >-
                         self.clientCertificates == 'None' || has(self.secretName) || has(self.caSecretName) ||
                         has(self.caFile)
-                      message: name the authority of the clients' certificates in caSecretName (locally caFile)
+                      message: name the CA of the clients' certificates in caSecretName (locally caFile)
                       fieldPath: .clientCertificates
                   properties:
                     secretName:
@@ -297,15 +297,15 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 253
-                      description: A Secret with one or more authorities in ca.crt. They replace those of secretName.
+                      description: A Secret with one or more CAs in ca.crt. They replace those of secretName.
                     certFile: {type: string, minLength: 1, maxLength: 4096, description: 'Locally, the certificate.'}
                     keyFile: {type: string, minLength: 1, maxLength: 4096, description: 'Locally, its key.'}
-                    caFile: {type: string, minLength: 1, maxLength: 4096, description: 'Locally, the authorities.'}
+                    caFile: {type: string, minLength: 1, maxLength: 4096, description: 'Locally, the CAs.'}
                     clientCertificates:
                       type: string
                       enum: [None, Optional, Required]
                       default: None
-                      description: Whether clients show a certificate of those authorities. They still log in.
+                      description: Whether clients show a certificate of those CAs. They still log in.
                     plaintext:
                       type: string
                       enum: [Refuse, Allow]
@@ -354,7 +354,7 @@ spec:
                         pattern: '^([-a-z0-9.:]|\{pod\})+$'
                         description: >-
                           The name that clients use; {pod} stands for a pod's name. Without it: the address of the load
-                          balancer, or of a pod's machine.
+                          balancer, or of a pod's Node.
                       nodePort:
                         type: integer
                         format: int32
@@ -428,7 +428,7 @@ spec:
                 bootstrap:
                   type: object
                   required: [restore]
-                  description: The first keys of a new cluster. One that has pods or claims ignores it. Refused locally.
+                  description: The first keys of a new cluster. One that has pods or PVCs ignores it. Refused locally.
                   properties:
                     restore:
                       type: object
@@ -462,7 +462,7 @@ spec:
                   required: [address]
                   description: >-
                     The cluster is a read-only copy of a Redis, Valkey or Guccho, single or cluster. Remove the field to
-                    take over. A cluster with keys of its own refuses it. Refused locally.
+                    cut over. A cluster with keys of its own refuses it. Refused locally.
                   properties:
                     address:
                       type: string
@@ -478,7 +478,7 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 253
-                          description: A Secret with ca.crt. Without it, the public authorities count.
+                          description: A Secret with ca.crt. Without it, the public CAs count.
                         secretName: {type: string, minLength: 1, maxLength: 253, description: A Secret with tls.crt and tls.key.}
                         serverName:
                           type: string
@@ -489,25 +489,25 @@ spec:
                   type: object
                   default: {}
                   description: >-
-                    Pods of one shard are kept apart by machine and zone where that is possible. Not used locally.
+                    Pods of one shard are kept apart by Node and zone where that is possible. Not used locally.
                   properties:
                     topologyKey:
                       type: string
                       default: kubernetes.io/hostname
                       maxLength: 317
                       pattern: '^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$'
-                      description: The label of machines that `required` is about.
+                      description: The label of Nodes that `required` is about.
                     required:
                       type: boolean
                       default: false
                       description: >-
-                        true: a pod stays Pending rather than beside another one of its shard, on machines with an equal
+                        true: a pod stays Pending rather than beside another one of its shard, on Nodes with an equal
                         topologyKey.
                     spread:
                       type: boolean
                       description: >-
-                        true: the pods of all shards are spread over machines and zones, and the operator moves a
-                        replica's pod when that takes a majority of the voters off one machine. A change restarts the
+                        true: the pods of all shards are spread over Nodes and zones, and the operator moves a
+                        replica's pod when that takes a majority of the voters off one Node. A change restarts the
                         pods. Without it: status.spread, which is true unless the first release made the cluster.
                 durability:
                   description: When a write counts as done. A change restarts no pod.
@@ -545,7 +545,7 @@ spec:
                       type: boolean
                       default: true
                       description: >-
-                        One budget for each shard. false: draining machines may end a shard's last copy. Not used
+                        One budget for each shard. false: draining Nodes may end a shard's last copy. Not used
                         locally.
                 updateStrategy:
                   description: How a changed spec reaches the nodes.
@@ -562,7 +562,7 @@ spec:
                     allowPause:
                       type: boolean
                       description: >-
-                        For shards without replicas that keep their files on a claim. true: the node restarts from its
+                        For shards without replicas that keep their files on a PVC. true: the node restarts from its
                         files, and its slots are not served meanwhile. Otherwise the operator adds a replica for the time
                         of the restart.
                 podTemplate:
@@ -679,7 +679,7 @@ spec:
                       description: Skipped if the cluster was not new, or the field was removed.
                     backup: {type: string, description: The ID of the restored backup.}
                     keys: {type: integer, format: int64, description: The keys that were restored.}
-                    progress: {type: string, description: With an estimate.}
+                    progress: {type: string, description: Restore progress and estimated time left.}
                 follow:
                   type: object
                   description: The state of spec.follow.
@@ -688,7 +688,7 @@ spec:
                       type: string
                       enum: [Refused, Claiming, Copying, Following, TakingOver, TakenOver]
                       description: From Copying to TakingOver the cluster refuses writes.
-                    complete: {type: boolean, description: The takeover had every write of the source.}
+                    complete: {type: boolean, description: The cutover had every write of the source.}
                 restarted:
                   type: string
                   description: The last value of the annotation guccho.io/restart that the operator took up.
@@ -699,7 +699,7 @@ spec:
                   description: This shard has one more replica while one of its nodes restarts or moves.
                 podMove:
                   type: object
-                  description: The last attempt to move a replica's pod to another machine.
+                  description: The last attempt to move a replica's pod to another Node.
                   required: [shard, ordinal]
                   properties:
                     shard: {type: integer, format: int32, minimum: 0}
@@ -795,16 +795,16 @@ spec:
                         minimum: 0
                         description: Its place in the shard, whatever its role.
                       role: {type: string, enum: [primary, replica]}
-                      zone: {type: string, description: The zone of its machine.}
+                      zone: {type: string, description: The zone of its Node.}
                       slots: {type: string, description: The ranges that it owns.}
                       inSync: {type: boolean, description: It has the data of its shard.}
-                      copies: {type: integer, format: int32, description: 'With acknowledge replica: a primary and its members.'}
-                      member: {type: boolean, description: A replica that has each acknowledged write.}
+                      copies: {type: integer, format: int32, description: 'With acknowledge replica: a primary and its in-sync replicas.'}
+                      member: {type: boolean, description: 'With acknowledge replica: it is an in-sync replica, which has each acknowledged write.'}
                       generation: {type: integer, format: int64, description: Names the data that it holds.}
                       # The node's last run and where that was: what a proof of its end is about.
                       run: {type: string, description: Names its last process.}
-                      machine: {type: string, description: Where that process ran.}
-                      boot: {type: string, description: The boot ID of that machine.}
+                      machine: {type: string, description: The Node on which that process ran.}
+                      boot: {type: string, description: The boot ID of that Node.}
                       volume: {type: string, description: The uid of its PersistentVolumeClaim.}
                       ended:
                         type: string
