@@ -78,7 +78,9 @@ spec:
                   minimum: 0
                   maximum: 15
                   default: 1
-                  description: How many replicas each primary has. A shard without one loses its data with its primary.
+                  description: >-
+                    How many replicas each primary has. A shard without one is down while its primary is, and after
+                    a crash it has only the keys that persistence has saved.
                 version:
                   type: string
                   maxLength: 32
