@@ -151,7 +151,7 @@ spec:
                 type: object
               bootstrap:
                 description: The first keys of a new cluster. One that has pods or
-                  claims ignores it. Refused locally.
+                  PVCs ignores it. Refused locally.
                 properties:
                   restore:
                     description: A backup, of a cluster of any size.
@@ -244,7 +244,7 @@ spec:
                 type: object
               follow:
                 description: The cluster is a read-only copy of a Redis, Valkey or
-                  Guccho, single or cluster. Remove the field to take over. A cluster
+                  Guccho, single or cluster. Remove the field to cut over. A cluster
                   with keys of its own refuses it. Refused locally.
                 properties:
                   address:
@@ -262,7 +262,7 @@ spec:
                     properties:
                       caSecretName:
                         description: A Secret with ca.crt. Without it, the public
-                          authorities count.
+                          CAs count.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -339,7 +339,7 @@ spec:
                     host:
                       description: 'The name that clients use; {pod} stands for a
                         pod''s name. Without it: the address of the load balancer,
-                        or of a pod''s machine.'
+                        or of a pod''s Node.'
                       maxLength: 200
                       pattern: ^([-a-z0-9.:]|\{pod\})+$
                       type: string
@@ -449,9 +449,9 @@ spec:
                 type: object
               nodeTLS:
                 description: 'The links between nodes that use mutual TLS by the cluster''s
-                  own authority. All adds replication, forwarding and slot moves to
-                  the bus. Without it: All with tls, else Bus for a cluster that began
-                  on Kubernetes with a version after 0.1.0, else None.'
+                  own CA. All adds replication, forwarding and slot moves to the bus.
+                  Without it: All with tls, else Bus for a cluster that began on Kubernetes
+                  with a version after 0.1.0, else None.'
                 enum:
                 - None
                 - Bus
@@ -480,24 +480,24 @@ spec:
                     type: string
                   storage:
                     default: {}
-                    description: The claim of each node.
+                    description: The PVC of each node.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: Annotations for the claims. Not used locally.
+                        description: Annotations for the PVCs. Not used locally.
                         maxProperties: 100
                         type: object
                       labels:
                         additionalProperties:
                           maxLength: 63
                           type: string
-                        description: Labels for the claims. Not used locally.
+                        description: Labels for the PVCs. Not used locally.
                         maxProperties: 100
                         type: object
                       reclaimPolicy:
-                        description: What becomes of the claims when the RedisCluster
-                          is deleted; Retain unless given. The claims of nodes that
+                        description: What becomes of the PVCs when the RedisCluster
+                          is deleted; Retain unless given. The PVCs of nodes that
                           a scale-in removed are deleted either way.
                         enum:
                         - Retain
@@ -511,31 +511,31 @@ spec:
                         x-kubernetes-int-or-string: true
                       storageClassName:
                         description: Without it, the default class. It is fixed once
-                          a claim is bound.
+                          a PVC is bound.
                         maxLength: 253
                         type: string
                     type: object
                 type: object
               placement:
                 default: {}
-                description: Pods of one shard are kept apart by machine and zone
-                  where that is possible. Not used locally.
+                description: Pods of one shard are kept apart by Node and zone where
+                  that is possible. Not used locally.
                 properties:
                   required:
                     default: false
                     description: 'true: a pod stays Pending rather than beside another
-                      one of its shard, on machines with an equal topologyKey.'
+                      one of its shard, on Nodes with an equal topologyKey.'
                     type: boolean
                   spread:
-                    description: 'true: the pods of all shards are spread over machines
+                    description: 'true: the pods of all shards are spread over Nodes
                       and zones, and the operator moves a replica''s pod when that
-                      takes a majority of the voters off one machine. A change restarts
+                      takes a majority of the voters off one Node. A change restarts
                       the pods. Without it: status.spread, which is true unless the
                       first release made the cluster.'
                     type: boolean
                   topologyKey:
                     default: kubernetes.io/hostname
-                    description: The label of machines that `required` is about.
+                    description: The label of Nodes that `required` is about.
                     maxLength: 317
                     pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                     type: string
@@ -546,7 +546,7 @@ spec:
                 properties:
                   enabled:
                     default: true
-                    description: 'One budget for each shard. false: draining machines
+                    description: 'One budget for each shard. false: draining Nodes
                       may end a shard''s last copy. Not used locally.'
                     type: boolean
                 type: object
@@ -586,7 +586,8 @@ spec:
               replicasPerPrimary:
                 default: 1
                 description: How many replicas each primary has. A shard without one
-                  loses its data with its primary.
+                  is down while its primary is, and after a crash it has only the
+                  keys that persistence has saved.
                 format: int32
                 maximum: 15
                 minimum: 0
@@ -623,9 +624,8 @@ spec:
                     type: object
                 type: object
               rotationGraceSeconds:
-                description: How long a replaced password or authority still works,
-                  and how long applications have to learn a new authority. Without
-                  it, an hour.
+                description: How long a replaced password or CA still works, and how
+                  long applications have to learn a new CA. Without it, an hour.
                 format: int32
                 maximum: 31536000
                 minimum: 0
@@ -672,13 +672,13 @@ spec:
                   operator issues the certificate.
                 properties:
                   caFile:
-                    description: Locally, the authorities.
+                    description: Locally, the CAs.
                     maxLength: 4096
                     minLength: 1
                     type: string
                   caSecretName:
-                    description: A Secret with one or more authorities in ca.crt.
-                      They replace those of secretName.
+                    description: A Secret with one or more CAs in ca.crt. They replace
+                      those of secretName.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -689,7 +689,7 @@ spec:
                     type: string
                   clientCertificates:
                     default: None
-                    description: Whether clients show a certificate of those authorities.
+                    description: Whether clients show a certificate of those CAs.
                       They still log in.
                     enum:
                     - None
@@ -720,7 +720,7 @@ spec:
                 - message: give certFile and keyFile together
                   rule: has(self.certFile) == has(self.keyFile)
                 - fieldPath: .clientCertificates
-                  message: name the authority of the clients' certificates in caSecretName
+                  message: name the CA of the clients' certificates in caSecretName
                     (locally caFile)
                   rule: self.clientCertificates == 'None' || has(self.secretName)
                     || has(self.caSecretName) || has(self.caFile)
@@ -730,9 +730,9 @@ spec:
                 properties:
                   allowPause:
                     description: 'For shards without replicas that keep their files
-                      on a claim. true: the node restarts from its files, and its
-                      slots are not served meanwhile. Otherwise the operator adds
-                      a replica for the time of the restart.'
+                      on a PVC. true: the node restarts from its files, and its slots
+                      are not served meanwhile. Otherwise the operator adds a replica
+                      for the time of the restart.'
                     type: boolean
                   type:
                     default: RollingUpdate
@@ -832,7 +832,7 @@ spec:
                 description: The state of spec.follow.
                 properties:
                   complete:
-                    description: The takeover had every write of the source.
+                    description: The cutover had every write of the source.
                     type: boolean
                   phase:
                     description: From Copying to TakingOver the cluster refuses writes.
@@ -1020,10 +1020,11 @@ spec:
                 items:
                   properties:
                     boot:
-                      description: The boot ID of that machine.
+                      description: The boot ID of that Node.
                       type: string
                     copies:
-                      description: 'With acknowledge replica: a primary and its members.'
+                      description: 'With acknowledge replica: a primary and its in-sync
+                        replicas.'
                       format: int32
                       type: integer
                     endNoticed:
@@ -1076,13 +1077,14 @@ spec:
                       format: date-time
                       type: string
                     machine:
-                      description: Where that process ran.
+                      description: The Node on which that process ran.
                       type: string
                     maxmemoryLowered:
                       description: The operator has shrunk this cache for a rollout.
                       type: boolean
                     member:
-                      description: A replica that has each acknowledged write.
+                      description: 'With acknowledge replica: it is an in-sync replica,
+                        which has each acknowledged write.'
                       type: boolean
                     ordinal:
                       description: Its place in the shard, whatever its role.
@@ -1112,7 +1114,7 @@ spec:
                       description: The uid of its PersistentVolumeClaim.
                       type: string
                     zone:
-                      description: The zone of its machine.
+                      description: The zone of its Node.
                       type: string
                   required:
                   - id
@@ -1140,7 +1142,7 @@ spec:
                 - Failed
                 type: string
               podMove:
-                description: The last attempt to move a replica's pod to another machine.
+                description: The last attempt to move a replica's pod to another Node.
                 properties:
                   began:
                     format: date-time
@@ -1206,7 +1208,7 @@ spec:
                     - Skipped
                     type: string
                   progress:
-                    description: With an estimate.
+                    description: Restore progress and estimated time left.
                     type: string
                 type: object
               selector:
@@ -1324,7 +1326,8 @@ spec:
                 type: object
               rules:
                 description: As for ACL SETUSER, on one line and without passwords,
-                  such as "~cart:* +@read +@write".
+                  such as "~cart:* +@read +@write +@connection +@transaction -@dangerous
+                  -function".
                 maxLength: 2048
                 pattern: ^[^\r\n]*$
                 type: string
@@ -1518,7 +1521,7 @@ spec:
                 - Failed
                 type: string
               progress:
-                description: With an estimate.
+                description: Backup progress and estimated time left.
                 type: string
               time:
                 description: The moment that it holds.

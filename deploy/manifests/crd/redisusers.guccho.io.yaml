@@ -49,7 +49,9 @@ spec:
                   type: string
                   maxLength: 2048
                   pattern: '^[^\r\n]*$'
-                  description: As for ACL SETUSER, on one line and without passwords, such as "~cart:* +@read +@write".
+                  description: >-
+                    As for ACL SETUSER, on one line and without passwords, such as
+                    "~cart:* +@read +@write +@connection +@transaction -@dangerous -function".
                 passwordSecret:
                   type: object
                   required: [name]

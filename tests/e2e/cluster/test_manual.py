@@ -16,7 +16,7 @@ class Manual(ClusterCase):
         self.assertEqual(self.live()["nodeTLS"], "Bus")
         first = self.password("demo")
         self.assertIn("allkeys-lru", follow(self, "changes.md").splitlines())
-        self.assertRegex(follow(self, "users.md"), r"(?m)^OK\nNOPERM ")
+        self.assertRegex(follow(self, "users.md"), r"(?m)^OK\nNOPERM .*\s+NOPERM .*'flushall'")
         until(lambda: self.password("demo") != first and "oldPasswordEnd" in self.live(), 60, "the password is a new one")
         self.assertIn("PONG", follow(self, "tls.md").splitlines())
         self.assertEqual([self.live()[key] for key in ("nodeTLS", "clientTLS")], ["All", "Required"])
