@@ -1173,7 +1173,7 @@ spec:
                 format: int32
                 type: integer
               readyInstances:
-                description: Primaries that serve and replicas in sync.
+                description: Primaries that serve and synced replicas.
                 format: int32
                 type: integer
               rebalanced:

@@ -106,7 +106,7 @@ std::span<const MetricRow> metrics_table() {
        +[](Cluster c) { return c.wanted ? unlabelled(c.wanted->primaries * (1 + c.wanted->replicas)) : Samples(); }},
       {"guccho_cluster_replicas_wanted", kGauge, {}, "Replicas that the resource asks for, for each primary",
        +[](Cluster c) { return c.wanted ? unlabelled(c.wanted->replicas) : Samples(); }},
-      {"guccho_cluster_instances_ready", kGauge, {}, "Primaries that serve their slots, and replicas that are in sync",
+      {"guccho_cluster_instances_ready", kGauge, {}, "Primaries that serve their slots, and replicas that are synced",
        +[](Cluster c) { return c.status ? unlabelled(c.status->ready_instances) : Samples(); }},
       {"guccho_cluster_shards", kGauge, {}, "Shards that share the slots; 0 until a new cluster gets its slots",
        +[](Cluster c) { return c.status ? unlabelled(c.status->shards) : Samples(); }},

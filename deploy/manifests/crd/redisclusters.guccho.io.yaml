@@ -641,7 +641,7 @@ spec:
                 shards: {type: integer, format: int32, minimum: 0, description: Among how many the slots are divided.}
                 primaries: {type: integer, format: int32, description: Nodes that own slots.}
                 replicas: {type: integer, format: int32, description: Nodes that follow a primary.}
-                readyInstances: {type: integer, format: int32, description: Primaries that serve and replicas in sync.}
+                readyInstances: {type: integer, format: int32, description: Primaries that serve and synced replicas.}
                 selector: {type: string, description: 'The labels of the primaries, for autoscalers.'}
                 version: {type: string, description: The release that applies while spec.version is absent.}
                 image: {type: string, description: The image that applies while spec.image is absent.}
