@@ -38,7 +38,7 @@ class SampleUsers(RouterCase):
         cart = self.log_in(CART)
         self.assertEqual(cart.call("RANDOMKEY"), b"billing:1")
         for command in REVEALING:
-            cart.call(*command.split())
+            self.assertNotIn("NOPERM", str(cart.ask(*command.split())), command)
         self.admin.call("ACL", "SETUSER", "user", *re.findall(r"`(-scan [^`]*)`", PAGE)[0].split())
         self.expect_denied(cart, REVEALING)
 
