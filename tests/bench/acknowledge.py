@@ -122,12 +122,13 @@ class Bench:
         for seconds in STALLS:
             figures, kills = {}, self._kills(20)
             for label, (kind, mode) in contestants.items():
-                # After a long stall the primary is the only member. Without files, its death would be outside the promise.
+                # After a long stall no replica is in sync. Without files, the primary's death would be outside the promise.
                 with cluster_of(kind, mode, appendonly="yes", appendfsync="always") as cluster:
                     lost, acknowledged = zip(*(failovers.lost_writes(cluster, turn, seconds) for turn in kills), strict=True)
                 figures |= {f"{label} lost": sum(lost), f"{label} acknowledged": sum(acknowledged)}
             yield Result(f"lost_{seconds:g}s", f"link stalled for {seconds:g} s, then the primary killed, {len(kills)} times: "
-                         "acknowledged writes lost", at_most(0), {OURS: figures[f"{ours} lost"]}, figures, "writes", "")
+                         "acknowledged writes lost with `appendfsync always`", at_most(0),
+                         {OURS: figures[f"{ours} lost"]}, figures, "writes", "")
 
     def throughput(self) -> Iterator[Result]:
         if self._lacks("throughput", set(self._modes) == set(MODES), "both modes"):
@@ -215,7 +216,7 @@ def main() -> None:
     parser.add_argument("--scale", type=float, default=1.0, help="of the operations in a round")
     parser.add_argument("--kills", type=int, help="in each row with kills, instead of its 20, 50 or 100")
     parser.add_argument("--before", metavar="DIR", help="a folder with the guccho-node of a former build")
-    parser.add_argument("--markdown", action="store_true", help="also print the table for docs/performance.md")
+    parser.add_argument("--markdown", action="store_true", help="also print the table in Markdown")
     options = parser.parse_args()
     if options.rounds < 1 or options.kills is not None and options.kills < 1:
         parser.error("--rounds and --kills take a number above 0")

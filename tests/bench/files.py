@@ -145,7 +145,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--only", choices=groups, nargs="+", default=list(groups))
     parser.add_argument("--millions", type=int, default=10, help="of keys, and of commands in the AOF")
-    parser.add_argument("--markdown", action="store_true", help="also print the table of docs/performance.md")
+    parser.add_argument("--markdown", action="store_true", help="also print the table in Markdown")
     arguments = parser.parse_args()
     rows = []
     print(table.header())

@@ -308,7 +308,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--rounds", type=int, default=3, help="moves of each cluster for a row (default: 3)")
     parser.add_argument("--scale", type=float, default=1.0, help="multiplies the keys, and the fields of the hash")
     parser.add_argument("--before", metavar="DIR", help="a folder with another guccho-node, which takes part in each row")
-    parser.add_argument("--markdown", action="store_true", help="also print the table for docs/performance.md")
+    parser.add_argument("--markdown", action="store_true", help="also print the table in Markdown")
     arguments = parser.parse_args()
     if arguments.rounds < 1 or not 0 < arguments.scale <= 10:
         parser.error("--rounds must be at least 1, and --scale above 0 and at most 10")

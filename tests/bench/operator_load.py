@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """The operator's memory, CPU and API calls with many Nodes and idle clusters, against a real API server. Each pod is a real
 guccho-node on a loopback address. The Nodes have images, managedFields and heartbeats, and every second cluster names a
-Secret of its own. There are no claims. It needs the programs of `./dev e2e build`.
+Secret of its own. There are no PVCs. It needs the programs of `./dev e2e build`.
 
   tests/bench/operator_load.py [--machines N] [--clusters N] [--primaries N] [--replicas N] [--seconds N] [--operator FILE]
 """

@@ -284,7 +284,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--peers", nargs="*", choices=peers.PLACES, default=list(peers.PLACES),
                         help="the peers that take part (default: all); without a name, none")
     parser.add_argument("--before", metavar="DIR", help="a folder with another guccho-node, which takes part in each row")
-    parser.add_argument("--markdown", action="store_true", help="also print the table for docs/performance.md")
+    parser.add_argument("--markdown", action="store_true", help="also print the table in Markdown")
     arguments = parser.parse_args()
     if arguments.rounds < 1 or arguments.keys < 1 or not 0 < arguments.scale <= 100:
         parser.error("--rounds and --keys must be at least 1, and --scale above 0 and at most 100")

@@ -29,7 +29,6 @@ def line(row):
 
 
 def markdown(rows):
-    """The table of docs/performance.md."""
     out = ["| row | target | reached | redis-server | guccho | | beside |", "|---|---|---|---|---|---|---|"]
     for row in rows:
         bound = ("≥ " if row.at_least else "≤ ") + number(row.target) + " " + row.unit
