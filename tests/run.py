@@ -55,6 +55,8 @@ class Result(unittest.TestResult):
 
     def _report(self, test, error):
         self._bad = True
+        if self._only_slow and not isinstance(error[1], goals.GoalMissed):
+            self._cause = ""  # any other failure matters more than a missed goal
         self._only_slow = self._only_slow and isinstance(error[1], goals.GoalMissed)
         if isinstance(test, unittest.TestCase):
             self._cause = self._cause or causes.of_exception(error[1])  # a later failure often follows from the first

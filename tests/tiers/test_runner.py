@@ -69,12 +69,11 @@ class Some(unittest.TestCase):
         expect_in_time("it", 2.5 if os.path.exists("broken/time") else 0.5, 1)
 """
 OTHER_TESTS = """import unittest
-from integration.lib.goals import expect_in_time
 
 class Long(unittest.TestCase):
     def test_message(self):
         self.addCleanup(self.fail, "a consequence")
-        expect_in_time("it", 9, 1, "many words\\n" * 1000)
+        self.fail("many words\\n" * 1000)
 
 class Unready(unittest.TestCase):
     @classmethod
@@ -83,6 +82,23 @@ class Unready(unittest.TestCase):
 
     def test_never(self):
         pass
+"""
+# Only the first run of each test is slow and reads a wrong value.
+RARE_FAULTS = """import os, unittest
+from integration.lib.goals import expect_in_time
+
+class Rare(unittest.TestCase):
+    def setUp(self):
+        self.first = not os.path.exists(self.id())
+        open(self.id(), "w").close()
+
+    def test_body(self):
+        expect_in_time("gap", 9 * self.first, 1)
+        self.assertFalse(self.first, "a write is gone")
+
+    def test_cleanup(self):
+        self.addCleanup(self.assertFalse, self.first, "a write is gone")
+        expect_in_time("gap", 9 * self.first, 1)
 """
 GTEST_OUTPUT = """[ RUN      ] Case.One
 /source/tests/unit/a_test.cc:12: Failure
@@ -148,11 +164,11 @@ class Runner(unittest.TestCase):
             "unit: b.Case.Two",
             "    SUMMARY: AddressSanitizer: heap-use-after-free a.cc:7",
             "python: some.test_other.Unready",
-            '    tests/some/test_other.py:12: raise RuntimeError("no server")',
+            '    tests/some/test_other.py:11: raise RuntimeError("no server")',
             "    RuntimeError: no server",
             "python: some.test_other.Long.test_message",
-            r'''    tests/some/test_other.py:7: expect_in_time("it", 9, 1, "many words\n" * 1000''',
-            "    GoalMissed: it: 9.00 s (goal 1 s, allowed 3 s) many words many words many wo",
+            r'''    tests/some/test_other.py:6: self.fail("many words\n" * 1000)''',
+            "    AssertionError: many words many words many words many words many words many ",
             ANY,
             "python: some.test_other.Unready.test_never",
             "    it did not run to its end"])
@@ -251,6 +267,18 @@ class Runner(unittest.TestCase):
         self.assertIn("it: 2.50 s (goal 1 s, allowed 3 s)", self.output)
         self.assertEqual(self.run_with("all", status=1), sorted([*QUICK, *DEEP, "goal"]))
         self.assertEqual(self.run_with("--failed", status=1), ["goal", "goal"])
+        self.assertRegex("".join(self.list_with_causes()), r"test_some.py:\d+: expect_in_time.*GoalMissed: it: 2.50 s")
+
+    def test_a_missed_goal_hides_no_wrong_value(self):
+        self.write("tests/some/test_rare.py", RARE_FAULTS)
+        self.run_with("test_rare", status=1)
+        self.assertEqual("".join(self.list_with_causes()).count(": a write is gone"), 2, self.output)
+        self.assertNotIn("measured once more", self.output)
+
+    def test_a_missed_goal_fails_under_plain_unittest_too(self):
+        self.write("broken/once")
+        done = subprocess.run([sys.executable, "-B", "-m", "unittest", "some.test_some.Some.test_goal"], **self.options)
+        self.assertRegex(done.stdout, r"(?s)it: 0.50 s.*in test_goal.*GoalMissed: it: 9.00 s.*FAILED")
 
     def test_a_goal_that_was_missed_once_is_measured_again(self):
         self.write("broken/once")
