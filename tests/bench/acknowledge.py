@@ -23,7 +23,7 @@ from integration.lib import ports
 from integration.lib.cluster import Cluster
 from integration.lib.resp import encode
 from integration.lib.router import key_in, with_router_port
-from integration.lib.server import GUCCHO, VALKEY, Kind, Server
+from integration.lib.server import GUCCHO, VALKEY, Kind, Server, version_of
 from system.isolation import isolate
 
 MODES = PRIMARY, REPLICA = "primary", "replica"
@@ -84,6 +84,8 @@ class Bench:
         self._options, self._modes = options, options.modes
         found = peers.find("valkey")
         self._valkey = found.kind if found else VALKEY if os.access(VALKEY.executable, os.X_OK) else None
+        print(f"The peer is {PEER} {version_of(self._valkey.executable)}." if self._valkey else
+              f"{PEER} is missing, so the rows run without it. `./dev deps valkey` fetches it.")
 
     def _kills(self, usual: int) -> range:
         return range(self._options.kills or usual)
@@ -224,8 +226,8 @@ def main() -> None:
         parser.error(f"there is no program {options.before}/guccho-node")
 
     print(f"{len(os.sched_getaffinity(0))} cores, load average {os.getloadavg()[0]:.1f}")
-    print(contest.header([OURS]), flush=True)
     bench, results = Bench(options), []
+    print(contest.header([OURS]), flush=True)
     for name, group in GROUPS.items():
         for result in group(bench) if name in options.rows else []:
             results.append(result)

@@ -12,6 +12,10 @@ import time
 
 import redis
 
+sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+
+from integration.lib.server import REDIS
+
 PORTS = iter(range(20100, 20110))
 
 
@@ -26,7 +30,7 @@ class Server:
         port = next(PORTS)
         self.log = self.path("log")
         self.process = subprocess.Popen(
-            ["redis-server", "--port", str(port), "--bind", "127.0.0.1", "--dir", self.dir.name, "--save", "",
+            [REDIS.checked_executable(), "--port", str(port), "--bind", "127.0.0.1", "--dir", self.dir.name, "--save", "",
              "--enable-debug-command", "yes", "--logfile", self.log, *options])
         atexit.register(self.process.kill)  # also when a check fails
         self.client = redis.Redis(port=port)

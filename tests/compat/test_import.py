@@ -13,16 +13,13 @@ from integration.lib import moves, pages
 from integration.lib.goals import expect_in_time
 from integration.lib.marks import length, slow
 from integration.lib.resp import Connection
-from integration.lib.server import GUCCHO, REDIS, ROOT, VALKEY, Kind, Server
+from integration.lib.server import GUCCHO, REDIS, REDIS_8, VALKEY, Server
 from integration.lib.tls import Certificates
 from integration.lib.transfer import LIBRARY, Program, everything, expect_same, fill, keys_of_every_kind, run_all, uri
 from integration.lib.transfer_case import TransferCase
 from integration.lib.wait import hold, until
 
 AT_ONCE = {"repl_diskless_sync_delay": 0}
-# conda-forge has it. A machine without micromamba tests with Redis 7.0 in its place.
-REDIS_8 = Kind("redis 8", str(Path(ROOT, "build", "peers", "redis", "bin", "redis-server")), REDIS.directives)
-NEWEST_REDIS = REDIS_8 if os.path.exists(REDIS_8.executable) else REDIS
 
 
 class ImportCase(TransferCase):
@@ -71,8 +68,8 @@ class FromOneServer(ImportCase):
         self.move(VALKEY)
 
     @slow
-    def test_the_newest_redis(self):
-        self.move(NEWEST_REDIS)
+    def test_redis_8(self):
+        self.move(REDIS_8)
 
     def test_the_copy_refuses_writes_and_lets_no_key_expire(self):
         source, node = self.server(REDIS, cluster=False, enable_debug_command="yes", **AT_ONCE), Server()
@@ -213,8 +210,8 @@ class FromACluster(ImportCase):
     def test_valkey(self):
         self.move(VALKEY)
 
-    def test_the_newest_redis(self):
-        self.move(NEWEST_REDIS)
+    def test_redis_8(self):
+        self.move(REDIS_8)
 
     def test_a_standby_follows_through_failovers_on_both_sides(self):
         (source, load), target = self.filled(GUCCHO), self.cluster(3, 1)

@@ -37,8 +37,7 @@ class OnS3(TransferCase):
     def test_a_real_server(self):
         store = self.store(RealS3())
         self.there_and_back(store.environment)
-        if store.checks_signatures:
-            self.assertIn("SignatureDoesNotMatch", self.back_up(store.environment | {"AWS_SECRET_ACCESS_KEY": "wrong"}).error())
+        self.assertIn("SignatureDoesNotMatch", self.back_up(store.environment | {"AWS_SECRET_ACCESS_KEY": "wrong"}).error())
 
     def test_failed_requests_are_repeated(self):
         store, count = self.store(StandIn()), itertools.count()

@@ -1,7 +1,6 @@
 """The servers that Guccho is compared with. `./dev deps peers` installs them."""
 
 import contextlib
-import re
 import shutil
 import socket
 import subprocess
@@ -9,7 +8,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from integration.lib import ports
-from integration.lib.server import REDIS, ROOT, START_SECONDS, VALKEY, Kind, die_with_parent
+from integration.lib.server import REDIS, ROOT, START_SECONDS, VALKEY, Kind, die_with_parent, version_of
 from integration.lib.wait import until
 
 # By the name that --peers takes: the product, and the places where its program may be.
@@ -31,8 +30,9 @@ def find(name: str) -> Peer | None:
     program = next(filter(None, map(shutil.which, places)), None)
     if program is None:
         return None
-    version = re.findall(r"\d+\.\d+\.\d+", subprocess.check_output([program, "--version"], text=True))[0]
-    return Peer(f"{product} {version}", Kind(name, program, VALKEY.directives))
+    if name == "redis7":  # the rows name its version
+        program = REDIS.checked_executable()
+    return Peer(f"{product} {version_of(program)}", Kind(name, program, VALKEY.directives))
 
 
 @contextlib.contextmanager

@@ -86,7 +86,7 @@ class Orders(Case):
 
     def setUp(self):
         super().setUp()
-        valkey = Kind("valkey", VALKEY.executable, {**VALKEY.directives, "enable-debug-command": "yes"})
+        valkey = Kind("valkey", VALKEY.checked_executable(), {**VALKEY.directives, "enable-debug-command": "yes"})
         self.mixed = self.cluster(3, 1, kinds=[valkey] * 3 + [GUCCHO] * 3, cluster_node_timeout=4000)
         self.source, self.target, _, self.of_source, self.of_target, _ = self.mixed.servers
         self.source.call("SET", "b", 1)

@@ -11,7 +11,6 @@ from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from urllib.parse import parse_qsl, unquote, urlsplit
-from urllib.request import Request, urlopen
 
 from integration.lib import ports
 from integration.lib.server import ROOT, die_with_parent
@@ -20,26 +19,22 @@ from integration.lib.wait import until
 
 KEYS = {"AWS_ACCESS_KEY_ID": "tester", "AWS_SECRET_ACCESS_KEY": "a/secret+key"}
 RCLONE = Path(ROOT, "build", "peers", "rclone", "bin", "rclone")
-MOTO = Path(ROOT, "build", "peers", "moto", "bin", "moto_server")
 
 
 class RealS3:
-    """rclone, which checks signatures; on a machine without micromamba, moto. It has the bucket "backups"."""
+    """rclone, which checks signatures. It has the bucket "backups"."""
 
     def __init__(self, host: str = "127.0.0.1", prefix: tuple[str, ...] = ()) -> None:
+        assert RCLONE.exists(), f"{RCLONE} is missing. Install micromamba, and run ./dev deps clients."
         self.folder = tempfile.mkdtemp(prefix="guccho-s3-")
         self.port = ports.take()[0]
         self.endpoint = f"http://{host}:{self.port}"
         self.environment = KEYS | {"AWS_ENDPOINT_URL": self.endpoint}
-        self.checks_signatures = RCLONE.exists()
         os.mkdir(f"{self.folder}/backups")
         rclone = [str(RCLONE), "serve", "s3", self.folder, "--addr", f"{host}:{self.port}", "--auth-key", ",".join(KEYS.values())]
-        command = rclone if self.checks_signatures else [str(MOTO), "-H", host, "-p", str(self.port)]
-        self.process = subprocess.Popen([*prefix, *command], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
+        self.process = subprocess.Popen([*prefix, *rclone], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
                                         preexec_fn=die_with_parent)
         until(lambda: socket.create_connection((host, self.port), 1).__exit__() is None, 60, "the S3 server listens")
-        if not self.checks_signatures:
-            urlopen(Request(f"{self.endpoint}/backups", method="PUT"), timeout=30).close()
 
     def remove(self) -> None:
         self.process.kill()

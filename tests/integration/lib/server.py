@@ -2,7 +2,9 @@
 written against one runs against the other."""
 
 import ctypes
+import functools
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -38,10 +40,36 @@ class Kind:
     def __repr__(self):
         return self.name
 
+    def checked_executable(self):
+        return self.executable
+
+
+@functools.cache
+def version_of(executable):
+    return re.search(r"\d+\.\d+\.\d+", subprocess.check_output([executable, "--version"], text=True))[0]
+
+
+class PeerKind(Kind):
+    """A server of other makers. It starts only in the version that tests name, such as "7.0" or "8"."""
+
+    def __init__(self, name, executable, directives, version, remedy):
+        super().__init__(name, executable, directives)
+        self.version, self.remedy = version, remedy
+
+    def checked_executable(self):
+        found = version_of(self.executable) if shutil.which(self.executable) else "missing"
+        if not found.startswith(f"{self.version}."):
+            raise AssertionError(f"this needs {self} {self.version}, but {self.executable} is {found}. {self.remedy}")
+        return self.executable
+
 
 GUCCHO = Kind("guccho", os.path.join(BINARIES, "guccho-node"), {})
-REDIS = Kind("redis", shutil.which("redis-server") or "/usr/bin/redis-server", {"save": '""', "appendonly": "no"})
-VALKEY = Kind("valkey", os.path.join(ROOT, "build", "clients", "valkey-server"), {**REDIS.directives, "repl-diskless-sync-delay": 0})
+REDIS = PeerKind("redis", shutil.which("redis-server") or "redis-server", {"save": '""', "appendonly": "no"},
+                 "7.0", "./dev test and ./dev bench fetch it, and put it first on PATH.")
+REDIS_8 = PeerKind("redis", os.path.join(ROOT, "build", "peers", "redis", "bin", "redis-server"), REDIS.directives,
+                   "8", "Install micromamba, and run ./dev deps clients.")
+VALKEY = PeerKind("valkey", os.path.join(ROOT, "build", "clients", "valkey-server"),
+                  {**REDIS.directives, "repl-diskless-sync-delay": 0}, "9.1", "./dev deps valkey fetches it.")
 KINDS = {kind.name: kind for kind in (GUCCHO, REDIS)}
 
 # What the tests of our own node run against; "redis" proves the tests themselves on the reference server.
@@ -107,7 +135,7 @@ class Server:
                 for each in value if isinstance(value, list) else [value]:
                     file.write(f"{name} {each}\n")
         with open(self.log_path, "ab") as log:
-            self.process = subprocess.Popen([self.kind.executable, conf, *arguments], stdin=subprocess.DEVNULL,
+            self.process = subprocess.Popen([self.kind.checked_executable(), conf, *arguments], stdin=subprocess.DEVNULL,
                                             stdout=log, stderr=log, cwd=self.cwd, start_new_session=True,
                                             env={**os.environ, **self.environment}, preexec_fn=self._prepare_child)
         if wait:
