@@ -1,5 +1,5 @@
 # The operator for `kubectl apply --server-side -f`, made from deploy/helm/guccho-operator by deploy/manifests/render.sh.
-# Put the image that your nodes can pull in place of guccho:0.2.0.
+# Put the image that your nodes can pull in place of guccho:0.3.0.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -13,7 +13,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -1649,7 +1649,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 rules:
   - apiGroups: ['']
     resources: [nodes]
@@ -1662,7 +1662,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 rules:
   - apiGroups: [guccho.io]
     resources: [redisclusters, redisusers, redisbackupstores]
@@ -1711,7 +1711,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
 rules:
@@ -1730,7 +1730,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
 rules:
   - apiGroups: [guccho.io]
@@ -1745,7 +1745,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: guccho-system-guccho-operator-machines}
 subjects:
   - kind: ServiceAccount
@@ -1759,7 +1759,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: guccho-system-guccho-operator}
 subjects:
   - kind: ServiceAccount
@@ -1775,7 +1775,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -1790,7 +1790,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -1804,7 +1804,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: guccho-operator-lease}
 subjects:
   - kind: ServiceAccount
@@ -1819,7 +1819,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: guccho-system-guccho-operator-machines}
 subjects:
   - kind: ServiceAccount
@@ -1834,7 +1834,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   replicas: 1
   selector:
@@ -1853,12 +1853,12 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: operator
-          image: guccho:0.2.0
+          image: guccho:0.3.0
           imagePullPolicy: IfNotPresent
           command: [guccho-operator]
           args:
             - --backend=kubernetes
-            - --node-image=guccho:0.2.0
+            - --node-image=guccho:0.3.0
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}

@@ -13,11 +13,12 @@ from pathlib import Path
 from tiers.stamps import cache
 
 ROOT = Path(__file__).resolve().parents[2]
-VERSION = "0.1.0"
-COMMIT = "324818f1b04fa912358fd357a72509ce3e501c91"
+VERSION = "0.2.0"
+COMMIT = "0838affa8c3c28c54ca9e7edc51d02041cbc405c"
 PROGRAMS = ("guccho", "guccho-node", "guccho-operator")
 BINARIES = "build/release/bin"
-# No test measures these programs, and without optimization they build in half the time.
+# No test measures these programs, and without optimization they build in half the time. -w turns all warnings off, so
+# the release's -Werror cannot stop a compiler that is newer than the release.
 OPTIONS = ["-DGUCCHO_BUILD_TESTS=OFF", "-DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-O0 -w"]
 
 

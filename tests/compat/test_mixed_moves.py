@@ -1,10 +1,12 @@
-"""Slots move between nodes of the last release and of this build, by the protocol that all of them know."""
+"""Slots move in clusters with nodes of the last release or of Redis, by the protocol that all of them know."""
+
+import itertools
 
 from compat import last_release
 from integration.lib import admin
 from integration.lib.case import Case
 from integration.lib.marks import slow
-from integration.lib.server import GUCCHO, Kind
+from integration.lib.server import GUCCHO, REDIS, Kind
 from integration.lib.slots import names_in
 
 SLOTS = (0, 4000)
@@ -16,11 +18,19 @@ class MixedMoves(Case):
         old = Kind("guccho", str(last_release.tree() / last_release.BINARIES / "guccho-node"), {})
         cluster = self.cluster(3, 1, kinds=[GUCCHO, old, GUCCHO] * 2, cluster_node_timeout=15000)
         first, older, third = cluster.servers[:3]
+        self.move_along(cluster, [first, older, third, first], confirmed=True)
+
+    def test_beside_a_redis_voter_by_the_protocol_of_the_first_release(self):
+        cluster = self.cluster(3, 1, kinds=[GUCCHO, REDIS, GUCCHO] * 2, cluster_node_timeout=15000, repl_diskless_sync_delay=0)
+        first, _, third = cluster.servers[:3]
+        self.move_along(cluster, [first, third, first], confirmed=False)
+
+    def move_along(self, cluster, owners, confirmed):
         names = names_in(*SLOTS, 2000)
-        with first.connect() as connection:
+        with owners[0].connect() as connection:
             connection.pipeline([("SET", name, name) for name in names])
             connection.call("RPUSH", "{b}list", *range(3000))
-        for number, (source, target) in enumerate([(first, older), (older, third), (third, first)]):
+        for number, (source, target) in enumerate(itertools.pairwise(owners)):
             cluster.wait_healthy()
             cluster.wait_replicated()
             admin.migrate(source, target.node_id(), [SLOTS], str(number))
@@ -29,4 +39,4 @@ class MixedMoves(Case):
             with target.connect() as connection:
                 self.assertEqual([name.encode() for name in names], connection.pipeline([("GET", name) for name in names]))
             self.assertEqual((3000, 0), (target.call("LLEN", "{b}list"), source.call("DBSIZE")))
-            self.assertNotIn("A majority has confirmed", source.log())
+            self.assertEqual("A majority has confirmed" in source.log(), confirmed)

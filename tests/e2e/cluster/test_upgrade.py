@@ -8,6 +8,7 @@ from pathlib import Path
 from compat import last_release
 from e2e.lib.clusters import CHART, ClusterCase, helm, install_operator
 from e2e.lib.dialer import Dialer
+from e2e.lib.kubectl import Object
 from e2e.lib.kubernetes import IMAGE, until
 from e2e.lib.rollouts import PodRecord
 from integration.lib import resp
@@ -31,6 +32,27 @@ class Upgrade(ClusterCase):
         helm("uninstall", "guccho", "--wait", "--timeout", "60s")
         install_operator(chart=str(old / "deploy/helm/guccho-operator"), image=OLD_IMAGE)
 
+    def add(self, kind: str, name: str, **spec: object) -> None:
+        self.apply({"apiVersion": "guccho.io/v1", "kind": kind, "metadata": {"name": name}, "spec": spec})
+
+    def backup_status(self, name: str) -> Object:
+        status: Object = self.kubectl.get("redisbackup", name, "--namespace", self.namespace).get("status", {})
+        return status
+
+    def back_up(self, name: str) -> None:
+        self.add("RedisBackup", name, clusterName="shop", storeName="disk")
+        until(lambda: self.backup_status(name).get("phase") == "Completed", 120, f"the backup {name} is made")
+
+    def make_one_of_each_kind(self) -> None:
+        self.make(primaries=2, persistence={"mode": "log", "storage": {"size": "1Gi", "storageClassName": "local"}})
+        self.add("RedisUser", "app", clusterName="shop", rules="~* +get")
+        self.kubectl("wait", "--for=condition=Ready", "redisuser/app", "--timeout=60s", "--namespace", self.namespace)
+        self.apply({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "disk"},
+                    "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}})
+        self.add("RedisBackupStore", "disk", volume={"claimName": "disk"})
+        self.back_up("before")
+        self.wait_settled(4)
+
     def expect_only_tls(self) -> None:
         """The clients that have moved go on, and plain text is refused."""
         dial = Dialer(self.password(), authorities=self.secret("shop-app")["ca.crt"], resolve=self.resolve)
@@ -50,8 +72,8 @@ class Upgrade(ClusterCase):
 
     def test_the_operator_restarts_no_node_and_the_version_rolls_them(self) -> None:
         self.install_last_release()
-        self.make(primaries=2, persistence={"mode": "log", "storage": {"size": "1Gi", "storageClassName": "local"}})
-        self.wait_settled(4)
+        self.make_one_of_each_kind()
+        password, backup = self.secret("shop-user-app")["password"], self.backup_status("before")
         before, ids = self.runs(), {node["id"] for node in self.status()["nodes"]}
         self.assertEqual({image for _, _, image in before}, {OLD_IMAGE})
         with self.load() as load, self.cluster_load() as cluster_load:
@@ -69,10 +91,11 @@ class Upgrade(ClusterCase):
                 until(lambda: {image for _, _, image in self.runs()} == {IMAGE}, 240, "every pod has the new image")
                 self.wait_settled(4)
                 self.assertEqual(len(record.replaced()), 4)
-            self.assertEqual(self.status()["live"]["nodeTLS"], "None")
+            self.assertEqual(self.status()["live"]["nodeTLS"], "Bus")
 
             rolled = self.runs()
-            for change in ({"nodeTLS": "Bus"}, {"nodeTLS": None, "tls": {"plaintext": "Allow"}}):
+            # A cluster that began with 0.1.0 still has None, so the way up from there is tested too.
+            for change in ({"nodeTLS": "None"}, {"nodeTLS": "Bus"}, {"nodeTLS": None, "tls": {"plaintext": "Allow"}}):
                 self.patch("shop", **change)
                 self.wait_settled(4)
                 cluster_load.goes_on(60)
@@ -84,3 +107,5 @@ class Upgrade(ClusterCase):
         self.assertEqual(self.status()["version"], VERSION)
         self.wait_condition("DataLost", status="False", seconds=1)
         self.assertIn(f" {VERSION} ", self.kubernetes.execute(self.node("primary"), "guccho-node", "--version"))
+        self.back_up("after")
+        self.assertEqual((self.secret("shop-user-app")["password"], self.backup_status("before")), (password, backup))
