@@ -12,7 +12,7 @@ from e2e.lib.kubectl import Object
 from e2e.lib.kubernetes import IMAGE, until
 from e2e.lib.rollouts import PodRecord
 from integration.lib import resp
-from integration.lib.server import VERSION
+from integration.lib.server import ROOT, VERSION
 
 RUNS_ALONE = True  # it replaces the operator, which all others use
 GAP = 2.0
@@ -22,11 +22,11 @@ OLD_IMAGE = f"{IMAGE.rpartition(':')[0]}:{last_release.VERSION}"
 
 class Upgrade(ClusterCase):
     def install_last_release(self) -> None:
-        """With its own chart and its own image."""
+        """With its own chart and programs. They were built on this system, so their image needs its libraries."""
         old = last_release.tree()
         with tempfile.TemporaryDirectory(prefix="guccho-image-") as folder:
             archive = Path(folder, "image.tar")
-            subprocess.run([old / "deploy/image/build.py", "--out", archive, "--name", OLD_IMAGE], check=True)
+            subprocess.run([f"{ROOT}/deploy/image/build.py", "--tree", old, "--out", archive, "--name", OLD_IMAGE], check=True)
             self.kubernetes.here.load(archive, whole=True)
         self.addCleanup(install_operator)
         helm("uninstall", "guccho", "--wait", "--timeout", "60s")
