@@ -21,7 +21,7 @@ Test refuse_filter(Context& c, std::string_view error) {
   return {};
 }
 
-template <std::string Session::*kField>
+template <std::string Session::* kField>
 Test by_text(Context&, std::string_view text) {
   return [text](const Session& s) { return s.*kField == text; };
 }
@@ -72,7 +72,7 @@ Test by_database(Context& c, std::string_view text) {
   return [db = *number](const Session& s) { return s.db.value == db; };
 }
 
-template <UnixMillis Session::*kSince>
+template <UnixMillis Session::* kSince>
 Test by_seconds(Context& c, std::string_view text) {
   const char* name = kSince == &Session::created ? "maxage" : "idle";
   const auto seconds = parse_integer(text);

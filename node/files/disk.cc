@@ -85,7 +85,7 @@ class SystemFile final : public File {
 
   void look_at_room() {
     since_look_ = 0;
-    struct statvfs space {};
+    struct statvfs space{};
     if (fstatvfs(file_.get(), &space) != 0 || space.f_blocks == 0) return;
     free_ = uint64_t{space.f_bavail} * space.f_frsize;
     reserve_ = std::min(kFreeBytes, uint64_t{space.f_blocks} * space.f_frsize / 8);
@@ -139,7 +139,7 @@ Disk& system_disk() {
 
 Result<Readable> open_for_reading(const std::string& path) {
   Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  struct stat facts {};
+  struct stat facts{};
   if (!file || fstat(file.get(), &facts) != 0) return cannot("read", path);
   return Readable{std::move(file), static_cast<uint64_t>(facts.st_size), path};
 }
@@ -154,14 +154,14 @@ Result<size_t> read_at(int fd, uint64_t offset, char* into, size_t size) {
 }
 
 bool may_exist(const std::string& path) {
-  struct stat facts {};
+  struct stat facts{};
   return lstat(path.c_str(), &facts) == 0 || errno != ENOENT;
 }
 
 std::string path_to_keep(const std::string& path) {
   for (int number = 1;; ++number) {
     std::string kept = fmt::format("{}.kept-{}", path, number);
-    struct stat facts {};
+    struct stat facts{};
     // Where the directory cannot be read, the caller's write fails and names the reason.
     if (lstat(kept.c_str(), &facts) != 0) return kept;
   }

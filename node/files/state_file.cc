@@ -21,15 +21,15 @@ constexpr off_t kBlockBytes = 512;  // of st_blocks
 
 // Whether `path` is the only name of the open file. Somebody may have removed it, or made a backup by a hard link.
 bool is_only_name(const std::string& path, const Descriptor& file) {
-  struct stat named {};
-  struct stat opened {};
+  struct stat named{};
+  struct stat opened{};
   return file && lstat(path.c_str(), &named) == 0 && fstat(file.get(), &opened) == 0 && named.st_ino == opened.st_ino &&
          named.st_dev == opened.st_dev && opened.st_nlink == 1;
 }
 
 // A failure here is no error: the text may fit all the same.
 void reserve(const Descriptor& file) {
-  struct stat now {};
+  struct stat now{};
   if (!file || fstat(file.get(), &now) != 0 || now.st_blocks * kBlockBytes >= now.st_size + kReserveBytes / 2) return;
   (void)fallocate(file.get(), FALLOC_FL_KEEP_SIZE, 0, now.st_size + kReserveBytes);
 }

@@ -13,7 +13,7 @@ namespace guccho::files {
 Result<std::string> read_text(int fd) {
   const std::string too_large =
       "it has more than " + std::to_string(kMostTextBytes >> 20) + " MiB, too much for a text";
-  struct stat status {};
+  struct stat status{};
   if (fstat(fd, &status) == 0 && std::cmp_greater(status.st_size, kMostTextBytes)) return fail(too_large);
   std::string text;
   char chunk[65536];

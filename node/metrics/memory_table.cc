@@ -8,7 +8,7 @@ using enum Section;
 
 struct AccountPart {
   const char* name;
-  uint64_t MemoryAccount::*bytes;
+  uint64_t MemoryAccount::* bytes;
 };
 constexpr AccountPart kAccountParts[] = {
     {"data", &MemoryAccount::data},           {"fragmentation", &MemoryAccount::fragmentation},

@@ -40,13 +40,13 @@ void word_setting(lua_State* lua, int argument, int& setting, const char* const*
   setting <= 1 ? lua_pushboolean(lua, setting) : lua_pushstring(lua, words[setting]);
 }
 
-template <int JsonSettings::*kSetting, int kMost>
+template <int JsonSettings::* kSetting, int kMost>
 int positive_setting(lua_State* lua) {
   number_setting(lua, 1, take_arguments(lua, 1).*kSetting, 1, kMost);
   return 1;
 }
 
-template <int JsonSettings::*kSetting, const char* const* kWords>
+template <int JsonSettings::* kSetting, const char* const* kWords>
 int choice_setting(lua_State* lua) {
   word_setting(lua, 1, take_arguments(lua, 1).*kSetting, kWords);
   return 1;

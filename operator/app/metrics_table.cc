@@ -17,7 +17,7 @@ Samples unlabelled(int value) {
 }
 
 // In seconds since 1970.
-Samples backup_time(const ClusterFigures& cluster, std::optional<UnixMillis> BackupStatus::*field) {
+Samples backup_time(const ClusterFigures& cluster, std::optional<UnixMillis> BackupStatus::* field) {
   if (!cluster.status || !cluster.status->transfers.backup) return {};
   const std::optional<UnixMillis> time = *cluster.status->transfers.backup.*field;
   return time ? Samples{{{}, std::chrono::duration<double>(time->time_since_epoch()).count()}} : Samples();

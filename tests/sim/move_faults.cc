@@ -8,7 +8,7 @@
 namespace guccho::sim {
 
 void MoveFaults::anywhere() {
-  static constexpr void (Nemesis::*kFaults[])() = {
+  static constexpr void (Nemesis::* kFaults[])() = {
       &Nemesis::partition, &Nemesis::cut_one_way, &Nemesis::bad_network,    &Nemesis::freeze,
       &Nemesis::refuse,    &Nemesis::break_disk,  &Nemesis::manual_failover};
   const uint64_t choice = rng_.below(std::size(kFaults) + 2);

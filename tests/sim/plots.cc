@@ -38,7 +38,7 @@ bool is_with_target(int node) {
 }  // namespace
 
 bool Plots::play() {
-  static constexpr void (Plots::*kPlots[])() = {
+  static constexpr void (Plots::* kPlots[])() = {
       &Plots::equal_epochs_beside_an_election,    &Plots::votes_and_claim_split_the_voters,
       &Plots::the_source_dies_with_its_claim,     &Plots::the_replica_misses_the_first_slots,
       &Plots::a_voter_is_replaced_with_the_claim, &Plots::a_voter_is_replaced_with_the_outcome,

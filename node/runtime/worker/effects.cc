@@ -52,8 +52,7 @@ void Executor::announce_drop(Database db, std::span<const std::string> keys) {
   request.insert(request.end(), keys.begin(), keys.end());
   replicate(request);
   for (const std::string& key : keys) {
-    worker_.transactions().watches().touch(
-        key, [] { return true; }, db);
+    worker_.transactions().watches().touch(key, [] { return true; }, db);
     if (worker_.tracker().state().wanted) worker_.tracker().touch(key, 0);
   }
 }

@@ -14,10 +14,7 @@ void break_watches(Worker& worker, Database watched, Database holder) {
   store::Keyspace* data = worker.databases().find(holder);
   if (data == nullptr) return;
   worker.transactions().watches().touch_existing(
-      [&](std::string_view key) {
-        return data->find({key_slot(key), key}) != nullptr;
-      },
-      watched);
+      [&](std::string_view key) { return data->find({key_slot(key), key}) != nullptr; }, watched);
 }
 
 }  // namespace

@@ -232,9 +232,8 @@ class Reader {
   const json* claim_at(InstanceId place) const {
     if (!objects_.claims) return nullptr;
     const std::string name = fmt::format("{}{}", kClaimPrefix, pod_name(cluster_.key.name, place));
-    const auto found = std::ranges::find(*objects_.claims, name, [](const json& c) {
-      return text(c, {"metadata", "name"});
-    });
+    const auto found =
+        std::ranges::find(*objects_.claims, name, [](const json& c) { return text(c, {"metadata", "name"}); });
     return found == objects_.claims->end() ? nullptr : &*found;
   }
 
@@ -494,9 +493,8 @@ void History::miss_pods_of(const RedisCluster& cluster, const Objects& objects, 
   for (const NodeSummary& node : cluster.status.nodes) {
     if (node.run.value.empty() || node.machine.empty()) continue;
     const std::string uid = run_name(node.run).uid;
-    const bool present = std::ranges::any_of(objects.pods, [&](const json& pod) {
-      return text(pod, {"metadata", "uid"}) == uid;
-    });
+    const bool present =
+        std::ranges::any_of(objects.pods, [&](const json& pod) { return text(pod, {"metadata", "uid"}) == uid; });
     if (!present) pods_.try_emplace(uid, Pod{node.machine, /*terminated=*/false, grace, now});
   }
 }

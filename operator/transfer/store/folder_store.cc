@@ -44,7 +44,7 @@ class FolderFile final : public NewFile {
   Status open() {
     if (Status made = make_folders(path_.parent_path()); !made) return made;
     // Kubernetes gives a volume to the pods' group in this way.
-    struct stat folder {};
+    struct stat folder{};
     const bool for_group = ::stat(path_.parent_path().c_str(), &folder) == 0 && (folder.st_mode & S_ISGID) != 0;
     file_ = Descriptor(::open(unfinished_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, for_group ? 0640 : 0600));
     return file_ ? Status() : file_error(path_.native());
@@ -110,7 +110,7 @@ class FolderStore final : public Store {
  private:
   Status add_files(const std::string& name, int depth, std::vector<StoredFile>& files) const {
     const std::string path = path_of(name);
-    struct stat facts {};
+    struct stat facts{};
     if (::stat(path.c_str(), &facts) != 0) return errno == ENOENT ? Status() : file_error(path);
     if (S_ISREG(facts.st_mode)) {
       files.push_back({name, static_cast<uint64_t>(facts.st_size), UnixMillis(std::chrono::seconds(facts.st_mtime))});

@@ -18,7 +18,7 @@ int directory_error = 0;  // of each sync of a directory; 0: none
 
 // Replaces the C library's in this program.
 extern "C" int fsync(int fd) {
-  struct stat facts {};
+  struct stat facts{};
   if (directory_error == 0 || fstat(fd, &facts) != 0 || !S_ISDIR(facts.st_mode)) {
     return static_cast<int>(syscall(SYS_fsync, fd));
   }

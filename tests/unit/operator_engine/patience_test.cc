@@ -229,22 +229,14 @@ TEST(Idle, ManyClustersGetAWholeRoundOnceAMinuteAndKeepOneConnection) {
 // Nothing wakes the operator in any of these.
 TEST(Idle, TheNextLookNoticesEachFailure) {
   const std::vector<std::function<void(FakeWorld&)>> failures = {
-      [](FakeWorld& world) {
-        world.freeze({0, 0}, true);
-      },
-      [](FakeWorld& world) {
-        world.freeze({0, 1}, true);
-      },
+      [](FakeWorld& world) { world.freeze({0, 0}, true); },
+      [](FakeWorld& world) { world.freeze({0, 1}, true); },
       [](FakeWorld& world) {
         world.hold_down({1, 0}, true);
         world.kill({1, 0});
       },
-      [](FakeWorld& world) {
-        world.lose_storage({1, 1});
-      },
-      [](FakeWorld& world) {
-        world.freeze({2, 1}, true);
-      },
+      [](FakeWorld& world) { world.lose_storage({1, 1}); },
+      [](FakeWorld& world) { world.freeze({2, 1}, true); },
       [](FakeWorld& world) { world.take_lead(); },
   };
   for (size_t i = 0; i < failures.size(); ++i) {

@@ -379,8 +379,8 @@ TEST(Stream, SaysWhenItWasCut) {
       wire.cut();
     });
     int lines = 0;
-    const auto ended = server.client()->stream(
-        {.path = "/watch"}, [&](std::string_view) { return ++lines > 0; }, kLong);
+    const auto ended =
+        server.client()->stream({.path = "/watch"}, [&](std::string_view) { return ++lines > 0; }, kLong);
     EXPECT_FALSE(ended);
     EXPECT_EQ(lines, 1);
   }

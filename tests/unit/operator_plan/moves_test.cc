@@ -243,26 +243,12 @@ TEST(ScaleOut, WhatHoldsSlotsBack) {
     std::function<void(Scene&)> spoil;
   };
   const std::vector<Case> cases = {
-      {"does not answer (gone", true,
-       [](Scene& s) {
-         s.kill({3, 1});
-       }},
-      {"does not answer (running)", false,
-       [](Scene& s) {
-         s.silence({3, 1});
-       }},
-      {"does not answer", true,
-       [](Scene& s) {
-         s.kill({3, 0});
-       }},
-      {"is loading", false,
-       [](Scene& s) {
-         s.node({3, 0}).loading = true;
-       }},
+      {"does not answer (gone", true, [](Scene& s) { s.kill({3, 1}); }},
+      {"does not answer (running)", false, [](Scene& s) { s.silence({3, 1}); }},
+      {"does not answer", true, [](Scene& s) { s.kill({3, 0}); }},
+      {"is loading", false, [](Scene& s) { s.node({3, 0}).loading = true; }},
       {"do not know each other", false,
-       [](Scene& s) {
-         std::erase_if(s.node({1, 0}).peers, [&](const PeerView& p) { return p.id == s.id({3, 0}); });
-       }},
+       [](Scene& s) { std::erase_if(s.node({1, 0}).peers, [&](const PeerView& p) { return p.id == s.id({3, 0}); }); }},
   };
   for (const Case& c : cases) {
     Scene s = growing(3, 4);
@@ -340,35 +326,18 @@ TEST(ScaleIn, NoShardIsRemovedOnAGuess) {
     std::function<void(Scene&)> spoil;
   };
   const std::vector<Case> cases = {
-      {"NodeSilent",
-       [](Scene& s) {
-         s.silence({3, 0});
-       }},
-      {"NodeSilent",
-       [](Scene& s) {
-         s.silence({0, 1});
-       }},
-      {"HoldsKeys",
-       [](Scene& s) {
-         s.node({3, 0}).keys = 1;
-       }},
+      {"NodeSilent", [](Scene& s) { s.silence({3, 0}); }},
+      {"NodeSilent", [](Scene& s) { s.silence({0, 1}); }},
+      {"HoldsKeys", [](Scene& s) { s.node({3, 0}).keys = 1; }},
       {"NoSyncedReplica",
        [](Scene& s) {
          s.node({3, 1}).primary = s.id({0, 0});
          s.node({0, 1}).in_sync = false;
        }},
-      {"ViewsDiffer",
-       [](Scene& s) {
-         s.view({1, 1}, {3, 0}).slots = {{Slot(7), Slot(7)}};
-       }},
+      {"ViewsDiffer", [](Scene& s) { s.view({1, 1}, {3, 0}).slots = {{Slot(7), Slot(7)}}; }},
+      {"SlotsMove", [](Scene& s) { s.node({3, 0}).importing = {{Slot(7), Slot(7)}}; }},
       {"SlotsMove",
-       [](Scene& s) {
-         s.node({3, 0}).importing = {{Slot(7), Slot(7)}};
-       }},
-      {"SlotsMove",
-       [](Scene& s) {
-         s.node({1, 0}).migration = Migration{.id = "m", .target = s.id({3, 0}), .slots_total = 5};
-       }},
+       [](Scene& s) { s.node({1, 0}).migration = Migration{.id = "m", .target = s.id({3, 0}), .slots_total = 5}; }},
   };
   for (const Case& c : cases) {
     Scene s = shrinking(4, 3);

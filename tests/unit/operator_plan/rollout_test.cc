@@ -54,9 +54,7 @@ TEST(Revision, IsWhatTheFirstReleaseGave) {
   EXPECT_EQ(revision_of(plain), "cc9c93010c9cf989");
   EXPECT_EQ(with([](auto& s) { s.image = "registry.example/guccho:0.1.0"; }), "7e48c9c622c81acd");
   EXPECT_EQ(with([](auto& s) { s.config = {{"hz", "20"}, {"maxmemory-policy", "allkeys-lru"}}; }), "b50afb3d9cb637d9");
-  EXPECT_EQ(with([](auto& s) {
-              s.resources = {.requests = {"250m", "1Gi"}, .limits = {"2", "4Gi"}};
-            }),
+  EXPECT_EQ(with([](auto& s) { s.resources = {.requests = {"250m", "1Gi"}, .limits = {"2", "4Gi"}}; }),
             "07ec340d71d897cb");
   EXPECT_EQ(with([](auto& s) { s.auth.secret_name = "login"; }), "c063a990c2b0aaaf");
   EXPECT_EQ(with([](auto& s) { s.auth.password_file = "/etc/guccho/password"; }), "c0f86e8d127197d1");
@@ -113,39 +111,18 @@ TEST(Rollout, ReplicasFirstAndThePrimaryAfterAHandOver) {
 
 TEST(Rollout, EachIsInSyncAgainBeforeTheNext) {
   const std::vector<std::pair<const char*, std::function<void(Scene&)>>> cases = {
-      {"does not answer",
-       [](Scene& s) {
-         s.silence({0, 1});
-       }},
-      {"not in sync",
-       [](Scene& s) {
-         s.node({0, 1}).in_sync = false;
-       }},
-      {"is loading",
-       [](Scene& s) {
-         s.node({0, 1}).loading = true;
-       }},
-      {"is not ready yet",
-       [](Scene& s) {
-         s.instance({0, 1}).ready = false;
-       }},
+      {"does not answer", [](Scene& s) { s.silence({0, 1}); }},
+      {"not in sync", [](Scene& s) { s.node({0, 1}).in_sync = false; }},
+      {"is loading", [](Scene& s) { s.node({0, 1}).loading = true; }},
+      {"is not ready yet", [](Scene& s) { s.instance({0, 1}).ready = false; }},
       {"has crashed",
        [](Scene& s) {
          s.instance({0, 1}).incarnation = {"run-again"};
          s.instance({0, 1}).last_end = "OOMKilled";
        }},
-      {"is ending",
-       [](Scene& s) {
-         s.instance({1, 1}).life = Terminating{};
-       }},
-      {"moves slots",
-       [](Scene& s) {
-         s.node({1, 0}).migrating = {{Slot(9000), Slot(9000)}};
-       }},
-      {"as failing",
-       [](Scene& s) {
-         s.view({1, 0}, {0, 1}).suspected = true;
-       }},
+      {"is ending", [](Scene& s) { s.instance({1, 1}).life = Terminating{}; }},
+      {"moves slots", [](Scene& s) { s.node({1, 0}).migrating = {{Slot(9000), Slot(9000)}}; }},
+      {"as failing", [](Scene& s) { s.view({1, 0}, {0, 1}).suspected = true; }},
   };
   for (const auto& [why, spoil] : cases) {
     Scene s = changed(2, 1);
