@@ -12,9 +12,11 @@ install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND \"${GUCCHO_PYTH
 install(DIRECTORY ${generated}/man1 TYPE MAN)
 install(DIRECTORY ${generated}/completions DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion)
 install(DIRECTORY ${generated}/system DESTINATION lib/systemd)
-install(DIRECTORY deploy/manifests/samples deploy/grafana deploy/prometheus DESTINATION ${CMAKE_INSTALL_DATADIR}/guccho)
+install(DIRECTORY deploy/manifests/samples DESTINATION ${CMAKE_INSTALL_DATADIR}/guccho)
+install(DIRECTORY deploy/helm/guccho-operator/files/dashboards/ DESTINATION ${CMAKE_INSTALL_DATADIR}/guccho/grafana)
+install(FILES deploy/helm/guccho-operator/files/alerts.yaml DESTINATION ${CMAKE_INSTALL_DATADIR}/guccho/prometheus)
 install(DIRECTORY docs TYPE DOC)
-install(FILES README.md CHANGELOG.md SECURITY.md TYPE DOC)
+install(FILES README.md ARCHITECTURE.md CHANGELOG.md CONTRIBUTING.md SECURITY.md TYPE DOC)
 install(FILES LICENSE TYPE DOC RENAME copyright)
 
 set(CPACK_GENERATOR DEB)

@@ -24,8 +24,9 @@ deleted.
 """
 RESOURCE = """# The {kind} resource
 
-`./dev docs` makes this page from the [CRD](../../deploy/manifests/crd/{plural}.guccho.io.yaml). `kubectl explain` shows the
-same texts. In a path, `[]` stands for each entry of a list. "Locally" means under `guccho up`, without Kubernetes.
+`./dev docs` makes this page from the [CRD](../../deploy/helm/guccho-operator/files/{plural}.guccho.io.yaml).
+`kubectl explain` shows the same texts. In a path, `[]` stands for each entry of a list.
+"Locally" means under `guccho up`, without Kubernetes.
 """
 CRDS = Path(__file__).parents[1] / "manifests" / "crd"
 PAGES = {"redisclusters": "resource.md", "redisusers": "user-resource.md", "redisbackups": "backup-resource.md",

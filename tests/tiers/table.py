@@ -89,7 +89,7 @@ TIERS = [
     ]),
     Tier("kubernetes", [on_the_cluster("Kubernetes, clusters", ["plain"], LAST_RELEASE, CLIENTS)],
          inputs=[*EVERY_TIER, *PYTHON_HARNESS, *PRODUCT, "tests/e2e", "tests/compat/__init__.py", "tests/compat/last_release.py",
-                 "tests/compat/clients", "docs/kubernetes",
+                 "tests/compat/clients", "docs/kubernetes", "docs/tutorial.md",
                  "tests/integration/CMakeLists.txt", "tests/integration/tools"],
          # These tests send few kinds of commands. The smoke tier sends them too, and "system" moves slots and fails over.
          left_to_others=["node/commands"]),

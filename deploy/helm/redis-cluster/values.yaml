@@ -13,5 +13,6 @@ spec:
   # backup: {storeName: s3, schedules: [{name: daily, cron: '0 3 * * *', keep: 7}]}
   # bootstrap: {restore: {storeName: s3, ifMissing: StartEmpty}}
   # follow: {address: 'old-redis:6379', secretName: old-login}
-# RedisUsers by name, each with its spec but for clusterName: cart: {rules: '~cart:* +@read +@write'}
+# RedisUsers by name, each with its spec but for clusterName:
+#   cart: {rules: '~cart:* +@read +@write +@connection +@transaction -@dangerous -function'}
 users: {}

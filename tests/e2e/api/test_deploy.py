@@ -34,6 +34,11 @@ class Deploy(unittest.TestCase):
         for kind in ("PodMonitor", "PrometheusRule", "ConfigMap"):
             self.assertIn(f"kind: {kind}\n", rendered)
 
+    def test_the_chart_has_the_files_and_other_folders_link_to_them(self) -> None:
+        self.assertEqual([path for path in CHARTS.rglob("*") if path.is_symlink()], [], "Helm warns of each link")
+        linked = {path.resolve() for folder in ("manifests/crd", "grafana", "prometheus") for path in (DEPLOY / folder).iterdir()}
+        self.assertEqual(linked, {path.resolve() for path in (CHARTS / "guccho-operator/files").rglob("*.*")})
+
     def test_wrong_values_are_refused_by_name(self) -> None:
         with self.assertRaisesRegex(AssertionError, "(?s)replicas.*(string|integer)"):
             helm("template", "x", CHARTS / "guccho-operator", "--set-string", "replicas=many")

@@ -1,1 +1,266 @@
-../../../prometheus/alerts.yaml
+# Alerts on RedisClusters and their operator. docs/kubernetes/alerts.md has an entry for each, and names the labels that
+# the series need.
+#
+# Each rule aggregates by namespace and cluster, and some by pod. The other labels name the scraped target, and an alert
+# that kept them would begin to wait again when the operator's pod changes. A rule on a redis_ series also asks for
+# guccho_slots_owned, since redis_exporter gives other servers the same names.
+groups:
+  - name: guccho
+    rules:
+      # A rollout may restart a node without replicas from its files. Its slots are not served meanwhile.
+      - record: namespace_cluster:guccho_planned_pause:count
+        expr: >-
+          count by (namespace, cluster) (time() - guccho_pod_last_end_timestamp_seconds{reason="Rollout"} < 600)
+          and on (namespace, cluster) guccho_cluster_replicas_wanted == 0
+
+      # Clients get errors, or data is lost.
+
+      # Without the operator's count, Prometheus' own scrapes of the nodes decide.
+      - alert: GucchoAllPodsDown
+        expr: >-
+          (max by (namespace, cluster) (guccho_cluster_instances_ready)
+          or max by (namespace, cluster) (up{job=~".+-nodes", container="node", cluster!=""})) == 0
+          unless on (namespace, cluster) guccho_slots_owned
+          unless on (namespace, cluster) guccho_cluster_shards == 0
+          unless on (namespace, cluster) namespace_cluster:guccho_planned_pause:count
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: no node answers'
+          description: See `kubectl -n {{ $labels.namespace }} describe pods -l guccho.io/cluster={{ $labels.cluster }}`.
+      - alert: GucchoClusterNotReady
+        expr: >-
+          max by (namespace, cluster) (guccho_cluster_condition{condition="Ready"}) == 0
+          unless on (namespace, cluster) guccho_cluster_shards == 0
+          unless on (namespace, cluster) namespace_cluster:guccho_planned_pause:count
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            {{ $labels.namespace }}/{{ $labels.cluster }} is not Ready
+            {{- with printf `guccho_cluster_condition_reason{namespace=%q, cluster=%q, condition="Ready"}`
+            $labels.namespace $labels.cluster | query }}: {{ . | first | label "reason" }}{{ end }}
+          description: &describe See `kubectl -n {{ $labels.namespace }} describe rdc {{ $labels.cluster }}`.
+      # The best view counts: a node that is new or cut off sees unserved slots in a cluster that serves them.
+      - alert: GucchoSlotsNotServed
+        expr: >-
+          min by (namespace, cluster) (16384 - redis_cluster_slots_ok
+          and on (namespace, pod) guccho_slots_owned
+          unless on (namespace, pod) redis_cluster_slots_assigned == 0) > 0
+          unless on (namespace, cluster) namespace_cluster:guccho_planned_pause:count
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: {{ $value }} slots are not served'
+          description: *describe
+      - alert: GucchoDataLost
+        expr: max by (namespace, cluster) (guccho_cluster_condition{condition="DataLost"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a shard lost data, or may have'
+          description: *describe
+      - alert: GucchoFilesNotWritten
+        expr: max by (namespace, cluster, pod) (guccho_persistence_failing == 1 or guccho_state_not_saved == 1)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.pod }} cannot write its files'
+          description: See `kubectl -n {{ $labels.namespace }} logs {{ $labels.pod }}`.
+
+      # The cluster serves, and is at risk.
+
+      - alert: GucchoNoReplicaInSync
+        expr: >-
+          count by (namespace, cluster) (max by (namespace, cluster, pod) (guccho_slots_owned) > 0
+          unless on (namespace, pod) redis_connected_slave_lag_seconds{slave_state="online"} < 10
+          unless on (namespace, pod) (redis_connected_slave_lag_seconds{slave_state!="online"}
+          and on (namespace, cluster) guccho_cluster_condition{condition="Reconciling"} == 1))
+          and on (namespace, cluster) guccho_cluster_replicas_wanted > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: {{ $value }} primaries have no replica in sync'
+          description: *describe
+      - alert: GucchoOneCopy
+        expr: max by (namespace, cluster, pod) (guccho_acknowledge_copies == 1 and guccho_slots_owned > 0)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.pod }} acknowledges writes that only it has'
+          description: *describe
+      - alert: GucchoClusterDegraded
+        expr: >-
+          max by (namespace, cluster) (guccho_cluster_condition{condition="Degraded"}) == 1
+          unless on (namespace, cluster) guccho_cluster_condition{condition="Ready"} == 0
+          unless on (namespace, cluster) guccho_cluster_condition{condition="Reconciling"} == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.namespace }}/{{ $labels.cluster }} is degraded
+            {{- with printf `guccho_cluster_condition_reason{namespace=%q, cluster=%q, condition="Degraded"}`
+            $labels.namespace $labels.cluster | query }}: {{ . | first | label "reason" }}{{ end }}
+          description: *describe
+      - alert: GucchoForeignKeys
+        expr: max by (namespace, cluster) (guccho_cluster_condition{condition="ForeignKeys"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a node holds keys that clients cannot reach'
+          description: *describe
+      # A full node is healthy while it can evict. A node of an older release reports maxmemory alone.
+      - alert: GucchoMemoryNearLimit
+        expr: >-
+          max by (namespace, cluster, pod)
+          (redis_memory_used_bytes / (guccho_memory_data_limit_bytes > 0 or redis_memory_max_bytes > 0)) > 0.9
+          and on (namespace, pod) guccho_slots_owned > 0
+          unless on (namespace, pod) redis_instance_info{maxmemory_policy=~"allkeys-.*"}
+          unless on (namespace, pod) (redis_instance_info{maxmemory_policy=~"volatile-.*"} and on (namespace, pod)
+          sum by (namespace, pod) (redis_db_keys_expiring) / sum by (namespace, pod) (redis_db_keys) > 0.1)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.pod }} uses {{ $value | humanizePercentage }} of its room for data'
+          description: It will soon refuse writes. Add primaries, or raise spec.resources.limits.memory.
+      - alert: GucchoPodOutOfMemory
+        expr: >-
+          time() - max by (namespace, cluster, pod) (guccho_pod_last_end_timestamp_seconds{reason="OOMKilled"}) < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.pod }} was killed for lack of memory'
+          description: The cluster's dashboard shows the parts of its memory before that.
+      - alert: GucchoPodRestartsOften
+        expr: >-
+          max by (namespace, cluster, pod) (increase(guccho_pod_restarts_total[30m])) >= 3
+          unless on (namespace, pod) guccho_pod_last_end_timestamp_seconds{reason=~"Rollout|Moved|PodReplaced"}
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.pod }} restarts again and again'
+          description: See `kubectl -n {{ $labels.namespace }} logs --previous {{ $labels.pod }}`.
+      # Nodes count planned hand-overs too. A failure shows as a node that crashed, or as a silent node that no planned
+      # restart or removal explains.
+      - alert: GucchoFailover
+        expr: >-
+          sum by (namespace, cluster) (increase(guccho_failovers_total[10m])) > 0
+          and on (namespace, cluster) (
+          time() - guccho_pod_last_end_timestamp_seconds{reason=~"OOMKilled|Error"} < 900
+          or (increase(guccho_suspicions_total[10m]) > 0
+          unless on (namespace, cluster) changes(guccho_cluster_instances_wanted[15m]) > 0
+          unless on (namespace, cluster)
+          time() - guccho_pod_last_end_timestamp_seconds{reason=~"Rollout|Moved|PodReplaced"} < 900))
+        for: 2m
+        labels: {severity: info}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a primary failed, and its replica took over'
+          description: *describe
+      - alert: GucchoCertificateEnds
+        expr: min by (namespace, cluster, pod) (guccho_tls_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.pod }}: a certificate ends in {{ $value | humanizeDuration }}'
+          description: Check that the operator runs and can update the cluster's Secrets.
+
+      # A change does not end.
+
+      - alert: GucchoChangeStalled
+        expr: max by (namespace, cluster) (guccho_cluster_condition{condition="Stalled"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.namespace }}/{{ $labels.cluster }}: a change needs a person
+            {{- with printf `guccho_cluster_condition_reason{namespace=%q, cluster=%q, condition="Stalled"}`
+            $labels.namespace $labels.cluster | query }}: {{ . | first | label "reason" }}{{ end }}
+          description: *describe
+      - alert: GucchoDrainBlocked
+        expr: max by (namespace, cluster) (guccho_cluster_condition{condition="DrainBlocked"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }} keeps a machine from being drained'
+          description: *describe
+      - alert: GucchoChangeWithoutProgress
+        expr: >-
+          max by (namespace, cluster) (guccho_cluster_condition{condition="Reconciling"}) == 1
+          unless on (namespace, cluster) guccho_cluster_condition{condition=~"Stalled|Paused"} == 1
+          unless on (namespace, cluster) guccho_cluster_shards == 0
+          unless on (namespace, cluster) guccho_cluster_slots_to_move > 0
+          unless on (namespace, cluster)
+          time() - guccho_pod_last_end_timestamp_seconds{reason=~"Rollout|Moved|PodReplaced"} < 300
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a change makes no progress'
+          description: *describe
+      - alert: GucchoSlotsMoveStuck
+        expr: >-
+          max by (namespace, cluster) (guccho_cluster_slots_to_move) > 0
+          unless on (namespace, cluster) changes(guccho_cluster_slots_to_move[15m]) > 0
+          unless on (namespace, cluster) guccho_cluster_condition{condition=~"Stalled|Paused"} == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: {{ $value }} slots wait to be moved, and none moves'
+          description: *describe
+      - alert: GucchoClusterNotFormed
+        expr: >-
+          max by (namespace, cluster) (guccho_cluster_shards) == 0
+          unless on (namespace, cluster) guccho_cluster_condition{condition=~"Stalled|Paused"} == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: the new cluster does not form'
+          description: *describe
+
+      # Backups and copies are too old.
+
+      - alert: GucchoBackupTooOld
+        expr: time() - min by (namespace, cluster) (guccho_backup_due_timestamp_seconds) > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a scheduled backup is more than an hour late'
+          description: See `kubectl -n {{ $labels.namespace }} get redisbackups -o wide`.
+      # The first copy has no age yet.
+      - alert: GucchoCopyTooOld
+        expr: >-
+          max by (namespace, cluster) (guccho_follow_lag_seconds and on (namespace, pod) guccho_slots_owned > 0
+          unless on (namespace, pod) guccho_intake_partial == 1) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }} is more than a minute behind the source that it follows'
+          description: *describe
+
+      # The operator does not work.
+
+      # The second part is for one of several installations.
+      - alert: GucchoOperatorWithoutLeader
+        expr: >-
+          absent(guccho_operator_leader == 1)
+          or (max by (namespace, job) (guccho_operator_leader) == 0 and on () guccho_operator_leader == 1)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: No Guccho operator leads{{ with $labels.job }} in {{ . }}{{ end }}
+          description: The clusters serve and elect new primaries. Changes, repairs and most alerts wait for an operator.
+      - alert: GucchoOperatorFailing
+        expr: >-
+          max by (namespace, cluster) (guccho_operator_last_round_failed) == 1
+          unless on (namespace, cluster) guccho_cluster_condition{condition="Stalled"} == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: each round of the operator fails'
+          description: *describe
+      - alert: GucchoClusterNotWatched
+        expr: >-
+          count by (namespace, cluster) (guccho_slots_owned{cluster!=""})
+          and on () guccho_operator_leader == 1
+          unless on (namespace, cluster) guccho_operator_rounds_total
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: its nodes run, and no operator reports on it'
+          description: Check the operator's watchNamespaces, and that Prometheus scrapes it with honorLabels.
