@@ -10,6 +10,8 @@ from compat.differential.generator.units import Generator
 from integration.lib.files import FilesCase, check_with_redis_tools, copy_released, finish_jobs, serve_all
 from integration.lib.marks import slow
 from integration.lib.server import GUCCHO, REDIS
+from integration.lib.transfer import Program, everything, expect_same, uri
+from integration.lib.wait import until
 
 RELEASED = Path(__file__).parent / "released"
 # Each type in its small and its large encodings.
@@ -114,7 +116,7 @@ class Released(FilesCase):
 
     def test_the_state_of_each_node_opens(self):
         files = list(RELEASED.rglob("nodes.conf"))
-        self.assertGreaterEqual(len(files), 7)
+        self.assertGreaterEqual(len(files), 21)
         for path in files:
             lines = [line.split() for line in path.read_text().splitlines() if not line.startswith("vars")]
             server = self.started_on(path.parent)
@@ -130,17 +132,47 @@ class Released(FilesCase):
         return wanted
 
     def test_the_payloads_are_restored(self):
-        server, payloads = self.node(), RELEASED / "324818f/payloads"
+        for commit in ("324818f", "0838aff"):
+            with self.subTest(commit):
+                self.restore_payloads(self.node(), RELEASED / commit / "payloads")
+
+    def restore_payloads(self, server, payloads):
         for path in payloads.glob("*.dump"):
             expiry = 9999999999999 if path.stem.startswith("hash") else 0  # a payload has no expiry of its key
             server.call("RESTORE", path.stem.replace("_", " "), expiry, path.read_bytes(), "ABSTTL")
         server.call("FUNCTION", "RESTORE", (payloads / "functions").read_bytes())
         self.assertEqual(contents(server), contents(self.holding_the_released_keys()))
 
+    def test_the_backup_fills_a_cluster_of_another_size(self):
+        wanted, target = self.holding_the_released_keys(), self.cluster(2, 0)
+        with wanted.connect() as connection:
+            connection.call("SELECT", 3)
+            connection.call("SET", "b", "b in 3")
+        Program("restore", "--from", RELEASED / "0838aff/backups", "--to", uri(target.servers[0])).result()
+        expect_same(everything(target.servers), everything([wanted]))
+
+    def test_the_target_of_an_import_stays_read_only(self):
+        server = self.started_on(RELEASED / "0838aff/standby", appendonly="yes", cluster_enabled="no")
+        self.assertEqual(server.call("GET", "k"), b"copied")
+        self.assertIn("READONLY", str(server.ask("SET", "k", 1)))
+
+    def test_the_rosters_are_read_and_saved_again(self):
+        def of_others(path):
+            own, lines = server.node_id(), path.read_text().splitlines()
+            return sorted(line for line in lines if line.startswith("optional-roster ") and own not in line)
+
+        released = RELEASED / "0838aff/state/whole/nodes/0-1/data/nodes.conf.guccho"
+        server = self.started_on(released.parent, appendonly="yes", acknowledge="replica")
+        saved = Path(server.directory, released.name)
+        server.call("CLUSTER", "FAILOVER", "TAKEOVER", "ACCEPT-LOSS")  # a node writes this file only after a change
+        until(lambda: saved.read_text() != released.read_text(), 10, "the node has saved its state")
+        self.assertEqual(len(of_others(released)), 4)
+        self.assertEqual(of_others(saved), of_others(released))
+
     def test_the_data_files_open(self):
         wanted = self.holding_the_released_keys()
         dumps = list(RELEASED.rglob("dump.rdb"))
-        self.assertGreaterEqual(len(dumps), 2)
+        self.assertGreaterEqual(len(dumps), 3)
         for dump in dumps:
             for appendonly, source in (("no", "disk"), ("yes", "append only file")):
                 server = serve_all(self.started_on(dump.parent, appendonly=appendonly))
