@@ -39,6 +39,9 @@ jobs:
         with:
           fetch-depth: 0 # the upgrade tests build the last release from its commit
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2 # fetches Redis 8, rclone and Kubernetes
+        with:
+          init-shell: none
       - uses: actions/cache@v4
         with:
           path: |
