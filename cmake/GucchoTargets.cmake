@@ -38,8 +38,8 @@ else()
   function(guccho_precompile name header)
     # g++ 12 forgets that what it precompiled is the system's, and warns of operator+ of strings.
     target_compile_options(${name} PRIVATE -Winvalid-pch $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds>)
-    if(GUCCHO_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-      target_compile_options(${name} PRIVATE -Wno-stringop-overflow)  # the same, in instrumented code
+    if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND (GUCCHO_SANITIZE OR CMAKE_CXX_COMPILER_VERSION VERSION_GREATER 13))
+      target_compile_options(${name} PRIVATE -Wno-stringop-overflow)  # the same, in instrumented code and with g++ 14
     endif()
     target_precompile_headers(${name} REUSE_FROM ${header})
   endfunction()
