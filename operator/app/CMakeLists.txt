@@ -13,6 +13,7 @@ guccho_library(guccho_operator_app
        guccho_prometheus CLI11::CLI11 nlohmann_json::nlohmann_json)
 guccho_executable(guccho
   SOURCES guccho.cc transfer_commands.cc transfer_screen.cc transfer_servers.cc
+          backup_commands.cc import_commands.cc restore_command.cc
   DEPS guccho_operator_app guccho_transfer)
 # kubectl finds its plugins by their names.
 add_custom_command(TARGET guccho POST_BUILD
