@@ -83,9 +83,20 @@ struct Transfer {
   std::string s3_endpoint;
   std::string s3_region;
   std::string s3_authorities;
+  std::string s3_addressing;
+  std::string s3_encryption;
+  std::string s3_kms_key;
   std::string id;
   std::string series;
-  size_t keep = 0;  // 0: all
+  std::string cluster_id;
+  std::string loss;
+  size_t keep = 0;            // 0: no limit by count
+  uint64_t keep_seconds = 0;  // 0: no limit by age
+  bool adopt = false;
+  bool dry_run = false;
+  bool skip_modules = false;
+  bool wait_for_connection = false;
+  std::string accept_rewind;
   bool replace = false;
   bool if_empty = false;
   bool missing_ok = false;

@@ -30,6 +30,7 @@ void add_cluster(CLI::App& command, const char* flag, Transfer& values) {
   command.add_option("--wait", values.wait_seconds, "how long to go on trying while the cluster is not ready")
       ->type_name("SECONDS")
       ->capture_default_str();
+  command.add_flag("--wait-for-connection", values.wait_for_connection, "--wait also covers the first connection");
   add_tls(command, "", "TLS of the cluster", values.cluster);
 }
 
@@ -49,14 +50,25 @@ CLI::Option* add_place(CLI::App& command, const char* flag, const char* help, Tr
   add("--s3-endpoint", values.s3_endpoint, "of another store than AWS (default: $AWS_ENDPOINT_URL)", "URL");
   add("--s3-region", values.s3_region, "(default: $AWS_REGION, else us-east-1)", "NAME");
   add("--s3-cacert", values.s3_authorities, "authorities of its certificate (default: the system's)", "FILE");
+  add("--s3-addressing", values.s3_addressing, "path or virtual-host (default: path with --s3-endpoint)", "STYLE");
+  add("--s3-sse", values.s3_encryption, "server-side encryption: AES256 or aws:kms", "KIND");
+  add("--s3-sse-kms-key", values.s3_kms_key, "the key for aws:kms (default: the bucket's)", "ID");
   return place;
 }
 
-CLI::Option* add_keep(CLI::App& command, Transfer& values) {
+void add_retention(CLI::App& command, Transfer& values) {
+  const std::map<std::string, uint64_t> units = {{"s", 1}, {"m", 60}, {"h", 3600}, {"d", 86'400}, {"w", 604'800}};
   command.add_option("--series", values.series, "a name for backups that --keep counts together")->type_name("NAME");
-  return command.add_option("--keep", values.keep, "remove all but the newest N backups of the series")
+  command.add_option("--keep", values.keep, "remove all but the cluster's newest N backups of the series")
       ->type_name("N")
       ->check(CLI::Range(1, 1'000'000).description(""));
+  command.add_option("--keep-for", values.keep_seconds, "remove only backups that are older, such as 36h or 30d")
+      ->type_name("AGE")
+      ->transform(CLI::AsNumberWithUnit(units, CLI::AsNumberWithUnit::UNIT_REQUIRED).description(""))
+      ->check(CLI::Range(uint64_t{1}, uint64_t{UINT32_MAX}).description(""));
+  command.add_option("--cluster-id", values.cluster_id, "the cluster's ID in its backups (default: found by node IDs)")
+      ->type_name("ID");
+  command.add_flag("--adopt", values.adopt, "also prune the series' backups of 0.2.0, which name no cluster");
 }
 
 }  // namespace
@@ -74,15 +86,20 @@ void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transf
   const auto add_id = [&](CLI::App& command, const char* help) {
     return command.add_option("--id", values.id, help)->type_name("ID");
   };
+  constexpr const char* kSkipModules = "leave out the data of Redis modules, and count it";
   constexpr const char* kBackups = "the place of the backups";
 
   CLI::App& backup = add(app, "backup", kBackup, "back all shards up at one moment; list, verify and prune backups");
   add_place(backup, "--to", "a folder or s3://BUCKET/PREFIX", values);
   add_cluster(backup, "--from", values);
   add_id(backup, "the backup's name (default: the time); if it is there already, nothing is done");
-  add_keep(backup, values);
+  add_retention(backup, values);
+  backup.add_option("--loss", values.loss, "names the cluster's last loss of data; a new name holds the backup before")
+      ->type_name("NAME");
 
-  add_place(add(backup, "list", kList, "the backups of a place"), "--in", kBackups, values)->required();
+  CLI::App& list = add(backup, "list", kList, "the backups of a place");
+  add_place(list, "--in", kBackups, values)->required();
+  add_id(list, "this backup alone");
 
   CLI::App& verify = add(backup, "verify", kVerify, "read a backup, and check all its files");
   add_place(verify, "--in", kBackups, values)->required();
@@ -90,8 +107,9 @@ void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transf
 
   CLI::App& prune = add(backup, "prune", kPrune, "remove old backups, but never the last good one");
   add_place(prune, "--in", kBackups, values)->required();
-  CLI::Option* keep = add_keep(prune, values);
-  add_id(prune, "remove this backup alone")->excludes(keep);
+  add_retention(prune, values);
+  add_id(prune, "remove this backup alone, even if it is held")->excludes("--keep", "--keep-for");
+  prune.add_flag("--dry-run", values.dry_run, "show the result, and remove nothing");
 
   CLI::App& restore = add(app, "restore", kRestore, "fill a cluster of any size from a backup or from RDB files");
   add_place(restore, "--from", "a place of backups, one backup, an RDB file or a folder of such", values)->required();
@@ -102,10 +120,16 @@ void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transf
   restore.add_flag("--if-empty", values.if_empty, "succeed without a change if the cluster has keys")
       ->excludes(replace);
   restore.add_flag("--missing-ok", values.missing_ok, "succeed without a change if the place has no file at all");
+  restore.add_option("--cluster-id", values.cluster_id, "take the newest backup of this cluster")->type_name("ID");
+  restore.add_flag("--dry-run", values.dry_run, "check the files, the rights and the room, and change nothing");
+  restore.add_flag("--skip-modules", values.skip_modules, kSkipModules);
 
   CLI::App& import = add(app, "import", kImport, "copy a running server or cluster, and follow it until a takeover");
   add_source(import, values);
   import.add_flag("--replace", values.replace, "delete the cluster's own keys, or an earlier copy");
+  import.add_flag("--skip-modules", values.skip_modules, kSkipModules);
+  import.add_option("--accept-rewind", values.accept_rewind, "copy a source that went back in time; its error has NAME")
+      ->type_name("NAME");
 
   add_source(add(app, "compare", kCompare, "compare all keys of a server or cluster with those of this cluster"),
              values);
@@ -124,8 +148,8 @@ Command transfer_of(Transfer::Verb verb, Transfer values) {
     return Print{"guccho: " + text + " (--help shows the usage)\n", kBadUsage};
   };
   if (verb == Transfer::Verb::kBackup && values.place.empty()) return usage("--to is required");
-  if (verb == Transfer::Verb::kPrune && values.keep == 0 && values.id.empty())
-    return usage("--keep or --id is required");
+  if (verb == Transfer::Verb::kPrune && values.keep == 0 && values.keep_seconds == 0 && values.id.empty())
+    return usage("--keep, --keep-for or --id is required");
   values.verb = verb;
   return values;
 }
