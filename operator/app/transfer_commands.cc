@@ -41,13 +41,16 @@ class StopSignals {
 
 Result<TransferParts> parts_of(const Transfer& command, const std::stop_token& stop) {
   using enum Transfer::Verb;
-  for (const std::string& name : {command.id, command.series}) {
+  for (const std::string& name : {command.id, command.series, command.cluster_id, command.loss}) {
     if (!name.empty() && !is_plain_name(name))
       return fail(fmt::format("'{}' is no name: use letters, digits, '-', '_' and '.'", name));
   }
   TransferParts out;
   if (command.verb != kImport && command.verb != kCompare && command.verb != kTakeover) {
-    auto store = open_store(command.place, {command.s3_endpoint, command.s3_region, command.s3_authorities}, stop);
+    auto store = open_store(command.place,
+                            {command.s3_endpoint, command.s3_region, command.s3_authorities, command.s3_addressing,
+                             command.s3_encryption, command.s3_kms_key, std::chrono::seconds(command.wait_seconds)},
+                            stop);
     if (!store) return error_of(store);
     out.store = std::move(*store);
   }
@@ -63,9 +66,12 @@ Result<TransferParts> parts_of(const Transfer& command, const std::stop_token& s
 }
 
 Result<TransferResult> carry_out(const Transfer& command, TransferParts& parts, const Run& run) {
-  // A wrong address is told at once. Only a cluster that has answered is waited for.
+  // A wrong address is reported at once, unless the caller knows that the address is right.
+  const Run first{run.stop, run.progress, command.wait_for_connection ? run.patience : Millis(0)};
   for (Cluster* cluster : {parts.cluster.get(), parts.source.get()}) {
-    const Status answers = cluster != nullptr ? status_of(cluster->topology(run.stop)) : Status();
+    if (cluster == nullptr) continue;
+    const Status answers =
+        repeat(first, [&](Attempt& attempt) { return status_of(cluster->topology(attempt.stop())); });
     if (!answers) return error_of(answers);
   }
   switch (command.verb) {

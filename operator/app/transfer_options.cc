@@ -27,10 +27,6 @@ void add_cluster(CLI::App& command, const char* flag, Transfer& values) {
   command.add_option(flag, values.cluster.uri, "any node of the cluster (default: the local cluster)")
       ->type_name("URI")
       ->excludes("--state", "--name");
-  command.add_option("--wait", values.wait_seconds, "how long to go on trying while the cluster is not ready")
-      ->type_name("SECONDS")
-      ->capture_default_str();
-  command.add_flag("--wait-for-connection", values.wait_for_connection, "--wait also covers the first connection");
   add_tls(command, "", "TLS of the cluster", values.cluster);
 }
 
@@ -81,6 +77,10 @@ void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transf
     command->add_flag("--json", values.json, "progress and result for programs, one object a line");
     command->add_option("--result-file", values.result_file, "also gets the result's object, without its lists")
         ->type_name("FILE");
+    command->add_option("--wait", values.wait_seconds, "how long to go on trying while a cluster or a store fails")
+        ->type_name("SECONDS")
+        ->capture_default_str();
+    command->add_flag("--wait-for-connection", values.wait_for_connection, "--wait also covers the first connection");
     return *command;
   };
   const auto add_id = [&](CLI::App& command, const char* help) {
@@ -108,11 +108,13 @@ void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transf
   CLI::App& prune = add(backup, "prune", kPrune, "remove old backups, but never the last good one");
   add_place(prune, "--in", kBackups, values)->required();
   add_retention(prune, values);
-  add_id(prune, "remove this backup alone, even if it is held")->excludes("--keep", "--keep-for");
+  add_id(prune, "remove this backup alone, even if it is held")
+      ->excludes("--keep", "--keep-for", "--adopt", "--cluster-id");
   prune.add_flag("--dry-run", values.dry_run, "show the result, and remove nothing");
 
   CLI::App& restore = add(app, "restore", kRestore, "fill a cluster of any size from a backup or from RDB files");
-  add_place(restore, "--from", "a place of backups, one backup, an RDB file or a folder of such", values)->required();
+  add_place(restore, "--from", "a place of backups, one backup, RDB or AOF files, or - for standard input", values)
+      ->required();
   add_cluster(restore, "--to", values);
   add_id(restore, "(default: the newest)");
   auto* replace =
@@ -128,7 +130,8 @@ void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transf
   add_source(import, values);
   import.add_flag("--replace", values.replace, "delete the cluster's own keys, or an earlier copy");
   import.add_flag("--skip-modules", values.skip_modules, kSkipModules);
-  import.add_option("--accept-rewind", values.accept_rewind, "copy a source that went back in time; its error has NAME")
+  import
+      .add_option("--accept-rewind", values.accept_rewind, "copy a source that went back in time; its error has NAME")
       ->type_name("NAME");
 
   add_source(add(app, "compare", kCompare, "compare all keys of a server or cluster with those of this cluster"),

@@ -1,5 +1,7 @@
 """Backups on S3: with a server of other makers, and with a stand-in that fails."""
 
+import base64
+import hashlib
 import itertools
 import os
 
@@ -45,6 +47,53 @@ class OnS3(TransferCase):
         self.there_and_back(store.environment)
         self.assertTrue(any("continuation-token" in path for _, path, _ in store.requests))
 
+    def test_an_error_inside_a_200_is_repeated(self):
+        store, errors = self.store(StandIn()), iter([(200, "InternalError")])
+        self.node.call("SET", "two parts", os.urandom(9_000_000))
+        store.refuse = lambda method, path: next(errors, None) if method == "POST" and "uploadId" in path else None
+        self.assertEqual(self.back_up(store.environment).result()["keys"], 2)
+        self.assertEqual(list(errors), [])
+
+    @slow
+    def test_a_store_that_stays_down_ends_the_program_after_the_wait(self):
+        store = self.store(StandIn())
+        store.refuse = lambda _method, _path: (503, "SlowDown")
+        self.assertIn("SlowDown", self.back_up(store.environment, "--wait", 10).end(40)["error"])
+        self.assertGreater(len(store.requests), 6)
+
+    def test_a_store_that_drops_a_write_is_found_out(self):
+        store = self.store(StandIn())
+        store.refuse = lambda _method, path: store.objects.clear() if "list-type" in path else None
+        self.assertIn("does not confirm", self.back_up(store.environment).error())
+
+    def test_a_profile_a_virtual_host_a_checksum_and_encryption(self):
+        store, home = self.store(StandIn()), self.folder()
+        (home / ".aws").mkdir()
+        (home / ".aws/config").write_text("[profile work]\ns3 =\n  max_queue_size = 1\nregion = north # near\n")
+        (home / ".aws/credentials").write_text("\ufeff[work]\r\nAWS_ACCESS_KEY_ID = mine\r\naws_secret_access_key=s\r\n"
+                                               "[default]\r\naws_access_key_id = other\r\n")
+        self.back_up({"HOME": str(home), "AWS_PROFILE": "work"}, "--s3-endpoint", f"http://localhost:{store.server_port}",
+                     "--s3-addressing", "virtual-host", "--s3-sse-kms-key", "alias/k").result()
+        headers = next(headers for method, _, headers in store.requests if method == "PUT")
+        self.assertRegex(headers["authorization"], r"Credential=mine/\d+/north/")
+        self.assertEqual(headers["host"], f"backups.localhost:{store.server_port}")
+        self.assertEqual([headers[f"x-amz-server-side-encryption{end}"] for end in ("", "-aws-kms-key-id")], ["aws:kms", "alias/k"])
+        self.assertEqual(base64.b64decode(headers["content-md5"]), hashlib.md5(next(iter(store.objects.values()))).digest())
+
+    def test_a_redirect_names_the_region(self):
+        store = self.store(StandIn())
+        store.refuse = lambda _method, _path: (301, "PermanentRedirect")
+        self.assertIn("region is north", self.back_up(store.environment).error())
+
+    def test_snapshots_wait_in_named_files_and_none_stays(self):
+        store, spool, sizes = self.store(StandIn()), self.folder(), []
+        (spool / "guccho-spool-killed").write_text("left")
+        self.node.call("SET", "big", os.urandom(1_000_000))
+        store.refuse = lambda _method, _path: sizes.extend(file.stat().st_size for file in spool.iterdir())
+        self.back_up(store.environment | {"TMPDIR": str(spool)}).result()
+        self.assertGreater(max(sizes), 1_000_000)
+        self.assertEqual(list(spool.iterdir()), [])
+
     def test_a_full_store_leaves_no_backup_and_no_upload(self):
         store = self.store(StandIn())
         self.node.call("SET", "three parts", os.urandom(20_000_000))
@@ -75,4 +124,4 @@ class OnS3(TransferCase):
             headers = store.requests[-1][2]
             self.assertIn(f"Credential={key}/", headers["authorization"])
             self.assertEqual(headers["x-amz-security-token"], "t")
-        self.assertIn("AWS_ACCESS_KEY_ID", self.back_up({}, "--s3-endpoint", store.endpoint).error())
+        self.assertIn("AWS_ACCESS_KEY_ID", self.back_up({"HOME": str(self.folder())}, "--s3-endpoint", store.endpoint).error())

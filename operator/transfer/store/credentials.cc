@@ -1,12 +1,13 @@
 // Asking STS, or the agent of the pod's machine.
 #include "operator/transfer/store/credentials.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 
 #include "node/base/clock.h"
+#include "operator/transfer/store/aws_profile.h"
+#include "operator/transfer/store/s3_replies.h"
 #include "operator/transfer/store/spool.h"
 #include "operator/transfer/store/xml.h"
 
@@ -28,22 +29,15 @@ std::string setting(const char* name) {
 
 // The kubelet replaces the file, so it is read each time.
 Result<std::string> read_token(const std::string& path) {
-  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file) return file_error(path);
-  std::string token;
-  const Status read = read_all(file.get(), path, [&](std::string_view bytes) {
-    token += bytes;
-    return token.size() > Http::kMostReplyBytes ? fail(path + ": too long for a token") : Status();
-  });
-  if (!read) return std::unexpected(read.error());
-  return trimmed(token);
+  const Result<std::string> token = read_small_file(path);
+  return token ? trimmed(*token) : token;
 }
 
 Result<std::string> body_of(Http& http, const HttpRequest& request) {
   Result<HttpReply> reply = http.call([&] { return request; });
   if (reply && reply->status == 200) return std::move(reply->body);
-  return fail(fmt::format("credentials from {}: {}", request.url,
-                          reply ? describe_refusal(reply->status, reply->body) : reply.error().text));
+  return fail(
+      fmt::format("credentials from {}: {}", request.url, reply ? describe_refusal(*reply) : reply.error().text));
 }
 
 Result<AccessKey> by_web_identity(Http& http, const std::string& token_file, const std::string& region) {
@@ -99,7 +93,14 @@ Result<AccessKey> Credentials::fetch(Http& http) const {
   if (const std::string url = setting("AWS_CONTAINER_CREDENTIALS_FULL_URI"); !url.empty()) {
     return by_pod_identity(http, url);
   }
-  return fail("no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the pod an identity");
+  Result<AwsProfile> profile = read_aws_profile();
+  if (!profile) return std::unexpected(profile.error());
+  if (AwsProfile& values = *profile; values.contains("aws_access_key_id")) {
+    return AccessKey{values["aws_access_key_id"], values["aws_secret_access_key"], values["aws_session_token"]};
+  }
+  return fail(
+      "no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, put them into your profile in "
+      "~/.aws/credentials, or give the pod an identity");
 }
 
 }  // namespace guccho::transfer

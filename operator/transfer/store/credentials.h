@@ -1,4 +1,4 @@
-// The access key for S3, from AWS' environment variables: a permanent key, web identity, or EKS Pod Identity.
+// The access key for S3, from AWS' environment variables, web identity, EKS Pod Identity or the user's profile.
 #pragma once
 
 #include <mutex>

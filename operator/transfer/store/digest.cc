@@ -6,6 +6,7 @@
 #include <openssl/hmac.h>
 #include <openssl/sha.h>
 
+#include <array>
 #include <new>
 
 namespace guccho::transfer {
@@ -28,6 +29,14 @@ std::string sha256_of(std::string_view bytes) {
   Sha256 digest;
   digest.add(bytes);
   return digest.finish();
+}
+
+std::string md5_in_base64(std::string_view bytes) {
+  std::array<unsigned char, 16> digest{};
+  if (EVP_Digest(bytes.data(), bytes.size(), digest.data(), nullptr, EVP_md5(), nullptr) != 1) return "";
+  std::array<char, 25> text{};
+  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()), digest.data(), digest.size());
+  return text.data();
 }
 
 std::string hmac_sha256(std::string_view key, std::string_view bytes) {

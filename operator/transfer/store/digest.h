@@ -21,6 +21,8 @@ class Sha256 {
 };
 
 std::string sha256_of(std::string_view bytes);
+// For the header Content-MD5. Empty where OpenSSL forbids MD5.
+std::string md5_in_base64(std::string_view bytes);
 // 32 bytes.
 std::string hmac_sha256(std::string_view key, std::string_view bytes);
 std::string hexadecimal(std::string_view bytes);

@@ -5,15 +5,19 @@
 #include <fmt/format.h>
 
 #include <array>
-#include <thread>
+#include <condition_variable>
 
-#include "node/base/time.h"
+#include "node/base/clock.h"
+#include "node/base/random.h"
 #include "node/base/version.h"
+#include "operator/transfer/store/s3_replies.h"
 
 namespace guccho::transfer {
 namespace {
 
-constexpr int kRetries = 5;
+constexpr Millis kLeastPatience{5000};
+constexpr Millis kLongestPause{4000};
+constexpr long kSlowRequestSeconds = 900;
 constexpr Millis kFirstPause{200};
 constexpr long kConnectSeconds = 10;
 
@@ -38,25 +42,42 @@ bool failure_may_pass(CURLcode code) {
          code != CURLE_UNSUPPORTED_PROTOCOL && code != CURLE_WRITE_ERROR && code != CURLE_ABORTED_BY_CALLBACK;
 }
 
-bool status_may_pass(const HttpReply& reply) {
-  constexpr std::array<long, 6> kStatuses = {408, 429, 500, 502, 503, 504};
-  return std::ranges::count(kStatuses, reply.status) != 0 ||
-         (reply.status == 400 && reply.body.contains("<Code>RequestTimeout</Code>"));
+std::string header_of(CURL* curl, const char* name) {
+  curl_header* header = nullptr;
+  return curl_easy_header(curl, name, 0, CURLH_HEADER, -1, &header) == CURLHE_OK ? header->value : "";
+}
+
+// Between half and all of `longest`, so that throttled programs do not return together.
+void back_off(const std::stop_token& stop, Millis longest) {
+  std::mutex mutex;
+  std::unique_lock lock(mutex);
+  const Millis pause = longest / 2 + Millis(random_seed() % static_cast<uint64_t>(longest.count() / 2));
+  std::condition_variable_any().wait_for(lock, stop, pause, [] { return false; });
 }
 
 }  // namespace
 
-Http::Http(std::string authorities, std::stop_token stop)
-    : authorities_(std::move(authorities)), stop_(std::move(stop)), handle_(new_handle(), curl_easy_cleanup) {}
+Http::Http(std::string authorities, std::stop_token stop, Millis patience)
+    : authorities_(std::move(authorities)),
+      stop_(std::move(stop)),
+      patience_(std::max(patience, kLeastPatience)),
+      handle_(new_handle(), curl_easy_cleanup) {}
 
 Result<HttpReply> Http::call(const std::function<Result<HttpRequest>()>& make_request) {
-  for (int attempt = 0;; ++attempt) {
+  std::optional<Instant> since = failing_since_;  // make_request() may call this function for credentials
+  for (Millis pause = kFirstPause;; pause = std::min(pause * 2, kLongestPause)) {
     const Result<HttpRequest> request = make_request();
     if (!request) return std::unexpected(request.error());
     bool may_pass = false;
     Result<HttpReply> reply = call_once(*request, may_pass);
-    if (!may_pass || attempt == kRetries || stop_.stop_requested()) return reply;
-    std::this_thread::sleep_for(kFirstPause * (1 << attempt));
+    if (!may_pass) {
+      failing_since_.reset();
+      return reply;
+    }
+    if (!since) since = monotonic_now();
+    failing_since_ = since;
+    if (monotonic_now() - *since >= patience_ || stop_.stop_requested()) return reply;
+    back_off(stop_, pause);
   }
 }
 
@@ -84,10 +105,11 @@ Result<HttpReply> Http::call_once(const HttpRequest& request, bool& may_pass) {
     curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request.body.empty() ? "" : request.body.data());
   }
   if (!authorities_.empty()) curl_easy_setopt(curl, CURLOPT_CAINFO, authorities_.c_str());
+  curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
   curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, kConnectSeconds);
   curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, kLeastBytesPerSecond);
-  curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, kSlowSeconds);
+  curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, request.is_slow ? kSlowRequestSeconds : kSlowSeconds);
   curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, reason.data());
   curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, keep_body);
   curl_easy_setopt(curl, CURLOPT_WRITEDATA, &reply.body);
@@ -101,9 +123,9 @@ Result<HttpReply> Http::call_once(const HttpRequest& request, bool& may_pass) {
     return fail(reason[0] != '\0' ? reason.data() : curl_easy_strerror(code));
   }
   curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &reply.status);
-  curl_header* etag = nullptr;
-  if (curl_easy_header(curl, "ETag", 0, CURLH_HEADER, -1, &etag) == CURLHE_OK) reply.etag = etag->value;
-  may_pass = status_may_pass(reply);
+  reply.etag = header_of(curl, "ETag");
+  reply.region = header_of(curl, "x-amz-bucket-region");
+  may_pass = is_refusal(request.method, reply) && refusal_may_pass(reply);
   return reply;
 }
 

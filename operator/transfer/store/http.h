@@ -4,11 +4,13 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <string_view>
 
 #include "node/base/result.h"
+#include "node/base/time.h"
 
 namespace guccho::transfer {
 
@@ -20,12 +22,14 @@ struct HttpRequest {
   std::string url;
   Headers headers = {};
   std::string_view body = {};
+  bool is_slow = false;  // the server may work for minutes before it answers
 };
 
 struct HttpReply {
   long status = 0;
   std::string body;
   std::string etag;
+  std::string region;  // of the bucket, if the server names it
 };
 
 // It keeps its connection between requests. One thread at a time.
@@ -36,9 +40,10 @@ class Http {
   static constexpr long kSlowSeconds = 30;
 
   // `authorities` is a file in PEM; empty: the system's.
-  Http(std::string authorities, std::stop_token stop);
+  Http(std::string authorities, std::stop_token stop, Millis patience);
 
-  // Makes the request again, up to five times, after a failure that may pass. An answer of any status is no error.
+  // Makes the request again after a failure that may pass, until the server has failed for `patience`.
+  // An answer of any status is no error.
   Result<HttpReply> call(const std::function<Result<HttpRequest>()>& make_request);
 
  private:
@@ -46,6 +51,8 @@ class Http {
 
   const std::string authorities_;
   const std::stop_token stop_;
+  const Millis patience_;
+  std::optional<Instant> failing_since_;  // over several calls, so that a dead server is waited for once
   std::unique_ptr<void, void (*)(void*)> handle_;
 };
 

@@ -4,7 +4,8 @@
 #include <fmt/format.h>
 
 #include "node/base/clock.h"
-#include "operator/transfer/store/xml.h"
+#include "operator/transfer/store/digest.h"
+#include "operator/transfer/store/s3_replies.h"
 
 namespace guccho::transfer {
 
@@ -12,11 +13,12 @@ S3Client::S3Client(std::string bucket, const S3Options& options, std::stop_token
     : bucket_(std::move(bucket)), options_(options), stop_(std::move(stop)), credentials_(options.region) {
   std::string url = options.endpoint;
   // AWS' certificate covers no bucket with a dot in its name.
-  const bool in_host_name = url.empty() && !bucket_.contains('.');
+  const bool in_host_name =
+      options.addressing.empty() ? url.empty() && !bucket_.contains('.') : options.addressing != "path";
   if (url.empty()) {
-    url = fmt::format("https://{}s3.{}.amazonaws.com{}", in_host_name ? bucket_ + "." : "", options.region,
-                      options.region.starts_with("cn-") ? ".cn" : "");
+    url = fmt::format("https://s3.{}.amazonaws.com{}", options.region, options.region.starts_with("cn-") ? ".cn" : "");
   }
+  if (in_host_name) url.insert(url.find("://") + 3, bucket_ + ".");
   while (url.ends_with('/')) url.pop_back();
   origin_ = url.substr(0, url.find('/', url.find("://") + 3));
   root_ = url.substr(origin_.size()) + (in_host_name ? "" : "/" + uri_escaped(bucket_));
@@ -29,8 +31,11 @@ std::string S3Client::uri_of(std::string_view key) const {
 Result<HttpReply> S3Client::call(const S3Request& request) {
   std::unique_lock lock(mutex_);
   std::unique_ptr<Http> http;
-  if (idle_.empty() || request.cleans_up) {
-    http = std::make_unique<Http>(options_.authorities, request.cleans_up ? std::stop_token() : stop_);
+  const bool is_after_stop = request.cleans_up && stop_.stop_requested();
+  if (is_after_stop) {
+    http = std::make_unique<Http>(options_.authorities, std::stop_token(), Millis(0));
+  } else if (idle_.empty()) {
+    http = std::make_unique<Http>(options_.authorities, stop_, options_.patience);
   } else {
     http = std::move(idle_.back());
     idle_.pop_back();
@@ -38,10 +43,9 @@ Result<HttpReply> S3Client::call(const S3Request& request) {
   lock.unlock();
   Result<HttpReply> reply = call_with(*http, request);
   lock.lock();
-  if (!request.cleans_up) idle_.push_back(std::move(http));
-  if (reply && reply->status / 100 == 2) return reply;
-  return fail(fmt::format("{}: {}", uri_of(request.key),
-                          reply ? describe_refusal(reply->status, reply->body) : reply.error().text));
+  if (!is_after_stop) idle_.push_back(std::move(http));
+  if (reply && !is_refusal(request.method, *reply)) return reply;
+  return fail(fmt::format("{}: {}", uri_of(request.key), reply ? describe_refusal(*reply) : reply.error().text));
 }
 
 Result<HttpReply> S3Client::call_with(Http& http, const S3Request& request) {
@@ -50,6 +54,13 @@ Result<HttpReply> S3Client::call_with(Http& http, const S3Request& request) {
   Headers headers = request.headers;
   headers["host"] = origin_.substr(origin_.find("://") + 3);
   if (request.method == "PUT" || request.method == "POST") headers["content-type"] = "application/octet-stream";
+  // A bucket with Object Lock takes no upload without a checksum.
+  if (const std::string md5 = request.method == "PUT" ? md5_in_base64(request.body) : ""; !md5.empty()) {
+    headers["content-md5"] = md5;
+  }
+  const bool creates = request.query.contains("uploads") || (request.method == "PUT" && request.query.empty());
+  if (creates && !options_.encryption.empty()) headers["x-amz-server-side-encryption"] = options_.encryption;
+  if (creates && !options_.kms_key.empty()) headers["x-amz-server-side-encryption-aws-kms-key-id"] = options_.kms_key;
   return http.call([&]() -> Result<HttpRequest> {
     const Result<AccessKey> key = credentials_.key(http);
     if (!key) return std::unexpected(key.error());
@@ -57,7 +68,8 @@ Result<HttpReply> S3Client::call_with(Http& http, const S3Request& request) {
                        .url = origin_ + path + (query.empty() ? "" : "?" + query),
                        .headers = signed_headers(headers, {request.method, path, query, request.body, options_.region},
                                                  *key, wall_now()),
-                       .body = request.body};
+                       .body = request.body,
+                       .is_slow = request.method == "POST" && request.query.contains("uploadId")};
   });
 }
 

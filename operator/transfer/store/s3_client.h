@@ -25,7 +25,7 @@ class S3Client {
   // `options` has a region. Without an endpoint, AWS is meant.
   S3Client(std::string bucket, const S3Options& options, std::stop_token stop);
 
-  // A status other than 2xx is an error, with the server's code.
+  // A refusal is an error, with the server's code.
   Result<HttpReply> call(const S3Request& request);
   std::string uri_of(std::string_view key) const;
 

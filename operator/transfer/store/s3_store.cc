@@ -4,11 +4,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
-#include <ctime>
+#include <set>
 
 #include "node/base/clock.h"
+#include "operator/transfer/store/aws_profile.h"
 #include "operator/transfer/store/s3_client.h"
+#include "operator/transfer/store/s3_replies.h"
 #include "operator/transfer/store/spool.h"
 #include "operator/transfer/store/xml.h"
 
@@ -19,32 +20,19 @@ constexpr uint64_t kPartBytes = uint64_t{8} << 20;
 constexpr uint64_t kMostParts = 10'000;  // S3's limit
 constexpr uint64_t kRangeBytes = uint64_t{4} << 20;
 
-StoredFile file_of(const XmlElement& contents) {
-  StoredFile out{.name = contents.find("Key")};
-  const std::string size = contents.find("Size");
-  std::from_chars(size.data(), size.data() + size.size(), out.size);
-  std::tm time{};
-  const bool has_time = ::strptime(contents.find("LastModified").c_str(), "%Y-%m-%dT%H:%M:%S", &time) != nullptr;
-  out.modified = has_time ? UnixMillis(std::chrono::seconds(::timegm(&time))) : wall_now();
-  return out;
-}
-
 // With their whole keys as names.
 Result<std::vector<StoredFile>> list_keys(S3Client& client, const std::string& prefix) {
   std::vector<StoredFile> files;
+  std::set<std::string> tokens;
   for (Query query = {{"list-type", "2"}, {"prefix", prefix}};;) {
     const Result<HttpReply> reply = client.call({.query = query});
     if (!reply) return std::unexpected(reply.error());
-    const XmlElement page = parse_xml(reply->body);
-    if (page.name != "ListBucketResult") return fail(client.uri_of(prefix) + ": the answer is no listing of S3");
-    for (const XmlElement& child : page.children) {
-      if (child.name == "Contents") files.push_back(file_of(child));
-    }
-    if (page.find("IsTruncated") != "true") return files;
-    const std::string next = page.find("NextContinuationToken");
-    if (next.empty() || std::exchange(query["continuation-token"], next) == next) {
-      return fail(client.uri_of(prefix) + ": the listing breaks off");
-    }
+    Result<ListingPage> page = parse_listing(reply->body, prefix, wall_now());
+    if (!page) return fail(fmt::format("{}: {}", client.uri_of(prefix), page.error().text));
+    std::ranges::move(page->files, std::back_inserter(files));
+    if (page->next.empty()) return files;
+    if (!tokens.insert(page->next).second) return fail(client.uri_of(prefix) + ": the listing repeats a page");
+    query["continuation-token"] = page->next;
   }
 }
 
@@ -96,15 +84,15 @@ class S3File final : public NewFile {
     return parts;
   }
 
-  // S3 may answer 200 with an error, and it refuses a repetition whose first answer was lost. So the listing decides.
+  // S3 refuses a repetition whose first answer was lost. So the listing decides.
   Status complete(const Query& upload, const std::string& parts) {
     const std::string body = fmt::format("<CompleteMultipartUpload>{}</CompleteMultipartUpload>", parts);
     const Result<HttpReply> reply = client_.call({.method = "POST", .key = key_, .query = upload, .body = body});
     const Result<std::vector<StoredFile>> files = list_keys(client_, key_);
     if (files && !files->empty() && files->front().name == key_ && files->front().size == spool_.size()) return {};
     if (!reply || !files) return std::unexpected(reply ? files.error() : reply.error());
-    return fail(fmt::format("{}: it is not there after its upload: {}", client_.uri_of(key_),
-                            describe_refusal(reply->status, reply->body)));
+    return fail(
+        fmt::format("{}: it is not there after its upload: {}", client_.uri_of(key_), describe_refusal(*reply)));
   }
 
   S3Client& client_;
@@ -163,10 +151,11 @@ class S3Store final : public Store {
     return fmt::format("{}{}{}", prefix_, prefix_.empty() || name.empty() ? "" : "/", name);
   }
 
-  // A policy may allow no listing beside the prefix, so only the name of an RDB file is asked for.
+  // A policy may allow no listing beside the prefix, so only the name of a data file is asked for.
   Result<std::vector<StoredFile>> itself() {
     Result<std::vector<StoredFile>> files = std::vector<StoredFile>();
-    if (prefix_.ends_with(".rdb")) files = list_keys(client_, prefix_);
+    if (prefix_.ends_with(".rdb") || prefix_.ends_with(".gz") || prefix_.ends_with(".aof"))
+      files = list_keys(client_, prefix_);
     if (!files) return files;
     std::erase_if(*files, [&](const StoredFile& file) { return file.name != prefix_; });
     for (StoredFile& file : *files) file.name.clear();
@@ -176,6 +165,23 @@ class S3Store final : public Store {
   S3Client client_;
   const std::string prefix_;
 };
+
+Status check_options(const S3Options& options) {
+  const std::string& endpoint = options.endpoint;
+  if (!endpoint.empty() && !endpoint.starts_with("https://") && !endpoint.starts_with("http://")) {
+    return fail(fmt::format("the endpoint '{}' must begin with https:// or http://", endpoint));
+  }
+  if (!options.addressing.empty() && options.addressing != "path" && options.addressing != "virtual-host") {
+    return fail(fmt::format("--s3-addressing must be path or virtual-host, not '{}'", options.addressing));
+  }
+  const bool is_by_kms = options.encryption == "aws:kms" || options.encryption == "aws:kms:dsse";
+  if (!options.encryption.empty() && !is_by_kms && options.encryption != "AES256") {
+    return fail(fmt::format("--s3-sse must be AES256 or aws:kms, not '{}'", options.encryption));
+  }
+  if (options.kms_key.find_first_of(" \r\n") != std::string::npos)
+    return fail("--s3-sse-kms-key has a blank or a line end");
+  return is_by_kms || options.kms_key.empty() ? Status() : fail("--s3-sse-kms-key needs --s3-sse aws:kms");
+}
 
 void fill_in(std::string& option, std::initializer_list<const char*> variables) {
   for (const char* variable : variables) {
@@ -189,11 +195,10 @@ Result<std::unique_ptr<Store>> open_s3_store(const std::string& place, S3Options
   fill_in(options.endpoint, {"AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"});
   fill_in(options.region, {"AWS_REGION", "AWS_DEFAULT_REGION"});
   fill_in(options.authorities, {"AWS_CA_BUNDLE"});
+  if (options.region.empty()) options.region = read_aws_profile().value_or(AwsProfile())["region"];
   if (options.region.empty()) options.region = "us-east-1";
-  const std::string& endpoint = options.endpoint;
-  if (!endpoint.empty() && !endpoint.starts_with("https://") && !endpoint.starts_with("http://")) {
-    return fail(fmt::format("the endpoint '{}' must begin with https:// or http://", endpoint));
-  }
+  if (options.encryption.empty() && !options.kms_key.empty()) options.encryption = "aws:kms";
+  if (const Status valid = check_options(options); !valid) return std::unexpected(valid.error());
   std::string bucket = place.substr(0, place.find('/'));
   if (bucket.empty()) return fail("s3:// must be followed by a bucket");
   std::string prefix;

@@ -3,12 +3,30 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/file.h>
 
 #include <cerrno>
 #include <cstdlib>
+#include <filesystem>
+#include <mutex>
 #include <system_error>
 
 namespace guccho::transfer {
+namespace {
+
+constexpr std::string_view kSpoolPrefix = "guccho-spool-";
+
+// A program locks its files, so one without a lock belongs to a program that was killed.
+void remove_abandoned_spools(const std::string& folder) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error)) {
+    if (!entry->path().filename().native().starts_with(kSpoolPrefix)) continue;
+    const Descriptor file(::open(entry->path().c_str(), O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+    if (file && ::flock(file.get(), LOCK_EX | LOCK_NB) == 0) ::unlink(entry->path().c_str());
+  }
+}
+
+}  // namespace
 
 std::unexpected<Error> file_error(std::string_view path) {
   return fail(fmt::format("{}: {}", path, std::generic_category().message(errno)));
@@ -41,15 +59,35 @@ Status read_all(int fd, std::string_view path, const TakeBytes& take) {
   }
 }
 
+Result<std::string> read_small_file(const std::string& path) {
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file) return file_error(path);
+  std::string text;
+  const Status read = read_all(file.get(), path, [&](std::string_view bytes) {
+    text += bytes;
+    return text.size() > (size_t{1} << 20) ? fail(path + ": it is longer than 1 MiB") : Status();
+  });
+  if (!read) return std::unexpected(read.error());
+  return text;
+}
+
+void Spool::Unlinker::operator()(const std::string* path) const {
+  ::unlink(path->c_str());
+  delete path;
+}
+
 Status Spool::append(std::string_view bytes) {
   if (!file_) {
     std::string folder = environment_variable("TMPDIR");
     if (folder.empty()) folder = "/var/tmp";  // /tmp may lie in memory
     name_ = fmt::format("a temporary file in {} (TMPDIR)", folder);
-    std::string path = folder + "/guccho-XXXXXX";
+    static std::once_flag swept;
+    std::call_once(swept, remove_abandoned_spools, folder);
+    std::string path = fmt::format("{}/{}XXXXXX", folder, kSpoolPrefix);
     file_ = Descriptor(::mkostemp(path.data(), O_CLOEXEC));
     if (!file_) return file_error(name_);
-    ::unlink(path.c_str());
+    ::flock(file_.get(), LOCK_EX | LOCK_NB);
+    path_.reset(new std::string(std::move(path)));
   }
   if (!write_all(file_.get(), size_, bytes)) return file_error(name_);
   size_ += bytes.size();

@@ -1,6 +1,7 @@
-// A file without a name in $TMPDIR, or in /var/tmp: for bytes that must not wait in memory.
+// A temporary file in $TMPDIR, or in /var/tmp: for bytes that must not wait in memory.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -14,12 +15,19 @@ class Spool {
   // The first bytes make the file.
   Status append(std::string_view bytes);
   uint64_t size() const { return size_; }
+  int descriptor() const { return file_.get(); }
   // Exactly these bytes, which must be there.
   Result<std::string> part(uint64_t offset, size_t size) const;
   Status read(const TakeBytes& take) const;
 
  private:
+  struct Unlinker {
+    void operator()(const std::string* path) const;
+  };
+
   Descriptor file_;
+  // The file keeps its name, because the kubelet measures a volume by its names.
+  std::unique_ptr<const std::string, Unlinker> path_;
   std::string name_;
   uint64_t size_ = 0;
 };
@@ -29,6 +37,8 @@ std::unexpected<Error> file_error(std::string_view path);
 // False with errno set.
 bool write_all(int fd, uint64_t offset, std::string_view bytes);
 Status read_all(int fd, std::string_view path, const TakeBytes& take);
+// Up to 1 MiB.
+Result<std::string> read_small_file(const std::string& path);
 
 // Empty: it is not set.
 std::string environment_variable(const char* name);

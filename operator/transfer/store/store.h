@@ -48,11 +48,17 @@ class Store {
   virtual Status remove(const std::string& name) = 0;
 };
 
+Status write_whole_file(Store& store, const std::string& name, std::string_view bytes);
+
 // Empty fields are taken from AWS' environment variables.
 struct S3Options {
   std::string endpoint;
   std::string region;
-  std::string authorities;  // a file in PEM
+  std::string authorities;      // a file in PEM
+  std::string addressing = {};  // "path" or "virtual-host"
+  std::string encryption = {};  // by the server
+  std::string kms_key = {};
+  Millis patience{60'000};  // for so long, requests are repeated after errors that may pass
 };
 
 // `place` is a path or "s3://BUCKET/PREFIX". Nothing is touched yet.

@@ -1,20 +1,35 @@
-// By Boost.PropertyTree.
+// By Expat.
 #include "operator/transfer/store/xml.h"
 
-#include <fmt/format.h>
+#include <expat.h>
 
-#define BOOST_BIND_GLOBAL_PLACEHOLDERS  // or Boost warns of its own use of them
-#include <boost/property_tree/xml_parser.hpp>
-#include <sstream>
+#include <algorithm>
+#include <memory>
 
 namespace guccho::transfer {
 namespace {
 
-XmlElement element_of(const std::string& name, const boost::property_tree::ptree& tree) {
-  XmlElement out{name, tree.data(), {}};
-  for (const auto& [child_name, child] : tree) out.children.push_back(element_of(child_name, child));
-  return out;
-}
+// XmlElement's functions are recursive.
+constexpr size_t kDeepestXml = 32;
+
+struct XmlReader {
+  std::unique_ptr<XML_ParserStruct, decltype(&XML_ParserFree)> parser{XML_ParserCreate(nullptr), XML_ParserFree};
+  std::vector<XmlElement> open{1};  // the first one receives the root
+
+  static void begin(void* self, const char* name, const char** /*attributes*/) {
+    auto& reader = *static_cast<XmlReader*>(self);
+    reader.open.push_back({.name = name});
+    if (reader.open.size() > kDeepestXml) XML_StopParser(reader.parser.get(), XML_FALSE);
+  }
+  static void end(void* self, const char* /*name*/) {
+    auto& elements = static_cast<XmlReader*>(self)->open;
+    elements[elements.size() - 2].children.push_back(std::move(elements.back()));
+    elements.pop_back();
+  }
+  static void text(void* self, const char* bytes, int size) {
+    static_cast<XmlReader*>(self)->open.back().text.append(bytes, static_cast<size_t>(size));
+  }
+};
 
 }  // namespace
 
@@ -26,21 +41,16 @@ std::string XmlElement::find(std::string_view wanted) const {
   return {};
 }
 
-XmlElement parse_xml(const std::string& text) try {
-  std::istringstream in(text);
-  boost::property_tree::ptree tree;
-  boost::property_tree::read_xml(in, tree, boost::property_tree::xml_parser::no_comments);
-  return tree.empty() ? XmlElement() : element_of(tree.front().first, tree.front().second);
-} catch (const boost::property_tree::ptree_error&) {
-  return {};
-}
-
-std::string describe_refusal(long status, const std::string& body) {
-  constexpr size_t kShown = 300;
-  const XmlElement error = parse_xml(body);
-  const std::string code = error.find("Code");
-  const std::string words = code.empty() ? body : fmt::format("{}: {}", code, error.find("Message"));
-  return fmt::format("{}{}(HTTP {})", words.substr(0, kShown), words.empty() ? "" : " ", status);
+XmlElement parse_xml(std::string_view text) {
+  // A server sends blanks while it works.
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
+  XmlReader reader;
+  XML_Parser parser = reader.parser.get();
+  XML_SetUserData(parser, &reader);
+  XML_SetElementHandler(parser, XmlReader::begin, XmlReader::end);
+  XML_SetCharacterDataHandler(parser, XmlReader::text);
+  if (XML_Parse(parser, text.data(), static_cast<int>(text.size()), XML_TRUE) != XML_STATUS_OK) return {};
+  return std::move(reader.open.front().children.front());
 }
 
 }  // namespace guccho::transfer

@@ -17,10 +17,7 @@ struct XmlElement {
   std::string find(std::string_view wanted) const;
 };
 
-// The root. For a text that is no XML, an element without a name.
-XmlElement parse_xml(const std::string& text);
-
-// "AccessDenied: Access Denied (HTTP 403)".
-std::string describe_refusal(long status, const std::string& body);
+// The root. For a text that is no XML or is nested too deeply, an element without a name.
+XmlElement parse_xml(std::string_view text);
 
 }  // namespace guccho::transfer

@@ -116,6 +116,7 @@ class _Handler(BaseHTTPRequestHandler):
             first, last = map(int, self.headers["range"].removeprefix("bytes=").split("-"))
             status, reply = 206, reply[first:last + 1]
         self.send_response(status)
+        self.send_header("x-amz-bucket-region", "north")
         self.send_header("etag", '"part"')
         self.send_header("content-length", str(len(reply)))
         self.end_headers()
