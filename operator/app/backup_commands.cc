@@ -1,16 +1,31 @@
 // Runs and words the result of backup, and its subcommands list, verify and prune.
 #include <fmt/format.h>
 
+#include "node/base/clock.h"
 #include "operator/app/transfer_commands.h"
 #include "operator/transfer/backups/backup.h"
+#include "operator/transfer/backups/prune.h"
 
 namespace guccho::ops::app {
 
 using namespace transfer;
 
-OrderedJson summary_of(const Manifest& manifest) {
-  return {{"id", manifest.id},       {"series", manifest.series}, {"time", time_text(manifest.time)},
-          {"keys", manifest.keys()}, {"bytes", manifest.bytes()}, {"shards", manifest.files.size()}};
+namespace {
+
+OrderedJson summary_of(const Backup& backup) {
+  if (!backup.manifest) return {{"id", backup.id()}};
+  const Manifest& manifest = *backup.manifest;
+  return {{"id", backup.id()},        {"series", manifest.series}, {"time", time_text(manifest.time)},
+          {"keys", manifest.keys()},  {"bytes", manifest.bytes()}, {"shards", manifest.files.size()},
+          {"cluster", backup.cluster}};
+}
+
+OrderedJson list_entry_of(const Backup& backup) {
+  OrderedJson entry = summary_of(backup);
+  entry["whole"] = backup.is_whole();
+  entry["held"] = !backup.hold.empty();
+  if (!backup.problem.empty()) entry["problem"] = backup.problem;
+  return entry;
 }
 
 std::string contents_of(const Manifest& manifest) {
@@ -18,60 +33,102 @@ std::string contents_of(const Manifest& manifest) {
                      manifest.files.size(), time_text(manifest.time));
 }
 
-Result<TransferResult> do_prune(Store& store, const PruneOrder& order, const Run& run) {
-  const Result<std::vector<std::string>> removed = prune(store, order, run);
-  if (!removed) return error_of(removed);
-  TransferResult out{.json = {{"removed", *removed}}};
-  for (const std::string& id : *removed) out.lines.push_back("removed " + store.path_of(id));
-  return out;
+std::string list_line_of(const Backup& backup) {
+  std::string line =
+      backup.id() + "  " + (backup.is_whole() ? contents_of(*backup.manifest) : "NOT WHOLE: " + backup.problem);
+  if (backup.manifest && !backup.manifest->series.empty()) line += ", series " + backup.manifest->series;
+  if (backup.manifest) line += ", cluster " + backup.cluster;
+  return backup.hold.empty() ? line : line + ", HELD: " + backup.hold;
 }
 
+PruneOrder prune_order_of(const Transfer& command, const std::string& cluster) {
+  return {.retention = {cluster, command.series, command.keep, std::chrono::seconds(command.keep_seconds)},
+          .adopts = command.adopt,
+          .is_dry_run = command.dry_run};
+}
+
+void add_pruned(TransferResult& out, const Pruned& pruned, const Store& store, bool is_dry_run) {
+  out.json[is_dry_run ? "wouldRemove" : "removed"] = pruned.removed;
+  for (const std::string& id : pruned.removed) {
+    out.lines.push_back((is_dry_run ? "would remove " : "removed ") + store.path_of(id));
+  }
+  for (const auto& [id, reason] : pruned.held) {
+    out.json["held"].push_back(id);
+    out.lines.push_back(fmt::format("held {}: {}. `guccho backup prune --id` removes it", store.path_of(id), reason));
+  }
+}
+
+// For the result file, which has no lists and must fit a termination message of Kubernetes.
+std::string first_ids_of(const OrderedJson& ids) {
+  constexpr size_t kLongest = 1400;
+  std::string text;
+  for (const OrderedJson& id : ids) {
+    if (text.size() < kLongest) text += (text.empty() ? "" : " ") + id.get<std::string>();
+  }
+  return text;
+}
+
+}  // namespace
+
 Result<TransferResult> do_prune(const Transfer& command, TransferParts& parts, const Run& run) {
-  return do_prune(*parts.store, {command.keep, command.series, command.id}, run);
+  PruneOrder order = prune_order_of(command, command.cluster_id);
+  order.id = command.id;
+  const Result<Pruned> pruned = prune(*parts.store, order, wall_now(), run);
+  if (!pruned) return error_of(pruned);
+  TransferResult out;
+  add_pruned(out, *pruned, *parts.store, command.dry_run);
+  return out;
 }
 
 Result<TransferResult> do_backup(const Transfer& command, TransferParts& parts, const Run& run) {
-  const Result<Manifest> manifest = back_up(*parts.cluster, *parts.store, command.id, command.series, run);
-  if (!manifest) return error_of(manifest);
-  TransferResult out{{fmt::format("{}: {}", parts.store->path_of(manifest->id), contents_of(*manifest))},
-                     summary_of(*manifest)};
-  if (command.keep == 0) return out;
-  const Result<TransferResult> pruned = do_prune(*parts.store, {command.keep, command.series}, run);
+  Store& store = *parts.store;
+  const Result<Backup> backup =
+      back_up(*parts.cluster, store, {command.id, command.series, command.cluster_id, command.loss}, run);
+  if (!backup) return error_of(backup);
+  TransferResult out{{fmt::format("{}: {}", store.path_of(backup->id()), contents_of(*backup->manifest))},
+                     summary_of(*backup)};
+  const bool is_surely_own = command.cluster_id.empty() || command.cluster_id == backup->cluster;
+  if ((command.keep == 0 && command.keep_seconds == 0) || !is_surely_own) return out;
+  const Result<Pruned> pruned = prune(store, prune_order_of(command, backup->cluster), wall_now(), run);
   if (!pruned)
-    return fail(fmt::format("the backup '{}' is whole, but pruning failed: {}", manifest->id, pruned.error().text));
-  out.lines.insert(out.lines.end(), pruned->lines.begin(), pruned->lines.end());
-  out.json.update(pruned->json);
+    return fail(fmt::format("the backup '{}' is stored, but pruning failed: {}", backup->id(), pruned.error().text));
+  add_pruned(out, *pruned, store, false);
+  out.json["removedIds"] = first_ids_of(out.json["removed"]);
+  out.json["heldIds"] = first_ids_of(out.json.value("held", OrderedJson::array()));
   return out;
 }
 
-Result<TransferResult> do_list(const Transfer&, TransferParts& parts, const Run&) {
-  Store& store = *parts.store;
-  const Result<Catalog> catalog = read_catalog(store);
+Result<TransferResult> do_list(const Transfer& command, TransferParts& parts, const Run& run) {
+  const Result<Catalog> catalog = read_catalog(*parts.store);
   if (!catalog) return error_of(catalog);
+  if (run.stop.stop_requested()) return fail(std::string(kStopped));
+  const std::string none = parts.store->path_of("") + " has no backup";
+  if (!command.id.empty()) {
+    const Backup* backup = find_backup(*catalog, command.id);
+    if (backup == nullptr) return TransferResult{{fmt::format("{} '{}'", none, command.id)}, {{"found", false}}};
+    if (backup->is_unreadable) return fail(backup->problem);
+    TransferResult out{{list_line_of(*backup)}, list_entry_of(*backup)};
+    out.json["found"] = true;
+    return out;
+  }
   TransferResult out{.json = {{"backups", OrderedJson::array()}}};
   for (const Backup& backup : catalog->backups) {
-    OrderedJson entry = backup.manifest ? summary_of(*backup.manifest) : OrderedJson{{"id", backup.id()}};
-    entry["whole"] = backup.problem.empty();
-    if (!backup.problem.empty()) entry["problem"] = backup.problem;
-    out.json["backups"].push_back(entry);
-    const std::string series =
-        backup.manifest && !backup.manifest->series.empty() ? ", series " + backup.manifest->series : "";
-    const bool is_whole = backup.manifest && backup.problem.empty();
-    out.lines.push_back(fmt::format("{}  {}{}", backup.id(),
-                                    is_whole ? contents_of(*backup.manifest) : "NOT WHOLE: " + backup.problem, series));
+    out.json["backups"].push_back(list_entry_of(backup));
+    out.lines.push_back(list_line_of(backup));
   }
-  if (out.lines.empty()) out.lines.push_back(store.path_of("") + " has no backup");
+  if (out.lines.empty()) out.lines.push_back(none);
   return out;
 }
 
 Result<TransferResult> do_verify(const Transfer& command, TransferParts& parts, const Run& run) {
   Store& store = *parts.store;
   const Result<Catalog> catalog = read_catalog(store);
-  const Result<const Backup*> backup = catalog ? choose(*catalog, store, command.id) : error_of(catalog);
+  const Result<const Backup*> backup =
+      catalog ? choose(*catalog, store, {.id = command.id, .is_for_restore = false}) : error_of(catalog);
   if (const Status good = backup ? verify(store, **backup, run) : error_of(backup); !good) return error_of(good);
-  const Manifest manifest = (*backup)->manifest.value_or(Manifest());
-  return TransferResult{{fmt::format("{} is good: {}", store.path_of((*backup)->folder), contents_of(manifest))},
-                        summary_of(manifest)};
+  return TransferResult{
+      {fmt::format("{} is good: {}", store.path_of((*backup)->folder), contents_of(*(*backup)->manifest))},
+      summary_of(**backup)};
 }
 
 }  // namespace guccho::ops::app

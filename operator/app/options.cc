@@ -189,6 +189,15 @@ Command parse_plugin(int argc, const char* const* argv) {
 
 }  // namespace
 
+// An unset shell variable must not select the default cluster, backup or series.
+static void refuse_empty_names(CLI::App& command) {
+  for (const char* name : {"--state", "--name", "--from", "--to", "--id", "--series", "--cluster-id"}) {
+    CLI::Option* option = command.get_option_no_throw(name);
+    if (option != nullptr) option->check([](const std::string& value) { return value.empty() ? "its value is empty" : ""; });
+  }
+  for (CLI::App* below : command.get_subcommands({})) refuse_empty_names(*below);
+}
+
 void add_where(CLI::App& command, Where& where) {
   auto* state = command.add_option("--state", where.state, "directory of the cluster's state")->type_name("DIR");
   command.add_option("--name", where.name, "name of the cluster")->type_name("NAME")->excludes(state);
@@ -204,6 +213,7 @@ Command parse_guccho(int argc, const char* const* argv) {
   app.require_subcommand(1);
   Values values;
   add_commands(app, values);
+  refuse_empty_names(app);
   if (auto print = parse(app, argc, argv)) return *print;
   return chosen(app, values);
 }

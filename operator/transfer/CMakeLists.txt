@@ -4,7 +4,7 @@ find_package(OpenSSL REQUIRED)
 add_subdirectory(client)
 add_subdirectory(store)
 guccho_library(guccho_transfer
-  SOURCES attempt.cc progress.cc shard.cc
+  SOURCES attempt.cc progress.cc shard.cc backups/choice.cc backups/lineage.cc backups/retention.cc
           keys/dump.cc keys/elements.cc keys/key_sink.cc keys/sync.cc
           target/feed.cc target/key_writer.cc target/target.cc
           backups/backup.cc backups/catalog.cc backups/cut.cc backups/manifest.cc backups/prune.cc backups/restore.cc

@@ -6,6 +6,7 @@
 #include "node/base/clock.h"
 #include "node/base/random.h"
 #include "operator/transfer/backups/cut.h"
+#include "operator/transfer/backups/lineage.h"
 #include "operator/transfer/keys/sync.h"
 #include "operator/transfer/store/digest.h"
 
@@ -31,12 +32,6 @@ Status receive(ShardCut& cut, NewFile& file, BackupFile& entry, Attempt& attempt
   return read ? rdb.finish() : read;
 }
 
-Status write_manifest(Store& store, const Manifest& manifest) {
-  const Result<std::unique_ptr<NewFile>> file = store.create(fmt::format("{}/{}", manifest.id, kManifestName));
-  const Status written = file ? (*file)->write(print_manifest(manifest)) : error_of(file);
-  return written ? (*file)->finish([](uint64_t) {}) : written;
-}
-
 Status store_files(Store& store, const Manifest& manifest, std::vector<std::unique_ptr<NewFile>>& files,
                    Attempt& attempt) {
   attempt.progress().begin("storing", Progress::Unit::kBytes, manifest.bytes());
@@ -48,18 +43,26 @@ Status store_files(Store& store, const Manifest& manifest, std::vector<std::uniq
     return status;
   });
   // After a failed write of the manifest the files stay, since it may have arrived.
-  if (stored) return attempt.give_up_unless(write_manifest(store, manifest));
+  if (stored)
+    return attempt.give_up_unless(
+        write_whole_file(store, fmt::format("{}/{}", manifest.id, kManifestName), print_manifest(manifest)));
   for (const BackupFile& file : manifest.files) {
     if (!store.remove(fmt::format("{}/{}", manifest.id, file.name))) break;
   }
   return stored;
 }
 
-Status try_backup(Cluster& cluster, Store& store, CutPlan& plan, Manifest& manifest, Attempt& attempt) {
+Status try_backup(Cluster& cluster, Store& store, const Catalog& catalog, CutPlan& plan, Manifest manifest,
+                  Attempt& attempt) {
   Result<Cut> cut = cut_all_shards(cluster, plan, attempt);
   if (!cut) return error_of(cut);
   manifest.time = cut->time;
-  manifest.files.clear();
+  manifest.nodes = node_ids(cut->topology);
+  for (const ShardCut& each : cut->shards) {
+    const int64_t loss = each.shard.number("loss");
+    if (loss != 0) manifest.losses.push_back(fmt::format("{:.8}-{}", each.shard.primary.id, loss));
+  }
+  link_to_predecessors(manifest, catalog.backups);
   attempt.progress().begin("reading", Progress::Unit::kKeys, 0);
   const auto run = static_cast<uint32_t>(random_seed());
   std::vector<std::unique_ptr<NewFile>> files;
@@ -77,9 +80,46 @@ Status try_backup(Cluster& cluster, Store& store, CutPlan& plan, Manifest& manif
   return received ? store_files(store, manifest, files, attempt) : received;
 }
 
+// Another cluster's backup with this ID must not pass for ours.
+Status check_owner(const Backup& backup, const Catalog& catalog, Cluster& cluster, std::string own, const Run& run) {
+  if (own.empty()) {
+    const Result<Topology> topology = cluster.topology(run.stop);
+    if (!topology) return error_of(topology);
+    own = cluster_of_nodes(catalog.backups, node_ids(*topology));
+  } else if (backup.manifest->cluster.empty()) {
+    return {};  // 0.2.0 made it, and had no ID to compare
+  }
+  if (own == backup.cluster) return {};
+  return fail(
+      fmt::format("another cluster, {}, has a backup '{}' there. Choose another ID", backup.cluster, backup.id()));
+}
+
+Result<Backup> read_back(Store& store, const std::string& id, const Run& run) {
+  const Result<Catalog> catalog = read_catalog(store);
+  const Result<const Backup*> stored = catalog ? choose(*catalog, store, {.id = id}) : error_of(catalog);
+  const Status whole = stored ? status_of(inputs_of(**stored, store)) : error_of(stored);
+  if (!whole) return fail("the store does not confirm the backup: " + whole.error().text);
+  const Backup& backup = **stored;
+  const auto others = std::ranges::count_if(catalog->backups, [&](const Backup& other) {
+    return other.manifest && other.manifest->series == backup.manifest->series && other.cluster != backup.cluster;
+  });
+  if (others != 0) {
+    run.progress.say(
+        fmt::format("the series has {} backup(s) of other clusters, which this cluster does not prune", others));
+  }
+  return backup;
+}
+
 }  // namespace
 
-Result<Manifest> back_up(Cluster& cluster, Store& store, std::string id, const std::string& series, const Run& run) {
+NodeIds node_ids(const Topology& topology) {
+  NodeIds ids;
+  for (const Member& member : topology.members) ids.insert(member.id);
+  return ids;
+}
+
+Result<Backup> back_up(Cluster& cluster, Store& store, const BackupOrder& order, const Run& run) {
+  std::string id = order.id;
   if (id.empty()) {
     id = time_text(wall_now());
     std::erase_if(id, [](char c) { return c == '-' || c == ':'; });
@@ -87,18 +127,20 @@ Result<Manifest> back_up(Cluster& cluster, Store& store, std::string id, const s
   // A store that does not answer is found out before a write waits.
   const Result<Catalog> catalog = read_catalog(store);
   if (!catalog) return error_of(catalog);
-  if (const Result<const Backup*> same = choose(*catalog, store, id); same && (*same)->has_manifest) {
-    const Backup& backup = **same;
-    if (!backup.manifest || !backup.problem.empty()) return error_of(inputs_of(backup, store));
+  if (const Backup* same = find_backup(*catalog, id); same != nullptr && same->has_manifest) {
+    if (!same->is_whole()) return error_of(inputs_of(*same, store));
+    if (const Status own = check_owner(*same, *catalog, cluster, order.cluster, run); !own) return error_of(own);
     run.progress.say(fmt::format("the backup '{}' is there already", id));
-    return *backup.manifest;
+    return *same;
   }
-  Manifest manifest{.id = id, .series = series};
+  Manifest manifest{
+      .id = id, .series = order.series, .cluster = order.cluster, .is_cluster_named = !order.cluster.empty()};
+  if (!order.loss.empty()) manifest.losses.push_back(order.loss);
   CutPlan plan;
   const Status made =
-      repeat(run, [&](Attempt& attempt) { return try_backup(cluster, store, plan, manifest, attempt); });
+      repeat(run, [&](Attempt& attempt) { return try_backup(cluster, store, *catalog, plan, manifest, attempt); });
   if (!made) return error_of(made);
-  return manifest;
+  return read_back(store, id, run);
 }
 
 }  // namespace guccho::transfer

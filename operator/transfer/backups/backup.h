@@ -6,7 +6,16 @@
 
 namespace guccho::transfer {
 
-// An empty `id` becomes the present time. A backup that has the ID already is returned as it is.
-Result<Manifest> back_up(Cluster& cluster, Store& store, std::string id, const std::string& series, const Run& run);
+struct BackupOrder {
+  std::string id;  // empty: the present time
+  std::string series;
+  std::string cluster;  // empty: that of the backups that the same nodes made
+  std::string loss;     // names a loss of data that the nodes may not know of
+};
+
+// Returns the backup as the store lists it. If the cluster has one with this ID already, no other is made.
+Result<Backup> back_up(Cluster& cluster, Store& store, const BackupOrder& order, const Run& run);
+
+NodeIds node_ids(const Topology& topology);
 
 }  // namespace guccho::transfer

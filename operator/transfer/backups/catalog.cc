@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 
+#include "operator/transfer/backups/lineage.h"
 #include "operator/transfer/client/topology.h"
 #include "operator/transfer/store/digest.h"
 
@@ -14,27 +15,25 @@ namespace {
 
 constexpr uint64_t kLongestManifest = uint64_t{16} << 20;
 
-const StoredFile* find_file(const Backup& backup, std::string_view name) {
-  const auto found = std::ranges::find(backup.files, backup.name_of(name), &StoredFile::name);
-  return found != backup.files.end() ? &*found : nullptr;
-}
-
-Status look_into(Store& store, Backup& backup) {
+void look_into(Store& store, Backup& backup) {
   backup.time = std::ranges::max(backup.files, {}, &StoredFile::modified).modified;
-  const StoredFile* stored = find_file(backup, kManifestName);
+  const StoredFile* stored = backup.find(kManifestName);
   backup.has_manifest = stored != nullptr;
   backup.problem = "it has no manifest: it is being written, or it was broken off";
-  if (stored == nullptr) return {};
+  if (stored == nullptr) return;
   std::string text;
   if (stored->size <= kLongestManifest) {
-    if (Status read = store.read(*stored, [&](std::string_view bytes) { return text += bytes, Status(); }); !read)
-      return read;
+    if (Status read = store.read(*stored, [&](std::string_view bytes) { return text += bytes, Status(); }); !read) {
+      backup.is_unreadable = true;
+      backup.problem = read.error().text;
+      return;
+    }
   }
   Result<Manifest> manifest = parse_manifest(text);
   backup.problem = manifest ? "" : fmt::format("{}: {}", kManifestName, manifest.error().text);
-  if (!manifest) return {};
+  if (!manifest) return;
   for (const BackupFile& promised : manifest->files) {
-    const StoredFile* file = find_file(backup, promised.name);
+    const StoredFile* file = backup.find(promised.name);
     if (file == nullptr) backup.problem = promised.name + " is missing";
     if (file != nullptr && file->size != promised.bytes) {
       backup.problem = fmt::format("{} has {} bytes instead of {}", promised.name, file->size, promised.bytes);
@@ -42,10 +41,14 @@ Status look_into(Store& store, Backup& backup) {
   }
   backup.time = manifest->time;
   backup.manifest = std::move(*manifest);
-  return {};
 }
 
 }  // namespace
+
+const StoredFile* Backup::find(std::string_view file) const {
+  const auto found = std::ranges::find(files, name_of(file), &StoredFile::name);
+  return found != files.end() ? &*found : nullptr;
+}
 
 Result<Catalog> read_catalog(Store& store) {
   Result<std::vector<StoredFile>> files = store.list();
@@ -55,24 +58,23 @@ Result<Catalog> read_catalog(Store& store) {
   for (StoredFile& file : *files) {
     const size_t begin = file.name.find('/') + 1;
     const std::string_view name = std::string_view(file.name).substr(begin);
-    const bool is_ours = name.starts_with(kManifestName) || is_shard_file(name);
+    const bool is_ours = name.starts_with(kManifestName) || name == kHoldName || is_shard_file(name);
     (is_ours ? folders[file.name.substr(0, begin == 0 ? 0 : begin - 1)] : out.other).push_back(std::move(file));
   }
   for (auto& [folder, own] : folders) {
-    const Status looked = look_into(store, out.backups.emplace_back(Backup{.folder = folder, .files = std::move(own)}));
-    if (!looked) return error_of(looked);
+    look_into(store, out.backups.emplace_back(Backup{.folder = folder, .files = std::move(own)}));
   }
-  std::ranges::stable_sort(out.backups, {}, &Backup::time);
+  std::ranges::stable_sort(out.backups, {}, [](const Backup& backup) {
+    return std::pair(backup.manifest ? backup.manifest->sequence : backup.time.time_since_epoch().count(), backup.time);
+  });
+  assign_clusters(out.backups);
+  assign_holds(out.backups);
   return out;
 }
 
-Result<const Backup*> choose(const Catalog& catalog, const Store& store, const std::string& id) {
-  const auto found = std::find_if(catalog.backups.rbegin(), catalog.backups.rend(), [&](const Backup& backup) {
-    return id.empty() ? backup.has_manifest : backup.id() == id;
-  });
-  if (found != catalog.backups.rend()) return &*found;
-  if (!id.empty()) return fail(fmt::format("{} has no backup '{}'", store.path_of(""), id));
-  return fail(fmt::format("{} has no {}backup", store.path_of(""), catalog.backups.empty() ? "" : "finished "));
+const Backup* find_backup(const Catalog& catalog, const std::string& id) {
+  const auto found = std::ranges::find(catalog.backups, id, &Backup::id);
+  return found != catalog.backups.end() ? &*found : nullptr;
 }
 
 SlotSet Input::slots() const {
@@ -84,8 +86,7 @@ Result<std::vector<Input>> inputs_of(const Backup& backup, const Store& store) {
     return fail(fmt::format("{}: {}", store.path_of(backup.folder), backup.problem));
   std::vector<Input> out;
   out.reserve(backup.manifest->files.size());
-  for (const BackupFile& promised : backup.manifest->files)
-    out.push_back({*find_file(backup, promised.name), promised});
+  for (const BackupFile& promised : backup.manifest->files) out.push_back({*backup.find(promised.name), promised});
   return out;
 }
 

@@ -1,4 +1,4 @@
-// The backups of a place: listing, checking and removing them.
+// The backups of a place: listing, choosing and checking them.
 #pragma once
 
 #include <optional>
@@ -10,6 +10,9 @@
 
 namespace guccho::transfer {
 
+// A file of this name in a backup's folder keeps the backup from pruning.
+inline constexpr std::string_view kHoldName = "held";
+
 struct Backup {
   std::string folder;  // its ID; empty when the place is the backup's own folder
   std::vector<StoredFile> files;
@@ -17,8 +20,13 @@ struct Backup {
   std::optional<Manifest> manifest = std::nullopt;
   // Why it is not whole, as far as a listing shows. Empty: each file of the manifest is there, with its size.
   std::string problem = {};
-  UnixMillis time{};  // of the cut; without a manifest, of the newest file
+  UnixMillis time{};           // of the cut; without a manifest, of the newest file
+  bool is_unreadable = false;  // the store does not hand its manifest out
+  std::string cluster = {};    // empty without a manifest; derived for a backup of 0.2.0
+  std::string hold = {};       // why only a person may remove it; empty: it is not held
 
+  bool is_whole() const { return manifest && problem.empty(); }
+  const StoredFile* find(std::string_view file) const;
   std::string id() const { return folder.empty() && manifest ? manifest->id : folder; }
   std::string name_of(std::string_view file) const { return (folder.empty() ? "" : folder + "/") + std::string(file); }
 };
@@ -28,10 +36,18 @@ struct Catalog {
   std::vector<StoredFile> other;  // files that belong to none
 };
 
-// A manifest that cannot be fetched fails the listing, so that no older backup passes for the newest.
 Result<Catalog> read_catalog(Store& store);
-// The one with this ID. For an empty ID the newest that was finished, also when it is damaged.
-Result<const Backup*> choose(const Catalog& catalog, const Store& store, const std::string& id);
+// Null: the place has no backup with this ID.
+const Backup* find_backup(const Catalog& catalog, const std::string& id);
+
+struct Wish {
+  std::string id = {};  // empty: the newest
+  std::string cluster = {};
+  NodeIds nodes = {};          // of the cluster that is to get the backup
+  bool is_for_restore = true;  // false: the newest of the place will do, whatever its cluster and its keys
+};
+// The newest is the newest that was finished, also when it is damaged. An unclear choice is an error.
+Result<const Backup*> choose(const Catalog& catalog, const Store& store, const Wish& wish);
 
 // An RDB file, and the part of it that counts.
 struct Input {
@@ -43,13 +59,5 @@ Result<std::vector<Input>> inputs_of(const Backup& backup, const Store& store);
 // Reads it all, and holds it to its checksums and to the manifest. Progress is in bytes.
 Status read_input(Store& store, const Input& input, KeySink& sink, const Run& run);
 Status verify(Store& store, const Backup& backup, const Run& run);
-
-struct PruneOrder {
-  size_t keep = 0;  // the newest backups of the series
-  std::string series = {};
-  std::string id = {};  // instead: this backup alone
-};
-// Removes nothing unless a backup that stays passes verify(). Returns the removed IDs.
-Result<std::vector<std::string>> prune(Store& store, const PruneOrder& order, const Run& run);
 
 }  // namespace guccho::transfer

@@ -152,7 +152,7 @@ Result<Cut> cut_all_shards(Cluster& cluster, CutPlan& plan, Attempt& attempt) {
     if (const Status greeted = greet_as_replica(party->stream, Wanted::kSnapshot); !greeted) return error_of(greeted);
     parties.push_back(std::move(*party));
   }
-  Cut out{.time = wall_now()};
+  Cut out{.time = wall_now(), .topology = *topology};
   Status status = hold_and_cut(parties, plan);
   if (status) status = confirm_owners(cluster, *topology, parties, attempt);
   if (!status) return is_reply(status.error(), "ERR") ? attempt.give_up(status.error().text) : error_of(status);

@@ -15,6 +15,7 @@ struct ShardCut {
 struct Cut {
   UnixMillis time{};
   std::vector<ShardCut> shards;
+  Topology topology;
 };
 
 // The lessons of failed attempts.

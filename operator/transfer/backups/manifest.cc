@@ -15,15 +15,35 @@ namespace {
 
 constexpr int kManifestVersion = 1;
 
+constexpr int64_t kYear10000 = 253'402'300'800'000;
+
+Status read_lineage(const nlohmann::json& json, Manifest& out) {
+  const int64_t millis = out.time.time_since_epoch().count();
+  out.cluster = json.value("cluster", "");
+  out.is_cluster_named = json.value("clusterIsNamed", false);
+  out.nodes = json.value("nodes", NodeIds());
+  for (const BackupFile& file : out.files) out.nodes.insert(file.node);
+  out.sequence = json.value("sequence", millis);
+  out.previous = json.value("previous", "");
+  out.losses = json.value("losses", std::vector<std::string>());
+  const bool is_in_range = millis >= 0 && millis < kYear10000 && out.sequence >= 0 && out.sequence < 2 * kYear10000;
+  return is_in_range ? Status() : fail("its time or its sequence number is out of range");
+}
+
+// The library would cast a fraction or a huge number to any integer type without a check.
+bool is_integer_if_number(int /*depth*/, nlohmann::json::parse_event_t /*event*/, const nlohmann::json& value) {
+  return !value.is_number_float();
+}
+
 Result<Manifest> manifest_of(const nlohmann::json& json) {
-  if (json.at("version") != kManifestVersion) {
-    return fail(
-        fmt::format("it has version {}, and this program reads version {}", json["version"].dump(), kManifestVersion));
+  if (const int64_t version = json.at("version"); version != kManifestVersion) {
+    return fail(fmt::format("it has version {}, and this program reads version {}", version, kManifestVersion));
   }
   Manifest out{.id = json.at("id"),
                .series = json.at("series"),
                .time = UnixMillis(Millis(json.at("unixMillis").get<int64_t>()))};
-  SlotSet unowned = all_slots();
+  static const SlotSet kAll = all_slots();
+  SlotSet unowned = kAll;
   size_t owned = 0;
   for (const nlohmann::json& file : json.at("files")) {
     const Result<SlotSet> slots = parse_slots(file.at("slots").get<std::string>());
@@ -35,6 +55,7 @@ Result<Manifest> manifest_of(const nlohmann::json& json) {
     owned += slots->size();
   }
   if (!unowned.empty() || owned != kSlotCount) return fail("its files do not have each slot once");
+  if (const Status read = read_lineage(json, out); !read) return std::unexpected(read.error());
   return out;
 }
 
@@ -68,13 +89,19 @@ std::string print_manifest(const Manifest& manifest) {
                                        {"time", time_text(manifest.time)},
                                        {"unixMillis", manifest.time.time_since_epoch().count()},
                                        {"release", release_version()},
+                                       {"cluster", manifest.cluster},
+                                       {"clusterIsNamed", manifest.is_cluster_named},
+                                       {"sequence", manifest.sequence},
+                                       {"previous", manifest.previous},
+                                       {"losses", manifest.losses},
+                                       {"nodes", manifest.nodes},
                                        {"files", files}};
-  return json.dump(2) + "\n";
+  return json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }
 
 Result<Manifest> parse_manifest(std::string_view text) {
   try {
-    return manifest_of(nlohmann::json::parse(text));
+    return manifest_of(nlohmann::json::parse(text, is_integer_if_number));
   } catch (const nlohmann::json::exception& wrong) {
     const std::string_view why = wrong.what();
     return fail(std::string(why.substr(why.find("] ") + 2, 200)));

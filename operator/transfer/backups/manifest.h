@@ -1,6 +1,7 @@
 // The file that makes a folder of RDB files a backup. docs/backup.md has the format.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,11 +23,20 @@ struct BackupFile {
   std::string node;  // the ID of the node that made the snapshot
 };
 
+using NodeIds = std::set<std::string>;
+
 struct Manifest {
   std::string id;
   std::string series;
   UnixMillis time{};  // of the cut
   std::vector<BackupFile> files;
+  // Manifests of 0.2.0 lack the rest. Their time stands for `sequence`, and the nodes of their files for `nodes`.
+  std::string cluster = {};
+  bool is_cluster_named = false;  // by --cluster-id
+  NodeIds nodes = {};
+  int64_t sequence = 0;                  // greater than that of each backup that the place had before
+  std::string previous = {};             // the ID of the cluster's last whole backup, of any series
+  std::vector<std::string> losses = {};  // names of the cluster's losses of data so far
 
   uint64_t keys() const;
   uint64_t bytes() const;

@@ -1,24 +1,15 @@
-// Which backups go, and in which order their files go.
+// The order of the steps: verify, store the holds, remove.
+#include "operator/transfer/backups/prune.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <ranges>
 
-#include "node/base/clock.h"
-#include "operator/transfer/backups/catalog.h"
+#include "operator/transfer/backups/lineage.h"
 
 namespace guccho::transfer {
 namespace {
-
-// A younger file may belong to a backup that still runs.
-constexpr std::chrono::hours kLeftoverAge{24};
-
-bool is_leftover(const Backup& backup, const StoredFile& file) {
-  if (wall_now() - std::max(file.modified, backup.time) < kLeftoverAge) return false;
-  if (!backup.manifest) return !backup.has_manifest;
-  const auto is_it = [&](const BackupFile& promised) { return backup.name_of(promised.name) == file.name; };
-  return file.name != backup.name_of(kManifestName) && std::ranges::none_of(backup.manifest->files, is_it);
-}
 
 // The manifest goes first, so that a break leaves nothing that passes for a backup.
 Status remove_backup(Store& store, const Backup& backup) {
@@ -27,52 +18,101 @@ Status remove_backup(Store& store, const Backup& backup) {
   return status;
 }
 
-struct Choice {
-  std::vector<const Backup*> stay;  // the newest first
-  std::vector<const Backup*> go;
-};
+// A hold must outlast the backups that show its reason.
+Status store_hold(Store& store, const Backup& backup) {
+  if (backup.find(kHoldName) != nullptr) return {};
+  return write_whole_file(store, backup.name_of(kHoldName), backup.hold + "\n");
+}
 
-Choice choose_by(const PruneOrder& order, const Catalog& catalog) {
-  Choice out;
-  size_t whole = 0;
-  for (const Backup& backup : std::views::reverse(catalog.backups)) {
-    if (backup.folder.empty()) continue;
-    if (!order.id.empty()) {
-      (backup.folder == order.id ? out.go : out.stay).push_back(&backup);
-    } else if (backup.manifest && backup.manifest->series == order.series) {
-      (whole < order.keep ? out.stay : out.go).push_back(&backup);
-      whole += backup.problem.empty() ? 1 : 0;
+// A backup that fails is no longer whole.
+bool passes_verify(Store& store, Backup& backup, const Run& run) {
+  const Status verified = verify(store, backup, run);
+  if (!verified) run.progress.say(backup.problem = verified.error().text);
+  return verified.has_value();
+}
+
+using Doomed = Result<std::vector<Backup*>>;
+
+Doomed choose_by_id(Store& store, Catalog& catalog, const std::string& id, const Run& run) {
+  const auto named = std::ranges::find(catalog.backups, id, &Backup::folder);
+  if (named == catalog.backups.end()) {
+    run.progress.say(fmt::format("{} has no backup '{}'", store.path_of(""), id));
+    return {};
+  }
+  const auto replaces_it = [&](Backup& other) {
+    return &other != &*named && other.has_manifest && passes_verify(store, other, run);
+  };
+  if (named->has_manifest && std::ranges::none_of(std::views::reverse(catalog.backups), replaces_it)) {
+    return fail("no good backup would stay");
+  }
+  return std::vector{&*named};
+}
+
+// A held backup that fails its check passes its hold to the one before it, which changes the plan.
+Doomed choose_by_retention(Store& store, Catalog& catalog, const Retention& retention, const Run& run) {
+  for (;;) {
+    assign_holds(catalog.backups);
+    RetentionPlan plan = plan_retention(catalog.backups, retention);
+    const auto bad =
+        std::ranges::find_if_not(plan.replacements, [&](Backup* each) { return passes_verify(store, *each, run); });
+    if (bad == plan.replacements.end()) return std::move(plan.expired);
+    if (*bad == plan.replacements.back()) return fail("the newest backup is damaged: " + (*bad)->problem);
+  }
+}
+
+Result<std::string> cluster_to_prune(const Catalog& catalog, const PruneOrder& order) {
+  if (!order.id.empty()) {
+    const Backup* named = find_backup(catalog, order.id);
+    return named != nullptr ? named->cluster : "";
+  }
+  const std::string& given = order.retention.cluster;
+  if (given.empty()) return only_cluster_of(catalog.backups, order.retention.series, order.adopts);
+  if (std::ranges::count(catalog.backups, given, &Backup::cluster) != 0) return given;
+  return fail(fmt::format("the cluster '{}' has no backup there", given));
+}
+
+void adopt_old_backups(Catalog& catalog, const Retention& retention) {
+  for (Backup& backup : catalog.backups) {
+    if (backup.manifest && backup.manifest->cluster.empty() && backup.manifest->series == retention.series) {
+      backup.cluster = retention.cluster;
     }
   }
-  return out;
 }
 
 }  // namespace
 
-Result<std::vector<std::string>> prune(Store& store, const PruneOrder& order, const Run& run) {
-  const Result<Catalog> catalog = read_catalog(store);
-  if (!catalog) return error_of(catalog);
-  const Choice choice = choose_by(order, *catalog);
-  const auto is_good = [&](const Backup* backup) {
-    const Status verified = backup->has_manifest ? verify(store, *backup, run) : Status();
-    if (!verified) run.progress.say(verified.error().text);
-    return verified && backup->has_manifest;
+Result<Pruned> prune(Store& store, const PruneOrder& order, UnixMillis now, const Run& run) {
+  const auto refuse = [&](const Error& why) {
+    return fail(fmt::format("{}: nothing was removed, since {}", store.path_of(""), why.text));
   };
-  if (std::ranges::any_of(choice.go, &Backup::has_manifest) && std::ranges::none_of(choice.stay, is_good)) {
-    return fail(fmt::format("{}: nothing was removed, since no good backup would stay", store.path_of("")));
+  Result<Catalog> catalog = read_catalog(store);
+  if (!catalog) return error_of(catalog);
+  const Result<std::string> cluster = cluster_to_prune(*catalog, order);
+  if (!cluster) return refuse(cluster.error());
+  Retention retention = order.retention;
+  retention.cluster = *cluster;
+  if (order.adopts) adopt_old_backups(*catalog, retention);
+  const Doomed doomed = order.id.empty() ? choose_by_retention(store, *catalog, retention, run)
+                                         : choose_by_id(store, *catalog, order.id, run);
+  if (run.stop.stop_requested()) return refuse({"a signal stopped the program"});
+  if (!doomed) return refuse(doomed.error());
+
+  Pruned out;
+  Status status;
+  for (const Backup& backup : std::views::reverse(catalog->backups)) {
+    if (backup.hold.empty() || backup.cluster != *cluster || backup.folder == order.id) continue;
+    out.held.emplace_back(backup.id(), backup.hold);
+    if (status && !order.is_dry_run) status = store_hold(store, backup);
   }
-  std::vector<std::string> removed;
-  for (const Backup* backup : std::views::reverse(choice.go)) {
-    if (const Status gone = remove_backup(store, *backup); !gone) return error_of(gone);
-    removed.push_back(backup->folder);
+  for (const Backup* backup : *doomed) {
+    out.removed.push_back(backup->folder);
+    if (status && !order.is_dry_run) status = remove_backup(store, *backup);
   }
-  for (const Backup& backup : catalog->backups) {
-    for (const StoredFile& file : backup.files) {
-      const Status gone = !backup.folder.empty() && is_leftover(backup, file) ? store.remove(file.name) : Status();
-      if (!gone) return error_of(gone);
-    }
+  for (const std::string& name : leftover_files(catalog->backups, *cluster, now)) {
+    if (status && !order.is_dry_run) status = store.remove(name);
   }
-  return removed;
+  if (!status) return error_of(status);
+  return out;
 }
 
 }  // namespace guccho::transfer

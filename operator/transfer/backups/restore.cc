@@ -50,7 +50,7 @@ Result<Origin> plain_files(const Catalog& catalog, const Store& store) {
 
 Result<Origin> find_origin(const Catalog& catalog, const Store& store, const std::string& id) {
   if (catalog.backups.empty() && id.empty()) return plain_files(catalog, store);
-  const Result<const Backup*> backup = choose(catalog, store, id);
+  const Result<const Backup*> backup = choose(catalog, store, {.id = id});
   Result<std::vector<Input>> inputs = backup ? inputs_of(**backup, store) : error_of(backup);
   if (!inputs) return error_of(inputs);
   return Origin{(*backup)->id(), std::move(*inputs)};

@@ -1,0 +1,99 @@
+// Which backup a restore takes when the user names none. Pure.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "operator/transfer/backups/lineage.h"
+
+namespace guccho::transfer {
+namespace {
+
+// By cluster. The pointers lead into the catalog, so a greater one is a newer backup.
+using NewestBackups = std::map<std::string, const Backup*>;
+
+// A cluster that was made anew has a new ID, and all its backups follow those of the earlier clusters. Nothing shows
+// that of clusters without a given ID. Backups of 0.2.0 may seem to be of several clusters when they are of one.
+bool succeeds_all_others(const Backup& newest, const Catalog& catalog) {
+  bool has_begun = false;
+  for (const Backup& backup : catalog.backups) {
+    has_begun |= backup.cluster == newest.cluster;
+    if (!backup.manifest || backup.cluster == newest.cluster) continue;
+    const bool is_old = backup.manifest->cluster.empty();
+    if (is_old && (newest.manifest->cluster.empty() || newest.manifest->is_cluster_named)) continue;
+    if (has_begun || !backup.manifest->is_cluster_named || !newest.manifest->is_cluster_named) return false;
+  }
+  return true;
+}
+
+Result<const Backup*> choose_cluster(const Catalog& catalog, const NewestBackups& clusters, const Wish& wish) {
+  const Backup* newest = std::ranges::max_element(clusters, {}, &NewestBackups::value_type::second)->second;
+  if (!wish.cluster.empty()) {
+    if (clusters.contains(wish.cluster)) return clusters.at(wish.cluster);
+    return fail(fmt::format("it has no backup of the cluster '{}'", wish.cluster));
+  }
+  const auto own = clusters.find(cluster_of_nodes(catalog.backups, wish.nodes));
+  // A newer backup of 0.2.0 may be the target's too, made by nodes that were replaced since.
+  if (own != clusters.end() && (own->second == newest || !newest->manifest->cluster.empty())) return own->second;
+  if (own == clusters.end() && succeeds_all_others(*newest, catalog)) return newest;
+  std::string list;
+  for (const auto& [cluster, backup] : clusters) {
+    list += fmt::format("{}{} (newest: '{}', {} keys)", list.empty() ? "" : ", ", cluster, backup->id(),
+                        backup->manifest->keys());
+  }
+  return fail(fmt::format("it has backups of several clusters, so name one backup with --id: {:.1500}", list));
+}
+
+// The backup from before a loss, if the chosen one still shows that loss.
+const Backup* far_fuller_than(const Backup& chosen, const Catalog& catalog, const NewestBackups& clusters,
+                              bool minds_predecessor) {
+  const Backup* fuller = nullptr;
+  for (const Backup& backup : catalog.backups) {
+    if (!backup.is_whole() || !is_sharp_fall(backup.manifest->keys(), chosen.manifest->keys())) continue;
+    const bool is_last_of_other = backup.cluster != chosen.cluster && clusters.at(backup.cluster) == &backup;
+    if ((backup.cluster == chosen.cluster || minds_predecessor) && (!backup.hold.empty() || is_last_of_other)) {
+      fuller = &backup;
+    }
+  }
+  return fuller;
+}
+
+// Without its manifest, only the store's clock tells whether a backup is newer than the chosen one.
+const Backup* newer_without_manifest(const Catalog& catalog, const Backup* chosen) {
+  const auto found = std::ranges::find_if(catalog.backups, [&](const Backup& backup) {
+    return backup.has_manifest && !backup.manifest &&
+           (chosen == nullptr || backup.find(kManifestName)->modified >= chosen->find(kManifestName)->modified);
+  });
+  return found != catalog.backups.end() ? &*found : nullptr;
+}
+
+}  // namespace
+
+Result<const Backup*> choose(const Catalog& catalog, const Store& store, const Wish& wish) {
+  const std::string place = store.path_of("");
+  if (!wish.id.empty()) {
+    const Backup* named = find_backup(catalog, wish.id);
+    if (named == nullptr) return fail(fmt::format("{} has no backup '{}'", place, wish.id));
+    if (wish.cluster.empty() || !named->manifest || named->cluster == wish.cluster) return named;
+    return fail(fmt::format("{}: the backup '{}' is of the cluster {}", place, wish.id, named->cluster));
+  }
+  NewestBackups clusters;
+  const Backup* newest = nullptr;
+  for (const Backup& backup : catalog.backups) {
+    if (backup.manifest) newest = clusters[backup.cluster] = &backup;
+  }
+  Result<const Backup*> chosen =
+      newest != nullptr && wish.is_for_restore ? choose_cluster(catalog, clusters, wish) : newest;
+  if (!chosen) return fail(fmt::format("{}: {}", place, chosen.error().text));
+  if (const Backup* damaged = newer_without_manifest(catalog, *chosen)) return damaged;
+  if (newest == nullptr)
+    return fail(fmt::format("{} has no {}backup", place, catalog.backups.empty() ? "" : "finished "));
+  const Backup& backup = **chosen;
+  const Backup* fuller =
+      far_fuller_than(backup, catalog, clusters, wish.cluster.empty() && succeeds_all_others(backup, catalog));
+  if (fuller == nullptr || !wish.is_for_restore) return chosen;
+  return fail(fmt::format("{}: the newest backup, '{}', has {} keys, and the earlier '{}' has {}. Name one with --id",
+                          place, backup.id(), backup.manifest->keys(), fuller->id(), fuller->manifest->keys()));
+}
+
+}  // namespace guccho::transfer

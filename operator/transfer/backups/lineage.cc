@@ -1,0 +1,141 @@
+// Comparing the nodes, the losses and the keys of manifests.
+#include "operator/transfer/backups/lineage.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+
+#include "operator/transfer/store/digest.h"
+
+namespace guccho::transfer {
+namespace {
+
+constexpr size_t kMostInheritedLosses = 1000;
+// The few keys of a smaller shard halve by chance.
+constexpr uint64_t kLeastKeysOfShard = 100;
+
+// 0 unless most nodes of the backup are among `nodes`: a single node may have moved to another cluster.
+size_t shared_nodes(const Manifest& manifest, const NodeIds& nodes) {
+  const auto shared = static_cast<size_t>(
+      std::ranges::count_if(manifest.nodes, [&](const std::string& node) { return nodes.contains(node); }));
+  return 2 * shared > manifest.nodes.size() ? shared : 0;
+}
+
+// Two programs that make a cluster's first backups at the same time arrive at the same ID.
+std::string new_cluster_id(const NodeIds& nodes) {
+  Sha256 digest;
+  for (const std::string& node : nodes) digest.add(node);
+  return digest.finish().substr(0, 12);
+}
+
+// The operator ends the name of a series with the beginning of its cluster's UID.
+bool is_series_of(const std::string& series, const std::string& cluster) {
+  constexpr size_t kUidLength = 36;
+  return cluster.size() == kUidLength && series.ends_with("-" + cluster.substr(0, 8));
+}
+
+bool knows_loss(const Manifest& manifest, const std::string& loss) {
+  return std::ranges::find(manifest.losses, loss) != manifest.losses.end();
+}
+
+// Empty: `after` can replace `before`.
+std::string loss_between(const Manifest& before, const Manifest& after) {
+  if (before.keys() == 0) return "";
+  if (is_sharp_fall(before.keys(), after.keys())) {
+    return fmt::format("the keys fell from {} to {} after it", before.keys(), after.keys());
+  }
+  for (const BackupFile& shard : before.files) {
+    const auto same = std::ranges::find(after.files, shard.slots, &BackupFile::slots);
+    if (same != after.files.end() && shard.keys >= kLeastKeysOfShard && is_sharp_fall(shard.keys, same->keys)) {
+      return fmt::format("the keys of one shard fell from {} to {} after it", shard.keys, same->keys);
+    }
+  }
+  const bool knows_all =
+      std::ranges::all_of(after.losses, [&](const std::string& loss) { return knows_loss(before, loss); });
+  return knows_all ? "" : "the cluster lost data after it";
+}
+
+// A damaged backup can show a loss, but it replaces nothing. So the search goes on to the next whole one of the series.
+std::string hold_of(const Backup& backup, std::span<const Backup> later) {
+  for (const Backup& next : later) {
+    if (next.cluster != backup.cluster) continue;
+    const bool is_same_series = next.manifest->series == backup.manifest->series;
+    if (!is_same_series && next.manifest->previous != backup.id()) continue;
+    if (is_same_series && !next.is_whole() && !next.hold.empty()) return "the held backup after it is damaged";
+    std::string loss = loss_between(*backup.manifest, *next.manifest);
+    if (!loss.empty() || (is_same_series && next.is_whole())) return loss;
+  }
+  return "";
+}
+
+}  // namespace
+
+bool is_sharp_fall(uint64_t before, uint64_t after) {
+  return after < before - before / 2;
+}
+
+std::string cluster_of_nodes(std::span<const Backup> backups, const NodeIds& nodes) {
+  std::string cluster;
+  size_t most = 0;
+  std::set<std::string> seen;
+  for (const Backup& backup : std::views::reverse(backups)) {
+    // Only a cluster's newest backup counts, since the nodes of older ones may have left it.
+    if (!backup.manifest || !seen.insert(backup.cluster).second) continue;
+    if (const size_t shared = shared_nodes(*backup.manifest, nodes); shared > most) {
+      most = shared;
+      cluster = backup.cluster;
+    }
+  }
+  return cluster;
+}
+
+void link_to_predecessors(Manifest& manifest, std::span<const Backup> backups) {
+  if (manifest.cluster.empty()) manifest.cluster = cluster_of_nodes(backups, manifest.nodes);
+  if (manifest.cluster.empty()) manifest.cluster = new_cluster_id(manifest.nodes);
+  manifest.sequence = manifest.time.time_since_epoch().count();
+  const Backup* previous = nullptr;
+  for (const Backup& backup : backups) {
+    if (backup.manifest) manifest.sequence = std::max(manifest.sequence, backup.manifest->sequence + 1);
+    if (backup.cluster == manifest.cluster && backup.is_whole()) previous = &backup;
+  }
+  if (previous == nullptr) return;
+  manifest.previous = previous->id();
+  manifest.is_cluster_named |= previous->manifest->is_cluster_named;
+  // Only primaries report their losses, so an old loss would look new after a failover.
+  for (const std::string& loss : previous->manifest->losses) {
+    if (manifest.losses.size() < kMostInheritedLosses && !knows_loss(manifest, loss)) manifest.losses.push_back(loss);
+  }
+}
+
+void assign_clusters(std::span<Backup> backups) {
+  std::map<std::string, NodeIds> clusters;
+  const auto assign = [&](Backup& backup, const std::string& cluster) {
+    backup.cluster = cluster;
+    clusters[cluster].insert(backup.manifest->nodes.begin(), backup.manifest->nodes.end());
+  };
+  for (Backup& backup : backups) {
+    if (backup.manifest && !backup.manifest->cluster.empty()) assign(backup, backup.manifest->cluster);
+  }
+  for (Backup& backup : std::views::reverse(backups)) {
+    if (!backup.manifest || !backup.manifest->cluster.empty()) continue;
+    const Manifest& old = *backup.manifest;
+    const auto own = std::ranges::find_if(clusters, [&](const auto& cluster) {
+      return is_series_of(old.series, cluster.first) || shared_nodes(old, cluster.second) != 0;
+    });
+    assign(backup, own != clusters.end() ? own->first : new_cluster_id(old.nodes));
+  }
+}
+
+void assign_holds(std::span<Backup> backups) {
+  for (size_t i = backups.size(); i-- > 0;) {
+    Backup& backup = backups[i];
+    backup.hold = backup.manifest ? hold_of(backup, backups.subspan(i + 1)) : "";
+    if (backup.hold.empty() && backup.find(kHoldName) != nullptr) {
+      backup.hold = fmt::format("its folder has the file '{}'", kHoldName);
+    }
+  }
+}
+
+}  // namespace guccho::transfer

@@ -1,0 +1,96 @@
+// Counting backups, and measuring their ages without the present time.
+#include "operator/transfer/backups/retention.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace guccho::transfer {
+namespace {
+
+// A younger file may belong to a backup that still runs.
+constexpr std::chrono::hours kLeftoverAge{24};
+
+// The number of newest backups that reach back by `window`. An interval counts as twice the median at most, so a
+// clock that jumps ahead costs one backup.
+size_t count_within(const std::vector<Backup*>& whole, Millis window) {
+  std::vector<Millis> intervals;  // the newest first
+  for (size_t i = whole.size() - 1; i > 0; --i) {
+    intervals.push_back(std::max(whole[i]->time - whole[i - 1]->time, Millis(0)));
+  }
+  if (intervals.empty()) return 1;
+  std::vector<Millis> sorted = intervals;
+  std::ranges::sort(sorted);
+  const Millis longest = 2 * sorted[(sorted.size() - 1) / 2];
+  size_t count = 1;
+  for (Millis age{0}; age < window && count < whole.size(); ++count) age += std::min(intervals[count - 1], longest);
+  return count;
+}
+
+bool is_part_of(const Backup& backup, const StoredFile& file) {
+  const auto is_it = [&](const BackupFile& promised) { return backup.name_of(promised.name) == file.name; };
+  return file.name == backup.name_of(kManifestName) || std::ranges::any_of(backup.manifest->files, is_it);
+}
+
+}  // namespace
+
+RetentionPlan plan_retention(std::span<Backup> backups, const Retention& retention) {
+  std::vector<Backup*> own;
+  std::vector<Backup*> whole;
+  for (Backup& backup : backups) {
+    if (backup.folder.empty() || !backup.manifest) continue;
+    if (backup.cluster != retention.cluster || backup.manifest->series != retention.series) continue;
+    own.push_back(&backup);
+    if (backup.is_whole()) whole.push_back(&backup);
+  }
+  if (whole.empty()) return {};
+  const size_t kept = std::max(retention.keep, count_within(whole, retention.keep_for));
+  const Backup* oldest_kept = kept <= whole.size() ? whole[whole.size() - kept] : own.front();
+  RetentionPlan plan;
+  bool follows_expired = false;
+  for (Backup* backup : own) {
+    const bool expires = backup < oldest_kept && backup->hold.empty();
+    const bool replaces = backup->is_whole() && (backup == whole.back() || !backup->hold.empty());
+    if (expires) plan.expired.push_back(backup);
+    if (replaces && (follows_expired || (backup == whole.back() && !plan.expired.empty()))) {
+      plan.replacements.push_back(backup);
+    }
+    follows_expired = expires || (follows_expired && !replaces);
+  }
+  return plan;
+}
+
+Result<std::string> only_cluster_of(std::span<const Backup> backups, const std::string& series, bool adopts) {
+  std::set<std::string> clusters;
+  std::string newest;
+  for (const Backup& backup : backups) {
+    if (!backup.manifest || backup.manifest->series != series) continue;
+    newest = backup.cluster;
+    if (!adopts || !backup.manifest->cluster.empty()) clusters.insert(backup.cluster);
+  }
+  if (clusters.size() <= 1) return clusters.empty() ? newest : *clusters.begin();
+  return fail(fmt::format("the series has backups of several clusters, so name one with --cluster-id: {}",
+                          fmt::join(clusters, ", ")));
+}
+
+std::vector<std::string> leftover_files(std::span<const Backup> backups, const std::string& cluster, UnixMillis now) {
+  // The store's clock must agree. It has reached the time of the newest manifest.
+  UnixMillis store_time{};
+  for (const Backup& backup : backups) {
+    if (backup.manifest) store_time = backup.find(kManifestName)->modified;
+  }
+  std::vector<std::string> names;
+  for (const Backup& backup : backups) {
+    const bool is_own = backup.manifest && backup.cluster == cluster;
+    if (backup.folder.empty() || !backup.hold.empty() || (backup.has_manifest && !is_own)) continue;
+    const UnixMillis changed = std::ranges::max(backup.files, {}, &StoredFile::modified).modified;
+    if (std::min(now, store_time) - changed < kLeftoverAge) continue;
+    for (const StoredFile& file : backup.files) {
+      if (!is_own || !is_part_of(backup, file)) names.push_back(file.name);
+    }
+  }
+  return names;
+}
+
+}  // namespace guccho::transfer
