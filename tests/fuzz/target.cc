@@ -9,6 +9,7 @@ std::span<const Target> targets() {
       {"acl_rules", acl_rules, acl_rules_seeds},
       {"aof_manifest", aof_manifest, aof_manifest_seeds},
       {"aof_part", aof_part, aof_part_seeds},
+      {"backup_manifest", backup_manifest, backup_manifest_seeds},
       {"bus", bus, bus_seeds},
       {"hyperloglog", hyperloglog, hyperloglog_seeds},
       {"msgpack", msgpack, msgpack_seeds},
@@ -21,6 +22,7 @@ std::span<const Target> targets() {
       {"redis_conf", redis_conf, redis_conf_seeds},
       {"resp_reply", resp_reply, resp_reply_seeds},
       {"resp_request", resp_request, resp_request_seeds},
+      {"s3_reply", s3_reply, s3_reply_seeds},
       {"script_head", script_head, script_head_seeds},
       {"structs", structs, structs_seeds},
   };
