@@ -6,7 +6,7 @@ find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 guccho_library(guccho_operator_app
   SOURCES
-    commands.cc down.cc in_cluster.cc look.cc operator_metrics.cc options.cc run.cc screen.cc state_path.cc
+    commands.cc down.cc in_cluster.cc look.cc last_backup.cc operator_metrics.cc options.cc run.cc screen.cc state_path.cc
     status_json.cc table.cc up.cc
     kubectl.cc live_table.cc metrics_table.cc plugin.cc resource_file.cc terminal.cc transfer_options.cc
   DEPS guccho_operator_engine guccho_operator_plan guccho_operator_local guccho_operator_kubernetes guccho_operator_nodes
