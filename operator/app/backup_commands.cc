@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 
 #include "node/base/clock.h"
+#include "operator/app/last_backup.h"
+#include "operator/app/state_path.h"
 #include "operator/app/transfer_commands.h"
 #include "operator/transfer/backups/backup.h"
 #include "operator/transfer/backups/prune.h"
@@ -85,6 +87,11 @@ Result<TransferResult> do_backup(const Transfer& command, TransferParts& parts, 
   const Result<Backup> backup =
       back_up(*parts.cluster, store, {command.id, command.series, command.cluster_id, command.loss}, run);
   if (!backup) return error_of(backup);
+  if (command.cluster.uri.empty()) {
+    const Result<local::StateDir> state = find_state(command.where);
+    const Status noted = state ? note_backup(*state, backup->id(), backup->time) : error_of(state);
+    if (!noted) run.progress.say("`guccho status` will not show this backup: " + noted.error().text);
+  }
   TransferResult out{{fmt::format("{}: {}", store.path_of(backup->id()), contents_of(*backup->manifest))},
                      summary_of(*backup)};
   const bool is_surely_own = command.cluster_id.empty() || command.cluster_id == backup->cluster;
