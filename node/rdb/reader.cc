@@ -107,6 +107,10 @@ Status Reader::read_unit(Input& in) {
       return read_triple(in);
     case State::kStream:
       return read_stream(in);
+    case State::kModuleKey:
+      return read_module_head(in, true);
+    case State::kModuleField:
+      return read_module_field(in);
     case State::kChecksum:
       return read_checksum(in);
     case State::kDone:
@@ -210,7 +214,7 @@ Status Reader::read_special(Input& in, Opcode opcode) {
     case Opcode::kFunctionPreGa:
       return fail("functions of a pre-release of Redis 7 are not supported");
     case Opcode::kModuleAux:
-      return fail("module data is not supported");
+      return read_module_head(in, false);
     case Opcode::kEof:
       // Versions before 5 have no checksum.
       state_ = version_ >= 5 ? State::kChecksum : State::kDone;
@@ -220,6 +224,11 @@ Status Reader::read_special(Input& in, Opcode opcode) {
 }
 
 Status Reader::start_value(uint8_t type) {
+  constexpr uint8_t kModuleValue = 7;
+  if (type == kModuleValue) {
+    state_ = State::kModuleKey;
+    return {};
+  }
   type_ = type_info(type, version_);
   if (!type_) return fail(fmt::format("unknown value type {}", type));
   if (type_->shape == Shape::kUnsupported) {

@@ -17,6 +17,12 @@
 
 namespace guccho::rdb {
 
+// Data that only a Redis module can read.
+struct ModuleData {
+  std::string type;                // nine letters, such as "ReJSON-RL"
+  std::optional<std::string> key;  // nothing: data beside the keys, such as index definitions
+};
+
 // Receives what was read, in the order of the stream. An error stops the reader and is what feed() returns.
 class RecordSink {
  public:
@@ -36,6 +42,8 @@ class RecordSink {
   virtual Status aux(std::string_view name, std::string_view value) = 0;
   // The source of a function library (FUNCTION2).
   virtual Status function(std::string_view code) = 0;
+  // Refuses by default. A module that was never used writes records of zeros, and those reach no sink.
+  virtual Status module_data(const ModuleData& data);
 };
 
 // How a reader hands big values over, so that nobody holds one twice. See Record::first.
@@ -83,6 +91,8 @@ class Reader {
     kTriple,
     kScored,
     kStream,
+    kModuleKey,
+    kModuleField,
     kChecksum,
     kDone,
     kFailed
@@ -120,6 +130,10 @@ class Reader {
   Result<bool> step_in_long_string();
   Status end_long_element();
 
+  // ---- reader_modules.cc ----
+  Status read_module_head(Input& in, bool has_key);
+  Status read_module_field(Input& in);
+
   RecordSink& sink_;
   const std::optional<Parts> in_parts_;
   State state_ = State::kHeader;
@@ -147,6 +161,14 @@ class Reader {
     bool dropped = false;
   };
   std::optional<Long> long_;
+
+  // The module's record being passed over.
+  struct Module {
+    ModuleData data;
+    bool has_content = false;
+    uint64_t string_left = 0;
+  };
+  Module module_;
 };
 
 }  // namespace guccho::rdb

@@ -1,0 +1,86 @@
+// Passing over the data of Redis modules: a type's ID, then tagged fields up to an end tag.
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "node/rdb/reader.h"
+
+namespace guccho::rdb {
+namespace {
+
+enum class ModuleTag : uint64_t { kEnd, kSigned, kUnsigned, kFloat, kDouble, kString };
+
+// An ID has nine letters of six bits, and ten bits for the version.
+std::string module_type_name(uint64_t id) {
+  constexpr std::string_view kLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+  std::string name;
+  for (int shift = 58; shift >= 10; shift -= 6) name += kLetters[(id >> shift) & 63];
+  return name;
+}
+
+// Reads the head of a string, and returns the number of bytes that follow it.
+uint64_t read_string_head(Input& in) {
+  const uint8_t first = Input(in).u8();
+  if ((first >> 6) != 3) return in.length();
+  const auto encoding = static_cast<StringEncoding>(in.u8() & 0x3f);
+  if (encoding < StringEncoding::kLzf) return uint64_t{1} << static_cast<int>(encoding);
+  if (encoding != StringEncoding::kLzf) in.refuse(fmt::format("unknown string encoding {:#04x}", first));
+  const uint64_t packed_size = in.length();
+  in.length();
+  return packed_size;
+}
+
+}  // namespace
+
+Status RecordSink::module_data(const ModuleData& data) {
+  return fail(fmt::format("data of the module type {} is not supported", data.type));
+}
+
+Status Reader::read_module_head(Input& in, bool has_key) {
+  std::optional<std::string> key = has_key ? std::optional(in.string()) : std::nullopt;
+  const uint64_t id = in.length();
+  if (!has_key) {
+    if (static_cast<ModuleTag>(in.length()) != ModuleTag::kUnsigned) in.refuse("a damaged record of a module");
+    in.length();  // whether it stands before or after the keys
+  }
+  if (!in.whole()) return {};
+  module_ = {.data = {module_type_name(id), std::move(key)}, .has_content = has_key};
+  state_ = State::kModuleField;
+  return {};
+}
+
+Status Reader::read_module_field(Input& in) {
+  if (module_.string_left != 0) {
+    constexpr uint64_t kPiece = 16 << 10;
+    module_.string_left -= in.take(std::min(module_.string_left, kPiece)).size();
+    return {};
+  }
+  const auto tag = static_cast<ModuleTag>(in.length());
+  if (!in.whole()) return {};
+  uint64_t content = 0;
+  switch (tag) {
+    case ModuleTag::kEnd:
+      state_ = State::kOpcode;
+      record_ = {};
+      return module_.has_content ? sink_.module_data(module_.data) : Status();
+    case ModuleTag::kSigned:
+    case ModuleTag::kUnsigned:
+      content = in.length();
+      break;
+    case ModuleTag::kFloat:
+    case ModuleTag::kDouble:
+      content = in.little_endian(tag == ModuleTag::kFloat ? 4 : 8);
+      break;
+    case ModuleTag::kString:
+      content = read_string_head(in);
+      break;
+    default:
+      return fail(fmt::format("damaged data of the module type {}", module_.data.type));
+  }
+  if (!in.whole()) return {};
+  module_.has_content |= content != 0;
+  if (tag == ModuleTag::kString) module_.string_left = content;
+  return {};
+}
+
+}  // namespace guccho::rdb
