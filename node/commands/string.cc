@@ -3,7 +3,10 @@
 #include <array>
 #include <vector>
 
+#include "node/base/memory_limit.h"
 #include "node/commands/handlers.h"
+#include "node/commands/host.h"
+#include "node/commands/intake.h"
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/string_condition.h"
@@ -356,6 +359,12 @@ void setrange(Context& c) {
   if (bytes.empty()) return c.reply.integer(static_cast<int64_t>(value.size()));
   if (!check_length(c, static_cast<uint64_t>(*offset), bytes.size())) return;
   if (!check_room_to_grow(c, value.size(), static_cast<uint64_t>(*offset) + bytes.size())) return;
+  // A transfer allocates a long string at once. Unlike a primary's stream, it can be refused.
+  const bool is_transfer = c.caller.from_primary && c.is_primary && c.host.intake.is_marked();
+  if (is_transfer && entry == nullptr && static_cast<uint64_t>(*offset) >= kLargeAllocation &&
+      !has_room_for(static_cast<uint64_t>(*offset))) {
+    return c.reply.error("OOM the string needs more memory than the node has left");
+  }
   const size_t size = value.set_range(static_cast<size_t>(*offset), bytes);
   if (entry == nullptr) c.created(key.bytes);
   c.changed(key.bytes, config::kNotifyString, "setrange");

@@ -206,7 +206,8 @@ void Clients::look_after(bool once_a_second) {
     c->shrink_buffers();
     close_if_over_limit(*c);
     const bool idle_limit =
-        worker_.config().timeout.count() != 0 && c->kind == commands::SessionKind::kNormal && !c->of_router;
+        worker_.config().timeout.count() != 0 && c->kind == commands::SessionKind::kNormal && !c->of_router &&
+        !worker_.node().intake.is_written_by(c->intake_run);
     if (idle_limit && c->held() == Hold::kNone && worker_.now() - c->last_interaction > worker_.config().timeout)
       c->close_soon();
   }

@@ -82,6 +82,9 @@ void Dispatcher::refuse(Connection& c, const CommandSpec* spec, const Refusal& r
   count_refusal(worker_.stats(), spec, refusal);
   if (spec == known().exec) c.transaction = {};
   if (c.transaction.active) c.transaction.poisoned = true;
+  // A transfer's pipeline would go on in the wrong database. No program has this run, since theirs are odd.
+  constexpr uint64_t kLockedOut = 2;
+  if (c.intake_run != 0 && spec != nullptr && spec->name == "select") c.intake_run = kLockedOut;
   resp::ReplyWriter(c.reply_target(), c.resp).error(refusal.text);
 }
 

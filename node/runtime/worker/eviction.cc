@@ -63,6 +63,13 @@ bool is_random(store::EvictionPolicy policy) {
   return policy == store::EvictionPolicy::kAllkeysRandom || policy == store::EvictionPolicy::kVolatileRandom;
 }
 
+// A marked shard evicts nothing, and its source may be above the same maxmemory. While the shard is filled, the value
+// that took the source there may come first. The memory limit holds regardless, through MemoryGate.
+uint64_t most_while_marked(uint64_t maxmemory, const IntakeMark& mark) {
+  constexpr uint64_t kLeastExcess = uint64_t{1} << 20;
+  return maxmemory + (mark.is_partial() ? maxmemory : maxmemory / 8) + kLeastExcess;
+}
+
 }  // namespace
 
 size_t Eviction::evictable_keys() const {
@@ -119,6 +126,16 @@ Eviction::Memory Eviction::ensure_memory() {
     room_until_ = own_bytes() + (most - coming) / (2 * uint64_t{count_});
     return Memory::kEnough;
   }
+  if (node_.intake.is_marked()) {
+    const uint64_t maxmemory = worker_.config().maxmemory;
+    if (maxmemory == 0) return Memory::kEnough;
+    // The source has freed what it deleted.
+    for (uint16_t i = 0; i < count_; ++i) {
+      if (node_.workers.at(i).eviction().databases_.sum(&store::Keyspace::pending_frees) != 0) return Memory::kEnough;
+    }
+    const bool fits = node_.workers.data_memory() <= most_while_marked(maxmemory, node_.intake.mark());
+    return fits ? Memory::kEnough : Memory::kNone;
+  }
   if (used <= most) return enough(used);
   if (node_.pauses.holds(worker_.now(), true))
     return Memory::kEnough;  // nothing is evicted; who writes now is let through by the pause
@@ -126,7 +143,7 @@ Eviction::Memory Eviction::ensure_memory() {
   const auto without_eviction = [this](uint64_t bytes) {
     return bytes <= node_.memory_keeper.data_limit(worker_.config()) ? Memory::kEnough : Memory::kNone;
   };
-  if (!policy || node_.intake.is_marked()) return without_eviction(used);
+  if (!policy) return without_eviction(used);
   evict_here(*policy);
   used = node_.workers.data_memory();
   if (used <= limit()) return enough(used);
@@ -230,7 +247,7 @@ void Eviction::watch_memory() {
 }
 
 void Eviction::release_waiters() {
-  const bool must_wait = limit() != kNoLimit && worker_.routes().is_primary &&
+  const bool must_wait = limit() != kNoLimit && worker_.routes().is_primary && !node_.intake.is_marked() &&
                          node_.workers.data_memory() + bytes_under_way() > memory_limit_with_slack();
   if (must_wait) {
     const bool evicting =
