@@ -37,31 +37,78 @@ Status KeySink::select(uint64_t database) {
 
 Status KeySink::aux(std::string_view name, std::string_view value) {
   if (name == "repl-stream-db") stream_database_ = Database(static_cast<uint16_t>(number_in(value)));
+  if (name == "aof-base") is_base_of_aof_ = value == "1";
   is_partial_ = name == kIntakeField && IntakeMark::read(value).is_partial();
   if (!is_partial_) return {};
   return fail("it is the snapshot of a shard that a restore or an import had not filled");
 }
 
-Status Census::take(Slot slot, rdb::Record&& record) {
-  return count(slot, (record.first ? record.key.size() : 0) + rdb::least_stored_bytes(record));
-}
-
-// A short value may be stored as a number.
-Status Census::take_string(Slot slot, std::string_view key, std::string_view value, std::optional<UnixMillis>) {
-  constexpr size_t kLongestNumber = 20;
-  return count(slot, key.size() + (value.size() > kLongestNumber ? value.size() : 0));
-}
-
-Status Census::count(Slot slot, size_t bytes) {
-  bytes_[slot.value] += bytes;
-  databases_ = std::max(databases_, database().value + 1U);
+Status KeySink::module_data(const rdb::ModuleData& data) {
+  if (data.key && !slots_.contains(key_slot(*data.key))) return {};
+  if (!skips_modules_) {
+    return module_refusal(data.key ? fmt::format("the key {} has the module type {}", quoted_key(*data.key), data.type)
+                                   : "there are indexes or other data of the module type " + data.type);
+  }
+  ++(data.key ? skipped_.keys : skipped_.records);
+  skipped_.add_name(data.type);
   return {};
 }
 
-uint64_t Census::least_bytes(const SlotSet& slots) const {
-  uint64_t sum = 0;
-  slots.for_each([&](Slot slot) { sum += bytes_[slot.value]; });
-  return sum;
+Census::Census(const SlotSet& slots, const std::optional<store::PackedLimits>& packing)
+    : KeySink(slots), packing_(packing), by_slot_(1) {}
+
+Status Census::take(Slot slot, rdb::Record&& record) {
+  const bool begins_key = record.first;
+  const uint64_t longest = longest_argument(record);
+  const Result<uint64_t> bytes = packing_ ? measure_footprint(std::move(record), *packing_)
+                                          : (begins_key ? record.key.size() : 0) + rdb::least_stored_bytes(record);
+  if (!bytes) return std::unexpected(bytes.error());
+  count(slot, begins_key, *bytes, longest);
+  return {};
+}
+
+Status Census::take_string(Slot slot, std::string_view key, std::string_view value, std::optional<UnixMillis> expiry) {
+  count(slot, true, string_footprint(key, value, expiry.has_value()), std::max(key.size(), value.size()));
+  return {};
+}
+
+void Census::count(Slot slot, bool begins_key, uint64_t bytes, uint64_t longest) {
+  const auto raise = [](uint32_t& most, uint64_t value) {
+    most = static_cast<uint32_t>(std::clamp<uint64_t>(value, most, UINT32_MAX));
+  };
+  uint16_t& place = place_of_[slot.value];
+  if (place == 0) {
+    place = static_cast<uint16_t>(by_slot_.size());
+    by_slot_.emplace_back();
+  }
+  OfSlot& own = by_slot_[place];
+  if (std::exchange(own.table, database()) != database())
+    own.bytes += table_footprint(std::exchange(own.keys_in_table, 0));
+  if (begins_key) {
+    ++own.keys;
+    ++own.keys_in_table;
+    key_bytes_ = 0;
+  }
+  own.bytes += bytes;
+  key_bytes_ += bytes;
+  raise(own.largest_key, key_bytes_);
+  raise(own.longest_argument, longest);
+  raise(databases_, database().value + 1U);
+}
+
+Need Census::need_of(const std::vector<const Census*>& counts, const SlotSet& slots) {
+  Need need;
+  for (const Census* count : counts) {
+    need.databases = std::max<uint64_t>(need.databases, count->databases_);
+    slots.for_each([&](Slot slot) {
+      const OfSlot& own = count->by_slot_[count->place_of_[slot.value]];
+      need.keys += own.keys;
+      need.bytes += own.bytes + table_footprint(own.keys_in_table);
+      need.largest_key = std::max<uint64_t>(need.largest_key, own.largest_key);
+      need.longest_argument = std::max<uint64_t>(need.longest_argument, own.longest_argument);
+    });
+  }
+  return need;
 }
 
 Status RdbInput::feed(std::string_view bytes) {

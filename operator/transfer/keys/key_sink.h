@@ -5,6 +5,8 @@
 
 #include "node/rdb/reader.h"
 #include "node/slots/slots.h"
+#include "operator/transfer/keys/footprint.h"
+#include "operator/transfer/keys/modules.h"
 
 namespace guccho::transfer {
 
@@ -17,11 +19,17 @@ class KeySink : public rdb::RecordSink {
   Status select(uint64_t database) final;
   // Refuses the snapshot of a shard that a restore or an import had not filled.
   Status aux(std::string_view name, std::string_view value) final;
+  Status module_data(const rdb::ModuleData& data) final;
+
+  // Otherwise the data of a module is an error.
+  void skip_modules(bool skips) { skips_modules_ = skips; }
+  const SkippedModules& skipped() const { return skipped_; }
 
   // Keys that have begun, in the slots and in all.
   uint64_t keys() const { return keys_; }
   uint64_t all_keys() const { return all_keys_; }
   bool is_of_partial_shard() const { return is_partial_; }
+  bool is_base_of_aof() const { return is_base_of_aof_; }
   // The database that the stream behind the snapshot begins in.
   Database stream_database() const { return stream_database_; }
 
@@ -35,26 +43,56 @@ class KeySink : public rdb::RecordSink {
   Database database_;
   Database stream_database_;
   bool is_partial_ = false;
+  bool is_base_of_aof_ = false;
+  bool skips_modules_ = false;
+  SkippedModules skipped_;
   uint64_t keys_ = 0;
   uint64_t all_keys_ = 0;
 };
 
+// What the keys of some slots ask of their primary.
+struct Need {
+  uint64_t keys = 0;
+  uint64_t bytes = 0;  // of memory
+  uint64_t largest_key = 0;
+  uint64_t longest_argument = 0;
+  uint64_t databases = 0;
+};
+
 // Keeps no key, only the needs of all.
-class Census final : public KeySink {
+class Census : public KeySink {
  public:
-  using KeySink::KeySink;
+  // Without `packing` it is faster, and knows only a lower bound of a collection's memory.
+  explicit Census(const SlotSet& slots, const std::optional<store::PackedLimits>& packing = std::nullopt);
   Status function(std::string_view /*code*/) override { return {}; }
 
-  // A lower bound of the memory for the keys of these slots.
-  uint64_t least_bytes(const SlotSet& slots) const;
+  static Need need_of(const std::vector<const Census*>& counts, const SlotSet& slots);
+  uint64_t least_bytes(const SlotSet& slots) const { return need_of({this}, slots).bytes; }
   uint32_t databases() const { return databases_; }
+  uint64_t keys_in(Slot slot) const { return by_slot_[place_of_[slot.value]].keys; }
+
+ protected:
+  Status take(Slot slot, rdb::Record&& record) override;
+  Status take_string(Slot slot, std::string_view key, std::string_view value,
+                     std::optional<UnixMillis> expiry) override;
 
  private:
-  Status take(Slot slot, rdb::Record&& record) override;
-  Status take_string(Slot slot, std::string_view key, std::string_view value, std::optional<UnixMillis>) override;
-  Status count(Slot slot, size_t bytes);
+  struct OfSlot {
+    uint64_t bytes = 0;
+    uint64_t keys = 0;
+    uint32_t largest_key = 0;
+    uint32_t longest_argument = 0;
+    // Each database has a table for the slot. `bytes` has those of the earlier ones.
+    uint32_t keys_in_table = 0;
+    Database table = {};
+  };
+  void count(Slot slot, bool begins_key, uint64_t bytes, uint64_t longest);
 
-  std::vector<uint64_t> bytes_ = std::vector<uint64_t>(kSlotCount);
+  std::optional<store::PackedLimits> packing_;
+  // A file of one shard has few of the slots. All slots without keys share place 0.
+  std::vector<uint16_t> place_of_ = std::vector<uint16_t>(kSlotCount);
+  std::vector<OfSlot> by_slot_;
+  uint64_t key_bytes_ = 0;  // of the last key so far
   uint32_t databases_ = 0;
 };
 

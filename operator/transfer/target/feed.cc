@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "node/base/clock.h"
 #include "node/resp/parser.h"
 #include "node/resp/reply_reader.h"
 #include "node/resp/writer.h"
@@ -26,6 +27,13 @@ std::string describe_request(std::string_view batch, size_t index) {
   return words.empty() ? "" : fmt::format("{} {}", words[0], quoted_key(words.size() > 1 ? words[1] : ""));
 }
 
+// A node checks the rights for each command of a transaction. After one error it keeps no command, and can run none.
+Status begin_failed_transaction(Connection& node) {
+  if (const auto begun = node.call({"MULTI"}); !begun) return error_of(begun);
+  const Status sent = node.send({"GET"});
+  return sent ? status_of(node.any_reply()) : sent;
+}
+
 }  // namespace
 
 void Request::add(std::string_view word) {
@@ -38,23 +46,43 @@ void Request::append_to(resp::Buffer& out) const {
   out.append(body_.view());
 }
 
-Feed::Feed(const Cluster& cluster, const std::vector<Shard>& shards, Attempt& attempt) : attempt_(attempt) {
+Feed::Feed(const Cluster& cluster, const std::vector<Shard>& shards, Attempt& attempt, Mode mode)
+    : attempt_(attempt), mode_(mode) {
   for (const Shard& shard : shards) {
     Result<Connection> node = cluster.connect(shard.primary, attempt.stop());
-    status_ = node ? status_of(node->call({"CLUSTER", "INTAKE", "ATTACH", shard.mark.str()})) : error_of(node);
+    status_ = status_of(node);
+    if (!status_) return;
+    status_ = mode == Mode::kRehearsal ? begin_failed_transaction(*node)
+                                       : status_of(node->call({"CLUSTER", "INTAKE", "ATTACH", shard.mark.str()}));
     if (!status_) return;
     shard.slots.for_each([&](Slot slot) { lane_of_[slot.value] = static_cast<uint16_t>(lanes_.size()); });
     lanes_.push_back({.node = std::move(*node), .slots = shard.slots});
   }
 }
 
+bool Feed::is_tolerated(const Error& error) const {
+  if (mode_ == Mode::kRehearsal) return is_reply(error, "") && !is_reply(error, "NOPERM");
+  return !tolerated_.empty() && is_reply(error, tolerated_);
+}
+
+// A node of 0.2.0 closes an idle connection after its `timeout`. An empty line needs no right, and gets no reply.
+void Feed::keep_alive() {
+  constexpr Millis kPeriod{250};
+  const Instant now = monotonic_now();
+  if (now < next_keep_alive_) return;
+  next_keep_alive_ = now + kPeriod;
+  for (Lane& lane : lanes_) {
+    if (status_) fail_with(lane.node.write("\r\n"));
+  }
+}
+
 void Feed::fail_with(const Status& status) {
-  if (status || !status_) return;
+  if (status || !status_ || is_tolerated(status.error())) return;
   const auto is = [&](std::string_view code) { return is_reply(status.error(), code); };
   const bool passes = std::ranges::any_of(Words{"MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN", "CROSSSLOT", "LOADING",
-                                                "READONLY", "OTHERMARK", "NOREPLICAS", "MASTERDOWN"},
+                                                "READONLY", "OTHERMARK", "NOREPLICAS", "MASTERDOWN", "BUSY "},
                                           is);
-  status_ = is("") && !passes ? attempt_.give_up_unless(status) : status;
+  status_ = is("") && !passes && mode_ == Mode::kWrite ? attempt_.give_up_unless(status) : status;
   if (is("OOM")) status_ = fail("the cluster is too small: " + status.error().text);
 }
 
@@ -62,6 +90,8 @@ Feed::Batch& Feed::batch_for(Lane& lane, Database db) {
   if (std::exchange(lane.db, db) != db) {
     resp::append_request(lane.filling.bytes, Words{"SELECT", std::to_string(db.value)});
     ++lane.filling.requests;
+    // Commands behind a refused SELECT would change the wrong database.
+    if (lane.confirmed.insert(db.value).second) settle(lane);
   }
   ++lane.filling.requests;
   return lane.filling;
@@ -95,10 +125,11 @@ void Feed::send_if_full(Lane& lane) {
 }
 
 void Feed::advance(Lane& lane) {
+  keep_alive();
   if (status_) fail_with(lane.node.write(lane.filling.bytes.view()));
   for (size_t i = 0; i < lane.sent.requests && status_; ++i) {
     const Result<std::string_view> reply = lane.node.reply();
-    if (reply) continue;
+    if (reply || is_tolerated(reply.error())) continue;
     const std::string request = lane.node.is_broken() ? "" : ", to " + describe_request(lane.sent.bytes.view(), i);
     fail_with(fail(reply.error().text + request));
   }
@@ -119,7 +150,7 @@ Status Feed::settle() {
 }
 
 Connection* Feed::direct(Slot slot, Database db) {
-  if (!status_) return nullptr;
+  if (!status_ || mode_ == Mode::kRehearsal) return nullptr;
   Lane& lane = lanes_[lane_of_[slot.value]];
   if (lane.db != db) add(slot, db, {"PING"});
   settle(lane);
@@ -161,7 +192,7 @@ void Feed::clear(const SlotSet& slots, std::optional<Database> db) {
     own &= slots;
     if (own.empty()) continue;
     if (own == lane.slots) {
-      add(own.ranges().front().first, db.value_or(lane.db), {db ? "FLUSHDB" : "FLUSHALL"});
+      add(own.ranges().front().first, db.value_or(lane.db), {db ? "FLUSHDB" : "FLUSHALL", "SYNC"});
     } else if (db) {
       own.for_each([&](Slot slot) { clear_slot(slot, *db); });
     } else {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <deque>
+#include <set>
 
 #include "operator/transfer/attempt.h"
 #include "operator/transfer/shard.h"
@@ -33,7 +34,12 @@ class Request {
 // changing.
 class Feed {
  public:
-  Feed(const Cluster& cluster, const std::vector<Shard>& shards, Attempt& attempt);
+  // In a rehearsal the nodes run nothing, and only a lack of rights is an error. See rights.h.
+  enum class Mode : bool { kWrite, kRehearsal };
+  Feed(const Cluster& cluster, const std::vector<Shard>& shards, Attempt& attempt, Mode mode = Mode::kWrite);
+
+  // From now on, an error reply with this text counts as done.
+  void tolerate(std::string text) { tolerated_ = std::move(text); }
 
   const Status& status() const { return status_; }
   void fail_with(const Status& status);
@@ -51,7 +57,8 @@ class Feed {
   // Waits for all replies.
   Status settle();
 
-  // The idle connection to the slot's primary, for a command whose reply matters. Null after an error.
+  // The idle connection to the slot's primary, for a command whose reply matters. Null after an error, and in a
+  // rehearsal.
   Connection* direct(Slot slot, Database db);
   // The reply of such a command; empty after an error.
   std::string call(Slot slot, Database db, Words request);
@@ -65,10 +72,13 @@ class Feed {
     Connection node;
     SlotSet slots;
     Database db = {};
+    std::set<uint16_t> confirmed = {};  // databases that the node has let this connection select
     Batch filling = {};
     Batch sent = {};
   };
 
+  bool is_tolerated(const Error& error) const;
+  void keep_alive();
   Batch& batch_for(Lane& lane, Database db);
   void send_if_full(Lane& lane);
   // Sends the filling batch, then reads the replies of the batch before it.
@@ -77,6 +87,9 @@ class Feed {
   void clear_slot(Slot slot, Database db);
 
   Attempt& attempt_;
+  const Mode mode_;
+  std::string tolerated_;
+  Instant next_keep_alive_{};
   Status status_;
   std::vector<Lane> lanes_;
   std::vector<uint16_t> lane_of_ = std::vector<uint16_t>(kSlotCount);

@@ -9,7 +9,7 @@ namespace guccho::transfer {
 namespace {
 
 // By KeyType.
-constexpr std::array<std::string_view, 6> kElementCommands = {"APPEND", "RPUSH", "SADD", "ZADD", "HSET", "XADD"};
+constexpr std::array<std::string_view, 6> kElementCommands = {"SETRANGE", "RPUSH", "SADD", "ZADD", "HSET", "XADD"};
 
 struct SpooledBlock {
   store::StreamId master;
@@ -67,12 +67,24 @@ Status KeyWriter::take(Slot slot, rdb::Record&& record) {
   const std::optional<UnixMillis> expiry = record.expiry;
   if (type == KeyType::kStream) {
     if (Status taken = take_stream(std::move(record)); !taken) return taken;
+  } else if (type == KeyType::kString) {
+    take_string_part(std::get<rdb::StringPart>(record.value), record.first);
   } else {
     for_each_element(record.value, *this);
   }
   flush();
   if (expiry) feed_.add(slot, db_, {"PEXPIREAT", key_, expiry_text(*expiry)});
   return feed_.status();
+}
+
+// The last byte comes first, so the node allocates the exact size. A string that grows gets up to twice as much.
+void KeyWriter::take_string_part(const rdb::StringPart& part, bool is_first) {
+  if (is_first) {
+    feed_.add(slot_, db_, {command_, key_, std::to_string(part.whole_size - 1), " "});
+    string_offset_ = 0;
+  }
+  feed_.add(slot_, db_, {command_, key_, std::to_string(string_offset_), part.bytes});
+  string_offset_ += part.bytes.size();
 }
 
 void KeyWriter::element(Arguments words, int64_t expiry) {

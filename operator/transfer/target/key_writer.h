@@ -23,6 +23,7 @@ class KeyWriter final : public KeySink, private ElementSink {
                      std::optional<UnixMillis> expiry) override;
   void element(Arguments words, int64_t expiry) override;
   void begin(Slot slot, std::string_view command, std::string_view key);
+  void take_string_part(const rdb::StringPart& part, bool is_first);
   Status take_stream(rdb::Record&& record);
   Status write_big_stream();
 
@@ -34,6 +35,7 @@ class KeyWriter final : public KeySink, private ElementSink {
   Database db_;
   std::string_view command_;
   std::string key_;
+  uint64_t string_offset_ = 0;
   // A big stream's groups come last in RDB. But RESTORE must make them first, so its entries wait in a file.
   store::StreamImage stream_;
   Spool blocks_;

@@ -1,0 +1,178 @@
+// Reading the limits from INFO and CONFIG GET, and comparing them with the data.
+#include "operator/transfer/target/room.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "node/base/clock.h"
+#include "node/base/memory_lines.h"
+#include "node/resp/reply_reader.h"
+
+namespace guccho::transfer {
+namespace {
+
+uint64_t info_count(std::string_view info, std::string_view field) {
+  return static_cast<uint64_t>(number_in(info_field(info, field)));
+}
+
+uint64_t minus_or_zero(uint64_t a, uint64_t b) {
+  return a - std::min(a, b);
+}
+
+std::string mebibytes_text(uint64_t bytes) {
+  return fmt::format("{:.1f} MiB", static_cast<double>(bytes) / (1 << 20));
+}
+
+// Clients fill a node up to the line `rest`. A transfer may use two more bands, which leaves one for its requests.
+uint64_t room_within_memory_limit(std::string_view info, bool may_exceed) {
+  constexpr uint64_t kStaticData = uint64_t{4} << 20;
+  const MemoryLines lines = MemoryLines::of(info_count(info, "mem_limit"));
+  if (lines.limit == 0) return 0;
+  uint64_t overhead = kStaticData;
+  for (const char* part : {"mem_account_threads", "mem_account_other", "mem_account_replication", "mem_kernel"})
+    overhead += info_count(info, part);
+  // The node's own figure is exact, but maxmemory and the data that is to be replaced may lower it.
+  const uint64_t at_rest = std::max(info_count(info, "mem_data_limit"), minus_or_zero(lines.rest, overhead));
+  const uint64_t unfilled_backlog =
+      info_count(info, "repl_backlog_active") *
+      minus_or_zero(info_count(info, "repl_backlog_size"), info_count(info, "mem_account_replication"));
+  return std::max<uint64_t>(1, minus_or_zero(at_rest + (may_exceed ? 2 * lines.band : 0), unfilled_backlog));
+}
+
+void read_memory_limits(std::string_view info, Room& room) {
+  room.may_exceed_maxmemory = !info_field(info, "guccho_version").starts_with("0.2.");
+  room.maxmemory = info_count(info, "maxmemory");
+  room.within_memory_limit = room_within_memory_limit(info, room.may_exceed_maxmemory);
+  room.evicted_keys = info_count(info, "evicted_keys");
+}
+
+void read_size_directives(std::string_view reply, Room& room) {
+  std::map<std::string_view, int64_t> values;
+  for (resp::Elements each(reply); each.left() >= 2;) {
+    const std::string_view name = resp::text_of(each.next());
+    values[name] = number_in(resp::text_of(each.next()));
+  }
+  const auto read = [&]<class Number>(std::string_view name, Number& field) {
+    if (values.contains(name)) field = static_cast<Number>(values[name]);
+  };
+  read("hash-max-listpack-entries", room.packing.hash_max_listpack_entries);
+  read("hash-max-listpack-value", room.packing.hash_max_listpack_value);
+  read("zset-max-listpack-entries", room.packing.zset_max_listpack_entries);
+  read("zset-max-listpack-value", room.packing.zset_max_listpack_value);
+  read("set-max-intset-entries", room.packing.set_max_intset_entries);
+  read("set-max-listpack-entries", room.packing.set_max_listpack_entries);
+  read("set-max-listpack-value", room.packing.set_max_listpack_value);
+  read("list-max-listpack-size", room.packing.list_max_listpack_size);
+  room.longest_argument =
+      static_cast<uint64_t>(std::min(values["proto-max-bulk-len"], values["client-query-buffer-limit"]));
+}
+
+bool limits_memory(const Room& room) {
+  return room.maxmemory != 0 || room.within_memory_limit != 0;
+}
+
+// A full node is above maxmemory by its last write, and by the writes that ran ahead of its evictions. The node itself
+// refuses only at twice maxmemory and a mebibyte.
+uint64_t allowed_by_maxmemory(const Room& room, const Need& need) {
+  constexpr uint64_t kLeastSlack = uint64_t{256} << 10;
+  if (!room.may_exceed_maxmemory) return room.maxmemory;
+  return room.maxmemory + room.maxmemory / 16 + kLeastSlack + std::min(need.largest_key, room.maxmemory / 4 * 3);
+}
+
+// Returns the node's count of evicted keys.
+Result<uint64_t> wait_for_evictions(Connection& node, Attempt& attempt) {
+  constexpr Millis kLongestStandstill{1000};
+  uint64_t least = UINT64_MAX;
+  for (Instant until{};;) {
+    const Result<std::string_view> info = node.call({"INFO"});
+    if (!info) return error_of(info);
+    const uint64_t limit = info_count(*info, "mem_data_limit");
+    const uint64_t excess = limit == 0 ? 0 : minus_or_zero(info_count(*info, "mem_account_data"), limit);
+    if (excess < least) until = monotonic_now() + kLongestStandstill;
+    least = std::min(least, excess);
+    const bool may_evict = info_field(*info, "maxmemory_policy") != "noeviction" && monotonic_now() < until;
+    if (excess != 0 && may_evict && pause_for(attempt.stop(), Millis(20))) continue;
+    if (excess != 0)
+      attempt.progress().say(fmt::format("{} is full: its data is {} bytes above its limit", node.name(), excess));
+    return info_count(*info, "evicted_keys");
+  }
+}
+
+}  // namespace
+
+Result<std::vector<Room>> ask_rooms(const Cluster& cluster, const std::vector<Shard>& shards,
+                                    const std::stop_token& stop) {
+  std::vector<Room> rooms;
+  for (const Shard& shard : shards) {
+    Result<Connection> node = cluster.connect(shard.primary, stop);
+    if (!node) return error_of(node);
+    Room room{.name = shard.primary.address.str(),
+              .slots = shard.slots,
+              .databases = static_cast<uint64_t>(shard.number("databases")),
+              .maxmemory = static_cast<uint64_t>(shard.number("room"))};
+    if (const auto info = node->call({"INFO"})) read_memory_limits(resp::text_of(*info), room);
+    const auto directives = node->call({"CONFIG", "GET", "*-max-*", "client-query-buffer-limit"});
+    if (directives) read_size_directives(*directives, room);
+    if (!directives && node->is_broken()) return error_of(directives);
+    rooms.push_back(std::move(room));
+  }
+  return rooms;
+}
+
+std::optional<store::PackedLimits> packing_of(const std::vector<Room>& rooms) {
+  const auto limited = std::ranges::find_if(rooms, limits_memory);
+  return limited != rooms.end() ? std::optional(limited->packing) : std::nullopt;
+}
+
+Need need_of(const Room& room, const std::vector<const Census*>& counts) {
+  return Census::need_of(counts, room.slots);
+}
+
+Status check_room(const Room& room, const Need& need) {
+  if (need.databases > room.databases) {
+    return fail(fmt::format("there are keys in database {}, and {} has only {} databases", need.databases - 1,
+                            room.name, room.databases));
+  }
+  if (room.longest_argument != 0 && need.longest_argument > room.longest_argument) {
+    return fail(
+        fmt::format("an element has {} bytes, and {} takes {}: raise proto-max-bulk-len and "
+                    "client-query-buffer-limit",
+                    need.longest_argument, room.name, room.longest_argument));
+  }
+  const auto too_small = [&](uint64_t bytes, std::string_view limit, uint64_t most) {
+    return fail(fmt::format("the cluster is too small: {} needs about {}, and its {} {}", room.name,
+                            mebibytes_text(bytes), limit, mebibytes_text(most)));
+  };
+  if (room.maxmemory != 0 && need.bytes > allowed_by_maxmemory(room, need))
+    return too_small(need.bytes, "maxmemory is", room.maxmemory);
+  // While the node stores an element, the request and the log hold it too.
+  const uint64_t peak = need.bytes + 2 * need.longest_argument;
+  if (room.within_memory_limit != 0 && peak > room.within_memory_limit)
+    return too_small(peak, "memory limit leaves", room.within_memory_limit);
+  return {};
+}
+
+Status check_room(const std::vector<Room>& rooms, const std::vector<const Census*>& counts) {
+  for (const Room& room : rooms) {
+    if (Status fits = check_room(room, need_of(room, counts)); !fits) return fits;
+  }
+  return {};
+}
+
+uint64_t count_evictions(const Cluster& cluster, const std::vector<Shard>& shards, const std::vector<Room>& before,
+                         Attempt& attempt) {
+  uint64_t evicted = 0;
+  for (const Shard& shard : shards) {
+    const auto room = std::ranges::find(before, shard.primary.address.str(), &Room::name);
+    if (room == before.end() || !limits_memory(*room)) continue;
+    Result<Connection> node = cluster.connect(shard.primary, attempt.stop());
+    const Result<uint64_t> now = node ? wait_for_evictions(*node, attempt) : error_of(node);
+    if (!now) attempt.progress().say("evictions are not counted: " + now.error().text);
+    evicted += minus_or_zero(now.value_or(0), room->evicted_keys);
+  }
+  return evicted;
+}
+
+}  // namespace guccho::transfer
