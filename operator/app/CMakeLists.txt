@@ -14,7 +14,7 @@ guccho_library(guccho_operator_app
 guccho_executable(guccho
   SOURCES guccho.cc transfer_commands.cc transfer_screen.cc transfer_servers.cc
           backup_commands.cc import_commands.cc restore_command.cc
-  DEPS guccho_operator_app guccho_transfer)
+  DEPS guccho_operator_app guccho_transfer guccho_transfer_restore)
 # kubectl finds its plugins by their names.
 add_custom_command(TARGET guccho POST_BUILD
   COMMAND ${CMAKE_COMMAND} -E create_symlink guccho $<TARGET_FILE_DIR:guccho>/kubectl-guccho)

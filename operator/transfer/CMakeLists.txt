@@ -8,7 +8,8 @@ guccho_library(guccho_transfer
           keys/dump.cc keys/elements.cc keys/key_sink.cc keys/sync.cc
           keys/footprint.cc keys/modules.cc target/rights.cc target/room.cc
           target/feed.cc target/key_writer.cc target/target.cc
-          backups/backup.cc backups/catalog.cc backups/cut.cc backups/manifest.cc backups/prune.cc backups/restore.cc
+          backups/backup.cc backups/catalog.cc backups/cut.cc backups/manifest.cc backups/prune.cc
           import/compare.cc import/copy.cc import/digests.cc import/follower.cc import/import.cc import/inflow.cc
           import/replay.cc import/takeover.cc
   DEPS guccho_transfer_client guccho_transfer_store guccho_commands guccho_rdb nlohmann_json::nlohmann_json)
+add_subdirectory(restore)

@@ -68,13 +68,13 @@ class Backups(TransferCase):
             source.call("SAVE")
             restore(shutil.copy(Path(source.directory, "dump.rdb"), place / f"{kind}.rdb"), target, "--replace").result()
             expect_same(everything(target.servers), everything([source]))
-        self.assertRegex(restore(place, target, "--replace").error(), "BUSYKEY|same keys")
-        self.assertRegex(str(target.servers[0].ask("DBSIZE")), "^LOADING")
+        self.assertRegex(restore(place, target, "--replace").error(), "same keys")
+        expect_same(everything(target.servers), everything([source]))
         source.call("FLUSHALL")
         source.call("SET", "second file", 1)
         source.call("SAVE")
         shutil.copy(Path(source.directory, "dump.rdb"), place / "redis.rdb")
-        self.assertEqual(restore(place, target).result()["keys"], len(everything(target.servers)) - 1)
+        self.assertEqual(restore(place, target, "--replace").result()["keys"], len(everything(target.servers)) - 1)
 
     def test_a_cluster_with_keys_is_refused_unless_they_are_to_go(self):
         (cluster, port), place = self.routed(2), self.folder()
@@ -138,7 +138,7 @@ class Backups(TransferCase):
         (place / "shard-0.0123abcd.rdb").write_text("half")
         self.assertIn("no finished backup", restore(place, cluster, "--missing-ok").error())
 
-    def test_a_target_that_is_too_small_is_named_and_does_not_serve_half(self):
+    def test_a_target_that_is_too_small_is_named_and_goes_on_serving(self):
         source, place = self.cluster(1, 0), self.folder()
         with source.servers[0].connect() as connection:
             run_all(connection, [("SET", n, "x") for n in range(100_000)] + [("SELECT", 3), ("SET", "k", 1)])
@@ -150,10 +150,8 @@ class Backups(TransferCase):
         self.assertIn("too small", restore(place, target).error())
         self.assertEqual(node.call("DBSIZE"), 0)
         node.call("CONFIG", "SET", "maxmemory", "1mb")
-        self.assertRegex(restore(place, target).error(), "too small.*OOM")
-        self.assertRegex(str(node.ask("GET", 1)), "^LOADING")
-        self.assertIn("a restore has not ended", Program("takeover", "--to", uri(node), "--force").error())
-        self.assertIn("LOADING", Program("backup", "--from", uri(node), "--to", place, "--wait", 0).error())
+        self.assertRegex(restore(place, target).error(), "too small.*maxmemory is 1.0 MiB")
+        self.assertIsNone(node.call("GET", 1))
         node.call("CONFIG", "SET", "maxmemory", 0)
         self.assertEqual(restore(place, target).result()["keys"], 100_001)
 

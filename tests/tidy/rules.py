@@ -55,6 +55,8 @@ ALLOWED = {
     "operator/transfer/store": ["node/base"],
     "operator/transfer": ["node/base", "node/slots", "node/resp", "node/store", "node/rdb", "node/commands",
                           "operator/transfer/client", "operator/transfer/store"],
+    "operator/transfer/restore": ["node/base", "node/commands", "node/persistence", "node/scripting", "operator/transfer",
+                                  "operator/transfer/client", "operator/transfer/store"],
     "operator/app": ["node/base", "node/slots", "node/metrics", "node/supervise", "operator"],
 }
 

@@ -1,0 +1,4 @@
+find_package(ZLIB REQUIRED)
+guccho_library(guccho_transfer_restore
+  SOURCES aof_commands.cc contents.cc data_file.cc decisions.cc files.cc held_store.cc key_hashes.cc origin.cc restore.cc
+  DEPS guccho_transfer guccho_persistence guccho_scripting ZLIB::ZLIB)

@@ -1,0 +1,126 @@
+// The node's own reader parses them, and the import's Replay sends them to their shards.
+#include "operator/transfer/restore/aof_commands.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "node/commands/room.h"
+#include "node/commands/text.h"
+#include "node/persistence/aof_reader.h"
+#include "operator/transfer/import/replay.h"
+
+namespace guccho::transfer {
+namespace {
+
+using TakeCommand = std::function<Status(Arguments)>;
+
+class AofCommandTaker final : public dataset::LoadTarget {
+ public:
+  explicit AofCommandTaker(const TakeCommand& take) : take_(take) {}
+  void command(uint64_t, Arguments args) override {
+    if (status_) status_ = take_(args);
+  }
+  Status pace() override { return status_; }
+  Status finish_file() override { return status_; }
+  // These are for an RDB.
+  void record(uint64_t, rdb::Record&&, size_t) override {}
+  Status select(uint64_t) override { return {}; }
+  Status library(std::string_view) override { return {}; }
+
+ private:
+  const TakeCommand& take_;
+  Status status_;
+};
+
+// Reads the first `size` bytes, and returns how many of them are whole commands and transactions.
+Result<uint64_t> read_aof_commands(const std::string& path, const Spool& bytes, uint64_t size, const Run& run,
+                                   const TakeCommand& take) {
+  if (size == 0) return 0;
+  const files::Readable file{Descriptor(::fcntl(bytes.descriptor(), F_DUPFD_CLOEXEC, 0)), size, path};
+  AofCommandTaker taker(take);
+  const Result<persistence::Replayed> read = persistence::replay(file, 0, taker, [&](size_t count) {
+    run.progress.add(count);
+    return run.stop.stop_requested() ? fail(std::string(kStopped)) : Status();
+  });
+  if (!read) return fail(fmt::format("{}: {}", path, read.error().text));
+  return read->whole_size;
+}
+
+// Modules name their commands like JSON.SET. Redis' own module for vector sets does not.
+bool writes_module_data(Arguments command) {
+  constexpr char kModulePayload = 7;
+  const auto is = [&](std::string_view name) { return commands::equals_ignore_case(name, command[0]); };
+  if (is("restore") || is("restore-asking")) return command.size() > 3 && command[3].starts_with(kModulePayload);
+  return command[0].contains('.') || is("vadd") || is("vrem") || is("vsetattr");
+}
+
+}  // namespace
+
+Status AofCommands::add_file(const std::string& path, Spool&& bytes, bool is_last, const Run& run) {
+  run.progress.expect_more(bytes.size());
+  const Result<uint64_t> whole =
+      read_aof_commands(path, bytes, bytes.size(), run, std::bind_front(&AofCommands::check, this));
+  if (!whole) return error_of(whole);
+  torn_bytes_ = bytes.size() - *whole;
+  if (torn_bytes_ != 0 && !is_last) return fail(path + ": it ends inside a command, and other files follow it");
+  if (is_last && is_of_partial_shard_)
+    return fail(path + ": it is the AOF of a shard that a restore or an import had not filled");
+  bytes_ += *whole;
+  if (*whole != 0) files_.push_back({path, std::move(bytes), *whole});
+  return {};
+}
+
+Status AofCommands::check(Arguments command) {
+  if (writes_module_data(command)) {
+    if (!skips_modules_) return module_refusal(quoted_key(command[0]) + " writes the data of a module");
+    ++skipped_.commands;
+    skipped_.add_name(quoted_key(command[0]));
+    return {};
+  }
+  ++count_;
+  const commands::CommandSpec* spec = commands::resolve(command);
+  // Replay judges these, in the rehearsal.
+  if (spec == nullptr || !commands::arity_fits(*spec, command.size())) return {};
+  const auto use_database = [&](std::string_view number) {
+    databases_ = std::max(databases_, std::min<uint64_t>(static_cast<uint64_t>(number_in(number)), UINT32_MAX) + 1);
+  };
+  if (spec->name == "select" || spec->name == "swapdb") use_database(command[1]);
+  if (spec->name == "move" || spec->name == "swapdb") use_database(command[2]);
+  for (size_t i = 3; spec->name == "copy" && i + 1 < command.size(); ++i) {
+    if (commands::equals_ignore_case("db", command[i])) use_database(command[i + 1]);
+  }
+  if (spec->name == "ping" && command.back().starts_with(kIntakePing))
+    is_of_partial_shard_ = IntakeMark::read(command.back().substr(kIntakePing.size())).is_partial();
+  uint64_t bytes = 0;
+  for (const std::string_view word : command.subspan(1)) {
+    bytes += word.size() + commands::kElementOverhead;
+    longest_argument_ = std::max<uint64_t>(longest_argument_, word.size());
+  }
+  if (spec->has(commands::kDenyOom) && !spec->keys.empty() && commands::find_keys(*spec, command, keys_)) {
+    for (const commands::KeyPosition& key : keys_) growth_[key_slot(command[key.index]).value] += bytes / keys_.size();
+  }
+  return {};
+}
+
+void AofCommands::raise(Need& need) const {
+  need.databases = std::max(need.databases, databases_);
+  need.longest_argument = std::max(need.longest_argument, longest_argument_);
+}
+
+Status AofCommands::write(Feed& feed, const Run& run) const {
+  if (skips_modules_) feed.tolerate("ERR no such key");  // to RENAME of a key that was left out
+  const SlotSet slots = all_slots();
+  for (const File& file : files_) {
+    Replay replay(feed);
+    const auto read = read_aof_commands(file.path, file.bytes, file.whole_size, run, [&](Arguments command) {
+      if (!feed.status() || writes_module_data(command)) return feed.status();
+      return status_of(replay.apply(command, slots));
+    });
+    if (!read) return error_of(read);
+  }
+  return {};
+}
+
+}  // namespace guccho::transfer

@@ -1,0 +1,51 @@
+// The commands of an AOF. They wait in temporary files, so a server may go on writing the AOF.
+#pragma once
+
+#include <deque>
+
+#include "node/commands/command.h"
+#include "operator/transfer/keys/key_sink.h"
+#include "operator/transfer/store/spool.h"
+#include "operator/transfer/target/feed.h"
+
+namespace guccho::transfer {
+
+class AofCommands {
+ public:
+  explicit AofCommands(bool skips_modules) : skips_modules_(skips_modules) {}
+
+  // Checks the commands of the next file, and keeps them. Only the last file may end inside a command or a transaction.
+  Status add_file(const std::string& path, Spool&& bytes, bool is_last, const Run& run);
+  Status write(Feed& feed, const Run& run) const;
+
+  uint64_t count() const { return count_; }
+  uint64_t bytes() const { return bytes_; }
+  uint64_t torn_bytes() const { return torn_bytes_; }
+  const SkippedModules& skipped() const { return skipped_; }
+  // The memory of all that the commands write to the slot, as if nothing were overwritten or deleted.
+  uint64_t growth(Slot slot) const { return growth_[slot.value]; }
+  // Adds the databases and the longest argument.
+  void raise(Need& need) const;
+
+ private:
+  struct File {
+    std::string path;
+    Spool bytes;
+    uint64_t whole_size = 0;
+  };
+  Status check(Arguments command);
+
+  const bool skips_modules_;
+  std::deque<File> files_;
+  uint64_t count_ = 0;
+  uint64_t bytes_ = 0;
+  uint64_t torn_bytes_ = 0;
+  uint64_t databases_ = 0;
+  uint64_t longest_argument_ = 0;
+  bool is_of_partial_shard_ = false;
+  SkippedModules skipped_;
+  std::vector<uint64_t> growth_ = std::vector<uint64_t>(kSlotCount);
+  std::vector<commands::KeyPosition> keys_;
+};
+
+}  // namespace guccho::transfer

@@ -1,0 +1,218 @@
+// The two readings.
+#include "operator/transfer/restore/contents.h"
+
+#include <fmt/format.h>
+
+#include <map>
+
+#include "node/base/clock.h"
+#include "node/scripting/catalog.h"
+#include "operator/transfer/restore/data_file.h"
+#include "operator/transfer/restore/decisions.h"
+#include "operator/transfer/restore/key_hashes.h"
+#include "operator/transfer/target/key_writer.h"
+
+namespace guccho::transfer {
+namespace {
+
+class KeyNameSink final : public KeySink {
+ public:
+  using Take = std::function<void(Database, const std::string&)>;
+  explicit KeyNameSink(Take take) : KeySink(all_slots()), take_(std::move(take)) {}
+  Status function(std::string_view) override { return {}; }
+
+ private:
+  Status take(Slot, rdb::Record&& record) override {
+    if (record.first) take_(database(), record.key);
+    return {};
+  }
+  const Take take_;
+};
+
+// An error of the feed may pass. One of the files does not.
+Status outcome_of_writing(const Status& read, const Feed& feed, Attempt& attempt) {
+  return feed.status() ? attempt.give_up_unless(read) : feed.status();
+}
+
+}  // namespace
+
+// By the threads of check().
+struct Contents::Shared {
+  std::unique_ptr<KeyHashes> hashes;  // null for a backup, whose manifest gives each slot to one file
+  std::mutex mutex;
+  scripting::Catalog libraries;  // guarded by mutex
+};
+
+class Contents::Checker final : public Census {
+ public:
+  Checker(const SlotSet& slots, const std::optional<store::PackedLimits>& packing, Shared& shared)
+      : Census(slots, packing), shared_(shared) {}
+
+  uint64_t expired() const { return expired_; }
+  Status function(std::string_view code) override {
+    const std::lock_guard lock(shared_.mutex);
+    const Result<std::string> name = shared_.libraries.load(code, scripting::Catalog::OnCollision::kReplace, false);
+    return name ? Status() : fail("a function library does not load: " + name.error().text);
+  }
+
+ private:
+  Status take(Slot slot, rdb::Record&& record) override {
+    const Status noted = record.last ? note(record.key, record.expiry) : Status();
+    return noted ? Census::take(slot, std::move(record)) : noted;
+  }
+  Status take_string(Slot slot, std::string_view key, std::string_view value,
+                     std::optional<UnixMillis> expiry) override {
+    const Status noted = note(key, expiry);
+    return noted ? Census::take_string(slot, key, value, expiry) : noted;
+  }
+  Status note(std::string_view key, std::optional<UnixMillis> expiry) {
+    expired_ += expiry && *expiry < now_ ? 1 : 0;
+    return shared_.hashes ? shared_.hashes->add(KeyHashes::hash_of(database(), key)) : Status();
+  }
+
+  Shared& shared_;
+  const UnixMillis now_ = wall_now();
+  uint64_t expired_ = 0;
+};
+
+// Each reader has its own connection and buffers for every primary.
+size_t Contents::readers() const {
+  constexpr size_t kMostReaders = 4;
+  return origin_.is_aof_folder ? 1 : std::min(origin_.inputs.size(), kMostReaders);
+}
+
+Status Contents::check(const std::optional<store::PackedLimits>& packing, Attempt& attempt) {
+  const Run run{attempt.stop(), attempt.progress()};
+  Shared shared;
+  if (origin_.id.empty()) shared.hashes = std::make_unique<KeyHashes>();
+  censuses_.resize(origin_.inputs.size());
+  run.progress.begin("checking", Progress::Unit::kBytes, origin_.bytes());
+  Status status = attempt.run_at_once(readers(), [&](size_t reader) {
+    Status checked;
+    for (size_t i = reader; i < origin_.inputs.size() && checked; i += readers()) {
+      Checker checker(origin_.inputs[i].slots(), packing, shared);
+      checked = check_input(i, checker, run);
+    }
+    return attempt.give_up_unless(checked);
+  });
+  if (!status || !shared.hashes) return status;
+  const Result<std::set<uint64_t>> suspects = shared.hashes->repeated();
+  status = suspects ? find_doubled_key(*suspects, run) : error_of(suspects);
+  if (status) warn_of_parts(run.progress);
+  return attempt.give_up_unless(status);
+}
+
+Status Contents::check_input(size_t index, Checker& checker, const Run& run) {
+  const Input& input = origin_.inputs[index];
+  const std::string path = store_.path_of(input.file.name);
+  const bool may_have_commands = !input.promised && (origin_.is_aof_folder || origin_.inputs.size() == 1);
+  checker.skip_modules(skips_modules_);
+  Spool commands;
+  Result<bool> has_rdb = true;
+  if (input.promised) {
+    if (Status read = read_input(store_, input, checker, run); !read) return read;
+  } else {
+    has_rdb = read_data_file(store_, input.file, run, checker, [&](std::string_view bytes) {
+      return may_have_commands ? commands.append(bytes) : fail("it is an AOF, which a restore takes only alone");
+    });
+  }
+  if (!has_rdb) return error_of(has_rdb);
+  if (*has_rdb && origin_.is_aof_folder && index != 0) return fail(path + ": only the base of an AOF may be an RDB");
+  expired_ += checker.expired();
+  if (*has_rdb) censuses_[index].emplace(static_cast<const Census&>(checker));
+  if (may_have_commands) {
+    if (Status added = commands_.add_file(path, std::move(commands), index + 1 == origin_.inputs.size(), run); !added)
+      return added;
+  }
+  // An AOF's files of commands begin empty.
+  const bool may_be_empty = origin_.is_aof_folder && !input.file.name.contains(".base.rdb");
+  const bool has_commands = commands_.bytes() != 0 && commands_.count() != 0;
+  return *has_rdb || has_commands || may_be_empty ? Status() : fail(path + ": it has no RDB and no command");
+}
+
+Status Contents::find_doubled_key(const std::set<uint64_t>& suspects, const Run& run) const {
+  if (suspects.empty()) return {};
+  run.progress.expect_more(origin_.bytes());
+  std::map<std::pair<uint16_t, std::string>, std::string> seen_in;
+  Status status;
+  for (size_t i = 0; i < origin_.inputs.size() && status; ++i) {
+    const std::string path = store_.path_of(origin_.inputs[i].file.name);
+    KeyNameSink names([&](Database db, const std::string& key) {
+      if (!status || !suspects.contains(KeyHashes::hash_of(db, key))) return;
+      const auto [first, is_new] = seen_in.try_emplace({db.value, key}, path);
+      if (is_new) return;
+      const std::string files = first->second == path
+                                    ? path + " has the same keys twice"
+                                    : fmt::format("{} and {} have the same keys", first->second, path);
+      status = fail(fmt::format("{}, such as {} in database {}", files, quoted_key(key), db.value));
+    });
+    if (Status read = read_keys(i, names, run); !read) return read;
+  }
+  return status;
+}
+
+void Contents::warn_of_parts(Progress& progress) const {
+  const std::vector<const Census*> all = counts();
+  const SlotSet with_keys = SlotSet::where([&](Slot slot) {
+    return commands_.growth(slot) != 0 ||
+           std::ranges::any_of(all, [&](const Census* count) { return count->keys_in(slot) != 0; });
+  });
+  if (const std::optional<SlotRange> gap = missing_slots(with_keys)) {
+    progress.say(fmt::format("no key lies in the slots {}-{}: the file of a shard seems to be missing",
+                             gap->first.value, gap->last.value));
+  }
+  if (!origin_.is_aof_folder && commands_.count() == 0 && std::ranges::any_of(all, &Census::is_base_of_aof))
+    progress.say("a file is the base of an AOF: it lacks the writes since that AOF's last rewrite");
+  if (commands_.torn_bytes() != 0) {
+    progress.say(fmt::format("the AOF ends inside a command or a transaction: its last {} bytes are left out",
+                             commands_.torn_bytes()));
+  }
+}
+
+std::vector<const Census*> Contents::counts() const {
+  std::vector<const Census*> out;
+  for (const std::optional<Census>& census : censuses_) {
+    if (census) out.push_back(&*census);
+  }
+  return out;
+}
+
+uint64_t Contents::keys() const {
+  uint64_t sum = 0;
+  for (const Census* count : counts()) sum += count->keys();
+  return sum;
+}
+
+SkippedModules Contents::skipped() const {
+  SkippedModules sum = commands_.skipped();
+  for (const Census* count : counts()) sum += count->skipped();
+  return sum;
+}
+
+Status Contents::read_keys(size_t index, KeySink& sink, const Run& run) const {
+  const Input& input = origin_.inputs[index];
+  sink.skip_modules(skips_modules_);
+  if (input.promised) return read_input(store_, input, sink, run);
+  if (censuses_[index])
+    return status_of(read_data_file(store_, input.file, run, sink, [](std::string_view) { return Status(); }));
+  run.progress.add(input.file.size);
+  return {};
+}
+
+Status Contents::write_keys(size_t reader, Feed& feed, Attempt& attempt) const {
+  Status read;
+  for (size_t i = reader; i < origin_.inputs.size() && read && feed.status(); i += readers()) {
+    KeyWriter writer(feed, origin_.inputs[i].slots(), KeyWriter::Keys::kAbsent);
+    read = read_keys(i, writer, {attempt.stop(), attempt.progress()});
+    writer.flush();
+  }
+  return read ? feed.settle() : outcome_of_writing(read, feed, attempt);
+}
+
+Status Contents::write_commands(Feed& feed, Attempt& attempt) const {
+  attempt.progress().expect_more(commands_.bytes());
+  const Status read = commands_.write(feed, {attempt.stop(), attempt.progress()});
+  return read ? feed.settle() : outcome_of_writing(read, feed, attempt);
+}
+
+}  // namespace guccho::transfer

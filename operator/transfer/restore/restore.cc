@@ -1,0 +1,220 @@
+// The steps of one attempt, in their order.
+#include "operator/transfer/restore/restore.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <thread>
+
+#include "operator/transfer/backups/backup.h"
+#include "operator/transfer/restore/contents.h"
+#include "operator/transfer/restore/decisions.h"
+#include "operator/transfer/restore/held_store.h"
+#include "operator/transfer/target/rights.h"
+#include "operator/transfer/target/target.h"
+
+namespace guccho::transfer {
+namespace {
+
+using MarkState = IntakeMark::State;
+
+Result<Origin> find_origin(const Catalog& catalog, Store& store, Cluster& cluster, const RestoreOrder& order,
+                           const Run& run) {
+  if (catalog.backups.empty() && order.id.empty()) return origin_of_files(catalog.other, store, run);
+  Wish wish{.id = order.id, .cluster = order.cluster};
+  const Status asked = repeat(run, [&](Attempt& attempt) {
+    const Result<Topology> topology = cluster.topology(attempt.stop());
+    if (topology) wish.nodes = node_ids(*topology);
+    return status_of(topology);
+  });
+  const Result<const Backup*> backup = asked ? choose(catalog, store, wish) : error_of(asked);
+  return backup ? origin_of_backup(**backup, store) : error_of(backup);
+}
+
+class Restorer {
+ public:
+  Restorer(Store& store, Cluster& cluster, const RestoreOrder& order, const Origin& origin)
+      : cluster_(cluster),
+        order_(order),
+        origin_(origin),
+        contents_(store, origin, order.skips_modules),
+        claim_(origin.name(), MarkState::kRestoring, order.replaces) {}
+
+  Status try_once(Attempt& attempt) {
+    Result<Target> target = Target::open(cluster_, attempt);
+    if (!target) return error_of(target);
+    if (!is_written_) {
+      result_ = {.outcome = order_.is_dry_run ? Restored::Outcome::kWouldRestore : Restored::Outcome::kRestored,
+                 .id = origin_.id,
+                 .keys = target->keys()};
+    }
+    switch (next_restore_step(order_, facts_of(*target))) {
+      case RestoreStep::kOpen:
+        return release(*target, attempt);
+      case RestoreStep::kLeave:
+        result_.outcome = Restored::Outcome::kHadKeys;
+        return target->has(MarkState::kComplete) ? release(*target, attempt) : Status();
+      case RestoreStep::kFill:
+        break;
+    }
+    is_written_ = false;
+    return fill(*target, attempt);
+  }
+
+  const Restored& result() const { return result_; }
+  bool has_closed_cluster() const { return has_closed_cluster_; }
+
+ private:
+  TargetFacts facts_of(const Target& target) const {
+    const auto is_complete = [&](const Shard& shard) {
+      return shard.mark.state == MarkState::kComplete && claim_.is_ours(shard.mark);
+    };
+    return {.keys = target.keys(),
+            .is_partly_restored = target.has(MarkState::kRestoring),
+            .has_all_of_origin = is_written_ || std::ranges::any_of(target.shards(), is_complete)};
+  }
+
+  Status fill(Target& target, Attempt& attempt) {
+    Status status = attempt.give_up_unless(claim_.check(target));
+    if (status) status = while_watching(target, [&](const auto& shards) { return check(shards, attempt); });
+    if (!status || order_.is_dry_run) return status;
+    status = claim_.renew(target, attempt);
+    has_closed_cluster_ |= target.has(MarkState::kRestoring);
+    if (status) status = while_watching(target, [&](const auto& shards) { return write(shards, attempt); });
+    return status ? finish(target, attempt) : status;
+  }
+
+  // Asks the primaries again and again during the work, so their `timeout` closes no connection. Fails if a shard has
+  // changed its slots or its mark meanwhile.
+  static Status while_watching(Target& target, const std::function<Status(const std::vector<Shard>&)>& work) {
+    const std::vector<Shard> before = target.shards();
+    const auto ask = [&] { return target.ask_all({"CLUSTER", "INTAKE", "GET"}); };
+    Status watched;
+    std::jthread watcher([&](const std::stop_token& done) {
+      while (watched && pause_for(done, Millis(250))) watched = ask();
+    });
+    if (Status worked = work(before); !worked) return worked;
+    watcher = {};
+    if (watched) watched = ask();
+    if (!watched || std::ranges::equal(before, target.shards(), {}, &Shard::mark, &Shard::mark)) return watched;
+    return fail("another program has marked the cluster");
+  }
+
+  // Changes nothing.
+  Status check(const std::vector<Shard>& shards, Attempt& attempt) {
+    Result<std::vector<Room>> rooms = ask_rooms(cluster_, shards, attempt.stop());
+    if (!rooms) return error_of(rooms);
+    rooms_ = std::move(*rooms);
+    if (!std::exchange(are_files_checked_, true)) {
+      const auto packing = order_.is_dry_run ? packing_of(rooms_).value_or(rooms_[0].packing) : packing_of(rooms_);
+      if (Status checked = contents_.check(packing, attempt); !checked) return checked;
+    }
+    result_.commands = contents_.commands().count();
+    // A command may give a key more time.
+    result_.expired = result_.commands == 0 ? contents_.expired_keys() : 0;
+    result_.keys = contents_.keys() - result_.expired;
+    result_.skipped = contents_.skipped();
+    result_.keys_to_delete = 0;
+    for (const Shard& shard : shards) result_.keys_to_delete += shard.keys;
+    const Status fits = attempt.give_up_unless(check_rooms(attempt.progress()));
+    return fits ? check_writes(shards, attempt) : fits;
+  }
+
+  Status check_rooms(Progress& progress) {
+    for (const Room& room : rooms_) {
+      Need need = need_of(room, contents_.counts());
+      contents_.commands().raise(need);
+      uint64_t growth = 0;
+      room.slots.for_each([&](Slot slot) { growth += contents_.commands().growth(slot); });
+      // Without --replace, the keys are those of an interrupted transfer.
+      const uint64_t at_stake = order_.replaces && !has_closed_cluster_ ? result_.keys_to_delete : 0;
+      const Result<bool> is_sure = check_room_to_replace(room, need, growth, at_stake);
+      if (!is_sure) return error_of(is_sure);
+      if (!*is_sure) progress.say("the commands of the AOF fit only if they overwrite or delete data");
+      const auto [low, high] = std::minmax(room.maxmemory, room.within_memory_limit);
+      result_.shares.push_back({room.name, need.keys, need.bytes + growth, low != 0 ? low : high});
+    }
+    return {};
+  }
+
+  Status check_writes(const std::vector<Shard>& shards, Attempt& attempt) {
+    Status allowed = check_rights(cluster_, shards, attempt, [&](Feed& feed) {
+      attempt.progress().expect_more(origin_.bytes());
+      Status status = erase(feed);
+      for (size_t i = 0; i < contents_.readers() && status; ++i) status = contents_.write_keys(i, feed, attempt);
+      return status;
+    });
+    if (!allowed || result_.commands == 0) return allowed;
+    return rehearse(cluster_, shards, attempt, [&](Feed& feed) { return contents_.write_commands(feed, attempt); });
+  }
+
+  Status erase(Feed& feed) const {
+    feed.clear(all_slots());
+    if (order_.replaces) feed.add_to_all(Words{"FUNCTION", "FLUSH"});
+    return feed.settle();
+  }
+
+  Status write(const std::vector<Shard>& shards, Attempt& attempt) {
+    Feed eraser(cluster_, shards, attempt);
+    if (Status erased = erase(eraser); !erased) return erased;
+    attempt.progress().begin("writing", Progress::Unit::kBytes, origin_.bytes());
+    return attempt.run_at_once(contents_.readers(), [&](size_t reader) {
+      Feed feed(cluster_, shards, attempt);
+      const Status written = contents_.write_keys(reader, feed, attempt);
+      // Files with commands have one reader.
+      return written && result_.commands != 0 ? contents_.write_commands(feed, attempt) : written;
+    });
+  }
+
+  Status finish(Target& target, Attempt& attempt) {
+    constexpr Millis kForReplicas{20'000};
+    if (result_.commands == 0 && target.keys() != contents_.keys())
+      return attempt.give_up(
+          fmt::format("the files have {} keys, and the cluster has {}", contents_.keys(), target.keys()));
+    result_.keys = target.keys() - result_.expired;
+    attempt.progress().begin("replicating", Progress::Unit::kKeys, 0);
+    Status status = target.set_states([](const Shard&) { return MarkState::kComplete; });
+    if (status) status = status_of(target.wait_for_replicas(kForReplicas));
+    is_written_ = status.has_value();
+    return status ? release(target, attempt) : status;
+  }
+
+  Status release(Target& target, Attempt& attempt) {
+    if (order_.is_dry_run) return {};
+    if (Status released = target.release(); !released) return released;
+    result_.evicted = count_evictions(cluster_, target.shards(), rooms_, attempt);
+    return {};
+  }
+
+  Cluster& cluster_;
+  const RestoreOrder& order_;
+  const Origin& origin_;
+  Contents contents_;
+  Claim claim_;
+  std::vector<Room> rooms_;
+  bool are_files_checked_ = false;  // a failure of that check ends the restore
+  bool has_closed_cluster_ = false;
+  bool is_written_ = false;
+  Restored result_;
+};
+
+}  // namespace
+
+Result<Restored> restore(Store& store, Cluster& cluster, const RestoreOrder& order, const Run& run) {
+  const Result<std::unique_ptr<Store>> held = hold_files_of(store, run.stop);
+  const Result<Catalog> catalog = held ? read_catalog(**held) : error_of(held);
+  if (!catalog) return error_of(catalog);
+  if (order.may_be_missing && catalog->backups.empty() && catalog->other.empty())
+    return Restored{Restored::Outcome::kNoBackup};
+  const Result<Origin> origin = find_origin(*catalog, **held, cluster, order, run);
+  if (!origin) return error_of(origin);
+  Restorer restorer(**held, cluster, order, *origin);
+  const Status done = repeat(run, std::bind_front(&Restorer::try_once, &restorer));
+  if (done) return restorer.result();
+  if (!restorer.has_closed_cluster()) return fail(done.error().text + ". No key was changed");
+  return fail(done.error().text +
+              ". The restore had closed the cluster: run the same command again, or open it as it is with "
+              "`guccho takeover --accept-partial`");
+}
+
+}  // namespace guccho::transfer

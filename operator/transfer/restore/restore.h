@@ -1,0 +1,44 @@
+// `guccho restore`: the files, the rights and the room are checked first, and only then is the cluster touched.
+#pragma once
+
+#include "operator/transfer/attempt.h"
+#include "operator/transfer/client/topology.h"
+#include "operator/transfer/keys/modules.h"
+#include "operator/transfer/store/store.h"
+
+namespace guccho::transfer {
+
+struct RestoreOrder {
+  std::string id;       // empty: the newest backup, or the files of the place
+  std::string cluster;  // whose newest backup it is; empty: not given
+  bool replaces = false;
+  bool only_if_empty = false;   // a cluster with keys is no error
+  bool may_be_missing = false;  // a place without any file is no error
+  bool is_dry_run = false;
+  bool skips_modules = false;
+};
+
+struct Restored {
+  enum class Outcome : uint8_t { kRestored, kWouldRestore, kHadKeys, kNoBackup };
+  struct Share {
+    std::string primary;
+    uint64_t keys = 0;
+    uint64_t bytes = 0;
+    uint64_t room = 0;  // 0: no limit
+  };
+
+  Outcome outcome = Outcome::kRestored;
+  std::string id = {};  // empty: files without a manifest
+  uint64_t keys = 0;    // without the expired ones
+  uint64_t expired = 0;
+  uint64_t evicted = 0;
+  uint64_t commands = 0;  // of an AOF
+  SkippedModules skipped = {};
+  // For a dry run.
+  uint64_t keys_to_delete = 0;
+  std::vector<Share> shares = {};
+};
+
+Result<Restored> restore(Store& store, Cluster& cluster, const RestoreOrder& order, const Run& run);
+
+}  // namespace guccho::transfer
