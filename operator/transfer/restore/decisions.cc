@@ -11,10 +11,15 @@ RestoreStep next_restore_step(const RestoreOrder& order, const TargetFacts& targ
 }
 
 Result<bool> check_room_to_replace(const Room& room, Need need, uint64_t growth, uint64_t keys_to_delete) {
-  if (const Status fits = check_room(room, need); !fits) return error_of(fits);
-  need.bytes += growth;
+  // Hard limits have no slack for the estimate's error. With no key to lose, the node itself may decide.
+  Room generous = room;
+  generous.within_memory_limit += room.within_memory_limit / 16;
+  if (!room.may_exceed_maxmemory) generous.maxmemory += room.maxmemory / 16;
+  if (!check_room(generous, need)) return error_of(check_room(room, need));
+  need.bytes += growth + (room.may_exceed_maxmemory ? 0 : need.bytes / 25);
   const Status fits = check_room(room, need);
   if (fits || keys_to_delete == 0) return fits.has_value();
+  if (growth == 0) return fail(fits.error().text + ". That is close, so an empty cluster would be tried");
   return fail("if each command of the AOF adds data, " + fits.error().text +
               ". Rewrite the AOF, or restore it into an empty cluster");
 }

@@ -21,8 +21,9 @@ bool ends_with_any(std::string_view name, std::initializer_list<std::string_view
 FileRole role_of_file(std::string_view path) {
   std::string_view name = path.substr(path.rfind('/') + 1);
   if (name.ends_with(".gz")) name.remove_suffix(3);
-  // Unfinished saves of redis-server, attributes of macOS, and checksums.
-  if (name.starts_with("temp-") || name.starts_with("._") || ends_with_any(name, {".md5", ".sha1", ".sha256"}))
+  // Unfinished saves of redis-server, attributes of macOS, checksums, and a node's own notes.
+  if (name.starts_with("temp-") || name.starts_with("._") ||
+      ends_with_any(name, {".md5", ".sha1", ".sha256", ".lock", ".last-dump"}))
     return FileRole::kUnrelated;
   if (is_shard_file(name) || name == kManifestName) return FileRole::kOfBackup;
   if (name.ends_with(".manifest")) return FileRole::kAofManifest;

@@ -130,7 +130,7 @@ class Restorer {
       const uint64_t at_stake = order_.replaces && !has_closed_cluster_ ? result_.keys_to_delete : 0;
       const Result<bool> is_sure = check_room_to_replace(room, need, growth, at_stake);
       if (!is_sure) return error_of(is_sure);
-      if (!*is_sure) progress.say("the commands of the AOF fit only if they overwrite or delete data");
+      if (!*is_sure) progress.say(room.name + " may be too small. It has no key to lose, so a restore tries");
       const auto [low, high] = std::minmax(room.maxmemory, room.within_memory_limit);
       result_.shares.push_back({room.name, need.keys, need.bytes + growth, low != 0 ? low : high});
     }

@@ -73,12 +73,12 @@ bool limits_memory(const Room& room) {
   return room.maxmemory != 0 || room.within_memory_limit != 0;
 }
 
-// A full node is above maxmemory by its last write, and by the writes that ran ahead of its evictions. The node itself
-// refuses only at twice maxmemory and a mebibyte.
+// A full node is above maxmemory by its last write, and by the writes that ran ahead of its evictions. The estimate may
+// be 6 % too high. The node itself refuses only at twice maxmemory and a mebibyte.
 uint64_t allowed_by_maxmemory(const Room& room, const Need& need) {
   constexpr uint64_t kLeastSlack = uint64_t{256} << 10;
   if (!room.may_exceed_maxmemory) return room.maxmemory;
-  return room.maxmemory + room.maxmemory / 16 + kLeastSlack + std::min(need.largest_key, room.maxmemory / 4 * 3);
+  return room.maxmemory + room.maxmemory / 10 + kLeastSlack + std::min(need.largest_key, room.maxmemory / 4 * 3);
 }
 
 // Returns the node's count of evicted keys.
