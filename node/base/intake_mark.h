@@ -14,7 +14,7 @@ struct IntakeMark {
     kRestoring,
     kCopying,    // an import lacks the keys of some slots
     kFollowing,  // an import has all keys, as of some moment
-    kHalted,     // likewise, but its source came back with too few keys
+    kHalted,     // likewise, but the import has given up
     kComplete,   // nothing more comes
   };
 
@@ -38,5 +38,8 @@ std::string_view to_string(IntakeMark::State state);
 inline constexpr std::string_view kIntakeField = "guccho-intake";
 // In the log, a PING with this prefix sets the mark. Other servers ignore both.
 inline constexpr std::string_view kIntakePing = "intake ";
+// The same two for an import's checkpoints.
+inline constexpr std::string_view kCheckpointsField = "guccho-checkpoints";
+inline constexpr std::string_view kCheckpointsPing = "checkpoints ";
 
 }  // namespace guccho

@@ -16,7 +16,7 @@ guccho_library(guccho_commands
           records/hyperloglog.cc records/introspection.cc records/list.cc records/memory.cc
           records/migrate.cc records/persistence.cc records/pubsub.cc
           records/scripting.cc records/server.cc records/set.cc records/sort.cc records/sorted_set.cc records/stream.cc
-          records/string.cc records/transaction.cc all_keys.cc
+          records/string.cc records/transaction.cc all_keys.cc slot_notes.cc
   DEPS guccho_base guccho_slots guccho_resp guccho_store guccho_config guccho_cluster guccho_routing guccho_acl
        guccho_rdb guccho_scripting)
 file(GLOB records records/*.cc)

@@ -51,7 +51,9 @@ std::string_view why_no_cut(const Context& c) {
 
 void reply_cut(Context& c) {
   const ReplicationStatus status = c.host.replicas.replication_status();
-  reply_shard(c, fmt::format("replid:{}\noffset:{}\n", status.replication_id, status.offset.value));
+  const cluster::DataLoss loss = c.host.cluster.view()->loss;
+  const int64_t lost_at = loss.kind == cluster::DataLoss::Kind::kNone ? 0 : loss.at.time_since_epoch().count();
+  reply_shard(c, fmt::format("replid:{}\noffset:{}\nloss:{}\n", status.replication_id, status.offset.value, lost_at));
 }
 
 void reply_intake(Context& c) {
@@ -80,6 +82,16 @@ void reply_key_count(Context& c) {
       static_cast<int64_t>(keys_in(c, SlotSet::where([&](Slot slot) { return *first <= slot && slot <= *last; }))));
 }
 
+void write_checkpoints(Context& c) {
+  const std::optional<IntakeMark> mark = IntakeMark::parse(c.arg(2));
+  if (!c.host.cluster.view()->self().is_primary()) return c.reply.error("TRYAGAIN This node is a replica");
+  if (!mark || !c.host.intake.is_written_by(mark->run)) return c.reply.error("OTHERMARK The shard has another mark");
+  if (!c.host.intake.update_checkpoints(c.arg(4))) return c.syntax_error();
+  c.mark_dirty();
+  c.replicate_as({"PING", std::string(kCheckpointsPing).append(c.arg(4))});
+  c.reply.ok();
+}
+
 }  // namespace
 
 void handlers::cluster_backup(Context& c) {
@@ -105,6 +117,7 @@ void handlers::cluster_intake(Context& c) {
     return c.argc() == 3 + values && equals_ignore_case(word, c.arg(2));
   };
   if (is("nodes", 0)) return cluster_nodes(c);
+  if (is("checkpoints", 0)) return c.reply.bulk(c.host.intake.checkpoints());
   if (is("attach", 1)) return attach(c);
   if (is("keys", 2)) return reply_key_count(c);
   if (is("finish", 0)) {
@@ -120,6 +133,8 @@ void handlers::cluster_intake(Context& c) {
 }
 
 void handlers::cluster_intakemark(Context& c) {
+  if (c.argc() == 5 && equals_ignore_case("checkpoints", c.arg(3))) return write_checkpoints(c);
+  if (c.caller.in_exec) return c.reply.error("ERR Command not allowed inside a transaction");
   const std::optional<IntakeMark> expected = IntakeMark::parse(c.arg(2));
   const std::optional<IntakeMark> wanted = IntakeMark::parse(c.arg(3));
   const bool if_empty = c.argc() == 5 && equals_ignore_case("empty", c.arg(4));

@@ -15,7 +15,19 @@ void Intake::set_mark(const IntakeMark& mark) {
   mark_ = mark;
   state_.store(mark.state);
   run_.store(mark.run);
-  if (!mark.is_set()) current_as_of_.store({});
+  if (mark.is_set()) return;
+  current_as_of_.store({});
+  checkpoints_ = {};
+}
+
+std::string Intake::checkpoints() const {
+  const std::lock_guard lock(mutex_);
+  return checkpoints_.str();
+}
+
+bool Intake::update_checkpoints(std::string_view notes) {
+  const std::lock_guard lock(mutex_);
+  return checkpoints_.update(notes);
 }
 
 std::string_view Intake::refusal(uint32_t flags, bool awaited) const {

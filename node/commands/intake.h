@@ -9,6 +9,7 @@
 #include "node/base/intake_mark.h"
 #include "node/base/time.h"
 #include "node/commands/command.h"
+#include "node/commands/slot_notes.h"
 
 namespace guccho::commands {
 
@@ -20,6 +21,11 @@ class Intake {
   // While it is, the source alone decides which keys expire or are evicted.
   bool is_marked() const { return state_.load(std::memory_order_relaxed) != IntakeMark::State::kNone; }
   bool is_written_by(uint64_t run) const { return run != 0 && run_.load(std::memory_order_relaxed) == run; }
+
+  // The import's places in its source's streams, as SlotNotes. They are dropped with the mark.
+  std::string checkpoints() const;
+  // Inside the exclusive section. Returns false if the text is malformed.
+  bool update_checkpoints(std::string_view notes);
 
   // The error for a client's command with these flags; empty: it may run. `awaited` is the directive await-data.
   std::string_view refusal(uint32_t flags, bool awaited) const;
@@ -40,7 +46,8 @@ class Intake {
   static constexpr Millis kNewsLast{2000};
 
   mutable std::mutex mutex_;
-  IntakeMark mark_;  // guarded by mutex_
+  IntakeMark mark_;        // guarded by mutex_
+  SlotNotes checkpoints_;  // guarded by mutex_
   std::atomic<IntakeMark::State> state_{IntakeMark::State::kNone};
   std::atomic<uint64_t> run_{0};
   std::atomic<UnixMillis> heard_{};

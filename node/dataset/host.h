@@ -69,6 +69,7 @@ class Host {
   virtual void note_receipt(std::string_view text) = 0;
   virtual uint64_t key_count() const = 0;
   virtual IntakeMark intake_mark() const = 0;
+  virtual std::string checkpoints() const = 0;
   // The function libraries as RDB records.
   virtual std::string function_records() = 0;
   virtual SnapshotQueue& snapshots() = 0;
@@ -87,6 +88,7 @@ class Host {
   virtual void clear_data() = 0;
   virtual Status load_library(std::string_view code) = 0;
   virtual void set_intake_mark(const IntakeMark& mark) = 0;
+  virtual void update_checkpoints(std::string_view notes) = 0;
 };
 
 }  // namespace guccho::dataset

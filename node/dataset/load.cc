@@ -104,6 +104,7 @@ class TargetReader final : public FileReader {
   Status function(std::string_view code) override { return target_.library(code); }
   Status aux(std::string_view name, std::string_view value) override {
     if (name == kIntakeField) target_.intake_mark(IntakeMark::read(value));
+    if (name == kCheckpointsField) target_.checkpoints(value);
     return {};
   }
   Status make_room(uint64_t bytes) override { return target_.make_room(bytes); }
@@ -132,6 +133,7 @@ class SectionReader final : public FileReader {
   Status function(std::string_view code) override { return node_.load_library(code); }
   Status aux(std::string_view name, std::string_view value) override {
     if (name == kIntakeField) node_.set_intake_mark(IntakeMark::read(value));
+    if (name == kCheckpointsField) node_.update_checkpoints(value);
     return {};
   }
 

@@ -43,6 +43,10 @@ void Loader::intake_mark(const IntakeMark& mark) {
   node_.run_exclusively([&] { node_.set_intake_mark(mark); });
 }
 
+void Loader::checkpoints(std::string_view notes) {
+  node_.run_exclusively([&] { node_.update_checkpoints(notes); });
+}
+
 // A worker copies a batch into its keyspace before it frees the batch, so the copy must fit.
 Status Loader::pace() {
   if (Status s = make_room(dealer_.filling_bytes()); !s) return s;

@@ -26,6 +26,7 @@ class LoadTarget {
   virtual Status select(uint64_t database) = 0;
   virtual Status library(std::string_view code) = 0;
   virtual void intake_mark(const IntakeMark& /*mark*/) {}
+  virtual void checkpoints(std::string_view /*notes*/) {}
   virtual void command(uint64_t position, std::span<const std::string_view> args) = 0;
   // After each part of a file. May wait. Fails when something earlier could not be applied, and names its offset.
   virtual Status pace() = 0;
@@ -49,6 +50,7 @@ class Loader final : public LoadTarget {
   Status select(uint64_t database) override;
   Status library(std::string_view code) override;
   void intake_mark(const IntakeMark& mark) override;
+  void checkpoints(std::string_view notes) override;
   void command(uint64_t position, std::span<const std::string_view> args) override { applier_.take(args, position); }
   Status pace() override;
   Status make_room(uint64_t bytes) override;

@@ -23,7 +23,8 @@ size_t Snapshot::pause_bytes() {
 }
 
 Summary Summary::of(Host& node) {
-  Summary summary{.functions = node.function_records(), .intake = node.intake_mark()};
+  Summary summary{
+      .functions = node.function_records(), .intake = node.intake_mark(), .checkpoints = node.checkpoints()};
   for (const store::Keyspace* keyspace : node.keyspaces()) {
     summary.keys += keyspace->keys();
     summary.expiring_keys += keyspace->keys_with_expiry();
@@ -39,6 +40,7 @@ void Summary::write(rdb::StreamWriter& writer, const rdb::AuxFields& more) const
                            {"ctime", std::to_string(wall_now().time_since_epoch().count() / 1000)},
                            {"used-mem", std::to_string(used_memory)}};
   if (intake.is_set()) fields.emplace_back(kIntakeField, intake.str());
+  if (!checkpoints.empty()) fields.emplace_back(kCheckpointsField, checkpoints);
   fields.insert(fields.end(), more.begin(), more.end());
   writer.begin(fields, functions, keys, expiring_keys, timed_fields);
 }

@@ -29,6 +29,7 @@ struct Summary {
   uint64_t used_memory = 0;
   bool timed_fields = false;  // hashes have fields that expire
   IntakeMark intake = {};
+  std::string checkpoints = {};
 };
 
 // The fields by which a server that loads the RDB can continue replication.

@@ -96,6 +96,11 @@ bool StreamApplier::is_to_be_applied(Command& command, std::span<const std::stri
 
 // A mark vouches for the writes before it, so those are applied first.
 void StreamApplier::take_note(std::string_view text) {
+  if (text.starts_with(kCheckpointsPing)) {
+    queued_checkpoints_ += text.substr(kCheckpointsPing.size());
+    if (!in_transaction_) apply_transaction();
+    return;
+  }
   if (!text.starts_with(kIntakePing)) return node_.note_receipt(text);
   apply_in_section();
   in_section([&] { node_.set_intake_mark(IntakeMark::read(text.substr(kIntakePing.size()))); });
@@ -141,6 +146,7 @@ void StreamApplier::clear_transaction() {
   constexpr size_t kKeptBytes = size_t{1} << 20;
   transaction_.clear();
   queued_sizes_.clear();
+  queued_checkpoints_.clear();
   queued_bytes_.clear();
   if (queued_bytes_.capacity() <= kKeptBytes) return;
   queued_bytes_.shrink(kKeptBytes);
@@ -169,9 +175,13 @@ void StreamApplier::apply_transaction() {
     }
   };
   Batch* batch = nullptr;
-  if (queued_bytes_.size() >= kLongCommand) {
+  // No snapshot may be cut between a transaction's writes and its checkpoints.
+  if (queued_bytes_.size() >= kLongCommand || !queued_checkpoints_.empty()) {
     apply_in_section();
-    in_section([&] { for_each_command([&](const Command& command) { apply_now(command, args_); }); });
+    in_section([&] {
+      for_each_command([&](const Command& command) { apply_now(command, args_); });
+      node_.update_checkpoints(queued_checkpoints_);
+    });
   } else {
     for_each_command([&](const Command& command) {
       batch = &batch_for(command, needs_section);

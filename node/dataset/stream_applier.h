@@ -90,6 +90,7 @@ class StreamApplier {
   std::vector<Queued> transaction_;
   resp::Buffer queued_bytes_;  // its arguments, one behind the other
   std::vector<size_t> queued_sizes_;
+  std::string queued_checkpoints_;
   Database db_;
   std::unique_ptr<Batch> for_section_;
   std::vector<std::string_view> args_;       // scratch

@@ -104,6 +104,14 @@ void Host::set_intake_mark(const IntakeMark& mark) {
   state_.intake.set_mark(mark);
 }
 
+std::string Host::checkpoints() const {
+  return state_.intake.checkpoints();
+}
+
+void Host::update_checkpoints(std::string_view notes) {
+  state_.intake.update_checkpoints(notes);
+}
+
 void Host::replication_id_changed(const std::string& id) {
   node_.persistence().aof().change_mark([&](persistence::Mark& mark) { mark.replication_id = id; });
 }

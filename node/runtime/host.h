@@ -80,6 +80,8 @@ class Host final : public migration::Host, public replication::Host, public pers
   void clear_data() override;
   IntakeMark intake_mark() const override;
   void set_intake_mark(const IntakeMark& mark) override;
+  std::string checkpoints() const override;
+  void update_checkpoints(std::string_view notes) override;
   void replication_id_changed(const std::string& id) override;
   void aof_advanced() override;
   bool must_pause_stream() const override;

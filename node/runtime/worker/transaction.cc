@@ -340,7 +340,15 @@ void Transactions::run_queue(const ExecJob& job, commands::Caller& caller, comma
                              resp::Buffer& out) {
   resp::ReplyWriter reply(out, caller.resp);
   reply.array(job.queue.size());
+  // An import's transaction ends with a checkpoint, which must not vouch for a write that has failed.
+  const bool stops_at_error = session != nullptr && session->intake_run != 0;
+  size_t last_reply = out.size();
   for (size_t i = 0; i < job.queue.size(); ++i) {
+    if (stops_at_error && out.view().substr(last_reply).starts_with('-')) {
+      reply.error("ERR An earlier command of the import has failed");
+      continue;
+    }
+    last_reply = out.size();
     const QueuedCommand& q = job.queue[i];
     const std::vector<std::string_view> args = views_of(q);
     // Beside its connection the user is asked now: the transaction itself may have changed it (AUTH).
