@@ -58,6 +58,31 @@ Result<std::optional<Member>> parse_member(std::string_view line) {
   return out;
 }
 
+// For a server that has refused CLUSTER NODES.
+Result<Topology> as_single_server(Connection& node, const Address& asked, const Error& refusal) {
+  const Result<std::string_view> reply = node.call({"INFO"});
+  if (node.is_broken()) return std::unexpected(reply.error());
+  const std::string_view info = reply.value_or("");
+  if (info_field(info, "cluster_enabled") == "1" || (!reply && is_reply(refusal, "NOPERM")))
+    return std::unexpected(refusal);
+  if (!info_field(info, "sentinel_masters").empty()) {
+    const std::string_view first = info_field(info, "master0");
+    return fail(fmt::format("{} is a Sentinel, which has no keys. Name the primary that it watches{}{}", node.name(),
+                            first.empty() ? "" : ": ", first.substr(0, first.find(",slaves"))));
+  }
+  return Topology{{{.address = asked, .is_myself = true, .is_primary = true, .slots = all_slots()}}};
+}
+
+Result<Connection> open_member(const Server& server, const std::string& id, const std::stop_token& stop,
+                               Millis patience) {
+  Result<Connection> connection = Connection::open(server, stop, patience);
+  if (!connection || id.empty()) return connection;
+  const Result<std::string_view> reply = connection->call({"CLUSTER", "MYID"});
+  if (!reply) return std::unexpected(reply.error());
+  if (resp::text_of(*reply) != id) return fail(fmt::format("{}: another node answers there", connection->name()));
+  return connection;
+}
+
 }  // namespace
 
 SlotSet all_slots() {
@@ -102,16 +127,12 @@ Result<Topology> parse_topology(std::string_view text, const Address& asked) {
 
 Result<Topology> ask_topology(Connection& node, const Address& asked) {
   Result<std::string_view> nodes = node.call({"CLUSTER", "NODES"});
-  if (!nodes && is_reply(nodes.error(), "ERR")) {
+  if (!nodes && (is_reply(nodes.error(), "ERR") || is_reply(nodes.error(), "NOPERM"))) {
     const Error refusal = nodes.error();
+    if (is_reply(refusal, "ERR max number of clients")) return std::unexpected(refusal);
     // Our router port poses as a single server to all other questions.
     nodes = node.call({"CLUSTER", "INTAKE", "NODES"});
-    if (!nodes && !node.is_broken()) {
-      const Result<std::string_view> info = node.call({"INFO", "cluster"});
-      if (info && info_field(*info, "cluster_enabled") == "1") return std::unexpected(refusal);
-      if (node.is_broken()) return std::unexpected(info.error());
-      return Topology{{{.address = asked, .is_myself = true, .is_primary = true, .slots = all_slots()}}};
-    }
+    if (!nodes && !node.is_broken()) return as_single_server(node, asked, refusal);
   }
   if (!nodes) return std::unexpected(nodes.error());
   return parse_topology(resp::text_of(*nodes), asked);
@@ -121,6 +142,7 @@ Result<Topology> Cluster::topology(const std::stop_token& stop) {
   Result<Connection> seed = Connection::open(seed_, stop, kTopologyPatience);
   Result<Topology> found = seed ? ask_topology(*seed, seed_.address) : std::unexpected(seed.error());
   std::unique_lock lock(mutex_);
+  if (found) at_seed_ = found->myself().id;
   const std::vector<Member> known = found ? std::vector<Member>() : known_;
   lock.unlock();
   for (const Member& member : known) {
@@ -131,20 +153,42 @@ Result<Topology> Cluster::topology(const std::stop_token& stop) {
   }
   lock.lock();
   if (found) known_ = found->members;
+  std::erase_if(reached_, [&](const auto& each) { return std::ranges::count(known_, each.first, &Member::id) == 0; });
   return found;
+}
+
+std::vector<Address> Cluster::addresses_of(const Member& member) const {
+  const std::lock_guard lock(mutex_);
+  std::vector<Address> out;
+  const auto add = [&](const Address& address) {
+    if (std::ranges::count(out, address) == 0) out.push_back(address);
+  };
+  // Behind a mapped port, a node's own address may lead to an unrelated server, which should not get the password.
+  if (member.id == at_seed_ && known_.size() == 1) add(seed_.address);
+  add(member.address);
+  if (!member.host_name.empty()) add({member.host_name, member.address.port});
+  if (member.id == at_seed_) add(seed_.address);
+  if (const auto last = reached_.find(member.id); last != reached_.end())
+    std::ranges::stable_partition(out, [&](const Address& address) { return address == last->second; });
+  return out;
 }
 
 Result<Connection> Cluster::connect(const Member& member, const std::stop_token& stop, Millis patience) const {
   Server server = seed_;
-  server.address = member.address;
   server.announced_name = member.host_name;
   server.cluster_name = seed_.address.host;
-  Result<Connection> connection = Connection::open(server, stop, patience);
-  if (!connection || member.id.empty()) return connection;
-  const Result<std::string_view> id = connection->call({"CLUSTER", "MYID"});
-  if (!id) return std::unexpected(id.error());
-  if (resp::text_of(*id) != member.id) return fail(fmt::format("{}: another node answers there", connection->name()));
-  return connection;
+  Error error;
+  for (const Address& address : addresses_of(member)) {
+    server.address = address;
+    Result<Connection> connection = open_member(server, member.id, stop, patience);
+    if (connection) {
+      const std::lock_guard lock(mutex_);
+      reached_[member.id] = address;
+      return connection;
+    }
+    if (address == member.address) error = connection.error();
+  }
+  return std::unexpected(error);
 }
 
 }  // namespace guccho::transfer

@@ -1,6 +1,7 @@
 // The nodes behind one address: the members of a cluster, or a single server as one primary of all slots.
 #pragma once
 
+#include <map>
 #include <mutex>
 #include <string>
 #include <string_view>
@@ -48,14 +49,18 @@ class Cluster {
   const Address& address() const { return seed_.address; }
   // Asks the node that the user named. If that is gone, it asks the members of the last answer.
   Result<Topology> topology(const std::stop_token& stop);
-  // Fails when another node has the member's address by now.
+  // Tries the member's address, its host name, and the address that the user named. The node's ID must match there.
   Result<Connection> connect(const Member& member, const std::stop_token& stop,
                              Millis patience = Connection::kUsualPatience) const;
 
  private:
+  std::vector<Address> addresses_of(const Member& member) const;
+
   const Server seed_;
-  std::mutex mutex_;
-  std::vector<Member> known_;  // guarded by mutex_
+  mutable std::mutex mutex_;  // guards the rest
+  std::vector<Member> known_;
+  std::string at_seed_;                             // the ID of the node that last answered at the user's address
+  mutable std::map<std::string, Address> reached_;  // by node ID: the address that worked last
 };
 
 }  // namespace guccho::transfer
