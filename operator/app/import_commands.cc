@@ -10,10 +10,17 @@ namespace guccho::ops::app {
 using namespace transfer;
 
 Result<TransferResult> do_import(const Transfer& command, TransferParts& parts, const Run& run) {
-  const Result<Imported> done = import_keys(*parts.source, *parts.cluster, command.replace, run);
+  const Result<Imported> done =
+      import_keys(*parts.source, *parts.cluster, {command.replace, command.skip_modules, command.accept_rewind}, run);
   if (!done) return error_of(done);
   TransferResult out{{fmt::format("the import has ended with {} keys", done->keys)},
                      {{"keys", done->keys}, {"byScan", done->by_scan}}};
+  if (const SkippedModules& skipped = done->skipped; !skipped.empty()) {
+    out.lines.push_back(skipped.text());
+    out.json.update({{"skippedModuleKeys", skipped.keys},
+                     {"skippedModuleRecords", skipped.records},
+                     {"skippedModuleCommands", skipped.commands}});
+  }
   if (!done->by_scan) return out;
   out.lines.emplace_back(
       "The copy is of no single moment: writes and deletions since it began may be missing, and no later ones follow.");

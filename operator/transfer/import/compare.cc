@@ -139,7 +139,15 @@ Status compare_once(const std::array<Cluster*, 2>& clusters, Compared& out, Atte
   for (size_t side = 0; side < clusters.size(); ++side) {
     const Result<Topology> topology = clusters.at(side)->topology(attempt.stop());
     if (!topology) return error_of(topology);
-    for (const Member& owner : topology->owners()) primaries.push_back({side, clusters.at(side), owner});
+    if (topology->owners().empty())
+      return attempt.give_up(clusters.at(side)->address().str() + " knows no primary with slots");
+    for (const Member& owner : topology->owners()) {
+      const auto is_same = [&](const Primary& other) {
+        return other.member.id == owner.id && (!owner.id.empty() || other.member.address == owner.address);
+      };
+      if (std::ranges::any_of(primaries, is_same)) return attempt.give_up("the source is the target itself");
+      primaries.push_back({side, clusters.at(side), owner});
+    }
   }
   attempt.progress().begin("comparing", Progress::Unit::kKeys, 0);
   Partitions partitions;
@@ -160,6 +168,12 @@ Status compare_once(const std::array<Cluster*, 2>& clusters, Compared& out, Atte
     if (!kind.empty() && out.examples.size() < kMostReadAgain) out.examples.push_back({db, std::string(key), kind});
   });
   if (status && out.different == 0) status = drop_settled(primaries, out.examples, attempt);
+  if (!status && is_reply(status.error(), "NOPERM")) {
+    attempt.progress().say("keys that differ are not read again, so writes under way count too: " +
+                           status.error().text);
+    std::erase_if(out.examples, [](const Difference& suspect) { return suspect.kind.empty(); });
+    status = {};
+  }
   out.different += out.examples.size();
   out.examples.resize(std::min(out.examples.size(), kMostExamples));
   std::array<std::set<uint64_t>, 2> of_side;

@@ -1,36 +1,84 @@
 // A shard's mark follows the slots that are missing there.
 #include "operator/transfer/import/copy.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+
+#include "node/resp/reply_reader.h"
 
 namespace guccho::transfer {
 
-Copy::Copy(Target target, ImportMemory& memory)
-    : shards_(target.shards()), target_(std::move(target)), memory_(memory) {
+Copy::Copy(Target target, const ImportOrder& order, ImportMemory& memory, Millis patience)
+    : shards_(target.shards()),
+      order_(order),
+      admission_(order.replaces && !memory.has_written && target.keys() != 0, patience),
+      target_(std::move(target)),
+      memory_(memory) {
   for (const Shard& shard : shards_) {
     if (shard.mark.is_partial()) missing_ |= shard.slots;
   }
 }
 
-Status Copy::admit(const SlotSet& slots, uint64_t held, const Offer& offer) {
-  constexpr uint64_t kFew = 100;  // a small data set changes by more than half in ordinary use
-  const std::lock_guard lock(mutex_);
-  SlotSet guarded = slots;
-  guarded -= memory_.replaceable;
-  const bool is_known =
-      std::ranges::any_of(offer.histories, [&](const std::string& id) { return memory_.histories.contains(id); });
-  if (guarded.empty() || is_known || held == 0 || (!offer.is_empty && held <= 2 * offer.keys + kFew)) return {};
-  return fail(
-      fmt::format("the source has {} keys in slots where the copy has {}. It may have lost its data, so the copy "
-                  "stays. --replace copies it all the same",
-                  offer.keys, held));
+Result<std::vector<SlotsAt>> Copy::adopt_checkpoints_of(size_t shard, const IntakeMark& before) {
+  const Result<std::string_view> reply = target_.call(shard, {"CLUSTER", "INTAKE", "CHECKPOINTS"});
+  if (!reply) return error_of(reply);
+  commands::SlotNotes stored;
+  stored.update(resp::text_of(*reply));
+  std::vector<SlotsAt> adopted = inherit_checkpoints(stored, shards_[shard].slots, before, shards_[shard].mark);
+  // The user may lack the right to transactions.
+  Status status = status_of(target_.call(shard, {"MULTI"}));
+  if (status) status = status_of(target_.call(shard, {"EXEC"}));
+  if (!status) return error_of(status);
+  return adopted;
 }
 
-void Copy::remember(const std::string& history) {
+Status Copy::adopt_checkpoints(const std::vector<Shard>& before) {
   const std::lock_guard lock(mutex_);
-  memory_.histories.insert(history);
+  std::vector<std::vector<SlotsAt>> adopted(shards_.size());
+  for (size_t i = 0; i < shards_.size(); ++i) {
+    Result<std::vector<SlotsAt>> own = adopt_checkpoints_of(i, before[i].mark);
+    if (!own && !is_reply(own.error(), "ERR") && !is_reply(own.error(), "NOPERM") &&
+        !is_reply(own.error(), "EXECABORT"))
+      return error_of(own);
+    if (own) adopted[i] = std::move(*own);
+    stores_checkpoints_ &= own.has_value();
+  }
+  memory_.checkpoints = merge_checkpoints(memory_.checkpoints, shards_, adopted, stores_checkpoints_);
+  for (size_t i = 0; i < shards_.size() && stores_checkpoints_; ++i) {
+    // Checkpoints of another source stay, since a refused --replace gives that source its copy back.
+    std::string notes;
+    for (const SlotsAt& each : adopted[i]) notes += commands::SlotNotes::format(each.slots, "");
+    for (const SlotsAt& each : checkpoints_in(memory_.checkpoints, shards_[i].slots))
+      notes += commands::SlotNotes::format(each.slots, each.checkpoint.str());
+    const auto written = target_.call(i, {"CLUSTER", "INTAKEMARK", shards_[i].mark.str(), "CHECKPOINTS", notes});
+    if (!written) return error_of(written);
+  }
+  return status_of(target_.wait_for_replicas(Claim::kForReplicas));
+}
+
+SlotSet Copy::guarded(SlotSet slots) const {
+  const std::lock_guard lock(mutex_);
+  return slots -= memory_.replaceable;
+}
+
+std::vector<SlotsAt> Copy::checkpoints(const SlotSet& slots) const {
+  const SlotSet wanted = guarded(slots);
+  const std::lock_guard lock(mutex_);
+  return checkpoints_in(memory_.checkpoints, wanted);
+}
+
+void Copy::note_checkpoint(const SlotSet& slots, std::string_view text) {
+  const std::lock_guard lock(mutex_);
+  memory_.checkpoints.assign(slots, text);
+}
+
+void Copy::note_skipped(const SkippedModules& skipped) {
+  const std::lock_guard lock(mutex_);
+  memory_.skipped += skipped;
+}
+
+SkippedModules Copy::skipped() const {
+  const std::lock_guard lock(mutex_);
+  return memory_.skipped;
 }
 
 Status Copy::update_marks(const SlotSet& changed) {
@@ -43,6 +91,7 @@ Status Copy::update_marks(const SlotSet& changed) {
 Status Copy::begin_filling(const SlotSet& slots) {
   const std::lock_guard lock(mutex_);
   missing_ |= slots;
+  memory_.has_written = true;
   return update_marks(slots);
 }
 

@@ -2,34 +2,39 @@
 #pragma once
 
 #include <mutex>
-#include <set>
 
+#include "operator/transfer/import/admission.h"
+#include "operator/transfer/import/import.h"
 #include "operator/transfer/target/target.h"
 
 namespace guccho::transfer {
 
 // An import's knowledge from attempt to attempt.
 struct ImportMemory {
-  SlotSet replaceable;              // their keys may go, however few the source has
-  std::set<std::string> histories;  // replication IDs that it has followed
+  SlotSet replaceable;  // their keys may go, whatever the source has
+  commands::SlotNotes checkpoints = {};
+  SkippedModules skipped = {};
+  bool has_written = false;
 };
 
 class Copy {
  public:
   // The target is claimed.
-  Copy(Target target, ImportMemory& memory);
+  Copy(Target target, const ImportOrder& order, ImportMemory& memory, Millis patience);
+  // Before any follower starts: takes over the checkpoints that the shards had under their earlier marks.
+  Status adopt_checkpoints(const std::vector<Shard>& before);
 
   const std::vector<Shard>& shards() const { return shards_; }
+  const ImportOrder& order() const { return order_; }
+  Admission& admission() { return admission_; }
 
-  // Refuses a source that has come back with few of its keys. `held` keys of these slots are at the target.
-  struct Offer {
-    std::vector<std::string> histories;
-    uint64_t keys = 0;  // in these slots
-    bool is_empty = false;
-    bool is_exact = false;  // no key comes twice
-  };
-  Status admit(const SlotSet& slots, uint64_t held, const Offer& offer);
-  void remember(const std::string& history);
+  bool stores_checkpoints() const { return stores_checkpoints_; }
+  // Leaves out the slots that --replace has given up.
+  std::vector<SlotsAt> checkpoints(const SlotSet& slots) const;
+  void note_checkpoint(const SlotSet& slots, std::string_view text);
+  SlotSet guarded(SlotSet slots) const;
+  void note_skipped(const SkippedModules& skipped);
+  SkippedModules skipped() const;
 
   // The shards of these slots serve nothing from the first call to the second.
   Status begin_filling(const SlotSet& slots);
@@ -44,9 +49,13 @@ class Copy {
   uint64_t keys() const;
 
  private:
+  Result<std::vector<SlotsAt>> adopt_checkpoints_of(size_t shard, const IntakeMark& before);
   Status update_marks(const SlotSet& changed);
 
   const std::vector<Shard> shards_;
+  const ImportOrder& order_;
+  Admission admission_;
+  bool stores_checkpoints_ = true;
   mutable std::mutex mutex_;  // guards the rest
   Target target_;
   ImportMemory& memory_;

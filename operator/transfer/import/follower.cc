@@ -9,8 +9,8 @@
 #include "node/base/clock.h"
 #include "node/commands/text.h"
 #include "node/resp/parser.h"
+#include "operator/transfer/import/source_checks.h"
 #include "operator/transfer/keys/dump.h"
-#include "operator/transfer/target/key_writer.h"
 
 namespace guccho::transfer {
 namespace {
@@ -36,11 +36,18 @@ bool is_transaction_whole(std::string_view bytes) {
 
 Follower::Follower(Cluster& source, const Cluster& target, Copy& copy, Attempt& attempt, Standing standing)
     : source_(source),
+      target_(target),
       copy_(copy),
       attempt_(attempt),
-      feed_(target, copy.shards(), attempt),
       slots_(standing.slots),
       standing_(std::move(standing)) {}
+
+// Also after a download, since a node of 0.2.0 with a `timeout` has closed the idle connections by then.
+Status Follower::open_feed() {
+  feed_.emplace(target_, copy_.shards(), attempt_);
+  if (copy_.order().skips_modules) feed_->tolerate("ERR no such key");
+  return feed_->status();
+}
 
 Follower::Standing Follower::standing() const {
   const std::lock_guard lock(mutex_);
@@ -54,32 +61,53 @@ void Follower::publish(std::optional<Instant> as_of) {
   if (as_of) standing_.as_of = as_of;
 }
 
-Status Follower::fail_at_target(const Status& status) {
-  feed_.fail_with(status);
-  return status;
-}
-
 Status Follower::run(const std::stop_token& stop) {
-  constexpr Millis kPause{200};
-  while (feed_.status()) {
+  if (Status opened = open_feed(); !opened) return opened;
+  while (feed_->status()) {
     Status followed = follow(stop);
-    if (!feed_.settle()) break;
+    if (cursor_) (void)cursor_->commit();  // the feed keeps the error
+    cursor_.reset();
+    if (!feed_->settle()) break;
+    if (stop.stop_requested()) return {};
     if (followed || attempt_.is_given_up()) return followed;
     if (is_login_refusal(followed.error())) return attempt_.give_up_unless(followed);
-    if (!stop.stop_requested()) attempt_.progress().say("waiting for the source: " + followed.error().text);
-    if (!pause_for(stop, kPause)) return {};
+    const Status missed = copy_.admission().miss(slots_, followed.error().text, monotonic_now());
+    if (!missed) return attempt_.give_up_unless(missed);
+    const Instant next = monotonic_now() + pause_after(followed.error());
+    while (monotonic_now() < next && feed_->settle()) {
+      if (!pause_for(stop, kLookPeriod)) return {};
+    }
   }
-  return feed_.status();
+  return feed_->status();
 }
 
-Result<Member> Follower::find_primary(const std::stop_token& stop) {
+// Each full sync makes a Redis fork, so the pause doubles while they lead to no steady link.
+Millis Follower::pause_after(const Error& error) {
+  constexpr Millis kUsualPause{200};
+  constexpr int kMostDoublings = 8;
+  if (!std::exchange(has_synced_fully_, false) || full_syncs_ < 2) {
+    attempt_.progress().say("waiting for the source: " + error.text);
+    return kUsualPause;
+  }
+  const std::chrono::seconds pause(1 << std::min(full_syncs_ - 1, kMostDoublings));
+  attempt_.progress().say(
+      fmt::format("waiting {} s for the source, after {} full syncs in a row: {}. If its log names "
+                  "an output buffer, raise its client-output-buffer-limit for replicas",
+                  pause.count(), full_syncs_, error.text));
+  return pause;
+}
+
+Status Follower::find_primary(const std::stop_token& stop) {
   const Result<Topology> topology = source_.topology(stop);
   if (!topology) return error_of(topology);
   const auto shared = [&](const Member& owner) { return (SlotSet(owner.slots) &= slots_).size(); };
   const std::vector<Member> owners = topology->owners();
   const auto best = std::ranges::max_element(owners, {}, shared);
   if (best == owners.end() || shared(*best) == 0) return fail(fmt::format("{} slots have no primary", slots_.size()));
-  return *best;
+  primary_ = *best;
+  owners_.clear();
+  for (const Member& owner : owners) owners_.push_back(owner.id);
+  return {};
 }
 
 // Also after each long step, since a source may close an idle connection.
@@ -89,29 +117,64 @@ Status Follower::connect_control(const std::stop_token& stop) {
   return status_of(control);
 }
 
+Result<SourceState> Follower::ask_state() {
+  const Result<std::string_view> info = control_->call({"INFO"});
+  if (!info) return error_of(info);
+  if (info_field(*info, "loading") == "1") return fail(control_->name() + " is loading its data");
+  SourceState state = SourceState::read(*info, wall_now());
+  state.node = primary_.id;
+  state.owners = owners_;
+  if (state.is_replica) {
+    attempt_.progress().say(
+        fmt::format("{} is a replica of {}:{}. The lag and the cutover count only writes that it has", control_->name(),
+                    info_field(*info, "master_host"), info_field(*info, "master_port")));
+  }
+  // The source's name may have come to point to the target. A cluster's member replicates no outsider.
+  const std::string history = state.node.empty() ? state.position.history : "";
+  feed_->fail_with(check_apart(state.node, history, target_, copy_.shards(), attempt_));
+  if (!feed_->status()) return error_of(feed_->status());
+  return state;
+}
+
 Status Follower::follow(const std::stop_token& stop) {
-  const Result<Member> primary = find_primary(stop);
-  if (!primary) return error_of(primary);
-  primary_ = *primary;
   goals_.clear();
-  if (Status connected = connect_control(stop); !connected) return connected;
-  if (Status checked = check_offset(); !checked || slots_.empty()) return checked;
+  if (Status found = find_primary(stop); !found) return found;
+  // The link is opened first. If it still answers PSYNC, no restart came between INFO and that.
   Result<Connection> link = source_.connect(primary_, stop, kLinkPatience);
-  Status asked = link ? greet_as_replica(*link, Wanted::kStream) : error_of(link);
-  if (asked) asked = ask_for_sync(*link, applied_);
-  const Result<SyncAnswer> answer = asked ? read_sync_answer(*link, applied_) : error_of(asked);
-  if (!answer && is_sync_refusal(answer.error())) {
+  if (Status connected = link ? connect_control(stop) : error_of(link); !connected) return connected;
+  Result<SourceState> state = ask_state();
+  if (Status checked = state ? check_offset() : error_of(state); !checked || slots_.empty()) return checked;
+
+  Refill refill({target_, copy_, *feed_, attempt_, stop}, slots_, *state, link->name());
+  const std::vector<SlotsAt> checkpoints = copy_.checkpoints(slots_);
+  const bool resumes = can_resume(checkpoints, slots_, *state);
+  const Position from = resumes ? checkpoints.front().checkpoint.position : Position();
+  const uint64_t keys = count_keys(*control_).value_or(0);
+  Status asked = resumes ? Status() : refill.check_rewind();
+  if (asked) asked = greet_as_replica(*link, Wanted::kStream);
+  if (asked) asked = ask_for_sync(*link, from);
+  if (!asked) return asked;
+  const Result<SyncAnswer> answer = read_sync_answer(*link, from);
+  if (!answer && !is_sync_refusal(answer.error())) return error_of(answer);
+  if (!answer || answer->is_full) attempt_.progress().expect_more(2 * keys);
+  if (!answer) {
     attempt_.progress().say(
         fmt::format("PSYNC is refused, so the keys are copied by SCAN and DUMP ({})", answer.error().text));
-    return copy_by_scan();
+    return copy_by_scan(refill);
   }
-  if (!answer) return error_of(answer);
+  const std::string history = std::exchange(state->position, answer->position).history;
+  if (!answer->is_full && !history.empty() && history != answer->position.history)
+    return fail(link->name() + " has just changed its replication ID");
+  if (answer->is_full && !checkpoints.empty()) {
+    attempt_.progress().say(fmt::format("copying {} slots of {} anew: {}", slots_.size(), link->name(),
+                                        resumes ? "its backlog does not reach back to the copy (repl-backlog-size)"
+                                                : "the copy has no exact checkpoint in its stream"));
+  }
   Inflow inflow(std::move(*link));
-  if (Status copied = answer->is_full ? copy_snapshot(inflow, stop) : Status(); !copied) return copied;
-  applied_ = answer->position;
-  copy_.remember(applied_.history);
-  const Status connected = answer->is_full ? connect_control(stop) : Status();
-  return connected ? follow_stream(inflow) : connected;
+  Status ready = answer->is_full ? copy_snapshot(refill, inflow, answer->position, stop) : resume();
+  if (!ready || slots_.empty()) return ready;
+  cursor_.emplace(*feed_, copy_, copy_.checkpoints(slots_), *state);
+  return follow_stream(inflow);
 }
 
 Status Follower::check_slots() {
@@ -119,8 +182,11 @@ Status Follower::check_slots() {
   const Result<Topology> view = ask_topology(*control_, primary_.address);
   if (!view) return error_of(view);
   if (!view->myself().is_primary) return fail(control_->name() + " has become a replica");
+  SlotSet gone = slots_;
   slots_ &= view->myself().slots;
   slots_ -= view->myself().leaving;
+  gone -= slots_;
+  if (Status left = cursor_ && !gone.empty() ? cursor_->abandon(gone) : Status(); !left) return left;
   publish(std::nullopt);
   return {};
 }
@@ -131,7 +197,6 @@ Status Follower::check_offset() {
   const Instant now = monotonic_now();
   const Result<std::string_view> info = control_->call({"INFO", "replication"});
   if (!info) return error_of(info);
-  histories_ = {std::string(info_field(*info, "master_replid")), std::string(info_field(*info, "master_replid2"))};
   if (info_field(*info, "master_link_status") == "down")
     return fail(control_->name() + " is a replica without its primary");
   if (goals_.size() == kMostGoals) goals_.pop_back();
@@ -139,98 +204,58 @@ Status Follower::check_offset() {
   return check_slots();
 }
 
-Status Follower::fill(const Copy::Offer& offer, const std::function<Status(KeySink&)>& read) {
-  const SlotSet slots = slots_;
-  const uint64_t held = feed_.count_keys(slots);
-  if (!feed_.status()) return feed_.status();
-  if (const Status admitted = copy_.admit(slots, held, offer); !admitted) return attempt_.give_up_unless(admitted);
-  applied_ = {};
-  if (Status begun = copy_.begin_filling(slots); !begun) return fail_at_target(begun);
-  if (held != 0) feed_.clear(slots);
-  if (slots.size() == kSlotCount) feed_.add_to_all(Words{"FUNCTION", "FLUSH"});
-  KeyWriter writer(feed_, slots, offer.is_exact ? KeyWriter::Keys::kAbsent : KeyWriter::Keys::kMayExist);
-  Status status = read(writer);
-  writer.flush();
-  if (status) status = feed_.settle();
-  // A slot that has left during a scan lacks keys.
-  return status ? fail_at_target(copy_.end_filling(slots_)) : status;
+Status Follower::resume() {
+  attempt_.progress().say(fmt::format("going on where the copy of {} was", control_->name()));
+  copy_.admission().resume(slots_);
+  feed_->fail_with(copy_.end_filling(slots_));
+  return feed_->status();
 }
 
-// The old copy goes only when the whole snapshot is here, and can be read.
-Status Follower::copy_snapshot(Inflow& inflow, const std::stop_token& stop) {
-  const std::string& name = inflow.link().name();
-  Progress& progress = attempt_.progress();
-  const uint64_t expected = count_keys(*control_).value_or(0);
-  progress.expect_more(2 * expected);
-  Spool snapshot;
-  Census census(slots_);
-  RdbInput check(name, census);
-  Status status = read_snapshot(inflow.link(), [&](std::string_view bytes) {
-    const uint64_t before = census.all_keys();
-    Status parsed = check.feed(bytes);
-    progress.add(census.all_keys() - before);
-    if (census.is_of_partial_shard()) return parsed;
-    return attempt_.give_up_unless(parsed ? snapshot.append(bytes) : parsed);
-  });
-  if (status) status = check.finish();
+Status Follower::copy_snapshot(Refill& refill, Inflow& inflow, const Position& position, const std::stop_token& stop) {
+  ++full_syncs_;
+  has_synced_fully_ = true;
+  Status status = refill.download(inflow, position);
   if (status) status = connect_control(stop);
   if (status) status = check_slots();
-  if (status) status = attempt_.give_up_unless(check_room(copy_.shards(), {&census}));
-  if (!status) return status;
-  replay_.select(census.stream_database());
-  return fill({.histories = histories_, .keys = census.keys(), .is_empty = census.all_keys() == 0, .is_exact = true},
-              [&](KeySink& writer) {
-                RdbInput input(name, writer);
-                const Status written = snapshot.read([&](std::string_view bytes) {
-                  inflow.acknowledge(0);
-                  const uint64_t before = writer.all_keys();
-                  const Status fed = input.feed(bytes);
-                  progress.add(writer.all_keys() - before);
-                  return fed ? inflow.put_aside() : fed;
-                });
-                return feed_.status() ? attempt_.give_up_unless(written) : written;
-              });
+  if (status) status = open_feed();
+  if (status) status = refill.replace();
+  return status ? connect_control(stop) : status;
 }
 
-Status Follower::copy_by_scan() {
+Status Follower::copy_by_scan(Refill& refill) {
   const Instant began = monotonic_now();
-  const Result<uint64_t> keys = count_keys(*control_);
-  if (!keys) return error_of(keys);
-  attempt_.progress().expect_more(*keys);
   control_->set_patience(kLinkPatience);
-  Status copied = fill({.histories = {}, .keys = *keys, .is_empty = *keys == 0}, [&](KeySink& writer) {
-    const Status scanned = scan_keys(*control_, writer, [&](size_t count) { attempt_.progress().add(count); });
-    if (scanned) return check_slots();
-    const bool passes = control_->is_broken() || !feed_.status() ||
-                        std::ranges::any_of(Words{"MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN", "LOADING", "BUSY"},
-                                            [&](std::string_view code) { return is_reply(scanned.error(), code); });
-    return passes ? scanned : attempt_.give_up_unless(scanned);
-  });
-  if (!copied) return copied;
+  Status status = refill.scan(*control_);
+  // A slot that has left during the scan lacks keys.
+  if (status) status = check_slots();
+  if (status) status = open_feed();
+  if (status) status = refill.replace();
+  if (!status) return status;
   publish(began);
   const std::lock_guard lock(mutex_);
   standing_.has_scanned = true;
   return {};
 }
 
+// The cursor has committed all its commands at the start of each turn.
 Status Follower::follow_stream(Inflow& inflow) {
   constexpr Millis kIdleWait{10};
+  constexpr Millis kSteady{60'000};
+  const Instant began = monotonic_now();
   for (Instant next_look{}; !slots_.empty();) {
     if (monotonic_now() >= next_look) {
       next_look = monotonic_now() + kLookPeriod;
       if (Status checked = check_offset(); !checked) return checked;
-      if (Status settled = feed_.settle(); !settled) return settled;
-      inflow.acknowledge(applied_.offset, true);
+      if (Status stored = cursor_->heartbeat(standing().as_of); !stored) return stored;
+      inflow.acknowledge(cursor_->offset(), true);
     }
-    if (!goals_.empty() && goals_.front().offset <= applied_.offset) {
-      if (Status settled = feed_.settle(); !settled) return settled;
+    for (; !goals_.empty() && goals_.front().offset <= cursor_->offset(); goals_.pop_front()) {
       publish(goals_.front().asked);
-      goals_.pop_front();
-      continue;
+      if (goals_.front().asked - began > kSteady) full_syncs_ = 0;
     }
     Status status = inflow.fetch(kIdleWait);
     if (status) status = apply_commands(inflow);
-    if (status && inflow.is_drained()) status = feed_.settle();
+    if (status) status = cursor_->commit();
     if (!status) return status;
   }
   return {};
@@ -239,7 +264,7 @@ Status Follower::follow_stream(Inflow& inflow) {
 Status Follower::apply_commands(Inflow& inflow) {
   resp::Buffer& pending = inflow.pending();
   bool has_checked = false;
-  for (resp::CommandParser parser; feed_.status() && !slots_.empty(); pending.consume(parser.consumed())) {
+  for (resp::CommandParser parser; feed_->status() && !slots_.empty(); pending.consume(parser.consumed())) {
     const resp::ParseStatus parsed = parser.next(pending.view(), kStreamLimits);
     if (parsed == resp::ParseStatus::kError)
       return attempt_.give_up(fmt::format("{}: {}", inflow.link().name(), parser.error()));
@@ -250,19 +275,20 @@ Status Follower::apply_commands(Inflow& inflow) {
     if (Replay::may_be_for_a_move(command) && !std::exchange(has_checked, true)) {
       if (Status checked = check_slots(); !checked) return checked;
     }
-    const Result<Replay::Outcome> outcome = replay_.apply(command, slots_);
-    if (!outcome) return attempt_.give_up(outcome.error().text);
-    if (*outcome == Replay::Outcome::kSourceIsPartial) {
-      applied_ = {};
-      return fail(inflow.link().name() + " is being filled by a restore or an import");
+    const Result<Replay::Outcome> outcome = cursor_->apply(command, parser.consumed());
+    if (!outcome || *outcome != Replay::Outcome::kDone) {
+      // A follower that resumed here would stop at the same command.
+      if (Status left = cursor_->abandon(slots_); !left) return left;
+      if (!outcome) return attempt_.give_up(outcome.error().text);
+      if (*outcome == Replay::Outcome::kSourceIsPartial)
+        return fail(inflow.link().name() + " is being filled by a restore or an import");
+      // The other follower of this primary stops at the same command. One new follower then takes the slots of both.
+      slots_.clear();
     }
-    // The other follower of this primary stops at the same command. One new follower then takes the slots of both.
-    if (*outcome == Replay::Outcome::kSpansFollowers) slots_.clear();
-    applied_.offset += static_cast<int64_t>(parser.consumed());
-    if (commands::equals_ignore_case("replconf", command[0]) && feed_.settle())
-      inflow.acknowledge(applied_.offset, true);
+    if (commands::equals_ignore_case("replconf", command[0]) && cursor_->commit())
+      inflow.acknowledge(cursor_->offset(), true);
   }
-  return feed_.status();
+  return feed_->status();
 }
 
 }  // namespace guccho::transfer

@@ -3,10 +3,8 @@
 
 #include <deque>
 
-#include "operator/transfer/import/copy.h"
-#include "operator/transfer/import/inflow.h"
-#include "operator/transfer/import/replay.h"
-#include "operator/transfer/keys/sync.h"
+#include "operator/transfer/import/refill.h"
+#include "operator/transfer/import/stream_cursor.h"
 
 namespace guccho::transfer {
 
@@ -34,28 +32,32 @@ class Follower {
 
   // An error of the source leads to another call.
   Status follow(const std::stop_token& stop);
-  Result<Member> find_primary(const std::stop_token& stop);
+  Status find_primary(const std::stop_token& stop);
   Status connect_control(const std::stop_token& stop);
+  Status open_feed();
   Status check_slots();
   Status check_offset();
-  Status fill(const Copy::Offer& offer, const std::function<Status(KeySink&)>& read);
-  Status copy_snapshot(Inflow& inflow, const std::stop_token& stop);
-  Status copy_by_scan();
+  Result<SourceState> ask_state();
+  Status copy_snapshot(Refill& refill, Inflow& inflow, const Position& position, const std::stop_token& stop);
+  Status copy_by_scan(Refill& refill);
+  Status resume();
   Status follow_stream(Inflow& inflow);
   Status apply_commands(Inflow& inflow);
-  Status fail_at_target(const Status& status);
+  Millis pause_after(const Error& error);
   void publish(std::optional<Instant> as_of);
 
   Cluster& source_;
+  const Cluster& target_;
   Copy& copy_;
   Attempt& attempt_;
-  Feed feed_;
-  Replay replay_{feed_};
+  std::optional<Feed> feed_;
   Member primary_;
-  std::optional<Connection> control_;   // to the primary
-  std::vector<std::string> histories_;  // the primary's own, and the one before it
+  std::optional<Connection> control_;  // to the primary
+  std::vector<std::string> owners_;    // the node IDs of all primaries with slots
   SlotSet slots_;
-  Position applied_;
+  std::optional<StreamCursor> cursor_;  // while the stream is followed
+  int full_syncs_ = 0;                  // since the link was last steady
+  bool has_synced_fully_ = false;       // in this call of follow()
   std::deque<Goal> goals_;
   mutable std::mutex mutex_;
   Standing standing_;  // guarded by mutex_

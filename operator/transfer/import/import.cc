@@ -1,173 +1,135 @@
-// Sees to it that each slot has one follower, and tells the target how old its copy is.
+// Claims the target for each attempt of an import, and leaves the right marks at its end.
 #include "operator/transfer/import/import.h"
 
 #include <algorithm>
-#include <list>
 #include <thread>
 
 #include "node/base/clock.h"
-#include "operator/transfer/import/follower.h"
+#include "operator/transfer/import/followers.h"
+#include "operator/transfer/import/source_checks.h"
 
 namespace guccho::transfer {
 namespace {
 
-constexpr Millis kTurn{50};
-// A reshard moves slot after slot, and each new follower costs the source a snapshot. So the import waits for calm.
-constexpr Millis kCalm{1000};
-constexpr Millis kLongestUnrest{30'000};
-constexpr size_t kMostFollowersOfPrimary = 3;
-
-class FollowerThread {
+// Passes a stop on after a delay, in which the followers end their batches and leave exact checkpoints.
+class DelayedStop {
  public:
-  FollowerThread(Cluster& source, const Cluster& target, Copy& copy, Attempt& attempt, Follower::Standing standing)
-      : follower_(source, target, copy, attempt, std::move(standing)), thread_([this](const std::stop_token& stop) {
-          outcome_ = follower_.run(stop);
-          has_ended_ = true;
+  explicit DelayedStop(const std::stop_token& first)
+      : on_first_(first, [this] {
+          timer_ = std::jthread([this](const std::stop_token& ended) {
+            if (pause_for(ended, kDelay)) source_.request_stop();
+          });
         }) {}
-
-  Follower::Standing standing() const { return follower_.standing(); }
-  bool has_ended() const { return has_ended_; }
-  // After its end.
-  const Status& outcome() const { return outcome_; }
+  std::stop_token token() const { return source_.get_token(); }
 
  private:
-  Follower follower_;
-  Status outcome_;
-  std::atomic<bool> has_ended_{false};
-  std::jthread thread_;
+  static constexpr Millis kDelay{5000};
+
+  std::stop_source source_;
+  std::jthread timer_;
+  const std::stop_callback<std::function<void()>> on_first_;
 };
 
-class Importer {
+class Import {
  public:
-  Importer(Cluster& source, Cluster& target, Copy& copy, Attempt& attempt, Instant& as_of)
-      : source_(source), target_(target), copy_(copy), attempt_(attempt), as_of_(as_of) {}
+  Import(Cluster& source, Cluster& target, const ImportOrder& order, const Run& run)
+      : source_(source),
+        target_(target),
+        order_(order),
+        run_(run),
+        claim_(source.address().str(), IntakeMark::State::kCopying, order.replaces),
+        memory_{.replaceable = order.replaces ? all_slots() : SlotSet()} {}
 
   Result<Imported> run() {
-    attempt_.progress().begin("copying", Progress::Unit::kKeys, 0);
-    std::optional<Instant> end_asked;
-    do {
-      if (const Status surveyed = survey(); !surveyed) return error_of(surveyed);
-      if (!orphans_.empty()) start_followers();
-      const auto lag = std::chrono::duration_cast<Millis>(monotonic_now() - as_of_);
-      const Result<bool> is_ending = copy_.report(lag);
-      if (!is_ending) return error_of(is_ending);
-      show(lag);
-      end_asked = *is_ending ? std::optional(end_asked.value_or(monotonic_now())) : std::nullopt;
-      if (is_whole_ && (has_scanned_ || (end_asked && as_of_ >= *end_asked)))
-        return Imported{copy_.keys(), has_scanned_};
-    } while (pause_for(attempt_.stop(), kTurn));
-    return fail(std::string(kStopped));
+    const DelayedStop delayed(run_.stop);
+    // Once it has the target, the target's failovers never end an import.
+    const Run endless{delayed.token(), run_.progress, Millis::max()};
+    const Instant began = monotonic_now();
+    const Status done = repeat(endless, [&](Attempt& attempt) -> Status {
+      Status status = run_.stop.stop_requested() ? fail(std::string(kStopped)) : try_once(attempt);
+      const bool ends = run_.stop.stop_requested() || (!claim_.is_made() && monotonic_now() - began >= run_.patience);
+      return ends ? attempt.give_up_unless(status) : status;
+    });
+    if (done) return *imported_;
+    Attempt last(endless);
+    return fail(done.error().text + (claim_.is_made() ? leave_target(last) : ""));
   }
 
  private:
-  Status survey() {
-    orphans_ = all_slots();
-    std::optional<Instant> oldest = Instant::max();
-    for (auto each = followers_.begin(); each != followers_.end();) {
-      const bool has_ended = each->has_ended();
-      if (has_ended && !each->outcome()) return each->outcome();
-      const Follower::Standing standing = each->standing();
-      if (has_ended && !standing.has_scanned) {
-        each = followers_.erase(each);
-        continue;
-      }
-      orphans_ -= standing.slots;
-      oldest = std::min(oldest, standing.as_of);
-      has_scanned_ |= standing.has_scanned;
-      ++each;
+  Status check_target(const Target& target, Attempt& attempt) {
+    const auto is_released = [&](const Shard& shard) {
+      return shard.mark.state == IntakeMark::State::kComplete && shard.mark.run == 0 && claim_.is_ours(shard.mark);
+    };
+    if (!order_.replaces && std::ranges::any_of(target.shards(), is_released))
+      return attempt.give_up("a takeover has begun. If it was interrupted, run `guccho takeover` again");
+    const Result<Topology> topology = source_.topology(run_.stop);
+    if (!topology) return error_of(topology);
+    if (topology->members.size() == 1 && !topology->myself().is_primary)
+      return attempt.give_up("the source is a replica. Name its primary");
+    for (const Member& member : topology->members) {
+      if (Status apart = check_apart(member.id, "", target_, target.shards(), attempt); !apart) return apart;
     }
-    is_whole_ = orphans_.empty() && oldest && copy_.is_whole();
-    if (is_whole_) as_of_ = *oldest;
-    if (orphans_.empty()) orphaned_since_ = monotonic_now();
     return {};
   }
 
-  void show(Millis lag) {
-    if (is_whole_ && !std::exchange(was_whole_, true)) attempt_.progress().begin("following", Progress::Unit::kKeys, 0);
-    if (was_whole_) attempt_.progress().set_lag(lag);
+  Status try_once(Attempt& attempt) {
+    Result<Target> target = Target::open(target_, attempt);
+    if (!target) return error_of(target);
+    const std::vector<Shard> before = target->shards();
+    const auto has_ended = [&](const Shard& shard) {
+      return shard.mark.state == IntakeMark::State::kComplete && claim_.is_ours(shard.mark);
+    };
+    if (imported_ && std::ranges::all_of(before, has_ended)) return {};
+    Status status = claim_.is_made() ? Status() : check_target(*target, attempt);
+    if (status) status = claim_.mark_all(*target, attempt);
+    if (!status) return status;
+    Copy copy(std::move(*target), order_, memory_, run_.patience);
+    status = copy.adopt_checkpoints(before);
+    return status ? follow(copy, attempt) : status;
   }
 
-  void start_followers() {
-    const Instant now = monotonic_now();
-    if (now < next_look_) return;
-    next_look_ = now + kCalm;
-    const Result<Topology> topology = source_.topology(attempt_.stop());
-    if (!topology) return attempt_.progress().say("waiting for the source: " + topology.error().text);
-    const std::vector<Member> owners = topology->owners();
-    const bool is_calm = owners_.empty() || std::ranges::equal(owners, owners_, {}, &Member::slots, &Member::slots);
-    owners_ = owners;
-    if (!is_calm && now - orphaned_since_ < kLongestUnrest) return;
-    orphaned_since_ = now;
-    for (const Member& owner : owners) start_follower(owner);
-  }
-
-  void start_follower(const Member& owner) {
-    SlotSet slots = owner.slots;
-    slots &= orphans_;
-    if (slots.empty()) return;
-    const auto is_its = [&](const FollowerThread& each) { return each.standing().primary == owner.id; };
-    // Each follower gets the primary's whole stream. The next look starts one in the place of all these.
-    if (std::cmp_greater_equal(std::ranges::count_if(followers_, is_its), kMostFollowersOfPrimary)) {
-      followers_.remove_if(is_its);
-      return;
+  Status follow(Copy& copy, Attempt& attempt) {
+    if (!copy.stores_checkpoints()) {
+      run_.progress.say(
+          "the cluster keeps no checkpoints, so a restart of the import copies all keys again. "
+          "Checkpoints need nodes of 0.3.0, and the right to MULTI and EXEC");
     }
-    followers_.emplace_back(source_, target_, copy_, attempt_, Follower::Standing{owner.id, slots});
-    orphans_ -= slots;
+    if (!as_of_) {
+      Millis age{0};
+      for (const SlotsAt& each : copy.checkpoints(all_slots())) age = std::max(age, wall_now() - each.checkpoint.as_of);
+      as_of_ = monotonic_now() - age;
+    }
+    const Result<Imported> imported = run_followers(source_, target_, copy, attempt, *as_of_, run_.stop);
+    if (!imported && attempt.is_given_up()) (void)copy.end_as(IntakeMark::State::kHalted);  // the first error says more
+    if (!imported) return error_of(imported);
+    imported_ = *imported;
+    // A takeover acts on the first complete mark.
+    const Status ended = copy.end_as(IntakeMark::State::kComplete);
+    return !ended && is_reply(ended.error(), "OTHERMARK") && copy.has(IntakeMark::State::kComplete) ? Status() : ended;
+  }
+
+  // After a failure. Returns a sentence for the error if the cluster stays closed.
+  std::string leave_target(Attempt& attempt) {
+    Result<Target> target = Target::open(target_, attempt);
+    if (target && !memory_.has_written) (void)claim_.withdraw(*target);  // the marks show the outcome
+    if (!target || !target->has(IntakeMark::State::kCopying)) return "";
+    return ". The cluster answers LOADING until an import is run again, or `guccho takeover --accept-partial` opens it";
   }
 
   Cluster& source_;
   Cluster& target_;
-  Copy& copy_;
-  Attempt& attempt_;
-  Instant& as_of_;  // the whole copy has all that the source had then
-  std::list<FollowerThread> followers_;
-  SlotSet orphans_;  // without a follower
-  std::vector<Member> owners_;
-  Instant next_look_{};
-  Instant orphaned_since_ = monotonic_now();
-  bool is_whole_ = false;
-  bool was_whole_ = false;
-  bool has_scanned_ = false;
+  const ImportOrder& order_;
+  const Run& run_;
+  Claim claim_;
+  ImportMemory memory_;
+  std::optional<Instant> as_of_;
+  std::optional<Imported> imported_;
 };
-
-Status check_apart(const Topology& source, const Target& target) {
-  for (const Shard& shard : target.shards()) {
-    if (std::ranges::count(source.members, shard.primary.id, &Member::id) != 0)
-      return fail("the source is the target itself");
-  }
-  return {};
-}
 
 }  // namespace
 
-Result<Imported> import_keys(Cluster& source, Cluster& target, bool replaces, const Run& run) {
-  const Result<Topology> topology = source.topology(run.stop);
-  if (!topology) return error_of(topology);
-  Claim claim(source.address().str(), IntakeMark::State::kCopying, replaces);
-  ImportMemory memory{.replaceable = replaces ? all_slots() : SlotSet(), .histories = {}};
-  Instant as_of = monotonic_now();
-  Result<Imported> imported;
-  // The target's failovers never end an import.
-  const Status done = repeat({run.stop, run.progress, Millis::max()}, [&](Attempt& attempt) -> Status {
-    Result<Target> claimed = Target::open(target, attempt);
-    if (!claimed) return error_of(claimed);
-    const auto has_ended = [&](const Shard& shard) {
-      return shard.mark.state == IntakeMark::State::kComplete && claim.is_ours(shard.mark);
-    };
-    if (!replaces && std::ranges::all_of(claimed->shards(), has_ended))
-      return imported = Imported{claimed->keys()}, Status();
-    Status status = attempt.give_up_unless(check_apart(*topology, *claimed));
-    if (status) status = claim.renew(*claimed, attempt);
-    if (!status) return status;
-    Copy copy(std::move(*claimed), memory);
-    imported = Importer(source, target, copy, attempt, as_of).run();
-    if (!imported && attempt.is_given_up()) (void)copy.end_as(IntakeMark::State::kHalted);  // the first error says more
-    if (!imported) return error_of(imported);
-    // A takeover acts on the first complete mark.
-    const Status ended = copy.end_as(IntakeMark::State::kComplete);
-    return !ended && is_reply(ended.error(), "OTHERMARK") && copy.has(IntakeMark::State::kComplete) ? Status() : ended;
-  });
-  return done ? imported : error_of(done);
+Result<Imported> import_keys(Cluster& source, Cluster& target, const ImportOrder& order, const Run& run) {
+  return Import(source, target, order, run).run();
 }
 
 }  // namespace guccho::transfer

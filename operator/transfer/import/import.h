@@ -3,16 +3,24 @@
 
 #include "operator/transfer/attempt.h"
 #include "operator/transfer/client/topology.h"
+#include "operator/transfer/keys/modules.h"
 
 namespace guccho::transfer {
+
+struct ImportOrder {
+  bool replaces = false;
+  bool skips_modules = false;
+  std::string accepted_rewind;
+};
 
 struct Imported {
   uint64_t keys = 0;
   bool by_scan = false;
+  SkippedModules skipped = {};
 };
 
 // Follows the source until a takeover ends it. After a copy by SCAN it ends by itself.
-Result<Imported> import_keys(Cluster& source, Cluster& target, bool replaces, const Run& run);
+Result<Imported> import_keys(Cluster& source, Cluster& target, const ImportOrder& order, const Run& run);
 
 struct TakeoverOrder {
   bool forces = false;  // without waiting for the import

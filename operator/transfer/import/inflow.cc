@@ -19,7 +19,6 @@ Status Inflow::put_aside() {
 Status Inflow::fetch(Millis wait) {
   constexpr uint64_t kPart = uint64_t{256} << 10;
   pending_.shrink(4 * kPart);
-  is_drained_ = false;
   if (fetched_ < aside_.size()) {
     const Result<std::string> part = aside_.part(fetched_, std::min(kPart, aside_.size() - fetched_));
     if (!part) return std::unexpected(part.error());
@@ -31,7 +30,6 @@ Status Inflow::fetch(Millis wait) {
   fetched_ = 0;
   const Result<bool> came = link_.input().empty() ? link_.read_within(wait) : true;
   if (!came) return std::unexpected(came.error());
-  is_drained_ = link_.input().size() < kPart / 16;
   pending_.append(link_.input().view());
   link_.input().clear();
   return {};

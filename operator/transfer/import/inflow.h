@@ -15,8 +15,6 @@ class Inflow {
   Status put_aside();
   // Appends the next bytes to pending(), if some come within `wait`.
   Status fetch(Millis wait);
-  // The last fetch found little, so the source has sent all it has.
-  bool is_drained() const { return is_drained_; }
   resp::Buffer& pending() { return pending_; }
   // The source's WAIT counts this offset. Unless `at_once`, it is sent ten times a second at most.
   void acknowledge(int64_t applied, bool at_once = false);
@@ -27,7 +25,6 @@ class Inflow {
   uint64_t fetched_ = 0;  // of aside_
   resp::Buffer pending_;
   Instant acknowledged_{};
-  bool is_drained_ = true;
 };
 
 }  // namespace guccho::transfer

@@ -7,6 +7,7 @@
 
 #include "node/commands/text.h"
 #include "node/resp/reply_reader.h"
+#include "operator/transfer/import/batch.h"
 #include "operator/transfer/keys/dump.h"
 #include "operator/transfer/target/key_writer.h"
 
@@ -31,8 +32,17 @@ std::vector<std::string_view> without_producer(Arguments xadd) {
 
 }  // namespace
 
+void Replay::write(Slot slot, Arguments command) {
+  batch_ != nullptr ? batch_->add(slot, db_, command) : feed_.add(slot, db_, command);
+}
+
+Feed& Replay::direct_feed() {
+  if (batch_ != nullptr) batch_->leave_transactions();
+  return feed_;
+}
+
 bool Replay::may_be_for_a_move(Arguments command) {
-  return is_any_of(command[0], {"del", "unlink", "cluster", "flushall"});
+  return is_any_of(command[0], {"del", "unlink", "cluster", "flushall", "trimslots"});
 }
 
 Result<Replay::Outcome> Replay::apply(Arguments command, const SlotSet& slots) {
@@ -62,16 +72,16 @@ Result<Replay::Outcome> Replay::apply(Arguments command, const SlotSet& slots) {
                             quoted_key(command[1])));
   }
   if (spec->name == "xadd") {
-    feed_.add(first, db_, without_producer(command));
+    write(first, without_producer(command));
   } else if (ours == keys_.size() && is_one_shard) {
-    feed_.add(first, db_, command);
+    write(first, command);
   } else if (is_any_of(spec->name, {"del", "unlink", "mset", "msetnx"})) {
     // MSETNX is replicated only when it has set its keys.
     for (const commands::KeyPosition& key : keys_) {
       const Slot slot = key_slot(command[key.index]);
       if (slots.contains(slot) && spec->name.starts_with("mset"))
-        feed_.add(slot, db_, {"SET", command[key.index], command[key.index + 1]});
-      if (slots.contains(slot) && !spec->name.starts_with("mset")) feed_.add(slot, db_, {"UNLINK", command[key.index]});
+        write(slot, Words{"SET", command[key.index], command[key.index + 1]});
+      if (slots.contains(slot) && !spec->name.starts_with("mset")) write(slot, Words{"UNLINK", command[key.index]});
     }
   } else if (ours != keys_.size()) {
     return Outcome::kSpansFollowers;
@@ -91,21 +101,21 @@ Result<Replay::Outcome> Replay::apply_without_keys(const commands::CommandSpec& 
     if (is_mark && IntakeMark::read(command[1].substr(kIntakePing.size())).is_partial())
       return Outcome::kSourceIsPartial;
   } else if (name == "flushall" || name == "flushdb") {
-    feed_.clear(slots, name == "flushdb" ? std::optional(db_) : std::nullopt);
+    direct_feed().clear(slots, name == "flushdb" ? std::optional(db_) : std::nullopt);
   } else if (name == "cluster|flushslot") {
     const Result<Slot> gone = parse_slot(command[2]);
-    feed_.clear(SlotSet::where([&](Slot slot) { return gone == slot && slots.contains(slot); }));
+    if (gone && slots.contains(*gone)) direct_feed().clear(SlotSet::where([&](Slot slot) { return gone == slot; }));
   } else if (name == "swapdb") {
     if (slots.size() != kSlotCount) return Outcome::kSpansFollowers;
-    feed_.add_to_all(command);
+    direct_feed().add_to_all(command);
   } else if (name == "function|load") {
     // Each shard of a source sends the same library.
-    feed_.add_to_all(Words{"FUNCTION", "LOAD", "REPLACE", command.back()});
+    direct_feed().add_to_all(Words{"FUNCTION", "LOAD", "REPLACE", command.back()});
   } else if (name == "function|restore") {
     const bool flushes = is_any_of(command.back(), {"flush"});
-    feed_.add_to_all(Words{"FUNCTION", "RESTORE", command[2], flushes ? "FLUSH" : "REPLACE"});
+    direct_feed().add_to_all(Words{"FUNCTION", "RESTORE", command[2], flushes ? "FLUSH" : "REPLACE"});
   } else if (name.starts_with("function|") || name.starts_with("script|")) {
-    feed_.add_to_all(command, "ERR Library not found");
+    direct_feed().add_to_all(command, "ERR Library not found");
   } else {
     return fail(
         fmt::format("the source has replicated {} without a key, so its shard is not known", quoted_key(command[0])));
@@ -114,6 +124,7 @@ Result<Replay::Outcome> Replay::apply_without_keys(const commands::CommandSpec& 
 }
 
 void Replay::apply_over_shards(const commands::CommandSpec& spec, Arguments command) {
+  if (batch_ != nullptr) batch_->leave_transactions();
   if (spec.name == "lmove" || spec.name == "rpoplpush") {
     move_item(command);
   } else if (spec.name == "smove") {

@@ -6,6 +6,8 @@
 
 namespace guccho::transfer {
 
+class CheckpointedBatch;
+
 class Replay {
  public:
   enum class Outcome : uint8_t {
@@ -14,15 +16,19 @@ class Replay {
     kSourceIsPartial,  // the source is a copy itself, and is being filled anew
   };
 
-  explicit Replay(Feed& feed) : feed_(feed) {}
+  explicit Replay(Feed& feed, CheckpointedBatch* batch = nullptr) : feed_(feed), batch_(batch) {}
 
   // A source deletes the keys of slots that leave it in the same words as a client does.
   static bool may_be_for_a_move(Arguments command);
   // Commands on other slots are skipped. An error names a command that cannot be applied.
   Result<Outcome> apply(Arguments command, const SlotSet& slots);
   void select(Database db) { db_ = db; }
+  Database database() const { return db_; }
 
  private:
+  void write(Slot slot, Arguments command);
+  // For a step that needs replies, or that concerns whole shards.
+  Feed& direct_feed();
   Result<Outcome> apply_without_keys(const commands::CommandSpec& spec, Arguments command, const SlotSet& slots);
   void apply_over_shards(const commands::CommandSpec& spec, Arguments command);
   void move_item(Arguments command);
@@ -30,6 +36,7 @@ class Replay {
   void copy_key(std::string_view from, std::string_view to);
 
   Feed& feed_;
+  CheckpointedBatch* batch_;
   Database db_;
   std::vector<commands::KeyPosition> keys_;
 };

@@ -33,10 +33,21 @@ Result<int64_t> read_expiry(Connection& server) {
 }
 
 // A payload names its version only at its end. One type alone means something else to Valkey.
-std::string head_of_stream(char type, std::string_view name, int64_t expiry) {
-  std::string head = type == static_cast<char>(rdb::ValueType::kHashTimedValkey)
-                         ? fmt::format("VALKEY{:03}", rdb::kValkeyFormatVersion)
-                         : fmt::format("REDIS{:04}", rdb::kNewestReadVersion);
+bool is_valkey_type(char type) {
+  return type == static_cast<char>(rdb::ValueType::kHashTimedValkey);
+}
+
+std::string stream_header(bool is_valkey) {
+  return is_valkey ? fmt::format("VALKEY{:03}", rdb::kValkeyFormatVersion)
+                   : fmt::format("REDIS{:04}", rdb::kNewestReadVersion);
+}
+
+Status record_to(ScanRecorder* recorder, std::string_view bytes) {
+  return recorder != nullptr ? recorder->append(bytes) : Status();
+}
+
+std::string head_of_record(char type, std::string_view name, int64_t expiry) {
+  std::string head;
   if (expiry >= 0) {
     head += static_cast<char>(rdb::Opcode::kExpireMillis);
     for (int shift = 0; shift < 64; shift += 8) head += static_cast<char>(expiry >> shift);
@@ -46,7 +57,7 @@ std::string head_of_stream(char type, std::string_view name, int64_t expiry) {
   return head;
 }
 
-Status read_key(Connection& server, std::string_view name, KeySink& sink) {
+Status read_key(Connection& server, std::string_view name, KeySink& sink, ScanRecorder* recorder) {
   constexpr int64_t kFooter = 10;  // version and checksum
   constexpr int64_t kLineEnd = 2;
   const Result<int64_t> expiry = read_expiry(server);
@@ -56,13 +67,19 @@ Status read_key(Connection& server, std::string_view name, KeySink& sink) {
   if (size < 0) return {};
   if (size <= kFooter) return fail(fmt::format("{}: DUMP of {} gave no payload", server.name(), quoted_key(name)));
   RdbInput input(fmt::format("{}, key {}", server.name(), quoted_key(name)), sink);
+  const auto take = [&](std::string_view bytes) {
+    const Status fed = input.feed(bytes);
+    return fed ? record_to(recorder, bytes) : fed;
+  };
   for (int64_t at = 0; at < size + kLineEnd;) {
     if (Status read = server.input().empty() ? server.read_more() : Status(); !read) return read;
     const std::string_view bytes =
         server.input().view().substr(0, at == 0 ? 1 : static_cast<size_t>(size + kLineEnd - at));
     const std::string_view value = bytes.substr(0, static_cast<size_t>(std::max<int64_t>(size - kFooter - at, 0)));
-    if (Status fed = at == 0 ? input.feed(head_of_stream(bytes[0], name, *expiry)) : input.feed(value); !fed)
-      return fed;
+    Status fed = at == 0 ? input.feed(stream_header(is_valkey_type(bytes[0]))) : Status();
+    if (at == 0 && recorder != nullptr) recorder->note_type(bytes[0]);
+    if (fed) fed = at == 0 ? take(head_of_record(bytes[0], name, *expiry)) : take(value);
+    if (!fed) return fed;
     at += static_cast<int64_t>(bytes.size());
     server.input().consume(bytes.size());
   }
@@ -80,7 +97,8 @@ Result<std::map<uint64_t, uint64_t>> keys_by_database(Connection& server) {
   return out;
 }
 
-Status scan_database(Connection& server, KeySink& sink, const std::function<void(size_t)>& advanced) {
+Status scan_database(Connection& server, KeySink& sink, const std::function<void(size_t)>& advanced,
+                     ScanRecorder* recorder) {
   std::string cursor = "0";
   do {
     const Result<std::string_view> page = server.call({"SCAN", cursor, "COUNT", "100"});
@@ -91,32 +109,63 @@ Status scan_database(Connection& server, KeySink& sink, const std::function<void
     for (resp::Elements names(parts.next()); names.left() > 0;) keys.emplace_back(resp::text_of(names.next()));
     Status status;
     for (const std::string& key : keys) status = status ? ask_for_key(server, key) : status;
-    for (const std::string& key : keys) status = status ? read_key(server, key, sink) : status;
+    for (const std::string& key : keys) status = status ? read_key(server, key, sink, recorder) : status;
     if (!status) return status;
     advanced(keys.size());
   } while (cursor != "0");
   return {};
 }
 
-Status read_libraries(Connection& server, KeySink& sink) {
+// A read-only user may not run FUNCTION DUMP. That does no harm if INFO shows that there is nothing to read.
+Status check_no_libraries(Connection& server, const Error& refusal) {
+  const Result<std::string_view> info = server.call({"INFO", "memory"});
+  if (!info) return std::unexpected(info.error());
+  const std::string_view count = info_field(*info, "number_of_libraries");
+  if (count == "0" || (count.empty() && is_reply(refusal, "ERR unknown"))) return {};
+  return fail(refusal.text + ". The source's function libraries can only be read with the right +function|dump");
+}
+
+Status read_libraries(Connection& server, KeySink& sink, ScanRecorder* recorder) {
   const Result<std::string_view> reply = server.call({"FUNCTION", "DUMP"});
-  if (!reply) return is_reply(reply.error(), "ERR unknown") ? Status() : std::unexpected(reply.error());
+  if (!reply && (is_reply(reply.error(), "ERR unknown") || is_reply(reply.error(), "NOPERM")))
+    return check_no_libraries(server, reply.error());
+  if (!reply) return std::unexpected(reply.error());
   const std::optional<std::string_view> body = rdb::payload_body(resp::text_of(*reply));
   const Result<std::vector<std::string>> codes = body ? rdb::read_functions(*body) : fail("its version is unknown");
   if (!codes) return fail(fmt::format("{}: FUNCTION DUMP: {}", server.name(), codes.error().text));
-  Status status;
+  Status status = record_to(recorder, *body);
   for (const std::string& code : *codes) status = status ? sink.function(code) : status;
   return status;
 }
 
 }  // namespace
 
-Status dump_key(Connection& server, std::string_view key, std::string_view name, KeySink& sink) {
-  const Status asked = ask_for_key(server, key);
-  return asked ? read_key(server, name, sink) : asked;
+std::string ScanRecorder::header() const {
+  return stream_header(is_valkey_);
 }
 
-Status scan_keys(Connection& server, KeySink& sink, const std::function<void(size_t)>& advanced) {
+void ScanRecorder::note_type(char type) {
+  is_valkey_ |= is_valkey_type(type);
+}
+
+Status ScanRecorder::append(std::string_view bytes) {
+  constexpr size_t kBuffered = size_t{128} << 10;
+  buffer_ += bytes;
+  return buffer_.size() < kBuffered ? Status() : flush();
+}
+
+Status ScanRecorder::flush() {
+  return buffer_.empty() ? Status() : take_(std::exchange(buffer_, {}));
+}
+
+Status dump_key(Connection& server, std::string_view key, std::string_view name, KeySink& sink) {
+  const Status asked = ask_for_key(server, key);
+  return asked ? read_key(server, name, sink, nullptr) : asked;
+}
+
+Status scan_keys(Connection& server, KeySink& sink, const std::function<void(size_t)>& advanced,
+                 ScanRecorder* recorder) {
+  if (Status read = read_libraries(server, sink, recorder); !read) return read;
   const auto databases = keys_by_database(server);
   if (!databases) return std::unexpected(databases.error());
   for (const auto& [database, keys] : *databases) {
@@ -124,10 +173,13 @@ Status scan_keys(Connection& server, KeySink& sink, const std::function<void(siz
     const auto selected =
         database == 0 ? Result<std::string_view>() : server.call({"SELECT", std::to_string(database)});
     Status status = selected ? sink.select(database) : std::unexpected(selected.error());
-    if (status) status = scan_database(server, sink, advanced);
+    std::string select(1, static_cast<char>(rdb::Opcode::kSelectDb));
+    rdb::append_length(select, database);
+    if (status) status = record_to(recorder, select);
+    if (status) status = scan_database(server, sink, advanced, recorder);
     if (!status) return status;
   }
-  return read_libraries(server, sink);
+  return recorder != nullptr ? recorder->flush() : Status();
 }
 
 Result<uint64_t> count_keys(Connection& server) {

@@ -11,8 +11,27 @@ namespace guccho::transfer {
 // Of the selected database. The sink gets the key under `name`, or nothing if the key is absent.
 Status dump_key(Connection& server, std::string_view key, std::string_view name, KeySink& sink);
 
+// Turns a scan into the records of an RDB stream. The stream has no end mark.
+class ScanRecorder {
+ public:
+  explicit ScanRecorder(std::function<Status(std::string_view)> take) : take_(std::move(take)) {}
+
+  // After the scan: the bytes that belong before the records.
+  std::string header() const;
+
+  void note_type(char type);
+  Status append(std::string_view bytes);
+  Status flush();
+
+ private:
+  const std::function<Status(std::string_view)> take_;
+  std::string buffer_;
+  bool is_valkey_ = false;
+};
+
 // All keys of one server by SCAN, and its function libraries. A key may come twice. `advanced` gets each batch's size.
-Status scan_keys(Connection& server, KeySink& sink, const std::function<void(size_t)>& advanced);
+Status scan_keys(Connection& server, KeySink& sink, const std::function<void(size_t)>& advanced,
+                 ScanRecorder* recorder = nullptr);
 
 // By INFO, in all databases.
 Result<uint64_t> count_keys(Connection& server);

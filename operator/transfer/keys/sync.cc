@@ -35,6 +35,7 @@ Result<SyncAnswer> read_sync_answer(Connection& server, const Position& from) {
 }
 
 bool is_sync_refusal(const Error& error) {
+  if (is_reply(error, "ERR BGSAVE failed") || is_reply(error, "ERR max number of clients")) return false;
   return is_reply(error, "ERR") || is_reply(error, "NOPERM");
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "node/base/clock.h"
 #include "node/base/crc.h"
 #include "node/base/random.h"
 #include "node/resp/reply_reader.h"
@@ -16,7 +17,9 @@ using State = IntakeMark::State;
 Result<Target> Target::open(Cluster& cluster, Attempt& attempt) {
   const Result<Topology> topology = cluster.topology(attempt.stop());
   if (!topology) return error_of(topology);
-  Target out(attempt);
+  if (topology->members.size() == 1 && !topology->myself().is_primary)
+    return attempt.give_up(cluster.address().str() + " is a replica. Name its primary, or run REPLICAOF NO ONE there");
+  Target out(cluster, attempt);
   for (const Member& member : topology->members) {
     if (!member.is_primary || (member.has_failed && member.slots.empty())) continue;
     Result<Connection> node = cluster.connect(member, attempt.stop());
@@ -25,11 +28,23 @@ Result<Target> Target::open(Cluster& cluster, Attempt& attempt) {
     if (!shard) return is_reply(shard.error(), "ERR") ? attempt.give_up(shard.error().text) : error_of(shard);
     out.shards_.push_back(std::move(*shard));
     out.nodes_.push_back(std::move(*node));
+    out.used_.push_back(monotonic_now());
     out.replicas_.push_back(std::ranges::count_if(
         topology->members, [&](const Member& other) { return other.primary == member.id && !other.has_failed; }));
   }
   if (const Status divided = check_division(out.shards_); !divided) return error_of(divided);
   return out;
+}
+
+// A node with a `timeout` closes an idle connection after a second at the earliest.
+Connection& Target::awake(size_t shard) {
+  constexpr Millis kSafelyIdle{500};
+  Connection& node = nodes_[shard];
+  const Instant now = monotonic_now();
+  if (now - std::exchange(used_[shard], now) < kSafelyIdle || node.is_broken()) return node;
+  if (node.call({"PING"}) || !node.is_broken()) return node;
+  if (Result<Connection> fresh = cluster_->connect(shards_[shard].primary, attempt_->stop())) node = std::move(*fresh);
+  return node;
 }
 
 bool Target::has(State state) const {
@@ -44,7 +59,7 @@ uint64_t Target::keys() const {
 
 Status Target::ask_all(Words request) {
   for (size_t i = 0; i < shards_.size(); ++i) {
-    Result<Shard> now = shard_of(shards_[i].primary, nodes_[i].call(request));
+    Result<Shard> now = shard_of(shards_[i].primary, call(i, request));
     if (!now) return error_of(now);
     if (now->slots != shards_[i].slots) return fail(nodes_[i].name() + " has other slots by now");
     shards_[i] = std::move(*now);
@@ -54,8 +69,8 @@ Status Target::ask_all(Words request) {
 
 Status Target::set_mark(size_t shard, const IntakeMark& mark, bool if_empty) {
   const std::string expected = shards_[shard].mark.str();
-  const auto reply = if_empty ? nodes_[shard].call({"CLUSTER", "INTAKEMARK", expected, mark.str(), "EMPTY"})
-                              : nodes_[shard].call({"CLUSTER", "INTAKEMARK", expected, mark.str()});
+  const auto reply = if_empty ? call(shard, {"CLUSTER", "INTAKEMARK", expected, mark.str(), "EMPTY"})
+                              : call(shard, {"CLUSTER", "INTAKEMARK", expected, mark.str()});
   if (!reply) return is_reply(reply.error(), "ERR") ? attempt_->give_up(reply.error().text) : error_of(reply);
   shards_[shard].mark = mark;
   return {};
@@ -73,7 +88,7 @@ Status Target::set_states(const std::function<State(const Shard&)>& state_of) {
 
 Result<int64_t> Target::wait_for_replicas(Millis longest) {
   for (size_t i = 0; i < shards_.size(); ++i) {
-    const Status sent = nodes_[i].send({"WAIT", std::to_string(replicas_[i]), std::to_string(longest.count())});
+    const Status sent = awake(i).send({"WAIT", std::to_string(replicas_[i]), std::to_string(longest.count())});
     if (!sent) return error_of(sent);
   }
   int64_t late = 0;
@@ -97,75 +112,52 @@ Status Target::release() {
   if (late && *late != 0) attempt_->progress().say(fmt::format("{} replicas are not in sync yet", *late));
   // A restart would otherwise bring back a file with the mark.
   for (size_t i = 0; i < shards_.size(); ++i) {
-    const auto saved = shards_[i].number("snapshots") == 1 ? nodes_[i].call({"BGSAVE", "SCHEDULE"}) : "";
+    const auto saved = shards_[i].number("snapshots") == 1 ? call(i, {"BGSAVE", "SCHEDULE"}) : "";
     if (!saved) attempt_->progress().say("no new snapshot file yet: " + saved.error().text);
   }
   return status_of(late);
 }
 
 Claim::Claim(std::string_view source, State state, bool replaces)
-    : source_(crc64(0, source)), state_(state), replaces_(replaces) {}
-
-Status Claim::check(const Target& target) const {
-  const bool is_first = runs_.empty();
-  if (is_first && replaces_) return {};
-  const std::vector<Shard>& shards = target.shards();
-  const bool has_ours = std::ranges::any_of(shards, [&](const Shard& shard) { return is_ours(shard.mark); });
-  for (const Shard& shard : shards) {
-    const IntakeMark& mark = shard.mark;
-    const bool awaits = shard.number("awaits") == 1;
-    if (!is_first && ((mark.state == State::kComplete && mark.run == 0) || (!has_ours && !awaits))) {
-      return fail("the cluster has taken over, or it has lost all its data");
-    }
-    if (!is_first && mark.is_set() && !runs_.contains(mark.run)) return fail("another program fills the cluster now");
-    if (is_first && mark.is_set() && !mark.is_partial() && !is_ours(mark)) {
-      return fail("the cluster is a copy of another source. --replace deletes that copy");
-    }
-    // Beside our own marks, the keys of a shard without one came with slots that moved there.
-    if (!mark.is_set() && shard.keys != 0 && !(has_ours && (!is_first || awaits))) {
-      return fail(fmt::format("the cluster has {} keys. --replace deletes them", target.keys()));
-    }
-  }
-  return {};
-}
+    : claimant_{.source = crc64(0, source), .replaces = replaces}, state_(state) {}
 
 Status Claim::renew(Target& target, Attempt& attempt) {
-  constexpr Millis kForReplicas{2000};
+  const Status marked = mark_all(target, attempt);
+  return marked ? status_of(target.wait_for_replicas(kForReplicas)) : marked;
+}
+
+Status Claim::mark_all(Target& target, Attempt& attempt) {
   if (const Status allowed = check(target); !allowed) return attempt.give_up(allowed.error().text);
   const uint64_t run = random_seed() | 1;
   const std::vector<Shard> before = target.shards();
+  if (!is_made()) unclaimed_ = before;
   // Marked shards go first: if a takeover has begun meanwhile, one of them refuses.
   for (const bool marked : {true, false}) {
     for (size_t i = 0; i < before.size(); ++i) {
       const IntakeMark& old = before[i].mark;
       if (old.is_set() != marked) continue;
       const bool stays_whole = is_ours(old) && (old.state == State::kFollowing || old.state == State::kHalted);
-      const IntakeMark mark{.state = stays_whole ? old.state : state_, .run = run, .source = source_};
-      const Status set = target.set_mark(i, mark, !marked && !replaces_ && before[i].keys == 0);
-      if (!set && !is_reply(set.error(), "")) runs_.insert(run);  // it may have taken effect
+      const bool is_reopened = is_ours(old) && old.state == State::kComplete && state_ == State::kCopying;
+      const State state = stays_whole ? old.state : is_reopened ? State::kFollowing : state_;
+      const IntakeMark mark{.state = state, .run = run, .source = claimant_.source};
+      const Status set = target.set_mark(i, mark, !marked && !claimant_.replaces && before[i].keys == 0);
+      if (!set && !is_reply(set.error(), "")) claimant_.runs.insert(run);  // it may have taken effect
       if (!set) return set;
-      runs_.insert(run);
-      for (const Shard& shard : before) runs_.insert(shard.mark.run);
+      claimant_.runs.insert(run);
+      for (const Shard& shard : before) claimant_.runs.insert(shard.mark.run);
     }
   }
-  return status_of(target.wait_for_replicas(kForReplicas));
+  return {};
 }
 
-Status check_room(const std::vector<Shard>& shards, const std::vector<const Census*>& counts) {
-  for (const Shard& shard : shards) {
-    const std::string name = shard.primary.address.str();
-    uint64_t bytes = 0;
-    for (const Census* count : counts) {
-      bytes += count->least_bytes(shard.slots);
-      if (count->databases() <= shard.number("databases")) continue;
-      return fail(fmt::format("there are keys in database {}, and {} has only {} databases", count->databases() - 1,
-                              name, shard.number("databases")));
-    }
-    const auto room = static_cast<uint64_t>(shard.number("room"));
-    if (room != 0 && bytes > room) {
-      return fail(fmt::format("the cluster is too small: {} would get at least {} bytes, and has room for {}", name,
-                              bytes, room));
-    }
+Status Claim::withdraw(Target& target) const {
+  for (size_t i = 0; i < target.shards().size(); ++i) {
+    const Shard& shard = target.shards()[i];
+    const auto found = std::ranges::find(unclaimed_, shard.slots, &Shard::slots);
+    if (found == unclaimed_.end() || shard.mark.state != state_ || !claimant_.runs.contains(shard.mark.run)) continue;
+    // Such a shard served nothing before either.
+    if (found->mark.is_partial() || (!found->mark.is_set() && found->number("awaits") == 1)) continue;
+    if (Status set = target.set_mark(i, found->mark); !set) return set;
   }
   return {};
 }

@@ -1,11 +1,9 @@
 // The primaries that a restore or an import fills, and their marks. docs/internals/transfers.md has the rules.
 #pragma once
 
-#include <set>
-
 #include "operator/transfer/attempt.h"
 #include "operator/transfer/keys/key_sink.h"
-#include "operator/transfer/shard.h"
+#include "operator/transfer/target/claim_rules.h"
 
 namespace guccho::transfer {
 
@@ -19,6 +17,7 @@ class Target {
   bool has(IntakeMark::State state) const;
   uint64_t keys() const;
 
+  Result<std::string_view> call(size_t shard, Words request) { return awake(shard).call(request); }
   // Sends this CLUSTER INTAKE to each primary. Fails when one has other slots by now.
   Status ask_all(Words request);
   // Fails when the shard's mark is not the one that was seen last.
@@ -31,11 +30,14 @@ class Target {
   Status release();
 
  private:
-  explicit Target(Attempt& attempt) : attempt_(&attempt) {}
+  Target(const Cluster& cluster, Attempt& attempt) : cluster_(&cluster), attempt_(&attempt) {}
+  Connection& awake(size_t shard);
 
+  const Cluster* cluster_;
   Attempt* attempt_;
   std::vector<Shard> shards_;
   std::vector<Connection> nodes_;
+  std::vector<Instant> used_;
   std::vector<int64_t> replicas_;
 };
 
@@ -45,20 +47,22 @@ class Claim {
   // `source` names the origin of the data. `state` is for shards that have no whole copy of it.
   Claim(std::string_view source, IntakeMark::State state, bool replaces);
 
-  bool is_ours(const IntakeMark& mark) const { return mark.is_set() && mark.source == source_; }
-  // Fails where keys would be lost, or the cluster is no longer this program's.
-  Status check(const Target& target) const;
+  static constexpr Millis kForReplicas{2000};
+
+  bool is_ours(const IntakeMark& mark) const { return claimant_.is_ours(mark); }
+  bool is_made() const { return !claimant_.runs.empty(); }
+  Status check(const Target& target) const { return check_claim(target.shards(), claimant_); }
   // Marks every shard with a new run, which locks all earlier connections out.
+  Status mark_all(Target& target, Attempt& attempt);
+  // Calls mark_all(), and gives the replicas kForReplicas to get the marks.
   Status renew(Target& target, Attempt& attempt);
+  // Gives the shards that the claim has closed their earlier marks. The program must not have changed a key.
+  Status withdraw(Target& target) const;
 
  private:
-  const uint64_t source_;
+  Claimant claimant_;
   const IntakeMark::State state_;
-  const bool replaces_;
-  std::set<uint64_t> runs_;  // this program's own, and those that it replaced
+  std::vector<Shard> unclaimed_;  // the shards before the first claim
 };
-
-// Fails when the counted keys are sure not to fit.
-Status check_room(const std::vector<Shard>& shards, const std::vector<const Census*>& counts);
 
 }  // namespace guccho::transfer

@@ -1,0 +1,109 @@
+// Keeps the checkpoint current, and decides where a batch ends.
+#include "operator/transfer/import/stream_cursor.h"
+
+#include <algorithm>
+
+#include "node/base/clock.h"
+#include "node/commands/text.h"
+
+namespace guccho::transfer {
+namespace {
+
+// A shard's readers wait while it runs a batch.
+constexpr int64_t kUsualBatch = int64_t{64} << 10;
+// A node holds a copy of each queued command, so a longer one runs outside of a transaction.
+constexpr int64_t kLongestBatch = int64_t{1} << 20;
+
+bool is_named(Arguments command, Words names) {
+  return std::ranges::any_of(names,
+                             [&](std::string_view name) { return commands::equals_ignore_case(name, command[0]); });
+}
+
+// Redis 8 deletes the keys of slots that have left it by TRIMSLOTS RANGES count first last...
+bool trims_any_of(Arguments command, const SlotSet& slots) {
+  if (!is_named(command, {"trimslots"})) return false;
+  SlotSet trimmed;
+  for (size_t i = 3; i + 1 < command.size(); i += 2) {
+    const Result<Slot> first = parse_slot(command[i]);
+    const Result<Slot> last = parse_slot(command[i + 1]);
+    if (first && last) trimmed.insert({*first, *last});
+  }
+  return trimmed.intersects(slots);
+}
+
+}  // namespace
+
+StreamCursor::StreamCursor(Feed& feed, Copy& copy, const std::vector<SlotsAt>& start, const SourceState& source)
+    : feed_(feed), copy_(copy), at_(start.front().checkpoint), ahead_(start.begin(), start.end()) {
+  at_.position.history = source.position.history;
+  at_.node = source.node;
+  at_.process = source.process;
+  replay_.select(at_.db);
+  include_reached_slots();
+}
+
+void StreamCursor::include_reached_slots() {
+  for (; !ahead_.empty() && ahead_.front().checkpoint.position.offset <= offset() && commit(); ahead_.pop_front())
+    reached_ |= ahead_.front().slots;
+}
+
+Result<Replay::Outcome> StreamCursor::replay(Arguments command, size_t bytes) {
+  const bool skips_modules = copy_.order().skips_modules;
+  if (command[0].contains('.')) {
+    if (!skips_modules) return module_refusal("the source has run " + quoted_key(command[0]));
+    copy_.note_skipped({.commands = 1, .names = {std::string(command[0].substr(0, command[0].find('.')))}});
+    return Replay::Outcome::kDone;
+  }
+  // These slots have left the primary and come back, so a new follower must copy them.
+  if (trims_any_of(command, reached_)) return Replay::Outcome::kSpansFollowers;
+  // The feed tolerates the RENAME of a key that was left out, but a transaction would stop there.
+  if (std::cmp_greater(bytes, kLongestBatch) || (skips_modules && is_named(command, {"rename", "renamenx"})))
+    batch_.leave_transactions();
+  return replay_.apply(command, reached_);
+}
+
+Result<Replay::Outcome> StreamCursor::apply(Arguments command, size_t bytes) {
+  Result<Replay::Outcome> outcome = replay(command, bytes);
+  if (!outcome || *outcome != Replay::Outcome::kDone) return outcome;
+  at_.position.offset += static_cast<int64_t>(bytes);
+  at_.db = replay_.database();
+  if (is_named(command, {"multi", "exec"})) {
+    in_source_transaction_ = is_named(command, {"multi"});
+  } else if (!is_named(command, {"ping", "replconf", "select", "publish", "spublish"})) {
+    at_.last_write = offset();
+  }
+  // The feed keeps an error of these two steps.
+  if (offset() - committed_ >= (in_source_transaction_ ? kLongestBatch : kUsualBatch)) (void)commit();
+  include_reached_slots();
+  return outcome;
+}
+
+Status StreamCursor::commit() {
+  if (std::exchange(committed_, offset()) == offset()) return feed_.status();
+  return batch_.commit(CheckpointedBatch::Shards::kWritten);
+}
+
+Status StreamCursor::heartbeat(std::optional<Instant> as_of) {
+  const Instant now = monotonic_now();
+  at_.seen = wall_now();
+  if (as_of) at_.as_of = at_.seen - std::chrono::ceil<Millis>(now - *as_of);
+  recent_writes_.emplace_back(now, at_.last_write);
+  for (; now - recent_writes_.front().first > kFailoverLoss; recent_writes_.pop_front())
+    at_.settled_write = recent_writes_.front().second;
+  if (std::exchange(stored_everywhere_, offset()) == offset()) return feed_.settle();
+  committed_ = offset();
+  return batch_.commit(CheckpointedBatch::Shards::kAll);
+}
+
+Status StreamCursor::abandon(const SlotSet& slots) {
+  Status status = batch_.commit(CheckpointedBatch::Shards::kWritten);
+  reached_ -= slots;
+  for (SlotsAt& each : ahead_) each.slots -= slots;
+  for (SlotsAt& each : copy_.checkpoints(slots)) {
+    each.checkpoint.is_exact = false;
+    if (status) status = store_checkpoint(feed_, copy_, each.slots, each.checkpoint.str());
+  }
+  return status;
+}
+
+}  // namespace guccho::transfer

@@ -1,0 +1,43 @@
+// Advances the copy of some slots along a source's stream. Each slot gets only the commands after its own checkpoint.
+#pragma once
+
+#include <deque>
+
+#include "operator/transfer/import/batch.h"
+#include "operator/transfer/import/replay.h"
+
+namespace guccho::transfer {
+
+class StreamCursor {
+ public:
+  // `start` is not empty, and ascends by offset. The stream begins at its first checkpoint.
+  StreamCursor(Feed& feed, Copy& copy, const std::vector<SlotsAt>& start, const SourceState& source);
+
+  int64_t offset() const { return at_.position.offset; }
+  // `bytes` is the command's length in the stream. The cursor passes the command only with the outcome kDone.
+  Result<Replay::Outcome> apply(Arguments command, size_t bytes);
+  // Returns once the target has all commands so far.
+  Status commit();
+  // Call it when the source has answered. Also brings the checkpoints of shards without writes up to date.
+  Status heartbeat(std::optional<Instant> as_of);
+  // These slots get no more commands, and must be copied anew.
+  Status abandon(const SlotSet& slots);
+
+ private:
+  void include_reached_slots();
+  Result<Replay::Outcome> replay(Arguments command, size_t bytes);
+
+  Feed& feed_;
+  Copy& copy_;
+  Checkpoint at_;
+  SlotSet reached_;  // their checkpoint is at_
+  std::deque<SlotsAt> ahead_;
+  CheckpointedBatch batch_{feed_, copy_, reached_, at_};
+  Replay replay_{feed_, &batch_};
+  std::deque<std::pair<Instant, int64_t>> recent_writes_;  // last_write at each heartbeat within kFailoverLoss
+  int64_t committed_ = at_.position.offset;
+  int64_t stored_everywhere_ = -1;
+  bool in_source_transaction_ = false;
+};
+
+}  // namespace guccho::transfer
