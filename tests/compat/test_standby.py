@@ -51,6 +51,7 @@ class Resuming(ImportCase):
         self.addCleanup(load.end)
         return load
 
+    @slow
     def test_after_kills_under_load(self):
         source, target, chance = self.source(), self.cluster(3, 0), random.Random(1)
         load = self.counting(source)

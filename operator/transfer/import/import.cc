@@ -64,8 +64,6 @@ class Import {
       return attempt.give_up("a takeover has begun. If it was interrupted, run `guccho takeover` again");
     const Result<Topology> topology = source_.topology(run_.stop);
     if (!topology) return error_of(topology);
-    if (topology->members.size() == 1 && !topology->myself().is_primary)
-      return attempt.give_up("the source is a replica. Name its primary");
     for (const Member& member : topology->members) {
       if (Status apart = check_apart(member.id, "", target_, target.shards(), attempt); !apart) return apart;
     }

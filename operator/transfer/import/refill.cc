@@ -36,7 +36,7 @@ Status Refill::check_rewind() {
   if (!rewind) return {};
   if (is_accepted(*rewind, copy.order().accepted_rewind)) {
     copy.admission().note_accepted(*rewind);
-    parts_.attempt.progress().say(fmt::format("the rewind {} of {} is accepted", rewind->name, name_));
+    if (census_) parts_.attempt.progress().say(fmt::format("the rewind {} of {} is accepted", rewind->name, name_));
     return {};
   }
   // A new attempt checks all primaries, so that one name covers all that went back together.

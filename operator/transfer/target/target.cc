@@ -17,8 +17,6 @@ using State = IntakeMark::State;
 Result<Target> Target::open(Cluster& cluster, Attempt& attempt) {
   const Result<Topology> topology = cluster.topology(attempt.stop());
   if (!topology) return error_of(topology);
-  if (topology->members.size() == 1 && !topology->myself().is_primary)
-    return attempt.give_up(cluster.address().str() + " is a replica. Name its primary, or run REPLICAOF NO ONE there");
   Target out(cluster, attempt);
   for (const Member& member : topology->members) {
     if (!member.is_primary || (member.has_failed && member.slots.empty())) continue;
