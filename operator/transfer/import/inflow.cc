@@ -30,6 +30,8 @@ Status Inflow::fetch(Millis wait) {
   fetched_ = 0;
   const Result<bool> came = link_.input().empty() ? link_.read_within(wait) : true;
   if (!came) return std::unexpected(came.error());
+  // Each fetch ends a batch, so it takes more than one read. The next fetch reports a broken link.
+  for (bool more = *came; more && link_.input().size() < kPart;) more = link_.read_within(Millis(0)).value_or(false);
   pending_.append(link_.input().view());
   link_.input().clear();
   return {};

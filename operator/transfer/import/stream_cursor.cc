@@ -10,7 +10,8 @@ namespace guccho::transfer {
 namespace {
 
 // A shard's readers wait while it runs a batch.
-constexpr int64_t kUsualBatch = int64_t{64} << 10;
+constexpr int64_t kUsualBatch = int64_t{384} << 10;
+constexpr size_t kUsualCommands = 2048;
 // A node holds a copy of each queued command, so a longer one runs outside of a transaction.
 constexpr int64_t kLongestBatch = int64_t{1} << 20;
 
@@ -72,13 +73,16 @@ Result<Replay::Outcome> StreamCursor::apply(Arguments command, size_t bytes) {
   } else if (!is_named(command, {"ping", "replconf", "select", "publish", "spublish"})) {
     at_.last_write = offset();
   }
+  const int64_t queued = offset() - committed_;
+  const bool is_full = ++commands_ >= kUsualCommands || queued >= kUsualBatch;
   // The feed keeps an error of these two steps.
-  if (offset() - committed_ >= (in_source_transaction_ ? kLongestBatch : kUsualBatch)) (void)commit();
+  if (in_source_transaction_ ? queued >= kLongestBatch : is_full) (void)commit();
   include_reached_slots();
   return outcome;
 }
 
 Status StreamCursor::commit() {
+  commands_ = 0;
   if (std::exchange(committed_, offset()) == offset()) return feed_.status();
   return batch_.commit(CheckpointedBatch::Shards::kWritten);
 }

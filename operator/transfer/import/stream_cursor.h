@@ -36,6 +36,7 @@ class StreamCursor {
   Replay replay_{feed_, &batch_};
   std::deque<std::pair<Instant, int64_t>> recent_writes_;  // last_write at each heartbeat within kFailoverLoss
   int64_t committed_ = at_.position.offset;
+  size_t commands_ = 0;  // since the last commit
   int64_t stored_everywhere_ = -1;
   bool in_source_transaction_ = false;
 };
