@@ -1,4 +1,4 @@
-// The times of a schedule: minute, hour, day of the month, month and day of the week, in UTC.
+// The times of a schedule in the syntax of a CronJob, in UTC.
 #pragma once
 
 #include <array>
@@ -14,6 +14,7 @@ namespace guccho::ops {
 class Cron {
  public:
   // Each field is a list of `*`, numbers, names or ranges, each with an optional `/STEP`. An error names the field.
+  // A macro such as `@daily` or `@every 1h30m` stands for all five fields.
   static Result<Cron> parse(std::string_view text);
 
   std::optional<UnixMillis> first_after(UnixMillis time) const { return nearest(time, 1); }
@@ -25,7 +26,8 @@ class Cron {
   bool has_day(std::chrono::days day) const;
 
   std::array<std::bitset<64>, 5> fields_;
-  bool needs_both_days_ = true;  // as in crontab: when both fields of days are restricted, either one counts
+  std::chrono::minutes period_{0};  // of `@every`, counted from 1970; 0: the fields apply
+  bool needs_both_days_ = true;     // when both fields of days are restricted, either one counts
 };
 
 }  // namespace guccho::ops
