@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -67,6 +68,7 @@ struct StatusFacts {
   std::string sync_error;
   std::string live_settings;  // their digest; empty: none
   std::string_view intake;    // as NodeStatus.intake
+  std::optional<Millis> follow_lag;
   std::vector<std::string_view> cross_slot_commands;
   MigrationFacts migration;  // the one that runs, or the last one
 };

@@ -170,6 +170,7 @@ void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* o
   out->set_foreign_keys(facts.foreign_keys);
   out->set_live_settings(facts.live_settings);
   out->set_intake(std::string(facts.intake));
+  if (facts.follow_lag) out->mutable_copy()->set_lag_ms(static_cast<uint64_t>(facts.follow_lag->count()));
   if (const auto& members = facts.view->members) {
     v1::Members* shown = out->mutable_members();
     for (const NodeId& id : *members) shown->add_ids(id.str());

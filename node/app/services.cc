@@ -7,6 +7,7 @@
 
 #include "node/admin/host.h"
 #include "node/admin/server.h"
+#include "node/base/clock.h"
 #include "node/base/memory_limit.h"
 #include "node/base/version.h"
 #include "node/config/live_settings.h"
@@ -80,6 +81,7 @@ class AdminBridge final : public admin::AdminHost {
     facts.cross_slot_commands = cross_slot_commands(node_);
     if (const auto live = node_.state().config()->live) facts.live_settings = config::digest_of(*live);
     facts.intake = node_.state().intake.condition(node_.state().config()->await_data);
+    facts.follow_lag = node_.state().intake.lag(wall_now());
     facts.draining = node_.state().shutdown.is_requested();
     return facts;
   }

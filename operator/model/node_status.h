@@ -102,6 +102,7 @@ struct NodeStatus {
   std::string live_settings;  // their digest; empty: it takes none
   std::string zone;
   std::string intake;  // the state of a restore or an import; empty: none
+  std::optional<Millis> follow_lag;  // none: no import has reached this process, or the node is older than 0.3.0
   ReplOffset offset;
   ReplicationLink link = ReplicationLink::kNone;
   bool in_sync = false;  // true for a primary

@@ -143,6 +143,7 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message) {
   out.cancels_migrations = std::ranges::count(message.capabilities(), "cancel-migration") != 0;
   out.live_settings = message.live_settings();
   out.intake = message.intake();
+  if (message.has_copy()) out.follow_lag = Millis(static_cast<int64_t>(message.copy().lag_ms()));
   if (message.has_members()) out.members.emplace();
   for (const std::string& id : message.members().ids()) out.members->push_back(read.id(id, "members"));
   out.zone = message.zone();
