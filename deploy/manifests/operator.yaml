@@ -61,6 +61,15 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Progressing")].reason
       name: Change
       type: string
+    - jsonPath: .status.backup.lastTime
+      name: Backup
+      type: date
+    - jsonPath: .status.standby.state
+      name: Standby
+      type: string
+    - jsonPath: .status.standby.lagSeconds
+      name: Lag
+      type: integer
     name: v1
     schema:
       openAPIV3Schema:
@@ -111,10 +120,11 @@ spec:
                     items:
                       properties:
                         cron:
-                          description: Minute, hour, day of the month, month and day
-                            of the week, in UTC.
+                          description: As a CronJob's schedule, in UTC. Five fields,
+                            or a macro such as @daily.
                           maxLength: 200
-                          pattern: ^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$
+                          pattern: ^([-0-9A-Za-z*?/,]+( +[-0-9A-Za-z*?/,]+){4}|@(yearly|annually|monthly|weekly|daily|midnight|hourly|every
+                            [0-9hms]+))$
                           type: string
                         keep:
                           default: 7
@@ -123,6 +133,11 @@ spec:
                           maximum: 1000
                           minimum: 1
                           type: integer
+                        keepFor:
+                          description: An age such as 36h or 30d. Younger backups
+                            stay, also beyond keep.
+                          pattern: ^[1-9][0-9]{0,3}[mhd]$
+                          type: string
                         name:
                           description: A part of its backups' names.
                           maxLength: 20
@@ -150,8 +165,8 @@ spec:
                 - storeName
                 type: object
               bootstrap:
-                description: The first keys of a new cluster. One that has pods or
-                  PVCs ignores it. Refused locally.
+                description: The first keys of a new cluster. One that runs already,
+                  or has keys on its PVCs, ignores it. Refused locally.
                 properties:
                   restore:
                     description: A backup, of a cluster of any size.
@@ -181,6 +196,10 @@ spec:
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         type: string
+                      skipModules:
+                        description: 'true: data of Redis modules is left out instead
+                          of refused.'
+                        type: boolean
                       storeName:
                         description: A RedisBackupStore of this namespace.
                         maxLength: 253
@@ -247,6 +266,13 @@ spec:
                   Guccho, single or cluster. Remove the field to cut over. A cluster
                   with keys of its own refuses it. Refused locally.
                 properties:
+                  acceptRewind:
+                    description: Agrees to replace the copy although the source went
+                      back in time. The condition FollowFailing has the value, which
+                      applies to that one event.
+                    maxLength: 64
+                    pattern: ^[A-Za-z0-9]+$
+                    type: string
                   address:
                     description: HOST:PORT of the server, or of any node of the cluster.
                     maxLength: 300
@@ -257,6 +283,10 @@ spec:
                     maxLength: 253
                     minLength: 1
                     type: string
+                  skipModules:
+                    description: 'true: data of Redis modules is left out instead
+                      of refused.'
+                    type: boolean
                   tls:
                     description: Present if the source speaks TLS.
                     properties:
@@ -314,6 +344,58 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              jobs:
+                description: The pods of backups, restores and imports. A change restarts
+                  no node. Not used locally.
+                properties:
+                  image:
+                    description: An image of the operator's release.
+                    maxLength: 1000
+                    minLength: 1
+                    type: string
+                  podTemplate:
+                    description: 'Merged over the pods: maps by key, lists by name.
+                      The container is called guccho.'
+                    properties:
+                      metadata:
+                        description: Metadata of the pods.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: More annotations.
+                            maxProperties: 100
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: More labels.
+                            maxProperties: 100
+                            type: object
+                        type: object
+                      spec:
+                        description: Any fields of a PodSpec.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                    type: object
+                  resources:
+                    description: Replaces the default requests (100m, 128Mi) and limits
+                      (2, 1Gi).
+                    properties:
+                      limits:
+                        additionalProperties:
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$
+                          x-kubernetes-int-or-string: true
+                        description: Quantities of cpu, memory and ephemeral-storage.
+                        type: object
+                      requests:
+                        additionalProperties:
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$
+                          x-kubernetes-int-or-string: true
+                        description: Quantities of cpu, memory and ephemeral-storage.
+                        type: object
+                    type: object
+                type: object
               listeners:
                 description: Ways in from outside Kubernetes. They need a password.
                   Not used locally.
@@ -848,6 +930,11 @@ spec:
               image:
                 description: The image that applies while spec.image is absent.
                 type: string
+              lastLoss:
+                description: The time of the last loss of data. The last backup before
+                  it is held.
+                format: date-time
+                type: string
               live:
                 description: The settings that every node was last seen with. Nodes
                   of 0.1.0 have none.
@@ -1199,8 +1286,8 @@ spec:
                     format: int64
                     type: integer
                   phase:
-                    description: Skipped if the cluster was not new, or the field
-                      was removed.
+                    description: Skipped if the cluster was not new or had keys, or
+                      the field was removed.
                     enum:
                     - Running
                     - Restored
@@ -1223,6 +1310,19 @@ spec:
                 description: The value that applies while spec.placement.spread is
                   absent.
                 type: boolean
+              standby:
+                description: Present while the nodes report that they are a read-only
+                  copy.
+                properties:
+                  lagSeconds:
+                    description: The age of the copy, rounded down to its first digit.
+                      Absent while it is unknown.
+                    format: int64
+                    type: integer
+                  state:
+                    description: Copying, Following, Halted or Complete.
+                    type: string
+                type: object
               version:
                 description: The release that applies while spec.version is absent.
                 type: string
@@ -1436,6 +1536,9 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - jsonPath: .status.held
+      name: Held
+      type: boolean
     - jsonPath: .status.id
       name: ID
       priority: 1
@@ -1476,6 +1579,11 @@ spec:
                 maximum: 1000
                 minimum: 1
                 type: integer
+              keepFor:
+                description: An age such as 36h or 30d. Younger backups stay, also
+                  beyond keep.
+                pattern: ^[1-9][0-9]{0,3}[mhd]$
+                type: string
               series:
                 description: The backups that keep counts together. A schedule sets
                   both.
@@ -1496,12 +1604,23 @@ spec:
               rule: self.clusterName == oldSelf.clusterName && self.storeName == oldSelf.storeName
             - message: keep needs a series
               rule: has(self.series) || !has(self.keep)
+            - message: keepFor needs a series
+              rule: has(self.series) || !has(self.keepFor)
           status:
             properties:
               bytes:
                 description: The size of its files.
                 format: int64
                 type: integer
+              held:
+                description: It is the last backup before a loss or a sharp fall in
+                  keys, so no schedule removes it.
+                type: boolean
+              heldIDs:
+                description: The backups that its Job found held.
+                items:
+                  type: string
+                type: array
               id:
                 description: Its name in the store, for spec.bootstrap.restore.backup.
                 type: string
@@ -1523,6 +1642,12 @@ spec:
               progress:
                 description: Backup progress and estimated time left.
                 type: string
+              removedIDs:
+                description: The backups that its Job pruned. Absent if the Job did
+                  not list them all.
+                items:
+                  type: string
+                type: array
               time:
                 description: The moment that it holds.
                 format: date-time
@@ -1580,6 +1705,13 @@ spec:
               s3:
                 description: A bucket of AWS, or of any storage that speaks its protocol.
                 properties:
+                  addressing:
+                    description: Where a URL names the bucket. Without it, Path if
+                      there is an endpoint.
+                    enum:
+                    - Path
+                    - VirtualHost
+                    type: string
                   bucket:
                     description: It must exist.
                     maxLength: 255
@@ -1594,6 +1726,11 @@ spec:
                     description: The URL of another storage than AWS.
                     maxLength: 500
                     pattern: ^https?://[-A-Za-z0-9_.:\[\]]+/?$
+                    type: string
+                  kmsKeyID:
+                    description: The key for aws:kms.
+                    maxLength: 2048
+                    pattern: ^[-A-Za-z0-9_:/.]+$
                     type: string
                   prefix:
                     description: A folder in it.
@@ -1611,9 +1748,19 @@ spec:
                     maxLength: 253
                     minLength: 1
                     type: string
+                  serverSideEncryption:
+                    description: Without it, the bucket's default.
+                    enum:
+                    - AES256
+                    - aws:kms
+                    type: string
                 required:
                 - bucket
                 type: object
+                x-kubernetes-validations:
+                - message: kmsKeyID needs serverSideEncryption aws:kms
+                  rule: '!has(self.kmsKeyID) || (has(self.serverSideEncryption) &&
+                    self.serverSideEncryption == ''aws:kms'')'
               serviceAccountName:
                 description: For the Jobs' pods, as web identity and EKS Pod Identity
                   need it.

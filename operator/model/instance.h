@@ -143,6 +143,7 @@ struct TransferNews {
   std::optional<BackupStatus> backup;
   std::optional<RestoreStatus> restore;
   std::optional<bool> takeover;  // it has ended: whether the import had all of its source
+  std::optional<int64_t> lag_seconds;  // from the import's log, since nodes of 0.2.0 report none
   std::vector<Trouble> troubles;
   friend bool operator==(const TransferNews&, const TransferNews&) = default;
 };

@@ -16,6 +16,7 @@ struct BackupSchedule {
   std::string cron;
   int keep = 0;
   bool suspend = false;
+  std::string keep_for = {};  // "30d"; empty: age keeps no backup
   friend bool operator==(const BackupSchedule&, const BackupSchedule&) = default;
 };
 
@@ -33,6 +34,7 @@ struct RestoreSpec {
   std::string cluster;
   std::string backup;
   bool may_start_empty = false;
+  bool skips_modules = false;
   friend bool operator==(const RestoreSpec&, const RestoreSpec&) = default;
 };
 
@@ -47,6 +49,8 @@ struct FollowSpec {
   std::string address;
   std::string secret_name;
   std::optional<FollowTls> tls;
+  bool skips_modules = false;
+  std::string accepted_rewind = {};
   friend bool operator==(const FollowSpec&, const FollowSpec&) = default;
 };
 
@@ -55,6 +59,7 @@ struct TransfersSpec {
   std::optional<BackupSpec> backup;
   std::optional<RestoreSpec> restore;
   std::optional<FollowSpec> follow;
+  std::string jobs = {};  // spec.jobs as a JSON object; empty: none
 
   // The name of one field that is set; empty: none is.
   std::string_view any_field() const { return backup ? "backup" : restore ? "bootstrap" : follow ? "follow" : ""; }
@@ -91,10 +96,19 @@ struct FollowStatus {
   friend bool operator==(const FollowStatus&, const FollowStatus&) = default;
 };
 
+// The nodes report that they are a read-only copy, whoever runs the import.
+struct StandbyStatus {
+  std::string state;                   // "Copying", "Following", "Halted" or "Complete"
+  std::optional<int64_t> lag_seconds;  // of the shard that is furthest behind; none: unknown
+  friend bool operator==(const StandbyStatus&, const StandbyStatus&) = default;
+};
+
 struct TransfersStatus {
   std::optional<BackupStatus> backup;
   std::optional<RestoreStatus> restore;
   std::optional<FollowStatus> follow;
+  std::optional<StandbyStatus> standby;
+  std::optional<UnixMillis> last_loss;  // the next backup may come after status.losses has dropped it
 
   bool is_restoring() const { return restore && restore->phase == RestoreStatus::Phase::kRunning; }
   bool follows_in(FollowStatus::Phase first, FollowStatus::Phase last) const {

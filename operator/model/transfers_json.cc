@@ -39,29 +39,33 @@ TransfersSpec transfers_spec_of(const nlohmann::json& spec) {
     out.backup = {.store_name = in->at("storeName"), .schedules = {}};
     for (const nlohmann::json& each : in->value("schedules", nlohmann::json::array())) {
       out.backup->schedules.push_back(
-          {each.at("name"), each.at("cron"), each.at("keep"), each.value("suspend", false)});
+          {each.at("name"), each.at("cron"), each.at("keep"), each.value("suspend", false), each.value("keepFor", "")});
     }
   }
   if (spec.contains("bootstrap")) {
     const nlohmann::json& in = spec.at("bootstrap").at("restore");
-    out.restore = {in.at("storeName"), in.value("namespace", ""), in.value("cluster", ""), in.at("backup"),
-                   in.at("ifMissing") == "StartEmpty"};
+    out.restore = {in.at("storeName"), in.value("namespace", ""),          in.value("cluster", ""),
+                   in.at("backup"),    in.at("ifMissing") == "StartEmpty", in.value("skipModules", false)};
   }
   if (const auto in = spec.find("follow"); in != spec.end()) {
-    out.follow = {in->at("address"), in->value("secretName", ""), std::nullopt};
+    out.follow = {in->at("address"), in->value("secretName", ""), std::nullopt, in->value("skipModules", false),
+                  in->value("acceptRewind", "")};
     if (const auto tls = in->find("tls"); tls != in->end()) {
       out.follow->tls = {tls->value("caSecretName", ""), tls->value("secretName", ""), tls->value("serverName", "")};
     }
   }
+  if (const auto in = spec.find("jobs"); in != spec.end()) out.jobs = in->dump();
   return out;
 }
 
 void write_transfers(const TransfersSpec& transfers, nlohmann::ordered_json& spec) {
+  if (!transfers.jobs.empty()) spec["jobs"] = nlohmann::ordered_json::parse(transfers.jobs);
   if (const auto& backup = transfers.backup) {
     spec["backup"]["storeName"] = backup->store_name;
     for (const BackupSchedule& each : backup->schedules) {
       spec["backup"]["schedules"].push_back(
           {{"name", each.name}, {"cron", each.cron}, {"keep", each.keep}, {"suspend", each.suspend}});
+      put_texts(spec["backup"]["schedules"].back(), {{"keepFor", each.keep_for}});
     }
   }
   if (const auto& restore = transfers.restore) {
@@ -70,9 +74,13 @@ void write_transfers(const TransfersSpec& transfers, nlohmann::ordered_json& spe
                                              {"cluster", restore->cluster},
                                              {"backup", restore->backup},
                                              {"ifMissing", restore->may_start_empty ? "StartEmpty" : "Fail"}});
+    if (restore->skips_modules) spec["bootstrap"]["restore"]["skipModules"] = true;
   }
   if (const auto& follow = transfers.follow) {
-    put_texts(spec["follow"], {{"address", follow->address}, {"secretName", follow->secret_name}});
+    put_texts(
+        spec["follow"],
+        {{"address", follow->address}, {"secretName", follow->secret_name}, {"acceptRewind", follow->accepted_rewind}});
+    if (follow->skips_modules) spec["follow"]["skipModules"] = true;
     if (const auto& tls = follow->tls) {
       put_texts(
           spec["follow"]["tls"],
@@ -94,6 +102,11 @@ TransfersStatus transfers_status_of(const nlohmann::json& status) {
     out.follow = {.phase = phase_in<FollowStatus::Phase>(*in, kFollowPhases)};
     if (in->contains("complete")) out.follow->complete = in->at("complete").get<bool>();
   }
+  if (const auto in = status.find("standby"); in != status.end()) {
+    out.standby = {in->value("state", ""), std::nullopt};
+    if (in->contains("lagSeconds")) out.standby->lag_seconds = in->at("lagSeconds").get<int64_t>();
+  }
+  out.last_loss = backup_time(status, "lastLoss");
   return out;
 }
 
@@ -112,6 +125,11 @@ void write_transfers(const TransfersStatus& transfers, nlohmann::ordered_json& s
     status["follow"]["phase"] = kFollowPhases.at(static_cast<size_t>(follow->phase));
     if (follow->complete) status["follow"]["complete"] = *follow->complete;
   }
+  if (const auto& standby = transfers.standby) {
+    put_texts(status["standby"], {{"state", standby->state}});
+    if (standby->lag_seconds) status["standby"]["lagSeconds"] = *standby->lag_seconds;
+  }
+  put_texts(status, {{"lastLoss", text(transfers.last_loss)}});
 }
 
 }  // namespace guccho::ops

@@ -457,3 +457,15 @@ tests:
             exp_annotations:
               summary: web/shop is more than a minute behind the source that it follows
               description: See `kubectl -n web describe rdc shop`.
+  - interval: 1m
+    input_series:
+      - {series: 'guccho_cluster_condition{namespace="web", cluster="shop", condition="BackupFailing"}', values: '1x40'}
+    alert_rule_test:
+      - {eval_time: 29m, alertname: GucchoBackupFailing}
+      - eval_time: 31m
+        alertname: GucchoBackupFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: web, cluster: shop}
+            exp_annotations:
+              summary: 'web/shop: backups fail or cannot start'
+              description: See `kubectl -n web describe rdc shop`.

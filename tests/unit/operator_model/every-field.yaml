@@ -52,10 +52,16 @@ spec:
     - {name: office, target: Router, type: LoadBalancer, nodePort: 30100, allowFrom: [203.0.113.0/24]}
   backup:
     storeName: s3
-    schedules: [{name: daily, cron: 0 3 * * *, keep: 5, suspend: true}]
+    schedules: [{name: daily, cron: 0 3 * * *, keep: 5, keepFor: 30d, suspend: true}]
   bootstrap:
-    restore: {storeName: old, namespace: web, cluster: shop, backup: monday, ifMissing: StartEmpty}
+    restore: {storeName: old, namespace: web, cluster: shop, backup: monday, ifMissing: StartEmpty, skipModules: true}
+  jobs:
+    image: mirror/guccho:0.3.0
+    resources: {requests: {cpu: 1}, limits: {memory: 2Gi}}
+    podTemplate: {metadata: {labels: {egress: s3}, annotations: {mesh: none}}, spec: {priorityClassName: batch}}
   follow:
+    skipModules: true
+    acceptRewind: a1b2
     address: old-redis:6379
     secretName: old-login
     tls: {caSecretName: old-ca, secretName: old-client, serverName: old.example.com}
@@ -117,6 +123,8 @@ status:
   backup: {lastID: monday, lastTime: '2024-05-01T03:00:00.123Z', due: '2024-05-02T03:00:00.000Z'}
   restore: {phase: Restored, backup: monday, keys: 12, progress: 'writing: 42 %'}
   follow: {phase: TakenOver, complete: false}
+  standby: {state: Following, lagSeconds: 3}
+  lastLoss: '2024-05-01T02:00:00.000Z'
   live:
     digest: 0123456789abcdef
     nodeTLS: All

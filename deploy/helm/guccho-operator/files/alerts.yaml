@@ -222,6 +222,14 @@ groups:
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a scheduled backup is more than an hour late'
           description: See `kubectl -n {{ $labels.namespace }} get redisbackups -o wide`.
+      # A schedule that names no time is never late.
+      - alert: GucchoBackupFailing
+        expr: max by (namespace, cluster) (guccho_cluster_condition{condition="BackupFailing"}) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: backups fail or cannot start'
+          description: *describe
       # The first copy has no age yet.
       - alert: GucchoCopyTooOld
         expr: >-

@@ -25,6 +25,7 @@ spec:
         - {name: Bytes, type: integer, jsonPath: .status.bytes}
         - {name: Progress, type: string, jsonPath: .status.progress}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+        - {name: Held, type: boolean, jsonPath: .status.held}
         - {name: ID, type: string, jsonPath: .status.id, priority: 1}
         - {name: Message, type: string, jsonPath: .status.message, priority: 1}
       schema:
@@ -44,6 +45,8 @@ spec:
                   message: clusterName and storeName cannot change
                 - rule: has(self.series) || !has(self.keep)
                   message: keep needs a series
+                - rule: has(self.series) || !has(self.keepFor)
+                  message: keepFor needs a series
               properties:
                 clusterName:
                   type: string
@@ -66,6 +69,10 @@ spec:
                   minimum: 1
                   maximum: 1000
                   description: After this backup, the files of the series' older ones beyond this number are removed.
+                keepFor:
+                  type: string
+                  pattern: '^[1-9][0-9]{0,3}[mhd]$'
+                  description: An age such as 36h or 30d. Younger backups stay, also beyond keep.
             status:
               type: object
               properties:
@@ -76,3 +83,6 @@ spec:
                 time: {type: string, format: date-time, description: The moment that it holds.}
                 keys: {type: integer, format: int64, description: In all databases.}
                 bytes: {type: integer, format: int64, description: The size of its files.}
+                held: {type: boolean, description: 'It is the last backup before a loss or a sharp fall in keys, so no schedule removes it.'}
+                removedIDs: {type: array, items: {type: string}, description: The backups that its Job pruned. Absent if the Job did not list them all.}
+                heldIDs: {type: array, items: {type: string}, description: The backups that its Job found held.}

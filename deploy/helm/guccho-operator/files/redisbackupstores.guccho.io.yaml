@@ -38,6 +38,9 @@ spec:
                 s3:
                   type: object
                   required: [bucket]
+                  x-kubernetes-validations:
+                    - rule: "!has(self.kmsKeyID) || (has(self.serverSideEncryption) && self.serverSideEncryption == 'aws:kms')"
+                      message: kmsKeyID needs serverSideEncryption aws:kms
                   description: A bucket of AWS, or of any storage that speaks its protocol.
                   properties:
                     bucket: {type: string, maxLength: 255, pattern: '^[-A-Za-z0-9_.]+$', description: It must exist.}
@@ -56,6 +59,12 @@ spec:
                         A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without it, the identity of
                         serviceAccountName counts.
                     caSecretName: {type: string, minLength: 1, maxLength: 253, description: A Secret with ca.crt for the endpoint.}
+                    addressing:
+                      type: string
+                      enum: [Path, VirtualHost]
+                      description: Where a URL names the bucket. Without it, Path if there is an endpoint.
+                    serverSideEncryption: {type: string, enum: [AES256, 'aws:kms'], description: "Without it, the bucket's default."}
+                    kmsKeyID: {type: string, maxLength: 2048, pattern: '^[-A-Za-z0-9_:/.]+$', description: 'The key for aws:kms.'}
                 volume:
                   type: object
                   required: [claimName]

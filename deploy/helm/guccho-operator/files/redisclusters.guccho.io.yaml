@@ -33,6 +33,9 @@ spec:
         - {name: Version, type: string, priority: 1, jsonPath: .status.version}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
         - {name: Change, type: string, jsonPath: '.status.conditions[?(@.type=="Progressing")].reason'}
+        - {name: Backup, type: date, jsonPath: .status.backup.lastTime}
+        - {name: Standby, type: string, jsonPath: .status.standby.state}
+        - {name: Lag, type: integer, jsonPath: .status.standby.lagSeconds}
       schema:
         openAPIV3Schema:
           type: object
@@ -418,19 +421,23 @@ spec:
                           cron:
                             type: string
                             maxLength: 200
-                            pattern: '^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$'
-                            description: Minute, hour, day of the month, month and day of the week, in UTC.
+                            pattern: '^([-0-9A-Za-z*?/,]+( +[-0-9A-Za-z*?/,]+){4}|@(yearly|annually|monthly|weekly|daily|midnight|hourly|every [0-9hms]+))$'
+                            description: As a CronJob's schedule, in UTC. Five fields, or a macro such as @daily.
                           keep:
                             type: integer
                             minimum: 1
                             maximum: 1000
                             default: 7
                             description: After each success, older backups beyond this number are removed.
+                          keepFor:
+                            type: string
+                            pattern: '^[1-9][0-9]{0,3}[mhd]$'
+                            description: An age such as 36h or 30d. Younger backups stay, also beyond keep.
                           suspend: {type: boolean, default: false, description: No backup begins meanwhile.}
                 bootstrap:
                   type: object
                   required: [restore]
-                  description: The first keys of a new cluster. One that has pods or PVCs ignores it. Refused locally.
+                  description: The first keys of a new cluster. One that runs already, or has keys on its PVCs, ignores it. Refused locally.
                   properties:
                     restore:
                       type: object
@@ -459,6 +466,7 @@ spec:
                           enum: [Fail, StartEmpty]
                           default: Fail
                           description: StartEmpty counts only if the store answers and has no file of that cluster.
+                        skipModules: {type: boolean, description: 'true: data of Redis modules is left out instead of refused.'}
                 follow:
                   type: object
                   required: [address]
@@ -487,6 +495,42 @@ spec:
                           maxLength: 253
                           pattern: '^[-A-Za-z0-9_.]+$'
                           description: The name in the source's certificates, if it is not the host.
+                    skipModules: {type: boolean, description: 'true: data of Redis modules is left out instead of refused.'}
+                    acceptRewind:
+                      type: string
+                      maxLength: 64
+                      pattern: '^[A-Za-z0-9]+$'
+                      description: >-
+                        Agrees to replace the copy although the source went back in time. The condition FollowFailing has
+                        the value, which applies to that one event.
+                jobs:
+                  type: object
+                  description: The pods of backups, restores and imports. A change restarts no node. Not used locally.
+                  properties:
+                    image: {type: string, minLength: 1, maxLength: 1000, description: An image of the operator's release.}
+                    resources:
+                      type: object
+                      description: Replaces the default requests (100m, 128Mi) and limits (2, 1Gi).
+                      properties:
+                        requests:
+                          type: object
+                          additionalProperties: {x-kubernetes-int-or-string: true, pattern: '^[0-9]+(\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$'}
+                          description: Quantities of cpu, memory and ephemeral-storage.
+                        limits:
+                          type: object
+                          additionalProperties: {x-kubernetes-int-or-string: true, pattern: '^[0-9]+(\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$'}
+                          description: Quantities of cpu, memory and ephemeral-storage.
+                    podTemplate:
+                      type: object
+                      description: 'Merged over the pods: maps by key, lists by name. The container is called guccho.'
+                      properties:
+                        metadata:
+                          type: object
+                          description: Metadata of the pods.
+                          properties:
+                            labels: {type: object, maxProperties: 100, additionalProperties: {type: string}, description: More labels.}
+                            annotations: {type: object, maxProperties: 100, additionalProperties: {type: string}, description: More annotations.}
+                        spec: {type: object, x-kubernetes-preserve-unknown-fields: true, description: Any fields of a PodSpec.}
                 placement:
                   type: object
                   default: {}
@@ -678,7 +722,7 @@ spec:
                     phase:
                       type: string
                       enum: [Running, Restored, StartedEmpty, Skipped]
-                      description: Skipped if the cluster was not new, or the field was removed.
+                      description: Skipped if the cluster was not new or had keys, or the field was removed.
                     backup: {type: string, description: The ID of the restored backup.}
                     keys: {type: integer, format: int64, description: The keys that were restored.}
                     progress: {type: string, description: Restore progress and estimated time left.}
@@ -691,6 +735,19 @@ spec:
                       enum: [Refused, Claiming, Copying, Following, TakingOver, TakenOver]
                       description: From Copying to TakingOver the cluster refuses writes.
                     complete: {type: boolean, description: The cutover had every write of the source.}
+                standby:
+                  type: object
+                  description: Present while the nodes report that they are a read-only copy.
+                  properties:
+                    state: {type: string, description: 'Copying, Following, Halted or Complete.'}
+                    lagSeconds:
+                      type: integer
+                      format: int64
+                      description: The age of the copy, rounded down to its first digit. Absent while it is unknown.
+                lastLoss:
+                  type: string
+                  format: date-time
+                  description: The time of the last loss of data. The last backup before it is held.
                 restarted:
                   type: string
                   description: The last value of the annotation guccho.io/restart that the operator took up.
