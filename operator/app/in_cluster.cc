@@ -82,8 +82,10 @@ int run(const InCluster& options) {
     }
   };
   kube::KubernetesLeadership leadership(**client, {.lease = lease, .name = own_name(), .changed = lead});
-  kubernetes::Transfers transfers(
-      **client, store, {options.namespaces, options.node_image, [&] { return leadership.term().has_value(); }});
+  kubernetes::Transfers transfers(**client, store,
+                                  {options.namespaces, {options.node_image, options.allow_pod_template}, [&] {
+                                     return leadership.term().has_value();
+                                   }});
   kubernetes::KubernetesBackend backend(
       **client, store, options.namespaces,
       {.allow_pod_template = options.allow_pod_template,

@@ -50,6 +50,7 @@ bool only_counts_differ(RedisClusterStatus one, RedisClusterStatus other) {
 bool is_urgent(const RedisClusterStatus& written, const RedisClusterStatus& status) {
   if (written.observed_generation != status.observed_generation) return true;
   if (written.transfers.follow != status.transfers.follow) return true;  // a Job begins by it
+  if (written.transfers.last_loss != status.transfers.last_loss) return true;  // the next backup must know it
   if (written.conditions.size() != status.conditions.size()) return true;
   return std::ranges::any_of(status.conditions, [&](const Condition& condition) {
     const Condition* before = written.condition(condition.type);
@@ -246,9 +247,10 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
 
   if (!cluster.status.moves) state.refused_moves.clear();
   observed->refused_moves = state.refused_moves;
-  advance_transfers(cluster, *observed);
+  const std::vector<News> ended = advance_transfers(cluster, *observed);
   if (!cluster.deleting) state.settings.look(settings_round(cluster, *term, stop), *observed);
   Plan plan = ops::plan(*observed, cluster, parts_.clock.wall());
+  plan.news.insert(plan.news.end(), ended.begin(), ended.end());
   for (const ShardLoss& loss : plan.status.losses) {
     if (std::ranges::find(cluster.status.losses, loss) != cluster.status.losses.end()) continue;
     say(cluster, state, Event::Severity::kWarning, "DataLost", describe(loss));

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "operator/plan/behaviours.h"
+#include "operator/plan/standby.h"
 #include "operator/plan/transfers.h"
 
 namespace guccho::ops {
@@ -65,6 +66,8 @@ class StatusMaker {
     if (draft_.rebalance_blocked) put("RebalanceBlocked", true, *draft_.rebalance_blocked);
     put_placement();
     put_data_lost();
+    out_.transfers.last_loss = last_loss_of(out_);
+    out_.transfers.standby = standby_of(picture_.observed);
     put_revision();
     put_paused();
     put_troubles();

@@ -14,12 +14,12 @@ namespace {
 constexpr Millis kPatience = std::chrono::minutes(5);
 
 // A trouble of the world stalls the change at once, unless its type or reason stands in one of these lists.
-constexpr std::array<std::string_view, 7> kAdvice = {"NoMemoryLimit", "NoCpuRequest",          "DrainBlocked",
-                                                     "NoStorage",     "CertificateLacksNames", "UserNotReady",
-                                                     "BackupFailing"};
-constexpr std::array<std::string_view, 9> kMayPass = {"ListenerPending",  "SecretMissing",    "EarlierOwner",
-                                                      "ImageUnavailable", "PodUnschedulable", "PodNotStarted",
-                                                      "PodCrashing",      "RestoreFailing",   "FollowFailing"};
+constexpr std::array<std::string_view, 8> kAdvice = {
+    "NoMemoryLimit",         "NoCpuRequest", "DrainBlocked",  "NoStorage",
+    "CertificateLacksNames", "UserNotReady", "BackupFailing", "BackupHeld"};
+constexpr std::array<std::string_view, 10> kMayPass = {
+    "ListenerPending", "SecretMissing", "EarlierOwner",   "ImageUnavailable", "PodUnschedulable",
+    "PodNotStarted",   "PodCrashing",   "RestoreFailing", "FollowFailing",    "ReadOnlyCopy"};
 
 // Holds that name a decision for a person.
 constexpr std::array<std::string_view, 5> kDecisions = {kNotEnoughMemory, "OnlyCopyInPod", "SameIdentity",

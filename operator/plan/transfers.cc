@@ -6,11 +6,14 @@
 #include <algorithm>
 
 #include "operator/model/releases.h"
+#include "operator/plan/standby.h"
 
 namespace guccho::ops {
 namespace {
 
 using FollowPhase = FollowStatus::Phase;
+
+constexpr int64_t kLongestManualLagSeconds = 30;
 
 bool is_brand_new(const RedisCluster& cluster, const World& world) {
   return cluster.status.shards == 0 && world.instances.empty() && world.left_storage.empty() &&
@@ -26,6 +29,26 @@ bool every_node_answers(const Observed& observed) {
   return !observed.nodes.empty() && observed.nodes.size() == observed.world.instances.size();
 }
 
+bool some_node_has_keys(const Observed& observed) {
+  return std::ranges::any_of(observed.nodes, [](const auto& node) { return node.second.keys != 0; });
+}
+
+// No Job runs before the cluster has formed, so all that the nodes hold until then is older than this status.
+bool is_first_look(const RedisCluster& cluster, const Observed& observed) {
+  const Condition* formed = cluster.status.condition("ClusterFormed");
+  return formed != nullptr && formed->status != ConditionStatus::kTrue && cluster.status.losses.empty() &&
+         every_node_answers(observed) &&
+         std::ranges::none_of(observed.nodes, [](const auto& node) { return node.second.loading; });
+}
+
+// As when a tool has brought the StatefulSets back without their data.
+bool has_only_blank_nodes(const RedisCluster& cluster, const Observed& observed) {
+  return cluster.status.shards == 0 && every_node_answers(observed) &&
+         std::ranges::all_of(observed.nodes, [](const auto& node) {
+           return node.second.slots.empty() && node.second.keys == 0 && !node.second.loading;
+         });
+}
+
 const NodeStatus* unfilled_owner(const Observed& observed) {
   for (const auto& [place, node] : observed.nodes) {
     if (node.role == Role::kPrimary && !node.slots.empty() && node.lacks_intake()) return &node;
@@ -37,10 +60,14 @@ std::optional<RestoreStatus> next_restore(const RedisCluster& cluster, const Obs
                                           const TransferNews& news) {
   const TransfersStatus& before = cluster.status.transfers;
   const bool is_asked = cluster.spec.transfers.restore.has_value();
-  if (before.is_restoring())
-    return is_asked ? news.restore.value_or(RestoreStatus()) : RestoreStatus{RestoreStatus::Phase::kSkipped};
+  if (before.is_restoring()) {
+    const bool brings_keys = is_first_look(cluster, observed) && some_node_has_keys(observed) &&
+                             !some_node_is(observed, {"restoring", "complete"});
+    if (!is_asked || brings_keys) return RestoreStatus{RestoreStatus::Phase::kSkipped};
+    return news.restore.value_or(RestoreStatus());
+  }
   if (before.restore || !is_asked) return before.restore;
-  if (is_brand_new(cluster, observed.world)) return RestoreStatus();
+  if (is_brand_new(cluster, observed.world) || has_only_blank_nodes(cluster, observed)) return RestoreStatus();
   if (!before.follow && some_node_is(observed, {"awaiting", "restoring"})) return RestoreStatus();
   // The nodes of a cluster without a status may wait for a restore that was begun.
   const bool is_known = every_node_answers(observed) || cluster.status.shards != 0 || observed.world.instances.empty();
@@ -57,27 +84,66 @@ std::optional<FollowStatus> next_follow(const RedisCluster& cluster, const Obser
   }
   if (!cluster.spec.transfers.follow) {
     if (before.follows_in(FollowPhase::kClaiming, FollowPhase::kFollowing)) return in(FollowPhase::kTakingOver);
+    // A standby that is made again without the field cuts over, as if the field had been removed.
+    if (!before.follow && !before.is_restoring() && is_first_look(cluster, observed) && is_abandoned_copy(observed))
+      return in(FollowPhase::kTakingOver);
     return before.follows_in(FollowPhase::kTakenOver, FollowPhase::kTakenOver) ? before.follow : std::nullopt;
   }
   if (before.is_restoring()) return std::nullopt;
   if (is_brand_new(cluster, observed.world)) return in(FollowPhase::kCopying);
   const bool is_whole = some_node_is(observed, {"following", "halted", "complete"});
-  if (before.awaits_data() || is_whole || some_node_is(observed, {"copying"})) {
+  const bool is_marked = is_whole || some_node_is(observed, {"copying"});
+  if (!is_marked && is_first_look(cluster, observed) && some_node_has_keys(observed)) return in(FollowPhase::kRefused);
+  if (before.awaits_data() || is_marked) {
     if (unfilled_owner(observed) != nullptr) return in(FollowPhase::kCopying);
     return is_whole ? in(FollowPhase::kFollowing) : before.follow;
   }
-  if (std::ranges::any_of(observed.nodes, [](const auto& node) { return node.second.keys != 0; }))
-    return in(FollowPhase::kRefused);
+  if (some_node_has_keys(observed)) return in(FollowPhase::kRefused);
   return every_node_answers(observed) ? in(FollowPhase::kClaiming) : before.follow;
+}
+
+// A person may run `guccho import` against a cluster without spec.follow, and its lag then stays small.
+bool is_unattended_copy(const RedisCluster& cluster, const Observed& observed) {
+  const std::optional<StandbyStatus> standby = standby_of(observed);
+  return standby && standby->state != "Copying" && !cluster.spec.transfers.follow &&
+         !cluster.status.transfers.awaits_data() && standby->lag_seconds.value_or(INT64_MAX) > kLongestManualLagSeconds;
+}
+
+News restore_event(const RedisCluster& cluster, const RestoreStatus& ended) {
+  const std::optional<RestoreSpec>& spec = cluster.spec.transfers.restore;
+  if (!spec) return {true, "RestoreSkipped", "spec.bootstrap was removed before the restore ended"};
+  if (ended.phase == RestoreStatus::Phase::kRestored)
+    return {false, "Restored", fmt::format("restored {} keys from the backup {}", ended.keys, ended.backup)};
+  if (ended.phase == RestoreStatus::Phase::kSkipped)
+    return {false, "RestoreSkipped", "the cluster has run before, and keeps the keys that it has"};
+  return {true, "StartedEmpty",
+          fmt::format("the cluster starts empty: RedisBackupStore {} has no file in {}/{}", spec->store_name,
+                      spec->namespace_name.empty() ? cluster.key.namespace_name : spec->namespace_name,
+                      spec->cluster.empty() ? cluster.key.name : spec->cluster)};
+}
+
+std::vector<News> transfer_events(const RedisCluster& cluster, const TransfersStatus& before) {
+  const TransfersStatus& now = cluster.status.transfers;
+  std::vector<News> out;
+  if (now.restore && now.restore != before.restore && !now.is_restoring())
+    out.push_back(restore_event(cluster, *now.restore));
+  if (now.follow != before.follow && now.follows_in(FollowPhase::kTakenOver, FollowPhase::kTakenOver)) {
+    const bool is_complete = now.follow->complete == true;
+    out.push_back({!is_complete, "TakenOver",
+                   is_complete ? "the cutover has ended with every write of the source"
+                               : "the cutover has ended, and the copy may lack the source's last writes"});
+  }
+  return out;
 }
 
 }  // namespace
 
-void advance_transfers(RedisCluster& cluster, Observed& observed) {
+std::vector<News> advance_transfers(RedisCluster& cluster, Observed& observed) {
   World& world = observed.world;
-  if (!world.transfers || !world.complete || !has_live_settings(cluster)) return;
+  if (!world.transfers || !world.complete || !has_live_settings(cluster)) return {};
   const TransferNews& news = *world.transfers;
   TransfersStatus& status = cluster.status.transfers;
+  const TransfersStatus before = status;
   if (news.backup) status.backup = news.backup;
   if (status.backup && !cluster.spec.transfers.backup) status.backup->due.reset();
   if (!cluster.spec.paused) {
@@ -90,6 +156,21 @@ void advance_transfers(RedisCluster& cluster, Observed& observed) {
         {"FollowRefused", "HasKeys",
          "the cluster has keys of its own, which an import would delete. Remove spec.follow, or make a new cluster"});
   }
+  if (!before.awaits_data() && is_unattended_copy(cluster, observed)) {
+    world.troubles.push_back({"ReadOnlyCopy", "NoCutover",
+                              "the nodes hold a copy of another server and refuse writes, but spec.follow is not set. "
+                              "Set it to follow again, "
+                              "or run `guccho takeover --force` to accept writes"});
+  }
+  return transfer_events(cluster, before);
+}
+
+std::optional<UnixMillis> last_loss_of(const RedisClusterStatus& status) {
+  if (!status.losses.empty()) return std::ranges::max_element(status.losses, {}, &ShardLoss::noticed)->noticed;
+  if (status.transfers.last_loss) return status.transfers.last_loss;
+  std::optional<UnixMillis> newest;
+  for (const NodeSummary& node : status.nodes) newest = std::max(newest, node.last_loss);
+  return newest;
 }
 
 std::optional<Hold> awaited_data(const RedisCluster& cluster, const Observed& observed) {

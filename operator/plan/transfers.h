@@ -6,7 +6,11 @@
 namespace guccho::ops {
 
 // Call it before the settings of a round are made: a new cluster's first node must already wait for its data.
-void advance_transfers(RedisCluster& cluster, Observed& observed);
+// Returns an event for a restore or a cutover that has just ended.
+std::vector<News> advance_transfers(RedisCluster& cluster, Observed& observed);
+
+// The time that names the cluster's last loss in its backups. The nodes know it when the status was lost.
+std::optional<UnixMillis> last_loss_of(const RedisClusterStatus& status);
 
 // Why clients get no keys although every slot has its owner.
 std::optional<Hold> awaited_data(const RedisCluster& cluster, const Observed& observed);

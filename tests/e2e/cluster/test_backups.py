@@ -85,6 +85,7 @@ class Manual(BackupCase):
         self.cli("demo", "eval", FILL, 0, KEY_COUNT)
         with mock.patch.dict(os.environ, KEYS | {"ENDPOINT": self.s3.endpoint, "SOURCE": f"{self.address('demo')}:6380"}):
             self.assertRegex(follow(self, "backups.md"), rf"before-upgrade +demo +Completed +{KEY_COUNT} ")
+        follow(self, "jobs.md")
         self.assertEqual([self.cli(name, "dbsize") for name in ("restored", "standby")], [str(KEY_COUNT)] * 2)
         self.assertEqual(self.status("standby")["follow"], {"phase": "TakenOver", "complete": True})
         until(lambda: self.cli("standby", "set", "own", 1) == "OK", 10, "the standby takes writes")

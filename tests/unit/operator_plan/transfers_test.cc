@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "operator/plan/standby.h"
+
 namespace guccho::ops {
 namespace {
 
@@ -22,6 +24,14 @@ class TransferPhases : public testing::Test {
     node.slots = {{Slot(0), Slot(kSlotCount - 1)}};
     node.intake = intake;
     node.keys = keys;
+  }
+  // The node has loaded a retained PVC, and the cluster has not formed yet.
+  NodeStatus& start_from_files(const std::string& intake, uint64_t keys) {
+    cluster_.status.conditions = {{.type = "ClusterFormed", .status = ConditionStatus::kFalse}};
+    run_node(intake, keys);
+    NodeStatus& node = observed_.nodes[{0, 0}];
+    node.version = "0.3.0";
+    return node;
   }
   const TransfersStatus& advance() {
     observed_.world.troubles.clear();
@@ -91,6 +101,67 @@ TEST_F(TransferPhases, AFieldThatComesBackCannotUndoATakeover) {
   EXPECT_EQ(follow_phase(), FollowStatus::Phase::kTakenOver);
   EXPECT_FALSE(advance().awaits_data());
   EXPECT_EQ(observed_.world.troubles.at(0).type, "FollowRefused");
+}
+
+TEST_F(TransferPhases, KeysOnRetainedClaimsEndTheWaitForARestore) {
+  cluster_.spec.transfers.restore.emplace();
+  advance();
+  start_from_files("awaiting", 0);
+  EXPECT_TRUE(advance().is_restoring()) << "an earlier restore never began";
+  start_from_files("restoring", 5);
+  EXPECT_TRUE(advance().is_restoring()) << "an earlier restore never ended";
+  start_from_files("awaiting", 5);
+  EXPECT_EQ(restore_phase(), RestoreStatus::Phase::kSkipped);
+}
+
+TEST_F(TransferPhases, KeysOnRetainedClaimsRefuseAnImport) {
+  cluster_.spec.transfers.follow.emplace();
+  EXPECT_TRUE(advance().awaits_data());
+  start_from_files("awaiting", 5);
+  EXPECT_EQ(follow_phase(), FollowStatus::Phase::kRefused);
+  EXPECT_FALSE(advance().awaits_data());
+}
+
+TEST_F(TransferPhases, PodsThatComeBackWithoutDataAreRestored) {
+  cluster_.spec.transfers.restore.emplace();
+  start_from_files("", 0).slots.clear();
+  cluster_.status.shards = 0;
+  EXPECT_TRUE(advance().is_restoring());
+}
+
+TEST_F(TransferPhases, AStandbyWithoutItsFieldCutsOverOnlyIfNoImportCanRun) {
+  NodeStatus& node = start_from_files("following", 5);
+  node.follow_lag = Millis(0);
+  EXPECT_FALSE(advance().follow);
+  EXPECT_TRUE(observed_.world.troubles.empty());
+  node.follow_lag.reset();
+  node.version = "0.2.0";
+  EXPECT_FALSE(advance().follow);
+  EXPECT_EQ(observed_.world.troubles.at(0).type, "ReadOnlyCopy");
+  node.version = "0.3.0";
+  cluster_.status.conditions[0].status = ConditionStatus::kTrue;
+  EXPECT_FALSE(advance().follow);
+  start_from_files("following", 5);
+  EXPECT_EQ(follow_phase(), FollowStatus::Phase::kTakingOver);
+}
+
+TEST_F(TransferPhases, TheLagIsKnownOnlyIfAllSlotsHaveOne) {
+  NodeStatus& node = start_from_files("following", 5);
+  node.follow_lag = Millis(347'000);
+  EXPECT_EQ(standby_of(observed_), (StandbyStatus{"Following", 300}));
+  node.slots = {{Slot(0), Slot(100)}};
+  EXPECT_EQ(standby_of(observed_), (StandbyStatus{"Following", std::nullopt}));
+}
+
+TEST(LastLoss, OutlivesTheListOfLossesAndTheStatus) {
+  RedisClusterStatus status;
+  EXPECT_FALSE(last_loss_of(status));
+  status.nodes.emplace_back().last_loss = UnixMillis(Millis(9));
+  EXPECT_EQ(last_loss_of(status), UnixMillis(Millis(9)));
+  status.losses.push_back({.noticed = UnixMillis(Millis(5))});
+  status.transfers.last_loss = last_loss_of(status);
+  status.losses.clear();
+  EXPECT_EQ(last_loss_of(status), UnixMillis(Millis(5)));
 }
 
 }  // namespace

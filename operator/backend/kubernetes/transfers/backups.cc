@@ -1,16 +1,22 @@
-// The life of one RedisBackup: Pending, Running, then Completed or Failed; and the removal of its files.
+// Writes the RedisBackup objects and their events, and removes the files of deleted ones.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "operator/backend/kubernetes/json_path.h"
+#include "operator/backend/kubernetes/transfers/backup_rules.h"
 #include "operator/backend/kubernetes/transfers/passes.h"
-#include "operator/model/releases.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
 
 constexpr const char* kFilesFinalizer = "guccho.io/backup-files";
+// A restored namespace may bring a thousand objects. The others wait for their turn.
+constexpr int kMostLookups = 3;
+constexpr const char* kUnknownBackup =
+    "the object is of an earlier cluster and has no ID, so it does not run. `guccho backup list` shows the store's "
+    "backups";
 
 void set_files_finalizer(Workshop& shop, const json& backup, bool wanted) {
   std::vector<std::string> names = backup.at("metadata").value("finalizers", std::vector<std::string>());
@@ -27,7 +33,7 @@ void remove_files(Workshop& shop, const json& backup, const RedisCluster& cluste
   const ObjectKey making{cluster.key.namespace_name, backup_job_name(backup, "backup")};
   if (shop.job(making)) return shop.remove_job(making, object_uid(backup));
   JobOutcome outcome{.problem = "its RedisBackupStore is gone"};
-  if (store) outcome = shop.run(removal_job(cluster, *store, backup, shop.user), false);
+  if (store) outcome = shop.run(removal_job(cluster, *store, backup, shop.options), false);
   if (outcome.phase == JobOutcome::Phase::kRunning && outcome.problem.empty()) return;
   if (!outcome.problem.empty()) {
     (void)shop.client.create_event(
@@ -36,51 +42,97 @@ void remove_files(Workshop& shop, const json& backup, const RedisCluster& cluste
   set_files_finalizer(shop, backup, false);
 }
 
-json status_of_backup(Workshop& shop, const json& backup, const RedisCluster* cluster, const kube::Object& store) {
-  const auto pending = [](const std::string& why) { return json{{"phase", "Pending"}, {"message", why}}; };
-  const std::string namespace_name = kube::key_of(backup).namespace_name;
-  const kube::Object job = shop.job({namespace_name, backup_job_name(backup, "backup")});
-  JobOutcome outcome = job ? shop.outcome(*job) : JobOutcome();
-  if (outcome.phase == JobOutcome::Phase::kRunning) {
-    if (cluster == nullptr) return pending("there is no RedisCluster " + string_at(backup, {"spec", "clusterName"}));
-    if (!store) return pending("there is no RedisBackupStore " + string_at(backup, {"spec", "storeName"}));
-    if (!has_live_settings(*cluster))
-      return pending("nodes of this version cannot be backed up: raise the cluster's spec.version");
-    if (!job && !holds_true(*cluster, "Ready")) return pending("the cluster is not Ready");
-    // A corrected store counts for a backup that could not start.
-    outcome = shop.run(backup_job(*cluster, *store, backup, shop.user), outcome.running_pod.empty());
+// Stands for a cluster that is gone. The object's labels may be what the namespace asks of a pod.
+RedisCluster absent_cluster(const json& backup) {
+  return {.key = {kube::key_of(backup).namespace_name, string_at(backup, {"spec", "clusterName"})},
+          .labels = backup.at("metadata").value("labels", std::map<std::string, std::string>())};
+}
+
+void record_backup_id(Workshop& shop, const json& backup) {
+  const std::string id = backup_id(backup);
+  if (string_at(backup, {"status", "id"}) != id ||
+      string_at(backup, {"metadata", "annotations", kBackupIdAnnotation}) == id)
+    return;
+  const json change = {{"metadata", {{"uid", object_uid(backup)}, {"annotations", {{kBackupIdAnnotation, id}}}}}};
+  (void)shop.client.patch(kube::kRedisBackups, kube::key_of(backup), change, shop.call);
+}
+
+// The cluster gets the event too, since the object of a scheduled backup may soon be deleted.
+void announce_end(Workshop& shop, const json& backup, const RedisCluster* cluster) {
+  const json& status = backup.at("status");
+  const bool is_restored = is_restored_backup(backup, cluster);
+  Event event{Event::Severity::kWarning, "BackupFailed",
+              fmt::format("RedisBackup {}: {}", object_name(backup), string_at(status, {"message"})), shop.now};
+  if (phase_of_backup(backup) == "Completed") {
+    event = {Event::Severity::kNormal, is_restored ? "BackupFound" : "BackupCompleted",
+             fmt::format("the backup {} has {} keys as of {}", backup_id(backup), member_at(status, {"keys"}).dump(),
+                         string_at(status, {"time"})),
+             shop.now};
   }
-  json out = {{"id", backup_id(backup)}, {"phase", outcome.phase == JobOutcome::Phase::kFailed ? "Failed" : "Running"}};
-  if (!outcome.problem.empty()) out["message"] = outcome.problem;
-  if (const std::string progress = shop.news_of(namespace_name, outcome).progress; !progress.empty())
-    out["progress"] = progress;
-  if (outcome.phase != JobOutcome::Phase::kSucceeded) return out;
-  out["phase"] = "Completed";
-  for (const char* field : {"time", "keys", "bytes"}) {
-    if (outcome.result.contains(field)) out[field] = outcome.result.at(field);
-  }
-  return out;
+  (void)shop.client.create_event(backup, event, shop.call);
+  if (cluster == nullptr || is_restored) return;
+  const json metadata = {
+      {"namespace", cluster->key.namespace_name}, {"name", cluster->key.name}, {"uid", cluster->uid}};
+  (void)shop.client.create_event({{"apiVersion", kApiVersion}, {"kind", kKind}, {"metadata", metadata}}, event,
+                                 shop.call);
+}
+
+void write_backup_status(Workshop& shop, const json& backup, json status, const RedisCluster* cluster) {
+  if (status == member_at(backup, {"status"})) return;
+  json changed = backup;
+  changed["status"] = std::move(status);
+  const auto written = shop.client.replace(kube::kRedisBackups, std::move(changed), shop.call, "status");
+  if (written && !has_ended(backup) && has_ended(*written)) announce_end(shop, *written, cluster);
+}
+
+void remove_backup_job(Workshop& shop, const json& backup, std::string_view kind) {
+  shop.remove_job({kube::key_of(backup).namespace_name, backup_job_name(backup, kind)}, object_uid(backup));
+}
+
+// The Job of a failed backup stays for its log.
+void keep_ended_backup(Workshop& shop, const json& backup, const std::set<std::string>& held) {
+  remove_backup_job(shop, backup, "lookup");
+  if (phase_of_backup(backup) == "Completed") remove_backup_job(shop, backup, "backup");
+  if (!held.contains(backup_id(backup))) return;
+  json status = backup.at("status");
+  status["held"] = true;
+  write_backup_status(shop, backup, std::move(status), nullptr);
 }
 
 }  // namespace
 
-void keep_backup(Workshop& shop, const json& backup, const RedisCluster* cluster, const std::string& image) {
-  const ObjectKey key = kube::key_of(backup);
-  const kube::Object store = shop.store({key.namespace_name, string_at(backup, {"spec", "storeName"})});
-  const bool deletes_files = string_at(backup, {"spec", "deletionPolicy"}) == "Delete";
-  if (is_being_deleted(backup) && deletes_files) {
-    RedisCluster gone{.key = {key.namespace_name, string_at(backup, {"spec", "clusterName"})}};
-    gone.spec.image = image;
-    return remove_files(shop, backup, cluster != nullptr ? *cluster : gone, store);
+void keep_backups(Workshop& shop, const std::vector<kube::Object>& backups, const RedisCluster* cluster) {
+  std::set<std::string> held;
+  for (const kube::Object& backup : backups) {
+    for (const json& id : member_at(*backup, {"status", "heldIDs"})) held.insert(id.get<std::string>());
   }
-  set_files_finalizer(shop, backup, deletes_files);
-  const std::string& phase = string_at(backup, {"status", "phase"});
-  if (phase == "Completed")
-    return shop.remove_job({key.namespace_name, backup_job_name(backup, "backup")}, object_uid(backup));
-  if (phase == "Failed" || is_being_deleted(backup)) return;
-  json changed = backup;
-  changed["status"] = status_of_backup(shop, backup, cluster, store);
-  if (changed != backup) (void)shop.client.replace(kube::kRedisBackups, std::move(changed), shop.call, "status");
+  std::map<std::string, int> lookups;  // by store
+  for (const kube::Object& object : backups) {
+    const json& backup = *object;
+    const auto owner = [&] { return cluster != nullptr ? *cluster : absent_cluster(backup); };
+    if (is_being_deleted(backup) && deletes_files(backup)) {
+      remove_files(shop, backup, owner(), shop.store_of(backup));
+      continue;
+    }
+    set_files_finalizer(shop, backup, deletes_files(backup));
+    record_backup_id(shop, backup);
+    switch (task_of(backup, cluster)) {
+      case BackupTask::kNone:
+        if (has_ended(backup)) keep_ended_backup(shop, backup, held);
+        break;
+      case BackupTask::kMake:
+        write_backup_status(shop, backup, make_backup(shop, backup, cluster), cluster);
+        break;
+      case BackupTask::kLookUp:
+        remove_backup_job(shop, backup, "backup");
+        if (++lookups[string_at(backup, {"spec", "storeName"})] > kMostLookups) break;
+        write_backup_status(shop, backup, look_up_backup(shop, backup, owner()), cluster);
+        break;
+      case BackupTask::kGiveUp:
+        write_backup_status(shop, backup, {{"phase", "Failed"}, {"message", kUnknownBackup}}, cluster);
+        break;
+    }
+  }
 }
 
 }  // namespace guccho::ops::kubernetes

@@ -1,6 +1,8 @@
 // The Jobs of spec.bootstrap.restore and spec.follow. plan/transfers decides the phases.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/transfers/passes.h"
 
@@ -15,6 +17,15 @@ ObjectKey intake_job_key(const RedisCluster& cluster, std::string_view kind) {
   return {cluster.key.namespace_name, transfer_job_name(cluster, kind)};
 }
 
+// The program's error names a flag, but the user has a field.
+Trouble intake_trouble(const char* type, std::string_view field, const std::string& problem) {
+  if (problem.contains("--accept-rewind "))
+    return {type, "SourceRewound", fmt::format("{} (put that name into {}.acceptRewind)", problem, field)};
+  if (problem.contains("--skip-modules"))
+    return {type, "JobFails", fmt::format("{} (the field is {}.skipModules)", problem, field)};
+  return {type, "JobFails", problem};
+}
+
 void keep_restore(Workshop& shop, const RedisCluster& cluster, const RestoreSpec& restore, TransferNews& news) {
   const kube::Object store = shop.store({cluster.key.namespace_name, restore.store_name});
   if (!store) {
@@ -22,23 +33,35 @@ void keep_restore(Workshop& shop, const RedisCluster& cluster, const RestoreSpec
         {"RestoreFailing", "StoreMissing", fmt::format("there is no RedisBackupStore {}", restore.store_name)});
   }
   if (!holds_true(cluster, "ClusterFormed")) return;
-  const JobOutcome outcome = shop.run(restore_job(cluster, restore, *store, shop.user), true);
-  if (!outcome.problem.empty()) news.troubles.push_back({"RestoreFailing", "JobFails", outcome.problem});
+  const JobOutcome outcome = shop.run(restore_job(cluster, restore, *store, shop.options), true);
+  if (!outcome.problem.empty())
+    news.troubles.push_back(intake_trouble("RestoreFailing", "spec.bootstrap.restore", outcome.problem));
   news.restore = {.progress = shop.news_of(cluster.key.namespace_name, outcome).progress};
   if (outcome.phase != JobOutcome::Phase::kSucceeded) return;
-  const json& keys = member_at(outcome.result, {"keys"});
-  const bool found_none = string_at(outcome.result, {"outcome"}) == "NoBackup";
-  news.restore = {.phase = found_none ? RestoreStatus::Phase::kStartedEmpty : RestoreStatus::Phase::kRestored,
-                  .backup = string_at(outcome.result, {"id"}),
-                  .keys = keys.is_number_unsigned() ? keys.get<uint64_t>() : 0};
+  const std::string& ending = string_at(outcome.result, {"outcome"});
+  if (ending == "Restored") {
+    const json& keys = member_at(outcome.result, {"keys"});
+    news.restore = {.phase = RestoreStatus::Phase::kRestored,
+                    .backup = string_at(outcome.result, {"id"}),
+                    .keys = keys.is_number_unsigned() ? keys.get<uint64_t>() : 0};
+  } else if (ending == "NoBackup") {
+    news.restore = {.phase = RestoreStatus::Phase::kStartedEmpty};
+  } else if (ending == "HadKeys") {
+    news.restore = {.phase = RestoreStatus::Phase::kSkipped};
+  } else {
+    // The next Job asks the nodes, and changes nothing if they have keys.
+    news.troubles.push_back({"RestoreFailing", "NoResult", "the Job has ended without a result, and runs again"});
+    shop.remove_job(intake_job_key(cluster, "restore"), cluster.uid);
+  }
 }
 
 void keep_following(Workshop& shop, const RedisCluster& cluster, const FollowSpec& follow, TransferNews& news) {
   if (!holds_true(cluster, "ClusterFormed")) return;
-  const JobOutcome outcome = shop.run(follow_job(cluster, follow, shop.user), true);
+  const JobOutcome outcome = shop.run(follow_job(cluster, follow, shop.options), true);
   const JobNews told = shop.news_of(cluster.key.namespace_name, outcome);
+  if (told.lag_seconds) news.lag_seconds = static_cast<int64_t>(std::clamp(*told.lag_seconds, 0.0, 1e9));
   if (!outcome.problem.empty()) {
-    news.troubles.push_back({"FollowFailing", "JobFails", outcome.problem});
+    news.troubles.push_back(intake_trouble("FollowFailing", "spec.follow", outcome.problem));
   } else if (outcome.phase == JobOutcome::Phase::kSucceeded) {
     news.troubles.push_back({"FollowFailing", "Ended",
                              "the import has ended, as it does where PSYNC is refused, so the copy gets no more "
@@ -51,7 +74,9 @@ void keep_following(Workshop& shop, const RedisCluster& cluster, const FollowSpe
 
 // The import goes on meanwhile, since the takeover waits for it.
 void keep_takeover(Workshop& shop, const RedisCluster& cluster, TransferNews& news) {
-  const JobOutcome outcome = shop.run(takeover_job(cluster, shop.user), true);
+  const bool has_import = shop.job(intake_job_key(cluster, "follow")) != nullptr;
+  if (!has_import && !holds_true(cluster, "ClusterFormed")) return;
+  const JobOutcome outcome = shop.run(takeover_job(cluster, has_import, shop.options), true);
   if (!outcome.problem.empty()) news.troubles.push_back({"FollowFailing", "TakeoverFails", outcome.problem});
   if (outcome.phase != JobOutcome::Phase::kSucceeded) return;
   shop.remove_job(intake_job_key(cluster, "follow"), cluster.uid);

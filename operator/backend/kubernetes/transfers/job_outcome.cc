@@ -43,16 +43,32 @@ std::string error_of_run(const json& ended) {
   return error.empty() ? fmt::format("{} {}", string_at(ended, {"reason"}), message) : error;
 }
 
+// A run has got past the last one's error once it has outlasted that run, which may have retried for a minute.
+Millis time_to_pass(const json& ended) {
+  const UnixMillis began = parse_time(string_at(ended, {"startedAt"})).value_or(UnixMillis());
+  const Millis lasted = parse_time(string_at(ended, {"finishedAt"})).value_or(began) - began;
+  return std::clamp(lasted, Millis(0), Millis(80'000)) + Millis(10'000);
+}
+
+bool is_kept_by_sidecar(const json& pod) {
+  const json& statuses = member_at(pod, {"status", "containerStatuses"});
+  const auto runs = [](const json& status) { return member_at(status, {"state"}).contains("running"); };
+  return string_at(pod, {"spec", "restartPolicy"}) == "Never" && !is_being_deleted(pod) &&
+         std::any_of(statuses.begin(), statuses.end(), runs);
+}
+
 void read_container(const json& pod, const json& status, UnixMillis now, JobOutcome& out) {
+  if (string_at(status, {"name"}) != kJobContainer) return;
   const json& ended = member_at(status, {"state", "terminated"});
   const json told = object_in(string_at(ended, {"message"}));
   if (const json& result = member_at(told, {"result"}); result.is_object()) out.result = result;
   if (member_at(ended, {"exitCode"}) == 0) out.phase = JobOutcome::Phase::kSucceeded;
+  if (!error_of_run(ended).empty() && is_kept_by_sidecar(pod)) out.stuck_pod = object_name(pod);
   std::string problem = error_of_run(ended.is_null() ? member_at(status, {"lastState", "terminated"}) : ended);
   if (!member_at(status, {"state", "running"}).is_null()) {
     out.running_pod = object_name(pod);
-    // A run that lasts has got past the last one's error.
-    if (is_older_than(status, {"state", "running", "startedAt"}, Millis(10'000), now)) problem = out.problem = "";
+    const Millis needed = time_to_pass(member_at(status, {"lastState", "terminated"}));
+    if (is_older_than(status, {"state", "running", "startedAt"}, needed, now)) problem = out.problem = "";
   }
   if (problem.empty()) problem = string_at(status, {"state", "waiting", "message"});
   if (!problem.empty()) out.problem = problem;
@@ -68,6 +84,7 @@ JobOutcome outcome_of_job(const json& job, const std::vector<const json*>& pods,
     return owners.empty() || string_at(owners.front(), {"uid"}) != object_uid(job);
   });
   std::ranges::stable_sort(own, {}, [](const json* pod) { return string_at(*pod, {"metadata", "creationTimestamp"}); });
+  out.has_pods = !own.empty();
   for (const json* pod : own) {
     for (const json& status : member_at(*pod, {"status", "containerStatuses"})) read_container(*pod, status, now, out);
     if (!string_at(*pod, {"status", "message"}).empty()) out.problem = string_at(*pod, {"status", "message"});
@@ -92,7 +109,7 @@ void read_job_line(std::string_view line, JobNews& news) {
   const json told = object_in(line);
   if (told.contains("note")) news.note = printable(string_at(told, {"note"}).substr(0, kLongestProblem));
   if (!told.contains("phase")) return;
-  news.lag_seconds = number_at(told, "lagSeconds");
+  news.lag_seconds = told.contains("lagSeconds") ? std::optional(number_at(told, "lagSeconds")) : std::nullopt;
   news.progress = fmt::format("{:.20}: {:.0f} %", printable(string_at(told, {"phase"})), number_at(told, "percent"));
   if (told.contains("secondsLeft"))
     news.progress += fmt::format(", about {:.0f} s left", number_at(told, "secondsLeft"));

@@ -9,12 +9,24 @@
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
+#include "operator/backend/kubernetes/transfers/backup_rules.h"
+#include "operator/model/print.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
 
 constexpr int kBackupRetries = 2;
 constexpr int kEndlessRetries = 1'000'000;
+
+// A Job cannot be changed, so these record what it was rendered from: its pod's spec and metadata, and the last loss.
+constexpr const char* kJobChecksumAnnotation = "guccho.io/job-checksum";
+constexpr const char* kJobMetadataAnnotation = "guccho.io/job-metadata-checksum";
+constexpr const char* kJobLossAnnotation = "guccho.io/last-loss";
+
+bool differ_in(const char* annotation, const json& one, const json& other) {
+  return string_at(one, {"metadata", "annotations", annotation}) !=
+         string_at(other, {"metadata", "annotations", annotation});
+}
 
 // Kubernetes gives each container the address of every Service. Unlike a name, that works without DNS.
 std::string service_variable(const std::string& service) {
@@ -25,22 +37,19 @@ std::string service_variable(const std::string& service) {
 
 class JobBuilder {
  public:
-  JobBuilder(const RedisCluster& cluster, PodUser user, std::initializer_list<const char*> command)
-      : cluster_(cluster), user_(user) {
+  JobBuilder(const RedisCluster& cluster, const JobOptions& options, std::initializer_list<const char*> command)
+      : cluster_(cluster), options_(options), image_(job_image(cluster, options)) {
     const RedisClusterSpec& spec = cluster.spec;
-    container_ = {
-        {"name", "guccho"},
-        {"image", spec.image.empty() ? cluster.status.image : spec.image},
-        {"imagePullPolicy", to_string(spec.image_pull_policy)},
-        {"command", {"guccho"}},
-        {"args", command},
-        {"terminationMessagePolicy", "FallbackToLogsOnError"},
-        {"resources",
-         {{"requests", {{"cpu", "100m"}, {"memory", "128Mi"}}}, {"limits", {{"cpu", "2"}, {"memory", "1Gi"}}}}},
-        {"securityContext",
-         {{"allowPrivilegeEscalation", false},
-          {"readOnlyRootFilesystem", true},
-          {"capabilities", {{"drop", {"ALL"}}}}}}};
+    container_ = {{"name", kJobContainer},
+                  {"image", image_.name},
+                  {"imagePullPolicy", to_string(spec.image_pull_policy)},
+                  {"command", {"guccho"}},
+                  {"args", command},
+                  {"terminationMessagePolicy", "FallbackToLogsOnError"},
+                  {"securityContext",
+                   {{"allowPrivilegeEscalation", false},
+                    {"readOnlyRootFilesystem", true},
+                    {"capabilities", {{"drop", {"ALL"}}}}}}};
     container_["args"].push_back("--json");
     flag("result-file", "/dev/termination-log");
     pod_ = {{"automountServiceAccountToken", false},
@@ -49,15 +58,13 @@ class JobBuilder {
               {"fsGroupChangePolicy", "OnRootMismatch"},
               {"seccompProfile", {{"type", "RuntimeDefault"}}}}}};
     for (const char* field : {"runAsUser", "runAsGroup", "fsGroup"}) {
-      if (user == PodUser::kOfImage) pod_["securityContext"][field] = kImageUser;
+      if (options.user == PodUser::kOfImage) pod_["securityContext"][field] = kImageUser;
     }
     for (const std::string& name : spec.image_pull_secrets) pod_["imagePullSecrets"].push_back({{"name", name}});
-    const json pods = json::parse(spec.pod_template.empty() ? "{}" : spec.pod_template);
-    for (const char* field : {"nodeSelector", "tolerations"}) {
-      if (const json& value = member_at(pods, {"spec", field}); !value.is_null()) pod_[field] = value;
-    }
     mount("spool", "/var/tmp", {{"emptyDir", json::object()}});
   }
+
+  bool is_old() const { return image_.is_old; }
 
   // An empty value leaves the flag out.
   void flag(std::string_view name, std::string_view value) {
@@ -71,6 +78,8 @@ class JobBuilder {
     const bool uses_tls = live && live->node_tls == NodeTls::kAll;
     flag(name, fmt::format("{}://[{}]:{}", uses_tls ? "rediss" : "redis", service_variable(cluster_.key.name), kPort));
     secret_variable("GUCCHO_PASSWORD", applications_secret(cluster_), "password", false);
+    // A network plugin may need some seconds to admit a new pod.
+    if (!is_old()) switch_on("wait-for-connection");
     if (!uses_tls) return;
     const std::string folder = mount_secret("nodes", settings_secret_name(cluster_.key.name),
                                             {kNodeTlsFiles[0], kNodeTlsFiles[1], kNodeTlsFiles[2]});
@@ -92,6 +101,9 @@ class JobBuilder {
     flag(name, fmt::format("s3://{}/{}/{}", field("bucket"), field("prefix"), owner.str()));
     flag("s3-endpoint", field("endpoint"));
     flag("s3-region", field("region"));
+    if (!field("addressing").empty()) flag("s3-addressing", field("addressing") == "Path" ? "path" : "virtual-host");
+    flag("s3-sse", field("serverSideEncryption"));
+    flag("s3-sse-kms-key", field("kmsKeyID"));
     if (!field("caSecretName").empty())
       flag("s3-cacert", mount_secret("s3", field("caSecretName"), {"ca.crt"}) + "ca.crt");
     if (field("secretName").empty()) return;
@@ -120,9 +132,10 @@ class JobBuilder {
   json of_cluster(std::string_view kind) {
     return build(transfer_job_name(cluster_, kind), "OnFailure", kEndlessRetries);
   }
-  // It gives up. Kubernetes keeps the pods of this policy, and with them the error.
-  json of_backup(const json& backup, std::string_view kind) {
-    json job = build(backup_job_name(backup, kind), "Never", kBackupRetries);
+  // By default it gives up. Kubernetes keeps the pods of this policy, and with them the error.
+  json of_backup(const json& backup, std::string_view kind, const char* restart_policy = "Never",
+                 int retries = kBackupRetries) {
+    json job = build(backup_job_name(backup, kind), restart_policy, retries);
     job["metadata"]["ownerReferences"][0].update(
         {{"kind", "RedisBackup"}, {"name", object_name(backup)}, {"uid", object_uid(backup)}});
     return job;
@@ -138,7 +151,7 @@ class JobBuilder {
   // Only these keys: a Secret may have others that the Job must not get.
   std::string mount_secret(const std::string& name, const std::string& secret,
                            std::initializer_list<const char*> keys) {
-    json source = {{"secretName", secret}, {"defaultMode", user_ == PodUser::kOfImage ? 0440 : 0444}};
+    json source = {{"secretName", secret}, {"defaultMode", options_.user == PodUser::kOfImage ? 0440 : 0444}};
     for (const char* key : keys) source["items"].push_back({{"key", key}, {"path", key}});
     mount(name, "/etc/guccho/" + name, {{"secret", source}});
     return fmt::format("/etc/guccho/{}/", name);
@@ -155,15 +168,20 @@ class JobBuilder {
                          {kTransferLabel, cluster_.key.name}};
     pod_["restartPolicy"] = restart_policy;
     pod_["containers"] = json::array({container_});
-    const json spec = {{"backoffLimit", retries}, {"template", {{"metadata", {{"labels", labels}}}, {"spec", pod_}}}};
+    const json pod = fitted_pod({{"metadata", {{"labels", labels}}}, {"spec", pod_}}, cluster_, options_);
     json metadata = metadata_of(cluster_, name);
-    metadata["labels"] = labels;
-    metadata["annotations"][kJobChecksumAnnotation] = fmt::format("{:016x}", crc64(0, spec.dump()));
-    return {{"apiVersion", "batch/v1"}, {"kind", "Job"}, {"metadata", metadata}, {"spec", spec}};
+    metadata["labels"] = pod.at("metadata").at("labels");
+    metadata["annotations"][kJobChecksumAnnotation] = fmt::format("{:016x}", crc64(0, pod.at("spec").dump()));
+    metadata["annotations"][kJobMetadataAnnotation] = fmt::format("{:016x}", crc64(0, pod.at("metadata").dump()));
+    return {{"apiVersion", "batch/v1"},
+            {"kind", "Job"},
+            {"metadata", metadata},
+            {"spec", {{"backoffLimit", retries}, {"template", pod}}}};
   }
 
   const RedisCluster& cluster_;
-  const PodUser user_;
+  const JobOptions& options_;
+  const JobImage image_;
   json container_;
   json pod_;
 };
@@ -174,26 +192,59 @@ std::string transfer_job_name(const RedisCluster& cluster, std::string_view kind
   return fmt::format("{}-{}", cluster.key.name, kind);
 }
 
-std::string backup_id(const json& backup) {
-  return fmt::format("{:.150}-{:.8}", object_name(backup), object_uid(backup));
-}
-
 std::string backup_job_name(const json& backup, std::string_view kind) {
-  return fmt::format("{}-{}-{:.8}", string_at(backup, {"spec", "clusterName"}), kind, object_uid(backup));
+  const std::string id = backup_id(backup);
+  return fmt::format("{}-{}-{}", string_at(backup, {"spec", "clusterName"}), kind, id.substr(id.rfind('-') + 1));
 }
 
-json backup_job(const RedisCluster& cluster, const json& store, const json& backup, PodUser user) {
-  JobBuilder job(cluster, user, {"backup"});
+bool is_outdated_job(const json& present, const json& wanted, bool works) {
+  return differ_in(kJobChecksumAnnotation, present, wanted) ||
+         (!works && differ_in(kJobMetadataAnnotation, present, wanted));
+}
+
+bool misses_last_loss(const json& present, const json& wanted) {
+  return differ_in(kJobLossAnnotation, present, wanted);
+}
+
+bool is_orphaned_job(const json& job) {
+  return member_at(job, {"metadata", "ownerReferences"}).empty() &&
+         member_at(job, {"metadata", "annotations"}).contains(kJobChecksumAnnotation);
+}
+
+json backup_job(const RedisCluster& cluster, const json& store, const json& backup, const JobOptions& options) {
+  JobBuilder job(cluster, options, {"backup"});
   job.reach_cluster("from");
   job.reach_store("to", store, cluster.key);
   job.flag("id", backup_id(backup));
-  job.flag("series", string_at(backup, {"spec", "series"}));
+  const std::optional<UnixMillis>& lost = cluster.status.transfers.last_loss;
+  std::string loss = lost ? time_text(*lost) : "";
+  std::erase(loss, ':');
+  std::string series = string_at(backup, {"spec", "series"});
+  if (!job.is_old()) {
+    job.flag("cluster-id", cluster.uid);
+    job.flag("loss", loss);
+  } else if (lost && !series.empty()) {
+    series += "-" + loss;  // 0.2.0 holds no backup, but prunes only within a series
+  }
+  job.flag("series", series);
   if (const json& keep = member_at(backup, {"spec", "keep"}); keep.is_number_integer()) job.flag("keep", keep.dump());
-  return job.of_backup(backup, "backup");
+  job.flag("keep-for", string_at(backup, {"spec", "keepFor"}));
+  json out = job.of_backup(backup, "backup");
+  if (lost) out["metadata"]["annotations"][kJobLossAnnotation] = loss;
+  return out;
 }
 
-json removal_job(const RedisCluster& cluster, const json& store, const json& backup, PodUser user) {
-  JobBuilder job(cluster, user, {"backup", "prune"});
+json lookup_job(const RedisCluster& cluster, const json& store, const json& backup, const JobOptions& options) {
+  // 0.2.0 cannot list one backup, and its `verify` fails for one that is missing. So that Job must give up.
+  const bool is_old = job_image(cluster, options).is_old;
+  JobBuilder job(cluster, options, {"backup", is_old ? "verify" : "list"});
+  job.reach_store("in", store, cluster.key);
+  job.flag("id", backup_id(backup));
+  return is_old ? job.of_backup(backup, "lookup") : job.of_backup(backup, "lookup", "OnFailure", kEndlessRetries);
+}
+
+json removal_job(const RedisCluster& cluster, const json& store, const json& backup, const JobOptions& options) {
+  JobBuilder job(cluster, options, {"backup", "prune"});
   job.reach_store("in", store, cluster.key);
   job.flag("id", backup_id(backup));
   json out = job.of_backup(backup, "prune");
@@ -202,26 +253,30 @@ json removal_job(const RedisCluster& cluster, const json& store, const json& bac
   return out;
 }
 
-json restore_job(const RedisCluster& cluster, const RestoreSpec& restore, const json& store, PodUser user) {
-  JobBuilder job(cluster, user, {"restore", "--if-empty"});
+json restore_job(const RedisCluster& cluster, const RestoreSpec& restore, const json& store,
+                 const JobOptions& options) {
+  JobBuilder job(cluster, options, {"restore", "--if-empty"});
   job.reach_cluster("to");
   job.reach_store("from", store,
                   {restore.namespace_name.empty() ? cluster.key.namespace_name : restore.namespace_name,
                    restore.cluster.empty() ? cluster.key.name : restore.cluster});
   if (restore.backup != kLatestBackup) job.flag("id", restore.backup);
   if (restore.may_start_empty) job.switch_on("missing-ok");
+  if (restore.skips_modules) job.switch_on("skip-modules");
   return job.of_cluster("restore");
 }
 
-json follow_job(const RedisCluster& cluster, const FollowSpec& follow, PodUser user) {
-  JobBuilder job(cluster, user, {"import"});
+json follow_job(const RedisCluster& cluster, const FollowSpec& follow, const JobOptions& options) {
+  JobBuilder job(cluster, options, {"import"});
   job.reach_cluster("to");
   job.reach_source(follow);
+  if (follow.skips_modules) job.switch_on("skip-modules");
+  job.flag("accept-rewind", follow.accepted_rewind);
   return job.of_cluster("follow");
 }
 
-json takeover_job(const RedisCluster& cluster, PodUser user) {
-  JobBuilder job(cluster, user, {"takeover", "--wait=30", "--or-force"});
+json takeover_job(const RedisCluster& cluster, bool has_import, const JobOptions& options) {
+  JobBuilder job(cluster, options, {"takeover", has_import ? "--wait=30" : "--wait=10", "--or-force"});
   job.reach_cluster("to");
   return job.of_cluster("takeover");
 }

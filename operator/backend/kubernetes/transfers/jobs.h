@@ -3,26 +3,30 @@
 
 #include <nlohmann/json.hpp>
 
-#include "operator/backend/kubernetes/rendering.h"
+#include "operator/backend/kubernetes/transfers/job_pod.h"
 
 namespace guccho::ops::kubernetes {
 
-// The checksum of a Job's spec as it was rendered. A Job cannot be changed, so another checksum means another Job.
-inline constexpr const char* kJobChecksumAnnotation = "guccho.io/job-checksum";
-
 // `store` is a RedisBackupStore, and `backup` a RedisBackup.
-json backup_job(const RedisCluster& cluster, const json& store, const json& backup, PodUser user);
-// For a backup whose object is being deleted. Of `cluster` only the name and the image count.
-json removal_job(const RedisCluster& cluster, const json& store, const json& backup, PodUser user);
-json restore_job(const RedisCluster& cluster, const RestoreSpec& restore, const json& store, PodUser user);
-json follow_job(const RedisCluster& cluster, const FollowSpec& follow, PodUser user);
-json takeover_job(const RedisCluster& cluster, PodUser user);
+json backup_job(const RedisCluster& cluster, const json& store, const json& backup, const JobOptions& options);
+// Asks the store about a backup, and changes nothing. For this and the next, `cluster` needs only its name.
+json lookup_job(const RedisCluster& cluster, const json& store, const json& backup, const JobOptions& options);
+// For a backup whose object is being deleted.
+json removal_job(const RedisCluster& cluster, const json& store, const json& backup, const JobOptions& options);
+json restore_job(const RedisCluster& cluster, const RestoreSpec& restore, const json& store, const JobOptions& options);
+json follow_job(const RedisCluster& cluster, const FollowSpec& follow, const JobOptions& options);
+json takeover_job(const RedisCluster& cluster, bool has_import, const JobOptions& options);
 
 // "shop-restore", "shop-follow", "shop-takeover".
 std::string transfer_job_name(const RedisCluster& cluster, std::string_view kind);
-// Both have a part of the object's uid, so a new object of the same name is a new backup.
-std::string backup_id(const json& backup);
 std::string backup_job_name(const json& backup, std::string_view kind);
+
+// True if `present` has to make way for `wanted`. New labels alone do not interrupt a Job that works.
+bool is_outdated_job(const json& present, const json& wanted, bool works);
+// True if the cluster has lost data since this Job of a backup was made. It could then prune the wrong backup.
+bool misses_last_loss(const json& present, const json& wanted);
+// True for a Job of the operator whose owner is gone from its metadata, as after a restore of the namespace.
+bool is_orphaned_job(const json& job);
 
 struct JobOutcome {
   enum class Phase : uint8_t { kRunning, kSucceeded, kFailed };
@@ -30,6 +34,9 @@ struct JobOutcome {
   json result = json::object();  // of the program; empty if its pod is gone
   std::string problem = {};      // the program's last error, or why it does not start
   std::string running_pod = {};
+  std::string stuck_pod = {};  // the program has failed for good, and a sidecar keeps this pod running
+  bool has_pods = false;
+  bool is_refused = false;  // the problem is that the Job or its pod cannot be made
 };
 JobOutcome outcome_of_job(const json& job, const std::vector<const json*>& pods, UnixMillis now);
 
@@ -37,7 +44,7 @@ JobOutcome outcome_of_job(const json& job, const std::vector<const json*>& pods,
 struct JobNews {
   std::string progress;  // "writing: 42 %, about 10 s left"
   std::string note;
-  double lag_seconds = 0;
+  std::optional<double> lag_seconds;
 };
 void read_job_line(std::string_view line, JobNews& news);
 

@@ -12,8 +12,12 @@ void keep_intake(Workshop& shop, const RedisCluster& cluster, TransferNews& news
 void keep_schedules(Workshop& shop, const RedisCluster& cluster, const std::vector<kube::Object>& backups,
                     TransferNews& news);
 
-// `cluster` is null when there is none of that name. `image` then runs the Job that removes files.
-void keep_backup(Workshop& shop, const json& backup, const RedisCluster* cluster, const std::string& image);
+// `cluster` is null when there is none of that name.
+void keep_backups(Workshop& shop, const std::vector<kube::Object>& backups, const RedisCluster* cluster);
+
+// Each runs the Job of its task, and returns the RedisBackup's next status.
+json make_backup(Workshop& shop, const json& backup, const RedisCluster* cluster);
+json look_up_backup(Workshop& shop, const json& backup, const RedisCluster& cluster);
 
 bool holds_true(const RedisCluster& cluster, std::string_view condition);
 

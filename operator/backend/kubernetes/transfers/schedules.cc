@@ -5,7 +5,9 @@
 
 #include "node/base/encoding.h"
 #include "operator/backend/kubernetes/json_path.h"
+#include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
+#include "operator/backend/kubernetes/transfers/backup_rules.h"
 #include "operator/backend/kubernetes/transfers/passes.h"
 #include "operator/model/cron.h"
 #include "operator/model/print.h"
@@ -13,67 +15,75 @@
 namespace guccho::ops::kubernetes {
 namespace {
 
-constexpr int kFailedKept = 3;
-
-const std::string& phase_of_backup(const json& backup) {
-  return string_at(backup, {"status", "phase"});
-}
-
-// A cluster that was made anew prunes none of its predecessor's backups.
-std::string series_of(const RedisCluster& cluster, const BackupSchedule& schedule) {
-  return fmt::format("{}-{:.8}", schedule.name, cluster.uid);
-}
+constexpr size_t kMostHeldNamed = 10;
 
 json scheduled_backup(const RedisCluster& cluster, const std::string& store, const BackupSchedule& schedule,
                       UnixMillis time) {
   std::string minute = time_text(time).substr(0, std::string_view("2026-12-27T03:00").size());
   std::erase_if(minute, [](char c) { return c < '0' || c > '9'; });
+  json labels = extra_metadata(cluster).labels;
+  labels.update({{kClusterLabel, cluster.key.name}, {kScheduleLabel, schedule.name}});
+  json spec = {{"clusterName", cluster.key.name},
+               {"storeName", store},
+               {"series", series_of(cluster, schedule.name)},
+               {"keep", schedule.keep}};
+  if (!schedule.keep_for.empty()) spec["keepFor"] = schedule.keep_for;
   return {{"metadata",
            {{"name", fmt::format("{}-{}-{}", cluster.key.name, schedule.name, minute)},
             {"namespace", cluster.key.namespace_name},
-            {"labels", {{kClusterLabel, cluster.key.name}, {kScheduleLabel, schedule.name}}}}},
-          {"spec",
-           {{"clusterName", cluster.key.name},
-            {"storeName", store},
-            {"series", series_of(cluster, schedule)},
-            {"keep", schedule.keep}}}};
-}
-
-// `own` has the newest first. The newest completed backup has pruned the store to its `keep`.
-void delete_pruned(Workshop& shop, const std::vector<kube::Object>& own) {
-  std::optional<int> completed_left;
-  int failed_left = kFailedKept;
-  for (const kube::Object& backup : own) {
-    const bool is_completed = phase_of_backup(*backup) == "Completed";
-    if (is_completed && !completed_left) completed_left = backup->at("spec").value("keep", INT_MAX);
-    const bool is_gone =
-        is_completed ? (*completed_left)-- <= 0 : phase_of_backup(*backup) == "Failed" && failed_left-- <= 0;
-    if (is_gone)
-      (void)shop.client.remove(kube::kRedisBackups, kube::key_of(*backup), {.uid = object_uid(*backup)}, shop.call);
-  }
+            {"labels", labels}}},
+          {"spec", spec}};
 }
 
 // Of several missed times only the last one counts. It waits while an earlier backup runs, or the cluster is not Ready.
-std::string keep_schedule(Workshop& shop, const RedisCluster& cluster, const json& due, std::vector<kube::Object> own) {
-  std::erase_if(own, [&](const kube::Object& backup) {
-    return is_being_deleted(*backup) || string_at(*backup, {"spec", "series"}) != string_at(due, {"spec", "series"}) ||
-           string_at(*backup, {"spec", "storeName"}) != string_at(due, {"spec", "storeName"});
-  });
-  std::ranges::reverse(own);
-  delete_pruned(shop, own);
-  if (!own.empty()) {
-    const std::string& phase = phase_of_backup(*own.front());
-    if (object_name(*own.front()) >= object_name(due) || (phase != "Completed" && phase != "Failed")) return "";
+std::string keep_schedule(Workshop& shop, const RedisCluster& cluster, json due,
+                          const std::vector<kube::Object>& backups) {
+  std::vector<const json*> series;
+  for (const kube::Object& backup : backups) {
+    const auto shares = [&](const char* field) {
+      return string_at(*backup, {"spec", field}) == string_at(due, {"spec", field});
+    };
+    if (!is_being_deleted(*backup) && shares("series") && shares("storeName")) series.push_back(backup.get());
   }
-  if (!holds_true(cluster, "Ready")) return "";
-  const kube::ApiResult<json> made = shop.client.create(kube::kRedisBackups, due, shop.call);
+  std::ranges::reverse(series);
+  for (const json* backup : obsolete_backups(series)) {
+    (void)shop.client.remove(kube::kRedisBackups, kube::key_of(*backup),
+                             {.uid = object_uid(*backup), .version = kube::version_of(*backup)}, shop.call);
+  }
+  // A person may have deleted the object of this time.
+  const std::optional<BackupStatus>& last = cluster.status.transfers.backup;
+  if (last && last->last_id.starts_with(object_name(due))) return "";
+  const std::string name = next_backup_name(object_name(due), series.empty() ? nullptr : series.front(), shop.now);
+  if (name.empty() || !holds_true(cluster, "Ready")) return "";
+  due["metadata"]["name"] = name;
+  const kube::ApiResult<json> made = shop.client.create(kube::kRedisBackups, std::move(due), shop.call);
   return made || made.error().kind == kube::Failure::kExists ? "" : made.error().text;
+}
+
+void report_held(const std::vector<kube::Object>& backups, TransferNews& news) {
+  std::vector<std::string> names;
+  for (const kube::Object& backup : backups) {
+    if (member_at(*backup, {"status", "held"}) == true && names.size() < kMostHeldNamed)
+      names.push_back(object_name(*backup));
+  }
+  if (names.empty()) return;
+  news.troubles.push_back(
+      {"BackupHeld", "BeforeLoss",
+       fmt::format(
+           "no schedule removes the last backup before a loss or a sharp fall in keys: {}. Restore it, or delete "
+           "its RedisBackup with deletionPolicy Delete",
+           fmt::join(names, ", "))});
 }
 
 BackupStatus newest_of(const RedisCluster& cluster, const std::vector<kube::Object>& backups) {
   BackupStatus out = cluster.status.transfers.backup.value_or(BackupStatus());
   out.due.reset();
+  const auto loses_files = [](const json& backup) { return is_being_deleted(backup) && deletes_files(backup); };
   for (const kube::Object& backup : backups) {
+    if (loses_files(*backup) && backup_id(*backup) == out.last_id) out = {};
+  }
+  for (const kube::Object& backup : backups) {
+    if (loses_files(*backup)) continue;
     const Result<UnixMillis> time = parse_time(string_at(*backup, {"status", "time"}));
     if (time && *time > out.last_time && *time > cluster.created)
       out = {string_at(*backup, {"status", "id"}), *time, std::nullopt};
@@ -110,9 +120,10 @@ void keep_schedules(Workshop& shop, const RedisCluster& cluster, const std::vect
     const bool is_newer = parse_time(string_at(*backup, {"metadata", "creationTimestamp"})).value_or(UnixMillis()) >
                           status.last_time.value_or(cluster.created);
     const bool has_failed = phase_of_backup(*backup) == "Failed" || phase_of_backup(*backup) == "Running";
-    if (is_newer && has_failed && !message.empty())
+    if (is_newer && has_failed && !message.empty() && !is_restored_backup(*backup, &cluster))
       trouble("JobFails", fmt::format("RedisBackup {}: {}", object_name(*backup), message));
   }
+  report_held(backups, news);
   std::ranges::reverse(news.troubles);  // the status shows the first of a type
   if (status != BackupStatus() || cluster.status.transfers.backup) news.backup = status;
 }

@@ -15,13 +15,18 @@ constexpr Millis kPassPeriod{2000};
 constexpr Millis kBetweenPasses{100};
 constexpr Millis kTransferCall{10'000};
 
+bool uses_jobs(const RedisCluster& cluster) {
+  const TransfersStatus& status = cluster.status.transfers;
+  return !cluster.spec.transfers.any_field().empty() || status.backup || status.restore || status.follow;
+}
+
 }  // namespace
 
 Transfers::Transfers(kube::Client& client, kube::KubernetesStore& store, Options options)
     : store_(store),
       options_(std::move(options)),
       began_(wall_now()),
-      shop_(client, options_.namespaces, [this] { wake(std::nullopt); }),
+      shop_(client, options_.namespaces, options_.jobs, [this] { wake(std::nullopt); }),
       subscription_(store.watch([this](const ObjectKey& key) { wake(key); })),
       thread_(std::bind_front(&Transfers::run, this)) {}
 
@@ -74,11 +79,14 @@ void Transfers::pass(const std::stop_token& stop) {
 void Transfers::keep_cluster(const ObjectKey& key, const std::vector<kube::Object>& backups, bool is_fresh) {
   const Result<std::optional<RedisCluster>> found = store_.get(key, shop_.call);
   const RedisCluster* cluster = found && *found && !(*found)->deleting ? &**found : nullptr;
-  const bool has_work = cluster != nullptr && (!cluster->spec.transfers.any_field().empty() ||
-                                               cluster->status.transfers != TransfersStatus());
+  const bool has_work = cluster != nullptr && uses_jobs(*cluster);
   TransferNews news;
-  if (found && is_fresh) {
-    for (const kube::Object& backup : backups) keep_backup(shop_, *backup, cluster, options_.image);
+  if (found && is_fresh) keep_backups(shop_, backups, cluster);
+  if (cluster != nullptr && has_forbidden_job_template(*cluster, options_.jobs)) {
+    news.troubles.push_back({"PodTemplateInvalid", "NotAllowed",
+                             "spec.jobs.podTemplate.spec is left out: this operator allows only labels and "
+                             "annotations. Remove the field, or "
+                             "have the operator installed with the chart value allowPodTemplate=true"});
   }
   if (cluster != nullptr && is_fresh && has_live_settings(*cluster)) {
     keep_schedules(shop_, *cluster, backups, news);
@@ -92,7 +100,7 @@ void Transfers::keep_cluster(const ObjectKey& key, const std::vector<kube::Objec
         {type, "NotWatched", printable(shop_.problem() + ". Apply the CRDs and the rights of this release")});
   }
   std::unique_lock lock(mutex_);
-  if (!found || has_work) clusters_.insert(key);
+  if (!found || has_work || !backups.empty()) clusters_.insert(key);
   const auto known = news_.find(key);
   const bool is_new = news != (known != news_.end() ? known->second.second : TransferNews());
   news_.erase(key);

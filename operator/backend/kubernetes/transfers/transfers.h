@@ -16,7 +16,7 @@ class Transfers {
  public:
   struct Options {
     std::vector<std::string> namespaces;
-    std::string image;  // for a Job whose cluster is gone
+    JobOptions jobs;
     std::function<bool()> leads;
   };
   // The client and the store must outlive it.

@@ -13,7 +13,8 @@ namespace guccho::ops::kubernetes {
 class Workshop {
  public:
   // `changed` comes from the watches' threads. The client must outlive it.
-  Workshop(kube::Client& client, const std::vector<std::string>& namespaces, const std::function<void()>& changed);
+  Workshop(kube::Client& client, const std::vector<std::string>& namespaces, JobOptions job_options,
+           const std::function<void()>& changed);
 
   // False: the copies are not fresh, so an absent object means nothing.
   bool begin_pass(const CallContext& pass_call, UnixMillis pass_time);
@@ -21,12 +22,13 @@ class Workshop {
 
   std::vector<kube::Object> backups() const { return backups_.list(); }
   kube::Object store(const ObjectKey& key) const { return stores_.get(key); }
+  kube::Object store_of(const json& backup) const;
   kube::Object job(const ObjectKey& key) const { return jobs_.get(key); }
 
   // Makes the Job if it is missing. With `replaces`, it makes it anew when `wanted` has changed.
   JobOutcome run(const json& wanted, bool replaces);
   JobOutcome outcome(const json& job) const;
-  // Only a Job of this owner.
+  // Only a Job of this owner, or an orphan.
   void remove_job(const ObjectKey& key, const std::string& owner_uid);
   // From the pod's log, which is read every few seconds.
   JobNews news_of(const std::string& namespace_name, const JobOutcome& outcome);
@@ -34,12 +36,17 @@ class Workshop {
   kube::Client& client;
   CallContext call;
   UnixMillis now{};
-  PodUser user = PodUser::kOfImage;
+  JobOptions options;
 
  private:
+  JobOutcome create(json job);
+  // Why the namespace refuses the pod of this Job; empty: it does not. Asks every few seconds.
+  const std::string& refusal_of(const json& job);
+
   Platform platform_{client};
   std::string problem_;
   std::map<ObjectKey, std::pair<UnixMillis, JobNews>> logs_;
+  std::map<std::string, std::pair<UnixMillis, std::string>> refusals_;  // by the uid of a Job
   kube::Reflector backups_;
   kube::Reflector stores_;
   kube::Reflector jobs_;

@@ -1,0 +1,89 @@
+// Later layers win: the cluster's labels, spec.podTemplate, spec.jobs, and the operator's own labels.
+#include "operator/backend/kubernetes/transfers/job_pod.h"
+
+#include "node/base/version.h"
+#include "operator/backend/kubernetes/json_path.h"
+#include "operator/backend/kubernetes/metadata.h"
+#include "operator/backend/kubernetes/naming.h"
+#include "operator/model/releases.h"
+
+namespace guccho::ops::kubernetes {
+namespace {
+
+constexpr VersionNumbers kFirstWithClusterIds = {0, 3, 0};
+
+json object_of_text(const std::string& text) {
+  return text.empty() ? json::object() : json::parse(text);
+}
+
+std::string_view repository_of(std::string_view image) {
+  const std::string_view tag = image_tag(image);
+  image = image.substr(0, image.find('@'));
+  return tag.empty() ? image : image.substr(0, image.size() - tag.size() - 1);
+}
+
+// `version` counts unless the tag names a release that has Jobs.
+JobImage image_of_release(const std::string& image, std::string_view version) {
+  const auto tag = version_numbers(image_tag(image));
+  const bool is_release = tag >= version_numbers(kFirstLiveRelease) && tag <= version_numbers(release_version());
+  return {image, (is_release ? tag : version_numbers(version)) < kFirstWithClusterIds};
+}
+
+// These name the node's container or its ports, which a Job's pod lacks.
+bool is_about_node(std::string_view annotation) {
+  return annotation.starts_with("container.") || annotation.starts_with("prometheus.io/") ||
+         annotation.starts_with("kubectl.kubernetes.io/");
+}
+
+json inherited_by_jobs(const RedisCluster& cluster) {
+  const json nodes = object_of_text(cluster.spec.pod_template);
+  json out = json::object();
+  for (const auto& [key, value] : extra_metadata(cluster).labels) out["metadata"]["labels"][key] = value;
+  for (const auto& [key, value] : member_at(nodes, {"metadata", "labels"}).items())
+    out["metadata"]["labels"][key] = value;
+  for (const auto& [key, value] : member_at(nodes, {"metadata", "annotations"}).items()) {
+    if (!is_about_node(key)) out["metadata"]["annotations"][key] = value;
+  }
+  for (const char* field : {"nodeSelector", "tolerations", "imagePullSecrets"}) {
+    if (const json& value = member_at(nodes, {"spec", field}); !value.is_null()) out["spec"][field] = value;
+  }
+  return out;
+}
+
+}  // namespace
+
+JobImage job_image(const RedisCluster& cluster, const JobOptions& options) {
+  const RedisClusterSpec& spec = cluster.spec;
+  const std::string chosen = object_of_text(spec.transfers.jobs).value("image", "");
+  if (!chosen.empty()) return image_of_release(chosen, release_version());
+  const JobImage own = image_of_release(options.image, release_version());
+  const JobImage nodes = image_of_release(spec.image.empty() ? cluster.status.image : spec.image,
+                                          spec.version.empty() ? cluster.status.version : spec.version);
+  return nodes.name.empty() || (nodes.is_old && repository_of(nodes.name) == repository_of(own.name)) ? own : nodes;
+}
+
+json default_job_resources() {
+  return {{"requests", {{"cpu", "100m"}, {"memory", "128Mi"}}}, {"limits", {{"cpu", "2"}, {"memory", "1Gi"}}}};
+}
+
+json fitted_pod(json pod, const RedisCluster& cluster, const JobOptions& options) {
+  const json jobs = object_of_text(cluster.spec.transfers.jobs);
+  const json own_labels = pod["metadata"]["labels"];
+  pod["spec"]["containers"][0]["resources"] = jobs.value("resources", default_job_resources());
+  // The pod never becomes Ready, so a Service that selects the nodes by an inherited label sends it no clients.
+  pod["spec"]["readinessGates"][0]["conditionType"] = "guccho.io/serves-clients";
+  json change = jobs.value("podTemplate", json::object());
+  if (!options.allow_pod_template) change.erase("spec");
+  pod = merged(merged(std::move(pod), inherited_by_jobs(cluster)), change);
+  json& labels = pod["metadata"]["labels"];
+  for (const char* of_nodes : {kClusterLabel, kManagedByLabel}) labels.erase(of_nodes);
+  labels.update(own_labels);
+  return pod;
+}
+
+bool has_forbidden_job_template(const RedisCluster& cluster, const JobOptions& options) {
+  return !options.allow_pod_template &&
+         !member_at(object_of_text(cluster.spec.transfers.jobs), {"podTemplate", "spec"}).empty();
+}
+
+}  // namespace guccho::ops::kubernetes

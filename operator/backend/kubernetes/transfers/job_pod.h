@@ -1,0 +1,32 @@
+// The parts of a Job's pod that depend on its cluster and not on its command: image, resources and templates. Pure.
+#pragma once
+
+#include "operator/backend/kubernetes/rendering.h"
+
+namespace guccho::ops::kubernetes {
+
+inline constexpr const char* kJobContainer = "guccho";
+
+// How the operator was installed.
+struct JobOptions {
+  std::string image;  // of the operator's release
+  bool allow_pod_template = true;
+  PodUser user = PodUser::kOfImage;
+};
+
+struct JobImage {
+  std::string name;
+  bool is_old = false;  // its `guccho` has only the flags of 0.2.0
+};
+// Old nodes get the operator's image if it is in their repository, which their pull Secrets are known to open.
+JobImage job_image(const RedisCluster& cluster, const JobOptions& options);
+
+json default_job_resources();
+
+// Adds to a pod template what the cluster passes on, and then spec.jobs.
+json fitted_pod(json pod, const RedisCluster& cluster, const JobOptions& options);
+
+// True if spec.jobs.podTemplate has a part that the operator may not apply.
+bool has_forbidden_job_template(const RedisCluster& cluster, const JobOptions& options);
+
+}  // namespace guccho::ops::kubernetes

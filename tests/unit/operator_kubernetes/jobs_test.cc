@@ -1,0 +1,86 @@
+// The image, the flags and the pod of a Job.
+#include "operator/backend/kubernetes/transfers/jobs.h"
+
+#include <gmock/gmock.h>
+
+namespace guccho::ops::kubernetes {
+namespace {
+
+using testing::Contains;
+using testing::IsSupersetOf;
+
+class Jobs : public testing::Test {
+ protected:
+  Jobs() {
+    cluster_.status.version = "0.2.0";
+    cluster_.status.image = "host:5000/guccho:0.2.0";
+  }
+  json backup() const { return backup_job(cluster_, store_, backup_, options_); }
+  json pod() const { return backup()["spec"]["template"]; }
+  static std::vector<std::string> flags_of(json job) {
+    return job["spec"]["template"]["spec"]["containers"][0]["args"];
+  }
+
+  RedisCluster cluster_{.key = {"web", "shop"}, .uid = "u"};
+  JobOptions options_{.image = "host:5000/guccho@sha256:12"};
+  json store_ = json::parse(R"({"spec": {"s3": {"bucket": "b"}}})");
+  json backup_ = json::parse(R"({"metadata": {"name": "a", "uid": "1"}, "spec": {"series": "daily", "keep": 2}})");
+};
+
+TEST_F(Jobs, OldNodesGetTheOperatorsProgram) {
+  const json before = backup();
+  cluster_.status.transfers.last_loss = UnixMillis();
+  EXPECT_EQ(pod()["spec"]["containers"][0]["image"], options_.image);
+  EXPECT_THAT(flags_of(backup()),
+              IsSupersetOf({"--cluster-id=u", "--loss=1970-01-01T000000.000Z", "--wait-for-connection"}));
+  EXPECT_TRUE(misses_last_loss(before, backup()));
+}
+
+TEST_F(Jobs, AnOldImageOfAnotherRepositoryGetsOnlyItsOwnFlags) {
+  cluster_.spec.image = "mirror/guccho:ours";
+  cluster_.status.transfers.last_loss = UnixMillis();
+  EXPECT_EQ(job_image(cluster_, options_).name, cluster_.spec.image);
+  EXPECT_THAT(flags_of(backup()),
+              testing::Each(testing::ContainsRegex("^(backup|--json|--(result-file|from|to|id|series|keep)=)")));
+  EXPECT_THAT(flags_of(backup()), Contains("--series=daily-1970-01-01T000000.000Z"));
+  EXPECT_THAT(flags_of(lookup_job(cluster_, store_, backup_, options_)), Contains("verify"));
+  cluster_.spec.transfers.jobs = R"({"image": "mirror/guccho:new"})";
+  EXPECT_FALSE(job_image(cluster_, options_).is_old);
+}
+
+TEST_F(Jobs, FieldsBecomeFlags) {
+  store_["spec"]["s3"].update({{"addressing", "VirtualHost"}, {"serverSideEncryption", "aws:kms"}, {"kmsKeyID", "k"}});
+  backup_["spec"]["keepFor"] = "30d";
+  EXPECT_THAT(flags_of(backup()), IsSupersetOf({"--s3-addressing=virtual-host", "--s3-sse=aws:kms",
+                                                "--s3-sse-kms-key=k", "--keep-for=30d"}));
+  EXPECT_THAT(flags_of(restore_job(cluster_, {.skips_modules = true}, store_, options_)), Contains("--skip-modules"));
+  EXPECT_THAT(flags_of(follow_job(cluster_, {.skips_modules = true, .accepted_rewind = "r"}, options_)),
+              IsSupersetOf({"--skip-modules", "--accept-rewind=r"}));
+}
+
+TEST_F(Jobs, ThePodInheritsButNeverPassesForANode) {
+  cluster_.labels = {{"team", "web"}};
+  cluster_.spec.pod_template = R"({"metadata": {"labels": {"guccho.io/cluster": "shop"},
+      "annotations": {"mesh": "no", "prometheus.io/port": "1"}}, "spec": {"imagePullSecrets": [{"name": "pull"}]}})";
+  cluster_.spec.transfers.jobs = R"({"podTemplate": {"metadata": {"labels": {"guccho.io/transfer-for": "other"}},
+      "spec": {"priorityClassName": "batch"}}})";
+  EXPECT_EQ(pod()["metadata"], json::parse(R"({"annotations": {"mesh": "no"}, "labels": {"team": "web",
+      "app.kubernetes.io/name": "guccho", "app.kubernetes.io/component": "transfer", "guccho.io/transfer-for": "shop"}})"));
+  EXPECT_EQ(pod()["spec"]["imagePullSecrets"][0]["name"], "pull");
+  EXPECT_EQ(pod()["spec"]["priorityClassName"], "batch");
+  options_.allow_pod_template = false;
+  EXPECT_FALSE(pod()["spec"].contains("priorityClassName"));
+  EXPECT_TRUE(has_forbidden_job_template(cluster_, options_));
+}
+
+TEST_F(Jobs, ANewLabelDoesNotInterruptAJobThatWorks) {
+  const json before = backup();
+  cluster_.labels = {{"release", "2"}};
+  EXPECT_FALSE(is_outdated_job(before, backup(), true));
+  EXPECT_TRUE(is_outdated_job(before, backup(), false));
+  cluster_.spec.transfers.jobs = R"({"resources": {}})";
+  EXPECT_TRUE(is_outdated_job(before, backup(), true));
+}
+
+}  // namespace
+}  // namespace guccho::ops::kubernetes
