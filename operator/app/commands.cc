@@ -7,6 +7,7 @@
 #include <charconv>
 #include <cstdio>
 
+#include "operator/app/last_backup.h"
 #include "operator/app/look.h"
 #include "operator/app/resource_file.h"
 #include "operator/app/run.h"
@@ -146,6 +147,7 @@ int run(const StatusCommand& command) {
   auto seen = see(command.where);
   if (!seen) return complain(seen.error().text);
   const auto rows = rows_of(seen->observed, seen->cluster.status);
+  seen->cluster.status.transfers.backup = last_backup(seen->state);
   if (command.json) {
     std::puts(status_json(seen->cluster, rows, seen->shut_down).c_str());
     return 0;
@@ -154,6 +156,7 @@ int run(const StatusCommand& command) {
   for (const std::string& line : summary_lines(seen->cluster)) print_folded(line);
   say_if_no_operator(seen->state);
   if (const std::string line = moves_line(seen->cluster.status); !line.empty()) print_folded(line);
+  for (const std::string& line : transfer_lines(seen->cluster.status.transfers, wall_clock())) print_folded(line);
   print("");
   const auto terminal = terminal_size();
   for (const std::string& line : table_lines(rows, terminal ? terminal->columns : SIZE_MAX)) print_folded(line);

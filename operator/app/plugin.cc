@@ -67,6 +67,7 @@ int show_status(const RedisCluster& cluster) {
   if (cluster.status.observed_generation != cluster.generation)
     say("  the operator has not looked at the newest spec yet");
   if (const std::string line = moves_line(cluster.status); !line.empty()) say(line);
+  for (const std::string& line : transfer_lines(cluster.status.transfers, wall_clock())) say(line);
   if (cluster.status.live) say_access(*cluster.status.live);
   std::vector<std::vector<std::string>> rows = {{"POD", "ROLE", "IN SYNC", "KEYS", "MACHINE", "ZONE", "SLOTS"}};
   for (const NodeSummary& node : cluster.status.nodes) {

@@ -6,6 +6,7 @@
 
 #include "node/supervise/identity.h"
 #include "operator/model/print.h"
+#include "operator/model/transfers_json.h"
 
 namespace guccho::ops::app {
 
@@ -64,14 +65,15 @@ std::string status_json(const RedisCluster& cluster, const std::vector<Row>& row
   ordered_json nodes = ordered_json::array();
   for (const Row& row : rows) nodes.push_back(node_json(row));
   const Condition* ready = cluster.status.condition("Ready");
-  const ordered_json out = {{"name", cluster.key.name},
-                            {"phase", shut_down ? "Down" : to_string(cluster.status.phase)},
-                            {"ready", ready && ready->status == ConditionStatus::kTrue},
-                            {"generation", cluster.generation},
-                            {"observedGeneration", cluster.status.observed_generation},
-                            {"moves", moves_json(cluster.status.moves)},
-                            {"conditions", std::move(conditions)},
-                            {"nodes", std::move(nodes)}};
+  ordered_json out = {{"name", cluster.key.name},
+                      {"phase", shut_down ? "Down" : to_string(cluster.status.phase)},
+                      {"ready", ready && ready->status == ConditionStatus::kTrue},
+                      {"generation", cluster.generation},
+                      {"observedGeneration", cluster.status.observed_generation},
+                      {"moves", moves_json(cluster.status.moves)},
+                      {"conditions", std::move(conditions)},
+                      {"nodes", std::move(nodes)}};
+  write_transfers(cluster.status.transfers, out);
   // Messages may quote any bytes.
   return out.dump(2, ' ', /*ensure_ascii=*/true, ordered_json::error_handler_t::replace);
 }

@@ -96,6 +96,13 @@ bool repeats_progress(const RedisClusterStatus& status, const Condition& conditi
          progress->message == condition.message;
 }
 
+std::string age_text(int64_t seconds) {
+  for (const auto& [unit, length] : {std::pair("days", 86'400), {"h", 3600}, {"min", 60}}) {
+    if (seconds / length >= 2) return fmt::format("{} {}", seconds / length, unit);
+  }
+  return fmt::format("{} s", std::max<int64_t>(seconds, 0));
+}
+
 }  // namespace
 
 std::vector<Row> rows_of(const Observed& observed, const RedisClusterStatus& memory) {
@@ -158,6 +165,21 @@ std::string moves_line(const RedisClusterStatus& status) {
   const std::string end = moves.expected_end ? ", until about " + clock_text(*moves.expected_end) : "";
   return fmt::format("  {} of {} slots are still to move since {}{} (UTC)", moves.slots_left, moves.slots_total,
                      clock_text(moves.began), end);
+}
+
+std::vector<std::string> transfer_lines(const TransfersStatus& status, UnixMillis now) {
+  std::vector<std::string> out;
+  if (const auto& standby = status.standby) {
+    const std::string lag = standby->lag_seconds ? age_text(*standby->lag_seconds) : "unknown";
+    out.push_back(printable(fmt::format("  read-only standby: {}, lag {}", standby->state, lag)));
+  }
+  if (const auto& backup = status.backup; backup && backup->last_time) {
+    const auto age = std::chrono::floor<std::chrono::seconds>(now - *backup->last_time);
+    out.push_back(printable(fmt::format("  last backup: {}, {} old", backup->last_id, age_text(age.count()))));
+  } else if (backup) {
+    out.emplace_back("  last backup: none");
+  }
+  return out;
 }
 
 std::vector<std::string> changes(const std::vector<Row>& before, const std::vector<Row>& after) {

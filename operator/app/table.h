@@ -40,6 +40,9 @@ std::string clock_text(UnixMillis time);
 // "  3000 of 6554 slots are still to move since 10:20:30, until about 10:21:05 (UTC)"; empty when none are.
 std::string moves_line(const RedisClusterStatus& status);
 
+// A line for a standby with its lag, and one with the age of the last backup.
+std::vector<std::string> transfer_lines(const TransfersStatus& status, UnixMillis now);
+
 // What differs between two looks, one line for each node, key counts apart.
 std::vector<std::string> changes(const std::vector<Row>& before, const std::vector<Row>& after);
 
