@@ -77,7 +77,8 @@ class OnS3(TransferCase):
         headers = next(headers for method, _, headers in store.requests if method == "PUT")
         self.assertRegex(headers["authorization"], r"Credential=mine/\d+/north/")
         self.assertEqual(headers["host"], f"backups.localhost:{store.server_port}")
-        self.assertEqual([headers[f"x-amz-server-side-encryption{end}"] for end in ("", "-aws-kms-key-id")], ["aws:kms", "alias/k"])
+        self.assertEqual([headers[f"x-amz-server-side-encryption{end}"] for end in ("", "-aws-kms-key-id")],
+                         ["aws:kms", "alias/k"])
         self.assertEqual(base64.b64decode(headers["content-md5"]), hashlib.md5(next(iter(store.objects.values()))).digest())
 
     def test_a_redirect_names_the_region(self):
