@@ -24,7 +24,8 @@ class Install(unittest.TestCase):
             "--dpkgopt=force-unsafe-io", platform.freedesktop_os_release()["VERSION_CODENAME"], cls.root)
 
     def shell(self, script):
-        return subprocess.run(["unshare", "--pid", "--fork", "--kill-child", f"--root={self.root}", "bash", "-c", f"{script}\nexit"],
+        return subprocess.run(["unshare", "--pid", "--fork", "--kill-child", f"--root={self.root}",
+                               "bash", "-c", f"{script}\nexit"],
                               env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/srv"}, stdin=subprocess.DEVNULL,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300, check=False).stdout
 

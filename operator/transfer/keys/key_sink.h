@@ -67,8 +67,6 @@ class Census : public KeySink {
   Status function(std::string_view /*code*/) override { return {}; }
 
   static Need need_of(const std::vector<const Census*>& counts, const SlotSet& slots);
-  uint64_t least_bytes(const SlotSet& slots) const { return need_of({this}, slots).bytes; }
-  uint32_t databases() const { return databases_; }
   uint64_t keys_in(Slot slot) const { return by_slot_[place_of_[slot.value]].keys; }
 
  protected:
