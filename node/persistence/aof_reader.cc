@@ -79,7 +79,7 @@ Result<uint64_t> size_without_zeros(const files::Readable& file, uint64_t begin)
   for (uint64_t end = file.size; end > begin; end -= chunk.size()) {
     chunk.resize(std::min<uint64_t>(end - begin, 4096));
     const auto read = files::read_at(file.descriptor.get(), end - chunk.size(), chunk.data(), chunk.size());
-    if (read != chunk.size()) return fail(read ? "the file shrinks" : read.error().text);
+    if (!read || *read != chunk.size()) return fail(read ? "the file shrinks" : read.error().text);
     if (const size_t last = chunk.find_last_not_of('\0'); last != std::string::npos)
       return end - chunk.size() + last + 1;
   }
