@@ -101,7 +101,8 @@ TEST(Crd, NamesColumnsAndScale) {
   for (const json& column : version["additionalPrinterColumns"]) {
     if (!column.contains("priority")) columns.push_back(column["name"]);
   }
-  EXPECT_EQ(columns, (std::vector<std::string>{"Ready", "Primaries", "Replicas", "Phase", "Age", "Change"}));
+  EXPECT_EQ(columns, (std::vector<std::string>{"Ready", "Primaries", "Replicas", "Phase", "Age", "Change",
+                                               "Backup", "Standby", "Lag"}));
 }
 
 TEST(Yaml, ScalarTypes) {
