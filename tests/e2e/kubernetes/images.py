@@ -33,7 +33,8 @@ cat >/run/config <<END
 version = 2
 root = "$root"
 state = "/run/containerd"
-disabled_plugins = ["io.containerd.grpc.v1.cri"]
+disabled_plugins = ["io.containerd.internal.v1.opt",
+  "io.containerd.grpc.v1.cri"]
 END
 containerd --config /run/config >/run/log 2>&1 &
 for attempt in $(seq 200); do ctr version >/dev/null 2>&1 && break; sleep .05; done

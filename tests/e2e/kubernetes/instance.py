@@ -106,7 +106,7 @@ class Instance:
             f"--default-unreachable-toleration-seconds={GONE_AFTER_SECONDS}"))
         self._service(services, "kube-controller-manager", [
             KUBERNETES, "kube-controller-manager", f"--kubeconfig={users}/kube-controller-manager",
-            "--leader-elect=false", f"--root-ca-file={keys}/ca.crt",
+            "--leader-elect=false", f"--root-ca-file={keys}/ca.crt", "--flex-volume-plugin-dir=/run/volume-plugins",
             f"--service-account-private-key-file={keys}/tokens.key",
             f"--cluster-signing-cert-file={keys}/ca.crt", f"--cluster-signing-key-file={keys}/ca.key",
             "--use-service-account-credentials=true", "--node-monitor-period=2s",
@@ -156,6 +156,7 @@ class Instance:
     def _kubelet(self, node: Node) -> dict[str, object]:
         return {
             "apiVersion": "kubelet.config.k8s.io/v1beta1", "kind": "KubeletConfiguration",
+            "volumePluginDir": "/run/volume-plugins",  # the default would make a folder in the machine's /usr
             "authentication": {"anonymous": {"enabled": False}, "webhook": {"enabled": False},
                                "x509": {"clientCAFile": f"{HOME}/credentials/ca.crt"}},
             "authorization": {"mode": "AlwaysAllow"},
