@@ -69,7 +69,8 @@ class Loader(FilesCase):
                              (b"REDIS0010" + b"\0\1k\1v" * 2 + END, '"k": duplicate key'),
                              (b"REDIS0010\0\1k\1v\2\1k\1\1m" + END, "duplicate key"),
                              (b"REDIS0015" + END, "version 15"), (b"VALKEY081" + END, "VALKEY081"),
-                             (b"REDIS0010\xf7" + END, "module"), (b"REDIS0010\xfe\x10" + END, "database 16")):
+                             (b"REDIS0010\7\1k\x81" + bytes(9) + END, "module type AAAAAAAAA"),
+                             (b"REDIS0010\xfe\x10" + END, "database 16")):
             for server, path in ((with_aof, self.base), (with_dump, Path(with_dump.directory, "dump.rdb"))):
                 path.write_bytes(content)
                 self.expect_refusal(server, path, "offset", why)

@@ -14,11 +14,13 @@ class Background:
         self._server, self._stop = server, threading.Event()
         self._threads = [threading.Thread(target=self._run, args=(number,)) for number in range(clients)]
         self.rounds, self.problems, self._broken = 0, [], []
+        self._connected = set()
 
     def __enter__(self):
         for thread in self._threads:
             thread.start()
-        until(lambda: self.rounds >= len(self._threads) or self.problems or self._broken, 10, "the clients are at work")
+        until(lambda: min(self.rounds, len(self._connected)) >= len(self._threads) or self.problems or self._broken, 10,
+              "the clients are at work")
         return self
 
     def __exit__(self, *_):
@@ -35,6 +37,7 @@ class Background:
     def _run(self, client):
         try:
             with self._server.connect() as connection:
+                self._connected.add(client)
                 turn = 0
                 while not self._stop.is_set():
                     turn += 1
