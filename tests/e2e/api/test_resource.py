@@ -47,6 +47,14 @@ class Resource(unittest.TestCase):
             with self.subTest(sample.name):
                 self.server.kubectl("create", "--filename", str(sample), "--validate=strict")
 
+    def test_the_objects_that_releases_stored_are_accepted(self) -> None:
+        stored = sorted(ROOT.glob("tests/compat/released/*/kubernetes/*.json"))
+        self.assertGreaterEqual(len(stored), 5)
+        for path in stored:
+            with self.subTest(path):
+                sent = json.loads(path.read_text()) | {"metadata": {"name": "stored"}}
+                self.server.kubectl("create", "--dry-run=server", "--validate=strict", "--filename", "-", given=json.dumps(sent))
+
     def test_deployment_tools_wait_for_a_resource_that_no_operator_has_seen(self) -> None:
         self.server.kubectl.apply({"apiVersion": "guccho.io/v1", "kind": "RedisCluster", "metadata": {"name": "unseen"},
                                    "spec": {"primaries": 1}})

@@ -100,19 +100,26 @@ TEST(Released, StateDirectoriesOpen) {
   EXPECT_GE(seen, 1);
 }
 
-TEST(Released, AResourceThatKubernetesStoredOpens) {
-  const std::string text = file_text(GUCCHO_SOURCE_DIR "/tests/compat/released/324818f/kubernetes/resource.json");
+void expect_stored_resource_opens(const std::string& commit, const std::string& version) {
+  SCOPED_TRACE(version);
+  const std::string text =
+      file_text(GUCCHO_SOURCE_DIR "/tests/compat/released/" + commit + "/kubernetes/resource.json");
   const auto cluster = parse_resource(text);
   ASSERT_TRUE(cluster) << cluster.error().text;
   const json stored = json::parse(text);
   EXPECT_EQ(json::parse(status_to_json(cluster->status)), stored.at("status"));
-  EXPECT_EQ(cluster->status.version, "0.1.0");
+  EXPECT_EQ(cluster->status.version, version);
   EXPECT_EQ(cluster->status.nodes.size(), 4u);
   // The spec that is written again has every stored value, and may have empty fields besides.
   const json written = json::parse(to_json(*cluster)).at("spec");
   json with_stored = written;
   with_stored.merge_patch(stored.at("spec"));
   EXPECT_EQ(with_stored, written);
+}
+
+TEST(Released, AResourceThatKubernetesStoredOpens) {
+  expect_stored_resource_opens("324818f", "0.1.0");
+  expect_stored_resource_opens("0838aff", "0.2.0");
 }
 
 }  // namespace
