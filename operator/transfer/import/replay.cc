@@ -104,7 +104,7 @@ Result<Replay::Outcome> Replay::apply_without_keys(const commands::CommandSpec& 
     direct_feed().clear(slots, name == "flushdb" ? std::optional(db_) : std::nullopt);
   } else if (name == "cluster|flushslot") {
     const Result<Slot> gone = parse_slot(command[2]);
-    if (gone && slots.contains(*gone)) direct_feed().clear(SlotSet::where([&](Slot slot) { return gone == slot; }));
+    if (gone && slots.contains(*gone)) direct_feed().clear(SlotSet::where([&](Slot slot) { return *gone == slot; }));
   } else if (name == "swapdb") {
     if (slots.size() != kSlotCount) return Outcome::kSpansFollowers;
     direct_feed().add_to_all(command);
