@@ -202,6 +202,8 @@ void Outflow::end_walk() {
 // A walk through it goes on until the next fill(), since the keyspace is in the middle of a change.
 void Outflow::send_again(Bigs::iterator big) {
   if (big->second.state == Big::State::kQueued) return;
+  // It counts as a change from now on. Writers are slowed down only once all first copies have ended.
+  firsts_ -= std::exchange(big->second.first, false) ? 1 : 0;
   const store::Entry* entry = find(big->first);
   queue(big, entry != nullptr ? databases_[big->first.second].memory_usage(*entry) : 1);
 }

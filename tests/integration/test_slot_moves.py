@@ -171,12 +171,12 @@ class Values(MoveCase):
 
     def test_a_move_ends_although_a_big_value_is_replaced_all_the_time(self):
         self.pair(replicas=0)
-        self.source.call("SADD", TAG + "model", *(f"m{n}" for n in range(40_000)))
+        self.source.call("SADD", TAG + "model", *(f"m{n}" for n in range(300_000)))  # no copy fits between two swaps
         with self.raw(self.source) as client:
             swap = [("RENAME", TAG + "model", TAG + "busy"), ("RENAME", TAG + "busy", TAG + "model")] * 10
             with Beside(lambda: self.assertEqual({"OK"}, set(client.pipeline(swap)))):
                 moves.move(self.source, self.target, SLOT, SLOT)
-        self.assertEqual(40_000, self.target.call("SCARD", TAG + "model"))
+        self.assertEqual(300_000, self.target.call("SCARD", TAG + "model"))
         self.expect_keys(0, 1)
 
     def test_a_key_whose_expiry_is_put_off_does_not_expire_at_the_target(self):
