@@ -29,9 +29,9 @@ class BackupCase(ClusterCase):
     def cli(self, name: str, *words: object) -> str:
         return self.kubernetes.execute(self.pod(f"{name}-0-0"), "guccho-cli", "-p", "6380", *map(str, words)).strip()
 
-    def backups(self, phase: str) -> list[Object]:
+    def backups(self, phase: str | None = None) -> list[Object]:
         return [each for each in self.kubectl.items("redisbackups", "--namespace", self.namespace)
-                if each.get("status", {}).get("phase") == phase]
+                if phase in (None, each.get("status", {}).get("phase"))]
 
     def put_keys(self, **keys: str) -> None:
         self.apply({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "s3-keys"}, "stringData": keys})
@@ -52,12 +52,15 @@ class Disaster(BackupCase):
         with self.load() as load:
             # The first may be from before the keys.
             first = until(lambda: self.backups("Completed"), 180, "a scheduled backup")[0]["status"]["id"]
-            newest = until(lambda: [each["status"] for each in self.backups("Completed") if each["status"]["id"] != first],
-                           180, "the next one")[0]
+            # The schedule goes while its next backup runs, which still prunes the first one.
+            until(lambda: any(each.get("status", {}).get("id") != first for each in self.backups()), 180, "the next one")
             self.patch(backup={"schedules": None})
+            until(lambda: [each.get("status", {}).get("phase") for each in self.backups()] == ["Completed"], 180,
+                  "the older object has gone with its files")
         self.expect_right(load)
-        until(lambda: len(self.backups("Completed")) == 1 and self.status()["backup"]["lastID"] == newest["id"], 60,
-              "the older object has gone with its files")
+        newest = self.backups()[0]["status"]
+        self.assertNotEqual(newest["id"], first)
+        until(lambda: self.status()["backup"]["lastID"] == newest["id"], 60, "the status names the newest backup")
         self.assertGreater(newest["keys"], KEY_COUNT)
 
         namespace = self.kubectl.get("namespace", self.namespace)["metadata"]

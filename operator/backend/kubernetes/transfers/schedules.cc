@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <ranges>
 
 #include "node/base/encoding.h"
 #include "operator/backend/kubernetes/json_path.h"
@@ -35,25 +37,40 @@ json scheduled_backup(const RedisCluster& cluster, const std::string& store, con
           {"spec", spec}};
 }
 
+// The objects of each store and series, the newest first.
+using BackupsBySeries = std::map<std::pair<std::string, std::string>, std::vector<const json*>>;
+
+BackupsBySeries::key_type series_key(const json& backup) {
+  return {string_at(backup, {"spec", "storeName"}), string_at(backup, {"spec", "series"})};
+}
+
+BackupsBySeries group_by_series(const std::vector<kube::Object>& backups) {
+  BackupsBySeries out;
+  for (const kube::Object& backup : std::views::reverse(backups)) {
+    if (!is_being_deleted(*backup)) out[series_key(*backup)].push_back(backup.get());
+  }
+  return out;
+}
+
+// A Job may prune files after its schedule was suspended or removed, so the spec has no say here.
+void remove_obsolete_objects(Workshop& shop, const RedisCluster& cluster, const BackupsBySeries& all) {
+  for (const auto& [key, series] : all) {
+    if (!key.second.ends_with(series_of(cluster, ""))) continue;
+    for (const json* backup : obsolete_backups(series)) {
+      (void)shop.client.remove(kube::kRedisBackups, kube::key_of(*backup),
+                               {.uid = object_uid(*backup), .version = kube::version_of(*backup)}, shop.call);
+    }
+  }
+}
+
 // Of several missed times only the last one counts. It waits while an earlier backup runs, or the cluster is not Ready.
-std::string keep_schedule(Workshop& shop, const RedisCluster& cluster, json due,
-                          const std::vector<kube::Object>& backups) {
-  std::vector<const json*> series;
-  for (const kube::Object& backup : backups) {
-    const auto shares = [&](const char* field) {
-      return string_at(*backup, {"spec", field}) == string_at(due, {"spec", field});
-    };
-    if (!is_being_deleted(*backup) && shares("series") && shares("storeName")) series.push_back(backup.get());
-  }
-  std::ranges::reverse(series);
-  for (const json* backup : obsolete_backups(series)) {
-    (void)shop.client.remove(kube::kRedisBackups, kube::key_of(*backup),
-                             {.uid = object_uid(*backup), .version = kube::version_of(*backup)}, shop.call);
-  }
+std::string keep_schedule(Workshop& shop, const RedisCluster& cluster, json due, const BackupsBySeries& all) {
+  const auto series = all.find(series_key(due));
+  const json* newest = series == all.end() ? nullptr : series->second.front();
   // A person may have deleted the object of this time.
   const std::optional<BackupStatus>& last = cluster.status.transfers.backup;
   if (last && last->last_id.starts_with(object_name(due))) return "";
-  const std::string name = next_backup_name(object_name(due), series.empty() ? nullptr : series.front(), shop.now);
+  const std::string name = next_backup_name(object_name(due), newest, shop.now);
   if (name.empty() || !holds_true(cluster, "Ready")) return "";
   due["metadata"]["name"] = name;
   const kube::ApiResult<json> made = shop.client.create(kube::kRedisBackups, std::move(due), shop.call);
@@ -103,6 +120,8 @@ void keep_schedules(Workshop& shop, const RedisCluster& cluster, const std::vect
   if (!spec.store_name.empty() && !shop.store({cluster.key.namespace_name, spec.store_name})) {
     trouble("StoreMissing", "there is no RedisBackupStore " + spec.store_name);
   }
+  const BackupsBySeries series = group_by_series(backups);
+  remove_obsolete_objects(shop, cluster, series);
   for (const BackupSchedule& schedule : spec.schedules) {
     const Result<Cron> cron = Cron::parse(schedule.cron);
     if (!cron) trouble("ScheduleInvalid", fmt::format("the cron of schedule {}: {}", schedule.name, cron.error().text));
@@ -112,7 +131,7 @@ void keep_schedules(Workshop& shop, const RedisCluster& cluster, const std::vect
     const UnixMillis last = cron->last_until(shop.now).value_or(UnixMillis());
     if (last <= cluster.created) continue;
     const std::string refusal =
-        keep_schedule(shop, cluster, scheduled_backup(cluster, spec.store_name, schedule, last), backups);
+        keep_schedule(shop, cluster, scheduled_backup(cluster, spec.store_name, schedule, last), series);
     if (!refusal.empty()) trouble("NotCreated", refusal);
   }
   for (const kube::Object& backup : backups) {
