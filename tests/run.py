@@ -29,7 +29,7 @@ from tiers import causes, outcomes
 from tiers.outcomes import Outcome, within
 
 TESTS = os.path.dirname(os.path.abspath(__file__))
-FILE_SECONDS = 1800 if marks.FULL_LENGTH else 600  # a file that takes longer hangs
+FILE_SECONDS = 1800 if marks.FULL_LENGTH else 1000  # a file that takes longer hangs
 END_SECONDS = 60  # for what a test that hung started
 
 

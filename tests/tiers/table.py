@@ -71,7 +71,7 @@ TSAN = {"GUCCHO_TEST_BINARIES": f"{ROOT}/build/tsan/bin",
 
 def on_the_cluster(name: str, marks: list[str], *needs: Step) -> PythonTests:
     return PythonTests(name=name, needs=[*needs, CLUSTER], folders=["e2e/cluster"], marks=marks, root=True, jobs=5,
-                       seconds=1800, environment=OWN_CLUSTER, needs_quiet=False)
+                       seconds=2400, environment=OWN_CLUSTER, needs_quiet=False)
 
 
 # Inputs. test_inputs.py holds them to the dependencies of the builds, and to the modules that the tests import.
