@@ -40,7 +40,7 @@ void on_event(Core& c, const WasAbsent& e) {
                .epoch = c.settled_epoch,
                .long_enough = e.duration > c.config.node_timeout * 3 / 4};
   c.count("guccho_cluster_absences_total");
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     if (n == c.self || n->in_handshake()) continue;
     n->asked_ping = n->pings_sent + 1;  // this one, or the first on the link's successor
     if (is_voter(c, *n)) send_ping(c, *n);
@@ -64,11 +64,11 @@ void on_pong_of_link(Node& node, const bus::Header& h) {
 void notice_stand_still(Core& c) {
   const Micros gap = c.now - std::exchange(c.last_step, c.now).value_or(c.now);
   if (gap <= std::max(kLeastStandStill, c.config.node_timeout / 2)) return;
-  for (Node* n : c.order) {
-    n->suspicion_old = n->pfail();
+  c.failures.outdate_suspicions();
+  for (Node* n : c.nodes) {
     if (n->heard != Instant{}) n->heard = std::min(c.now, n->heard + gap);
-    if (n->ping_sent) n->ping_sent = n->suspicion_old ? c.now : std::min(c.now, *n->ping_sent + gap);
-    c.touch(*n);
+    if (n->ping_sent) n->ping_sent = n->pfail() ? c.now : std::min(c.now, *n->ping_sent + gap);
+    c.nodes.touch(*n);
   }
 }
 
@@ -76,10 +76,10 @@ void check_presence(Core& c) {
   if (!c.absence.active) return;
   // Who owns nothing answers nothing of its own; and where nobody can be elected, nobody was.
   if (!c.self->is_primary() || !c.self->owns_slots() || decides_nothing_without_us(c)) return confirm(c);
-  size_t present = is_voter(c, *c.self) && !c.own.electorate.unsure ? 1 : 0;
+  size_t present = is_voter(c, *c.self) && !c.voters.unsure() ? 1 : 0;
   size_t steady = present == 1 && is_steady_voter(c, *c.self) ? 1 : 0;
   bool newer_epoch = false;
-  for (const Node* n : c.order) {
+  for (const Node* n : c.nodes) {
     if (n == c.self || n->in_handshake() || !is_voter(c, *n) || n->pongs_received < n->asked_ping) continue;
     ++present;
     steady += is_steady_voter(c, *n) ? 1 : 0;

@@ -14,16 +14,16 @@ namespace guccho::cluster {
 namespace {
 
 bool knows_members(const Core& c) {
-  return std::ranges::any_of(c.order, [&](const Node* n) { return n != c.self && !n->in_handshake(); });
+  return std::ranges::any_of(c.nodes, [&](const Node* n) { return n != c.self && !n->in_handshake(); });
 }
 
 bool has_keys_alone(const Core& c) {
-  const bool none_or_all = c.assigned == 0 || c.assigned == kSlotCount;
+  const bool none_or_all = c.slots.assigned() == 0 || c.slots.assigned() == kSlotCount;
   return c.config.may_be_lone && none_or_all && (!c.loaded || !c.non_empty.empty()) && !knows_members(c);
 }
 
 bool uses_databases(const Core& c) {
-  return c.other_databases || std::ranges::any_of(c.order, [](const Node* n) { return n->own.has_databases; });
+  return c.other_databases || std::ranges::any_of(c.nodes, [](const Node* n) { return n->own.has_databases; });
 }
 
 std::string_view admission_refusal(const Core& c, const bus::Header& h) {
@@ -47,7 +47,8 @@ std::string_view admission_refusal(const Core& c, const bus::Header& h) {
 
 // An epoch above 0 is the sign on disk that this node had to do with a cluster.
 bool is_lone(const Core& c) {
-  return c.config.may_be_lone && !c.was_member && c.order.size() == 1 && c.assigned == 0 && c.current_epoch.value == 0;
+  return c.config.may_be_lone && !c.was_member && c.nodes.size() == 1 && c.slots.assigned() == 0 &&
+         c.epochs.current().value == 0;
 }
 
 void review_loneness(Core& c) {
@@ -63,7 +64,7 @@ void review_loneness(Core& c) {
 
 void on_strangers_ping(Core& c, const bus::Header& h) {
   if (!is_lone(c) || (h.own && h.own->in_handshake) || h.sender == c.last_refused) return;
-  c.current_epoch = CurrentEpoch(1);
+  c.epochs.observe(CurrentEpoch(1));
   c.must_save();
   c.log(LogLevel::kWarning,
         fmt::format("CalledByCluster: node {} lists this address as a member's, so this node stops serving alone. Send "
@@ -72,8 +73,8 @@ void on_strangers_ping(Core& c, const bus::Header& h) {
 }
 
 void before_handshake(Core& c) {
-  if (!has_keys_alone(c) || !c.loaded || c.assigned != 0) return;
-  for (Slot slot; slot.value < kSlotCount; ++slot.value) c.assign(slot, *c.self);
+  if (!has_keys_alone(c) || !c.loaded || c.slots.assigned() != 0) return;
+  for (Slot slot; slot.value < kSlotCount; ++slot.value) c.slots.assign(slot, *c.self);
   c.must_save();
   c.notice("This node holds keys, and takes all slots before it meets another one.");
 }

@@ -15,40 +15,41 @@ constexpr Millis kQueryPeriod{200};
 
 void end_arrival(Core& c) {
   SlotSet copies = std::exchange(c.own.arrival, {}).slots;
-  if (const auto owned = c.slots_of(*c.self)) copies -= *owned;
-  c.remains |= copies;
-  c.arrival = {};
+  if (const auto owned = c.slots.of(*c.self)) copies -= *owned;
+  c.moves.remains |= copies;
+  c.moves.arrival = {};
   c.note_ended();
   tell_moves(c);
 }
 
 void drop_copy(Core& c) {
-  const SlotSet slots = c.own.arrival.slots;
+  SlotSet slots = c.own.arrival.slots;
+  if (const auto owned = c.slots.of(*c.self)) slots -= *owned;
   c.notice(fmt::format("Slots {} did not pass to this node: their copy is removed", slots.str()));
   end_arrival(c);
-  c.emit(DropKeysInSlots{.slots = slots});
+  c.drop_keys(slots);
 }
 
 bus::Claim query_of(const Core& c) {
   return {.from = c.own.arrival.from,
           .to = c.self->id,
-          .epoch = ConfigEpoch(c.arrival.query),
+          .epoch = ConfigEpoch(c.moves.arrival.query),
           .kept_epoch = c.self->config_epoch,
           .moved = c.own.arrival.slots.ranges()};
 }
 
 void ask_for_outcome(Core& c) {
-  if (c.now >= c.arrival.query_at) {
-    c.arrival.query_at = c.now + kQueryPeriod;
-    if (c.arrival.query == 0) c.arrival.query = c.rng.next() | 1U;
+  if (c.now >= c.moves.arrival.query_at) {
+    c.moves.arrival.query_at = c.now + kQueryPeriod;
+    if (c.moves.arrival.query == 0) c.moves.arrival.query = c.rng.next() | 1U;
     const bus::Claim query = query_of(c);
-    for (Node* n : c.order) {
+    for (Node* n : c.nodes) {
       if (n != c.self && (n->id == query.from || is_voter(c, *n))) {
         send_claim_message(c, *n, bus::ClaimBody::Step::kQuery, query);
       }
     }
   }
-  c.wake_at(c.arrival.query_at);
+  c.wake_at(c.moves.arrival.query_at);
 }
 
 }  // namespace
@@ -60,7 +61,7 @@ Answer handle(Core& c, const request::ExpectSlots& r) {
   c.own.arrival = {.from = r.from, .slots = r.slots, .from_epoch = std::max(r.from_epoch, (*source)->config_epoch)};
   c.save_own_with_members();
   c.must_save_own();
-  c.topology_changed = true;
+  c.changes.note_topology();
   c.changed(Urgency::kNow);
   tell_moves(c);
   return "OK";
@@ -77,41 +78,41 @@ Answer handle(Core& c, const request::OfferClaim& r) {
     return refuse(Refusal::Kind::kUndecided,
                   fmt::format("TRYAGAIN replica {} of the target does not confirm the keys", peer->id.view()));
   }
-  uint64_t newest = c.current_epoch.value;
-  for (const Node* n : c.order) newest = std::max(newest, n->config_epoch.value);
-  c.current_epoch = CurrentEpoch(newest + 1);
-  c.arrival = {.offered = true, .query = 0, .query_at = c.now + kQueryPeriod};
-  c.topology_changed = true;
+  uint64_t newest = c.epochs.current().value;
+  for (const Node* n : c.nodes) newest = std::max(newest, n->config_epoch.value);
+  c.epochs.observe(CurrentEpoch(newest + 1));
+  c.moves.arrival = {.offered = true, .query = 0, .query_at = c.now + kQueryPeriod};
+  c.changes.note_topology();
   c.changed(Urgency::kNow);
-  const auto kept = c.slots_of(*c.self);
+  const auto kept = c.slots.of(*c.self);
   return print_claim({.from = arrival.from,
                       .to = c.self->id,
-                      .epoch = ConfigEpoch(c.current_epoch.value),
+                      .epoch = ConfigEpoch(c.epochs.current().value),
                       .kept_epoch = c.self->config_epoch,
                       .moved = arrival.slots.ranges(),
                       .kept = kept != nullptr ? kept->ranges() : std::vector<SlotRange>()});
 }
 
 Answer handle(Core& c, const request::EndArrival& r) {
-  if (!c.own.arrival.from.is_null() && (r.given_up || !c.arrival.offered)) end_arrival(c);
-  c.arrival.query_at = c.now;
+  if (!c.own.arrival.from.is_null() && (r.given_up || !c.moves.arrival.offered)) end_arrival(c);
+  c.moves.arrival.query_at = c.now;
   return "OK";
 }
 
 void on_own_slots(Core& c, const bus::UpdateBody& body) {
-  if (!c.arrival.offered || !c.self->is_primary() || body.config_epoch <= c.self->config_epoch) return;
+  if (!c.moves.arrival.offered || !c.self->is_primary() || body.config_epoch <= c.self->config_epoch) return;
   SlotSet slots = c.own.arrival.slots;
   if (body.slots == nullptr || !body.slots->intersects(slots)) return;
   // The source may have a greater epoch by now, and then does not claim the slots any more.
   slots.for_each([&](Slot s) {
-    const Node* owner = c.owner[s.value];
-    if (owner == nullptr || owner->config_epoch < body.config_epoch || c.unclaimed.contains(s.value))
-      c.assign(s, *c.self);
+    const Node* owner = c.slots.owner(s);
+    if (owner == nullptr || owner->config_epoch < body.config_epoch || c.slots.is_unclaimed(s))
+      c.slots.assign(s, *c.self);
   });
   c.self->config_epoch = body.config_epoch;
-  c.current_epoch = std::max(c.current_epoch, CurrentEpoch(body.config_epoch.value));
+  c.epochs.observe(CurrentEpoch(body.config_epoch.value));
   c.notice(fmt::format("Slots {} are this node's now, in epoch {}", slots.str(), body.config_epoch.value));
-  c.remains -= slots;
+  c.moves.remains -= slots;
   c.must_save();
   end_arrival(c);
   broadcast_pong(c);
@@ -119,14 +120,14 @@ void on_own_slots(Core& c, const bus::UpdateBody& body) {
 
 void on_arrival_query(Core& c, Node& sender, const bus::Claim& claim) {
   // All slots of a claim pass at once, so one is proof. The others may have left by a later move.
-  const auto owned = c.slots_of(*c.self);
-  const bool idle = claim.from == c.self->id && c.self->is_primary() && c.leaving.peer != sender.id &&
+  const auto owned = c.slots.of(*c.self);
+  const bool idle = claim.from == c.self->id && c.self->is_primary() && c.moves.leaving.peer != sender.id &&
                     claim_about(c, c.self->id) == nullptr && owned && owned->intersects(SlotSet::of(claim.moved));
   send_claim_message(c, sender, idle ? bus::ClaimBody::Step::kIdle : bus::ClaimBody::Step::kNews, claim);
 }
 
 void on_source_idle(Core& c, const Node& sender, const bus::Claim& claim) {
-  if (c.arrival.offered && c.loaded && sender.id == c.own.arrival.from && claim == query_of(c)) drop_copy(c);
+  if (c.moves.arrival.offered && c.loaded && sender.id == c.own.arrival.from && claim == query_of(c)) drop_copy(c);
 }
 
 void review_arrival(Core& c) {
@@ -134,20 +135,19 @@ void review_arrival(Core& c) {
   if (arrival.from.is_null()) return;
   const Node* source = c.find(arrival.from);
   const Slot slot = arrival.slots.ranges().front().first;
-  Node* owner = c.owner[slot.value];
+  Node* owner = c.slots.owner(slot);
   // A replica gets its primary's data. The copy of a forgotten source's slots may be the only one, and stays.
   if (c.self->is_replica() || owner == c.self || source == nullptr) return end_arrival(c);
   // Once the source has given the slots up, the table may show a former owner again. That proves nothing.
-  const bool is_later =
-      owner != nullptr && owner->config_epoch > arrival.from_epoch && !c.unclaimed.contains(slot.value);
-  const bool elsewhere = owner != nullptr && owner != source && (is_later || !c.arrival.offered);
+  const bool is_later = owner != nullptr && owner->config_epoch > arrival.from_epoch && !c.slots.is_unclaimed(slot);
+  const bool elsewhere = owner != nullptr && owner != source && (is_later || !c.moves.arrival.offered);
   if (elsewhere && owner->shard_id == c.self->shard_id && !c.self->owns_slots()) {
     // Our replicas would delete the keys with us, and one of them may have to replace that owner.
     follow(c, *owner, "it took our place, with the slots that were arriving");
     return end_arrival(c);
   }
   if (elsewhere && c.loaded) return drop_copy(c);
-  if (c.arrival.offered) ask_for_outcome(c);
+  if (c.moves.arrival.offered) ask_for_outcome(c);
 }
 
 }  // namespace guccho::cluster

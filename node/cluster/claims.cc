@@ -33,9 +33,9 @@ bool holds(const Core& c, const bus::Claim& claim) {
 }
 
 ClaimRound& round_of(Core& c, const bus::Claim& claim) {
-  const auto found = std::ranges::find(c.rounds, claim, &ClaimRound::claim);
-  if (found != c.rounds.end()) return *found;
-  return c.rounds.emplace_back(ClaimRound{.claim = claim, .ask_at = c.now + kHolderWaits});
+  const auto found = std::ranges::find(c.moves.rounds, claim, &ClaimRound::claim);
+  if (found != c.moves.rounds.end()) return *found;
+  return c.moves.rounds.emplace_back(ClaimRound{.claim = claim, .ask_at = c.now + kHolderWaits});
 }
 
 bool is_void_here(Core& c, const bus::Claim& claim) {
@@ -46,7 +46,7 @@ bool is_void_here(Core& c, const bus::Claim& claim) {
 bool is_partly_lost(Core& c, const bus::Claim& claim) {
   Node* from = c.find(claim.from);
   if (from == nullptr || c.find(claim.to) == nullptr || from->config_epoch >= claim.epoch) return false;
-  const auto owned = c.slots_of(*from);
+  const auto owned = c.slots.of(*from);
   return owned && owned->intersects(SlotSet::of(claim.moved)) && !is_open(c, claim);
 }
 
@@ -59,15 +59,15 @@ void refuse_for_good(Core& c, const bus::Claim& claim) {
 // The claim is taken by value, since it may be an element of the lists that it is removed from.
 void drop_claim(Core& c, bus::Claim claim) {  // NOLINT(performance-unnecessary-value-param)
   std::erase(c.own.claims, claim);
-  std::erase_if(c.rounds, [&](const ClaimRound& round) { return round.claim == claim; });
+  std::erase_if(c.moves.rounds, [&](const ClaimRound& round) { return round.claim == claim; });
   c.note_ended();
   if (claim.from != c.self->id) return;
-  const Node* owner = c.owner[claim.moved.front().first.value];
+  const Node* owner = c.slots.owner(claim.moved.front().first);
   if (owner != c.self) {
-    c.remains |= SlotSet::of(claim.moved);
+    c.moves.remains |= SlotSet::of(claim.moved);
     tell_moves(c);
   }
-  const std::optional<RequestId> request = std::exchange(c.hand_over, std::nullopt);
+  const std::optional<RequestId> request = std::exchange(c.moves.hand_over, std::nullopt);
   if (!request) return;
   Answer outcome = "OK";
   if (owner == c.self) {
@@ -90,7 +90,7 @@ void announce(Core& c, const ClaimRound& round) {
   ledger.claims.insert(ledger.claims.end(), round.told.claims.begin(), round.told.claims.end());
   ledger.votes.insert(ledger.votes.end(), round.told.votes.begin(), round.told.votes.end());
   if (claim.to == c.self->id) inherit_promises(c, ledger);
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     if (n == c.self || !n->version.knows_claims()) continue;
     send_to(c, *n,
             {.header = make_header(c, bus::MessageType::kClaim, n),
@@ -106,7 +106,7 @@ bool is_of_shards(const Node& node, const bus::Claim& claim) {
 void ask_voters(Core& c, ClaimRound& round) {
   if (c.now >= round.ask_at) {
     round.ask_at = c.now + kAskAgain;
-    for (Node* n : c.order) {
+    for (Node* n : c.nodes) {
       if (n != c.self && (is_voter(c, *n) || is_of_shards(*n, round.claim))) {
         send_claim_message(c, *n, Step::kAsk, round.claim);
       }
@@ -137,10 +137,9 @@ void pursue(Core& c, const bus::Claim& claim) {
 
 // Votes and claims may be split so that neither has a majority. Only the candidate can give its votes back.
 void give_way(Core& c, const bus::Claim& claim) {
-  if (!awaits_votes(c) || !is_of_shards(*c.self, claim) || c.now - *c.election.scheduled < kCandidateInsists) return;
+  if (!awaits_votes(c) || !is_of_shards(*c.self, claim) || c.now - c.election.start() < kCandidateInsists) return;
   c.notice("This replica leaves the election, so that a move of its primary's slots can be decided.");
-  cancel_election(c);
-  c.withdrawn_until = c.now + kCandidateGivesWay;
+  c.election.withdraw(c.now + kCandidateGivesWay);
   broadcast_pong(c);
 }
 
@@ -160,7 +159,8 @@ Step judge_claim(Core& c, const bus::Claim& claim) {
 }
 
 std::string why_not_hand_over(Core& c, const bus::Claim& claim) {
-  if (claim.from != c.self->id || c.leaving.peer != claim.to || c.leaving.slots != SlotSet::of(claim.moved)) {
+  if (claim.from != c.self->id || c.moves.leaving.peer != claim.to ||
+      c.moves.leaving.slots != SlotSet::of(claim.moved)) {
     return "The claim is not about the slots that leave";
   }
   if (!is_open(c, claim) || is_void_here(c, claim)) return "The slots or the target have changed since the move began";
@@ -174,7 +174,7 @@ std::string why_not_hand_over(Core& c, const bus::Claim& claim) {
 
 std::vector<const Node*> shard_peers(const Core& c, const Node& primary) {
   std::vector<const Node*> peers;
-  for (const Node* n : c.order) {
+  for (const Node* n : c.nodes) {
     // A former primary that has not heard of its successor keeps its replicas.
     const Node& head = n->primary != nullptr ? *n->primary : *n;
     const bool same_shard = !head.shard_id.is_null() && head.shard_id == primary.shard_id && !n->owns_slots();
@@ -184,7 +184,7 @@ std::vector<const Node*> shard_peers(const Core& c, const Node& primary) {
 }
 
 bool can_confirm(Core& c, const Node& from, const Node& to) {
-  return std::ranges::none_of(c.order, [&](const Node* n) {
+  return std::ranges::none_of(c.nodes, [&](const Node* n) {
     return n->version.lacks_claims() && (is_voter(c, *n) || n == &to || n->primary == &from || n->primary == &to);
   });
 }
@@ -193,8 +193,8 @@ std::string obstacle_to_claim(Core& c, const bus::Claim& claim) {
   if (const NodeId* candidate = possible_winner(c, claim)) {
     return fmt::format("Replica {} may have been elected, and has not told the outcome", candidate->view());
   }
-  ClaimRound trial{.claim = claim, .electorate_tag = electorate_tag(c.own.electorate.list)};
-  for (const Node* n : c.order) {
+  ClaimRound trial{.claim = claim, .electorate_tag = electorate_tag(c.voters.list())};
+  for (const Node* n : c.nodes) {
     if (n != c.self && reachable(c, *n)) trial.accepted.push_back(n->id);
   }
   return is_majority(c, trial, trial.accepted, true) ? "" : "This node does not reach a majority of the voters";
@@ -209,20 +209,20 @@ const bus::Claim* claim_about(const Core& c, const NodeId& node) {
 bool is_open(Core& c, const bus::Claim& claim) {
   const Node* from = c.find(claim.from);
   if (from == nullptr || c.find(claim.to) == nullptr || claim.moved.empty()) return false;
-  return from->is_primary() && from->config_epoch < claim.epoch && c.owns_all(*from, SlotSet::of(claim.moved));
+  return from->is_primary() && from->config_epoch < claim.epoch && c.slots.owns_all(*from, SlotSet::of(claim.moved));
 }
 
 bool is_replaced(Core& c, Node& to, const bus::Claim& claim) {
   bool replaced = !to.is_primary() || to.config_epoch >= claim.epoch;
   SlotSet lost = SlotSet::of(claim.kept);
-  if (const auto owned = c.slots_of(to)) lost -= *owned;
+  if (const auto owned = c.slots.of(to)) lost -= *owned;
   lost.for_each([&](Slot s) {
-    const Node* owner = c.owner[s.value];
-    replaced |= owner != nullptr && owner->config_epoch > claim.kept_epoch && !c.unclaimed.contains(s.value);
+    const Node* owner = c.slots.owner(s);
+    replaced |= owner != nullptr && owner->config_epoch > claim.kept_epoch && !c.slots.is_unclaimed(s);
   });
   if (replaced || !claim.kept.empty() || to.shard_id.is_null()) return replaced;
   // The successor of a primary without slots takes none from it.
-  return std::ranges::any_of(c.order, [&](const Node* n) {
+  return std::ranges::any_of(c.nodes, [&](const Node* n) {
     return n != &to && n->is_primary() && n->shard_id == to.shard_id && n->config_epoch > claim.kept_epoch;
   });
 }
@@ -230,7 +230,7 @@ bool is_replaced(Core& c, Node& to, const bus::Claim& claim) {
 void store_claim(Core& c, const bus::Claim& claim) {
   if (holds(c, claim)) return;
   c.own.claims.push_back(claim);
-  c.current_epoch = std::max(c.current_epoch, CurrentEpoch(claim.epoch.value));
+  c.epochs.observe(CurrentEpoch(claim.epoch.value));
   c.save_own_with_members();
 }
 
@@ -238,9 +238,9 @@ std::optional<Answer> begin_hand_over(Core& c, RequestId request, const bus::Cla
   if (const std::string why = why_not_hand_over(c, claim); !why.empty()) return refuse(Kind::kUndecided, "ERR " + why);
   store_claim(c, claim);
   c.must_save_own();
-  c.topology_changed = true;
+  c.changes.note_topology();
   c.changed(Urgency::kNow);
-  c.hand_over = request;
+  c.moves.hand_over = request;
   round_of(c, claim).ask_at = c.now;
   return std::nullopt;
 }
@@ -285,8 +285,8 @@ void on_claim_message(Core& c, Node& sender, const bus::Message& m) {
 void review_claims(Core& c) {
   for (const bus::Claim& claim : std::vector(c.own.claims)) pursue(c, claim);
   // CLUSTER RESET forgets the claims.
-  if (c.hand_over && claim_about(c, c.self->id) == nullptr) {
-    c.emit(Reply{.request = *std::exchange(c.hand_over, std::nullopt),
+  if (c.moves.hand_over && claim_about(c, c.self->id) == nullptr) {
+    c.emit(Reply{.request = *std::exchange(c.moves.hand_over, std::nullopt),
                  .result = refuse(Kind::kWrongRole, "ERR This node has left the cluster")});
   }
 }

@@ -33,7 +33,7 @@ void on_event(Core& c, const DataDropped&) {
   c.save_own = true;
   c.changed(Urgency::kNow);
   // Votes that are on their way were asked for with the dropped data.
-  cancel_election(c);
+  c.election.cancel();
   if (c.manual.may_start) end_manual_failover(c);
 }
 
@@ -42,7 +42,7 @@ void forget_empty_copy(Core& c, const Node& primary) {
   if (c.own.held.source == primary.id) return;
   if (!primary.shard_id.is_null() && primary.shard_id == c.own.shard_id) return;
   SlotSet kept = c.non_empty;
-  kept -= c.remains;
+  kept -= c.moves.remains;
   if (!kept.empty()) return;
   c.own.held = {};
   c.held_partial = false;
@@ -56,9 +56,9 @@ bool holds_nothing_of(const Core& c, const Node& primary) {
   if (source.is_null()) return true;
   if (source == primary.id) return false;
   if (source == c.self->id) return c.non_empty.empty();
-  const auto it = c.nodes.find(source);
-  if (it == c.nodes.end()) return false;
-  const NodeId& shard = it->second->shard_id;
+  const Node* node = c.find(source);
+  if (node == nullptr) return false;
+  const NodeId& shard = node->shard_id;
   return !shard.is_null() && !primary.shard_id.is_null() && shard != primary.shard_id;
 }
 

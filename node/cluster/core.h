@@ -1,55 +1,26 @@
-// Core: the state of a member and the helpers that every rule uses. The rules themselves lie in one file each, as
-// functions over Core (rules.h). Internal to node/cluster.
+// Core: the parts of a member's state, and the output of a step. The rules lie in one file each, as functions over Core
+// (rules.h). They change a part only through its methods. Internal to node/cluster.
 #pragma once
 
-#include <array>
-#include <cstring>
 #include <map>
 #include <memory>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "node/base/random.h"
+#include "node/cluster/candidacy.h"
 #include "node/cluster/config.h"
 #include "node/cluster/effects.h"
-#include "node/cluster/node.h"
+#include "node/cluster/epoch_clock.h"
+#include "node/cluster/failure_detector.h"
+#include "node/cluster/membership.h"
 #include "node/cluster/persisted.h"
+#include "node/cluster/roster_store.h"
+#include "node/cluster/slot_owners.h"
 #include "node/cluster/view.h"
+#include "node/cluster/voter_register.h"
 
 namespace guccho::cluster {
-
-// When a view must be published for a change.
-// kSoon: at once, but where the cluster is so big that a view costs something, no sooner than pace() after the last.
-enum class Urgency { kNone, kRefresh, kTick, kSoon, kNow };
-
-// Names are random: any eight characters of one spread well.
-struct NodeIdHash {
-  size_t operator()(const NodeId& id) const {
-    uint64_t words[2];
-    std::memcpy(words, id.view().data(), sizeof words);
-    return static_cast<size_t>((words[0] ^ (words[1] << 4)) * 0x9e3779b97f4a7c15ULL);
-  }
-};
-
-// When a tick must look at a node again, at the latest of all that could be due by then (peers.cc).
-struct Watch {
-  Node* node = nullptr;
-  Instant at = Instant::min();
-};
-
-// An election that this replica runs, or waits to run (election.cc).
-struct ElectionState {
-  std::optional<Instant> scheduled;  // when votes are (or were) to be asked for; nothing: none
-  bool requested = false;
-  Instant asked{};  // when requests were last sent
-  CurrentEpoch epoch;
-  uint32_t rank = 0;
-  std::vector<NodeId> votes;              // without doubles
-  ConfigEpoch primary_epoch;              // when the votes were asked for
-  bus::Standing standing = {};            // likewise
-  const char* reported_reason = nullptr;  // why no election can start, as last logged
-};
 
 // A manual failover, as the primary or as its replica (manual_failover.cc).
 struct ManualFailover {
@@ -171,11 +142,38 @@ struct AwaitedAnswer {
   Instant until{};
 };
 
-// CLUSTER FORGET keeps a node from coming back through gossip for this long.
-inline constexpr std::chrono::seconds kForgetBan{60};
+// The slots that leave this node or arrive here.
+struct MoveState {
+  std::map<uint16_t, NodeId> migrating;  // key by key
+  std::map<uint16_t, NodeId> importing;
+  WholeSlots leaving;
+  WholeSlots receiving;
+  ArrivalState arrival;
+  std::vector<ClaimRound> rounds;
+  std::optional<RequestId> hand_over;  // waits for the outcome of this node's own claim
+  SlotSet remains;                     // given away as a whole, and not emptied yet
+  ShardMoves of_primary;               // as this replica's primary told them
+  Instant told_at{};
+  bool told_any = false;  // the last message to the replicas listed a move
+  std::vector<AwaitedAnswer> awaited;
+  std::vector<PersistedNode::Moving> dropped;  // of nodes.conf, with nodes that it does not know
+};
+
+// Counts over all nodes, which count_cluster() brings up to date (state.cc).
+struct Census {
+  std::optional<Instant> counted_at;
+  uint16_t size = 0;  // primaries that own slots
+  uint16_t slots_pfail = 0;
+  uint16_t slots_fail = 0;
+  size_t voters = 0;            // whose reach decides whether we may serve
+  size_t reachable_voters = 0;  // of those
+  size_t steady_voters = 0;     // of those, who count by our list and are not on the way to another
+};
 
 struct Core {
   Core(Config c, const PersistedData& data, Rng r);
+  Core(const Core&) = delete;
+  Core& operator=(const Core&) = delete;
 
   Config config;
   Rng rng;
@@ -184,52 +182,25 @@ struct Core {
   std::optional<Instant> started;   // the first step
   bool started_as_primary = false;  // and nothing has changed that since
 
-  // --- nodes ---
-  std::unordered_map<NodeId, std::unique_ptr<Node>, NodeIdHash> nodes;
-  std::vector<Node*> order;    // ascending by id, with handshake nodes and ourselves
-  std::vector<Watch> watches;  // one for each node, in no order
-  size_t suspects = 0;         // nodes in PFAIL
+  // --- the parts ---
+  ViewChanges changes;
+  Membership nodes{now, changes};
+  SlotOwners slots{now, changes};
+  FailureDetector failures{now, nodes};
+  EpochClock epochs;
+  Candidacy election;
+  VoterRegister voters;
+  RosterStore rosters;
+
   Node* self = nullptr;
-  std::unordered_map<uint64_t, NodeId> outbound;  // link -> node
-  uint64_t next_link = 1;
-  std::map<NodeId, Instant> banned;  // forgotten nodes, until when
-
-  // --- slots ---
-  std::array<Node*, kSlotCount> owner{};
-  uint16_t assigned = 0;
-  Instant slots_changed{};  // when any slot last changed its owner
-  std::map<uint16_t, NodeId> migrating;
-  std::map<uint16_t, NodeId> importing;
-  WholeSlots leaving;
-  WholeSlots receiving;
-  ArrivalState arrival;
-  std::vector<ClaimRound> rounds;
+  MoveState moves;
   std::optional<ClaimRound> epoch_round;
-  std::optional<RequestId> hand_over;  // waits for the outcome of this node's own claim
-  Instant withdrawn_until{};           // this replica does not stand, so that a claim can be decided
-  SlotSet remains;         // given away as a whole, and not emptied yet
-  ShardMoves shard_moves;  // of a replica: as its primary said
-  Instant moves_told{};
-  bool moves_to_tell = false;  // what was told last was not nothing
-  std::vector<AwaitedAnswer> awaited;
-  // Slots whose owner, as we know it, does not claim them in its own heartbeats (ownership.cc).
-  struct Unclaimed {
-    Instant since;
-    ConfigEpoch claimed_in;  // the owner's later epochs do not count for the slot
-  };
-  std::map<uint16_t, Unclaimed> unclaimed;
-  SlotSet non_empty;                                 // slots that hold keys here
-  bool held_partial = false;                         // a replica's data came from disk and was not synced since
-  std::vector<PersistedNode::Moving> dropped_moves;  // of nodes.conf, with nodes that it does not know
-
-  // --- epochs ---
-  CurrentEpoch current_epoch;
-  CurrentEpoch last_vote_epoch;
+  SlotSet non_empty;          // slots that hold keys here
+  bool held_partial = false;  // a replica's data came from disk and was not synced since
   // Our own file was lost, and with it the name of our shard: others know it better (gossip.cc).
   bool shard_made_up = false;
   std::pair<NodeId, CurrentEpoch> last_denied;  // whose request in which epoch we refused last
-  NodeId voted_for;                             // who got the vote of last_vote_epoch; null after a restart
-  OwnState own;
+  OwnRecords own;
 
   // --- state of the cluster as we see it (state.cc) ---
   bool loaded = false;
@@ -238,22 +209,13 @@ struct Core {
   NodeId last_refused;           // whose handshake the log told of last
   bool state_ok = false;
   DownReason down_reason = DownReason::kLoading;
-  bool recount = true;  // the counts below are older than the last change
-  std::optional<Instant> counted_at;
-  uint16_t size = 0;  // primaries that own slots
-  uint16_t slots_pfail = 0;
-  uint16_t slots_fail = 0;
-  size_t voters = 0;                      // whose reach decides whether we may serve
-  size_t reachable_voters = 0;            // of those
-  size_t steady_voters = 0;               // of those, who count by our list and are not on the way to another
+  Census census;
   std::optional<Instant> minority_since;  // last time we could not reach a majority
 
   // --- replication, as the runtime reports it ---
   ReplicationStatus replication;
-  bool replication_heard = false;
   ReplOffset primary_reached;  // the greatest offset that our primary announced while our link was down
 
-  ElectionState election;
   ManualFailover manual;
   AwaitingTakeover awaiting;
   MemberState members;
@@ -264,7 +226,6 @@ struct Core {
   ElectorateProposal proposal;
   RivalList rival;
   Instant forgot_at{};  // the last time that we can have forgotten what we did as a voter: our start, or a reset
-  std::optional<Instant> list_since;  // since when we hold the voter list; nothing: since before our start
   bool alone_by_order = false;        // an administrator said that nobody else holds what we lost
   Micros round_trip{0};               // smoothed over all peers; 0: not measured
   std::optional<Instant> last_random_ping;
@@ -283,13 +244,8 @@ struct Core {
   std::optional<Instant> saved_at;
   // Our own file lists something that has ended. It may be written only behind a nodes.conf that has the outcome.
   bool own_outdated = false;
-  bool nodes_unsaved = false;  // nodes.conf lacks a member
   bool save_claim = false;  // what is written in this step is a claim (Promises::mark_claim)
   std::string disk_error;   // why the files cannot be written; empty: they can
-  Urgency publish = Urgency::kNow;
-  bool topology_changed = true;  // nodes, slots or their migration: the view needs another slot table
-  bool order_changed = true;     // nodes came or went: positions in the view are others
-  SlotSet changed_slots;         // since the last view
   std::shared_ptr<const View> view;
   Instant view_at{};
   std::optional<Instant> wake;
@@ -301,13 +257,10 @@ struct Core {
   void notice(std::string text) { log(LogLevel::kNotice, std::move(text)); }
   void count(const char* name) { act(Count{.name = name}); }
   void wake_at(Instant t);
-  void changed(Urgency u) {
-    publish = std::max(publish, u);
-    if (u >= Urgency::kTick) recount = true;
-  }
+  void changed(Urgency u) { changes.note(u); }
   // What is O(nodes) for each piece of news (a view, nodes.conf) is done no more often than this: a small share of a
   // processor's time at any size.
-  Micros pace() const { return Micros(500) * static_cast<int64_t>(order.size()); }
+  Micros pace() const { return Micros(500) * static_cast<int64_t>(nodes.size()); }
   // Something about others that came from where it is on disk already: nothing that we say promises it, and a vote, for
   // which it matters, saves everything. Lost in a crash, it is as if the news had not reached us yet.
   void learned() {
@@ -327,43 +280,28 @@ struct Core {
   // Likewise of our own file: a generation or a voter list.
   void must_save_own() { save_own = save_claim = true; }
   void note_ended() {
-    own_outdated = save_later = topology_changed = true;
+    own_outdated = save_later = true;
+    changes.note_topology();
     changed(Urgency::kNow);
   }
   // Our own file names members and their slots: a restart must find these in nodes.conf.
   void save_own_with_members() {
     save_own = true;
-    save_conf |= save_soon || nodes_unsaved;
+    save_conf |= save_soon || nodes.has_unsaved();
   }
   bool can_save() const { return disk_error.empty(); }
 
-  // --- nodes ---
-  Node* find(const NodeId& id);
-  Node* add_node(const NodeId& id, uint16_t flags);
+  // --- changes of several parts ---
   // Forgets the node: its slots become unassigned, its links are closed, its replicas lose their primary.
   void remove_node(Node& node);
   void rename_node(Node& node, const NodeId& id);
-  // Puts a moving slot of nodes.conf back, if its peer is known.
-  void restore_move(const PersistedNode::Moving& m, std::map<uint16_t, NodeId>& moves);
-  void set_primary_of(Node& replica, Node* primary);
-  void make_primary(Node& node);
   void close_link(Node& node);
-  void set_pfail(Node& node, bool on);
-  // Something of the node may be due earlier than was known: the next tick looks.
-  void touch(Node& node) { watches[node.watch].at = Instant::min(); }
-  void touch_all();
-  bool is_banned(const NodeId& id);
+  // Deletes keys. The slots must belong to other nodes.
+  void drop_keys(const SlotSet& foreign);
+
+  Node* find(const NodeId& id) const { return nodes.find(id); }
   // The primary whose slots we speak for: ourselves, or our primary.
   Node& shard_primary() { return self->is_replica() && self->primary != nullptr ? *self->primary : *self; }
-
-  // --- slots ---
-  void assign(Slot s, Node& node);
-  void unassign(Slot s);
-  void unassign_all(Node& node);
-  // The node's slots; null when none.
-  std::shared_ptr<const SlotSet> slots_of(Node& node);
-
-  bool owns_all(const Node& node, const SlotSet& slots) const;
 
   // --- addresses ---
   uint16_t tcp_port(const Node& n) const { return config.tls_cluster ? n.other_port : n.port; }

@@ -79,7 +79,7 @@ Millis election_delay(Core& c, uint32_t rank) {
     redis |= !r.is_guccho() && !r.failed();
   });
   // A Redis voter must have heard of the FAIL from somebody before our request comes: it is not asked again.
-  redis |= std::any_of(c.order.begin(), c.order.end(),
+  redis |= std::any_of(c.nodes.begin(), c.nodes.end(),
                        [&c](const Node* n) { return is_voter(c, *n) && n->is_redis() && !n->failed(); });
   if (alone && !redis) return Millis{0};
   const Millis first = std::clamp(std::chrono::ceil<Millis>(c.round_trip * 2), kMinFirst, kMaxFirst);
@@ -137,25 +137,27 @@ bool sibling_holds_more(const Core& c) {
 }
 
 Millis auth_retry(const Core& c) {
-  return votes_by_list(c) ? kListRetry + step_for(c) * (1 + c.election.rank) : auth_timeout(c) * 2;
+  return votes_by_list(c) ? kListRetry + step_for(c) * (1 + c.election.rank()) : auth_timeout(c) * 2;
 }
 
 // Another shard's election or a move has taken the epoch or a later one, so the voters refuse this one from now on.
 // A Redis voter would refuse an early second attempt too.
 bool is_outrun(Core& c) {
-  const ElectionState& e = c.election;
-  if (!e.requested || c.now - *e.scheduled < kAskAgain) return false;
-  const auto has_taken_it = [&e](const Node* n) { return slot_primary(*n) && n->config_epoch.value >= e.epoch.value; };
+  const Candidacy& e = c.election;
+  if (!e.has_asked() || c.now - e.start() < kAskAgain) return false;
+  const auto has_taken_it = [&e](const Node* n) {
+    return slot_primary(*n) && n->config_epoch.value >= e.epoch().value;
+  };
   const auto is_other_kind = [&c](const Node* n) { return is_voter(c, *n) && n->is_redis(); };
-  return std::ranges::any_of(c.order, has_taken_it) && std::ranges::none_of(c.order, is_other_kind);
+  return std::ranges::any_of(c.nodes, has_taken_it) && std::ranges::none_of(c.nodes, is_other_kind);
 }
 
 // Why this replica does not stand. Null: it may.
 const char* reason_not_to_stand(Core& c) {
-  if (c.own.electorate.unsure) return "VotesForgotten: what we did as a voter is not known";
+  if (c.voters.unsure()) return "VotesForgotten: what we did as a voter is not known";
   if (accepted_small_list(c)) return "SmallVoterList: a list of fewer than three voters is being agreed on";
   if (!c.can_save()) return "StateNotSaved: the epoch of an election could not be written to disk";
-  if (c.now < c.withdrawn_until || claim_about(c, c.self->primary->id) != nullptr) {
+  if (c.election.is_withdrawn(c.now) || claim_about(c, c.self->primary->id) != nullptr) {
     return "ClaimOpen: a move of the primary's slots is being decided";
   }
   Node& primary = *c.self->primary;
@@ -166,7 +168,7 @@ const char* reason_not_to_stand(Core& c) {
   if (forced(c)) return nullptr;
   if (!primary.failed() || !primary.owns_slots()) return "";  // the ordinary case: nothing to report
   // What it gave up before it died we would not take over: a winner of nothing would follow nobody any more.
-  if (const auto slots = claimed_slots_of(c, primary); slots == nullptr || slots->empty()) return "";
+  if (const auto slots = c.slots.claimed_by(primary); slots == nullptr || slots->empty()) return "";
   if (c.config.replica_no_failover) return "cluster-replica-no-failover is set";
   if (no_automatic_failover(c)) {
     return "NoAutomaticFailover: fewer than three voters: only a proof of death (CLUSTER FAILOVER TAKEOVER) may raise "
@@ -182,19 +184,17 @@ const char* reason_not_to_stand(Core& c) {
 }
 
 void report(Core& c, const char* reason) {
-  if (reason == nullptr || *reason == '\0' || reason == c.election.reported_reason) return;
+  if (reason == nullptr || *reason == '\0' || !c.election.note_obstacle(reason)) return;
   c.notice(fmt::format("Currently unable to failover: {}", reason));
-  c.election.reported_reason = reason;
 }
 
 void schedule(Core& c) {
-  ElectionState& e = c.election;
-  e = ElectionState{.reported_reason = e.reported_reason};
-  e.rank = forced(c) ? 0 : rank_by_offset(c);
-  const Millis delay = forced(c) ? Millis{0} : election_delay(c, e.rank);
-  e.scheduled = c.now + delay;
+  Candidacy& e = c.election;
+  const uint32_t rank = forced(c) ? 0 : rank_by_offset(c);
+  const Millis delay = forced(c) ? Millis{0} : election_delay(c, rank);
+  e.schedule(c.now + delay, rank);
   if (delay.count() == 0) return;
-  c.notice(fmt::format("Start of election delayed for {} milliseconds (rank #{}, offset {}).", delay.count(), e.rank,
+  c.notice(fmt::format("Start of election delayed for {} milliseconds (rank #{}, offset {}).", delay.count(), e.rank(),
                        c.replication.offset.value));
   // Siblings need our offset to know their rank.
   for_each_sibling(c, [&](Node& r) {
@@ -204,13 +204,12 @@ void schedule(Core& c) {
 
 // News of a sibling with more data moves us back.
 void update_rank(Core& c) {
-  ElectionState& e = c.election;
-  if (e.requested || forced(c)) return;
+  Candidacy& e = c.election;
+  if (e.has_asked() || forced(c)) return;
   const uint32_t rank = rank_by_offset(c);
-  if (rank <= e.rank) return;
-  const Millis added = step_for(c) * (rank - e.rank);
-  e.scheduled = *e.scheduled + added;
-  e.rank = rank;
+  if (rank <= e.rank()) return;
+  const Millis added = step_for(c) * (rank - e.rank());
+  e.schedule(e.start() + added, rank);
   c.notice(fmt::format("Replica rank updated to #{}, added {} milliseconds of delay.", rank, added.count()));
 }
 
@@ -218,10 +217,10 @@ void send_request(Core& c, Node& voter) {
   if (voter.in_handshake() || !voter.link_open) return;
   bus::Message m{.header = make_header(c, bus::MessageType::kFailoverAuthRequest, &voter), .body = bus::EmptyBody{}};
   // The epoch that we stand in, also when the cluster has moved on: a vote of another epoch must not count here.
-  m.header.current_epoch = c.election.epoch;
+  m.header.current_epoch = c.election.epoch();
   if (forced(c)) m.header.message_flags |= bus::kMessageForceAck;
-  if (c.election.standing != bus::Standing() && voter.version.knows_rosters()) {
-    m.body = bus::ClaimBody{.ledger = make_ledger(c), .standing = c.election.standing};
+  if (c.election.standing() != bus::Standing() && voter.version.knows_rosters()) {
+    m.body = bus::ClaimBody{.ledger = make_ledger(c), .standing = c.election.standing()};
   }
   send_message(c, voter.link, std::move(m));
 }
@@ -229,40 +228,33 @@ void send_request(Core& c, Node& voter) {
 // A request or its answer may be lost with a connection, or come before the FAIL that makes it good. Guccho voters take
 // a repeated request for what it is; Redis ones would log a refusal each time.
 void ask_again(Core& c) {
-  ElectionState& e = c.election;
-  const Instant due = e.asked + kAskAgain;
+  Candidacy& e = c.election;
+  const Instant due = e.asked_at() + kAskAgain;
   if (c.now < due) {
     c.wake_at(due);
     return;
   }
-  e.asked = c.now;
+  e.note_asked(c.now);
   c.wake_at(c.now + kAskAgain);
-  for (Node* n : c.order) {
-    const bool voted = std::find(e.votes.begin(), e.votes.end(), n->id) != e.votes.end();
+  for (Node* n : c.nodes) {
+    const bool voted = e.votes().contains(n->id);
     if (n != c.self && n->is_guccho() && is_voter(c, *n) && !voted) send_request(c, *n);
   }
 }
 
 void ask_for_votes(Core& c) {
-  ElectionState& e = c.election;
-  c.current_epoch = CurrentEpoch(c.current_epoch.value + 1);
-  e.epoch = c.current_epoch;
-  e.requested = true;
-  e.asked = c.now;
-  e.primary_epoch = c.self->primary->config_epoch;
-  e.standing = own_standing(c);
-  e.votes.clear();
+  Candidacy& e = c.election;
+  e.ask(c.now, {c.epochs.advance(), c.self->primary->config_epoch, own_standing(c)});
   c.save_now();
-  c.notice(fmt::format("Starting a failover election for epoch {}.", e.epoch.value));
+  c.notice(fmt::format("Starting a failover election for epoch {}.", e.epoch().value));
   c.count("guccho_cluster_elections_started_total");
   // On a voter list we have a vote ourselves: given and saved like any other.
   if (votes_by_list(c) && is_voter(c, *c.self)) {
-    c.last_vote_epoch = e.epoch;
-    c.voted_for = c.self->id;
-    e.votes.push_back(c.self->id);
+    c.epochs.vote_for(c.self->id);
+    e.add_vote(c.self->id);
   }
   c.wake_at(c.now + kAskAgain);
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     if (n != c.self) send_request(c, *n);
   }
 }
@@ -270,30 +262,31 @@ void ask_for_votes(Core& c) {
 // The votes were asked for other slots than the primary has now, and perhaps in its new epoch. Or they
 // were asked for by another right than this replica has now.
 bool is_overtaken(const Core& c) {
-  if (!c.election.requested || c.self->primary == nullptr) return false;
-  if (c.election.standing != own_standing(c) || (is_non_member(c) && !c.election.standing.accepts_loss)) return true;
-  return c.self->primary->config_epoch != c.election.primary_epoch;
+  if (!c.election.has_asked() || c.self->primary == nullptr) return false;
+  if (c.election.standing() != own_standing(c) || (is_non_member(c) && !c.election.standing().accepts_loss))
+    return true;
+  return c.self->primary->config_epoch != c.election.primary_epoch();
 }
 
 void count_votes(Core& c) {
   if (is_overtaken(c)) return;
-  const ElectionState& e = c.election;
+  const Candidacy& e = c.election;
   // Only of those who are voters now: one that turned out to have been replaced does not count in the quorum either.
   size_t votes = 0;
   size_t in_doubt = 0;
-  for (const NodeId& id : e.votes) {
+  for (const NodeId& id : e.votes()) {
     const Node* voter = c.find(id);
     if (voter != nullptr && is_voter(c, *voter)) ++(may_have_successor(c, c.own.votes, id) ? in_doubt : votes);
   }
   if (votes < quorum(c) && votes + in_doubt >= quorum(c)) {
     report(c, "VoterInDoubt: a replica of a voter may have been elected. Start that replica again, or forget it");
   }
-  if (!e.requested || votes < quorum(c)) return;
+  if (!e.has_asked() || votes < quorum(c)) return;
   // What it was asked for must still be so: the primary has failed, or it waits for us.
   if (!forced(c) && (c.self->primary == nullptr || !c.self->primary->failed() || primary_is_back_with_more(c))) return;
-  if (c.self->config_epoch.value < e.epoch.value) c.self->config_epoch = ConfigEpoch(e.epoch.value);
+  if (c.self->config_epoch.value < e.epoch().value) c.self->config_epoch = ConfigEpoch(e.epoch().value);
   // Who has won an epoch must not vote in it.
-  c.last_vote_epoch = std::max(c.last_vote_epoch, e.epoch);
+  c.epochs.abstain_up_to(e.epoch());
   c.count("guccho_cluster_elections_won_total");
   take_over(c, "Failover election won: I'm the new master.");
 }
@@ -302,10 +295,11 @@ void count_votes(Core& c) {
 std::string reason_to_refuse(Core& c, const Node& sender, const bus::Header& h, const bus::Standing& standing) {
   const bool force = (h.message_flags & bus::kMessageForceAck) != 0;
   if (!c.can_save()) return "StateNotSaved: " + c.disk_error;
-  if (h.current_epoch < c.current_epoch) {
-    return fmt::format("reqEpoch ({}) < curEpoch({})", h.current_epoch.value, c.current_epoch.value);
+  if (h.current_epoch < c.epochs.current()) {
+    return fmt::format("reqEpoch ({}) < curEpoch({})", h.current_epoch.value, c.epochs.current().value);
   }
-  if (c.last_vote_epoch >= c.current_epoch) return fmt::format("already voted for epoch {}", c.last_vote_epoch.value);
+  if (c.epochs.last_vote() >= c.epochs.current())
+    return fmt::format("already voted for epoch {}", c.epochs.last_vote().value);
   if (sender.is_primary()) return "it is a master node";
   if (sender.primary == nullptr) return "I don't know its master";
   const Node& primary = *sender.primary;
@@ -323,7 +317,7 @@ std::string reason_to_refuse(Core& c, const Node& sender, const bus::Header& h, 
   std::string newer;
   if (h.slots != nullptr) {
     h.slots->for_each([&](Slot s) {
-      const Node* owner = c.owner[s.value];
+      const Node* owner = c.slots.owner(s);
       if (newer.empty() && owner != nullptr && owner->config_epoch > h.config_epoch) {
         newer =
             fmt::format("slot {} epoch ({}) > reqEpoch ({})", s.value, owner->config_epoch.value, h.config_epoch.value);
@@ -342,7 +336,7 @@ void report_refusal(Core& c, const Node& sender, const bus::Header& h, std::stri
 
 // May we vote for this candidate at all? Both must count by the same voters, or two majorities need not meet.
 bool same_electorate(Core& c, const bus::Header& h) {
-  if (c.own.electorate.unsure) return false;
+  if (c.voters.unsure()) return false;
   if (!votes_by_list(c)) return c.self->is_primary() && c.self->owns_slots();
   // A Redis replica counts primaries, and its majority need not meet one of the list. With it in the cluster they will
   // vote soon (electorate.cc).
@@ -364,12 +358,11 @@ void on_auth_request(Core& c, Node& sender, const bus::Message& request) {
   }
   const auto vote = [&c, &sender] {
     bus::Message m{.header = make_header(c, bus::MessageType::kFailoverAuthAck, &sender), .body = bus::EmptyBody{}};
-    m.header.current_epoch = c.last_vote_epoch;
+    m.header.current_epoch = c.epochs.last_vote();
     if (sender.version.knows_claims()) m.body = bus::ClaimBody{.ledger = make_ledger(c)};
     send_to(c, sender, std::move(m));
   };
-  const bool again = c.voted_for == sender.id && c.last_vote_epoch == h.current_epoch && c.last_vote_epoch.value != 0;
-  if (again && c.can_save()) {
+  if (c.epochs.has_voted_for(sender.id, h.current_epoch) && c.can_save()) {
     vote();  // in case the first was lost
     return;
   }
@@ -381,38 +374,33 @@ void on_auth_request(Core& c, Node& sender, const bus::Message& request) {
     }
     return;
   }
-  c.last_vote_epoch = c.current_epoch;
-  c.voted_for = sender.id;
+  c.epochs.vote_for(sender.id);
   sender.primary->voted_time = c.now;
   sender.primary->voted_replica = sender.id;
-  if (sender.version.knows_claims()) remember_vote(c, {sender.id, sender.primary->id, c.current_epoch});
-  if (standing != bus::Standing()) void_rosters_of(c, sender.id, ConfigEpoch(c.current_epoch.value));
+  if (sender.version.knows_claims()) remember_vote(c, {sender.id, sender.primary->id, c.epochs.current()});
+  if (standing != bus::Standing()) void_rosters_of(c, sender.id, ConfigEpoch(c.epochs.current().value));
   c.save_now();
-  c.notice(fmt::format("Failover auth granted to {} for epoch {}", sender.id.view(), c.current_epoch.value));
+  c.notice(fmt::format("Failover auth granted to {} for epoch {}", sender.id.view(), c.epochs.current().value));
   c.count("guccho_cluster_votes_total");
   vote();
 }
 
 void on_auth_ack(Core& c, Node& sender, const bus::Message& m) {
   const bus::Header& h = m.header;
-  ElectionState& e = c.election;
-  if (const auto* body = std::get_if<bus::ClaimBody>(&m.body); body != nullptr && e.requested) {
+  Candidacy& e = c.election;
+  if (const auto* body = std::get_if<bus::ClaimBody>(&m.body); body != nullptr && e.has_asked()) {
     learn_owners(c, body->ledger);
     inherit_promises(c, body->ledger);
   }
-  if (!e.requested || !c.self->is_replica() || h.current_epoch != e.epoch || !is_voter(c, sender)) return;
-  if (c.now - *e.scheduled > auth_timeout(c)) return;  // of an election that has expired, perhaps while we were frozen
+  if (!e.has_asked() || !c.self->is_replica() || h.current_epoch != e.epoch() || !is_voter(c, sender)) return;
+  if (c.now - e.start() > auth_timeout(c)) return;  // of an election that has expired, perhaps while we were frozen
   if (votes_by_list(c) && (!h.own || !names_our_list(c, *h.own))) return;
-  if (std::find(e.votes.begin(), e.votes.end(), sender.id) == e.votes.end()) e.votes.push_back(sender.id);
+  e.add_vote(sender.id);
   count_votes(c);
 }
 
 bool awaits_votes(const Core& c) {
-  return c.election.requested && c.now - *c.election.scheduled <= auth_timeout(c);
-}
-
-void cancel_election(Core& c) {
-  c.election = ElectionState();
+  return c.election.has_asked() && c.now - c.election.start() <= auth_timeout(c);
 }
 
 bool stands_for_election(Core& c) {
@@ -421,23 +409,23 @@ bool stands_for_election(Core& c) {
 
 void run_election(Core& c) {
   if (!c.self->is_replica() || c.self->primary == nullptr || !c.loaded) return;
-  if (is_overtaken(c) || is_outrun(c)) cancel_election(c);
+  if (is_overtaken(c) || is_outrun(c)) c.election.cancel();
   if (const char* reason = reason_not_to_stand(c); reason != nullptr) {
     report(c, reason);
-    if (*reason == '\0' && c.election.scheduled) cancel_election(c);
+    if (*reason == '\0' && c.election.is_scheduled()) c.election.cancel();
     return;
   }
-  ElectionState& e = c.election;
-  if (!e.scheduled || c.now - *e.scheduled > auth_retry(c) || (forced(c) && !e.requested && *e.scheduled > c.now)) {
+  Candidacy& e = c.election;
+  if (!e.is_scheduled() || c.now - e.start() > auth_retry(c) || (forced(c) && !e.has_asked() && e.start() > c.now)) {
     schedule(c);
   }
   update_rank(c);
-  if (c.now < *e.scheduled) {
-    c.wake_at(*e.scheduled);
+  if (c.now < e.start()) {
+    c.wake_at(e.start());
     return;
   }
-  if (c.now - *e.scheduled > auth_timeout(c)) return;  // expired; the retry schedules a new one
-  e.requested ? ask_again(c) : ask_for_votes(c);
+  if (c.now - e.start() > auth_timeout(c)) return;  // expired; the retry schedules a new one
+  e.has_asked() ? ask_again(c) : ask_for_votes(c);
   count_votes(c);
 }
 
@@ -446,15 +434,15 @@ void take_over(Core& c, const std::string& reason) {
   c.notice(reason);
   if (old != nullptr && old->owns_slots()) record_loss_by_promotion(c, *old);
   if (own_standing(c) != bus::Standing()) void_rosters_of(c, c.self->id, c.self->config_epoch);
-  c.make_primary(*c.self);
+  c.nodes.make_primary(*c.self);
   if (old != nullptr) {
     if (old->shard_id.is_null()) old->shard_id = c.self->shard_id;  // it was not heard since our start
-    if (const auto slots = claimed_slots_of(c, *old)) {
-      slots->for_each([&c](Slot s) { c.assign(s, *c.self); });
+    if (const auto slots = c.slots.claimed_by(*old)) {
+      slots->for_each([&c](Slot s) { c.slots.assign(s, *c.self); });
     }
   }
   begin_generation_as_primary(c);
-  cancel_election(c);
+  c.election.cancel();
   end_manual_failover(c);
   c.minority_since.reset();  // whoever let us take over knows of no other
   c.must_save();

@@ -73,7 +73,7 @@ bool must_give_way(const Core& c) {
 }
 
 bool has_our_founder(const Core& c, const Node& n) {
-  return n.own.electorate_tag != 0 && same_founder(n.own.electorate_tag, electorate_tag(c.own.electorate.list));
+  return n.own.electorate_tag != 0 && same_founder(n.own.electorate_tag, electorate_tag(c.voters.list()));
 }
 
 // It counts by another list and does not answer as a voter of ours.
@@ -83,7 +83,7 @@ bool has_another_founder(const Core& c, const Node& n) {
 
 // One voter less, ourselves last; version 0: what is left decides nothing any more.
 VoterList give_way(const Core& c) {
-  const VoterList& list = c.own.electorate.list;
+  const VoterList& list = c.voters.list();
   if (!decides_by_vote(list)) return {};
   VoterList next = next_version(list);
   std::erase(next.voters, next.voters.back() != c.self->id ? next.voters.back() : next.voters.front());
@@ -96,9 +96,9 @@ bool is_alive(const Core& c, const VoterList& list) {
   if (list.primaries) return true;  // its voters only say who agreed to it
   const auto here = static_cast<size_t>(std::count_if(list.voters.begin(), list.voters.end(), [&](const NodeId& id) {
     if (id == c.self->id) return true;
-    const auto it = c.nodes.find(id);
-    return it != c.nodes.end() && reachable(c, *it->second) && it->second->own.electorate_tag != 0 &&
-           same_founder(it->second->own.electorate_tag, electorate_tag(list));
+    const Node* node = c.find(id);
+    return node != nullptr && reachable(c, *node) && node->own.electorate_tag != 0 &&
+           same_founder(node->own.electorate_tag, electorate_tag(list));
   }));
   return here >= list.voters.size() / 2 + 1;
 }
@@ -106,7 +106,7 @@ bool is_alive(const Core& c, const VoterList& list) {
 // Slot-owning primaries that do not count by the list yet. Two majorities must meet: of those who will vote instead of
 // a list that decides, at most one may be new.
 bool must_wait_for_owners(const Core& c, const VoterList& list) {
-  const auto missing = std::count_if(c.order.begin(), c.order.end(), [&](const Node* n) {
+  const auto missing = std::count_if(c.nodes.begin(), c.nodes.end(), [&](const Node* n) {
     return slot_primary(*n) && !n->is_redis() && !is_on_list(list, n->id);
   });
   return decides_by_vote(list) && missing > 1;
@@ -115,7 +115,7 @@ bool must_wait_for_owners(const Core& c, const VoterList& list) {
 // Who should vote, too, and holds our list: one that does not (yet) would not answer.
 std::vector<NodeId> newcomers(const Core& c, const VoterList& list, bool primaries) {
   std::vector<NodeId> out;
-  for (const Node* n : c.order) {
+  for (const Node* n : c.nodes) {
     if (is_on_list(list, n->id) || !n->is_guccho() || !reachable(c, *n) || !has_our_founder(c, *n)) continue;
     if (!primaries || slot_primary(*n)) out.push_back(n->id);
   }
@@ -124,15 +124,15 @@ std::vector<NodeId> newcomers(const Core& c, const VoterList& list, bool primari
 
 // A single voter waits a while for those who have just been told of the list: all are to be taken on at once.
 bool others_will_follow(const Core& c) {
-  if (!c.list_since || c.now - *c.list_since >= kFoundingDelay) return false;
-  return std::any_of(c.order.begin(), c.order.end(), [&c](const Node* n) {
+  if (!c.voters.held_since() || c.now - *c.voters.held_since() >= kFoundingDelay) return false;
+  return std::any_of(c.nodes.begin(), c.nodes.end(), [&c](const Node* n) {
     return n != c.self && n->is_guccho() && reachable(c, *n) && n->own.electorate_tag == 0;
   });
 }
 
 // The list that should come next; version 0: none. Removals first: a forgotten node must not count in majorities.
 VoterList next_list(Core& c) {
-  const VoterList& list = c.own.electorate.list;
+  const VoterList& list = c.voters.list();
   const bool primaries = wants_primaries(c);
   if (must_give_way(c) && !list.primaries) return give_way(c);
   VoterList next = next_version(list);
@@ -140,7 +140,7 @@ VoterList next_list(Core& c) {
     if (primaries) return {};
     next.primaries = false;
     next.voters.clear();
-    for (const Node* n : c.order) {
+    for (const Node* n : c.nodes) {
       if (slot_primary(*n)) next.voters.push_back(n->id);
     }
     return next.voters.empty() ? VoterList() : next;
@@ -171,10 +171,10 @@ bool is_proposer(Core& c) {
   if (!is_voter(c, *c.self)) return false;
   const auto ours = [&c](const Node& n) { return is_voter(c, n) && !has_another_founder(c, n); };
   const bool have_primary =
-      std::any_of(c.order.begin(), c.order.end(), [&](const Node* n) { return slot_primary(*n) && ours(*n); });
+      std::any_of(c.nodes.begin(), c.nodes.end(), [&](const Node* n) { return slot_primary(*n) && ours(*n); });
   const auto may_propose = [&](const Node& n) { return ours(n) && (!have_primary || slot_primary(n)); };
   if (!may_propose(*c.self)) return false;
-  for (const Node* n : c.order) {
+  for (const Node* n : c.nodes) {
     if (n == c.self) return true;
     if (may_propose(*n) && n->is_guccho() && reachable(c, *n)) return false;
   }
@@ -185,17 +185,16 @@ bool is_proposer(Core& c) {
 enum class By { kOthers, kUs };
 
 void adopt(Core& c, const VoterList& list, By by = By::kOthers) {
-  const bool of_another_founder = list.founder != c.own.electorate.list.founder;
+  const bool of_another_founder = list.founder != c.voters.list().founder;
   if (of_another_founder) c.rival = RivalList();
   // Nobody becomes a voter before he holds an earlier version: we were one, and left or lost it.
   if (of_another_founder && by == By::kOthers && is_on_list(list, c.self->id)) c.own.forgot = true;
-  const bool unsure = of_another_founder ? c.own.forgot : c.own.electorate.unsure;
-  c.own.electorate = ElectorateState{.list = list, .unsure = unsure && by == By::kOthers};
-  c.list_since = c.now;
+  const bool unsure = of_another_founder ? c.own.forgot : c.voters.unsure();
+  c.voters.adopt(list, unsure && by == By::kOthers, c.now);
   c.proposal = ElectorateProposal();
   // Votes given under one version are not counted under another.
-  if (c.election.requested) cancel_election(c);
-  c.voted_for = NodeId();
+  if (c.election.has_asked()) c.election.cancel();
+  c.epochs.forget_candidate();
   c.must_save_own();
   c.save_conf = true;  // the epoch that we learnt with it
   c.changed(Urgency::kNow);
@@ -216,8 +215,8 @@ NodeId founder_name(Core& c) {
 // its answer tells the elections so far.
 bool has_heard_all_promises(Core& c) {
   bool all = true;
-  for (Node* n : c.order) {
-    if (n == c.self || !n->version.knows_rosters() || n->promises_at >= c.slots_changed + kFoundingDelay) continue;
+  for (Node* n : c.nodes) {
+    if (n == c.self || !n->version.knows_rosters() || n->promises_at >= c.slots.changed_at() + kFoundingDelay) continue;
     send_claim_message(c, *n, bus::ClaimBody::Step::kAskPromises);
     all = false;
   }
@@ -226,13 +225,13 @@ bool has_heard_all_promises(Core& c) {
 
 // The first list of a cluster, made by the slot-owning primary with the smallest name once it knows its cluster.
 void found_if_due(Core& c) {
-  if (!slot_primary(*c.self) || c.assigned < kSlotCount || wants_primaries(c)) return;
+  if (!slot_primary(*c.self) || c.slots.assigned() < kSlotCount || wants_primaries(c)) return;
   // An open claim may have made a third primary, and with it a majority without the founder.
-  if (c.now - c.slots_changed < kFoundingDelay || !c.own.claims.empty()) return;
-  for (const Node* n : c.order) {
+  if (c.now - c.slots.changed_at() < kFoundingDelay || !c.own.claims.empty()) return;
+  for (const Node* n : c.nodes) {
     if (n != c.self && (!n->is_guccho() || !reachable(c, *n) || !n->own.meant || n->own.electorate_tag != 0)) return;
   }
-  for (const Node* n : c.order) {
+  for (const Node* n : c.nodes) {
     if (n == c.self) break;
     if (slot_primary(*n)) return;
   }
@@ -244,7 +243,7 @@ void found_if_due(Core& c) {
 // without us, so the one that owns slots goes on alone, under a name of its own: whatever the other was told meanwhile,
 // no two lists are called the same.
 bool is_left_alone(const Core& c) {
-  const ElectorateState& e = c.own.electorate;
+  const ElectorateState& e = c.voters.state();
   if (e.list.primaries || e.list.voters.size() != 2 || may_have_accepted(c)) return false;
   if (!is_on_list(e.list, c.self->id) || !slot_primary(*c.self)) return false;
   return std::count_if(e.list.voters.begin(), e.list.voters.end(),
@@ -253,7 +252,7 @@ bool is_left_alone(const Core& c) {
 
 // Voters of our list that an administrator has not forgotten.
 size_t known_voters(const Core& c) {
-  const auto& voters = c.own.electorate.list.voters;
+  const auto& voters = c.voters.list().voters;
   return static_cast<size_t>(
       std::count_if(voters.begin(), voters.end(), [&c](const NodeId& id) { return c.nodes.contains(id); }));
 }
@@ -268,7 +267,7 @@ bool may_begin_with(Core& c, const VoterList& list) {
   if (list.primaries) return true;
   if (!is_alive(c, list)) return false;
   if (!wants_primaries(c)) return true;
-  const auto holders = std::count_if(c.order.begin(), c.order.end(), [&](const Node* n) {
+  const auto holders = std::count_if(c.nodes.begin(), c.nodes.end(), [&](const Node* n) {
     return slot_primary(*n) && n->own.electorate_tag != 0 && same_founder(n->own.electorate_tag, electorate_tag(list));
   });
   return static_cast<size_t>(holders) >= slot_primaries(c) / 2 + 1;
@@ -285,10 +284,10 @@ void report_list_not_taken(Core& c, const Node& sender, const VoterList& list) {
 
 // So many voters of our list have gone over to another that those who may still hold it are no majority of it.
 bool no_majority_left(const Core& c) {
-  const VoterList& list = c.own.electorate.list;
+  const VoterList& list = c.voters.list();
   const auto left = static_cast<size_t>(std::count_if(list.voters.begin(), list.voters.end(), [&c](const NodeId& id) {
-    const auto it = c.nodes.find(id);
-    return it == c.nodes.end() || !has_another_founder(c, *it->second);
+    const Node* node = c.find(id);
+    return node == nullptr || !has_another_founder(c, *node);
   }));
   return !list.primaries && left < list.voters.size() / 2 + 1;
 }
@@ -297,7 +296,7 @@ bool no_majority_left(const Core& c) {
 // list: it has no majority without him. Others leave it when they see that; so whoever leaves it knows, from him, of
 // every epoch in which anybody can have won by it. A greater list is kept until its own majority has made it small.
 bool should_give_up(const Core& c, const VoterList& other) {
-  const ElectorateState& mine = c.own.electorate;
+  const ElectorateState& mine = c.voters.state();
   if (!is_alive(c, other)) return false;
   if (no_majority_left(c)) return true;
   if (decides_by_vote(mine.list) || may_have_accepted(c) || !is_on_list(mine.list, c.self->id)) return false;
@@ -305,8 +304,7 @@ bool should_give_up(const Core& c, const VoterList& other) {
 }
 
 ElectorateBody message(Core& c, Step step) {
-  ElectorateBody b{
-      .step = step, .version = c.own.electorate.list.version + 1, .founder = c.own.electorate.list.founder};
+  ElectorateBody b{.step = step, .version = c.voters.list().version + 1, .founder = c.voters.list().founder};
   b.ballot_round = c.proposal.round;
   b.ballot_node = c.self->id;
   return b;
@@ -320,13 +318,12 @@ void send_body(Core& c, Node& to, ElectorateBody body) {
 
 // What a voter does with a PREPARE or an ACCEPT; its answer.
 ElectorateBody answer(Core& c, const ElectorateBody& q) {
-  ElectorateState& s = c.own.electorate;
+  const ElectorateState& s = c.voters.state();
   ElectorateBody a{.step = Step::kRefuse, .version = q.version, .founder = s.list.founder};
   a.ballot_round = q.ballot_round;
   a.ballot_node = q.ballot_node;
   const auto ballot = std::pair(q.ballot_round, q.ballot_node);
-  const auto promised = std::pair(s.promised_round, s.promised_node);
-  if (q.founder != s.list.founder || q.version != s.list.version + 1 || ballot < promised) {
+  if (q.founder != s.list.founder || q.version != s.list.version + 1 || ballot < c.voters.promised()) {
     a.accepted_round = s.promised_round;
     a.accepted_node = s.promised_node;
     if (q.founder == s.list.founder && q.version <= s.list.version) a.value = s.list;
@@ -338,17 +335,14 @@ ElectorateBody answer(Core& c, const ElectorateBody& q) {
   if (q.step == Step::kAccept && !is_one_change(s.list, q.value, accepted_before ? q.value.voters : slot_owners(c))) {
     return a;
   }
-  s.promised_round = q.ballot_round;
-  s.promised_node = q.ballot_node;
+  c.voters.promise(ballot);
   c.save_own = true;
   if (q.step == Step::kAccept) {
-    s.accepted_round = q.ballot_round;
-    s.accepted_node = q.ballot_node;
-    s.accepted = q.value;
+    c.voters.accept(q.value);
     a.step = Step::kAccepted;
     c.changed(Urgency::kTick);
     // A slot owner may count on what we can vote for (state.cc): it hears at once that this has changed.
-    for (Node* n : c.order) {
+    for (Node* n : c.nodes) {
       if (n != c.self && slot_primary(*n) && n->is_guccho() && decides(c, *n)) send_ping(c, *n);
     }
     return a;
@@ -372,7 +366,7 @@ void ask(Core& c, Step step) {
     q.accepted_round = c.proposal.best_accepted_round;  // 0: the value is ours
     q.accepted_node = c.proposal.best_accepted_node;
   }
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     if (n != c.self && decides(c, *n)) send_body(c, *n, q);
   }
   on_answer(c, c.self->id, answer(c, q));
@@ -380,7 +374,7 @@ void ask(Core& c, Step step) {
 
 void propose(Core& c, const VoterList& value) {
   ElectorateProposal& p = c.proposal;
-  const uint64_t round = std::max(p.round, c.own.electorate.promised_round) + 1;
+  const uint64_t round = std::max(p.round, c.voters.state().promised_round) + 1;
   p = ElectorateProposal{.active = true, .round = round, .value = value, .started = c.now};
   ask(c, Step::kPrepare);
 }
@@ -388,14 +382,14 @@ void propose(Core& c, const VoterList& value) {
 void decided(Core& c) {
   const VoterList list = c.proposal.value;
   adopt(c, list);
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     if (n != c.self && n->is_guccho()) send_ping(c, *n);
   }
 }
 
 void on_refusal(Core& c, const ElectorateBody& a) {
   ElectorateProposal& p = c.proposal;
-  if (a.value.version > c.own.electorate.list.version && a.value.founder == c.own.electorate.list.founder) {
+  if (a.value.version > c.voters.list().version && a.value.founder == c.voters.list().founder) {
     adopt(c, a.value);
     return;
   }
@@ -409,8 +403,8 @@ void on_answer(Core& c, const NodeId& from, const ElectorateBody& a) {
   ElectorateProposal& p = c.proposal;
   // Who answered so long ago may have forgotten it since (forgotten_votes.cc).
   if (c.now - p.started > kProposalTimeout) return;
-  if (!p.active || a.version != c.own.electorate.list.version + 1 || a.ballot_round != p.round ||
-      a.ballot_node != c.self->id || a.founder != c.own.electorate.list.founder) {
+  if (!p.active || a.version != c.voters.list().version + 1 || a.ballot_round != p.round ||
+      a.ballot_node != c.self->id || a.founder != c.voters.list().founder) {
     return;
   }
   if (a.step == Step::kRefuse) return on_refusal(c, a);
@@ -437,7 +431,7 @@ void on_answer(Core& c, const NodeId& from, const ElectorateBody& a) {
 // meet one of our list.
 bool wants_primaries(Core& c) {
   if (slot_primaries(c) >= kMinVoters) return true;
-  return std::any_of(c.order.begin(), c.order.end(),
+  return std::any_of(c.nodes.begin(), c.nodes.end(),
                      [](const Node* n) { return n->is_redis() && (n->is_replica() || n->owns_slots()); });
 }
 
@@ -459,7 +453,7 @@ bool is_one_change(const VoterList& from, const VoterList& to, const std::vector
 
 std::vector<NodeId> slot_owners(const Core& c) {
   std::vector<NodeId> out;
-  for (const Node* n : c.order) {
+  for (const Node* n : c.nodes) {
     if (slot_primary(*n)) out.push_back(n->id);
   }
   return out;
@@ -468,7 +462,7 @@ std::vector<NodeId> slot_owners(const Core& c) {
 bool is_vote_needed(Core& c, const Node& node) {
   if (!votes_by_list(c) || is_small_list(c) || !is_voter(c, *c.self) || !is_voter(c, node)) return false;
   if (!reachable(c, node)) return false;
-  const auto others = std::count_if(c.order.begin(), c.order.end(),
+  const auto others = std::count_if(c.nodes.begin(), c.nodes.end(),
                                     [&](const Node* n) { return n != &node && is_voter(c, *n) && reachable(c, *n); });
   return static_cast<size_t>(others) < quorum(c);
 }
@@ -484,7 +478,7 @@ void report_lost_voters(Core& c) {
 }
 
 void drop_voters(Core& c, const std::vector<NodeId>& ended) {
-  VoterList next = c.own.electorate.list;
+  VoterList next = c.voters.list();
   next.version += kVersionsLeftOut + c.rng.below(kVersionsLeftOut * 1000);
   std::erase_if(next.voters, [&](const NodeId& id) { return !c.nodes.contains(id) || std::ranges::find(ended, id) != ended.end(); });
   if (!is_on_list(next, c.self->id)) insert(next.voters, c.self->id);
@@ -500,16 +494,16 @@ bool found_list_again(Core& c) {
 
 void electorate_tick(Core& c) {
   if (!c.loaded || !c.can_save()) return;
-  if (c.own.electorate.unsure) remember_if_harmless(c);
-  if (c.own.electorate.unsure) return;
-  if (c.own.electorate.list.version == 0) {
+  if (c.voters.unsure()) remember_if_harmless(c);
+  if (c.voters.unsure()) return;
+  if (c.voters.list().version == 0) {
     found_if_due(c);
     return;
   }
-  if (c.own.electorate.list.primaries && slot_primaries(c) >= kMinVoters) return;  // as it should be
+  if (c.voters.list().primaries && slot_primaries(c) >= kMinVoters) return;  // as it should be
   if (is_left_alone(c)) {
     c.notice("The other one of two voters was forgotten: going on alone.");
-    const uint64_t version = c.own.electorate.list.version + 1;
+    const uint64_t version = c.voters.list().version + 1;
     adopt(c, VoterList{.version = version, .founder = founder_name(c), .voters = {c.self->id}}, By::kUs);
   }
   ElectorateProposal& p = c.proposal;
@@ -523,7 +517,7 @@ void electorate_tick(Core& c) {
 
 // A node that has missed elections would else count replaced primaries as voters, and confirm their rosters.
 bool knows_history_of(Core& c, Node& sender, const VoterList& list) {
-  const VoterList& mine = c.own.electorate.list;
+  const VoterList& mine = c.voters.list();
   const bool is_newer = mine.version == 0 || (list.founder == mine.founder && list.version > mine.version);
   if (!is_newer || !c.config.acknowledge_replica || !sender.version.knows_rosters()) return true;
   if (sender.promises_of_list == electorate_tag(list)) return true;
@@ -532,7 +526,7 @@ bool knows_history_of(Core& c, Node& sender, const VoterList& list) {
 }
 
 void on_voter_list(Core& c, const Node& sender, const VoterList& list) {
-  const VoterList& mine = c.own.electorate.list;
+  const VoterList& mine = c.voters.list();
   if (list.version == 0 || !c.can_save()) return;
   if (mine.version == 0) {
     return may_begin_with(c, list) ? adopt(c, list) : report_list_not_taken(c, sender, list);
@@ -562,7 +556,7 @@ void on_voter_list(Core& c, const Node& sender, const VoterList& list) {
 }
 
 void on_electorate_message(Core& c, Node& sender, const ElectorateBody& body) {
-  if (!sender.is_guccho() || c.own.electorate.unsure || !c.can_save()) return;
+  if (!sender.is_guccho() || c.voters.unsure() || !c.can_save()) return;
   if (body.step != Step::kPrepare && body.step != Step::kAccept) {
     on_answer(c, sender.id, body);
     return;

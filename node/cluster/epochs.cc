@@ -12,7 +12,7 @@ constexpr Millis kEpochRound{1000};
 
 // The epochs of both nodes are part of a claim.
 bool is_moving(const Core& c) {
-  return c.arrival.offered || claim_about(c, c.self->id) != nullptr;
+  return c.moves.arrival.offered || claim_about(c, c.self->id) != nullptr;
 }
 
 // A new epoch would outweigh a replica that was elected without this node's knowledge, and the writes that it took.
@@ -22,7 +22,7 @@ bool needs_votes(Core& c) {
 }
 
 void take_epoch(Core& c, ConfigEpoch epoch) {
-  c.current_epoch = std::max(c.current_epoch, CurrentEpoch(epoch.value));
+  c.epochs.observe(CurrentEpoch(epoch.value));
   c.self->config_epoch = epoch;
   c.epoch_round.reset();
   c.must_save();
@@ -31,14 +31,9 @@ void take_epoch(Core& c, ConfigEpoch epoch) {
 
 // Each later election in that shard has a greater epoch.
 bool grant_epoch(Core& c, Node& primary, const bus::Claim& claim) {
-  if (!c.can_save() || !is_voter(c, *c.self) || c.own.electorate.unsure) return false;
+  if (!c.can_save() || !is_voter(c, *c.self) || c.voters.unsure()) return false;
   if (is_replaced(c, primary, claim) || possible_winner(c, claim) != nullptr) return false;
-  const CurrentEpoch epoch(claim.epoch.value);
-  if (epoch <= c.last_vote_epoch) return true;
-  c.current_epoch = std::max(c.current_epoch, epoch);
-  c.last_vote_epoch = epoch;
-  c.voted_for = NodeId();
-  c.save_now();
+  if (c.epochs.abstain_up_to(CurrentEpoch(claim.epoch.value))) c.save_now();
   return true;
 }
 
@@ -55,17 +50,17 @@ void count_grants(Core& c) {
 void ask_for_epoch(Core& c) {
   if (c.epoch_round && c.now < c.epoch_round->ask_at) return;
   // Several primaries with one epoch ask for different ones.
-  const auto before = std::ranges::count_if(c.order, [&c](const Node* n) {
+  const auto before = std::ranges::count_if(c.nodes, [&c](const Node* n) {
     return n->is_primary() && n->config_epoch == c.self->config_epoch && n->id < c.self->id;
   });
   const bus::Claim claim{.from = c.self->id,
                          .to = c.self->id,
-                         .epoch = ConfigEpoch(c.current_epoch.value + 1 + static_cast<uint64_t>(before)),
+                         .epoch = ConfigEpoch(c.epochs.current().value + 1 + static_cast<uint64_t>(before)),
                          .kept_epoch = c.self->config_epoch,
-                         .kept = c.slots_of(*c.self)->ranges()};
+                         .kept = c.slots.of(*c.self)->ranges()};
   if (!obstacle_to_claim(c, claim).empty()) return;
   c.epoch_round = ClaimRound{.claim = claim, .ask_at = c.now + kEpochRound};
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     if (n != c.self && is_voter(c, *n)) send_claim_message(c, *n, bus::ClaimBody::Step::kAskEpoch, claim);
   }
   count_grants(c);
@@ -74,8 +69,8 @@ void ask_for_epoch(Core& c) {
 }  // namespace
 
 void observe_epochs(Core& c, Node& sender, const bus::Header& h) {
-  if (h.current_epoch > c.current_epoch) {
-    c.current_epoch = h.current_epoch;
+  if (h.current_epoch > c.epochs.current()) {
+    c.epochs.observe(h.current_epoch);
     // Nothing depends on it until we vote or ask for votes, and that saves it.
     c.save_later = true;
     c.changed(Urgency::kTick);
@@ -93,7 +88,7 @@ void resolve_collision(Core& c, Node& sender, ConfigEpoch epoch) {
   if (!sender.is_primary() || !c.self->is_primary() || epoch != c.self->config_epoch) return;
   if (sender.id <= c.self->id || !c.can_save() || is_moving(c)) return;
   if (needs_votes(c)) return ask_for_epoch(c);
-  take_epoch(c, ConfigEpoch(c.current_epoch.value + 1));
+  take_epoch(c, ConfigEpoch(c.epochs.current().value + 1));
 }
 
 void on_epoch_request(Core& c, Node& sender, const bus::Claim& claim) {
@@ -108,12 +103,12 @@ void on_epoch_granted(Core& c, const Node& sender, const bus::Message& m) {
 }
 
 bool bump_epoch_without_consensus(Core& c) {
-  uint64_t greatest = c.current_epoch.value;
-  for (const Node* n : c.order) greatest = std::max(greatest, n->config_epoch.value);
+  uint64_t greatest = c.epochs.current().value;
+  for (const Node* n : c.nodes) greatest = std::max(greatest, n->config_epoch.value);
   const uint64_t mine = c.self->config_epoch.value;
   if (mine != 0 && mine == greatest) return false;
-  c.current_epoch = CurrentEpoch(greatest + 1);
-  c.self->config_epoch = ConfigEpoch(c.current_epoch.value);
+  c.epochs.observe(CurrentEpoch(greatest + 1));
+  c.self->config_epoch = ConfigEpoch(c.epochs.current().value);
   c.must_save();
   c.notice(fmt::format("New configEpoch set to {}", c.self->config_epoch.value));
   return true;

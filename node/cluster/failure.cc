@@ -22,7 +22,7 @@ void push_suspicion(Core& c, Node& suspect) {
     if (r != c.self && !r->has(bus::kFlagPfail | bus::kFlagFail)) send_ping(c, *r);
   }
   size_t pushed = 0;
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     if (n == c.self || n == &suspect || n->primary == &suspect || n->has(bus::kFlagPfail | bus::kFlagFail)) continue;
     if (!is_judge(c, *n)) continue;
     send_ping(c, *n);
@@ -32,17 +32,12 @@ void push_suspicion(Core& c, Node& suspect) {
 
 void suspect(Core& c, Node& node, const std::string& why) {
   if (node.pfail_now() || node.failed()) return;
-  c.set_pfail(node, true);
+  c.failures.set_suspected(node, true);
   c.changed(Urgency::kTick);
   c.log(LogLevel::kDebug, fmt::format("*** NODE {} possibly failing: {}", node.id.view(), why));
   c.count("guccho_cluster_suspicions_total");
   push_suspicion(c, node);
   mark_failed_if_agreed(c, node);
-}
-
-void drop_old_reports(Core& c, Node& about) {
-  std::erase_if(about.reports,
-                [&c](const FailureReport& r) { return c.now - r.at > c.config.node_timeout * kReportValidity; });
 }
 
 }  // namespace
@@ -61,28 +56,21 @@ void detect_failure(Core& c, Node& n) {
 }
 
 void add_failure_report(Core& c, Node& about, const NodeId& reporter) {
-  for (FailureReport& r : about.reports) {
-    if (r.reporter == reporter) {
-      r.at = c.now;
-      return;
-    }
-  }
-  about.reports.push_back({.reporter = reporter, .at = c.now});
+  if (!c.failures.add_report(about, reporter)) return;
   c.log(LogLevel::kVerbose,
         fmt::format("Node {} reported node {} as not reachable.", reporter.view(), about.id.view()));
 }
 
 void remove_failure_report(Core& c, Node& about, const NodeId& reporter) {
-  const auto n = std::erase_if(about.reports, [&](const FailureReport& r) { return r.reporter == reporter; });
-  if (n > 0) {
+  if (c.failures.remove_report(about, reporter)) {
     c.log(LogLevel::kVerbose,
           fmt::format("Node {} reported node {} is back online.", reporter.view(), about.id.view()));
   }
 }
 
 size_t count_failure_reports(Core& c, Node& about) {
-  drop_old_reports(c, about);
-  return static_cast<size_t>(std::count_if(about.reports.begin(), about.reports.end(), [&c](const FailureReport& r) {
+  const auto& reports = c.failures.fresh_reports(about, c.config.node_timeout * kReportValidity);
+  return static_cast<size_t>(std::ranges::count_if(reports, [&c](const FailureReport& r) {
     const Node* reporter = c.find(r.reporter);
     return reporter != nullptr && is_judge(c, *reporter);
   }));
@@ -92,9 +80,7 @@ void mark_failed_if_agreed(Core& c, Node& node) {
   if (!node.pfail_now() || node.failed()) return;  // nobody's word alone: we must not reach it ourselves
   const size_t agreeing = count_failure_reports(c, node) + (is_judge(c, *c.self) ? 1 : 0);
   if (agreeing < judges_needed(c)) return;
-  c.set_pfail(node, false);
-  node.set(bus::kFlagFail);
-  node.fail_time = c.now;
+  c.failures.mark_failed(node);
   c.save_later = true;
   c.changed(Urgency::kNow);
   c.notice(fmt::format("Marking node {} as failing (quorum reached).", node.id.view()));
@@ -106,16 +92,14 @@ void on_fail_message(Core& c, Node& sender, const NodeId& about) {
   Node* n = c.find(about);
   if (n == nullptr || n == c.self || n->failed()) return;
   c.notice(fmt::format("FAIL message received from {} about {}", sender.id.view(), about.view()));
-  c.set_pfail(*n, false);
-  n->set(bus::kFlagFail);
-  n->fail_time = c.now;
+  c.failures.mark_failed(*n);
   c.save_later = true;
   c.changed(Urgency::kNow);
 }
 
 void on_reachable(Core& c, Node& node) {
   if (node.pfail()) {
-    c.set_pfail(node, false);
+    c.failures.set_suspected(node, false);
     c.changed(Urgency::kTick);
     return;
   }
@@ -123,7 +107,7 @@ void on_reachable(Core& c, Node& node) {
   if (node.is_replica() || !node.owns_slots()) {
     c.notice(fmt::format("Clear FAIL state for node {}: {} is reachable again.", node.id.view(),
                          node.is_replica() ? "replica" : "master without slots"));
-  } else if (!node.fail_time || c.now - *node.fail_time > c.config.node_timeout * kFailUndo) {
+  } else if (c.failures.failed_for(node) > c.config.node_timeout * kFailUndo) {
     c.notice(
         fmt::format("Clear FAIL state for node {}: is reachable again and nobody is serving its slots after some "
                     "time.",
@@ -131,8 +115,7 @@ void on_reachable(Core& c, Node& node) {
   } else {
     return;
   }
-  node.clear(bus::kFlagFail);
-  node.fail_time.reset();
+  c.failures.clear_failed(node);
   c.save_later = true;
   c.changed(Urgency::kNow);
 }

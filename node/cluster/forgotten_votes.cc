@@ -28,7 +28,7 @@ bool counts_as_we_do(const Core& c, const Node& n) {
 }
 
 bool all_others_count_as_we_do(const Core& c) {
-  return std::all_of(c.order.begin(), c.order.end(), [&c](const Node* n) {
+  return std::all_of(c.nodes.begin(), c.nodes.end(), [&c](const Node* n) {
     if (n == c.self || n->in_handshake()) return true;
     if (n->is_redis()) return reachable(c, *n);
     return counts_as_we_do(c, *n) || (reachable(c, *n) && n->own.unsure && names_our_list(c, n->own));
@@ -36,10 +36,10 @@ bool all_others_count_as_we_do(const Core& c) {
 }
 
 bool no_majority_without_them(const Core& c) {
-  const auto& voters = c.own.electorate.list.voters;
+  const auto& voters = c.voters.list().voters;
   const auto steady = static_cast<size_t>(std::count_if(voters.begin(), voters.end(), [&c](const NodeId& id) {
-    const auto it = c.nodes.find(id);
-    return id != c.self->id && it != c.nodes.end() && counts_as_we_do(c, *it->second);
+    const Node* node = c.find(id);
+    return id != c.self->id && node != nullptr && counts_as_we_do(c, *node);
   }));
   return voters.size() - steady < voters.size() / 2 + 1;
 }
@@ -48,7 +48,7 @@ bool no_majority_without_them(const Core& c) {
 bool primaries_vote(Core& c) {
   if (votes_by_list(c) || !wants_primaries(c)) return false;
   bool told = false;
-  for (const Node* n : c.order) {
+  for (const Node* n : c.nodes) {
     if (n == c.self || !reachable(c, *n)) continue;
     if (n->is_redis()) {
       told |= n->is_replica() || n->owns_slots();
@@ -68,15 +68,15 @@ void remember_if_harmless(Core& c) {
       primaries_vote(c) ||
       (given_up && (all_others_count_as_we_do(c) || (votes_by_list(c) && no_majority_without_them(c))));
   if (!harmless) return;
-  c.own.electorate.unsure = false;
+  c.voters.become_sure();
   c.save_own = true;
   c.changed(Urgency::kNow);
   c.notice("Nothing was decided with votes of this node that it does not know of: it votes again.");
 }
 
 bool may_be_replaced_unseen(Core& c) {
-  if (!c.own.electorate.unsure || c.own.electorate.list.version != 0 || c.alone_by_order) return false;
-  return slot_primaries(c) < kMinVoters && c.order.size() >= kMinVoters;
+  if (!c.voters.unsure() || c.voters.list().version != 0 || c.alone_by_order) return false;
+  return slot_primaries(c) < kMinVoters && c.nodes.size() >= kMinVoters;
 }
 
 }  // namespace guccho::cluster

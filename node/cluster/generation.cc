@@ -39,8 +39,8 @@ DataGeneration next_generation(const Core& c) {
 bool is_our_shards(const Core& c, const NodeId& source) {
   if (source.is_null()) return false;
   if (source == c.self->id) return true;
-  const auto it = c.nodes.find(source);
-  return it == c.nodes.end() || it->second->shard_id.is_null() || it->second->shard_id == c.self->shard_id;
+  const Node* node = c.find(source);
+  return node == nullptr || node->shard_id.is_null() || node->shard_id == c.self->shard_id;
 }
 
 // A replica that synced before it heard our generation says 0: unknown, so it may. A former primary that offers its own
@@ -83,7 +83,7 @@ struct Holders {
 // died is not in our nodes.conf yet.
 Holders look_for_holders(Core& c) {
   Holders h;
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     const bool redis = n->answered_here && !n->is_guccho();
     if (n == c.self || n->in_handshake() || (redis && n->primary != c.self)) continue;
     if (!n->generation_heard) {
@@ -133,10 +133,10 @@ void name_candidate(Core& c, Node& candidate) {
 // False: none is left, and any replica may hold the best copy.
 bool turn_to_members(Core& c) {
   AwaitingTakeover& a = c.awaiting;
-  const bus::Roster* roster = binding_roster(c, c.self->id);
+  const bus::Roster* roster = c.rosters.binding(c.self->id);
   if (roster == nullptr) {
     // This node may have lost its own file. The voters answer with the newest roster.
-    const bool has_forgotten = c.own.forgot && c.config.acknowledge_replica && roster_of(c, c.self->id) == nullptr;
+    const bool has_forgotten = c.own.forgot && c.config.acknowledge_replica && c.rosters.of(c.self->id) == nullptr;
     if (has_forgotten) void_rosters_of(c, c.self->id, ConfigEpoch());
     return has_forgotten;
   }
@@ -170,7 +170,7 @@ void load_as_primary(Core& c, const DatasetLoaded& e) {
     return;
   }
   c.own.base = c.own.generation;
-  if (c.order.size() == 1) {
+  if (c.nodes.size() == 1) {
     record_loss_by_restart(c, older_copy);
     c.own.held = {.source = c.self->id, .generation = c.own.generation};
     c.shard_made_up = false;
@@ -314,7 +314,7 @@ void on_generation(Core& c, Node& sender) {
   if (held.source != sender.id && !is_our_shards(c, offered_copy(c).source)) return;
   if (c.manual.until && c.manual.accepts_loss == g.names_non_member) return;
   c.notice(fmt::format("Primary {} lost its data and asks us to take over.", sender.id.view()));
-  cancel_election(c);
+  c.election.cancel();
   c.manual = ManualFailover{.until = c.now + c.config.manual_failover_timeout, .may_start = true};
   c.manual.accepts_loss = g.names_non_member;
 }

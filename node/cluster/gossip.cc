@@ -15,7 +15,7 @@ constexpr Millis kClockSlack{500};
 
 // Another node heard from it later than we did: no need for us to ask as well.
 void learn_pong_time(Core& c, Node& node, const bus::Gossip& g) {
-  if ((g.flags & kUnreachable) != 0 || node.ping_sent || !node.reports.empty()) return;
+  if ((g.flags & kUnreachable) != 0 || node.ping_sent || node.is_reported()) return;
   const UnixMillis when{std::chrono::seconds(g.pong_received_s)};
   if (when > c.wall + kClockSlack) return;
   const Instant at = c.now - std::min(c.wall - when, Millis{std::chrono::hours(24)});
@@ -58,9 +58,9 @@ void on_known(Core& c, Node& sender, Node& node, const bus::Gossip& g) {
 // address would answer with another name.
 void on_unknown(Core& c, const bus::Gossip& g) {
   if ((g.flags & (bus::kFlagNoAddr | bus::kFlagHandshake)) != 0 || g.ip.empty() || g.bus_port == 0) return;
-  if (c.is_banned(g.id)) return;
+  if (c.nodes.is_banned(g.id)) return;
   const uint16_t role = static_cast<uint16_t>(g.flags & (bus::kFlagPrimary | bus::kFlagReplica));
-  Node* n = c.add_node(g.id, role == 0 ? static_cast<uint16_t>(bus::kFlagPrimary) : role);
+  Node* n = c.nodes.add(g.id, role == 0 ? static_cast<uint16_t>(bus::kFlagPrimary) : role);
   n->ip = g.ip;
   n->port = g.port;
   n->other_port = g.plain_port;
@@ -133,7 +133,7 @@ void on_extensions(Core& c, Node& sender, const bus::Extensions& x) {
     // Met again since it was forgotten: an administrator's newer wish.
     if (n->met_at && *n->met_at >= c.now - (kForgetBan - ttl) - std::chrono::seconds(1)) continue;
     if (is_vote_needed(c, *n)) continue;  // the next heartbeat tells it again
-    c.banned[f.id] = c.now + ttl;
+    c.nodes.ban(f.id, ttl);
     send_farewell(c, *n);
     c.remove_node(*n);
     report_lost_voters(c);

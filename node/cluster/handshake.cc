@@ -61,7 +61,7 @@ bool is_ipv6(std::string_view text) {
 
 // One that expects somebody else will not end as this one should.
 bool handshake_in_progress(const Core& c, const std::string& ip, uint16_t bus_port, const NodeId& expected) {
-  return std::any_of(c.order.begin(), c.order.end(), [&](const Node* n) {
+  return std::any_of(c.nodes.begin(), c.nodes.end(), [&](const Node* n) {
     const bool same = n->in_handshake() && n->ip == ip && n->bus_port == bus_port;
     return same && (n->expected.is_null() || n->expected == expected);
   });
@@ -71,7 +71,7 @@ Node* add_handshake_node(Core& c, const std::string& ip, uint16_t port, uint16_t
                          const NodeId& expected) {
   before_handshake(c);
   // It goes by a random name until its PONG tells its own.
-  Node* n = c.add_node(c.rng.node_id(), static_cast<uint16_t>(bus::kFlagHandshake | (meet ? bus::kFlagMeet : 0)));
+  Node* n = c.nodes.add(c.rng.node_id(), static_cast<uint16_t>(bus::kFlagHandshake | (meet ? bus::kFlagMeet : 0)));
   n->expected = expected;
   n->asks_first = !expected.is_null() || may_refuse(c);
   n->ip = ip;
@@ -163,8 +163,8 @@ bool on_handshake_pong(Core& c, Node& node, const MessageReceived& e) {
   node.set(static_cast<uint16_t>(h.flags & (bus::kFlagPrimary | bus::kFlagReplica)));
   if (!node.is_primary() && !node.is_replica()) node.set(bus::kFlagPrimary);
   node.met_at = c.now;
-  c.touch(node);
-  c.banned.erase(h.sender);
+  c.nodes.touch(node);
+  c.nodes.lift_ban(h.sender);
   c.save_later = true;
   c.changed(Urgency::kTick);
   c.log(LogLevel::kDebug, fmt::format("Handshake with node {} completed.", h.sender.view()));

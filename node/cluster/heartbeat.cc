@@ -22,7 +22,7 @@ uint32_t to_seconds(const Core& c, const std::optional<Instant>& t) {
 }
 
 bus::Gossip gossip_about(const Core& c, const Node& n) {
-  const uint16_t hidden = n.suspicion_old ? bus::kFlagPfail : 0;
+  const uint16_t hidden = n.pfail_now() ? 0 : bus::kFlagPfail;
   return {.id = n.id,
           .ping_sent_s = to_seconds(c, n.ping_sent),
           .pong_received_s = to_seconds(c, n.pong_received),
@@ -41,20 +41,20 @@ bool worth_gossip(const Core& c, const Node& n) {
 // Random known nodes, and all those that we suspect, so that agreement on a failure is reached soon.
 std::vector<bus::Gossip> choose_gossip(Core& c, const Node* to) {
   std::vector<bus::Gossip> out;
-  const size_t known = c.order.size();
+  const size_t known = c.nodes.size();
   const size_t others = known > 2 ? known - 2 : 0;
   const size_t wanted = std::min(others, std::max(kMinGossip, known / kGossipShare));
   std::vector<const Node*> chosen;
-  chosen.reserve(wanted + c.suspects);
+  chosen.reserve(wanted + c.failures.suspects());
   ++c.gossip_round;
   for (size_t tries = 0; tries < wanted * 3 && chosen.size() < wanted; ++tries) {
-    Node* n = c.order[c.rng.below(known)];
+    Node* n = c.nodes[c.rng.below(known)];
     if (n == to || n->pfail() || !worth_gossip(c, *n) || n->gossip_round == c.gossip_round) continue;
     n->gossip_round = c.gossip_round;
     chosen.push_back(n);
   }
-  for (size_t i = 0; c.suspects > 0 && i < known; ++i) {
-    const Node* n = c.order[i];
+  for (size_t i = 0; c.failures.suspects() > 0 && i < known; ++i) {
+    const Node* n = c.nodes[i];
     if (n->pfail() && n != c.self && !n->in_handshake()) chosen.push_back(n);
   }
   out.reserve(chosen.size());
@@ -75,7 +75,7 @@ bus::Extensions extensions_for(Core& c, const Node* to) {
   }
   if (to->takes_shard_id || to->is_guccho() || to->version.is_valkey()) {
     if (!c.shard_made_up) x.shard_id = c.self->shard_id;
-    for (const auto& [id, until] : c.banned) {
+    for (const auto& [id, until] : c.nodes.bans()) {
       if (until <= c.now || id == to->id) continue;
       const auto left = std::chrono::ceil<std::chrono::seconds>(until - c.now);
       x.forgotten.push_back({.id = id, .ttl_s = static_cast<uint64_t>(left.count())});
@@ -90,7 +90,7 @@ bus::Extensions extensions_for(Core& c, const Node* to) {
   // Before loading ended we cannot say what we hold.
   if (c.loaded) x.generation = own_generation_info(c);
   if (x.generation && !to->version.knows_rosters()) x.generation->boot = 0;
-  if (c.own.electorate.list.version != 0) x.voters = c.own.electorate.list;
+  if (c.voters.list().version != 0) x.voters = c.voters.list();
   return x;
 }
 
@@ -100,10 +100,10 @@ bus::Header make_header(Core& c, MessageType type, const Node* to) {
   Node& primary = c.shard_primary();
   bus::Header h{.type = type,
                 .sender = c.self->id,
-                .current_epoch = c.current_epoch,
+                .current_epoch = c.epochs.current(),
                 .config_epoch = primary.config_epoch,
                 .offset = c.replication.offset,
-                .slots = claimed_slots_of(c, primary),
+                .slots = c.slots.claimed_by(primary),
                 .ip = c.config.announce.ip,
                 .port = c.self->port,
                 .plain_port = c.self->other_port,
@@ -114,21 +114,21 @@ bus::Header make_header(Core& c, MessageType type, const Node* to) {
                 .own = bus::OwnHeader{.release = c.self->version.release}};
   if (c.self->is_replica() && c.self->primary != nullptr) h.primary = c.self->primary->id;
   h.own->in_handshake = to != nullptr && to->in_handshake();
-  h.own->has_data = c.assigned != 0 || !c.non_empty.empty();
+  h.own->has_data = c.slots.assigned() != 0 || !c.non_empty.empty();
   h.own->has_databases = c.other_databases;
   h.own->stands = awaits_votes(c);
   // Release 0.1.0 does not read `stands`. If it reads this heartbeat after the news of the win, only an epoch from
   // before the election keeps it from taking the winner's slots away.
   const bool is_heartbeat = type == MessageType::kPing || type == MessageType::kPong;
   if (h.own->stands && is_heartbeat && to != nullptr && to->is_guccho() && to->version.lacks_claims()) {
-    h.current_epoch = CurrentEpoch(c.election.epoch.value - 1);
+    h.current_epoch = CurrentEpoch(c.election.epoch().value - 1);
   }
   if (to != nullptr && to->is_guccho()) {
-    h.own->electorate_tag = electorate_tag(c.own.electorate.list);
-    if (c.own.electorate.list.version != 0) {
-      h.own->electorate_digest = electorate_digest(c.own.electorate.list);
+    h.own->electorate_tag = electorate_tag(c.voters.list());
+    if (c.voters.list().version != 0) {
+      h.own->electorate_digest = electorate_digest(c.voters.list());
       h.own->list_accepted = may_have_accepted(c);
-      h.own->unsure = c.own.electorate.unsure;
+      h.own->unsure = c.voters.unsure();
     }
     h.own->by_list = votes_by_list(c);
     h.own->meant = true;
@@ -162,7 +162,7 @@ void send_heartbeat(Core& c, LinkId link, MessageType type, Node* to, bus::PingB
   to->last_ping = c.now;
   if (to->ping_sent) return;
   to->ping_sent = c.now;
-  c.touch(*to);
+  c.nodes.touch(*to);
 }
 
 }  // namespace
@@ -182,8 +182,7 @@ void send_farewell(Core& c, Node& node) {
   x.forgotten = {{.id = node.id, .ttl_s = static_cast<uint64_t>(kForgetBan.count())}};
   send_heartbeat(c, node.link, MessageType::kPong, &node, {.gossip = {}, .extensions = std::move(x)});
   c.emit(CloseLink{.link = node.link});
-  c.outbound.erase(std::exchange(node.link, LinkId()).value);
-  node.link_open = false;
+  c.nodes.detach_link(node);
 }
 
 void send_ping(Core& c, Node& node) {
@@ -191,14 +190,14 @@ void send_ping(Core& c, Node& node) {
 }
 
 void broadcast(Core& c, MessageType type, const bus::Body& body) {
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     if (n == c.self || n->in_handshake() || !n->link_open) continue;
     send_message(c, n->link, bus::Message{.header = make_header(c, type, n), .body = body});
   }
 }
 
 void broadcast_pong(Core& c) {
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     if (n == c.self || n->in_handshake() || !n->link_open) continue;
     send_heartbeat(c, n->link, MessageType::kPong, n);
   }
@@ -227,7 +226,7 @@ void ping_at_random(Core& c) {
   c.last_random_ping = c.now;
   Node* oldest = nullptr;
   for (int i = 0; i < kRandomPeers; ++i) {
-    Node* n = c.order[c.rng.below(c.order.size())];
+    Node* n = c.nodes[c.rng.below(c.nodes.size())];
     if (n == c.self || n->in_handshake() || !n->link_open || n->ping_sent) continue;
     if (oldest == nullptr || n->pong_received < oldest->pong_received) oldest = n;
   }

@@ -19,7 +19,7 @@ bool still_matters(Core& c, const bus::OpenVote& vote) {
   if (c.find(vote.candidate) == nullptr || primary == nullptr) return false;
   if (primary->is_primary()) return primary->config_epoch.value <= vote.epoch.value;
   // It has a successor, which may have won in an earlier epoch.
-  return binding_roster(c, vote.candidate) != nullptr &&
+  return c.rosters.binding(vote.candidate) != nullptr &&
          (primary->primary == nullptr || primary->primary->config_epoch.value < vote.epoch.value);
 }
 
@@ -56,9 +56,9 @@ void send_claim_message(Core& c, Node& to, bus::ClaimBody::Step step, const bus:
 }
 
 bus::Ledger make_ledger(Core& c) {
-  bus::Ledger ledger{.owners = {}, .claims = c.own.claims, .votes = c.own.votes, .rosters = c.own.rosters};
-  for (Node* n : c.order) {
-    if (slot_primary(*n)) ledger.owners.push_back({n->config_epoch, n->id, claimed_slots_of(c, *n)});
+  bus::Ledger ledger{.owners = {}, .claims = c.own.claims, .votes = c.own.votes, .rosters = c.rosters.all()};
+  for (Node* n : c.nodes) {
+    if (slot_primary(*n)) ledger.owners.push_back({n->config_epoch, n->id, c.slots.claimed_by(*n)});
   }
   // In the order in which they happened: a slot passes to its new owner before the old one takes a greater epoch.
   std::ranges::stable_sort(ledger.owners, {}, &bus::UpdateBody::config_epoch);
@@ -90,7 +90,7 @@ void close_votes(Core& c, const Node& sender, const bus::Header& h) {
   if (h.own && h.own->stands) return;
   const auto is_over = [&](const bus::OpenVote& v) { return v.candidate == sender.id && v.epoch <= h.current_epoch; };
   if (std::erase_if(c.own.votes, is_over) != 0) c.own_outdated = c.save_later = true;
-  for (ClaimRound& round : c.rounds) std::erase_if(round.told.votes, is_over);
+  for (ClaimRound& round : c.moves.rounds) std::erase_if(round.told.votes, is_over);
   std::erase_if(c.members.round.told.votes, is_over);
 }
 
@@ -116,7 +116,7 @@ void note_answer(Core& c, ClaimRound& round, const Node& sender, const bus::Mess
   const bus::OwnHeader own = m.header.own.value_or(bus::OwnHeader());
   const bool same_voters = votes_by_list(c) ? names_our_list(c, own) : !own.by_list;
   if (!own.meant || own.unsure || !same_voters) return;
-  if (const uint64_t tag = electorate_tag(c.own.electorate.list); std::exchange(round.electorate_tag, tag) != tag) {
+  if (const uint64_t tag = electorate_tag(c.voters.list()); std::exchange(round.electorate_tag, tag) != tag) {
     round.accepted.clear();
     round.refused.clear();
   }
@@ -129,9 +129,9 @@ size_t count_voters(Core& c, const ClaimRound& round, const std::vector<NodeId>&
     const Node* voter = c.find(id);
     return voter != nullptr && is_voter(c, *voter) && !may_be_deposed(c, round, id);
   };
-  const bool same_voters = round.electorate_tag == electorate_tag(c.own.electorate.list);
+  const bool same_voters = round.electorate_tag == electorate_tag(c.voters.list());
   const size_t others = same_voters ? static_cast<size_t>(std::ranges::count_if(answers, counts)) : 0;
-  const bool own_counts = with_self && !c.own.electorate.unsure && counts(c.self->id);
+  const bool own_counts = with_self && !c.voters.unsure() && counts(c.self->id);
   return others + (own_counts ? 1 : 0);
 }
 

@@ -14,21 +14,6 @@ constexpr Millis kReconnectPause{100};
 // address of its host name is tried instead.
 constexpr Millis kLeastNamePeriod{1000};
 
-Node* node_of(Core& c, LinkId link) {
-  const auto it = c.outbound.find(link.value);
-  if (it == c.outbound.end()) return nullptr;
-  Node* n = c.find(it->second);
-  return n != nullptr && n->link == link ? n : nullptr;
-}
-
-void drop(Core& c, Node& n) {
-  c.outbound.erase(n.link.value);
-  n.link = LinkId();
-  n.link_open = false;
-  c.touch(n);
-  c.changed(Urgency::kRefresh);
-}
-
 // A peer whose link is up but silent for T/2 after a PING may be behind a broken connection: try a new one before the
 // time is up. An attempt that nobody answers is given up after T.
 bool stuck(const Core& c, const Node& n) {
@@ -46,12 +31,8 @@ bool has_address(const Node& n) {
 }
 
 void open_link(Core& c, Node& node, OpenLink where) {
-  node.link = where.link = LinkId(c.next_link++);
+  where.link = c.nodes.attach_link(node);
   node.link_by_name = !where.hostname.empty();
-  node.link_open = false;
-  node.link_since = c.now;
-  c.touch(node);
-  c.outbound[node.link.value] = node.id;
   c.act(std::move(where));
 }
 
@@ -69,7 +50,7 @@ std::optional<Instant> name_due(const Core& c, const Node& n) {
 }
 
 void on_event(Core& c, const LinkEstablished& e) {
-  Node* n = node_of(c, e.link);
+  Node* n = c.nodes.at_link(e.link);
   if (n == nullptr) {
     c.act(CloseLink{.link = e.link});
     return;
@@ -80,25 +61,25 @@ void on_event(Core& c, const LinkEstablished& e) {
   n->link_open = true;
   n->link_since = c.now;
   on_new_link(*n);
-  c.touch(*n);
+  c.nodes.touch(*n);
   c.changed(Urgency::kRefresh);
   greet(c, *n);
   n->ping_sent = pending ? pending : c.now;
 }
 
 void on_event(Core& c, const LinkFailed& e) {
-  Node* n = node_of(c, e.link);
+  Node* n = c.nodes.at_link(e.link);
   if (n == nullptr) return;
-  drop(c, *n);
+  c.nodes.detach_link(*n);
   n->connect_after = c.now + kReconnectPause;
   if (!n->ping_sent) n->ping_sent = c.now;
   if (e.refused) on_evidence_of_death(c, *n, "its port refuses connections");
 }
 
 void on_event(Core& c, const LinkLost& e) {
-  Node* n = node_of(c, e.link);
+  Node* n = c.nodes.at_link(e.link);
   if (n == nullptr) return;
-  drop(c, *n);
+  c.nodes.detach_link(*n);
   if (!n->ping_sent) n->ping_sent = c.now;
   // Ask at once whether the process still listens; a refusal is evidence of its death.
   if (e.reset) open_link(c, *n);

@@ -93,7 +93,7 @@ Answer request_failover(Core& c, const request::Failover& order) {
     const auto kept = check_promise(c, "A forced failover", "Add ACCEPT-LOSS to force it all the same");
     if (!kept) return std::unexpected(kept.error());
   }
-  cancel_election(c);
+  c.election.cancel();
   start(c);
   c.manual.accepts_loss = order.accepts_loss && is_non_member(c);
   switch (mode) {

@@ -15,10 +15,10 @@ namespace {
 void first_step(Core& c) {
   c.started = c.now;
   c.started_as_primary = c.self->is_primary() && c.self->owns_slots();
-  c.slots_changed = c.now;
-  for (Node* n : c.order) {
+  c.slots.note_start();
+  for (Node* n : c.nodes) {
     n->known_since = c.now;
-    if (n->failed()) n->fail_time = c.now;
+    if (n->failed()) c.failures.mark_failed(*n);
   }
   if (c.own.shard_id.is_null()) {
     const Node* primary = c.self->primary;
@@ -27,15 +27,15 @@ void first_step(Core& c) {
     c.shard_made_up = c.self->is_primary() && c.self->owns_slots();
     c.must_save_own();
   }
-  for (const PersistedNode::Moving& m : c.dropped_moves) {
+  for (const PersistedNode::Moving& m : c.moves.dropped) {
     c.log(LogLevel::kWarning,
           fmt::format("nodes.conf: slot {} moves to or from the unknown node {}: it does not move now", m.slot.value,
                       m.peer.view()));
   }
-  c.save_conf |= !c.dropped_moves.empty();
-  c.dropped_moves.clear();
+  c.save_conf |= !c.moves.dropped.empty();
+  c.moves.dropped.clear();
   c.forgot_at = c.now;
-  if (c.own.electorate.unsure) {
+  if (c.voters.unsure()) {
     c.notice(
         "VotesForgotten: what this node did as a voter is not known. It votes for nobody, and nobody can elect it, "
         "until "
@@ -46,7 +46,7 @@ void first_step(Core& c) {
 
 void on_event(Core& c, const Tick&) {
   const bool in_time = !c.last_tick || c.now - *c.last_tick <= c.config.node_timeout / 2;
-  if (in_time && !c.absence.active) c.settled_epoch = c.current_epoch;
+  if (in_time && !c.absence.active) c.settled_epoch = c.epochs.current();
   c.last_tick = c.now;
   peers_tick(c);
   manual_failover_tick(c);
@@ -68,14 +68,14 @@ void on_event(Core&, const LinkAccepted&) {}
 
 void on_event(Core& c, const ConfigChanged& e) {
   c.config = e.config;
-  c.touch_all();
+  c.nodes.touch_all();
   apply_announce(c);
 }
 
 void on_event(Core& c, const DatasetStatus& e) {
   c.non_empty = e.non_empty;
   c.other_databases = e.other_databases;
-  c.remains &= e.non_empty;
+  c.moves.remains &= e.non_empty;
 }
 
 void on_event(Core& c, const ReplicationStatus& e) {
@@ -89,7 +89,7 @@ void on_event(Core& c, const PublishToCluster& e) {
   const bus::PublishBody body{.channel = e.channel, .message = e.message};
   if (!e.sharded) return broadcast(c, bus::MessageType::kPublish, body);
   const auto shard = [](const Node& n) { return n.is_replica() ? static_cast<const Node*>(n.primary) : &n; };
-  for (const Node* n : c.order) {
+  for (const Node* n : c.nodes) {
     const bool peer = n != c.self && shard(*n) == shard(*c.self) && shard(*n) != nullptr;
     if (!peer || n->in_handshake() || !n->link_open) continue;
     send_message(c, n->link, bus::Message{.header = make_header(c, bus::MessageType::kPublishShard, n), .body = body});
@@ -98,15 +98,15 @@ void on_event(Core& c, const PublishToCluster& e) {
 
 void publish_if_due(Core& c, bool tick) {
   const Instant paced = c.view_at + c.pace();
-  const bool due = c.publish == Urgency::kNow || (c.publish == Urgency::kSoon && c.now >= paced) ||
-                   (c.publish == Urgency::kTick && tick && c.now >= paced) ||
-                   (c.publish == Urgency::kRefresh && c.now - c.view_at >= c.config.view_refresh);
+  const bool due = c.changes.urgency() == Urgency::kNow || (c.changes.urgency() == Urgency::kSoon && c.now >= paced) ||
+                   (c.changes.urgency() == Urgency::kTick && tick && c.now >= paced) ||
+                   (c.changes.urgency() == Urgency::kRefresh && c.now - c.view_at >= c.config.view_refresh);
   if (!due) {
-    if (c.publish == Urgency::kSoon) c.wake_at(paced);
+    if (c.changes.urgency() == Urgency::kSoon) c.wake_at(paced);
     return;
   }
   publish_view(c);
-  c.publish = Urgency::kNone;
+  c.changes.view_published();
   // First of all: a view that takes a role or a slot away is in force before anything that follows from it.
   c.promises.insert(c.promises.begin(), PublishView{.view = c.view});
 }
@@ -150,6 +150,7 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   c.fx = Effects();
   c.promises.clear();
   c.wake.reset();
+  const Commitments before = commitments_of(c);
   if (!c.started) first_step(c);
   notice_stand_still(c);
   std::visit([&c](const auto& e) { on_event(c, e); }, event);
@@ -160,9 +161,10 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   check_presence(c);
   review_members(c);
   const bool tick = std::holds_alternative<Tick>(event);
-  if (tick || c.publish >= Urgency::kSoon) update_state(c);
+  if (tick || c.changes.urgency() >= Urgency::kSoon) update_state(c);
   publish_if_due(c, tick);
   save_if_due(c);
+  check_step(c, before);
   for (Effect& e : c.promises) c.fx.after_persist.add(std::move(e));
   c.fx.wake_at = c.wake;
   return std::move(c.fx);

@@ -75,14 +75,14 @@ bool gathers_members(Core& c, const std::vector<bus::Roster::Member>& members) {
 
 // A roster that only a minority stores would keep a good replica from its election, and let no reply go.
 bool reaches_majority(Core& c) {
-  const auto voters = std::ranges::count_if(c.order, [&](Node* n) { return reachable(c, *n) && is_voter(c, *n); });
+  const auto voters = std::ranges::count_if(c.nodes, [&](Node* n) { return reachable(c, *n) && is_voter(c, *n); });
   return !c.absence.active && static_cast<size_t>(voters) >= quorum(c);
 }
 
 void update_roster(Core& c) {
   MemberState& m = c.members;
   std::vector<bus::Roster::Member> members = wanted_members(c);
-  const bus::Roster* roster = binding_roster(c, c.self->id);
+  const bus::Roster* roster = c.rosters.binding(c.self->id);
   if (m.proposed && roster != nullptr && roster->members == members) return;
   if (!c.can_save() || (!m.proposed && gathers_members(c, members)) || !reaches_majority(c)) return;
   for (Awaited& a : m.awaited) a.listed |= std::ranges::count(members, a.member) != 0;
@@ -92,7 +92,7 @@ void update_roster(Core& c) {
 
 void take_confirmation(Core& c) {
   MemberState& m = c.members;
-  const bus::Roster* roster = m.proposed && m.confirmed ? binding_roster(c, c.self->id) : nullptr;
+  const bus::Roster* roster = m.proposed && m.confirmed ? c.rosters.binding(c.self->id) : nullptr;
   std::erase_if(m.awaited, [&](const Awaited& a) {
     return !a.keeps_up && (!a.listed || (roster != nullptr && std::ranges::count(roster->members, a.member) == 0));
   });
@@ -148,12 +148,12 @@ void review_members(Core& c) {
   MemberState& m = c.members;
   const bool serves = c.self->is_primary() && c.loaded && !c.awaiting.active;
   const bool active = serves && c.config.acknowledge_replica && !is_lone(c);
-  if (!active && !m.rule.active && c.own.rosters.empty()) return;
+  if (!active && !m.rule.active && c.rosters.all().empty()) return;
   if (active != m.rule.active) m = {.rule = m.rule, .serves_since = c.now, .reviewed_at = c.now};
   if (active) {
     lead(c);
   } else if (c.self->is_primary() && c.loaded) {
-    if (serves && c.can_save() && binding_roster(c, c.self->id) != nullptr) propose_roster(c, false, {});
+    if (serves && c.can_save() && c.rosters.binding(c.self->id) != nullptr) propose_roster(c, false, {});
     pursue_roster(c);
   }
   set_rule(c, active);
@@ -161,7 +161,7 @@ void review_members(Core& c) {
 
 std::optional<std::vector<NodeId>> shown_members(const Core& c) {
   if (c.self->is_primary()) return c.members.opened ? std::optional(c.members.confirmed_members) : std::nullopt;
-  const bus::Roster* roster = c.self->primary != nullptr ? binding_roster(c, c.self->primary->id) : nullptr;
+  const bus::Roster* roster = c.self->primary != nullptr ? c.rosters.binding(c.self->primary->id) : nullptr;
   if (roster == nullptr) return std::nullopt;
   std::vector<NodeId> members;
   for (const bus::Roster::Member& member : roster->members) {

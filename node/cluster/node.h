@@ -48,7 +48,7 @@ struct Node {
   std::vector<Node*> replicas;  // of a primary, ascending by id
   ConfigEpoch config_epoch;
   ConfigEpoch slots_epoch;  // of the newest list of its slots that was compared with the table
-  // The node's slots as a bitmap; rebuilt from Core::owner when stale (see Core::slots_of).
+  // The node's slots as a bitmap; SlotOwners::of rebuilds it when it is stale.
   std::shared_ptr<const SlotSet> slots;
   bool slots_stale = false;
   std::string slot_text;  // for nodes.conf; likewise
@@ -78,11 +78,9 @@ struct Node {
   Instant known_since{};          // when the handshake began or the node was added
   std::optional<Instant> met_at;  // when a handshake with it was completed
   Instant met_again{};            // when it was last asked again to meet us
-  std::optional<Instant> fail_time;
   std::optional<Instant> voted_time;      // when we last voted for a replica of this primary
   NodeId voted_replica;                   // which one
   std::optional<Instant> orphaned_since;  // a primary whose last working replica is gone
-  std::vector<FailureReport> reports;
 
   bool knows_our_slots = true;  // a replica of ours: as they are since they last changed hands as a whole
   ReplOffset offset;
@@ -95,12 +93,8 @@ struct Node {
   bus::OwnHeader own;              // as last heard and meant: by which list it votes
   uint64_t promises_of_list = 0;   // the tag of the list that it held when it last sent its promises
   Instant promises_at{};           // ... and when that came
-  size_t watch = 0;                // its place in Core::watches
+  size_t watch = 0;                // its place in Membership's watches
   NodeIndex view_index = kNoNode;  // in the view that is being made
-
-  // It is suspected (PFAIL), but from before an absence of ours: it counts for nobody until we see it again
-  // (absence.cc).
-  bool suspicion_old = false;
 
   bool has(uint16_t flag) const { return (flags & flag) != 0; }
   void set(uint16_t flag) { flags = static_cast<uint16_t>(flags | flag); }
@@ -109,13 +103,20 @@ struct Node {
   bool is_replica() const { return has(bus::kFlagReplica); }
   bool in_handshake() const { return has(bus::kFlagHandshake); }
   bool pfail() const { return has(bus::kFlagPfail); }
-  bool pfail_now() const { return pfail() && !suspicion_old; }
+  bool pfail_now() const { return pfail() && !suspicion_old_; }
+  bool is_reported() const { return !reports_.empty(); }
   bool failed() const { return has(bus::kFlagFail); }
   bool owns_slots() const { return slot_count > 0; }
   bool is_guccho() const { return version.is_guccho(); }
   // Only who spoke since this process started, and without our mark, is known to be a redis-server: of the others we
   // know no more than that they are silent.
   bool is_redis() const { return !is_guccho() && heard != Instant{}; }
+
+ private:
+  friend class FailureDetector;
+  bool suspicion_old_ = false;
+  Instant failed_at_{};
+  std::vector<FailureReport> reports_;
 };
 
 }  // namespace guccho::cluster

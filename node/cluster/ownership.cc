@@ -21,8 +21,8 @@ constexpr Millis kUnownedAfter{5000};
 // A node may hear of the old owner's next epoch before it hears of the move. It must not keep the slot from the new
 // owner then: it would pass on a part of that owner's slots, and a replica could be elected with only those.
 bool free_to_claim(const Core& c, Slot s, ConfigEpoch epoch) {
-  const auto it = c.unclaimed.find(s.value);
-  if (it == c.unclaimed.end()) return false;
+  const auto it = c.slots.unclaimed().find(s.value);
+  if (it == c.slots.unclaimed().end()) return false;
   return epoch > it->second.claimed_in || c.now - it->second.since > unclaimed_delay(c);
 }
 
@@ -33,17 +33,14 @@ bool free_to_claim(const Core& c, Slot s, ConfigEpoch epoch) {
 // in the newest epoch: older heartbeats may come late.
 void note_unclaimed(Core& c, Node& owner, ConfigEpoch epoch, const SlotSet& claimed) {
   if (epoch != owner.config_epoch) return;
-  const Core::Unclaimed note{.since = c.now, .claimed_in = std::exchange(owner.slots_epoch, epoch)};
-  for (auto it = c.unclaimed.begin(); it != c.unclaimed.end();) {
-    const bool claims = c.owner[it->first] == &owner && claimed.contains(Slot(it->first));
-    it = claims ? c.unclaimed.erase(it) : std::next(it);
-  }
-  const auto known = c.slots_of(owner);
+  const SlotOwners::Unclaimed note{.since = c.now, .claimed_in = std::exchange(owner.slots_epoch, epoch)};
+  c.slots.note_claimed(owner, claimed);
+  const auto known = c.slots.of(owner);
   if (known == nullptr) return;
   SlotSet given_up = *known;
   given_up -= claimed;
   given_up.for_each([&](Slot s) {
-    if (c.importing.contains(s.value) || !c.unclaimed.emplace(s.value, note).second) return;
+    if (c.moves.importing.contains(s.value) || !c.slots.note_unclaimed(s, note)) return;
     c.log(LogLevel::kVerbose, fmt::format("Slot {} is not claimed by its owner {} any more", s.value, owner.id.view()));
   });
 }
@@ -56,11 +53,11 @@ void note_lost_slots(Core& c) {
 
 // The node that took the place of a primary. It may have gained or given away slots since.
 Node* successor_of(const Core& c, const Node& primary) {
-  const auto found = std::ranges::find_if(c.order, [&](const Node* n) {
+  const auto found = std::ranges::find_if(c.nodes, [&](const Node* n) {
     return n->owns_slots() && !n->shard_id.is_null() && n->shard_id == primary.shard_id &&
            n->config_epoch > primary.config_epoch;
   });
-  return found != c.order.end() ? *found : nullptr;
+  return found != c.nodes.end() ? *found : nullptr;
 }
 
 // A slot is rebound only to a greater config epoch; an unowned one, and one that its owner has given up, to anybody.
@@ -72,19 +69,20 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
   SlotSet lost_by_shard;
   std::vector<NodeId> replaced;  // who had no other slots
   claimed.for_each([&](Slot s) {
-    Node* owner = c.owner[s.value];
+    Node* owner = c.slots.owner(s);
     if (owner == &claimant) return;
     if (owner != nullptr && owner->config_epoch >= epoch && !free_to_claim(c, s, epoch)) return;
     // What is being imported here goes on arriving, from the new owner.
-    if (const auto arriving = c.importing.find(s.value); arriving != c.importing.end()) arriving->second = claimant.id;
+    if (const auto arriving = c.moves.importing.find(s.value); arriving != c.moves.importing.end())
+      arriving->second = claimant.id;
     if (owner != nullptr && owner != c.self && owner->slot_count == 1) replaced.push_back(owner->id);
     // Whether it holds keys is for the runtime to see: what we were told of may be a moment old.
     // Of those that it takes as agreed, the runtime removes the keys by and by.
-    const bool agreed = c.leaving.slots.contains(s) && c.leaving.peer == claimant.id;
+    const bool agreed = c.moves.leaving.slots.contains(s) && c.moves.leaving.peer == claimant.id;
     if (owner == c.self && !agreed) lost_slots.insert(s);
-    const auto leaving = c.migrating.find(s.value);
-    const bool expected = agreed || (leaving != c.migrating.end() && leaving->second == claimant.id);
-    if (owner == c.self) c.migrating.erase(s.value);
+    const auto leaving = c.moves.migrating.find(s.value);
+    const bool expected = agreed || (leaving != c.moves.migrating.end() && leaving->second == claimant.id);
+    if (owner == c.self) c.moves.migrating.erase(s.value);
     if (owner == mine) {
       new_primary = &claimant;
       ++lost;
@@ -94,8 +92,8 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
     }
     // It may have told its primary's epoch as a replica, and that must lend no weight to a late claim of its own.
     if (!claimant.owns_slots()) claimant.config_epoch = epoch;
-    c.assign(s, claimant);
-    if (epoch < claimant.slots_epoch) c.unclaimed[s.value] = {.since = c.now, .claimed_in = epoch};  // a late message
+    c.slots.assign(s, claimant);
+    if (epoch < claimant.slots_epoch) c.slots.note_unclaimed(s, {c.now, epoch});  // a late message
     c.learned();
   });
   if (!lost_slots.empty()) note_lost_slots(c);
@@ -109,7 +107,7 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
     return;
   }
   // The primary may end before it has deleted these keys, or told of them.
-  if (mine != c.self && mine->owns_slots() && mine->version.knows_claims()) c.shard_moves.useless |= lost_by_shard;
+  if (mine != c.self && mine->owns_slots() && mine->version.knows_claims()) c.moves.of_primary.useless |= lost_by_shard;
   // Left without slots by a failover (or by the migration of the last slot): serve as a replica of the new owner.
   const bool all_from_us = lost == claimed.size();
   Node* next = successor_of(c, *mine);
@@ -119,7 +117,7 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
           fmt::format("Configuration change detected. Reconfiguring myself as a replica of {}", next->id.view()));
     follow(c, *next, "it took over our slots with a newer epoch");
   } else if (!lost_slots.empty()) {
-    c.emit(DropKeysInSlots{.slots = lost_slots});
+    c.drop_keys(lost_slots);
   }
 }
 
@@ -127,9 +125,9 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
 void correct_old_claims(Core& c, Node& sender, const bus::Header& h) {
   std::vector<Node*> told;
   h.slots->for_each([&](Slot s) {
-    Node* owner = c.owner[s.value];
+    Node* owner = c.slots.owner(s);
     if (owner == nullptr || owner == &sender || owner->config_epoch <= h.config_epoch) return;
-    if (c.unclaimed.contains(s.value)) return;
+    if (c.slots.is_unclaimed(s)) return;
     if (std::find(told.begin(), told.end(), owner) != told.end()) return;
     told.push_back(owner);
     c.log(LogLevel::kVerbose, fmt::format("Node {} has old slots configuration, sending an UPDATE message about {}",
@@ -137,16 +135,13 @@ void correct_old_claims(Core& c, Node& sender, const bus::Header& h) {
     send_to(c, sender,
             {.header = make_header(c, bus::MessageType::kUpdate, &sender),
              .body = bus::UpdateBody{
-                 .config_epoch = owner->config_epoch, .node = owner->id, .slots = claimed_slots_of(c, *owner)}});
+                 .config_epoch = owner->config_epoch, .node = owner->id, .slots = c.slots.claimed_by(*owner)}});
   });
 }
 
 // Does it own just these? O(its slots), and no table of all slots is searched.
 bool has_exactly(const Core& c, const Node& n, const SlotSet& slots) {
-  if (n.slot_count != slots.size()) return false;
-  bool all = true;
-  slots.for_each([&](Slot s) { all &= c.owner[s.value] == &n; });
-  return all;
+  return n.slot_count == slots.size() && c.slots.owns_all(n, slots);
 }
 
 bool same_slots(const std::shared_ptr<const SlotSet>& a, const std::shared_ptr<const SlotSet>& b) {
@@ -162,12 +157,12 @@ void follow(Core& c, Node& primary, const std::string& reason) {
   if (c.self->primary != &primary) c.primary_reached = ReplOffset();
   if (c.self->is_primary()) {
     note_lost_slots(c);
-    c.unassign_all(*c.self);
+    c.slots.unassign_all(*c.self);
     c.self->clear(bus::kFlagPrimary | bus::kFlagMigrateTo);
     c.self->set(bus::kFlagReplica);
-    c.migrating.clear();
-    c.importing.clear();
-    c.leaving = c.receiving = {};
+    c.moves.migrating.clear();
+    c.moves.importing.clear();
+    c.moves.leaving = c.moves.receiving = {};
     // What we held as a primary is ours until the sync replaces it.
     if (c.awaiting.active && c.awaiting.bounded && !c.non_empty.empty()) {
       // Files that were too old to be served may be the shard's last copy, if the new primary loses its data too.
@@ -182,13 +177,13 @@ void follow(Core& c, Node& primary, const std::string& reason) {
     c.replication.link_up = false;
     c.replication.down_since = c.now;
   }
-  c.set_primary_of(*c.self, &primary);
+  c.nodes.set_primary_of(*c.self, &primary);
   if (!primary.shard_id.is_null()) {
     c.self->shard_id = primary.shard_id;
     c.own.shard_id = primary.shard_id;
     c.save_own = true;
   }
-  cancel_election(c);
+  c.election.cancel();
   end_manual_failover(c);
   c.save_now();
   c.emit(SetReplicaOf{.primary = primary.id, .reason = reason});
@@ -199,20 +194,20 @@ void follow(Core& c, Node& primary, const std::string& reason) {
 void on_role_claim(Core& c, Node& sender, const bus::Header& h) {
   if (!h.primary) {
     if (!sender.is_primary()) {
-      c.make_primary(sender);
+      c.nodes.make_primary(sender);
       c.learned();
     }
     return;
   }
   if (sender.is_primary()) {
-    c.unassign_all(sender);
+    c.slots.unassign_all(sender);
     sender.clear(bus::kFlagPrimary | bus::kFlagMigrateTo);
     sender.set(bus::kFlagReplica);
     for (Node* r : std::vector<Node*>(sender.replicas)) {
       // Its replicas follow when they hear of it; until then we do not know whom they follow. Ours is kept: the rule
       // about a primary that became a replica needs it.
       if (r == c.self) continue;
-      c.set_primary_of(*r, nullptr);
+      c.nodes.set_primary_of(*r, nullptr);
       if (r->shard_id.is_null()) r->shard_id = sender.shard_id;  // it was not heard since our start
       c.save_own |= r->shard_id == c.own.shard_id;
     }
@@ -220,7 +215,7 @@ void on_role_claim(Core& c, Node& sender, const bus::Header& h) {
   }
   Node* primary = c.find(*h.primary);
   if (primary != nullptr && primary != &sender && sender.primary != primary) {
-    c.set_primary_of(sender, primary);
+    c.nodes.set_primary_of(sender, primary);
     c.learned();
   }
 }
@@ -228,7 +223,7 @@ void on_role_claim(Core& c, Node& sender, const bus::Header& h) {
 void on_slot_claims(Core& c, Node& sender, const bus::Header& h) {
   Node* shard = sender.is_primary() ? &sender : sender.primary;
   if (shard == nullptr) return;
-  const auto known = c.slots_of(*shard);
+  const auto known = c.slots.of(*shard);
   const bool same = same_slots(known, h.slots);
   if (shard == c.self && same && !sender.knows_our_slots) {
     sender.knows_our_slots = true;
@@ -248,7 +243,7 @@ void on_slot_claims(Core& c, Node& sender, const bus::Header& h) {
   } else if (shard != &sender && shard->config_epoch > h.config_epoch) {
     send_claim_message(c, sender, bus::ClaimBody::Step::kNews);  // it has missed its primary's first slots
   }
-  if (sender.is_primary() && (!same || !c.unclaimed.empty())) {
+  if (sender.is_primary() && (!same || !c.slots.unclaimed().empty())) {
     note_unclaimed(c, sender, h.config_epoch, h.slots != nullptr ? *h.slots : SlotSet());
   } else if (sender.is_primary()) {
     sender.slots_epoch = std::max(sender.slots_epoch, h.config_epoch);
@@ -263,40 +258,32 @@ void on_slot_claims(Core& c, Node& sender, const bus::Header& h) {
 void on_update(Core& c, const bus::UpdateBody& body) {
   Node* n = c.find(body.node);
   if (n == nullptr || n == c.self || n->config_epoch >= body.config_epoch) return;
-  if (n->is_replica()) c.make_primary(*n);
+  if (n->is_replica()) c.nodes.make_primary(*n);
   n->config_epoch = body.config_epoch;
   c.learned();
   if (body.slots != nullptr) rebind(c, *n, body.config_epoch, *body.slots);
   note_unclaimed(c, *n, body.config_epoch, body.slots != nullptr ? *body.slots : SlotSet());
 }
 
-std::shared_ptr<const SlotSet> claimed_slots_of(Core& c, Node& owner) {
-  auto slots = c.slots_of(owner);
-  if (slots == nullptr || c.unclaimed.empty()) return slots;
-  auto claimed = std::make_shared<SlotSet>(*slots);
-  for (const auto& [s, note] : c.unclaimed) claimed->erase(Slot(s));
-  return claimed;
-}
-
 // A slot that nobody claims: the owner that we believe in would send clients on, perhaps in a circle.
 void release_unclaimed(Core& c) {
-  if (c.unclaimed.empty()) return;
+  if (c.slots.unclaimed().empty()) return;
   // From silence nothing is decided: whoever may claim it must be heard.
   const auto silent = [&c](const Node* n) {
     return n != c.self && n->is_primary() && !n->in_handshake() &&
            (!n->link_open || n->has(bus::kFlagPfail | bus::kFlagFail) || c.now - n->heard > c.config.node_timeout);
   };
-  if (std::any_of(c.order.begin(), c.order.end(), silent)) return;
+  if (std::any_of(c.nodes.begin(), c.nodes.end(), silent)) return;
   SlotSet released;
   const Micros limit = std::max<Micros>(kUnownedAfter, 2 * unclaimed_delay(c));
-  for (const auto& [s, note] : c.unclaimed) {
+  for (const auto& [s, note] : c.slots.unclaimed()) {
     if (c.now - note.since > limit) released.insert(Slot(s));
   }
   if (released.empty()) return;
   c.log(LogLevel::kWarning, fmt::format("SlotsUnclaimed: no node claims slots {}: they have no owner now. Give them to "
                                         "one with CLUSTER ADDSLOTS or redis-cli --cluster fix.",
                                         released.str()));
-  released.for_each([&c](Slot s) { c.unassign(s); });
+  released.for_each([&c](Slot s) { c.slots.unassign(s); });
   c.save_now();
 }
 

@@ -13,12 +13,6 @@ bool is_heartbeat(MessageType t) {
   return t == MessageType::kPing || t == MessageType::kPong || t == MessageType::kMeet;
 }
 
-// The node that our outbound link leads to; null for an inbound link.
-Node* link_node(Core& c, LinkId link) {
-  const auto it = c.outbound.find(link.value);
-  return it == c.outbound.end() ? nullptr : c.find(it->second);
-}
-
 // What every message of a known node says about it.
 void learn_from_header(Core& c, Node& sender, const bus::Header& h) {
   sender.heard = c.now;
@@ -70,7 +64,7 @@ void on_pong(Core& c, Node& n) {
   n.pong_received = c.now;
   n.ping_sent.reset();
   n.answered_here = true;
-  if (n.met_at && !n.pinged_us) c.touch(n);
+  if (n.met_at && !n.pinged_us) c.nodes.touch(n);
   c.changed(Urgency::kRefresh);
   on_reachable(c, n);
 }
@@ -94,7 +88,7 @@ void on_stranger_at_address(Core& c, Node& n, const NodeId& stranger) {
 // Returns false when the message must not be looked at any further.
 bool on_link_answer(Core& c, const MessageReceived& e) {
   const bus::Header& h = e.message->header;
-  Node* n = link_node(c, e.link);
+  Node* n = c.nodes.at_link(e.link);
   if (n == nullptr) return true;
   if (n->in_handshake()) {
     if (h.type != MessageType::kPong && h.type != MessageType::kMeet && h.type != MessageType::kPing) return false;

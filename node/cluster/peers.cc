@@ -48,24 +48,18 @@ Instant next_look(const Core& c, const Node& n) {
 void peers_tick(Core& c) {
   ping_at_random(c);
   std::vector<Node*> expired;
-  // No rule below adds or removes a node.
-  for (size_t i = 0; i < c.watches.size(); ++i) {
-    if (c.watches[i].at > c.now) continue;
-    Node& n = *c.watches[i].node;
-    if (&n == c.self) {
-      c.watches[i].at = Instant::max();
-      continue;
-    }
+  c.nodes.visit_due([&](Node& n) {
+    if (&n == c.self) return Instant::max();
     if (handshake_expired(c, n)) {
       expired.push_back(&n);
-      continue;
+      return Instant::max();
     }
     maintain_link(c, n);
     detect_failure(c, n);
     repeat_meet(c, n);
     ping_if_due(c, n);
-    c.watches[i].at = next_look(c, n);
-  }
+    return next_look(c, n);
+  });
   for (Node* n : expired) c.remove_node(*n);
 }
 

@@ -82,8 +82,8 @@ struct Arrival {
   ConfigEpoch from_epoch = {};  // when the move began
 };
 
-// Our own file: what Redis' format has no place for.
-struct OwnState {
+// The part of OwnState that Core keeps as it is.
+struct OwnRecords {
   DataGeneration generation;  // of the data we hold as a primary; 0: none ever
   DataGeneration base;
   bool loss_accepted = false;
@@ -95,11 +95,15 @@ struct OwnState {
   // The shard of each node whose shard has a primary without slots. Nothing else tells that such a one was replaced.
   std::vector<std::pair<NodeId, NodeId>> shards;
   bool forgot = false;  // we may have been a voter under this name, and what we did as one is not known any more
-  ElectorateState electorate;
   std::vector<bus::Claim> claims;  // accepted, and neither decided nor void as far as this node knows (claims.cc)
   ConfigEpoch refused_up_to;       // this node accepts no further claim up to this epoch
   std::vector<bus::OpenVote> votes;
   Arrival arrival;
+};
+
+// Our own file: what Redis' format has no place for.
+struct OwnState : OwnRecords {
+  ElectorateState electorate;
   std::vector<bus::Roster> rosters;  // the newest one of each primary (roster.cc)
 };
 

@@ -25,7 +25,7 @@ bool is_orphan(const Node& n) {
 }  // namespace
 
 void track_orphans(Core& c) {
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     if (!is_orphan(*n)) {
       n->orphaned_since.reset();
     } else if (!n->orphaned_since) {
@@ -40,7 +40,7 @@ void migrate_to_orphan(Core& c) {
   if (working_replicas(*mine) <= static_cast<size_t>(c.config.migration_barrier)) return;
   Node* target = nullptr;
   size_t most = 0;
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     if (!n->is_primary()) continue;
     most = std::max(most, working_replicas(*n));
     if (target == nullptr && n->orphaned_since && c.now - *n->orphaned_since > kMigrationDelay) target = n;
@@ -48,7 +48,7 @@ void migrate_to_orphan(Core& c) {
   // Only from the primaries with the most replicas, and of those replicas only the one with the smallest name moves.
   if (target == nullptr || most < 2) return;
   const Node* mover = nullptr;
-  for (const Node* n : c.order) {
+  for (const Node* n : c.nodes) {
     if (!n->is_primary() || working_replicas(*n) != most) continue;
     for (const Node* r : n->replicas) {
       if (!r->has(bus::kFlagFail | bus::kFlagPfail) && (mover == nullptr || r->id < mover->id)) mover = r;

@@ -34,7 +34,7 @@ Answer handle(Core& c, const request::Meet& r) {
 Answer handle(Core& c, const request::Forget& r) {
   Node* n = c.find(r.node);
   // Gossip may be faster than the tool that tells all nodes in turn.
-  if (const auto ban = c.banned.find(r.node); n == nullptr && ban != c.banned.end() && ban->second > c.now) return "OK";
+  if (n == nullptr && c.nodes.is_banned(r.node)) return "OK";
   if (n == nullptr) return unknown_node(r.node);
   if (n == c.self) return refuse(Kind::kNamesSelf, "ERR I tried hard but I can't forget myself...");
   if (c.self->is_replica() && c.self->primary == n) return refuse(Kind::kPeerInUse, "ERR Can't forget my master!");
@@ -44,7 +44,7 @@ Answer handle(Core& c, const request::Forget& r) {
         "ERR The voter list cannot be changed without this node's vote: forget those that are gone first, or try "
         "again when the others answer");
   }
-  c.banned[r.node] = c.now + kForgetBan;
+  c.nodes.ban(r.node, kForgetBan);
   send_farewell(c, *n);
   c.remove_node(*n);
   report_lost_voters(c);
@@ -54,12 +54,12 @@ Answer handle(Core& c, const request::Forget& r) {
 Answer handle(Core& c, const request::AddSlots& r) {
   std::optional<Slot> busy;
   r.slots.for_each([&](Slot s) {
-    if (!busy && c.owner[s.value] != nullptr) busy = s;
+    if (!busy && c.slots.owner(s) != nullptr) busy = s;
   });
   if (busy) return refuse(Kind::kWrongOwner, fmt::format("ERR Slot {} is already busy", busy->value));
   r.slots.for_each([&](Slot s) {
-    c.importing.erase(s.value);
-    c.assign(s, *c.self);
+    c.moves.importing.erase(s.value);
+    c.slots.assign(s, *c.self);
   });
   return ok(c);
 }
@@ -67,20 +67,20 @@ Answer handle(Core& c, const request::AddSlots& r) {
 Answer handle(Core& c, const request::DelSlots& r) {
   std::optional<Slot> free;
   r.slots.for_each([&](Slot s) {
-    if (!free && c.owner[s.value] == nullptr) free = s;
+    if (!free && c.slots.owner(s) == nullptr) free = s;
   });
   if (free) return refuse(Kind::kWrongOwner, fmt::format("ERR Slot {} is already unassigned", free->value));
   r.slots.for_each([&](Slot s) {
-    c.migrating.erase(s.value);
-    c.unassign(s);
+    c.moves.migrating.erase(s.value);
+    c.slots.unassign(s);
   });
   return ok(c);
 }
 
 Answer handle(Core& c, const request::FlushSlots&) {
   if (!c.non_empty.empty()) return refuse(Kind::kNotEmpty, "ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
-  c.unassign_all(*c.self);
-  c.migrating.clear();
+  c.slots.unassign_all(*c.self);
+  c.moves.migrating.clear();
   return ok(c);
 }
 
@@ -94,8 +94,8 @@ Node* find_named(Core& c, const NodeId& id) {
 OrRefusal<void> setslot_may(const Core& c, Slot slot) {
   if (c.self->is_replica()) return refuse(Kind::kWrongRole, "ERR Please use SETSLOT only with masters.");
   const bus::Claim* claim = claim_about(c, c.self->id);
-  if (c.leaving.slots.contains(slot) || c.receiving.slots.contains(slot) || c.own.arrival.slots.contains(slot) ||
-      (claim != nullptr && SlotSet::of(claim->moved).contains(slot))) {
+  if (c.moves.leaving.slots.contains(slot) || c.moves.receiving.slots.contains(slot) ||
+      c.own.arrival.slots.contains(slot) || (claim != nullptr && SlotSet::of(claim->moved).contains(slot))) {
     return refuse(Kind::kSlotMoving,
                   fmt::format("ERR Slot {} is being moved by this node: try again when that has ended", slot.value));
   }
@@ -114,7 +114,7 @@ OrRefusal<Node*> setslot_target(Core& c, Slot slot, const NodeId& id, const char
 // A slot was opened for a move key by key, or closed. Our replicas hear of it before the answer; should this process
 // end, it is they who must know. The disk has time: a process that comes back has none of the keys.
 Answer opened(Core& c) {
-  c.topology_changed = true;
+  c.changes.note_topology();
   c.save_later = true;
   c.changed(Urgency::kNow);
   tell_moves(c);
@@ -127,40 +127,40 @@ OrRefusal<void> may_move_by_key(const Core& c) {
 
 Answer handle(Core& c, const request::SetSlotMigrating& r) {
   if (const auto s = may_move_by_key(c); !s) return std::unexpected(s.error());
-  if (c.self->is_primary() && c.owner[r.slot.value] != c.self) {
+  if (c.self->is_primary() && c.slots.owner(r.slot) != c.self) {
     return refuse(Kind::kWrongOwner, fmt::format("ERR I'm not the owner of hash slot {}", r.slot.value));
   }
   const auto target = setslot_target(c, r.slot, r.to, "I don't know about node");
   if (!target) return std::unexpected(target.error());
   if (*target == c.self) return refuse(Kind::kNamesSelf, "ERR Can't migrate a slot to the node that owns it");
-  c.migrating[r.slot.value] = r.to;
+  c.moves.migrating[r.slot.value] = r.to;
   return opened(c);
 }
 
 Answer handle(Core& c, const request::SetSlotImporting& r) {
   if (const auto s = may_move_by_key(c); !s) return std::unexpected(s.error());
-  if (c.self->is_primary() && c.owner[r.slot.value] == c.self) {
+  if (c.self->is_primary() && c.slots.owner(r.slot) == c.self) {
     return refuse(Kind::kWrongOwner, fmt::format("ERR I'm already the owner of hash slot {}", r.slot.value));
   }
   const auto target = setslot_target(c, r.slot, r.from, "I don't know about node");
   if (!target) return std::unexpected(target.error());
-  c.importing[r.slot.value] = r.from;
-  c.unclaimed.erase(r.slot.value);
-  c.remains.erase(r.slot);
+  c.moves.importing[r.slot.value] = r.from;
+  c.slots.note_claimed(r.slot);
+  c.moves.remains.erase(r.slot);
   return opened(c);
 }
 
 Answer handle(Core& c, const request::SetSlotStable& r) {
   if (const auto s = setslot_may(c, r.slot); !s) return std::unexpected(s.error());
-  c.importing.erase(r.slot.value);
-  c.migrating.erase(r.slot.value);
+  c.moves.importing.erase(r.slot.value);
+  c.moves.migrating.erase(r.slot.value);
   return opened(c);
 }
 
 // The end of a migration that brought the slot here: the new claim needs an epoch of its own, greater than the old
 // owner's, and everybody should know at once.
 void finish_import(Core& c, Slot slot) {
-  c.importing.erase(slot.value);
+  c.moves.importing.erase(slot.value);
   bump_epoch_without_consensus(c);
   c.notice(fmt::format("configEpoch updated after importing slot {}", slot.value));
   broadcast_pong(c);
@@ -170,7 +170,7 @@ Answer handle(Core& c, const request::SetSlotNode& r) {
   const auto target = setslot_target(c, r.slot, r.node, "Unknown node");
   if (!target) return std::unexpected(target.error());
   Node& n = **target;
-  const bool was_mine = c.owner[r.slot.value] == c.self;
+  const bool was_mine = c.slots.owner(r.slot) == c.self;
   if (was_mine && &n != c.self && c.non_empty.contains(r.slot)) {
     return refuse(
         Kind::kNotEmpty,
@@ -178,15 +178,15 @@ Answer handle(Core& c, const request::SetSlotNode& r) {
                     r.slot.value));
   }
   // Nothing is left to migrate, whoever owns it now.
-  if (!c.non_empty.contains(r.slot)) c.migrating.erase(r.slot.value);
-  c.assign(r.slot, n);
-  c.topology_changed = true;
+  if (!c.non_empty.contains(r.slot)) c.moves.migrating.erase(r.slot.value);
+  c.slots.assign(r.slot, n);
+  c.changes.note_topology();
   if (was_mine && &n != c.self && !c.self->owns_slots() && c.config.allow_replica_migration) {
     c.log(LogLevel::kWarning,
           fmt::format("Configuration change detected. Reconfiguring myself as a replica of {}", n.id.view()));
     follow(c, n, "our last slot went to it");
   }
-  if (&n == c.self && c.importing.contains(r.slot.value)) finish_import(c, r.slot);
+  if (&n == c.self && c.moves.importing.contains(r.slot.value)) finish_import(c, r.slot);
   // What is another node's is on its disk, by the same rule as what we hear of on the bus.
   if (&n != c.self) return opened(c);
   tell_moves(c);
@@ -198,7 +198,7 @@ Answer handle(Core& c, const request::Replicate& r) {
   if (n == nullptr) return unknown_node(r.primary);
   if (n == c.self) return refuse(Kind::kNamesSelf, "ERR Can't replicate myself");
   if (n->is_replica()) return refuse(Kind::kPeerIsReplica, "ERR I can only replicate a master, not a replica.");
-  if (c.self->is_primary() && (c.self->owns_slots() || !c.non_empty.empty() || c.arrival.offered)) {
+  if (c.self->is_primary() && (c.self->owns_slots() || !c.non_empty.empty() || c.moves.arrival.offered)) {
     return refuse(Kind::kNotEmpty, "ERR To set a master the node must be empty and without assigned slots.");
   }
   follow(c, *n, "CLUSTER REPLICATE");
@@ -207,10 +207,10 @@ Answer handle(Core& c, const request::Replicate& r) {
 
 Answer handle(Core& c, const request::Detach&) {
   if (c.self->is_primary()) return "OK";
-  c.make_primary(*c.self);
-  cancel_election(c);
+  c.nodes.make_primary(*c.self);
+  c.election.cancel();
   end_manual_failover(c);
-  c.shard_moves = {};
+  c.moves.of_primary = {};
   c.self->shard_id = c.own.shard_id = c.rng.node_id();
   c.own.held = {.source = c.self->id, .generation = c.own.generation};
   c.held_partial = false;
@@ -231,19 +231,19 @@ Answer handle(Core& c, const request::Reset& r) {
     return refuse(Kind::kNotEmpty, "ERR CLUSTER RESET can't be called with master nodes containing keys");
   }
   const bool was_replica = c.self->is_replica();
-  c.make_primary(*c.self);
-  cancel_election(c);
+  c.nodes.make_primary(*c.self);
+  c.election.cancel();
   end_manual_failover(c);
-  for (uint16_t s = 0; s < kSlotCount; ++s) c.unassign(Slot(s));
-  c.migrating.clear();
-  c.importing.clear();
-  c.leaving = c.receiving = {};
-  c.arrival = {};
+  for (uint16_t s = 0; s < kSlotCount; ++s) c.slots.unassign(Slot(s));
+  c.moves.migrating.clear();
+  c.moves.importing.clear();
+  c.moves.leaving = c.moves.receiving = {};
+  c.moves.arrival = {};
   c.epoch_round.reset();
-  for (Node* n : std::vector<Node*>(c.order)) {
+  for (Node* n : std::vector<Node*>(c.nodes.begin(), c.nodes.end())) {
     if (n != c.self) c.remove_node(*n);
   }
-  c.banned.clear();
+  c.nodes.lift_all_bans();
   if (was_replica) {
     c.emit(FlushData{});
     c.emit(PromoteSelf{.reason = "CLUSTER RESET"});
@@ -252,15 +252,15 @@ Answer handle(Core& c, const request::Reset& r) {
   c.proposal = ElectorateProposal();
   // The cluster and its voter list are left; the generation goes on counting, as long as the name is kept. Who meets
   // the cluster again under that name has forgotten what it did there as a voter.
-  const bool forgets = !r.hard && (c.own.forgot || c.own.electorate.list.version != 0);
-  c.own = OwnState{.generation = c.own.generation, .shard_id = c.rng.node_id(), .forgot = forgets};
-  c.own.electorate.unsure = forgets;
+  const bool forgets = !r.hard && (c.own.forgot || c.voters.list().version != 0);
+  c.own = OwnRecords{.generation = c.own.generation, .shard_id = c.rng.node_id(), .forgot = forgets};
+  c.voters = VoterRegister({.unsure = forgets});
+  c.rosters = RosterStore();
   c.forgot_at = c.now;
   c.self->shard_id = c.own.shard_id;
   c.self->clear(bus::kFlagMigrateTo);
   if (r.hard) {
-    c.current_epoch = CurrentEpoch();
-    c.last_vote_epoch = CurrentEpoch();
+    c.epochs = EpochClock();
     c.self->config_epoch = ConfigEpoch();
     c.rename_node(*c.self, c.rng.node_id());
     c.notice(fmt::format("Node hard reset, now I'm {}", c.self->id.view()));
@@ -272,20 +272,20 @@ Answer handle(Core& c, const request::Reset& r) {
 }
 
 Answer handle(Core& c, const request::SetConfigEpoch& r) {
-  if (c.order.size() > 1) {
+  if (c.nodes.size() > 1) {
     return refuse(Kind::kEpochFixed,
                   "ERR The user can assign a config epoch only when the node does not know any other node.");
   }
   if (c.self->config_epoch.value != 0) return refuse(Kind::kEpochFixed, "ERR Node config epoch is already non-zero");
   c.self->config_epoch = r.epoch;
-  c.current_epoch = CurrentEpoch(std::max(c.current_epoch.value, r.epoch.value));
+  c.epochs.observe(CurrentEpoch(r.epoch.value));
   return ok(c);
 }
 
 Answer handle(Core& c, const request::BumpEpoch&) {
   const auto kept = check_promise(c, "An epoch without a vote", "Set 'acknowledge primary' first");
   if (!kept) return std::unexpected(kept.error());
-  if (claim_about(c, c.self->id) != nullptr || c.arrival.offered) {
+  if (claim_about(c, c.self->id) != nullptr || c.moves.arrival.offered) {
     return refuse(Kind::kUndecided, "TRYAGAIN A move of slots is being decided");
   }
   const bool bumped = bump_epoch_without_consensus(c);
@@ -315,7 +315,7 @@ Answer handle(Core& c, const request::ElectOnProof& r) {
 
 // A voter that is linked from here is alive, whatever the proof says.
 bool majority_has_ended(Core& c, const std::vector<NodeId>& ended) {
-  const auto gone = std::ranges::count_if(c.order, [&](const Node* n) {
+  const auto gone = std::ranges::count_if(c.nodes, [&](const Node* n) {
     return n != c.self && !n->link_open && is_voter(c, *n) && std::ranges::find(ended, n->id) != ended.end();
   });
   return gone > 0 && voter_count(c) - static_cast<size_t>(gone) < quorum(c);
@@ -350,7 +350,7 @@ Answer handle(Core& c, const request::TakeoverOnProof& r) {
 
 // True when those who are left could not agree that a node failed, so that nobody waits for them.
 bool too_few_to_agree(Core& c) {
-  const auto left = std::count_if(c.order.begin(), c.order.end(), [&c](const Node* n) {
+  const auto left = std::count_if(c.nodes.begin(), c.nodes.end(), [&c](const Node* n) {
     const bool here = n == c.self || (n->link_open && !n->has(bus::kFlagPfail | bus::kFlagFail));
     return here && is_judge(c, *n);
   });

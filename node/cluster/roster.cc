@@ -7,7 +7,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <tuple>
 #include <utility>
 
 #include "node/cluster/rules.h"
@@ -26,10 +25,7 @@ bool names(const bus::Roster& roster, const bus::Roster::Member& member) {
 }
 
 void store_roster(Core& c, const bus::Roster& roster) {
-  const auto known = std::ranges::find(c.own.rosters, roster.primary, &bus::Roster::primary);
-  const bool is_new = known == c.own.rosters.end();
-  if (!is_new && std::tie(known->epoch, known->number) >= std::tie(roster.epoch, roster.number)) return;
-  (is_new ? c.own.rosters.emplace_back() : *known) = roster;
+  if (!c.rosters.store(roster)) return;
   c.save_own_with_members();
   if (roster.primary == c.shard_primary().id) c.changed(Urgency::kNow);
   if (roster.primary != c.self->id) return;
@@ -48,7 +44,7 @@ bool is_against(Core& c, const bus::OpenVote& vote, const Node& primary) {
 bool may_confirm(Core& c, const Node& primary, const bus::Roster& roster) {
   if (!c.can_save()) return false;
   if (awaits_votes(c) && c.self->primary != nullptr) {
-    const bus::OpenVote own{c.self->id, c.self->primary->id, c.election.epoch};
+    const bus::OpenVote own{c.self->id, c.self->primary->id, c.election.epoch()};
     if (is_against(c, own, primary) && !names(roster, c.self->id)) return false;
   }
   return std::ranges::none_of(c.own.votes, [&](const bus::OpenVote& vote) {
@@ -58,23 +54,13 @@ bool may_confirm(Core& c, const Node& primary, const bus::Roster& roster) {
 
 }  // namespace
 
-const bus::Roster* roster_of(const Core& c, const NodeId& primary) {
-  const auto found = std::ranges::find(c.own.rosters, primary, &bus::Roster::primary);
-  return found != c.own.rosters.end() ? &*found : nullptr;
-}
-
-const bus::Roster* binding_roster(const Core& c, const NodeId& primary) {
-  const bus::Roster* roster = roster_of(c, primary);
-  return roster != nullptr && roster->binds ? roster : nullptr;
-}
-
 bool is_member(const Core& c) {
-  const bus::Roster* roster = c.self->primary != nullptr ? binding_roster(c, c.self->primary->id) : nullptr;
+  const bus::Roster* roster = c.self->primary != nullptr ? c.rosters.binding(c.self->primary->id) : nullptr;
   return roster != nullptr && names(*roster, {c.self->id, c.replication.boot});
 }
 
 bool is_non_member(const Core& c) {
-  return c.self->primary != nullptr && binding_roster(c, c.self->primary->id) != nullptr && !is_member(c);
+  return c.self->primary != nullptr && c.rosters.binding(c.self->primary->id) != nullptr && !is_member(c);
 }
 
 bus::Standing own_standing(const Core& c) {
@@ -83,7 +69,7 @@ bus::Standing own_standing(const Core& c) {
 }
 
 bool may_be_elected(const Core& c, const Node& candidate, const bus::Standing& standing) {
-  const bus::Roster* roster = binding_roster(c, candidate.primary->id);
+  const bus::Roster* roster = c.rosters.binding(candidate.primary->id);
   return roster == nullptr || standing.accepts_loss || names(*roster, {candidate.id, standing.boot});
 }
 
@@ -100,7 +86,7 @@ void learn_rosters(Core& c, const bus::Ledger& ledger) {
 
 void propose_roster(Core& c, bool binds, std::vector<bus::Roster::Member> members) {
   bus::Roster roster{.primary = c.self->id, .epoch = c.self->config_epoch, .number = 1, .binds = binds};
-  if (const bus::Roster* last = roster_of(c, c.self->id)) {
+  if (const bus::Roster* last = c.rosters.of(c.self->id)) {
     roster.epoch = std::max(roster.epoch, last->epoch);
     roster.number = last->number + 1;
   }
@@ -109,7 +95,7 @@ void propose_roster(Core& c, bool binds, std::vector<bus::Roster::Member> member
 }
 
 void on_roster_request(Core& c, Node& sender) {
-  const bus::Roster* roster = roster_of(c, sender.id);
+  const bus::Roster* roster = c.rosters.of(sender.id);
   if (roster == nullptr) return;
   // After a restart, this node must still know that the sender owns the slots.
   if (c.save_soon) c.save_own_with_members();
@@ -118,7 +104,7 @@ void on_roster_request(Core& c, Node& sender) {
 }
 
 void on_roster_stored(Core& c, const Node& sender, const bus::Message& m) {
-  const bus::Roster* own = roster_of(c, c.self->id);
+  const bus::Roster* own = c.rosters.of(c.self->id);
   if (own == nullptr || std::ranges::count(std::get<bus::ClaimBody>(m.body).ledger.rosters, *own) == 0) return;
   note_answer(c, c.members.round, sender, m);
 }
@@ -128,20 +114,20 @@ void compare_rosters(Core& c, Node& sender, const bus::GenerationInfo& told) {
   if (told.boot != sender.generation.boot) std::erase(c.members.round.accepted, sender.id);
   if (&sender == c.self->primary && told.keeps_roster != sender.generation.keeps_roster) c.changed(Urgency::kNow);
   // The sender may not know of that roster, and has to end it.
-  if (sender.is_primary() && !told.keeps_roster && !told.awaiting_takeover && binding_roster(c, sender.id) != nullptr) {
+  if (sender.is_primary() && !told.keeps_roster && !told.awaiting_takeover && c.rosters.binding(sender.id) != nullptr) {
     send_claim_message(c, sender, bus::ClaimBody::Step::kNews);
   }
 }
 
 void pursue_roster(Core& c) {
-  const bus::Roster* roster = roster_of(c, c.self->id);
+  const bus::Roster* roster = c.rosters.of(c.self->id);
   if (roster == nullptr || !c.can_save()) return;
   MemberState& m = c.members;
   m.confirmed = m.confirmed || is_majority(c, m.round, m.round.accepted, may_confirm(c, *c.self, *roster));
   if (!m.confirmed && c.self->owns_slots()) c.wake_at(std::max(m.round.ask_at, c.now + Millis(10)));
   if (c.now < m.round.ask_at) return;
   m.round.ask_at = c.now + kAskForRosterAgain;
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     if (n == c.self || !n->version.knows_rosters() || (!is_voter(c, *n) && n->primary != c.self)) continue;
     // A voter that has answered may have news that make its answer count.
     if (!m.confirmed || std::ranges::count(m.round.accepted, n->id) == 0) {
@@ -151,13 +137,12 @@ void pursue_roster(Core& c) {
 }
 
 void drop_outdated_rosters(Core& c) {
-  const auto is_forgotten = [&c](const bus::Roster& roster) { return c.find(roster.primary) == nullptr; };
-  if (std::erase_if(c.own.rosters, is_forgotten) != 0) c.own_outdated = c.save_later = true;
+  if (c.rosters.drop_forgotten(c.nodes)) c.own_outdated = c.save_later = true;
 }
 
 OrRefusal<void> check_promise(const Core& c, std::string_view order, std::string_view way_out) {
   const Node& primary = c.self->primary != nullptr ? *c.self->primary : *c.self;
-  if (!c.config.acknowledge_replica && binding_roster(c, primary.id) == nullptr) return {};
+  if (!c.config.acknowledge_replica && c.rosters.binding(primary.id) == nullptr) return {};
   return refuse(
       Refusal::Kind::kMayLoseWrites,
       fmt::format("ERR {} could lose acknowledged writes, and 'acknowledge replica' is set. {}", order, way_out));

@@ -131,7 +131,6 @@ bool stands_for_election(Core& c);  // of a replica that knows its primary
 void run_election(Core& c);
 // This replica has asked for votes, and may still win by them.
 bool awaits_votes(const Core& c);
-void cancel_election(Core& c);
 void take_over(Core& c, const std::string& reason);
 
 // manual_failover.cc
@@ -162,9 +161,6 @@ bool bump_epoch_without_consensus(Core& c);
 void on_role_claim(Core& c, Node& sender, const bus::Header& h);
 void on_slot_claims(Core& c, Node& sender, const bus::Header& h);
 void on_update(Core& c, const bus::UpdateBody& body);
-// The slots of a primary that it claims itself, as far as we know; null when none. What it has given up must not be
-// claimed in its name.
-std::shared_ptr<const SlotSet> claimed_slots_of(Core& c, Node& owner);
 void release_unclaimed(Core& c);
 void follow(Core& c, Node& primary, const std::string& reason);
 
@@ -200,7 +196,7 @@ void record_loss(Core& c, DataLoss::Kind kind, uint64_t missed_bytes = 0);
 void record_loss_by_promotion(Core& c, const Node& primary);
 
 // state.cc: is the cluster served, as seen from here?
-// Brings Core::size and the other counts up to date. O(nodes) after a change, else O(1).
+// Brings the Census up to date. O(nodes) after a change, else O(1).
 void count_cluster(Core& c);
 void update_state(Core& c);
 
@@ -254,10 +250,6 @@ void store_claim(Core& c, const bus::Claim& claim);
 void review_claims(Core& c);
 
 // roster.cc: a majority of the voters stores which replicas may be elected.
-// Null: none is known.
-const bus::Roster* roster_of(const Core& c, const NodeId& primary);
-// Null: any replica of that primary may be elected.
-const bus::Roster* binding_roster(const Core& c, const NodeId& primary);
 // Of this replica, by the newest roster that it knows.
 bool is_member(const Core& c);
 bool is_non_member(const Core& c);
@@ -313,6 +305,15 @@ void inherit_moves(Core& c);
 void on_event(Core& c, const PrimaryOrder& e);
 // A node took another one's place, and with it the slots that move to or from it.
 void replace_in_moves(Core& c, const NodeId& old, const NodeId& successor);
+
+// step_check.cc: invariants that span several parts.
+struct Commitments {
+  CurrentEpoch last_vote;
+  ConfigEpoch config_epoch;
+  bool is_primary = false;
+};
+Commitments commitments_of(const Core& c);
+void check_step(const Core& c, const Commitments& before);
 
 // snapshot.cc: Core -> View, Core -> files.
 void publish_view(Core& c);

@@ -37,7 +37,7 @@ void note_what_is_due(Core& c) {
 
 std::vector<NodeId> shard_members(const Core& c) {
   std::vector<NodeId> ids;
-  for (const Node* n : c.order) {
+  for (const Node* n : c.nodes) {
     if (n != c.self && n->primary == nullptr && n->shard_id == c.own.shard_id) ids.push_back(n->id);
   }
   return ids;
@@ -45,11 +45,11 @@ std::vector<NodeId> shard_members(const Core& c) {
 
 std::vector<std::pair<NodeId, NodeId>> shards_without_slots(const Core& c) {
   std::set<NodeId> shards;
-  for (const Node* n : c.order) {
+  for (const Node* n : c.nodes) {
     if (n->is_primary() && !n->owns_slots() && !n->shard_id.is_null()) shards.insert(n->shard_id);
   }
   std::vector<std::pair<NodeId, NodeId>> out;
-  for (const Node* n : c.order) {
+  for (const Node* n : c.nodes) {
     if (n != c.self && shards.contains(n->shard_id)) out.emplace_back(n->id, n->shard_id);
   }
   return out;
@@ -85,12 +85,14 @@ void save_if_due(Core& c) {
     if (!c.save_own) return;
     c.own.shard_members = shard_members(c);
     c.own.shards = shards_without_slots(c);
-    c.fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(c.own)});
+    const OwnState state{c.own, c.voters.state(), c.rosters.all()};
+    c.fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(state)});
   };
   if (promoted) save_own();
   if (c.save_conf) {
     c.fx.persist.add({.kind = PersistFile::Kind::kNodesConf, .text = nodes_conf_text(c)});
-    c.save_later = c.save_soon = c.nodes_unsaved = false;
+    c.save_later = c.save_soon = false;
+    c.nodes.note_saved();
     c.save_later_since.reset();
     c.saved_at = c.now;
   }
@@ -116,7 +118,7 @@ void on_event(Core& c, const DiskStatus& e) {
       LogLevel::kWarning,
       fmt::format("StateNotSaved: {}. This node serves on. It neither votes nor stands for election until it can save.",
                   e.error));
-  cancel_election(c);
+  c.election.cancel();
   c.proposal.active = false;
 }
 

@@ -21,13 +21,13 @@ constexpr Millis kRepeat{1000};
 
 std::string print_moves(const Core& c) {
   std::string out;
-  for (const auto& [slot, peer] : c.migrating) out += fmt::format("> {} {}\n", slot, peer.view());
-  for (const auto& [slot, peer] : c.importing) out += fmt::format("< {} {}\n", slot, peer.view());
-  SlotSet useless = c.remains;
-  useless |= c.receiving.slots;
+  for (const auto& [slot, peer] : c.moves.migrating) out += fmt::format("> {} {}\n", slot, peer.view());
+  for (const auto& [slot, peer] : c.moves.importing) out += fmt::format("< {} {}\n", slot, peer.view());
+  SlotSet useless = c.moves.remains;
+  useless |= c.moves.receiving.slots;
   useless |= c.own.arrival.slots;
   useless.for_each([&](Slot s) {
-    if (c.owner[s.value] != c.self) out += fmt::format("x {}\n", s.value);
+    if (c.slots.owner(s) != c.self) out += fmt::format("x {}\n", s.value);
   });
   return out;
 }
@@ -60,8 +60,8 @@ std::optional<ShardMoves> parse_moves(std::string_view text) {
 void tell_moves(Core& c) {
   if (!c.self->is_primary()) return;
   const std::string text = print_moves(c);
-  c.moves_told = c.now;
-  c.moves_to_tell = !text.empty();
+  c.moves.told_at = c.now;
+  c.moves.told_any = !text.empty();
   for (const Node* replica : c.self->replicas) {
     if (!replica->is_guccho() || !replica->link_open) continue;
     send_message(c, replica->link,
@@ -71,22 +71,23 @@ void tell_moves(Core& c) {
 }
 
 void shard_moves_tick(Core& c) {
-  std::erase_if(c.shard_moves.importing, [&c](const auto& move) { return c.owner[move.first] == c.self->primary; });
-  const bool any = c.moves_to_tell || !c.migrating.empty() || !c.importing.empty() || !c.receiving.slots.empty() ||
-                   !c.own.arrival.from.is_null();
-  if (any && c.now - c.moves_told >= kRepeat) tell_moves(c);
+  std::erase_if(c.moves.of_primary.importing,
+                [&c](const auto& move) { return c.slots.owner(Slot(move.first)) == c.self->primary; });
+  const bool any = c.moves.told_any || !c.moves.migrating.empty() || !c.moves.importing.empty() ||
+                   !c.moves.receiving.slots.empty() || !c.own.arrival.from.is_null();
+  if (any && c.now - c.moves.told_at >= kRepeat) tell_moves(c);
 }
 
 void on_module(Core& c, const Node& sender, const bus::ModuleBody& body) {
   if (body.module_id != kModule || body.type != kMoves || &sender != c.self->primary) return;
-  if (auto moves = parse_moves(body.payload)) c.shard_moves = std::move(*moves);
+  if (auto moves = parse_moves(body.payload)) c.moves.of_primary = std::move(*moves);
 }
 
 void on_event(Core& c, const PrimaryOrder& e) {
   using enum PrimaryOrder::Kind;
   const Node* primary = c.self->primary;
   if (primary == nullptr || primary->is_guccho()) return;
-  ShardMoves& moves = c.shard_moves;
+  ShardMoves& moves = c.moves.of_primary;
   switch (e.kind) {
     case kImporting:
       moves.importing[e.slot.value] = e.node;
@@ -119,32 +120,33 @@ void on_event(Core& c, const PrimaryOrder& e) {
 
 // This replica has just taken its primary's place, and its slots.
 void inherit_moves(Core& c) {
-  const ShardMoves moves = std::exchange(c.shard_moves, {});
+  const ShardMoves moves = std::exchange(c.moves.of_primary, {});
   for (const auto& [slot, peer] : moves.migrating) {
-    if (c.owner[slot] == c.self && c.find(peer) != nullptr) c.migrating[slot] = peer;
+    if (c.slots.owner(Slot(slot)) == c.self && c.find(peer) != nullptr) c.moves.migrating[slot] = peer;
   }
   SlotSet useless = moves.useless;
   for (const auto& [name, slots] : moves.imports) {
     // A source that no longer claims a slot may have deleted its keys.
     slots.for_each([&](Slot s) {
-      if (!c.unclaimed.contains(s.value)) useless.insert(s);
+      if (!c.slots.is_unclaimed(s)) useless.insert(s);
     });
   }
   for (const auto& [slot, peer] : moves.importing) {
-    if (c.owner[slot] != c.self && c.find(peer) != nullptr) c.importing[slot] = peer;
+    if (c.slots.owner(Slot(slot)) != c.self && c.find(peer) != nullptr) c.moves.importing[slot] = peer;
     useless.erase(Slot(slot));
   }
   // Slots that look empty are dropped too: their keys may have come since the last report.
   useless.for_each([&](Slot s) {
-    if (c.owner[s.value] == c.self || c.owner[s.value] == nullptr) useless.erase(s);
+    if (c.slots.owner(s) == c.self || c.slots.owner(s) == nullptr) useless.erase(s);
   });
-  if (!useless.empty()) c.emit(DropKeysInSlots{.slots = useless});
-  c.topology_changed = true;
+  if (!useless.empty()) c.drop_keys(useless);
+  c.changes.note_topology();
 }
 
 void replace_in_moves(Core& c, const NodeId& old, const NodeId& successor) {
   bool changed = false;
-  for (auto* moves : {&c.migrating, &c.importing, &c.shard_moves.migrating, &c.shard_moves.importing}) {
+  for (auto* moves :
+       {&c.moves.migrating, &c.moves.importing, &c.moves.of_primary.migrating, &c.moves.of_primary.importing}) {
     for (auto& [slot, peer] : *moves) {
       if (peer != old) continue;
       peer = successor;
@@ -154,7 +156,7 @@ void replace_in_moves(Core& c, const NodeId& old, const NodeId& successor) {
   if (!changed) return;
   c.log(LogLevel::kNotice,
         fmt::format("Slots that were moving to or from {} go on with {}", old.view(), successor.view()));
-  c.topology_changed = true;
+  c.changes.note_topology();
   c.learned();
   tell_moves(c);
 }

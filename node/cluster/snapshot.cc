@@ -41,7 +41,7 @@ NodeView node_view(Core& c, const Node& n) {
 // Ourselves first, the others ascending by name.
 std::vector<Node*> view_order(const Core& c) {
   std::vector<Node*> out{c.self};
-  for (Node* n : c.order) {
+  for (Node* n : c.nodes) {
     if (n != c.self) out.push_back(n);
   }
   for (size_t i = 0; i < out.size(); ++i) out[i]->view_index = static_cast<NodeIndex>(i);
@@ -54,7 +54,7 @@ void add_moving(const Core& c, const std::map<uint16_t, NodeId>& by_key, const W
   for (const auto& [slot, peer] : by_key) out.push_back({.slot = Slot(slot), .peer = peer});
   if (whole.slots.empty()) return;
   whole.slots.for_each([&](Slot s) {
-    if ((c.owner[s.value] == c.self) == ours && !by_key.contains(s.value)) {
+    if ((c.slots.owner(s) == c.self) == ours && !by_key.contains(s.value)) {
       out.push_back({.slot = s, .peer = whole.peer, .whole = true, .in_doubt = in_doubt});
     }
   });
@@ -63,25 +63,27 @@ void add_moving(const Core& c, const std::map<uint16_t, NodeId>& by_key, const W
 
 // Of the old table only what changed is looked at, while the nodes are at the same places.
 std::shared_ptr<const SlotTable> slot_table(const Core& c) {
-  const auto index_of = [&c](uint16_t s) { return c.owner[s] != nullptr ? c.owner[s]->view_index : kNoNode; };
+  const auto index_of = [&c](uint16_t s) {
+    return c.slots.owner(Slot(s)) != nullptr ? c.slots.owner(Slot(s))->view_index : kNoNode;
+  };
   std::shared_ptr<SlotTable> table;
-  if (c.view == nullptr || c.order_changed) {
+  if (c.view == nullptr || c.changes.has_membership()) {
     table = std::make_shared<SlotTable>();
     for (uint16_t s = 0; s < kSlotCount; ++s) table->owner[s] = index_of(s);
   } else {
     table = std::make_shared<SlotTable>(*c.view->slots);
-    c.changed_slots.for_each([&](Slot s) { table->owner[s.value] = index_of(s.value); });
+    c.changes.slots().for_each([&](Slot s) { table->owner[s.value] = index_of(s.value); });
     table->migrating.clear();
     table->importing.clear();
   }
   const auto claim = std::ranges::find(c.own.claims, c.self->id, &bus::Claim::from);
   const bool claimed = claim != c.own.claims.end();
-  const WholeSlots leaving = claimed ? WholeSlots{SlotSet::of(claim->moved), claim->to} : c.leaving;
+  const WholeSlots leaving = claimed ? WholeSlots{SlotSet::of(claim->moved), claim->to} : c.moves.leaving;
   const Arrival& arrival = c.own.arrival;
-  const WholeSlots arriving = arrival.from.is_null() ? c.receiving : WholeSlots{arrival.slots, arrival.from};
-  add_moving(c, c.migrating, leaving, true, claimed, table->migrating);
-  add_moving(c, c.importing, arriving, false, c.arrival.offered, table->importing);
-  table->assigned = c.assigned;
+  const WholeSlots arriving = arrival.from.is_null() ? c.moves.receiving : WholeSlots{arrival.slots, arrival.from};
+  add_moving(c, c.moves.migrating, leaving, true, claimed, table->migrating);
+  add_moving(c, c.moves.importing, arriving, false, c.moves.arrival.offered, table->importing);
+  table->assigned = c.slots.assigned();
   return table;
 }
 
@@ -89,11 +91,11 @@ std::shared_ptr<const SlotTable> slot_table(const Core& c) {
 // would outweigh the claim of its real owner.
 std::string_view slot_text_of(Core& c, Node& n) {
   SlotSet outdated;
-  for (const auto& [slot, note] : c.unclaimed) {
-    if (c.owner[slot] == &n && note.claimed_in < n.config_epoch) outdated.insert(Slot(slot));
+  for (const auto& [slot, note] : c.slots.unclaimed()) {
+    if (c.slots.owner(Slot(slot)) == &n && note.claimed_in < n.config_epoch) outdated.insert(Slot(slot));
   }
   if (n.slot_text_stale || !outdated.empty()) {
-    const auto owned = c.slots_of(n);
+    const auto owned = c.slots.of(n);
     SlotSet slots = owned != nullptr ? *owned : SlotSet();
     slots -= outdated;
     n.slot_text = print_ranges(slots.ranges());
@@ -107,20 +109,19 @@ std::string_view slot_text_of(Core& c, Node& n) {
 void publish_view(Core& c) {
   View v;
   const std::vector<Node*> order = view_order(c);
-  v.slots = c.topology_changed || c.view == nullptr ? slot_table(c) : c.view->slots;
+  v.slots = c.changes.has_topology() || c.view == nullptr ? slot_table(c) : c.view->slots;
   v.nodes.reserve(order.size());
   for (const Node* n : order) v.nodes.push_back(node_view(c, *n));
-  v.current_epoch = c.current_epoch;
-  v.last_vote_epoch = c.last_vote_epoch;
+  v.current_epoch = c.epochs.current();
+  v.last_vote_epoch = c.epochs.last_vote();
   v.cluster_ok = c.state_ok;
   v.lone = is_lone(c);
   v.down_reason = c.down_reason;
-  v.size = c.size;
-  v.slots_pfail = c.slots_pfail;
-  v.slots_fail = c.slots_fail;
-  v.electorate = {.primaries = !votes_by_list(c),
-                  .voters = c.own.electorate.list,
-                  .no_automatic_failover = no_automatic_failover(c)};
+  v.size = c.census.size;
+  v.slots_pfail = c.census.slots_pfail;
+  v.slots_fail = c.census.slots_fail;
+  v.electorate = {
+      .primaries = !votes_by_list(c), .voters = c.voters.list(), .no_automatic_failover = no_automatic_failover(c)};
   v.held = c.own.held;
   v.loss = c.own.loss;
   if (!c.own.arrival.from.is_null()) {
@@ -129,7 +130,7 @@ void publish_view(Core& c) {
   v.member_rule = c.members.rule;
   v.members = shown_members(c);
   v.writes_paused = c.self->is_primary() && c.manual.until.has_value();
-  v.forgotten = std::ranges::any_of(c.order, [&c](const Node* n) { return n->forgot_us_until > c.now; });
+  v.forgotten = std::ranges::any_of(c.nodes, [&c](const Node* n) { return n->forgot_us_until > c.now; });
   v.stats = c.stats;
   v.version = c.view == nullptr ? 1 : c.view->version + 1;
   v.allow_reads_when_down = c.config.allow_reads_when_down;
@@ -140,16 +141,15 @@ void publish_view(Core& c) {
   v.names_for_tls = c.config.names_for_tls;
   v.addresses = c.config.addresses;
   v.made_at = c.wall;
-  c.topology_changed = c.order_changed = false;
-  c.changed_slots.clear();
+  c.changes.view_built();
   c.view = std::make_shared<const View>(std::move(v));
   c.view_at = c.now;
 }
 
 std::string nodes_conf_text(Core& c) {
   std::string out;
-  out.reserve(160 * c.order.size() + 64);
-  for (Node* n : c.order) {
+  out.reserve(160 * c.nodes.size() + 64);
+  for (Node* n : c.nodes) {
     if (n->in_handshake()) continue;
     print_nodes_conf_line(out, {.id = n->id,
                                 .ip = n->ip,
@@ -161,12 +161,12 @@ std::string nodes_conf_text(Core& c) {
                                 .config_epoch = n->config_epoch,
                                 .slots = slot_text_of(c, *n)});
     if (n == c.self) {
-      for (const auto& [slot, peer] : c.migrating) print_moving(out, Slot(slot), "->-", peer);
-      for (const auto& [slot, peer] : c.importing) print_moving(out, Slot(slot), "-<-", peer);
+      for (const auto& [slot, peer] : c.moves.migrating) print_moving(out, Slot(slot), "->-", peer);
+      for (const auto& [slot, peer] : c.moves.importing) print_moving(out, Slot(slot), "-<-", peer);
     }
     out += '\n';
   }
-  print_nodes_conf_vars(out, c.current_epoch, c.last_vote_epoch);
+  print_nodes_conf_vars(out, c.epochs.current(), c.epochs.last_vote());
   return out;
 }
 

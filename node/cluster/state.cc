@@ -22,56 +22,57 @@ constexpr uint16_t kUnreachable = bus::kFlagFail | bus::kFlagPfail;
 // Whose reach decides: the voters who could elect somebody in our place, or, of a small list, who could have made it
 // greater.
 void count_reach(Core& c) {
-  c.voters = c.reachable_voters = c.steady_voters = 0;
+  c.census.voters = c.census.reachable_voters = c.census.steady_voters = 0;
   if (may_be_replaced_unseen(c)) {
-    c.voters = 1;
+    c.census.voters = 1;
     return;
   }
   if (votes_by_list(c)) {
-    for (const NodeId& id : c.own.electorate.list.voters) {
+    for (const NodeId& id : c.voters.list().voters) {
       const Node* n = c.find(id);
-      ++c.voters;
-      if (n == nullptr || n->has(kUnreachable) || (n == c.self && c.own.electorate.unsure)) continue;
-      ++c.reachable_voters;
-      c.steady_voters += is_steady_voter(c, *n) ? 1 : 0;
+      ++c.census.voters;
+      if (n == nullptr || n->has(kUnreachable) || (n == c.self && c.voters.unsure())) continue;
+      ++c.census.reachable_voters;
+      c.census.steady_voters += is_steady_voter(c, *n) ? 1 : 0;
     }
     return;
   }
-  for (const Node* n : c.order) {
+  for (const Node* n : c.nodes) {
     if (!n->is_primary() || !n->owns_slots()) continue;
-    ++c.voters;
-    c.reachable_voters += !n->has(kUnreachable) ? 1 : 0;
+    ++c.census.voters;
+    c.census.reachable_voters += !n->has(kUnreachable) ? 1 : 0;
   }
 }
 
 void count_slots(Core& c) {
-  c.size = 0;
-  c.slots_pfail = 0;
-  c.slots_fail = 0;
-  for (const Node* n : c.order) {
+  c.census.size = 0;
+  c.census.slots_pfail = 0;
+  c.census.slots_fail = 0;
+  for (const Node* n : c.nodes) {
     if (!n->owns_slots()) continue;
-    if (n->is_primary()) ++c.size;
-    if (n->failed()) c.slots_fail = static_cast<uint16_t>(c.slots_fail + n->slot_count);
-    if (n->pfail()) c.slots_pfail = static_cast<uint16_t>(c.slots_pfail + n->slot_count);
+    if (n->is_primary()) ++c.census.size;
+    if (n->failed()) c.census.slots_fail = static_cast<uint16_t>(c.census.slots_fail + n->slot_count);
+    if (n->pfail()) c.census.slots_pfail = static_cast<uint16_t>(c.census.slots_pfail + n->slot_count);
   }
 }
 
 DownReason judge(Core& c) {
   // Without slot owners at all there is nothing to serve, as in Redis. Looked at first: the wait after a partition is
   // due whatever else was wrong meanwhile.
-  const bool minority = !meets_every_majority(c, c.voters, c.reachable_voters, c.steady_voters);
+  const bool minority = !meets_every_majority(c, c.census.voters, c.census.reachable_voters, c.census.steady_voters);
   // While nobody owned slots there was nothing to be replaced in: a cluster that is just formed serves at once.
-  if (minority && c.voters > 0) c.minority_since = c.now;
+  if (minority && c.census.voters > 0) c.minority_since = c.now;
   if (!c.loaded) return DownReason::kLoading;
   if (c.awaiting.active) return DownReason::kAwaitingTakeover;
-  if (c.config.require_full_coverage && (c.assigned < kSlotCount || c.slots_fail > 0)) return DownReason::kUncovered;
+  if (c.config.require_full_coverage && (c.slots.assigned() < kSlotCount || c.census.slots_fail > 0))
+    return DownReason::kUncovered;
   return minority ? DownReason::kMinority : DownReason::kNone;
 }
 
 // A primary that was away waits before it serves: the others may have replaced it and their news is on its way.
 bool must_wait(Core& c) {
   if (!c.self->is_primary() || c.state_ok) return false;
-  if (c.order.size() == 1) c.started_as_primary = false;  // there are no others
+  if (c.nodes.size() == 1) c.started_as_primary = false;  // there are no others
   if (const Instant until = *c.started + kWritableDelay; c.started_as_primary && c.now < until) {
     c.wake_at(until);
     return true;
@@ -88,15 +89,15 @@ bool must_wait(Core& c) {
 }  // namespace
 
 void count_cluster(Core& c) {
-  if (!c.recount) return;
-  c.recount = false;
-  c.counted_at = c.now;
+  if (!c.changes.take_need_for_census()) return;
+  c.census.counted_at = c.now;
   count_slots(c);
   count_reach(c);
 }
 
 void update_state(Core& c) {
-  if (c.publish == Urgency::kNow || !c.counted_at || c.now - *c.counted_at >= c.pace()) count_cluster(c);
+  if (c.changes.urgency() == Urgency::kNow || !c.census.counted_at || c.now - *c.census.counted_at >= c.pace())
+    count_cluster(c);
   DownReason reason = judge(c);
   if (reason == DownReason::kNone && must_wait(c)) reason = DownReason::kRejoining;
   if (reason != c.down_reason) {

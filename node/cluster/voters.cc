@@ -21,7 +21,7 @@ bool slot_primary(const Node& n) {
 
 size_t slot_primaries(Core& c) {
   count_cluster(c);
-  return c.size;
+  return c.census.size;
 }
 
 bool decides_by_vote(const bus::VoterList& list) {
@@ -50,26 +50,26 @@ uint32_t electorate_digest(const bus::VoterList& list) {
 }
 
 bool names_our_list(const Core& c, const bus::OwnHeader& own) {
-  const bus::VoterList& list = c.own.electorate.list;
+  const bus::VoterList& list = c.voters.list();
   if (own.electorate_tag != electorate_tag(list)) return false;
   return own.electorate_digest == 0 || own.electorate_digest == electorate_digest(list);
 }
 
 bool may_have_accepted(const Core& c) {
-  return c.own.electorate.accepted.version != 0 || c.own.electorate.unsure;
+  return c.voters.state().accepted.version != 0 || c.voters.unsure();
 }
 
 bool votes_by_list(const Core& c) {
-  return c.own.electorate.list.version != 0 && !c.own.electorate.list.primaries;
+  return c.voters.list().version != 0 && !c.voters.list().primaries;
 }
 
 bool is_voter(Core& c, const Node& node) {
-  if (votes_by_list(c)) return is_on_list(c.own.electorate.list, node.id);
+  if (votes_by_list(c)) return is_on_list(c.voters.list(), node.id);
   return slot_primary(node);
 }
 
 size_t voter_count(Core& c) {
-  return votes_by_list(c) ? c.own.electorate.list.voters.size() : slot_primaries(c);
+  return votes_by_list(c) ? c.voters.list().voters.size() : slot_primaries(c);
 }
 
 size_t quorum(Core& c) {
@@ -112,16 +112,16 @@ bool may_elect_for(const Core& c, const Node& primary, uint64_t candidate_tag) {
 }
 
 bool is_small_list(const Core& c) {
-  return votes_by_list(c) && !decides_by_vote(c.own.electorate.list);
+  return votes_by_list(c) && !decides_by_vote(c.voters.list());
 }
 
 bool decides_nothing_without_us(const Core& c) {
-  return is_small_list(c) && is_on_list(c.own.electorate.list, c.self->id) && !may_have_accepted(c);
+  return is_small_list(c) && is_on_list(c.voters.list(), c.self->id) && !may_have_accepted(c);
 }
 
 // It may be decided: no vote by the list before it may be given any more.
 bool accepted_small_list(const Core& c) {
-  const ElectorateState& e = c.own.electorate;
+  const ElectorateState& e = c.voters.state();
   return votes_by_list(c) && decides_by_vote(e.list) && e.accepted.version > e.list.version &&
          !decides_by_vote(e.accepted);
 }

@@ -29,7 +29,7 @@ OrRefusal<Node*> other_primary(Core& c, const NodeId& id) {
 std::optional<Slot> first_not_of(const Core& c, const SlotSet& slots, const Node* node) {
   std::optional<Slot> found;
   slots.for_each([&](Slot s) {
-    if (!found && c.owner[s.value] != node) found = s;
+    if (!found && c.slots.owner(s) != node) found = s;
   });
   return found;
 }
@@ -43,20 +43,20 @@ std::optional<Slot> first_of(const SlotSet& slots, const std::map<uint16_t, Node
 
 // Workers must know; the disk need not.
 Answer shown(Core& c) {
-  c.topology_changed = true;
+  c.changes.note_topology();
   c.changed(Urgency::kNow);
   return "OK";
 }
 
 // Greater than any that is known, so that the claim outweighs the old owner's, and by `lead` more than the next one.
 void take_newest_epoch(Core& c, uint64_t lead) {
-  uint64_t others = c.current_epoch.value - (c.current_epoch.value == c.self->config_epoch.value ? 1 : 0);
-  for (const Node* n : c.order) {
+  uint64_t others = c.epochs.current().value - (c.epochs.current().value == c.self->config_epoch.value ? 1 : 0);
+  for (const Node* n : c.nodes) {
     if (n != c.self) others = std::max(others, n->config_epoch.value);
   }
   if (lead == 0 && c.self->config_epoch.value > others) return;
-  c.current_epoch = CurrentEpoch(std::max(c.current_epoch.value, others) + 1 + lead);
-  c.self->config_epoch = ConfigEpoch(c.current_epoch.value);
+  c.epochs.observe(CurrentEpoch(std::max(c.epochs.current().value, others) + 1 + lead));
+  c.self->config_epoch = ConfigEpoch(c.epochs.current().value);
   c.notice(fmt::format("New configEpoch set to {}", c.self->config_epoch.value));
 }
 
@@ -78,14 +78,14 @@ void answer_when_known(Core& c, RequestId request, std::string text) {
     r->knows_our_slots = false;
     send_ping(c, *r);
   }
-  c.awaited.push_back({.request = request, .text = std::move(text), .until = c.now + kPatience});
+  c.moves.awaited.push_back({.request = request, .text = std::move(text), .until = c.now + kPatience});
   settle_awaited(c);
 }
 
 void settle_awaited(Core& c) {
-  if (c.awaited.empty()) return;
+  if (c.moves.awaited.empty()) return;
   const bool known = all_know(c) || !c.self->is_primary();
-  std::erase_if(c.awaited, [&](const AwaitedAnswer& a) {
+  std::erase_if(c.moves.awaited, [&](const AwaitedAnswer& a) {
     if (!known && c.now < a.until) return false;
     c.emit(Reply{.request = a.request, .result = a.text});
     return true;
@@ -94,7 +94,7 @@ void settle_awaited(Core& c) {
 
 Answer handle(Core& c, const request::LeaveSlots& r) {
   if (r.slots.empty()) {
-    c.leaving = {};
+    c.moves.leaving = {};
     return shown(c);
   }
   const auto target = other_primary(c, r.to);
@@ -102,9 +102,9 @@ Answer handle(Core& c, const request::LeaveSlots& r) {
   if (const auto s = first_not_of(c, r.slots, c.self)) {
     return refuse(Kind::kWrongOwner, fmt::format("ERR This node does not own slot {}", s->value));
   }
-  if (const auto s = first_of(r.slots, c.migrating)) {
-    return refuse(Kind::kSlotMoving,
-                  fmt::format("ERR Slot {} is on its way to {}, key by key", s->value, c.migrating[s->value].view()));
+  if (const auto s = first_of(r.slots, c.moves.migrating)) {
+    return refuse(Kind::kSlotMoving, fmt::format("ERR Slot {} is on its way to {}, key by key", s->value,
+                                                 c.moves.migrating[s->value].view()));
   }
   if (claim_about(c, c.self->id) != nullptr || !c.own.arrival.from.is_null()) {
     return refuse(Kind::kUndecided, "TRYAGAIN An earlier move of slots is not decided yet");
@@ -112,7 +112,7 @@ Answer handle(Core& c, const request::LeaveSlots& r) {
   const bool confirmed = can_confirm(c, *c.self, **target);
   const std::string obstacle = confirmed ? obstacle_to_claim(c, {.from = c.self->id, .to = r.to}) : "";
   if (!obstacle.empty()) return refuse(Kind::kUndecided, "TRYAGAIN " + obstacle);
-  c.leaving = {.slots = r.slots, .peer = r.to};
+  c.moves.leaving = {.slots = r.slots, .peer = r.to};
   (void)shown(c);
   return std::string(confirmed ? kConfirmedSwitch : "OK");
 }
@@ -120,28 +120,28 @@ Answer handle(Core& c, const request::LeaveSlots& r) {
 OrRefusal<Node*> check_import(Core& c, const SlotSet& slots, const NodeId& from) {
   const auto source = other_primary(c, from);
   if (!source) return source;
-  if (c.arrival.offered || claim_about(c, c.self->id) != nullptr) {
+  if (c.moves.arrival.offered || claim_about(c, c.self->id) != nullptr) {
     return refuse(Kind::kUndecided, "TRYAGAIN An earlier move of slots is not decided yet");
   }
   if (const auto s = first_not_of(c, slots, *source)) {
     return refuse(Kind::kWrongOwner,
                   fmt::format("ERR {} does not own slot {}, as this node sees it", from.view(), s->value));
   }
-  if (const auto s = first_of(slots, c.importing)) {
-    return refuse(Kind::kSlotMoving,
-                  fmt::format("{}{} arrives from {}, key by key", kOpenSlot, s->value, c.importing[s->value].view()));
+  if (const auto s = first_of(slots, c.moves.importing)) {
+    return refuse(Kind::kSlotMoving, fmt::format("{}{} arrives from {}, key by key", kOpenSlot, s->value,
+                                                 c.moves.importing[s->value].view()));
   }
   return source;
 }
 
 Answer handle(Core& c, const request::ReceiveSlots& r) {
   if (r.slots.empty()) {
-    c.remains |= c.receiving.slots;
-    c.receiving = {};
+    c.moves.remains |= c.moves.receiving.slots;
+    c.moves.receiving = {};
     return shown(c);
   }
   if (const auto source = check_import(c, r.slots, r.from); !source) return std::unexpected(source.error());
-  c.receiving = {.slots = r.slots, .peer = r.from};
+  c.moves.receiving = {.slots = r.slots, .peer = r.from};
   tell_moves(c);
   return shown(c);
 }
@@ -150,16 +150,16 @@ Answer handle(Core& c, const request::ClaimReceived& r) {
   const auto source = other_primary(c, r.from);
   if (!source) return std::unexpected(source.error());
   SlotSet missing = r.slots;
-  missing -= c.receiving.slots;
-  if (c.receiving.peer != r.from || !missing.empty())
+  missing -= c.moves.receiving.slots;
+  if (c.moves.receiving.peer != r.from || !missing.empty())
     return refuse(Kind::kSlotNotMoving, "ERR These slots are not being received");
   // Another may have taken the owner's place, with newer data.
   if (const auto s = first_not_of(c, r.slots, *source)) {
     return refuse(Kind::kWrongOwner, fmt::format("ERR {} does not own slot {} any more", r.from.view(), s->value));
   }
-  r.slots.for_each([&c](Slot s) { c.assign(s, *c.self); });
-  c.receiving = {};
-  c.remains -= r.slots;
+  r.slots.for_each([&c](Slot s) { c.slots.assign(s, *c.self); });
+  c.moves.receiving = {};
+  c.moves.remains -= r.slots;
   take_newest_epoch(c, 0);
   c.must_save();
   broadcast_pong(c);
@@ -172,16 +172,17 @@ Answer handle(Core& c, const request::GiveSlots& r) {
   if (!target) return std::unexpected(target.error());
   std::optional<Slot> wrong;
   r.slots.for_each([&](Slot s) {
-    const Node* owner = c.owner[s.value];
-    const bool may = owner == *target || (owner == c.self && c.leaving.slots.contains(s) && c.leaving.peer == r.to);
+    const Node* owner = c.slots.owner(s);
+    const bool may =
+        owner == *target || (owner == c.self && c.moves.leaving.slots.contains(s) && c.moves.leaving.peer == r.to);
     if (!may && !wrong) wrong = s;
   });
   if (wrong)
     return refuse(Kind::kSlotNotMoving, fmt::format("ERR Slot {} is not leaving for {}", wrong->value, r.to.view()));
   const bool had_slots = c.self->owns_slots();
-  r.slots.for_each([&](Slot s) { c.assign(s, **target); });
-  c.leaving = {};
-  c.remains |= r.slots;
+  r.slots.for_each([&](Slot s) { c.slots.assign(s, **target); });
+  c.moves.leaving = {};
+  c.moves.remains |= r.slots;
   tell_moves(c);
   c.save_soon = true;  // the new owner's claim is on disk there
   if (had_slots && !c.self->owns_slots() && c.config.allow_replica_migration) {
@@ -199,11 +200,11 @@ Answer handle(Core& c, const request::KeepSlots& r) {
   if (const auto s = first_not_of(c, r.slots, c.self)) {
     return refuse(Kind::kWrongOwner, fmt::format("ERR This node does not own slot {}", s->value));
   }
-  c.leaving = {};
+  c.moves.leaving = {};
   take_newest_epoch(c, 1);
   c.must_save();
   broadcast_pong(c);
-  c.topology_changed = true;
+  c.changes.note_topology();
   return "OK";
 }
 

@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "node/cluster/invariant.h"
 #include "tests/sim/convergence.h"
 #include "tests/sim/loss.h"
 #include "tests/sim/moves.h"
@@ -28,8 +29,11 @@ class Run {
   }
 
   Outcome go() {
-    const bool finished = form() && (options_.moves ? move_slots() : rage() && fall_one_by_one());
-    if (!finished && world_.ok()) world_.broken("runs_to_its_end", "the scenario stopped without a reason");
+    try {
+      if (!play() && world_.ok()) world_.broken("runs_to_its_end", "the scenario stopped without a reason");
+    } catch (const cluster::BrokenInvariant& broken) {
+      world_.broken("core_invariant", broken.what());
+    }
     out_.violation = world_.checker.violation();
     out_.last_events = world_.trace.last();
     if (out_.violation && world_.size() <= 20) out_.state = describe(world_);
@@ -51,6 +55,7 @@ class Run {
     return world_.ok();
   }
 
+  bool play() { return form() && (options_.moves ? move_slots() : rage() && fall_one_by_one()); }
   bool form();
   void meet_unknown();
   bool assign();

@@ -1,0 +1,48 @@
+// The cluster's logical clock, and this node's last vote by it. Both only grow, and nodes.conf stores both.
+#pragma once
+
+#include <algorithm>
+
+#include "node/base/types.h"
+#include "node/cluster/invariant.h"
+
+namespace guccho::cluster {
+
+class EpochClock {
+ public:
+  EpochClock() = default;
+  EpochClock(CurrentEpoch current, CurrentEpoch last_vote) : current_(current), last_vote_(last_vote) {}
+
+  CurrentEpoch current() const { return current_; }
+  CurrentEpoch last_vote() const { return last_vote_; }
+  bool has_voted_for(const NodeId& candidate, CurrentEpoch epoch) const {
+    return voted_for_ == candidate && last_vote_ == epoch && epoch.value != 0;
+  }
+
+  void observe(CurrentEpoch epoch) { current_ = std::max(current_, epoch); }
+  // Begins and returns an epoch in which this node has not voted. It leaves `skipped` epochs to other nodes.
+  CurrentEpoch advance(uint64_t skipped = 0) {
+    return current_ = CurrentEpoch(std::max(current_, last_vote_).value + 1 + skipped);
+  }
+  void vote_for(const NodeId& candidate) {
+    require(last_vote_ < current_, "a voter votes once in an epoch");
+    last_vote_ = current_;
+    voted_for_ = candidate;
+  }
+  // Promises no further vote up to this epoch. Returns false if that was promised already.
+  bool abstain_up_to(CurrentEpoch epoch) {
+    if (epoch <= last_vote_) return false;
+    observe(last_vote_ = epoch);
+    forget_candidate();
+    return true;
+  }
+  // The last vote is not sent again.
+  void forget_candidate() { voted_for_ = NodeId(); }
+
+ private:
+  CurrentEpoch current_;
+  CurrentEpoch last_vote_;
+  NodeId voted_for_;  // null after a restart
+};
+
+}  // namespace guccho::cluster

@@ -1,0 +1,33 @@
+// The rosters of one primary are ordered by epoch, then by number.
+#include "node/cluster/roster_store.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "node/cluster/membership.h"
+
+namespace guccho::cluster {
+
+const bus::Roster* RosterStore::of(const NodeId& primary) const {
+  const auto found = std::ranges::find(rosters_, primary, &bus::Roster::primary);
+  return found != rosters_.end() ? &*found : nullptr;
+}
+
+const bus::Roster* RosterStore::binding(const NodeId& primary) const {
+  const bus::Roster* roster = of(primary);
+  return roster != nullptr && roster->binds ? roster : nullptr;
+}
+
+bool RosterStore::store(const bus::Roster& roster) {
+  const auto known = std::ranges::find(rosters_, roster.primary, &bus::Roster::primary);
+  const bool is_first = known == rosters_.end();
+  if (!is_first && std::tie(known->epoch, known->number) >= std::tie(roster.epoch, roster.number)) return false;
+  (is_first ? rosters_.emplace_back() : *known) = roster;
+  return true;
+}
+
+bool RosterStore::drop_forgotten(const Membership& nodes) {
+  return std::erase_if(rosters_, [&](const bus::Roster& roster) { return !nodes.contains(roster.primary); }) != 0;
+}
+
+}  // namespace guccho::cluster

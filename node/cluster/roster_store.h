@@ -1,0 +1,32 @@
+// The newest known roster of each primary. The rules are in roster.cc.
+#pragma once
+
+#include <utility>
+#include <vector>
+
+#include "node/bus/message.h"
+
+namespace guccho::cluster {
+
+class Membership;
+
+class RosterStore {
+ public:
+  explicit RosterStore(std::vector<bus::Roster> rosters = {}) : rosters_(std::move(rosters)) {}
+
+  const std::vector<bus::Roster>& all() const { return rosters_; }
+  // Returns null if no roster of that primary is known.
+  const bus::Roster* of(const NodeId& primary) const;
+  // Returns null if any replica of that primary may be elected.
+  const bus::Roster* binding(const NodeId& primary) const;
+
+  // Returns false, and stores nothing, unless the roster is newer than the known one.
+  bool store(const bus::Roster& roster);
+  // Returns false if all primaries are still known.
+  bool drop_forgotten(const Membership& nodes);
+
+ private:
+  std::vector<bus::Roster> rosters_;
+};
+
+}  // namespace guccho::cluster
