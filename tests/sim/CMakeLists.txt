@@ -9,6 +9,7 @@ endforeach()
 
 guccho_library(guccho_sim
   SOURCES check_data.cc check_electorate.cc check_slots.cc check_votes.cc checker.cc clients.cc convergence.cc dataset.cc
+          disasters.cc liveness.cc
           gate_model.cc loss.cc member_faults.cc move_faults.cc mover.cc moves.cc nemesis.cc network.cc options.cc plots.cc
           process.cc replication_model.cc routers.cc scenario.cc shape.cc trace.cc transport.cc world.cc
   DEPS guccho_cluster guccho_outcomes guccho_bus guccho_slots guccho_base fmt::fmt)

@@ -21,6 +21,7 @@ class GateModel {
   GateModel(World& world, Process& self) : world_(world), self_(self) {}
 
   void start();
+  uint64_t boot() const { return boot_; }
   void take_view(const cluster::View& view);
   // Each tick.
   void report(cluster::ReplicationStatus& status);

@@ -27,11 +27,13 @@ struct Totals {
   std::vector<Outcome> breaks;
   std::vector<Millis> killed;
   std::vector<Millis> silent;
+  std::vector<Millis> recoveries;  // of whole clusters
   MoveCounts moves;
   WriteCounts writes;
 };
 
 const char* scenario_flag(const Options& options) {
+  if (options.liveness) return options.acknowledge ? " --liveness --acknowledge" : " --liveness";
   if (options.acknowledge) return options.plots ? " --acknowledge --plots" : " --acknowledge";
   return options.plots ? " --plots" : options.moves ? " --moves" : "";
 }
@@ -53,6 +55,7 @@ void run_one(const Options& options, uint64_t seed, Totals& totals) {
   totals.simulated_seconds += o.simulated_seconds;
   totals.killed.insert(totals.killed.end(), o.killed_failovers.begin(), o.killed_failovers.end());
   totals.silent.insert(totals.silent.end(), o.silent_failovers.begin(), o.silent_failovers.end());
+  if (!o.violation && o.recovery.exempt == 0) totals.recoveries.push_back(o.recovery.took);
   totals.moves.done += o.moves.done;
   totals.moves.failed += o.moves.failed;
   totals.moves.struck += o.moves.struck;
@@ -108,6 +111,10 @@ int run(const Options& options) {
   const double wall = std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
   fmt::print("{} seeds, {} broken, {} events, {:.2f} simulated hours in {:.1f} s\n", totals.seeds, totals.breaks.size(),
              totals.events, totals.simulated_seconds / 3600, wall);
+  if (options.liveness) {
+    fmt::print("all shards came back while the dead stayed dead: {}\n", summary(totals.recoveries));
+    return verdict(options, totals);
+  }
   if (options.acknowledge) {
     const WriteCounts& w = totals.writes;
     fmt::print("writes: {} acknowledged; after a lost link {} got their kept reply, {} ran again, {} stayed uncertain\n",

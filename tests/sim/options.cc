@@ -24,6 +24,7 @@ const char* const kUsage =
   --moves             clients write while slots move, and faults aim at the moves
   --plots             moves in written executions, one for each rule that chance hardly reaches
   --acknowledge       as --moves with acknowledge replica; routers send writes again, and faults aim at the members
+  --liveness          nodes die for good, and each shard that may serve must come back; both modes of acknowledge
   --old-switch        with --moves: the unconfirmed switch of clusters with older members, which loses writes
   --no-faults         a quiet world
   --no-codec          hand messages over without encoding them
@@ -91,6 +92,7 @@ bool set_flag(std::string_view name, Options& o) {
   if (name == "--moves") return o.moves = true;
   if (name == "--plots") return o.moves = o.plots = true;
   if (name == "--acknowledge") return o.moves = o.acknowledge = true;
+  if (name == "--liveness") return o.moves = o.liveness = true;
   if (name == "--old-switch") return o.old_switch = true;
   if (name == "--trace") return o.trace = true;
   if (name == "--replay") return o.replay = true;
@@ -112,6 +114,7 @@ Result<Options> parse_options(const std::vector<std::string>& args) {
   if (o.nodes && o.primaries && o.replicas && *o.nodes != *o.primaries * (1 + *o.replicas)) {
     return fail("--nodes: does not match --primaries times (1 + --replicas)");
   }
+  if (o.liveness && o.replicas == 0) return fail("--liveness: needs replicas");
   if (o.apart > 0 && (!o.primaries || !o.replicas || o.apart >= *o.primaries)) {
     return fail("--apart: needs --replicas, and more --primaries");
   }

@@ -23,6 +23,7 @@ struct Options {
   int jobs = 1;  // worker threads, each with its own worlds; at most 64
   bool moves = false;       // the scenario of moves.h
   bool plots = false;       // with the written executions of plots.h
+  bool liveness = false;    // the scenario of liveness.h
   bool acknowledge = false;
   bool old_switch = false;  // its slots change their owner as in release 0.1.0
   bool faults = true;

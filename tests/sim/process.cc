@@ -38,6 +38,7 @@ Instant Process::local_now() const {
 }
 
 void Process::start(Loaded outcome) {
+  if (stays_down_) return;
   ++incarnation_;
   running_since_ = world_.now();
   host_silent_ = false;
@@ -88,19 +89,19 @@ void Process::freeze() {
 }
 
 void Process::thaw() {
-  if (!alive() || !frozen_) return;
+  if (!alive() || !frozen_ || stays_down_) return;
   world_.trace_event("thaw", index_);
   last_thaw_ = running_since_ = world_.now();
   frozen_ = false;
-  notice_absence();
+  notice_absence(world_.now() - frozen_since_);
   // Whether a thawed process looks at its clock or at its sockets first is chance.
   if (world_.rng.below(2) == 0 && !writing_) handle(cluster::Tick{});
   drain();
 }
 
 // As node/runtime/state/fence.h: the first thing that a process does when it runs again.
-void Process::notice_absence() {
-  const auto late = std::chrono::duration_cast<Millis>(world_.now() - frozen_since_);
+void Process::notice_absence(Micros duration) {
+  const auto late = std::chrono::duration_cast<Millis>(duration);
   if (late <= std::max(kLeastAbsence, config_.node_timeout / 2) || view_ == nullptr) return;
   if (!view_->self().is_primary()) return;
   absence_ = ++absences_;
@@ -172,8 +173,10 @@ void Process::begin_write(cluster::Effects fx) {
   pending_ = std::move(fx);
   writing_ = true;
   const uint32_t incarnation = incarnation_;
-  const Micros takes = world_.write_time();
+  const Micros takes = world_.write_time() + world_.file_delay * std::ssize(pending_.persist.files());
   world_.trace_minor("write", index_, -1, pending_.persist.files().size(), static_cast<uint64_t>(takes.count()));
+  // The fence goes up while the control thread waits for a slow disk.
+  if (world_.file_delay > Micros(0)) notice_absence(takes);
   if (stop_at_write_) {
     world_.after(takes / 2, [this, incarnation] {
       if (incarnation == incarnation_) world_.crash_in_write(index_);
@@ -248,6 +251,7 @@ void Process::apply_one(const cluster::Effect& effect) {
                    const bool minor = header.type <= bus::MessageType::kMeet;
                    world_.trace_event(bus::name(header.type), index_, to, header.current_epoch.value,
                                       header.config_epoch.value, {}, minor);
+                   if (header.type == bus::MessageType::kFailoverAuthRequest) stood_in_ = header.current_epoch;
                    world_.checker.on_send(index_, to, *e.message);
                    if (world_.loses && world_.loses(index_, to, *e.message)) return;
                    world_.transport.send(index_, e.link, e.message);

@@ -55,6 +55,10 @@ class Process {
   void stop(bool host_silent);
   void freeze();
   void thaw();
+  // While this is set, start() and thaw() do nothing.
+  void stay_down(bool on) { stays_down_ = on; }
+  // The epoch of its last request for votes.
+  CurrentEpoch stood_in() const { return stood_in_; }
   // Ends in the middle of its next write to disk, at a point that the seed chooses.
   void stop_at_next_write(bool on = true) { stop_at_write_ = on; }
   // Writes fail, each after a part of its files that the seed chooses.
@@ -88,7 +92,7 @@ class Process {
   void schedule_tick(Instant at);
   void tick_due();
   void publish(const std::shared_ptr<const cluster::View>& view);
-  void notice_absence();
+  void notice_absence(Micros duration);
 
   World& world_;
   int index_;
@@ -100,6 +104,8 @@ class Process {
   std::unique_ptr<cluster::Member> member_;
   std::shared_ptr<const cluster::View> view_;
   uint32_t incarnation_ = 0;
+  bool stays_down_ = false;
+  CurrentEpoch stood_in_;
   bool frozen_ = false;
   Instant frozen_since_{};
   uint64_t absence_ = 0;   // number of the one that waits for its confirmation; 0: none

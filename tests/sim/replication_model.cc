@@ -41,7 +41,7 @@ void ReplicationModel::loaded() {
 }
 
 void ReplicationModel::process_ended() {
-  loaded_ = false;
+  loaded_ = was_current_ = false;
   state_ = State::kOff;
   ++attempt_;
   down_since_.reset();
@@ -132,6 +132,7 @@ void ReplicationModel::tick() {
   // A crash can come between the write that makes it a primary and the effect: the disk then says what it is.
   if (!following_.is_null() && self_.view()->self().is_primary()) promote();
   if (paused_until_ && self_.local_now() >= *paused_until_) paused_until_.reset();
+  was_current_ |= in_sync() || serves();
   if (following_.is_null()) {
     gate.append_summary();
     if (serves()) write_some();

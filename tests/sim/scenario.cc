@@ -10,6 +10,7 @@
 
 #include "node/cluster/invariant.h"
 #include "tests/sim/convergence.h"
+#include "tests/sim/liveness.h"
 #include "tests/sim/loss.h"
 #include "tests/sim/moves.h"
 #include "tests/sim/nemesis.h"
@@ -55,7 +56,7 @@ class Run {
     return world_.ok();
   }
 
-  bool play() { return form() && (options_.moves ? move_slots() : rage() && fall_one_by_one()); }
+  bool play();
   bool form();
   void meet_unknown();
   bool assign();
@@ -77,10 +78,19 @@ class Run {
   World world_;
   Nemesis nemesis_;
   std::optional<Moves> moves_;
+  std::optional<Liveness> liveness_;
   Outcome out_;
   std::vector<int> introducers_;  // who is asked to meet node i; -1: nobody
   bool joining_ = false;          // two clusters are to become one
 };
+
+bool Run::play() {
+  if (!options_.liveness) return form() && (options_.moves ? move_slots() : rage() && fall_one_by_one());
+  liveness_.emplace(world_, nemesis_);
+  const bool finished = form() && liveness_->play();
+  out_.recovery = liveness_->recovery();
+  return finished;
+}
 
 // --- formation ---
 
@@ -96,7 +106,7 @@ bool Run::form() {
     introducers_.push_back(by);
   }
   if (!world_.run_for(500ms)) return false;
-  if (world_.rng.below(2) == 0) {
+  if (options_.liveness || world_.rng.below(2) == 0) {
     for (int i = 0; i < world_.shape().primaries; ++i) {
       world_.process(i).request(request::SetConfigEpoch{ConfigEpoch(static_cast<uint64_t>(i) + 1)}, nullptr);
     }
@@ -328,7 +338,9 @@ bool Run::fail_over(int node, int shard) {
 }  // namespace
 
 Outcome run_seed(const Options& options, uint64_t seed) {
-  return Run(options, seed).go();
+  Options chosen = options;
+  chosen.acknowledge |= options.liveness && seed % 4 >= 2;
+  return Run(chosen, seed).go();
 }
 
 }  // namespace guccho::sim

@@ -25,6 +25,11 @@ struct WriteCounts {
   uint64_t uncertain = 0;
 };
 
+struct Recovery {
+  int exempt = 0;  // shards that stayed down, since they lack a majority or a copy
+  Millis took{0};
+};
+
 struct Outcome {
   uint64_t seed = 0;
   Shape shape;
@@ -39,6 +44,7 @@ struct Outcome {
   std::vector<Millis> silent_failovers;  // the machine died, or the process was stopped
   MoveCounts moves;
   WriteCounts writes;
+  Recovery recovery;
 };
 
 Outcome run_seed(const Options& options, uint64_t seed);

@@ -2,6 +2,7 @@
 #include "tests/sim/shape.h"
 
 #include <algorithm>
+#include <iterator>
 
 namespace guccho::sim {
 namespace {
@@ -38,9 +39,18 @@ Shape shape_for_moves(const Options& o, uint64_t seed) {
   return {.primaries = primaries, .replicas = o.replicas.value_or((o.acknowledge ? kMembers : kReplicas)[seed % 5]), .empty = empty};
 }
 
+// A thousand seeds in a row have one cluster of 120 nodes, three of 60, and some twenty of 24.
+Shape shape_for_liveness(const Options& o, uint64_t seed) {
+  constexpr Shape kSmall[] = {{3, 1}, {1, 2}, {3, 2}, {2, 1}, {5, 1}, {3, 1}, {4, 1}, {2, 2}, {3, 2}, {7, 1}, {5, 2}};
+  Shape shape = seed % 47 == 0 ? Shape{12, 1} : kSmall[seed % std::size(kSmall)];
+  if (seed % 250 == 0) shape = {seed % 1000 == 500 ? 60 : 30, 1};
+  return {o.primaries.value_or(shape.primaries), o.replicas.value_or(shape.replicas)};
+}
+
 }  // namespace
 
 Shape choose_shape(const Options& o, uint64_t seed) {
+  if (o.liveness) return shape_for_liveness(o, seed);
   if (o.moves) return shape_for_moves(o, seed);
   // 61 is coprime to 100: any hundred seeds in a row hold the whole mixture, spread evenly.
   Shape shape = from_mixture(seed * 61);

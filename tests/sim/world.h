@@ -91,6 +91,8 @@ class World {
   Histories histories;
   Transport transport;
   Checker checker;
+  // Each write of a state file takes this much longer.
+  Micros file_delay{0};
   // Messages for which this holds never arrive.
   std::function<bool(int from, int to, const bus::Message&)> loses;
   // For a scenario that keeps books of its own.

@@ -1,0 +1,53 @@
+// The scenario of --liveness: disasters strike a cluster with default timeouts, and their dead stay dead.
+//
+//   shard_comes_back   each shard that may serve does so within a bound
+//   converges          the cluster becomes whole again when the dead return after all
+//
+// A shard need not serve without a majority, or without a copy that its mode allows. docs/guarantees.md lists these
+// states. The checker derives them from the messages and the data, and asks no node why it waits.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "tests/sim/disasters.h"
+#include "tests/sim/routers.h"
+#include "tests/sim/scenario.h"
+
+namespace guccho::sim {
+
+class Liveness {
+ public:
+  // Before the cluster forms.
+  Liveness(World& world, Nemesis& nemesis);
+
+  // Returns false when an invariant broke.
+  bool play();
+  const Recovery& recovery() const { return recovery_; }
+
+ private:
+  // A shard's newest roster that any node has sent.
+  struct SentRoster {
+    bus::Roster roster;
+    uint64_t primary_boot = 0;
+  };
+
+  void observe(int from, const bus::Message& message);
+  bool is_in_doubt(const Process& voter) const;
+  bool has_majority() const;
+  bool may_serve(const Process& copy) const;
+  bool answers(int shard) const;
+  std::string shard_that_is_down();
+  bool demand(const char* invariant, Micros within, const std::function<std::string()>& why_not);
+
+  World& world_;
+  Nemesis& nemesis_;
+  std::optional<Clients> clients_;
+  std::optional<Routers> routers_;
+  std::optional<MoveFaults> faults_;
+  std::map<int, SentRoster> rosters_;  // by shard
+  Recovery recovery_;
+};
+
+}  // namespace guccho::sim
