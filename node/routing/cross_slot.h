@@ -1,6 +1,7 @@
 // CROSSSLOT for clients that know nothing of slots: Redis' words, and then what to do about it.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
