@@ -21,6 +21,17 @@ from tiers import stamps
 ROOT = Path(__file__).resolve().parents[2]
 WORK = Path("build/lint")
 TYPED_TESTS = re.compile(r"tests/tiers/(?!test_)")  # the runner is a program, so mypy checks it
+# clang refuses cpprestsdk's json.h with the constexpr unique_ptr of C++23.
+FOR_CPPREST = """#include <version>
+#undef _GLIBCXX23_CONSTEXPR
+#define _GLIBCXX23_CONSTEXPR
+#pragma push_macro("__cpp_constexpr_dynamic_alloc")
+#include <bits/stl_construct.h>
+#include <string>
+#undef __cpp_constexpr_dynamic_alloc
+#include <bits/unique_ptr.h>
+#pragma pop_macro("__cpp_constexpr_dynamic_alloc")
+"""
 
 
 def new_files() -> list[str]:
@@ -52,12 +63,10 @@ def write_groups(files: list[str]) -> tuple[list[dict[str, str]], list[str]]:
             continue
         left -= set(sources)
         group = ROOT / WORK / f"group{len(entries)}.cc"
-        group.write_text("".join(f'#include "{name}"  // NOLINT(bugprone-suspicious-include)\n' for name in sources))
+        head = FOR_CPPREST if any("<cpprest/" in Path(name).read_text() for name in sources) else ""
+        group.write_text(head + "".join(f'#include "{name}"  // NOLINT(bugprone-suspicious-include)\n' for name in sources))
         # Without g++'s precompiled header, which clang cannot read.
         command = re.sub(r" -include \S+| -W\S+", "", entry["command"]).replace(entry["file"], str(group)) + " -w"
-        # clang refuses cpprestsdk's json.h with the constexpr unique_ptr of C++23, which this macro switches on.
-        if any("<cpprest/" in Path(name).read_text() for name in sources):
-            command += " -U__cpp_constexpr_dynamic_alloc"
         entries.append({"directory": entry["directory"], "file": str(group), "command": command})
     (WORK / "compile_commands.json").write_text(json.dumps(entries))
     return entries, sorted(left)

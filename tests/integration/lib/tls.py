@@ -12,6 +12,7 @@ class Certificates:
         self.key = os.path.join(directory, "node.key")
         self._directory = directory
         self._openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
+                      "-addext", "keyUsage=critical,keyCertSign",  # Python 3.13 demands it
                       "-subj", "/CN=test CA", "-keyout", os.path.join(directory, "ca.key"), "-out", self.ca)
         self.renew()
 
