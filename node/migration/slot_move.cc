@@ -31,6 +31,8 @@ constexpr Millis kWayBack{10};
 constexpr Millis kHoldsOver{1000};
 // A shorter wait is not worth telling of.
 constexpr Millis kLongWait{1000};
+// For the target to work off the requests that are under way.
+constexpr Millis kDrainTime{1000};
 constexpr Millis kLastWord{2000};
 constexpr StepResult kMore{.kind = StepResult::Kind::kMore};
 
@@ -263,14 +265,17 @@ SlotMove::Progress SlotMove::send(const Step& step) {
 
 SlotMove::Progress SlotMove::confirm(const Step& step) {
   const bool prepares = step.kind == Kind::kPrepare;
-  // Questions do not pile up at a target that is silent.
-  const Result<bool> is_free = link_.wait(step.until, prepares ? SIZE_MAX : 0);
+  // Questions do not pile up at a target that is silent. The step's time begins when the link is empty: otherwise a
+  // target that is slower than the writers would never be asked, and the writers would never be slowed down.
+  const Instant began = monotonic_now();
+  const Result<bool> is_free = prepares ? link_.wait(step.until, SIZE_MAX) : link_.wait(began + kDrainTime, 0);
+  const Instant until = prepares ? step.until : step.until + (monotonic_now() - began);
   if (!is_free) return std::unexpected(is_free.error());
   std::vector<std::string> question = name_.request(prepares ? "PREPARE" : step.kind == Kind::kSave ? "SAVE" : "SYNC");
-  question.push_back(millis_until(step.until));
+  question.push_back(millis_until(until));
   if (prepares) question.push_back(std::to_string(sender_->keys()));
   if (*is_free) link_.ask(question);
-  const Result<bool> answered = *is_free ? link_.wait(prepares ? step.until : step.until + kWayBack) : false;
+  const Result<bool> answered = *is_free ? link_.wait(prepares ? until : until + kWayBack) : false;
   if (!answered) return std::unexpected(answered.error());
   if (!*answered)
     return waiting(waits_for_.empty() ? fmt::format("the target {} is slow", order_.target.view()) : waits_for_);
