@@ -121,7 +121,8 @@ GenerationInfo decode_generation(Reader& in) {
           .receiving = (w.flags & 8) != 0,
           .boot = in.left() >= sizeof(wire::Be64) ? in.pod<wire::Be64>(Reject::kBadExtension).get() : 0,
           .keeps_roster = (w.flags & 16) != 0,
-          .names_non_member = (w.flags & 32) != 0};
+          .names_non_member = (w.flags & 32) != 0,
+          .files_fail = (w.flags & 64) != 0};
 }
 
 VoterList decode_voters(Reader& in) {
@@ -289,7 +290,7 @@ void decode_rosters(Reader& in, ClaimBody& body) {
 ClaimBody decode_claim_body(Reader& in) {
   using Step = ClaimBody::Step;
   const auto head = in.pod<wire::ClaimHead>(Reject::kBadLength);
-  if (head.step < static_cast<uint8_t>(Step::kNews) || head.step > static_cast<uint8_t>(Step::kAskPromises)) {
+  if (head.step < static_cast<uint8_t>(Step::kNews) || head.step > static_cast<uint8_t>(Step::kReelected)) {
     refuse(Reject::kUnknownType);
   }
   if (head.owners.get() > kSlotCount) refuse(Reject::kBadCount);
@@ -336,7 +337,8 @@ Header decode_header(const wire::Header& w, MessageType type) {
                       .in_handshake = (w.own_flags & 16) != 0,
                       .has_data = (w.own_flags & 32) != 0,
                       .has_databases = (w.own_flags & 64) != 0,
-                      .stands = (w.own_flags & 128) != 0};
+                      .stands = (w.own_flags & 128) != 0,
+                      .needed_silence_s = w.own_needed_silence.get()};
   }
   return h;
 }
@@ -361,6 +363,7 @@ Body decode_body(MessageType type, const wire::Header& header, Reader& in) {
     case MessageType::kFailoverAuthRequest:
       return in.left() != 0 && header.own_version >= OwnHeader::kRosterVersion ? Body(decode_claim_body(in)) : Body();
     case MessageType::kManualFailoverStart:
+    case MessageType::kAlive:
       return EmptyBody{};
     case MessageType::kUpdate:
       return decode_update(in);

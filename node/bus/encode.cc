@@ -86,7 +86,7 @@ std::string encode_generation(const GenerationInfo& info) {
   put_optional_name(g.candidate, info.candidate);
   g.flags = static_cast<uint8_t>((info.awaiting_takeover ? 1 : 0) | (info.loss_accepted ? 2 : 0) |
                                  (info.held_partial ? 4 : 0) | (info.receiving ? 8 : 0) | (info.keeps_roster ? 16 : 0) |
-                                 (info.names_non_member ? 32 : 0));
+                                 (info.names_non_member ? 32 : 0) | (info.files_fail ? 64 : 0));
   std::string out(bytes_of(g));
   wire::Be64 boot{};
   boot.set(info.boot);
@@ -173,6 +173,7 @@ wire::Header encode_header(const Header& h) {
     w.own_release[2] = h.own->release.patch;
     w.own_electorate_tag.set(h.own->electorate_tag);
     w.own_electorate_digest.set(h.own->electorate_digest);
+    w.own_needed_silence.set(h.own->needed_silence_s);
     w.own_flags = static_cast<uint8_t>(
         (h.own->list_accepted ? 1 : 0) | (h.own->by_list ? 2 : 0) | (h.own->meant ? 4 : 0) | (h.own->unsure ? 8 : 0) |
         (h.own->in_handshake ? 16 : 0) | (h.own->has_data ? 32 : 0) | (h.own->has_databases ? 64 : 0) |

@@ -14,7 +14,7 @@
 
 namespace guccho::bus {
 
-// Values are the wire's. 0 to 10 are Redis 7.0's; the last two are ours and go only to peers known to be Guccho.
+// Values are the wire's. 0 to 10 are Redis 7.0's; the others are ours and go only to peers known to be Guccho.
 enum class MessageType : uint16_t {
   kPing = 0,
   kPong = 1,
@@ -29,6 +29,7 @@ enum class MessageType : uint16_t {
   kPublishShard = 10,
   kElectorate = 0x4755,
   kClaim = 0x4756,
+  kAlive = 0x4757,  // the sender waits for its disk; only its name counts
 };
 
 // Node flags, as in the header and in gossip sections.
@@ -71,8 +72,10 @@ struct OwnHeader {
   static constexpr uint8_t kClaimVersion = 3;
   // From this version on a node knows Roster, and keeps the outcomes of forwarded writes.
   static constexpr uint8_t kRosterVersion = 4;
+  // From this version on a node knows kAlive, refusals of votes, re-elections and `needed_silence_s`.
+  static constexpr uint8_t kHealingVersion = 5;
 
-  uint8_t version = kRosterVersion;  // of our dialect; a greater one is read as this one
+  uint8_t version = kHealingVersion;  // of our dialect; a greater one is read as this one
   Release release = {};
   uint64_t electorate_tag = 0;     // names the voter list that the sender knows (cluster/electorate.h); 0: none
   uint32_t electorate_digest = 0;  // of what that list says; 0: none, or the sender's version does not tell it
@@ -86,6 +89,8 @@ struct OwnHeader {
   bool has_data = false;       // it holds keys, or knows an owner of slots
   bool has_databases = false;  // it holds keys in other databases than 0
   bool stands = false;         // it has asked for votes, and may still win by them
+  // In a request for a vote: the copy is too old if the voter has heard the primary serve within so many seconds.
+  uint32_t needed_silence_s = 0;
   friend bool operator==(const OwnHeader&, const OwnHeader&) = default;
 };
 
@@ -143,6 +148,7 @@ struct GenerationInfo {
   uint64_t boot = 0;              // names the data in its memory; 0: not told
   bool keeps_roster = false;      // a primary: its replies wait for its members
   bool names_non_member = false;  // `candidate` may lack acknowledged writes
+  bool files_fail = false;        // it cannot write its data files
   friend bool operator==(const GenerationInfo&, const GenerationInfo&) = default;
 };
 
@@ -247,7 +253,7 @@ struct Roster {
     friend bool operator==(const Member&, const Member&) = default;
   };
   NodeId primary;
-  // These two order the rosters of one primary. Number 0 is the empty roster of a node that stands for election.
+  // These two order the rosters of one primary. Number 0 is the provisional roster of a candidate (roster_store.h).
   ConfigEpoch epoch;
   uint64_t number = 0;
   bool binds = true;  // false: the primary waits for nobody any more, and any replica may be elected
@@ -273,18 +279,21 @@ struct Standing {
 // Of a message of the type kClaim, of a vote, and of the request for one.
 struct ClaimBody {
   enum class Step : uint8_t {
-    kNews = 1,      // only the ledger counts
-    kAsk = 2,       // to voters: store the claim
-    kAccepted = 3,  // the claim is on the sender's disk
-    kRefused = 4,   // the sender will never accept the claim
-    kAskEpoch = 5,  // to voters: `to` wants `epoch` for the slots `kept`
-    kGranted = 6,   // the sender will vote in no epoch up to that one
-    kQuery = 7,     // `to` holds a copy of `moved`, and asks for the outcome; `epoch` numbers the question
-    kIdle = 8,      // `from` neither holds nor prepares a claim for these slots
-    kPromises = 9,  // the voter list is about to change: the receiver takes over the ledger's claims and votes
-    kAskRoster = 10,     // to voters and replicas: store the sender's roster, which is in the ledger
-    kRosterStored = 11,  // the ledger is on the sender's disk, and no vote of it contradicts the receiver's roster
-    kAskPromises = 12,   // before the sender takes the receiver's voter list over
+    kNews = 1,            // only the ledger counts
+    kAsk = 2,             // to voters: store the claim
+    kAccepted = 3,        // the claim is on the sender's disk
+    kRefused = 4,         // the sender will never accept the claim
+    kAskEpoch = 5,        // to voters: `to` wants `epoch` for the slots `kept`
+    kGranted = 6,         // the sender will vote in no epoch up to that one
+    kQuery = 7,           // `to` holds a copy of `moved`, and asks for the outcome; `epoch` numbers the question
+    kIdle = 8,            // `from` neither holds nor prepares a claim for these slots
+    kPromises = 9,        // the voter list is about to change: the receiver takes over the ledger's claims and votes
+    kAskRoster = 10,      // to voters and replicas: store the sender's roster, which is in the ledger
+    kRosterStored = 11,   // the ledger is on the sender's disk, and no vote of it contradicts the receiver's roster
+    kAskPromises = 12,    // before the sender takes the receiver's voter list over
+    kEpochTaken = 13,     // the sender will never vote for the receiver in `epoch`
+    kAskReelection = 14,  // to voters: the primary `to` wants `epoch`, to end the election of a failed candidate
+    kReelected = 15,      // the sender's vote for that
   };
   Step step = Step::kNews;
   Claim claim = {};

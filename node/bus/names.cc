@@ -61,6 +61,8 @@ const char* name(MessageType type) {
       return "publishshard";
     case MessageType::kElectorate:
       return "electorate";
+    case MessageType::kAlive:
+      return "alive";
     case MessageType::kClaim:
       return "claim";
   }

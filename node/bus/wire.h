@@ -68,7 +68,8 @@ struct Header {
   Be64 own_electorate_tag;
   Be32 own_electorate_digest;
   uint8_t own_release[3];  // major, minor, patch
-  uint8_t zero[9];         // here it ends
+  Be32 own_needed_silence;  // seconds
+  uint8_t zero[5];          // here it ends
   Be16 plain_port;
   Be16 bus_port;
   Be16 flags;
@@ -180,7 +181,7 @@ struct Generation {
   char held_source[kNameLength];  // zero bytes: none
   char candidate[kNameLength];    // zero bytes: none
   // Bit 0: awaiting takeover, 1: loss accepted, 2: held data may be old, 3: receiving data, 4: keeps a
-  // roster, 5: the candidate is no member.
+  // roster, 5: the candidate is no member, 6: its data files cannot be written.
   uint8_t flags;
   uint8_t zero[7];
 };

@@ -64,12 +64,17 @@ void on_pong_of_link(Node& node, const bus::Header& h) {
 void notice_stand_still(Core& c) {
   const Micros gap = c.now - std::exchange(c.last_step, c.now).value_or(c.now);
   if (gap <= std::max(kLeastStandStill, c.config.node_timeout / 2)) return;
+  c.stand_still = {c.now - gap, c.now};
   c.failures.outdate_suspicions();
   for (Node* n : c.nodes) {
     if (n->heard != Instant{}) n->heard = std::min(c.now, n->heard + gap);
     if (n->ping_sent) n->ping_sent = n->pfail() ? c.now : std::min(c.now, *n->ping_sent + gap);
     c.nodes.touch(*n);
   }
+}
+
+bool has_just_resumed(const Core& c) {
+  return c.now < c.stand_still.until + c.config.node_timeout / 2;
 }
 
 void check_presence(Core& c) {

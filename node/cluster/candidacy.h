@@ -1,6 +1,7 @@
-// The election that this replica runs, or waits to run. The rules are in election.cc.
+// The election that this replica runs, or waits to run. The rules are in election.cc and election_timing.cc.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <utility>
@@ -17,22 +18,39 @@ class Candidacy {
     CurrentEpoch epoch;
     ConfigEpoch primary_epoch;
     bus::Standing standing;
+    bus::Roster::Member predecessor;
   };
 
   bool is_scheduled() const { return attempt_.start.has_value(); }
   // The time at which the scheduled attempt begins or began.
-  Instant start() const { return *attempt_.start; }
+  Instant start() const { return std::max(*attempt_.start, attempt_.turn); }
   // The number of siblings that go first.
   uint32_t rank() const { return attempt_.rank; }
+  // The number of failed shards that go first.
+  uint32_t shards_ahead() const { return attempt_.shards_ahead; }
   bool has_asked() const { return attempt_.asked_at.has_value(); }
   Instant asked_at() const { return *attempt_.asked_at; }
   CurrentEpoch epoch() const { return attempt_.request.epoch; }
   ConfigEpoch primary_epoch() const { return attempt_.request.primary_epoch; }
   const bus::Standing& standing() const { return attempt_.request.standing; }
   const std::set<NodeId>& votes() const { return attempt_.votes; }
+  const std::set<NodeId>& refusals() const { return attempt_.refusals; }
+  const bus::Roster::Member& predecessor() const { return attempt_.request.predecessor; }
+  // These two count attempts since the last cancel().
+  uint32_t failures() const { return failures_; }
+  uint32_t timeouts() const { return timeouts_; }
 
   // Gives up the present attempt and its votes.
   void schedule(Instant start, uint32_t rank) { attempt_ = {.start = start, .rank = rank}; }
+  void postpone(Micros delay, uint32_t rank) {
+    *attempt_.start += delay;
+    attempt_.turn += delay;
+    attempt_.rank = rank;
+  }
+  void queue_behind(uint32_t shards, Instant turn) {
+    attempt_.shards_ahead = shards;
+    attempt_.turn = turn;
+  }
   void ask(Instant now, const Request& request) {
     attempt_.request = request;
     attempt_.votes.clear();
@@ -40,7 +58,16 @@ class Candidacy {
   }
   void note_asked(Instant now) { attempt_.asked_at = now; }
   void add_vote(const NodeId& voter) { attempt_.votes.insert(voter); }
+  void add_refusal(const NodeId& voter, CurrentEpoch refused) {
+    if (has_asked() && refused == epoch() && !votes().contains(voter)) attempt_.refusals.insert(voter);
+  }
+  void fail(bool timed_out) {
+    attempt_ = {};
+    ++failures_;
+    timeouts_ += timed_out ? 1 : 0;
+  }
   void cancel() {
+    failures_ = timeouts_ = 0;
     attempt_ = {};
     logged_obstacle_ = nullptr;
   }
@@ -58,12 +85,17 @@ class Candidacy {
   struct Attempt {
     std::optional<Instant> start;
     uint32_t rank = 0;
+    uint32_t shards_ahead = 0;
+    Instant turn = Instant::min();
     std::optional<Instant> asked_at;
     Request request;
     std::set<NodeId> votes;
+    std::set<NodeId> refusals;
   };
 
   Attempt attempt_;
+  uint32_t failures_ = 0;
+  uint32_t timeouts_ = 0;
   Instant withdrawn_until_{};
   const char* logged_obstacle_ = nullptr;
 };

@@ -252,7 +252,14 @@ void on_claim_message(Core& c, Node& sender, const bus::Message& m) {
   if (body.step == Step::kPromises || (!was_voter && is_voter(c, *c.self))) inherit_promises(c, body.ledger);
   switch (body.step) {
     case Step::kNews:
-      break;
+      return learn_of_failed_candidates(c, body.ledger);
+    case Step::kEpochTaken:
+      c.election.add_refusal(sender.id, CurrentEpoch(body.claim.epoch.value));
+      return on_reelection_answer(c, sender, m);
+    case Step::kReelected:
+      return on_reelection_answer(c, sender, m);
+    case Step::kAskReelection:
+      return on_reelection_request(c, sender, body.claim);
     case Step::kPromises:
       sender.promises_of_list = m.header.own ? m.header.own->electorate_tag : 0;
       sender.promises_at = c.now;

@@ -98,14 +98,15 @@ void record_loss(Core& c, DataLoss::Kind kind, uint64_t missed_bytes) {
 }
 
 void record_loss_by_promotion(Core& c, const Node& primary) {
+  if (is_member(c) && !c.replication.diverged) return;
   // A former primary without keys may follow a shard that has none either.
   if (c.own.held.source != c.self->id && holds_nothing_of(c, primary) && !c.replication.link_up) {
     c.log(LogLevel::kWarning, "DataLost: this replica takes over without a copy of its primary's data.");
     return record_loss(c, DataLoss::Kind::kPromotedEmpty);
   }
-  if (is_member(c) && !c.replication.diverged) return;
   const int64_t missed = std::max<int64_t>(furthest_offset(c, primary).value - c.replication.offset.value, 0);
-  if (missed == 0 && !c.held_partial && !c.replication.diverged && !is_non_member(c)) return;
+  const bool never_followed = c.own.held.source == c.self->id && primary.failed();
+  if (missed == 0 && !never_followed && !c.held_partial && !c.replication.diverged && !is_non_member(c)) return;
   c.log(LogLevel::kWarning, fmt::format("DataLost: this replica was not in sync and takes over: it {}.",
                                         missed == 0 ? "may lack the last writes"
                                                     : fmt::format("lacks at least {} bytes of writes", missed)));

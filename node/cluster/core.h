@@ -91,6 +91,18 @@ struct ClaimRound {
   bus::Ledger told = {};  // the open claims and votes of all answers
 };
 
+// This primary stands against a candidate that has failed (reelection.cc).
+struct Reelection {
+  std::optional<ClaimRound> round;
+  Instant not_before{};
+};
+
+// The last time that this process did not run (absence.cc).
+struct StandStill {
+  Instant from{};
+  Instant until = Instant::min();
+};
+
 // A primary's side of `acknowledge replica` (members.cc).
 struct MemberState {
   // A replica that replies wait for.
@@ -195,6 +207,7 @@ struct Core {
   Node* self = nullptr;
   MoveState moves;
   std::optional<ClaimRound> epoch_round;
+  Reelection reelection;
   SlotSet non_empty;          // slots that hold keys here
   bool held_partial = false;  // a replica's data came from disk and was not synced since
   // Our own file was lost, and with it the name of our shard: others know it better (gossip.cc).
@@ -214,6 +227,9 @@ struct Core {
 
   // --- replication, as the runtime reports it ---
   ReplicationStatus replication;
+  Fitness fitness;
+  std::optional<Instant> relief_due;    // when this replica asks its failing primary for the role
+  std::optional<Instant> served_until;  // the last time that this process served slots
   ReplOffset primary_reached;  // the greatest offset that our primary announced while our link was down
 
   ManualFailover manual;
@@ -222,6 +238,8 @@ struct Core {
   Absence absence;
   std::optional<Instant> last_step;  // of any event (notice_stand_still)
   std::optional<Instant> last_tick;
+  Instant reminded_at{};
+  StandStill stand_still;
   CurrentEpoch settled_epoch;  // at the last tick that came in time: what we knew before we stood still
   ElectorateProposal proposal;
   RivalList rival;

@@ -10,11 +10,6 @@ namespace {
 
 constexpr Millis kEpochRound{1000};
 
-// The epochs of both nodes are part of a claim.
-bool is_moving(const Core& c) {
-  return c.moves.arrival.offered || claim_about(c, c.self->id) != nullptr;
-}
-
 // A new epoch would outweigh a replica that was elected without this node's knowledge, and the writes that it took.
 bool needs_votes(Core& c) {
   const bool may_be_replaced = c.started_as_primary || !shard_peers(c, *c.self).empty();
@@ -67,6 +62,10 @@ void ask_for_epoch(Core& c) {
 }
 
 }  // namespace
+
+bool is_moving(const Core& c) {
+  return c.moves.arrival.offered || claim_about(c, c.self->id) != nullptr;
+}
 
 void observe_epochs(Core& c, Node& sender, const bus::Header& h) {
   if (h.current_epoch > c.epochs.current()) {

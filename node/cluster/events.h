@@ -232,6 +232,13 @@ struct DatasetLoaded {
 // The node takes writes that its files will not have, though these may call themselves complete.
 struct FilesEnded {};
 
+// Sent with each change.
+struct Fitness {
+  bool files_fail = false;  // as a primary, this node refuses writes, since it cannot write its data files
+  bool stopping = false;
+  friend bool operator==(const Fitness&, const Fitness&) = default;
+};
+
 // Which slots hold keys now. Sent with each change of emptiness that the runtime notices (at most every 100 ms), and
 // always directly before a ClientRequest whose answer depends on it (FlushSlots, SetSlot*, Replicate, Reset).
 struct DatasetStatus {
@@ -261,7 +268,8 @@ struct ReplicationStatus {
   bool diverged = false;
   // Replica: it receives or loads a full sync.
   bool full_sync = false;
-  // Names the data in memory: a random number, new at each start and before the data is given up.
+  // Names the data in memory: a random number, new before the data is given up, and at each start whose files may
+  // lack an acknowledged write.
   uint64_t boot = 0;
   // Primary: the MemberRule::version that was in force before `offset` was read.
   uint64_t rule_version = 0;
@@ -311,6 +319,6 @@ struct PublishToCluster {
 
 using Event = std::variant<Tick, LinkEstablished, LinkFailed, LinkLost, LinkAccepted, MessageReceived, ClientRequest,
                            ConfigChanged, DatasetLoaded, FilesEnded, DatasetStatus, ReplicationStatus, SyncedFrom,
-                           WasAbsent, PublishToCluster, DiskStatus, PrimaryOrder, DataDropped>;
+                           WasAbsent, PublishToCluster, DiskStatus, PrimaryOrder, DataDropped, Fitness>;
 
 }  // namespace guccho::cluster

@@ -142,7 +142,7 @@ bool turn_to_members(Core& c) {
   }
   Node* best = nullptr;
   bool pending = false;
-  for (const bus::Roster::Member& member : roster->members) {
+  for (const bus::Roster::Member& member : c.rosters.members_of(c.self->id)) {
     Node* n = c.find(member.node);
     if (n == nullptr || (n->generation_heard && n->generation.boot != member.boot)) continue;
     pending = true;
@@ -270,7 +270,8 @@ bus::GenerationInfo own_generation_info(const Core& c) {
           .receiving = receives_copy(c),
           .boot = c.replication.boot,
           .keeps_roster = c.config.acknowledge_replica && c.self->is_primary(),
-          .names_non_member = c.awaiting.no_member_left};
+          .names_non_member = c.awaiting.no_member_left,
+          .files_fail = c.fitness.files_fail};
 }
 
 void awaiting_tick(Core& c) {
@@ -309,10 +310,18 @@ void on_generation(Core& c, Node& sender) {
     held.generation = g.generation;
     c.save_own = true;
   }
-  if (!g.awaiting_takeover || g.candidate != c.self->id || c.self->primary != &sender) return;
+  if (c.self->primary != &sender) return;
+  if (!g.awaiting_takeover || g.candidate != c.self->id) {
+    if (c.manual.until) c.manual.until = std::min<Instant>(*c.manual.until, c.now + c.config.manual_failover_timeout);
+    return;
+  }
   if (!c.loaded) return;  // until then `held` is what the last run held
-  if (held.source != sender.id && !is_our_shards(c, offered_copy(c).source)) return;
-  if (c.manual.until && c.manual.accepts_loss == g.names_non_member) return;
+  if (held.source != sender.id && !is_our_shards(c, offered_copy(c).source) && !is_member(c)) return;
+  if (c.manual.until && c.manual.accepts_loss == g.names_non_member) {
+    // The primary serves nothing meanwhile, so the election may take as long as slow disks need.
+    if (c.manual.may_start) c.manual.until = c.now + std::max(c.config.manual_failover_timeout, election_deadline(c));
+    return;
+  }
   c.notice(fmt::format("Primary {} lost its data and asks us to take over.", sender.id.view()));
   c.election.cancel();
   c.manual = ManualFailover{.until = c.now + c.config.manual_failover_timeout, .may_start = true};

@@ -116,11 +116,11 @@ bus::Header make_header(Core& c, MessageType type, const Node* to) {
   h.own->in_handshake = to != nullptr && to->in_handshake();
   h.own->has_data = c.slots.assigned() != 0 || !c.non_empty.empty();
   h.own->has_databases = c.other_databases;
-  h.own->stands = awaits_votes(c);
+  h.own->stands = awaits_votes(c) || c.reelection.round;
   // Release 0.1.0 does not read `stands`. If it reads this heartbeat after the news of the win, only an epoch from
   // before the election keeps it from taking the winner's slots away.
   const bool is_heartbeat = type == MessageType::kPing || type == MessageType::kPong;
-  if (h.own->stands && is_heartbeat && to != nullptr && to->is_guccho() && to->version.lacks_claims()) {
+  if (awaits_votes(c) && is_heartbeat && to != nullptr && to->is_guccho() && to->version.lacks_claims()) {
     h.current_epoch = CurrentEpoch(c.election.epoch().value - 1);
   }
   if (to != nullptr && to->is_guccho()) {

@@ -31,9 +31,16 @@ bool add_vote(std::vector<bus::OpenVote>& votes, const bus::OpenVote& vote) {
   return true;
 }
 
+// A re-election would depose the silent winner that it is meant against.
+bool is_about(Core& c, const bus::OpenVote& vote, const NodeId& primary) {
+  if (vote.primary == primary) return true;
+  const Node* node = vote.candidate == vote.primary ? c.find(primary) : nullptr;
+  return node != nullptr && is_against(c, vote, *node);
+}
+
 const bus::OpenVote* vote_against(Core& c, const std::vector<bus::OpenVote>& votes, const NodeId& primary) {
-  const auto found =
-      std::ranges::find_if(votes, [&](const bus::OpenVote& v) { return v.primary == primary && still_matters(c, v); });
+  const auto found = std::ranges::find_if(
+      votes, [&](const bus::OpenVote& v) { return is_about(c, v, primary) && still_matters(c, v); });
   return found != votes.end() ? &*found : nullptr;
 }
 
@@ -43,6 +50,18 @@ bool may_be_deposed(Core& c, const ClaimRound& round, const NodeId& voter) {
 }
 
 }  // namespace
+
+bool is_against(Core& c, const bus::OpenVote& vote, const Node& primary) {
+  const Node* named = c.find(vote.primary);
+  if (named == nullptr || vote.candidate == primary.id || vote.epoch.value <= primary.config_epoch.value) return false;
+  if (named == &primary || named->primary == &primary) return true;
+  if (named->owns_slots()) return false;
+  if (!named->shard_id.is_null()) return named->shard_id == primary.shard_id;
+  // After a restart the shard of a dead node is unknown. But a known winner has left this primary its slots.
+  const Node* winner = c.find(vote.candidate);
+  return !(primary.owns_slots() && winner != nullptr && winner->owns_slots() &&
+           winner->config_epoch.value >= vote.epoch.value);
+}
 
 bool may_have_successor(Core& c, const std::vector<bus::OpenVote>& votes, const NodeId& voter) {
   return !votes_by_list(c) && vote_against(c, votes, voter) != nullptr;
@@ -91,6 +110,7 @@ void close_votes(Core& c, const Node& sender, const bus::Header& h) {
   const auto is_over = [&](const bus::OpenVote& v) { return v.candidate == sender.id && v.epoch <= h.current_epoch; };
   if (std::erase_if(c.own.votes, is_over) != 0) c.own_outdated = c.save_later = true;
   for (ClaimRound& round : c.moves.rounds) std::erase_if(round.told.votes, is_over);
+  if (c.reelection.round) std::erase_if(c.reelection.round->told.votes, is_over);
   std::erase_if(c.members.round.told.votes, is_over);
 }
 

@@ -12,12 +12,15 @@ namespace guccho::cluster {
 
 namespace {
 
+constexpr Millis kDiskHungAfter{5000};
+
 void first_step(Core& c) {
   c.started = c.now;
   c.started_as_primary = c.self->is_primary() && c.self->owns_slots();
   c.slots.note_start();
   for (Node* n : c.nodes) {
     n->known_since = c.now;
+    n->failed_before_start = n->failed();
     if (n->failed()) c.failures.mark_failed(*n);
   }
   if (c.own.shard_id.is_null()) {
@@ -50,6 +53,7 @@ void on_event(Core& c, const Tick&) {
   c.last_tick = c.now;
   peers_tick(c);
   manual_failover_tick(c);
+  relieve_failing_primary(c);
   awaiting_tick(c);
   electorate_tick(c);
   release_unclaimed(c);
@@ -57,6 +61,11 @@ void on_event(Core& c, const Tick&) {
   settle_awaited(c);
   drop_outdated_votes(c);
   drop_outdated_rosters(c);
+  if (c.now - c.reminded_at >= c.config.node_timeout) {
+    c.reminded_at = c.now;
+    tell_of_failed_candidates(c);
+    ask_for_missed_rosters(c);
+  }
   if (c.self->is_replica() && (!c.orphans_looked_for || c.now - *c.orphans_looked_for >= c.pace())) {
     c.orphans_looked_for = c.now;
     track_orphans(c);
@@ -65,6 +74,10 @@ void on_event(Core& c, const Tick&) {
 }
 
 void on_event(Core&, const LinkAccepted&) {}
+
+void on_event(Core& c, const Fitness& e) {
+  c.fitness = e;
+}
 
 void on_event(Core& c, const ConfigChanged& e) {
   c.config = e.config;
@@ -158,6 +171,7 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   review_claims(c);
   review_arrival(c);
   run_election(c);
+  run_reelection(c);
   check_presence(c);
   review_members(c);
   const bool tick = std::holds_alternative<Tick>(event);
@@ -168,6 +182,17 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   for (Effect& e : c.promises) c.fx.after_persist.add(std::move(e));
   c.fx.wake_at = c.wake;
   return std::move(c.fx);
+}
+
+std::vector<Effect> Member::signs_of_life(Micros waited) const {
+  std::vector<Effect> signs;
+  if (waited >= kDiskHungAfter) return signs;
+  const auto alive = std::make_shared<const bus::Message>(
+      bus::Message{.header = {.type = bus::MessageType::kAlive, .sender = core_->self->id}});
+  for (const Node* n : core_->nodes) {
+    if (n->link_open && n->version.knows_healing()) signs.emplace_back(SendMessage{n->link, alive});
+  }
+  return signs;
 }
 
 std::shared_ptr<const View> Member::view() const {

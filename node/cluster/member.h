@@ -59,6 +59,10 @@ class Member {
   // changes. The first step should be a Tick; it persists a fresh identity and publishes the first view.
   Effects step(Instant now, UnixMillis wall, const Event& event);
 
+  // Peers must not take a slow disk for death. While the driver waits for a write, it sends these messages four times
+  // in a node timeout. They say nothing of the state. There are none once the disk counts as hung.
+  std::vector<Effect> signs_of_life(Micros waited) const;
+
   // The newest published view; never null.
   std::shared_ptr<const View> view() const;
   const Config& config() const;

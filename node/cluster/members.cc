@@ -164,7 +164,7 @@ std::optional<std::vector<NodeId>> shown_members(const Core& c) {
   const bus::Roster* roster = c.self->primary != nullptr ? c.rosters.binding(c.self->primary->id) : nullptr;
   if (roster == nullptr) return std::nullopt;
   std::vector<NodeId> members;
-  for (const bus::Roster::Member& member : roster->members) {
+  for (const bus::Roster::Member& member : c.rosters.members_of(roster->primary)) {
     if (member.node != c.self->id || is_member(c)) members.push_back(member.node);
   }
   return members;

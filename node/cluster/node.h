@@ -70,6 +70,9 @@ struct Node {
   bool pinged_us = false;      // later than its handshake with us could have lasted: it knows us
   Instant forgot_us_until{};   // it sent a farewell, and no PING since
   Instant heard{};             // last message of any kind from it
+  std::optional<Instant> heard_serving;  // last message in which it said that it serves
+  bool failed_before_start = false;      // by nodes.conf
+  std::optional<Instant> stood_at;       // its last request for votes
   bool answered_here = false;  // it answered a PING since this process started
 
   // Of a handshake: who must answer, null: whoever does; and whether it did, on the present link.

@@ -16,6 +16,7 @@ bool is_heartbeat(MessageType t) {
 // What every message of a known node says about it.
 void learn_from_header(Core& c, Node& sender, const bus::Header& h) {
   sender.heard = c.now;
+  if (h.cluster_ok && !h.primary) note_serving(c, sender);
   if ((h.message_flags & bus::kMessageExtensions) != 0) sender.takes_extensions = true;
   const PeerVersion version = sender_version(h);
   if (std::exchange(sender.version, version) != version) c.changed(Urgency::kTick);
@@ -171,6 +172,10 @@ void on_event(Core& c, const MessageReceived& e) {
     c.count("guccho_cluster_bus_unknown_sender_total");
     return;
   }
+  if (h.type == MessageType::kAlive) {
+    if (sender->is_guccho()) sender->heard = c.now;
+    return;
+  }
   // An epoch without its slots would lend its weight to slots that the sender has given away. And a winner whose
   // announcement was lost would seem to have its new epoch as a replica, so that no news of its slots would count.
   const bool is_primary = sender->is_primary() || ((h.flags & bus::kFlagPrimary) != 0 && h.slots != nullptr);
@@ -207,6 +212,7 @@ void on_event(Core& c, const MessageReceived& e) {
     case MessageType::kModule:
       on_module(c, *sender, std::get<bus::ModuleBody>(e.message->body));
       break;
+    case MessageType::kAlive:
     case MessageType::kPing:
     case MessageType::kPong:
     case MessageType::kMeet:

@@ -20,8 +20,8 @@ bool names(const bus::Roster& roster, const NodeId& node) {
   return std::ranges::count(roster.members, node, &bus::Roster::Member::node) != 0;
 }
 
-bool names(const bus::Roster& roster, const bus::Roster::Member& member) {
-  return std::ranges::count(roster.members, member) != 0;
+bool is_listed(const Core& c, const Node& primary, const bus::Roster::Member& member) {
+  return std::ranges::count(c.rosters.members_of(primary.id), member) != 0;
 }
 
 void store_roster(Core& c, const bus::Roster& roster) {
@@ -31,14 +31,6 @@ void store_roster(Core& c, const bus::Roster& roster) {
   if (roster.primary != c.self->id) return;
   c.members.round = ClaimRound();
   c.members.confirmed = false;
-}
-
-// A win by this vote would depose the primary. The vote may be about its predecessor.
-bool is_against(Core& c, const bus::OpenVote& vote, const Node& primary) {
-  const Node* named = c.find(vote.primary);
-  if (named == nullptr || vote.candidate == primary.id || vote.epoch.value <= primary.config_epoch.value) return false;
-  if (named == &primary || named->primary == &primary) return true;
-  return !named->owns_slots() && (named->shard_id.is_null() || named->shard_id == primary.shard_id);
 }
 
 bool may_confirm(Core& c, const Node& primary, const bus::Roster& roster) {
@@ -55,8 +47,7 @@ bool may_confirm(Core& c, const Node& primary, const bus::Roster& roster) {
 }  // namespace
 
 bool is_member(const Core& c) {
-  const bus::Roster* roster = c.self->primary != nullptr ? c.rosters.binding(c.self->primary->id) : nullptr;
-  return roster != nullptr && names(*roster, {c.self->id, c.replication.boot});
+  return c.self->primary != nullptr && is_listed(c, *c.self->primary, {c.self->id, c.replication.boot});
 }
 
 bool is_non_member(const Core& c) {
@@ -70,12 +61,27 @@ bus::Standing own_standing(const Core& c) {
 
 bool may_be_elected(const Core& c, const Node& candidate, const bus::Standing& standing) {
   const bus::Roster* roster = c.rosters.binding(candidate.primary->id);
-  return roster == nullptr || standing.accepts_loss || names(*roster, {candidate.id, standing.boot});
+  return roster == nullptr || standing.accepts_loss || is_listed(c, *candidate.primary, {candidate.id, standing.boot});
 }
 
 // The candidate may have been a primary before. Its members of that time lack the writes of its successors.
 void void_rosters_of(Core& c, const NodeId& candidate, ConfigEpoch epoch) {
   store_roster(c, {.primary = candidate, .epoch = epoch});
+}
+
+bus::Roster::Member primary_as_member(const Core& c) {
+  const Node& primary = *c.self->primary;
+  const bus::GenerationInfo& told = primary.generation;
+  const bool is_whole = told.keeps_roster && !told.awaiting_takeover && told.boot != 0;
+  return {primary.id, is_whole ? told.boot : RosterStore::kNoBoot};
+}
+
+// The primary may have died before it told this replica of a roster that lists it. A voter answers with its ledger.
+void ask_for_missed_rosters(Core& c) {
+  if (!c.config.acknowledge_replica || c.self->primary == nullptr || !c.self->primary->failed() || is_member(c)) return;
+  for (Node* n : c.nodes) {
+    if (is_voter(c, *n)) send_claim_message(c, *n, bus::ClaimBody::Step::kQuery);
+  }
 }
 
 void learn_rosters(Core& c, const bus::Ledger& ledger) {

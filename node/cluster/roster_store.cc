@@ -18,6 +18,20 @@ const bus::Roster* RosterStore::binding(const NodeId& primary) const {
   return roster != nullptr && roster->binds ? roster : nullptr;
 }
 
+std::vector<bus::Roster::Member> RosterStore::members_of(const NodeId& primary) const {
+  std::vector<bus::Roster::Member> members;
+  for (const bus::Roster* roster = binding(primary); roster != nullptr;) {
+    for (const bus::Roster::Member& member : roster->members) {
+      const bool counts = member.boot != kNoBoot && member.node != primary;
+      if (counts && std::ranges::count(members, member) == 0) members.push_back(member);
+    }
+    if (roster->number != 0 || roster->members.empty()) break;
+    const bus::Roster* earlier = binding(roster->members.front().node);
+    roster = earlier != nullptr && earlier->epoch < roster->epoch ? earlier : nullptr;
+  }
+  return members;
+}
+
 bool RosterStore::store(const bus::Roster& roster) {
   const auto known = std::ranges::find(rosters_, roster.primary, &bus::Roster::primary);
   const bool is_first = known == rosters_.end();

@@ -124,8 +124,35 @@ void remember_if_harmless(Core& c);
 // another.
 bool may_be_replaced_unseen(Core& c);
 
-// election.cc: votes and failover.
-void on_auth_request(Core& c, Node& sender, const bus::Message& m);
+// voting.cc: the voter's side of an election.
+void on_auth_request(Core& c, Node& sender, const bus::Message& request);
+
+// election_timing.cc: when a replica asks for votes. The functions about siblings need a known primary.
+Millis jitter(Core& c, Millis most);
+std::vector<Node*> electable_siblings(const Core& c);
+uint32_t rank_among_siblings(const Core& c);
+// For how long the votes of an attempt count.
+Millis election_deadline(const Core& c);
+// Ends an attempt that has failed, and makes sure that one is scheduled.
+void schedule_election(Core& c, bool is_forced);
+
+// copy_age.cc: whether a copy is too old to be elected.
+void note_serving(Core& c, Node& primary);
+// This replica's copy is too old if its primary has served within this time. Zero for a fresh copy.
+std::chrono::seconds needed_silence(const Core& c);
+bool has_served_within(const Core& c, const Node& primary, const Node& replica, Micros time);
+// Returns the reason for the log, or null if this replica may stand.
+const char* data_too_old(const Core& c);
+
+// reelection.cc: a primary ends the election of a failed candidate.
+void tell_of_failed_candidates(Core& c);
+void learn_of_failed_candidates(Core& c, const bus::Ledger& ledger);
+// After each event.
+void run_reelection(Core& c);
+void on_reelection_request(Core& c, Node& sender, const bus::Claim& claim);
+void on_reelection_answer(Core& c, const Node& sender, const bus::Message& m);
+
+// election.cc: the candidate's side.
 void on_auth_ack(Core& c, Node& sender, const bus::Message& m);
 bool stands_for_election(Core& c);  // of a replica that knows its primary
 void run_election(Core& c);
@@ -138,6 +165,8 @@ void on_manual_start(Core& c, Node& sender);
 void on_paused_primary(Core& c, ReplOffset offset);
 void manual_failover_tick(Core& c);
 void end_manual_failover(Core& c);
+// Each tick. A replica that can write its files takes the role from a primary that cannot.
+void relieve_failing_primary(Core& c);
 Answer request_failover(Core& c, const request::Failover& order);
 
 // absence.cc: back after not running for a while.
@@ -148,8 +177,11 @@ void check_presence(Core& c);
 // The first of a step. How long this process stood still is seen by the time since the step before, as ticks come ten
 // times a second.
 void notice_stand_still(Core& c);
+bool has_just_resumed(const Core& c);
 
 // epochs.cc
+// This node must keep its epoch, since that is part of a claim.
+bool is_moving(const Core& c);
 void observe_epochs(Core& c, Node& sender, const bus::Header& h);
 void resolve_collision(Core& c, Node& sender, ConfigEpoch epoch);
 void on_epoch_request(Core& c, Node& sender, const bus::Claim& claim);
@@ -223,6 +255,8 @@ void close_votes(Core& c, const Node& sender, const bus::Header& h);
 void drop_outdated_votes(Core& c);
 // A replica of one of the claim's two nodes that may have been elected. Null: none is known.
 const NodeId* possible_winner(Core& c, const bus::Claim& claim);
+// A win by this vote would depose the primary. The vote may be about its predecessor.
+bool is_against(Core& c, const bus::OpenVote& vote, const Node& primary);
 // By these votes, one of this voter's replicas may have been elected, and would vote in its place.
 bool may_have_successor(Core& c, const std::vector<bus::OpenVote>& votes, const NodeId& voter);
 // Notes the sender's answer, if it counts by our voters.
@@ -257,6 +291,9 @@ bus::Standing own_standing(const Core& c);
 bool may_be_elected(const Core& c, const Node& candidate, const bus::Standing& standing);
 // With a vote for the candidate, or its promotion.
 void void_rosters_of(Core& c, const NodeId& candidate, ConfigEpoch epoch);
+// For this candidate's provisional roster.
+bus::Roster::Member primary_as_member(const Core& c);
+void ask_for_missed_rosters(Core& c);
 void learn_rosters(Core& c, const bus::Ledger& ledger);
 void propose_roster(Core& c, bool binds, std::vector<bus::Roster::Member> members);
 void on_roster_request(Core& c, Node& sender);

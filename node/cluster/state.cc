@@ -105,6 +105,7 @@ void update_state(Core& c) {
     c.changed(Urgency::kNow);
   }
   const bool ok = reason == DownReason::kNone;
+  if (ok && slot_primary(*c.self) && !c.absence.active && !has_just_resumed(c)) c.served_until = c.now;
   if (ok == c.state_ok) return;
   c.state_ok = ok;
   c.changed(Urgency::kNow);

@@ -109,6 +109,9 @@ Answer handle(Core& c, const request::LeaveSlots& r) {
   if (claim_about(c, c.self->id) != nullptr || !c.own.arrival.from.is_null()) {
     return refuse(Kind::kUndecided, "TRYAGAIN An earlier move of slots is not decided yet");
   }
+  // Until then its predecessor may be elected, with other contents of these slots.
+  if (c.members.rule.closed)
+    return refuse(Kind::kUndecided, "TRYAGAIN A majority has not stored this primary's roster yet");
   const bool confirmed = can_confirm(c, *c.self, **target);
   const std::string obstacle = confirmed ? obstacle_to_claim(c, {.from = c.self->id, .to = r.to}) : "";
   if (!obstacle.empty()) return refuse(Kind::kUndecided, "TRYAGAIN " + obstacle);

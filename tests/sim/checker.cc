@@ -65,6 +65,11 @@ void Checker::on_send(int node, int to, const bus::Message& message) {
     case bus::MessageType::kFailoverAuthRequest:
       b.epoch_asked = std::max(b.epoch_asked, h.current_epoch.value);
       break;
+    case bus::MessageType::kClaim:
+      if (const auto& body = std::get<bus::ClaimBody>(message.body); body.step == bus::ClaimBody::Step::kReelected) {
+        check_vote(node, to, {.current_epoch = CurrentEpoch(body.claim.epoch.value)});
+      }
+      break;
     case bus::MessageType::kFail: {
       const int failed = index(std::get<bus::FailBody>(message.body).failed);
       const auto* view = world_.process(node).view();
@@ -92,7 +97,9 @@ void Checker::on_view(int node, const cluster::View* old, const cluster::View& v
   b.epoch_seen = view.current_epoch.value;
   if (old == nullptr) return;
   check_failed_flags(node, old, view);
-  if (!old->self().is_primary() && view.self().is_primary()) check_votes_got(node, *old, view);
+  const ConfigEpoch epoch = view.self().config_epoch;
+  const bool reelected = old->self().config_epoch < epoch && epoch.value == world_.process(node).stood_in().value;
+  if (view.self().is_primary() && (!old->self().is_primary() || reelected)) check_votes_got(node, *old, view);
   const bool slots_changed = old->slots != view.slots;
   if (slots_changed) check_rebinds(node, *old, view);
   if (slots_changed || old->self().config_epoch != view.self().config_epoch ||

@@ -116,11 +116,12 @@ void Clients::on_view(int node, const cluster::View* old) {
   if (!self.is_primary()) return;
   Shard& shard = shards_[static_cast<size_t>(shard_of(node))];
   // A winner may have ended between the write of its role and its first view.
-  const bool promoted = old == nullptr ? self.slot_count > 0 : !old->self().is_primary();
+  const bool reelected = self.config_epoch.value == world_.process(node).stood_in().value && self.slot_count > 0;
+  const bool promoted = reelected || (old == nullptr ? self.slot_count > 0 : !old->self().is_primary());
   // A forced election in place of a primary that was replaced already wins no slots, and takes none from the leader.
   const cluster::NodeView* leader = view.find(world_.process(shard.leader).id());
   const bool is_stray = self.slot_count == 0 && leader != nullptr && leader->slot_count > 0;
-  if (promoted && !is_stray && shard.leader != node && self.config_epoch.value > shard.epoch) {
+  if (promoted && !is_stray && (shard.leader != node || reelected) && self.config_epoch.value > shard.epoch) {
     shard.leader = node;
     shard.epoch = self.config_epoch.value;
   } else if (shard.leader != node && self.slot_count > 0 && self.config_epoch.value >= shard.epoch) {

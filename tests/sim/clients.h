@@ -2,7 +2,8 @@
 //
 //   move_keeps_acknowledged   a shard that serves a cell has each write that the shard before it acknowledged
 //   confirmed_write_kept      a shard's primary has each write that all nodes of a shard held
-//   winner_stays              a primary that was replaced takes no epoch above that of its successor
+//   winner_stays              a primary that was replaced takes no epoch above that of its successor, but by an
+//   election
 //
 // A replaced primary may serve old data until it notices, as in Redis. So only each shard's leader is judged: the node
 // that was promoted last.

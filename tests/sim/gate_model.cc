@@ -6,18 +6,21 @@
 namespace guccho::sim {
 
 // The other scenarios draw no random number here, so that their seeds keep their executions.
-void GateModel::start() {
+void GateModel::start(bool has_whole_files) {
   wait_ = {};
   feeds_.clear();
   ++losses_;
   outcomes_.emplace(world_.acknowledges() ? world_.rng.next() >> 1 : 0);
   // Little room, so that outcomes are forgotten too.
   outcomes_->set_capacity(2 * outcomes::Outcomes::kChunkBytes);
+  const uint64_t kept = has_whole_files ? kept_boot_ : 0;
   drop_data();
+  if (kept != 0) boot_ = kept_boot_ = kept;
 }
 
 void GateModel::drop_data() {
   if (world_.acknowledges()) boot_ = world_.rng.next() | 1U;
+  kept_boot_ = 0;
   outcomes_->forget();
 }
 
@@ -29,6 +32,7 @@ void GateModel::take_view(const cluster::View& view) {
     feeds_.clear();
     return outcomes_->follow();
   }
+  kept_boot_ = 0;
   for (const auto& [node, feed] : feeds_) wait_.note_received(feed.progress.node, feed.progress.received.value);
   uint64_t owned = 0;
   for (size_t cell = 0; cell < kCells; ++cell) {
@@ -65,6 +69,7 @@ void GateModel::take_stream(int64_t after, const Position& to) {
 
 void GateModel::send_receipt(Process& primary) {
   if (self_.view() == nullptr || !self_.view()->primary_keeps_roster()) return;
+  kept_boot_ = boot_;
   const Feed feed{{self_.id(), boot_, ReplOffset(self_.data.position().offset)}, self_.incarnation()};
   const Micros late(static_cast<int64_t>(world_.rng.below(world_.rng.below(20) == 0 ? 90'000 : 2'000)));
   world_.after(late, [&primary, feed, from = self_.index(), incarnation = primary.incarnation(),

@@ -20,7 +20,8 @@ class GateModel {
  public:
   GateModel(World& world, Process& self) : world_(world), self_(self) {}
 
-  void start();
+  // With `appendfsync always`, a replica keeps its boot ID with its files.
+  void start(bool has_whole_files);
   uint64_t boot() const { return boot_; }
   void take_view(const cluster::View& view);
   // Each tick.
@@ -49,6 +50,7 @@ class GateModel {
   World& world_;
   Process& self_;
   uint64_t boot_ = 0;
+  uint64_t kept_boot_ = 0;
   cluster::MemberWait wait_;
   uint64_t losses_ = 0;
   std::map<int, Feed> feeds_;  // by node

@@ -52,6 +52,7 @@ bool Liveness::demand(const char* invariant, Micros within, const std::function<
 }
 
 void Liveness::observe(int from, const bus::Message& message) {
+  if (message.header.cluster_ok && !message.header.primary) served_at_[world_.shape().shard_of(from)] = world_.now();
   const auto* body = std::get_if<bus::ClaimBody>(&message.body);
   if (body == nullptr || message.header.primary || message.header.slots == nullptr) return;
   const auto own = std::ranges::find(body->ledger.rosters, message.header.sender, &bus::Roster::primary);
@@ -90,8 +91,13 @@ bool Liveness::has_majority() const {
 bool Liveness::may_serve(const Process& copy) const {
   if (!copy.running() || copy.view() == nullptr || copy.data.was_emptied()) return false;
   if (copy.view()->self().slot_count > 0) return !copy.view()->self().generation.awaiting_takeover;
-  if (!world_.acknowledges()) return copy.data.was_current_since_start();
-  const auto newest = rosters_.find(world_.shape().shard_of(copy.index()));
+  const int shard = world_.shape().shard_of(copy.index());
+  if (!world_.acknowledges()) {
+    // By the default cluster-replica-validity-factor. A former primary is too old much sooner.
+    const Millis validity(copy.view()->held.source == copy.id() ? 800 : 20'000);
+    return copy.data.current_at() && served_at_.at(shard) - *copy.data.current_at() < validity;
+  }
+  const auto newest = rosters_.find(shard);
   if (newest == rosters_.end()) return false;
   const auto& [roster, primary_boot] = newest->second;
   const bus::Roster::Member self{copy.id(), copy.data.gate.boot()};

@@ -47,6 +47,7 @@ class Liveness {
   std::optional<Routers> routers_;
   std::optional<MoveFaults> faults_;
   std::map<int, SentRoster> rosters_;  // by shard
+  std::map<int, Instant> served_at_;   // by shard: when a primary last said that it serves
   Recovery recovery_;
 };
 

@@ -177,6 +177,12 @@ void Process::begin_write(cluster::Effects fx) {
   world_.trace_minor("write", index_, -1, pending_.persist.files().size(), static_cast<uint64_t>(takes.count()));
   // The fence goes up while the control thread waits for a slow disk.
   if (world_.file_delay > Micros(0)) notice_absence(takes);
+  const Micros period = config_.node_timeout / 4;
+  for (Micros waited = period; waited < takes; waited += period) {
+    world_.after(waited, [this, incarnation, waited] {
+      if (incarnation == incarnation_ && running()) apply(member_->signs_of_life(waited));
+    });
+  }
   if (stop_at_write_) {
     world_.after(takes / 2, [this, incarnation] {
       if (incarnation == incarnation_) world_.crash_in_write(index_);
@@ -248,10 +254,10 @@ void Process::apply_one(const cluster::Effect& effect) {
                  [&](const SendMessage& e) {
                    const int to = world_.transport.peer_of(index_, e.link);
                    const auto& header = e.message->header;
-                   const bool minor = header.type <= bus::MessageType::kMeet;
+                   const bool minor = header.type <= bus::MessageType::kMeet || header.type == bus::MessageType::kAlive;
                    world_.trace_event(bus::name(header.type), index_, to, header.current_epoch.value,
                                       header.config_epoch.value, {}, minor);
-                   if (header.type == bus::MessageType::kFailoverAuthRequest) stood_in_ = header.current_epoch;
+                   note_candidacy(*e.message);
                    world_.checker.on_send(index_, to, *e.message);
                    if (world_.loses && world_.loses(index_, to, *e.message)) return;
                    world_.transport.send(index_, e.link, e.message);
@@ -286,6 +292,13 @@ void Process::apply_one(const cluster::Effect& effect) {
                  [&](const Count&) {},
              },
              effect);
+}
+
+void Process::note_candidacy(const bus::Message& sent) {
+  if (sent.header.type == bus::MessageType::kFailoverAuthRequest) stood_in_ = sent.header.current_epoch;
+  const auto* body = std::get_if<bus::ClaimBody>(&sent.body);
+  if (body != nullptr && body->step == bus::ClaimBody::Step::kAskReelection)
+    stood_in_ = CurrentEpoch(body->claim.epoch.value);
 }
 
 void Process::publish(const std::shared_ptr<const cluster::View>& view) {

@@ -88,6 +88,7 @@ class Process {
   void fail_write();
   void apply(const std::vector<cluster::Effect>& effects);
   void apply_one(const cluster::Effect& effect);
+  void note_candidacy(const bus::Message& sent);
   void drain();
   void schedule_tick(Instant at);
   void tick_due();

@@ -19,13 +19,13 @@ constexpr Millis kConnectEvery{500};
 // --- process life ---
 
 void ReplicationModel::load(Loaded outcome) {
-  gate.start();
+  gate.start(outcome == Loaded::kComplete);
   outcome_ = position_.empty() ? Loaded::kNothing : outcome;
   const Position before = position_;
   emptied_ = !before.empty() && outcome_ != Loaded::kComplete;
   if (outcome_ == Loaded::kNothing) {
     position_ = world_.histories.begin(-1);
-    has_copy_ = false;
+    has_copy_ &= outcome == Loaded::kComplete && world_.acknowledges();  // of a shard without keys
   } else if (outcome_ == Loaded::kPartial) {
     position_.offset -= static_cast<int64_t>(world_.rng.below(static_cast<uint64_t>(position_.offset) / 2 + 1));
     // What is written from here on is another history than the one that was cut off.
@@ -41,7 +41,8 @@ void ReplicationModel::loaded() {
 }
 
 void ReplicationModel::process_ended() {
-  loaded_ = was_current_ = false;
+  loaded_ = false;
+  current_at_.reset();
   state_ = State::kOff;
   ++attempt_;
   down_since_.reset();
@@ -132,7 +133,7 @@ void ReplicationModel::tick() {
   // A crash can come between the write that makes it a primary and the effect: the disk then says what it is.
   if (!following_.is_null() && self_.view()->self().is_primary()) promote();
   if (paused_until_ && self_.local_now() >= *paused_until_) paused_until_.reset();
-  was_current_ |= in_sync() || serves();
+  if (in_sync() || serves()) current_at_ = world_.now();
   if (following_.is_null()) {
     gate.append_summary();
     if (serves()) write_some();
@@ -152,9 +153,9 @@ bool ReplicationModel::serves() const {
 
 void ReplicationModel::write_some() {
   const int shard = world_.shard_owned_by(*self_.view());
+  has_copy_ = true;
   if (shard < 0 || paused_until_ || self_.view()->writes_paused) return;
   world_.checker.on_serve(self_.index(), shard);
-  has_copy_ = true;
   if (!world_.writes_on() || world_.rng.below(4) != 0) return;
   const bool was_empty = position_.empty();
   if (was_empty) position_ = world_.histories.begin(shard);
@@ -204,6 +205,7 @@ void ReplicationModel::connect() {
   Process* from = primary();
   if (from == nullptr || !reachable(*from) || !from->data.is_loaded() || from->view() == nullptr) return;
   const cluster::View& theirs = *from->view();
+  if (theirs.down_reason == cluster::DownReason::kLoading) return;
   if (!theirs.self().is_primary() || !from->data.following().is_null()) return;
   const auto& histories = world_.histories;
   const bool prefix = !position_.empty() && histories.contains(from->data.position(), position_);

@@ -32,8 +32,8 @@ class ReplicationModel {
   bool in_full_sync() const { return state_ == State::kSyncing || state_ == State::kLoading; }
   // Since it last was empty, it has finished a sync or served a shard.
   bool has_copy() const { return has_copy_; }
-  // This process has been in sync, or has served.
-  bool was_current_since_start() const { return was_current_; }
+  // The last time that this process was in sync, or served.
+  const std::optional<Instant>& current_at() const { return current_at_; }
   bool is_loaded() const { return loaded_; }
   // Started without (all of) its data, and has followed nobody since.
   bool was_emptied() const { return emptied_; }
@@ -91,7 +91,7 @@ class ReplicationModel {
   NodeId following_;
   bool loaded_ = false;
   bool emptied_ = false;
-  bool was_current_ = false;
+  std::optional<Instant> current_at_;
   bool has_copy_ = false;
   Loaded outcome_ = Loaded::kNothing;
   State state_ = State::kOff;

@@ -139,11 +139,20 @@ TEST(Claims, AVoterWithAPossibleSuccessorElectsNobodyUntilTheOutcomeIsKnown) {
   ASSERT_TRUE(f.form(3, 1));
   stand(f, 3);
   f.kill(3);
-  f.run(Millis(100));
   f.kill(1);
   EXPECT_FALSE(f.run_until([&f] { return f.view(4).self().is_primary(); }, Millis(5000)));
   EXPECT_TRUE(f.logged(4, "VoterInDoubt"));
   f.start(3, DatasetLoaded::Outcome::kComplete);
+  EXPECT_TRUE(f.run_until([&f] { return f.view(4).self().is_primary(); }));
+}
+
+TEST(Claims, AVoterCountsAgainOnceItIsReelected) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  stand(f, 3);
+  f.kill(3);
+  ASSERT_TRUE(f.run_until([&f] { return f.logged(0, "elected again"); }));
+  f.kill(1);
   EXPECT_TRUE(f.run_until([&f] { return f.view(4).self().is_primary(); }));
 }
 
@@ -153,7 +162,6 @@ TEST(Claims, AVoterCountsAgainOnceItsSilentCandidateIsForgotten) {
   const NodeId candidate = f.id(3);
   stand(f, 3);
   f.kill(3);
-  f.run(Millis(100));
   f.kill(1);
   ASSERT_TRUE(f.run_until([&f] { return f.logged(4, "VoterInDoubt"); }));
   ASSERT_EQ(f.request(0, request::Forget{candidate}), "OK");
@@ -162,11 +170,11 @@ TEST(Claims, AVoterCountsAgainOnceItsSilentCandidateIsForgotten) {
 
 TEST(Claims, AChangeOfTheVoterListHandsOpenVotesOn) {
   Fabric f;
-  ASSERT_TRUE(f.form(2, 1));
+  ASSERT_TRUE(f.form(2, 1, {.node_timeout = Millis(60'000)}));  // the candidate never counts as failed
   f.run(Millis(5000));
   f.partition({3});
   stand(f, 2);
-  f.kill(2);
+  f.peers[2].frozen = true;
   f.run(Millis(100));
   f.partition({});
   f.run(Millis(2000));

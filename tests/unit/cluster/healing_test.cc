@@ -1,0 +1,84 @@
+// Which copies may serve after an outage. The simulator checks that they then do.
+#include <gtest/gtest.h>
+
+#include "node/cluster/epoch_clock.h"
+#include "node/cluster/roster_store.h"
+#include "tests/unit/cluster/fabric.h"
+
+namespace guccho::cluster {
+namespace {
+
+// Replica 3 is cut off for a minute, while its primary serves.
+void outdate_replica(Fabric& f) {
+  ASSERT_TRUE(f.form(3, 1));
+  f.partition({3});
+  f.run(Millis(60'000));
+}
+
+TEST(CopyAge, VotersRefuseAReplicaThatTheirPrimaryWentOnWithout) {
+  Fabric f;
+  outdate_replica(f);
+  f.kill(0);
+  f.run(Millis(60'000));
+  f.partition({});
+  f.run(Millis(20'000));
+  EXPECT_TRUE(f.view(3).self().is_replica());
+  EXPECT_TRUE(f.logged(1, "has served without it"));
+}
+
+TEST(CopyAge, VotersStillRefuseItAfterTheirRestart) {
+  Fabric f;
+  outdate_replica(f);
+  for (const size_t primary : {0U, 1U, 2U}) f.kill(primary);
+  for (const size_t voter : {1U, 2U}) f.start(voter, DatasetLoaded::Outcome::kComplete);
+  f.partition({});
+  f.run(Millis(20'000));
+  EXPECT_TRUE(f.view(3).self().is_replica());
+  EXPECT_TRUE(f.logged(1, "has served without it"));
+}
+
+TEST(CopyAge, TimeWithoutAMajorityDoesNotCount) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  f.kill(0);
+  f.kill(1);
+  f.run(Millis(120'000));
+  f.start(1, DatasetLoaded::Outcome::kComplete);
+  EXPECT_TRUE(f.run_until([&] { return f.owner(2, 0) == 3U; }, Millis(5000)));
+}
+
+TEST(SignsOfLife, EndWhenTheDiskCountsAsHung) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  EXPECT_EQ(f.peers[0].member->signs_of_life(Millis(4999)).size(), 5U);
+  EXPECT_TRUE(f.peers[0].member->signs_of_life(Millis(5000)).empty());
+}
+
+TEST(ProvisionalRoster, KeepsThePredecessorAndItsNewestMembersUntilTheFirstRealOne) {
+  using Members = std::vector<bus::Roster::Member>;
+  Rng rng(1);
+  const bus::Roster::Member old{rng.node_id(), 1};
+  const bus::Roster::Member winner{rng.node_id(), 3};
+  const bus::Roster::Member sibling{rng.node_id(), 5};
+  RosterStore store;
+  store.store({.primary = old.node, .epoch = ConfigEpoch(1), .number = 1, .members = {winner, sibling}});
+  store.store({.primary = winner.node, .epoch = ConfigEpoch(2), .members = {old}});
+  EXPECT_EQ(store.members_of(winner.node), (Members{old, sibling}));
+  store.store({.primary = old.node, .epoch = ConfigEpoch(1), .number = 2, .members = {winner}});
+  EXPECT_EQ(store.members_of(winner.node), Members{old});
+  store.store({.primary = old.node, .epoch = ConfigEpoch(3), .members = {winner}});
+  EXPECT_EQ(store.members_of(old.node), Members{winner});
+  store.store({.primary = winner.node, .epoch = ConfigEpoch(2), .number = 1});
+  EXPECT_EQ(store.members_of(winner.node), Members{});
+}
+
+TEST(CoreInvariants, ASecondVoteInAnEpochEndsTheStep) {
+  Rng rng(1);
+  EpochClock clock;
+  clock.advance();
+  clock.vote_for(rng.node_id());
+  EXPECT_THROW(clock.vote_for(rng.node_id()), BrokenInvariant);
+}
+
+}  // namespace
+}  // namespace guccho::cluster
