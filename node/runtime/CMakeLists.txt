@@ -11,6 +11,7 @@ guccho_library(guccho_runtime
           listener.cc measure.cc memory_keeper.cc node.cc ports.cc outcome_commands.cc replica_commands.cc sessions.cc settings.cc
           shutdown.cc single_job.cc users.cc
           control/cluster_config.cc control/control.cc control/control_link.cc control/control_wait.cc
+          control/control_publish.cc control/state_writer.cc
           router/client.cc router/info_totals.cc router/inquiries.cc router/job.cc router/lanes.cc router/message.cc router/on_channels.cc
           router/on_clients.cc router/on_info.cc router/on_keys.cc router/on_logs.cc router/on_nodes.cc
           router/on_scan.cc router/on_scripts.cc router/on_settings.cc router/on_shards.cc router/on_transactions.cc

@@ -14,6 +14,9 @@ const Member* successor_of(const Picture& picture, const Member& primary,
     if (!follower->wanted || follower->place.shard != primary.place.shard || !follower->usable()) continue;
     if (!follower->status->in_sync || !follower->instance || follower->instance->evicting || !may(*follower)) continue;
     if (std::holds_alternative<Terminating>(follower->instance->life)) continue;
+    // It would hand the role back.
+    if (!follower->status->persistence_error.empty() && primary.usable() && primary.status->persistence_error.empty())
+      continue;
     if (!best || follower->status->offset > best->status->offset) best = follower;
   }
   return best;

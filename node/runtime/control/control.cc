@@ -43,8 +43,8 @@ std::optional<Slot> only_slot_of(const cluster::Request& request) {
 Control::Control(Node& node, const cluster::PersistedState& persisted)
     : node_(node),
       member_(cluster_config_of(*node.state().config(), node.bus_port()), persisted, Rng(random_seed())),
-      nodes_conf_(node.data_dir().file(node.state().config()->cluster_config_file)),
-      own_file_(node.data_dir().file(own_file(node.state().config()->cluster_config_file))) {
+      state_writer_(node.data_dir().file(node.state().config()->cluster_config_file),
+                    node.data_dir().file(own_file(node.state().config()->cluster_config_file))) {
   poller_.add(wakeup_.fd(), EPOLLIN, wakeup_);
 }
 
@@ -86,7 +86,8 @@ void Control::run() {
     const Instant now = monotonic_now();
     Instant due = last_tick_ + (now < watch_until_ ? kFailoverPeriod : kTickPeriod);
     if (wake_at_) due = std::min(due, *wake_at_);
-    const auto wait = std::clamp(std::chrono::ceil<Millis>(due - now), Millis(0), kTickPeriod);
+    const auto wait =
+        may_publish() ? Millis(0) : std::clamp(std::chrono::ceil<Millis>(due - now), Millis(0), kTickPeriod);
     node_.state().notice_absence();  // the last turn may have waited for the disk
     node_.state().fence.control_sleeps_until(now + wait);
     poller_.wait_then(wait, [this] {
@@ -94,6 +95,7 @@ void Control::run() {
       node_.state().fence.control_sleeps_until(monotonic_now());
     });
     if (awaited_) go_on();
+    publish_batch();
     take_posted();
     const Instant after = monotonic_now();
     if (after >= due) {
@@ -127,7 +129,9 @@ void Control::submit_together(std::vector<std::pair<cluster::Request, Done>> req
 }
 
 void Control::post(cluster::Event event) {
-  {
+  if (auto* message = std::get_if<cluster::PublishToCluster>(&event)) {
+    node_.state().bus_outbox.push(std::move(*message));
+  } else {
     std::lock_guard lock(mutex_);
     events_.push_back(std::move(event));
   }
@@ -190,6 +194,9 @@ void Control::report_node_state() {
     reported_databases_ = databases;
     step(cluster::DatasetStatus{non_empty, databases});
   }
+  const cluster::Fitness fitness{.files_fail = node_.persistence().refuses_writes(*node_.state().config()),
+                                 .stopping = node_.state().shutdown.is_requested()};
+  if (std::exchange(reported_fitness_, fitness) != fitness) step(fitness);
   cluster::ReplicationStatus status = node_.replication().status_event();
   status.writes_stopped = writes_stopped_;
   step(std::move(status));
@@ -257,16 +264,14 @@ void Control::carry_out(cluster::Effects effects) {
 }
 
 Result<cluster::Persisted> Control::save(const cluster::PersistGroup& files) {
-  return files.write([this](const cluster::PersistFile& file) {
-    return (file.kind == cluster::PersistFile::Kind::kOwn ? own_file_ : nodes_conf_).replace(file.text);
-  });
+  const Micros period = std::max(member_.config().node_timeout / 4, Millis(1));
+  return state_writer_.write(files, period, [this](Micros waited) { carry_out(member_.signs_of_life(waited)); });
 }
 
 // The core cannot take a request back, but it can refuse one.
 void Control::check_disk() {
   if (disk_failed_.load()) return;
-  Status writable = nodes_conf_.check();
-  if (writable) writable = own_file_.check();
+  const Status writable = state_writer_.check();
   if (writable) return;
   disk_failed_.store(true);
   step(cluster::DiskStatus{writable.error().text});
@@ -278,7 +283,10 @@ struct Control::Performer {
 
   void operator()(const cluster::SendMessage& e) {
     const auto it = c.links_.find(e.link.value);
-    if (it != c.links_.end()) it->second->send(bus::encode(*e.message));
+    if (it == c.links_.end()) return;
+    if (std::holds_alternative<bus::PublishBody>(e.message->body)) return c.queue_published(*it->second, *e.message);
+    it->second->queue(bus::encode(*e.message));
+    it->second->send_queued();
   }
   void operator()(const cluster::OpenLink& e) { c.open_link(e); }
   void operator()(const cluster::CloseLink& e) { c.close_link(e.link); }

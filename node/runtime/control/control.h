@@ -22,12 +22,12 @@
 #include "node/bus/codec.h"
 #include "node/cluster/member.h"
 #include "node/commands/host.h"
-#include "node/files/state_file.h"
 #include "node/metrics/counter.h"
 #include "node/net/poller.h"
 #include "node/net/resolver.h"
 #include "node/net/stream.h"
 #include "node/resp/buffer.h"
+#include "node/runtime/control/state_writer.h"
 
 namespace guccho::runtime {
 
@@ -84,6 +84,11 @@ class Control {
   void carry_out(const std::vector<cluster::Effect>& effects);
   void carry_out(const cluster::Effect& effect);
   struct Performer;
+  // control_publish.cc
+  bool is_suspected(const Link& link) const;
+  bool may_publish() const;
+  void queue_published(Link& link, const bus::Message& message);
+  void publish_batch();
   // control_wait.cc
   using Work = std::function<void()>;
   void await(const std::function<void(Work done)>& begin, Work then, const Work& late = {});
@@ -112,8 +117,7 @@ class Control {
 
   Node& node_;
   cluster::Member member_;
-  files::StateFile nodes_conf_;
-  files::StateFile own_file_;
+  StateWriter state_writer_;
   std::atomic<bool> disk_failed_{false};
   // An error: a claim was not saved when the node started or stopped, so the core takes no more steps.
   Status claim_saved_;
@@ -128,6 +132,8 @@ class Control {
   uint64_t next_inbound_ = 1;
   Instant last_tick_{};
   std::optional<Instant> wake_at_;
+  size_t published_bytes_ = 0;  // in the present batch
+  cluster::Fitness reported_fitness_;
   bool reported_databases_ = false;
   bool counting_keys_ = false;
   SlotSet reported_non_empty_;

@@ -57,9 +57,8 @@ void Control::Link::on_events(uint32_t events) {
   if (!dead()) flush();
 }
 
-void Control::Link::send(std::string_view bytes) {
+void Control::Link::send_queued() {
   if (dead()) return;
-  out_.append(bytes);
   if (!connecting_) flush();
   if (dead() || out_.empty()) return;
   const uint64_t limit = control_.node_.state().config()->cluster_link_sendbuf_limit;

@@ -16,8 +16,12 @@ class Control::Link final : public EventHandler {
   ~Link() override;
 
   void on_events(uint32_t events) override;
+  void queue(std::string_view bytes) { out_.append(bytes); }
   // Ends the link when more than cluster-link-sendbuf-limit is unsent.
-  void send(std::string_view bytes);
+  void send_queued();
+  size_t unsent() const { return out_.size(); }
+  // Null before the first message has arrived.
+  const NodeId& peer() const { return peer_; }
   // Closes the socket. The object stays until the events of this turn are delivered.
   void close();
   commands::ClusterLink describe() const;

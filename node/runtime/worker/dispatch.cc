@@ -98,6 +98,19 @@ Dispatcher::Check Dispatcher::refused(Connection& c, const CommandSpec* spec, st
   return Check::kRefused;
 }
 
+bool Dispatcher::waits_for_bus(uint32_t flags) {
+  if ((flags & commands::kMayReplicate) == 0) return false;
+  const bool waits = (flags & commands::kPubsub) != 0 ? node_.bus_outbox.is_full() : node_.bus_outbox.is_overfull();
+  has_waiting_publishers_ |= waits;
+  return waits;
+}
+
+void Dispatcher::release_publishers() {
+  if (!has_waiting_publishers_ || node_.bus_outbox.is_full()) return;
+  has_waiting_publishers_ = false;
+  worker_.held().release_paused();
+}
+
 void Dispatcher::look_at_files() {
   const WorkerHost::FileTrouble trouble = node_.host.file_trouble(worker_.config());
   // A stalled shard takes so many bytes of writes, and then lets writers wait.
@@ -355,8 +368,9 @@ Dispatcher::Check Dispatcher::check_pauses(Connection& c, const Dispatch& d) {
   }
   const bool about_data = spec.where != Where::kHome || &spec == known().exec;
   const auto queue = d.runs_queue ? std::span(c.transaction.queue) : std::span<commands::QueuedCommand>();
-  const bool waits = node_.pauses.holds(worker_.now(), effect) || (aof_congested_ && effect) ||
-                     (node_.slot_hold.is_on() && worker_.held().waits_for_slots(caller_of(c), spec, d.args, queue, effect));
+  const bool waits =
+      node_.pauses.holds(worker_.now(), effect) || (aof_congested_ && effect) || waits_for_bus(d.flags | spec.flags) ||
+      (node_.slot_hold.is_on() && worker_.held().waits_for_slots(caller_of(c), spec, d.args, queue, effect));
   if ((is_pausable(c) && waits && !c.transaction.part.takes_lock()) || (about_data && node_.fence.is_up())) {
     worker_.held().pause_client(c, spec.has(commands::kBlocking));
     if (node_.fence.is_up()) worker_.output().note_fenced();  // to be released as soon as it falls

@@ -34,6 +34,8 @@ class Dispatcher {
 
   // At the beginning of a turn.
   void look_at_files();
+  // Once in each turn: the clients that wait for room on the cluster bus go on.
+  void release_publishers();
   // The error for writes while the files fail; else empty.
   const std::string& disk_refusal() const { return disk_refusal_; }
   // The AOF, or a member of the shard, is so far behind that writes wait.
@@ -50,6 +52,7 @@ class Dispatcher {
 
   // The checks, in redis-server's order.
   Check check_client(Connection& c, const commands::CommandSpec* spec, std::span<const std::string_view> args);
+  bool waits_for_bus(uint32_t flags);
   Check check_pauses(Connection& c, const Dispatch& d);
   Check check_intake(Connection& c, const Dispatch& d);
   Check find_way(Connection& c, Dispatch& d, std::optional<Slot> first_slot);
@@ -72,6 +75,7 @@ class Dispatcher {
   NodeState& node_;
   std::string disk_refusal_;
   std::string roster_refusal_;
+  bool has_waiting_publishers_ = false;
   bool aof_congested_ = false;
   bool memory_wait_ = false;  // node_refusal(): the command must wait until keys are evicted
 };

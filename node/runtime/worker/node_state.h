@@ -18,6 +18,7 @@
 #include "node/runtime/exclusive.h"
 #include "node/runtime/huge_pages.h"
 #include "node/runtime/memory_keeper.h"
+#include "node/runtime/state/bus_outbox.h"
 #include "node/runtime/state/client_count.h"
 #include "node/runtime/state/fence.h"
 #include "node/runtime/state/latency_log.h"
@@ -84,6 +85,7 @@ class NodeState {
   SharedLocks locks;
   commands::Intake intake;
   Fence fence;
+  BusOutbox bus_outbox;
   ShutdownState shutdown;
   Routes routes;
   UserRegistry users;

@@ -200,6 +200,7 @@ void Worker::turn(Millis longest_sleep) {
   if (memory_gate_.needs_turn()) memory_gate_.turn();
   if (eviction_.is_asked()) eviction_.evict_when_asked();
   if (eviction_.has_waiters()) eviction_.release_waiters();
+  dispatcher_.release_publishers();
   // Clients that waited for a hand-over are sent on at once, since this node may be stopped next.
   if (held_.paused_clients() != 0 && !routes_->is_primary && !output_.was_fenced() && !dispatcher_.is_aof_congested() &&
       !node_.pauses.holds(clock_.now, true)) {
