@@ -8,6 +8,7 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
+#include "node/net/link_watch.h"
 #include "node/net/peer_login.h"
 #include "node/net/sockets.h"
 #include "node/resp/reply_reader.h"
@@ -73,6 +74,7 @@ bool Upstream::connect_to(const cluster::NodeView& node) {
   Result<int> fd = net::connect_tcp(node.ip, login->port, config.bind_source_addr);
   if (!fd) return false;
   net::set_no_delay(*fd);
+  net::watch_link(*fd, config.cluster_node_timeout);
   stream_ = net::Stream::dialled(*fd, login->transport, contexts.get());
   return true;
 }
@@ -352,6 +354,13 @@ void Upstream::take_greeting(std::string_view reply) {
   flush_later();
 }
 
+bool Upstream::is_dropped(Instant now) {
+  constexpr Millis kLookPeriod{200};
+  if (state_ != State::kOpen || now < next_look_) return false;
+  next_look_ = now + kLookPeriod;
+  return net::is_dropped(stream_.fd(), worker_.config().cluster_node_timeout);
+}
+
 void Upstream::check(Instant now, const cluster::NodeView* node) {
   if (state_ == State::kClosed) return;
   const bool introduced = state_ == State::kOpen && greeting_steps_.empty();
@@ -359,6 +368,10 @@ void Upstream::check(Instant now, const cluster::NodeView* node) {
   // A node that answers on the bus is only busy, so its greeting may take as long as a command.
   if (!introduced && now >= connect_deadline_ && (state_ == State::kConnecting || suspected)) return lose(kRetryPause);
   if (node == nullptr || node->has(bus::kFlagFail)) return lose(Millis(0));
+  if (is_dropped(now)) {
+    log::warning("The router's link to node {} loses its packets, and is replaced.", node_.view());
+    return lose(Millis(0));
+  }
   out_.shrink(kKeptRoom);
   memory_.set(in_.capacity() + out_.capacity());
   if (waits_since_ != 0) read();

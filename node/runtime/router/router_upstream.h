@@ -132,6 +132,7 @@ class Upstream final : public EventHandler {
   void take_session(std::string_view reply);
   bool wants_numbers() const;
   bool is_inquired() const;
+  bool is_dropped(Instant now);
   void end_when_idle();
   // `inquires`: false when the senders have waited long enough.
   void lose(Millis pause, bool inquires = true);
@@ -160,6 +161,7 @@ class Upstream final : public EventHandler {
   CountedMemory memory_{MemoryUse::kRouter};
   Instant not_before_{};        // of the next attempt to connect
   Instant connect_deadline_{};  // of the one under way, greeting included
+  Instant next_look_{};         // of is_dropped()
   // Nothing else is sent before it was answered, by the node that is meant.
   resp::Buffer greeting_;
   std::deque<Greeting> greeting_steps_;  // still to be answered

@@ -13,6 +13,7 @@
 #include "node/base/log.h"
 #include "node/commands/client_text.h"
 #include "node/commands/permission.h"
+#include "node/net/link_watch.h"
 #include "node/runtime/worker/client_memory.h"
 #include "node/runtime/worker/worker.h"
 
@@ -205,6 +206,11 @@ void Clients::look_after(bool once_a_second) {
     if (!once_a_second) continue;
     c->shrink_buffers();
     close_if_over_limit(*c);
+    // A command that waits for a router that is gone would take an element, or hold a lock.
+    if (c->of_router && !c->internal) {
+      if (!std::exchange(c->link_watched, true)) net::watch_link(c->fd, worker_.config().cluster_node_timeout);
+      if (net::is_dropped(c->fd, worker_.config().cluster_node_timeout)) c->close_soon();
+    }
     const bool idle_limit =
         worker_.config().timeout.count() != 0 && c->kind == commands::SessionKind::kNormal && !c->of_router &&
         !worker_.node().intake.is_written_by(c->intake_run);

@@ -265,6 +265,7 @@ class Connection final : public EventHandler, public commands::Session {
 
   // Bookkeeping of the worker.
   bool counted_as_router = false;  // and not for maxclients
+  bool link_watched = false;       // net/link_watch.h
   bool in_flush_list = false;
   bool handed_over = false;  // commands to other workers since the last flush
   // By which routes the last of these were sent, or the last command of the router port that had to leave.
