@@ -10,7 +10,8 @@ namespace guccho::persistence {
 Persistence::Persistence(Host& node)
     : node_(node),
       aof_(files::system_disk(), AofNames(*node.config()), node.replication_log(), [&node] { node.aof_advanced(); }),
-      saver_(node, files::system_disk(), aof_) {}
+      saver_(node, files::system_disk(), aof_),
+      kept_boot_(files::system_disk(), AofNames(*node.config())) {}
 
 Result<uint64_t> Persistence::open() {
   const auto config = node_.config();
@@ -25,6 +26,7 @@ Result<uint64_t> Persistence::open() {
   if (!locked) log::warning("The snapshot file is not loaded: {}", locked.error().text);
 
   Result<Sources> sources = choose_sources(*config, locked.has_value());
+  if (!sources && config->appendonly) (void)kept_boot_.erase();
   if (!sources) return fail(sources.error().text);
   sources_ = std::move(*sources);
   if (Status s = sources_.is_aof() ? aof_.open() : Status(); !s) return fail(s.error().text);
@@ -49,6 +51,13 @@ Result<Restored> Persistence::load() {
   };
   dataset::Loader loader(node_, loader_wakeup_, [] {});
   Result<Restored> restored = restore(sources_, node_.config()->aof_load_truncated, loader, progress);
+  if (restored && restored->from_aof && !restored->replication_id.empty() && node_.config()->appendonly) {
+    restored->boot = kept_boot_.read(sources_.last_era, restored->offset);
+  }
+  // After a failed load a person may repair the AOF, which can cut acknowledged writes off.
+  if (restored ? restored->boot == 0 : !node_.stop_requested()) {
+    if (sources_.is_aof() || node_.config()->appendonly) (void)kept_boot_.erase();
+  }
   if (!restored || !restored->found) return restored;
   keys_loaded_.store(node_.key_count());
   log::notice("DB loaded from {}: {:.3f} seconds, {} keys", restored->from_aof ? "append only file" : "disk",
@@ -69,10 +78,18 @@ Status Persistence::begin(const Restored& restored) {
     if (!config->save.empty()) saver_.save(Saver::Reason::kOwn);
     return aof_.note_loaded();
   }
-  if (restored.from_aof) return aof_.resume(restored.last_part_size);
+  if (restored.from_aof) {
+    Status resumed = aof_.resume(restored.last_part_size);
+    if (resumed && restored.boot != 0) keep_boot(restored.boot);
+    return resumed;
+  }
   if (!sources.dump) return saver_.write_empty_base();
   log::notice("appendonly is yes: a copy of '{}' becomes the base of the AOF", sources.dump->path);
   return saver_.copy_as_base(sources.dump->descriptor.get(), [] {});
+}
+
+void Persistence::keep_boot(uint64_t boot) {
+  if (!kept_boot_.has(boot)) kept_boot_.keep(boot, aof_.mark().era, aof_.synced());
 }
 
 void Persistence::before_full_sync() {

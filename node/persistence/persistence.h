@@ -7,6 +7,7 @@
 #include <string>
 
 #include "node/persistence/aof_writer.h"
+#include "node/persistence/kept_boot.h"
 #include "node/persistence/restore.h"
 #include "node/persistence/saver.h"
 
@@ -27,6 +28,9 @@ class Persistence {
 
   // ---- the replication thread ----
 
+  // These two wait for the disk when they change something. See KeptBoot.
+  void keep_boot(uint64_t boot);
+  bool erase_kept_boot() { return kept_boot_.erase(); }
   void before_full_sync();
   // `fd` is the payload that was loaded, or -1. Returns when the files hold it, or have failed to.
   void after_full_sync(int fd, const std::function<void()>& between);
@@ -55,6 +59,7 @@ class Persistence {
   Host& node_;
   AofWriter aof_;
   Saver saver_;
+  KeptBoot kept_boot_;
   Sources sources_;
   Wakeup loader_wakeup_;
   std::atomic<int64_t> load_began_{0};  // milliseconds since 1970

@@ -37,6 +37,7 @@ struct Restored {
   std::string replication_id;  // empty: no replication can be continued
   int64_t offset = 0;
   uint64_t last_part_size = 0;  // without a torn end
+  uint64_t boot = 0;            // see kept_boot.h; 0: none
 };
 
 // The error names file, offset and reason.

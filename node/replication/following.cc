@@ -57,6 +57,7 @@ void Replication::promote(std::function<void()> done) {
   post([this, done = std::move(done)] {
     if (link_) {
       link_->finish();
+      if (!node_.erase_kept_boot()) renew_boot();
       // A new history that continues the old one: replicas of the old primary may go on from where they are.
       replid2_ = replid_;
       second_offset_ = diverged_.exchange(false) ? -1 : node_.replication_log().head() + 1;

@@ -55,6 +55,9 @@ class Host : public virtual dataset::Host {
   virtual void wake_aof() = 0;
   // The primary's stream must wait: the AOF is far behind, or memory is short.
   virtual bool must_pause_stream() const = 0;
+  // See persistence/kept_boot.h.
+  virtual void keep_boot(uint64_t boot) = 0;
+  virtual bool erase_kept_boot() = 0;
   // Around the load of a full sync. `fd` is its payload, or -1 when the load failed. The second call waits for the
   // disk.
   virtual void before_full_sync() = 0;

@@ -5,13 +5,14 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
-#include "node/locks/record.h"
 #include "node/base/memory_limit.h"
 #include "node/base/version.h"
 #include "node/cluster/generation.h"
+#include "node/config/live_settings.h"
 #include "node/dataset/load.h"
 #include "node/dataset/room.h"
-#include "node/config/live_settings.h"
+#include "node/locks/record.h"
+#include "node/net/link_watch.h"
 #include "node/net/peer_login.h"
 #include "node/net/sockets.h"
 #include "node/replication/full_sync.h"
@@ -108,6 +109,7 @@ void PrimaryLink::connect() {
   Result<int> fd = net::connect_tcp(ip_, port_, config->bind_source_addr);
   if (!fd) return;
   net::set_no_delay(*fd);
+  net::watch_link(*fd, config->cluster_node_timeout);
   stream_ = net::Stream::dialled(*fd, transport_, replication_.node_.tls().get());
   state_ = State::kConnecting;
   last_io_ = monotonic_now();
@@ -468,6 +470,8 @@ void PrimaryLink::finish_transfer() {
   replication_.drop_feeds("our data set was replaced");
   replication_.full_sync_.reset();
   replication_.renew_boot();
+  file_complete_at_.reset();
+  (void)node.erase_kept_boot();  // if it stays, it fits only the old files
   node.outcomes().with([](auto& state) { state.kept.forget(); });
   node.forget_locks();
   node.tell_core(replication_.status_event());
@@ -648,7 +652,15 @@ void PrimaryLink::send_receipt() {
   int64_t received = applier_.read_offset();
   const auto config = replication_.node_.config();
   const int64_t in_file = replication_.in_file_.load();
-  if (config->appendfsync == config::Fsync::kAlways && in_file >= 0) received = std::min(received, in_file);
+  if (config->appendfsync == config::Fsync::kAlways && in_file >= 0) {
+    // Earlier receipts may have told of writes that were only in memory.
+    if (!file_complete_at_) file_complete_at_ = received;
+    if (in_file >= *file_complete_at_) replication_.node_.keep_boot(replication_.boot_.load());
+    received = std::min(received, in_file);
+  } else {
+    file_complete_at_.reset();
+    if (!replication_.node_.erase_kept_boot()) return;
+  }
   if (std::exchange(receipted_, received) == received) return;
   const std::string offset = std::to_string(received);
   const std::string boot = std::to_string(replication_.boot_.load());
@@ -672,6 +684,10 @@ void PrimaryLink::turn(Instant now) {
   }
   if (state_ == State::kOnline) acknowledge(now);
   if (state_ == State::kOnline) send_receipt();
+  const Millis node_timeout = replication_.node_.config()->cluster_node_timeout;
+  if (state_ != State::kIdle && now - last_io_ > 2 * node_timeout && net::is_dropped(stream_.fd(), node_timeout)) {
+    return disconnect("its packets get no answer");
+  }
   const auto silent = [&] { return monotonic_now() - last_io_ > replication_.node_.config()->repl_timeout; };
   if (state_ == State::kIdle || !reading_ || !silent()) return;
   // This thread may have waited for workers for long: what came meanwhile says that the primary is there.

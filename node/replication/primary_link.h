@@ -140,6 +140,7 @@ class PrimaryLink final : public EventHandler {
   dataset::Dealer dealer_;
   dataset::StreamApplier applier_;
   int64_t acknowledged_ = -1;
+  std::optional<int64_t> file_complete_at_;  // from this offset on, the AOF has each write of a receipt
   int64_t receipted_ = -1;  // by REPLCONF RECEIVED on this connection
   int64_t acknowledged_in_file_ = -1;
   int64_t requested_at_ = -1;  // the offset of the last request for an acknowledgement

@@ -31,7 +31,7 @@ ReplicaFeed::ReplicaFeed(Replication& replication, net::Stream stream, std::stri
       stream_(std::move(stream)),
       session_(std::move(session)) {
   ip = hello.ip.empty() ? net::remote_ip(stream_.fd()) : hello.ip;
-  last_acknowledged = last_written = monotonic_now();
+  connected_at_ = last_acknowledged = last_written = monotonic_now();
   in_.append(unread);
   replication_.poller_.add(stream_.fd(), EPOLLIN, *this);
 }
@@ -138,6 +138,12 @@ void ReplicaFeed::go_online(int64_t from) {
   acknowledged = std::max<int64_t>(acknowledged, from);
   last_acknowledged = monotonic_now();
   state = State::kOnline;
+  // The end of its former link may never arrive here, and WAIT must not count a replica twice.
+  for (const auto& other : replication_.feeds_) {
+    const bool is_former =
+        !hello.node.is_null() && other->hello.node == hello.node && other->last_acknowledged < connected_at_;
+    if (is_former && other->state == State::kOnline) other->fail("it has connected again");
+  }
   feed(replication_.fed_);
 }
 

@@ -94,6 +94,7 @@ class ReplicaFeed final : public EventHandler {
   void update_interest(bool more);
 
   Replication& replication_;
+  Instant connected_at_{};
   net::Stream stream_;
   resp::Buffer in_;
   resp::Buffer out_;

@@ -41,8 +41,9 @@ void Replication::start() {
 }
 
 // The ID is always a new one: a replica may have bytes behind the files' end, which this node will write differently.
-void Replication::begin(const std::string& id) {
+void Replication::begin(const std::string& id, uint64_t kept_boot) {
   const std::lock_guard turn(turn_);
+  if (kept_boot != 0) boot_.store(kept_boot);
   fed_ = node_.replication_log().head();
   if (!id.empty()) {
     replid2_ = id;

@@ -38,7 +38,8 @@ class Replication {
   // The thread does nothing until begin().
   void start();
   // The files are loaded, and the log is at their end. Up to there it has the history `id`; empty: none that is known.
-  void begin(const std::string& id);
+  // `kept_boot` is the boot ID that the files have kept, or 0.
+  void begin(const std::string& id, uint64_t kept_boot);
   // Last of all: what the workers wrote goes to the replicas that take it at once.
   void stop();
 

@@ -23,7 +23,9 @@ Status DataFiles::restore() {
   // Files that never had data must not pass for a copy of a primary's.
   const bool empty = !restored->found || (!current && restored->offset == 0 && state_.workers.key_count() == 0);
   node_.run_exclusively([&] {
-    node_.replication().begin(restored->replication_id);
+    node_.replication().begin(restored->replication_id, state_.view()->self().is_replica() ? restored->boot : 0);
+    // A primary that hears another boot ID first would stop waiting for this replica.
+    state_.host.tell_core(node_.replication().status_event());
     state_.host.tell_core(cluster::DatasetLoaded{.outcome = empty ? Outcome::kNothing : found,
                                                  .offset = ReplOffset(restored->offset),
                                                  .non_empty = state_.workers.non_empty_slots(),

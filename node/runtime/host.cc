@@ -133,6 +133,14 @@ bool Host::must_pause_stream() const {
   return lacks_memory || node_.persistence().aof().is_congested();
 }
 
+void Host::keep_boot(uint64_t boot) {
+  node_.persistence().keep_boot(boot);
+}
+
+bool Host::erase_kept_boot() {
+  return node_.persistence().erase_kept_boot();
+}
+
 void Host::before_full_sync() {
   state_.host.tell_core(cluster::DataDropped{});
   node_.persistence().before_full_sync();

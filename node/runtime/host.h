@@ -85,6 +85,8 @@ class Host final : public migration::Host, public replication::Host, public pers
   void replication_id_changed(const std::string& id) override;
   void aof_advanced() override;
   bool must_pause_stream() const override;
+  void keep_boot(uint64_t boot) override;
+  bool erase_kept_boot() override;
   void before_full_sync() override;
   replication::SharedOutcomes& outcomes() override { return state_.outcomes; }
   void take_lock_record(std::string_view record) override;

@@ -1,7 +1,8 @@
-// For LD_PRELOAD: faults of a node's data files. The file that GUCCHO_DISK_FAULT names is read at each call, and says
+// For LD_PRELOAD: faults of a node's files. The file that GUCCHO_DISK_FAULT names is read at each call, and says
 //   ACTION CALL PATTERN [N]
-// ACTION is fail, skip (reports success), hang (while the file exists), or kill (the process, before the Nth such
-// call). CALL is write, sync, rename, unlink or *. PATTERN is for the last part of the path.
+// ACTION is fail, skip (reports success), slow (by 0.6 s), hang (while the file exists), or kill (the process, before
+// the Nth such call). CALL is write, sync, rename, unlink or *. PATTERN is for the last part of the path. Only slow
+// hits nodes.conf.
 #include <fcntl.h>
 #include <fnmatch.h>
 #include <sys/syscall.h>
@@ -22,7 +23,8 @@ namespace {
 std::optional<int> fault(const std::string& call, const std::string& path) {
   static const char* const control = std::getenv("GUCCHO_DISK_FAULT");
   static std::atomic<int> count{0};
-  if (control == nullptr || !(path.contains("appendonly") || path.contains("dump.rdb"))) return std::nullopt;
+  const bool is_data = path.contains("appendonly") || path.contains("dump.rdb");
+  if (control == nullptr || !(is_data || path.contains("nodes.conf"))) return std::nullopt;
   std::string action;
   std::string calls;
   std::string pattern;
@@ -30,6 +32,8 @@ std::optional<int> fault(const std::string& call, const std::string& path) {
   std::ifstream(control) >> action >> calls >> pattern >> nth;
   const std::string name = path.substr(path.rfind('/') + 1);
   if ((calls != "*" && calls != call) || fnmatch(pattern.c_str(), name.c_str(), 0) != 0) return std::nullopt;
+  if (action == "slow") usleep(600'000);
+  if (!is_data) return std::nullopt;
   if (action == "skip") return 0;
   if (action == "fail") {
     errno = EIO;
