@@ -93,7 +93,9 @@ class Reflector::Watcher {
         continue;
       }
       failed(done.error());
-      if (done.error().kind == Failure::kGone || ++failures >= kMostFailures) {
+      // A quiet watch shows only at its end that the server is back. A list shows it before the copy counts as stale.
+      const bool would_go_stale = !fresh(now() + owner_.options_.renewal + kAfterWatch);
+      if (done.error().kind == Failure::kGone || would_go_stale || ++failures >= kMostFailures) {
         version_.clear();
         failures = 0;
       }
