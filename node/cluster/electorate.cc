@@ -338,7 +338,7 @@ ElectorateBody answer(Core& c, const ElectorateBody& q) {
   c.voters.promise(ballot);
   c.save_own = true;
   if (q.step == Step::kAccept) {
-    c.voters.accept(q.value);
+    c.voters.accept_value(q.value);
     a.step = Step::kAccepted;
     c.changed(Urgency::kTick);
     // A slot owner may count on what we can vote for (state.cc): it hears at once that this has changed.

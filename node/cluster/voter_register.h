@@ -29,7 +29,7 @@ class VoterRegister {
     state_.promised_node = ballot.second;
   }
   // Accepts the value under the promised ballot.
-  void accept(const bus::VoterList& value) {
+  void accept_value(const bus::VoterList& value) {
     state_.accepted_round = state_.promised_round;
     state_.accepted_node = state_.promised_node;
     state_.accepted = value;
