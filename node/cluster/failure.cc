@@ -107,6 +107,8 @@ void on_reachable(Core& c, Node& node) {
   if (node.is_replica() || !node.owns_slots()) {
     c.notice(fmt::format("Clear FAIL state for node {}: {} is reachable again.", node.id.view(),
                          node.is_replica() ? "replica" : "master without slots"));
+  } else if (!c.failures.failed_as_owner(node)) {
+    c.notice(fmt::format("Clear FAIL state for node {}: it has got its slots since.", node.id.view()));
   } else if (c.failures.failed_for(node) > c.config.node_timeout * kFailUndo) {
     c.notice(
         fmt::format("Clear FAIL state for node {}: is reachable again and nobody is serving its slots after some "

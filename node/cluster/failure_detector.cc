@@ -19,6 +19,7 @@ void FailureDetector::outdate_suspicions() {
 void FailureDetector::mark_failed(Node& node) {
   set_suspected(node, false);
   node.set(bus::kFlagFail);
+  node.failed_as_owner_ = node.owns_slots();
   node.failed_at_ = now_;
 }
 

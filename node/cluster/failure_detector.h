@@ -20,6 +20,7 @@ class FailureDetector {
 
   void mark_failed(Node& node);
   void clear_failed(Node& node) { node.clear(bus::kFlagFail); }
+  bool failed_as_owner(const Node& node) const { return node.failed_as_owner_; }
   Micros failed_for(const Node& node) const { return now_ - node.failed_at_; }
 
   // These two return false if the set of reporters stays the same.

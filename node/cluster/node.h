@@ -118,6 +118,7 @@ struct Node {
  private:
   friend class FailureDetector;
   bool suspicion_old_ = false;
+  bool failed_as_owner_ = false;
   Instant failed_at_{};
   std::vector<FailureReport> reports_;
 };

@@ -47,6 +47,23 @@ TEST(CopyAge, TimeWithoutAMajorityDoesNotCount) {
   EXPECT_TRUE(f.run_until([&] { return f.owner(2, 0) == 3U; }, Millis(5000)));
 }
 
+TEST(FailFlag, EndsWithTheFirstAnswerOfANodeThatWasElectedSince) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1, {.node_timeout = Millis(15'000)}));
+  f.kill(3);
+  f.run(Millis(200));
+  f.partition({4});
+  f.start(3, DatasetLoaded::Outcome::kComplete);
+  f.request(3, request::Failover{request::Failover::Mode::kForce});
+  ASSERT_TRUE(f.run_until([&] { return f.owner(1, 0) == 3U; }));
+  ASSERT_TRUE(f.view(4).find(f.id(3))->has(bus::kFlagFail));
+  f.step(4, MessageReceived{.link = LinkId(LinkId::kInbound | 9999U),
+                            .message = std::make_shared<bus::Message>(f.peers[3].sent.back())});
+  f.partition({});
+  EXPECT_TRUE(f.run_until([&] { return f.owner(4, 0) == 3U && !f.view(4).find(f.id(3))->has(bus::kFlagFail); },
+                          Millis(20'000)));
+}
+
 TEST(SignsOfLife, EndWhenTheDiskCountsAsHung) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));
