@@ -174,6 +174,8 @@ void on_event(Core& c, const MessageReceived& e) {
   }
   if (h.type == MessageType::kAlive) {
     if (sender->is_guccho()) sender->heard = c.now;
+    // The link is not to blame for a late answer. While it was replaced, this node could send no sign of life itself.
+    if (sender->link_open) sender->link_since = c.now;
     return;
   }
   // An epoch without its slots would lend its weight to slots that the sender has given away. And a winner whose

@@ -22,7 +22,8 @@ void Disasters::happen() {
                                                          &Disasters::passing_fault,  &Disasters::passing_fault};
   only_primaries_died_ = world_.size() > kLargeCluster || below(10) == 0;
   if (only_primaries_died_) return lose_primaries();
-  for (int left = 1 + below(3); left > 0 && world_.ok(); --left) {
+  count_ = 1 + below(3);
+  for (int left = count_; left > 0 && world_.ok(); --left) {
     (this->*kDisasters[below(std::size(kDisasters))])();
     world_.run_for(Micros(below(below(2) == 0 ? 20'000 : 3'000'000)));
   }

@@ -17,6 +17,8 @@ class Disasters {
   void happen();
   // The time in which each shard that may serve has to do so.
   Micros bound() const;
+  bool only_primaries_died() const { return only_primaries_died_; }
+  bool only_disks_slowed() const { return count_ == 1 && world_.file_delay > Micros(0); }
 
  private:
   void lose_primaries();
@@ -35,6 +37,7 @@ class Disasters {
   const Clients& clients_;
   MoveFaults& faults_;
   Rng rng_;
+  int count_ = 0;
   bool only_primaries_died_ = false;
 };
 

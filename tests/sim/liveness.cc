@@ -25,6 +25,8 @@ bool Liveness::play() {
   if (!demand("cluster_forms", Millis(20'000), [this] { return several_electorates(world_); })) return false;
   world_.run_for(Millis(2000));
   Disasters disasters(world_, *clients_, *faults_);
+  elections_.clear();
+  false_failures_ = 0;
   disasters.happen();
   faults_->calm_down();
   const Instant calm = world_.now();
@@ -36,6 +38,7 @@ bool Liveness::play() {
   };
   if (!demand("shard_comes_back", disasters.bound(), trouble)) return false;
   recovery_.took = std::chrono::duration_cast<Millis>(world_.now() - calm);
+  check_cost(disasters);
 
   world_.file_delay = {};
   for (int node = 0; node < world_.size(); ++node) world_.process(node).stay_down(false);
@@ -43,6 +46,16 @@ bool Liveness::play() {
   if (!demand("converges", Millis(60'000), [this] { return disagreement(world_); }) || !routers_) return world_.ok();
   routers_->expect_writes();
   return demand("writes_go_on", Millis(60'000), [this] { return routers_->stuck_cell(); });
+}
+
+void Liveness::check_cost(const Disasters& disasters) {
+  // Half of the primaries die. A few collisions are chance, so only a large cluster tells.
+  const int primaries = world_.shape().primaries;
+  if (disasters.only_primaries_died() && primaries >= 20 && std::ssize(elections_) >= primaries) {
+    world_.broken("shards_take_turns", fmt::format("{} elections", elections_.size()));
+  }
+  if (disasters.only_disks_slowed() && false_failures_ != 0)
+    world_.broken("slow_is_not_dead", "a running node was declared failed");
 }
 
 bool Liveness::demand(const char* invariant, Micros within, const std::function<std::string()>& why_not) {
@@ -53,6 +66,10 @@ bool Liveness::demand(const char* invariant, Micros within, const std::function<
 
 void Liveness::observe(int from, const bus::Message& message) {
   if (message.header.cluster_ok && !message.header.primary) served_at_[world_.shape().shard_of(from)] = world_.now();
+  if (message.header.type == bus::MessageType::kFailoverAuthRequest)
+    elections_.emplace(from, message.header.current_epoch);
+  const auto* failure = std::get_if<bus::FailBody>(&message.body);
+  if (failure != nullptr && world_.process_of(failure->failed)->running()) ++false_failures_;
   const auto* body = std::get_if<bus::ClaimBody>(&message.body);
   if (body == nullptr || message.header.primary || message.header.slots == nullptr) return;
   const auto own = std::ranges::find(body->ledger.rosters, message.header.sender, &bus::Roster::primary);

@@ -1,6 +1,8 @@
 // The scenario of --liveness: disasters strike a cluster with default timeouts, and their dead stay dead.
 //
 //   shard_comes_back   each shard that may serve does so within a bound
+//   shards_take_turns  primaries that die together cost fewer than two elections each
+//   slow_is_not_dead   no node counts as failed because its disk is slow
 //   converges          the cluster becomes whole again when the dead return after all
 //
 // A shard need not serve without a majority, or without a copy that its mode allows. docs/guarantees.md lists these
@@ -9,6 +11,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "tests/sim/disasters.h"
@@ -34,6 +37,7 @@ class Liveness {
   };
 
   void observe(int from, const bus::Message& message);
+  void check_cost(const Disasters& disasters);
   bool is_in_doubt(const Process& voter) const;
   bool has_majority() const;
   bool may_serve(const Process& copy) const;
@@ -48,6 +52,8 @@ class Liveness {
   std::optional<MoveFaults> faults_;
   std::map<int, SentRoster> rosters_;  // by shard
   std::map<int, Instant> served_at_;   // by shard: when a primary last said that it serves
+  std::set<std::pair<int, CurrentEpoch>> elections_;
+  int false_failures_ = 0;
   Recovery recovery_;
 };
 
