@@ -1,5 +1,6 @@
 """A cluster kept by `guccho up`: nodes under their supervisors, an operator that the test starts and kills."""
 
+import contextlib
 import json
 import os
 import shutil
@@ -226,7 +227,8 @@ class LocalCluster:
         # Supervisors first, or they would start their nodes again.
         for pid, start_time in [*supervisors.values(), *self.pids]:
             if running(pid, start_time):
-                os.kill(pid, signal.SIGKILL)
+                with contextlib.suppress(ProcessLookupError):  # a node ends with its supervisor
+                    os.kill(pid, signal.SIGKILL)
         for block in self.blocks:
             ports.give_back(block, 2 * self.room)
         self.blocks.clear()
