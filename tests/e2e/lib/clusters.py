@@ -75,7 +75,7 @@ class ClusterCase(Case):
     def condition(self, kind: str, name: str = "shop") -> Object | None:
         return next((each for each in self.status(name).get("conditions", []) if each["type"] == kind), None)
 
-    def wait_condition(self, kind: str, name: str = "shop", seconds: float = 60, status: str = "True") -> Object:
+    def wait_condition(self, kind: str, name: str = "shop", seconds: float = READY_SECONDS, status: str = "True") -> Object:
         return kubernetes.until(lambda: (found := self.condition(kind, name)) and found["status"] == status and found,
                                 seconds, f"{name} has {kind}={status}")
 
