@@ -32,6 +32,8 @@ FOR_CPPREST = """#include <version>
 #include <bits/unique_ptr.h>
 #pragma pop_macro("__cpp_constexpr_dynamic_alloc")
 """
+# It also refuses a format string in chrono.h of fmt 10.1. The build checks format strings anyway.
+FOR_FMT_CHRONO = "#define FMT_CONSTEVAL\n"
 
 
 def new_files() -> list[str]:
@@ -63,7 +65,8 @@ def write_groups(files: list[str]) -> tuple[list[dict[str, str]], list[str]]:
             continue
         left -= set(sources)
         group = ROOT / WORK / f"group{len(entries)}.cc"
-        head = FOR_CPPREST if any("<cpprest/" in Path(name).read_text() for name in sources) else ""
+        text = "".join(Path(name).read_text() for name in sources)
+        head = (FOR_CPPREST if "<cpprest/" in text else "") + (FOR_FMT_CHRONO if "<fmt/chrono.h>" in text else "")
         group.write_text(head + "".join(f'#include "{name}"  // NOLINT(bugprone-suspicious-include)\n' for name in sources))
         # Without g++'s precompiled header, which clang cannot read.
         command = re.sub(r" -include \S+| -W\S+", "", entry["command"]).replace(entry["file"], str(group)) + " -w"
