@@ -13,6 +13,8 @@ from .report import Report
 from .stages import Step, steps_of, succeeds
 
 SHOWN_LINES = 50  # of a step that failed in the background
+# Linux may divide the processors among sessions first, so that a process's priority counts only within its session.
+AT_LOWEST_PRIORITY = ["sh", "-c", '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec chrt --idle 0 "$@"', "sh"]
 
 
 class Background:
@@ -33,10 +35,10 @@ class Background:
         with self._lock:
             if self._stopped:
                 return False, ""
-            # A process group of its own, so that it can be ended as a whole.
+            # A session of its own has its own priority, and can be ended as a whole.
             self._process = process = subprocess.Popen(
-                ["chrt", "--idle", "0", *command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                text=True, errors="replace", process_group=0)
+                [*AT_LOWEST_PRIORITY, *command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                text=True, errors="replace", start_new_session=True)
         output, _ = process.communicate()
         if process.returncode != 0:
             return False, "\n".join(output.splitlines()[-SHOWN_LINES:])

@@ -70,7 +70,7 @@ TSAN = {"GUCCHO_TEST_BINARIES": f"{ROOT}/build/tsan/bin",
 
 
 def on_the_cluster(name: str, marks: list[str], *needs: Step) -> PythonTests:
-    return PythonTests(name=name, needs=[*needs, CLUSTER], folders=["e2e/cluster"], marks=marks, root=True, jobs=5,
+    return PythonTests(name=name, needs=[*needs, CLUSTER], folders=["e2e/cluster"], marks=marks, root=True, jobs=4,
                        seconds=2400, environment=OWN_CLUSTER, needs_quiet=False)
 
 

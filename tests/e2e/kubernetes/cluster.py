@@ -18,6 +18,7 @@ from .processes import Process
 
 NAMESPACES = ["--mount", "--net", "--uts", "--ipc", "--pid", "--fork", "--kill-child", "--mount-proc"]
 READY_SECONDS = 180
+PODS_WEIGHT = 8  # By default all pods together would weigh as much as one test client, and miss their heartbeats.
 END_SECONDS = 30
 IMPORT_SECONDS = 120
 IMPORT = """until ctr version >/dev/null 2>&1; do sleep .05; done
@@ -81,6 +82,7 @@ class Cluster:
                 shutil.copy(Path(__file__).with_name(script), self.instance.folder)
             for node in NODES:
                 groups.create(f"{self.instance.group}/{node.name}")
+            groups.set_cpu_weight(self.instance.group, PODS_WEIGHT)
             self._start_box()
             with ThreadPoolExecutor() as pool:
                 list(pool.map(lambda node: self._first_start(node, template), NODES))

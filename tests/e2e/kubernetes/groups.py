@@ -47,6 +47,14 @@ def create(name: str) -> None:
             _pass_on_controllers(folder)
 
 
+def set_cpu_weight(name: str, processes: int) -> None:
+    """On a busy machine, the group gets as much CPU time as this many processes outside it."""
+    for folder in left(name):
+        for file, default in (("cpu.shares", 1024), ("cpu.weight", 100)):
+            if (folder / file).exists():
+                (folder / file).write_text(str(default * processes))
+
+
 def _pass_on_controllers(folder: Path) -> None:
     """Lets the groups in this one have the controllers that it has."""
     have = (folder / "cgroup.controllers").read_text().split()

@@ -20,7 +20,7 @@ from .pods import sleeper
 DEPLOY = Path(__file__).parents[3] / "deploy"
 SYSTEM = "guccho-system"
 CLIENT = "client"
-READY_SECONDS = 180  # five tests form their clusters at once; test_readme.py has the goal for one
+READY_SECONDS = 180  # several tests form their clusters at once; test_readme.py has the goal for one
 # Without a request, a node gets what the other pods leave, and the tests keep all processors busy.
 REQUESTS = {"requests": {"cpu": "100m"}}
 

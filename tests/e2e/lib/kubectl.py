@@ -1,19 +1,23 @@
 """kubectl, as tests use it: on a cluster of this machine, on an API server alone, or on whatever KUBECONFIG names."""
 
+import functools
 import json
 import shutil
 import subprocess
 import time
 from collections.abc import Callable, Sequence
+from http import HTTPStatus
 from pathlib import Path
 from typing import Any, TypeVar
 
 from e2e.kubernetes import programs
 
+from .api_proxy import ApiProxy, path_of
+
 Object = dict[str, Any]
 Seen = TypeVar("Seen")
 COMMAND_SECONDS = 120
-POLL_SECONDS = 0.5  # each look starts kubectl, which takes a tenth of a second of CPU from the cluster
+POLL_SECONDS = 0.5
 
 
 class Refused(AssertionError):
@@ -75,9 +79,22 @@ class Kubectl:
             raise Refused(f"kubectl {' '.join(arguments)}: {done.stderr.strip()}")
         return done.stdout
 
+    @functools.cached_property
+    def _proxy(self) -> ApiProxy:
+        return ApiProxy(self.command())
+
+    def _read(self, *arguments: str) -> str:
+        path = path_of(*arguments)
+        if path is None:
+            return self("get", "-o", "json", *arguments)
+        status, body = self._proxy.get(path)
+        if status != HTTPStatus.OK:
+            raise Refused(f"GET {path}: {status} {body}")
+        return body
+
     def get(self, *arguments: str) -> Object:
         """An object, or a list of them: get("pod", "a", "-n", "b")."""
-        found: Object = json.loads(self("get", "-o", "json", *arguments))
+        found: Object = json.loads(self._read(*arguments))
         return found
 
     def items(self, *arguments: str) -> list[Object]:
