@@ -128,8 +128,10 @@ GenerationInfo decode_generation(Reader& in) {
 VoterList decode_voters(Reader& in) {
   const auto w = in.pod<wire::Voters>(Reject::kBadVoters);
   VoterList list{.version = w.version.get(), .founder = get_optional_name(w.founder), .primaries = w.primaries != 0};
+  list.chosen = (w.flags & 1) != 0;
+  list.joint = (w.flags & 2) != 0;
   const size_t count = w.count.get();
-  if (count > kMaxVoters) refuse(Reject::kBadVoters);
+  if (count > kMaxVoters || (list.joint && list.primaries)) refuse(Reject::kBadVoters);
   for (size_t i = 0; i < count; ++i) {
     const auto id = NodeId::parse(in.take(wire::kNameLength, Reject::kBadVoters));
     if (!id || (i > 0 && !(list.voters.back() < *id))) refuse(Reject::kBadVoters);
@@ -171,6 +173,12 @@ void decode_extension(uint16_t type, std::string_view data, Extensions& out) {
     case wire::kExtVoters:
       out.voters = decode_voters(in);
       break;
+    case wire::kExtPlacement: {
+      const auto flags = in.pod<uint8_t>(Reject::kBadExtension);
+      out.placement =
+          Placement{.machine = decode_human_name(data.substr(1)).value_or(""), .wants_classic = (flags & 1) != 0};
+      break;
+    }
     default:  // of a newer Redis: skipped, as Redis skips what it does not know
       break;
   }

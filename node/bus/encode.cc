@@ -71,6 +71,7 @@ std::string encode_voters(const VoterList& list) {
   head.version.set(list.version);
   put_optional_name(head.founder, list.founder);
   head.primaries = list.primaries ? 1 : 0;
+  head.flags = static_cast<uint8_t>((list.chosen ? 1 : 0) | (list.joint ? 2 : 0));
   head.count.set(static_cast<uint16_t>(list.voters.size()));
   append(out, head);
   for (const NodeId& id : list.voters) out.append(id.view());
@@ -131,6 +132,8 @@ uint16_t append_extensions(std::string& out, const Extensions& e) {
   if (e.generation) writer.add(wire::kExtGeneration, encode_generation(*e.generation));
   if (e.client_address) writer.add(wire::kExtClientAddress, bytes_of(encode_client(*e.client_address)));
   if (e.voters) writer.add(wire::kExtVoters, encode_voters(*e.voters));
+  if (e.placement)
+    writer.add_text(wire::kExtPlacement, (e.placement->wants_classic ? '\1' : '\0') + e.placement->machine);
   return writer.count();
 }
 

@@ -72,7 +72,8 @@ struct OwnHeader {
   static constexpr uint8_t kClaimVersion = 3;
   // From this version on a node knows Roster, and keeps the outcomes of forwarded writes.
   static constexpr uint8_t kRosterVersion = 4;
-  // From this version on a node knows kAlive, refusals of votes, re-elections and `needed_silence_s`.
+  // From this version on a node knows kAlive, refusals of votes, re-elections, `needed_silence_s`,
+  // Placement, chosen voters and probes of replicas.
   static constexpr uint8_t kHealingVersion = 5;
 
   uint8_t version = kHealingVersion;  // of our dialect; a greater one is read as this one
@@ -158,9 +159,18 @@ struct VoterList {
   NodeId founder;          // who made version 1: lists of different founders are unrelated
   bool primaries = false;  // the slot-owning primaries vote, as in Redis; `voters` then only says who agreed to that
   std::vector<NodeId> voters;  // ascending; at most kMaxVoters
+  bool chosen = false;         // the voters are chosen by zone and machine (cluster/chosen_voters.cc)
+  bool joint = false;          // a decision also needs a majority of the slot-owning primaries
   friend bool operator==(const VoterList&, const VoterList&) = default;
 };
 inline constexpr size_t kMaxVoters = 32;
+
+// A node's input to the choice of voters, besides its zone.
+struct Placement {
+  std::string machine;         // empty: not announced
+  bool wants_classic = false;  // cluster-voters classic
+  friend bool operator==(const Placement&, const Placement&) = default;
+};
 
 // Where clients reach a node, when that differs from the bus address. Empty or 0: not announced.
 struct ClientAddress {
@@ -184,9 +194,10 @@ struct Extensions {
   std::optional<GenerationInfo> generation;
   std::optional<ClientAddress> client_address;
   std::optional<VoterList> voters;
+  std::optional<Placement> placement;
   bool empty() const {
     return !hostname && !human_name && forgotten.empty() && !shard_id && !generation && !client_address && !voters &&
-           !valkey_client_address && !zone;
+           !valkey_client_address && !zone && !placement;
   }
 };
 

@@ -159,6 +159,7 @@ enum ExtensionType : uint16_t {
   kExtGeneration = 0x4701,
   kExtClientAddress = 0x4702,
   kExtVoters = 0x4703,
+  kExtPlacement = 0x4704,  // a byte whose bit 0 asks for classic voters, then the machine's name and a zero
 };
 
 struct Extension {
@@ -200,7 +201,7 @@ struct Voters {
   Be64 version;
   char founder[kNameLength];  // zero bytes: none
   uint8_t primaries;
-  uint8_t zero;
+  uint8_t flags;  // bit 0: chosen; bit 1: joint
   Be16 count;
   uint8_t zero2[4];
 };

@@ -81,16 +81,18 @@ void check_presence(Core& c) {
   if (!c.absence.active) return;
   // Who owns nothing answers nothing of its own; and where nobody can be elected, nobody was.
   if (!c.self->is_primary() || !c.self->owns_slots() || decides_nothing_without_us(c)) return confirm(c);
-  size_t present = is_voter(c, *c.self) && !c.voters.unsure() ? 1 : 0;
-  size_t steady = present == 1 && is_steady_voter(c, *c.self) ? 1 : 0;
+  Tally present(c);
+  Tally steady(c);
   bool newer_epoch = false;
   for (const Node* n : c.nodes) {
-    if (n == c.self || n->in_handshake() || !is_voter(c, *n) || n->pongs_received < n->asked_ping) continue;
-    ++present;
-    steady += is_steady_voter(c, *n) ? 1 : 0;
+    const bool has_answered =
+        n == c.self ? !c.voters.unsure() : !n->in_handshake() && n->pongs_received >= n->asked_ping;
+    if (!has_answered || !is_voter(c, *n)) continue;
+    present.add(*n);
+    if (is_steady_voter(c, *n)) steady.add(*n);
     newer_epoch |= n->epoch_answered > c.absence.epoch;
   }
-  if (!meets_every_majority(c, voter_count(c), present, steady)) return;
+  if (!meets_every_majority(c, present, steady)) return;
   const Instant until = c.absence.since + std::clamp(c.config.node_timeout, kMinWait, kMaxWait);
   // Who was silent for T may have been replaced, and the news of it is given the same time.
   if ((newer_epoch || c.absence.long_enough) && c.now < until) return c.wake_at(until);

@@ -78,6 +78,8 @@ class Candidacy {
     withdrawn_until_ = until;
   }
   bool is_withdrawn(Instant now) const { return now < withdrawn_until_; }
+  // Returns "Name: explanation", or null.
+  const char* last_obstacle() const { return logged_obstacle_; }
   // Returns false if the log has just told of this obstacle.
   bool note_obstacle(const char* obstacle) { return std::exchange(logged_obstacle_, obstacle) != obstacle; }
 

@@ -124,10 +124,7 @@ void pursue(Core& c, const bus::Claim& claim) {
   // The source must be sure, since it serves the slots again.
   if (is_void && claim.from != c.self->id) return drop_claim(c, claim);
   ClaimRound& round = round_of(c, claim);
-  // Half of an even number of voters is enough: the others are no majority.
-  if (count_voters(c, round, round.refused, is_void) + quorum(c) > std::max(voter_count(c), quorum(c))) {
-    return drop_claim(c, claim);
-  }
+  if (count_voters(c, round, round.refused, is_void).prevents_majority()) return drop_claim(c, claim);
   if (is_void || !is_majority(c, round, round.accepted, possible_winner(c, claim) == nullptr)) {
     return ask_voters(c, round);
   }
@@ -247,9 +244,10 @@ std::optional<Answer> begin_hand_over(Core& c, RequestId request, const bus::Cla
 
 void on_claim_message(Core& c, Node& sender, const bus::Message& m) {
   const auto& body = std::get<bus::ClaimBody>(m.body);
-  const bool was_voter = is_voter(c, *c.self);
+  const bool was_owner = slot_primary(*c.self);
   learn_owners(c, body.ledger);
-  if (body.step == Step::kPromises || (!was_voter && is_voter(c, *c.self))) inherit_promises(c, body.ledger);
+  const bool became_voter = !was_owner && slot_primary(*c.self) && votes_by_primaries(c);
+  if (body.step == Step::kPromises || became_voter) inherit_promises(c, body.ledger);
   switch (body.step) {
     case Step::kNews:
       return learn_of_failed_candidates(c, body.ledger);

@@ -26,6 +26,7 @@ struct Announce {
   uint16_t client_port = 0;
   uint16_t client_tls_port = 0;
   std::string zone;  // availability-zone
+  std::string machine;  // cluster-announce-machine
   friend bool operator==(const Announce&, const Announce&) = default;
 };
 
@@ -42,6 +43,7 @@ struct Config {
   bool allow_pubsubshard_when_down = true;
   bool replica_no_failover = false;
   bool acknowledge_replica = false;  // roster.cc
+  bool classic_voters = false;       // chosen_voters.cc
   bool tls_cluster = false;  // the bus uses TLS: then the base port on the wire is the TLS port
   EndpointType preferred_endpoint = EndpointType::kIp;
   // For the view: see there.

@@ -65,7 +65,7 @@ const char* data_too_old(const Core& c) {
            "is not known. cluster-replica-validity-factor 0 or CLUSTER FAILOVER FORCE accepts that";
   }
   if (has_served_within(c, *c.self->primary, *c.self, needed_silence(c))) {
-    return "disconnected from the primary for longer than cluster-replica-validity-factor allows";
+    return "CopyTooOld: disconnected from the primary for longer than cluster-replica-validity-factor allows";
   }
   return nullptr;
 }

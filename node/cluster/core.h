@@ -65,6 +65,14 @@ struct ElectorateProposal {
   std::vector<NodeId> answers;
   Instant started{};
   Instant not_before{};
+  uint32_t timeouts = 0;  // of proposals for this version, although a majority was reachable
+  Instant accepted_at{};  // when this node last accepted a proposal of any node
+};
+
+// The voters that this node would choose, and since when (chosen_voters.cc).
+struct VoterTarget {
+  std::vector<NodeId> voters;
+  Instant since{};
 };
 
 // An established voter list of another founder: two clusters were joined, and ours is the one to give up
@@ -177,9 +185,14 @@ struct Census {
   uint16_t size = 0;  // primaries that own slots
   uint16_t slots_pfail = 0;
   uint16_t slots_fail = 0;
-  size_t voters = 0;            // whose reach decides whether we may serve
-  size_t reachable_voters = 0;  // of those
-  size_t steady_voters = 0;     // of those, who count by our list and are not on the way to another
+  bool has_voters = false;
+  bool meets_every_majority = false;  // nobody can be elected without a voter that this node reaches
+};
+
+// Why this node's shard does not answer (shard_wait.cc).
+struct ShardWait {
+  std::optional<Instant> since;
+  std::string_view shown;
 };
 
 struct Core {
@@ -223,6 +236,7 @@ struct Core {
   bool state_ok = false;
   DownReason down_reason = DownReason::kLoading;
   Census census;
+  ShardWait shard_wait;
   std::optional<Instant> minority_since;  // last time we could not reach a majority
 
   // --- replication, as the runtime reports it ---
@@ -242,6 +256,7 @@ struct Core {
   StandStill stand_still;
   CurrentEpoch settled_epoch;  // at the last tick that came in time: what we knew before we stood still
   ElectorateProposal proposal;
+  VoterTarget voter_target;
   RivalList rival;
   Instant forgot_at{};  // the last time that we can have forgotten what we did as a voter: our start, or a reset
   bool alone_by_order = false;        // an administrator said that nobody else holds what we lost

@@ -53,7 +53,7 @@ const char* reason_not_to_stand(Core& c) {
   if (!primary.failed() || !primary.owns_slots()) return "";  // the ordinary case: nothing to report
   // What it gave up before it died we would not take over: a winner of nothing would follow nobody any more.
   if (const auto slots = c.slots.claimed_by(primary); slots == nullptr || slots->empty()) return "";
-  if (c.config.replica_no_failover) return "cluster-replica-no-failover is set";
+  if (c.config.replica_no_failover) return "FailoverOff: cluster-replica-no-failover is set";
   if (no_automatic_failover(c)) {
     return "NoAutomaticFailover: fewer than three voters: only a proof of death (CLUSTER FAILOVER TAKEOVER) may raise "
            "us";
@@ -138,16 +138,18 @@ void count_votes(Core& c) {
   if (is_overtaken(c)) return;
   const Candidacy& e = c.election;
   // Only of those who are voters now: one that turned out to have been replaced does not count in the quorum either.
-  size_t votes = 0;
-  size_t in_doubt = 0;
+  Tally votes(c);
+  Tally with_doubtful(c);
   for (const NodeId& id : e.votes()) {
     const Node* voter = c.find(id);
-    if (voter != nullptr && is_voter(c, *voter)) ++(may_have_successor(c, c.own.votes, id) ? in_doubt : votes);
+    if (voter == nullptr) continue;
+    votes.add(*voter, may_have_successor(c, c.own.votes, id));
+    with_doubtful.add(*voter);
   }
-  if (votes < quorum(c) && votes + in_doubt >= quorum(c)) {
+  if (!votes.is_majority() && with_doubtful.is_majority()) {
     report(c, "VoterInDoubt: a replica of a voter may have been elected. Start that replica again, or forget it");
   }
-  if (!e.has_asked() || votes < quorum(c)) return;
+  if (!e.has_asked() || !votes.is_majority()) return;
   // What it was asked for must still be so: the primary has failed, or it waits for us.
   if (!forced(c) && (c.self->primary == nullptr || !c.self->primary->failed() || primary_is_back_with_more(c))) return;
   if (c.self->config_epoch.value < e.epoch().value) c.self->config_epoch = ConfigEpoch(e.epoch().value);

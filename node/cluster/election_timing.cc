@@ -89,14 +89,15 @@ bool all_voters_refuse_openly(Core& c) {
 // The voters that answer are a majority, but those that have not refused are none.
 bool is_split(Core& c) {
   if (c.election.refusals().empty()) return false;
-  size_t present = 0;
-  size_t refusing = 0;
+  Tally present(c);
+  Tally willing(c);
   for (const Node* n : c.nodes) {
-    if (!is_voter(c, *n) || is_suspected(*n) || may_have_successor(c, c.own.votes, n->id)) continue;
-    ++present;
-    refusing += c.election.refusals().count(n->id);
+    if (!is_voter(c, *n) || is_suspected(*n)) continue;
+    const bool in_doubt = may_have_successor(c, c.own.votes, n->id);
+    present.add(*n, in_doubt);
+    if (!c.election.refusals().contains(n->id)) willing.add(*n, in_doubt);
   }
-  return present >= quorum(c) && present - refusing < quorum(c);
+  return present.is_majority() && !willing.is_majority();
 }
 
 // Another shard's election or a move has taken the epoch or a later one. A Redis voter would refuse an early retry.

@@ -1,6 +1,7 @@
 // Who votes. With a Redis node among the slot owners, or with three or more of them: the slot-owning
 // primaries, as in Redis. In an all-Guccho cluster of one or two primaries: the members of a persisted, versioned voter
-// list, so that small clusters have majorities too.
+// list, so that small clusters have majorities too. Those are the classic rules. Where nodes announce zones or
+// machines, chosen_voters.cc makes the list at any size.
 //
 // The list changes by one voter at a time, and each change is agreed by a majority of the old list (or of the
 // slot-owning primaries, when those voted until now), so that a majority of one version always meets a majority of the
@@ -40,6 +41,7 @@ using Step = ElectorateBody::Step;
 
 // A proposal that got no majority by then is given up; the next one uses a greater round.
 constexpr Millis kProposalTimeout{1000};
+constexpr Millis kSlowProposalPauses[] = {Millis(0), Millis(5000), Millis(30'000)};
 // An administrator's new list comes after all that its lost voters may have decided among themselves. By how much more
 // is left to chance: two administrators may do the same on both sides of a partition, and no two lists may have one
 // version.
@@ -54,13 +56,21 @@ constexpr Millis kFoundingDelay{2000};
 bool decides(Core& c, const Node& n) {
   return is_voter(c, n);
 }
-size_t deciders_needed(Core& c) {
-  return quorum(c);
+
+// A joint list hands the promises of each group to the other, so a primary that may have been replaced does not count.
+bool has_enough_answers(Core& c) {
+  if (!c.voters.list().joint) return c.proposal.answers.size() >= quorum(c);
+  Tally tally(c);
+  for (const NodeId& id : c.proposal.answers) {
+    if (const Node* n = c.find(id)) tally.add(*n, may_have_successor(c, c.own.votes, id));
+  }
+  return tally.is_majority();
 }
 
 VoterList next_version(const VoterList& list) {
   VoterList next = list;
   ++next.version;
+  next.chosen = false;
   return next;
 }
 
@@ -70,15 +80,6 @@ void insert(std::vector<NodeId>& v, const NodeId& id) {
 
 bool must_give_way(const Core& c) {
   return c.rival.heard && c.now - *c.rival.heard < kRivalForgotten;
-}
-
-bool has_our_founder(const Core& c, const Node& n) {
-  return n.own.electorate_tag != 0 && same_founder(n.own.electorate_tag, electorate_tag(c.voters.list()));
-}
-
-// It counts by another list and does not answer as a voter of ours.
-bool has_another_founder(const Core& c, const Node& n) {
-  return &n != c.self && n.own.electorate_tag != 0 && !has_our_founder(c, n);
 }
 
 // One voter less, ourselves last; version 0: what is left decides nothing any more.
@@ -134,7 +135,8 @@ bool others_will_follow(const Core& c) {
 VoterList next_list(Core& c) {
   const VoterList& list = c.voters.list();
   const bool primaries = wants_primaries(c);
-  if (must_give_way(c) && !list.primaries) return give_way(c);
+  if (must_give_way(c) && !votes_by_primaries(c)) return give_way(c);
+  if (const std::optional<VoterList> chosen = next_chosen_list(c)) return *chosen;
   VoterList next = next_version(list);
   if (list.primaries) {
     if (primaries) return {};
@@ -166,19 +168,27 @@ VoterList next_list(Core& c) {
 }
 
 // One proposer at a time keeps ballots from competing; safety does not depend on it. A slot-owning primary, or any
-// voter when none of them owns slots (others took them when two clusters were joined).
+// voter when none of them owns slots (others took them when two clusters were joined). An older node could not end
+// a joint list, so nobody waits for it.
 bool is_proposer(Core& c) {
   if (!is_voter(c, *c.self)) return false;
   const auto ours = [&c](const Node& n) { return is_voter(c, n) && !has_another_founder(c, n); };
-  const bool have_primary =
-      std::any_of(c.nodes.begin(), c.nodes.end(), [&](const Node* n) { return slot_primary(*n) && ours(*n); });
+  const bool have_primary = !c.voters.list().chosen && std::any_of(c.nodes.begin(), c.nodes.end(), [&](const Node* n) {
+    return slot_primary(*n) && ours(*n);
+  });
   const auto may_propose = [&](const Node& n) { return ours(n) && (!have_primary || slot_primary(n)); };
   if (!may_propose(*c.self)) return false;
   for (const Node* n : c.nodes) {
     if (n == c.self) return true;
-    if (may_propose(*n) && n->is_guccho() && reachable(c, *n)) return false;
+    if (may_propose(*n) && n->version.knows_healing() && reachable(c, *n)) return false;
   }
   return true;
+}
+
+std::string describe(const VoterList& list) {
+  if (list.primaries) return "the slot-owning primaries";
+  return fmt::format("{} {}voters{}", list.voters.size(), list.chosen ? "chosen " : "",
+                     list.joint ? " and the slot-owning primaries" : "");
 }
 
 // Who made the list that is taken over.
@@ -198,9 +208,7 @@ void adopt(Core& c, const VoterList& list, By by = By::kOthers) {
   c.must_save_own();
   c.save_conf = true;  // the epoch that we learnt with it
   c.changed(Urgency::kNow);
-  c.notice(fmt::format(
-      "Voter list version {}: {}", list.version,
-      list.primaries ? std::string("the slot-owning primaries") : fmt::format("{} voters", list.voters.size())));
+  c.notice(fmt::format("Voter list version {}: {}", list.version, describe(list)));
   // Nobody votes for a replica of a primary that may count by another list: what we count by must be known when we die.
   if (of_another_founder) broadcast_pong(c);
 }
@@ -237,6 +245,12 @@ void found_if_due(Core& c) {
   }
   if (c.config.acknowledge_replica && !has_heard_all_promises(c)) return;
   adopt(c, VoterList{.version = 1, .founder = founder_name(c), .voters = {c.self->id}}, By::kUs);
+}
+
+// Chosen voters need a list to follow. This one says what holds already, so it needs no agreement.
+void found_for_primaries_if_due(Core& c) {
+  if (!has_place(*c.self) || !wants_primaries(c) || !is_proposer(c) || !may_begin_to_choose(c)) return;
+  adopt(c, VoterList{.version = 1, .founder = founder_name(c), .primaries = true, .voters = {c.self->id}}, By::kUs);
 }
 
 // A voter that is known no more was forgotten by an administrator. On a list of two the other can decide nothing
@@ -299,6 +313,10 @@ bool should_give_up(const Core& c, const VoterList& other) {
   const ElectorateState& mine = c.voters.state();
   if (!is_alive(c, other)) return false;
   if (no_majority_left(c)) return true;
+  // Both lists say the same, and voters can be chosen only once all nodes hold one of them.
+  if (mine.list.primaries && other.primaries && has_place(*c.self)) {
+    return !may_have_accepted(c) && other.founder < mine.list.founder;
+  }
   if (decides_by_vote(mine.list) || may_have_accepted(c) || !is_on_list(mine.list, c.self->id)) return false;
   return decides_by_vote(other) || other.founder < mine.list.founder;
 }
@@ -312,6 +330,7 @@ ElectorateBody message(Core& c, Step step) {
 
 // Only the majorities of two neighbouring versions meet, so each change hands the voters' promises on.
 void send_body(Core& c, Node& to, ElectorateBody body) {
+  if (!can_read(to, body.value)) return;
   send_claim_message(c, to, bus::ClaimBody::Step::kPromises);
   send_to(c, to, {.header = make_header(c, bus::MessageType::kElectorate, &to), .body = std::move(body)});
 }
@@ -339,6 +358,7 @@ ElectorateBody answer(Core& c, const ElectorateBody& q) {
   c.save_own = true;
   if (q.step == Step::kAccept) {
     c.voters.accept_value(q.value);
+    c.proposal.accepted_at = c.now;
     a.step = Step::kAccepted;
     c.changed(Urgency::kTick);
     // A slot owner may count on what we can vote for (state.cc): it hears at once that this has changed.
@@ -375,7 +395,12 @@ void ask(Core& c, Step step) {
 void propose(Core& c, const VoterList& value) {
   ElectorateProposal& p = c.proposal;
   const uint64_t round = std::max(p.round, c.voters.state().promised_round) + 1;
-  p = ElectorateProposal{.active = true, .round = round, .value = value, .started = c.now};
+  p = ElectorateProposal{.active = true,
+                         .round = round,
+                         .value = value,
+                         .started = c.now,
+                         .timeouts = p.timeouts,
+                         .accepted_at = p.accepted_at};
   ask(c, Step::kPrepare);
 }
 
@@ -417,12 +442,19 @@ void on_answer(Core& c, const NodeId& from, const ElectorateBody& a) {
     p.best_accepted_node = a.accepted_node;
     p.value = a.value;  // it may have been chosen: it must be the one
   }
-  if (p.answers.size() < deciders_needed(c)) return;
+  if (!has_enough_answers(c)) return;
   if (p.accepting) {
     decided(c);
   } else {
     ask(c, Step::kAccept);
   }
+}
+
+// The proposer may have failed, or may want the value no more. Until the version is decided, this voter is not steady.
+bool holds_abandoned_value(const Core& c) {
+  const ElectorateState& s = c.voters.state();
+  return s.accepted.version != 0 && (s.list.chosen || s.accepted.chosen) &&
+         c.now - c.proposal.accepted_at > 3 * kProposalTimeout;
 }
 
 }  // namespace
@@ -437,6 +469,8 @@ bool wants_primaries(Core& c) {
 
 bool is_one_change(const VoterList& from, const VoterList& to, const std::vector<NodeId>& slot_owners) {
   if (to.version != from.version + 1 || to.founder != from.founder || to.voters.empty()) return false;
+  if (from.joint) return !to.joint && to.voters == from.voters;
+  if (to.joint) return from.primaries || to.voters == from.voters;
   // From the slot-owning primaries to a list: exactly those primaries. From a list to the primaries: the list was
   // brought to that set first.
   if (from.primaries) return !to.primaries && to.voters == slot_owners;
@@ -448,7 +482,7 @@ bool is_one_change(const VoterList& from, const VoterList& to, const std::vector
   std::vector<NodeId> difference;
   std::set_symmetric_difference(from.voters.begin(), from.voters.end(), to.voters.begin(), to.voters.end(),
                                 std::back_inserter(difference));
-  return difference.size() == 1;
+  return difference.size() == 1 || (difference.empty() && to.chosen != from.chosen);
 }
 
 std::vector<NodeId> slot_owners(const Core& c) {
@@ -460,11 +494,13 @@ std::vector<NodeId> slot_owners(const Core& c) {
 }
 
 bool is_vote_needed(Core& c, const Node& node) {
-  if (!votes_by_list(c) || is_small_list(c) || !is_voter(c, *c.self) || !is_voter(c, node)) return false;
-  if (!reachable(c, node)) return false;
-  const auto others = std::count_if(c.nodes.begin(), c.nodes.end(),
-                                    [&](const Node* n) { return n != &node && is_voter(c, *n) && reachable(c, *n); });
-  return static_cast<size_t>(others) < quorum(c);
+  if (!votes_by_list(c) || is_small_list(c) || !is_voter(c, node) || !reachable(c, node)) return false;
+  if (!is_voter(c, *c.self) && !c.voters.list().chosen) return false;
+  Tally others(c);
+  for (const Node* n : c.nodes) {
+    if (n != &node && reachable(c, *n)) others.add(*n);
+  }
+  return !others.is_majority();
 }
 
 void report_lost_voters(Core& c) {
@@ -479,6 +515,7 @@ void report_lost_voters(Core& c) {
 
 void drop_voters(Core& c, const std::vector<NodeId>& ended) {
   VoterList next = c.voters.list();
+  next.joint = false;
   next.version += kVersionsLeftOut + c.rng.below(kVersionsLeftOut * 1000);
   std::erase_if(next.voters, [&](const NodeId& id) { return !c.nodes.contains(id) || std::ranges::find(ended, id) != ended.end(); });
   if (!is_on_list(next, c.self->id)) insert(next.voters, c.self->id);
@@ -498,9 +535,10 @@ void electorate_tick(Core& c) {
   if (c.voters.unsure()) return;
   if (c.voters.list().version == 0) {
     found_if_due(c);
+    found_for_primaries_if_due(c);
     return;
   }
-  if (c.voters.list().primaries && slot_primaries(c) >= kMinVoters) return;  // as it should be
+  if (c.voters.list().primaries && slot_primaries(c) >= kMinVoters && !has_place(*c.self)) return;  // as it should be
   if (is_left_alone(c)) {
     c.notice("The other one of two voters was forgotten: going on alone.");
     const uint64_t version = c.voters.list().version + 1;
@@ -510,8 +548,12 @@ void electorate_tick(Core& c) {
   if (p.active && c.now - p.started > kProposalTimeout) {
     p.active = false;
     p.not_before = c.now + Millis{static_cast<int64_t>(c.rng.below(500))};
+    // On slow disks no proposal ends in time, and each one keeps the voters from their other work.
+    if (has_place(*c.self) && reaches_quorum(c)) p.not_before += kSlowProposalPauses[std::min(p.timeouts++, 2U)];
   }
-  if (p.active || c.now < p.not_before || !is_proposer(c)) return;
+  if (p.active || c.now < p.not_before) return;
+  if (holds_abandoned_value(c) && decides(c, *c.self)) return propose(c, c.voters.state().accepted);
+  if (!is_proposer(c)) return;
   if (const VoterList next = next_list(c); next.version != 0) propose(c, next);
 }
 
@@ -532,7 +574,8 @@ void on_voter_list(Core& c, const Node& sender, const VoterList& list) {
     return may_begin_with(c, list) ? adopt(c, list) : report_list_not_taken(c, sender, list);
   }
   if (list.founder == mine.founder) {
-    // Two of one version are a fault of an earlier time: then all hold the one whose voters come first.
+    // Two of one version are a fault of an earlier time, or two joint lists on which changing primaries agreed. Then
+    // all hold the one whose voters come first.
     const bool twin = list.version == mine.version && list.voters < mine.voters;
     if (list.version > mine.version || twin) adopt(c, list);
     return;

@@ -1,6 +1,7 @@
 // The rule by which a voter list may change; apart from electorate.cc so that it can be tested as a table. Internal.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "node/bus/message.h"
@@ -20,7 +21,8 @@ size_t slot_primaries(Core& c);
 bool decides_by_vote(const bus::VoterList& list);
 
 // Is `to` a permitted successor of `from`? One voter more or less, any more than a single one, or a change between the
-// list and the slot-owning primaries that changes no voter. `slot_owners`: the slot-owning primaries as the judge sees
+// list and the slot-owning primaries that changes no voter or passes through a joint list.
+// `slot_owners`: the slot-owning primaries as the judge sees
 // them, ascending.
 bool is_one_change(const bus::VoterList& from, const bus::VoterList& to, const std::vector<NodeId>& slot_owners);
 
@@ -35,6 +37,20 @@ bool same_founder(uint64_t tag, uint64_t other_tag);
 
 // Is this the list that we hold? By its tag, and by its digest where the sender is new enough to tell it.
 bool names_our_list(const Core& c, const bus::OwnHeader& own);
+
+// The peer holds some version of our list.
+bool has_our_founder(const Core& c, const Node& n);
+// The peer counts by an unrelated list, and does not answer as a voter of ours.
+bool has_another_founder(const Core& c, const Node& n);
+// An older node would take a joint list for a plain one.
+bool can_read(const Node& n, const bus::VoterList& list);
+
+// chosen_voters.cc
+bool has_place(const Node& n);
+// All nodes are present and know chosen voters, and their places have allowed a useful list for a while.
+bool may_begin_to_choose(Core& c);
+// Returns the next list, one of version 0 if nothing is to change, or nullopt if the classic rules apply.
+std::optional<bus::VoterList> next_chosen_list(Core& c);
 
 // We accepted a successor of our list, or may have and forgot it.
 bool may_have_accepted(const Core& c);

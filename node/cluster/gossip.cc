@@ -113,6 +113,7 @@ void on_extensions(Core& c, Node& sender, const bus::Extensions& x) {
     c.changed(Urgency::kTick);
   }
   if (x.generation) {
+    sender.placement = x.placement.value_or(bus::Placement());
     compare_rosters(c, sender, *x.generation);
     if (sender.generation != *x.generation) c.changed(Urgency::kTick);
     sender.generation = *x.generation;

@@ -211,6 +211,7 @@ void apply_announce(Core& c) {
   self.bus_port = a.bus_port;
   self.hostname = a.hostname;
   self.zone = a.zone;
+  self.placement = {.machine = a.machine, .wants_classic = c.config.classic_voters};
   self.client = {.ipv4 = a.client_ipv4, .ipv6 = a.client_ipv6, .port = a.client_port, .tls_port = a.client_tls_port};
   if (c.config.replica_no_failover) {
     self.set(bus::kFlagNoFailover);

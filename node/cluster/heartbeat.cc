@@ -90,7 +90,8 @@ bus::Extensions extensions_for(Core& c, const Node* to) {
   // Before loading ended we cannot say what we hold.
   if (c.loaded) x.generation = own_generation_info(c);
   if (x.generation && !to->version.knows_rosters()) x.generation->boot = 0;
-  if (c.voters.list().version != 0) x.voters = c.voters.list();
+  if (c.voters.list().version != 0 && can_read(*to, c.voters.list())) x.voters = c.voters.list();
+  if (c.self->placement != bus::Placement()) x.placement = c.self->placement;
   return x;
 }
 

@@ -64,7 +64,7 @@ bool is_against(Core& c, const bus::OpenVote& vote, const Node& primary) {
 }
 
 bool may_have_successor(Core& c, const std::vector<bus::OpenVote>& votes, const NodeId& voter) {
-  return !votes_by_list(c) && vote_against(c, votes, voter) != nullptr;
+  return votes_by_primaries(c) && vote_against(c, votes, voter) != nullptr;
 }
 
 void send_claim_message(Core& c, Node& to, bus::ClaimBody::Step step, const bus::Claim& claim) {
@@ -144,19 +144,18 @@ void note_answer(Core& c, ClaimRound& round, const Node& sender, const bus::Mess
   if (std::ranges::count(answers, sender.id) == 0) answers.push_back(sender.id);
 }
 
-size_t count_voters(Core& c, const ClaimRound& round, const std::vector<NodeId>& answers, bool with_self) {
-  const auto counts = [&](const NodeId& id) {
-    const Node* voter = c.find(id);
-    return voter != nullptr && is_voter(c, *voter) && !may_be_deposed(c, round, id);
+Tally count_voters(Core& c, const ClaimRound& round, const std::vector<NodeId>& answers, bool with_self) {
+  Tally tally(c);
+  const auto count = [&](const NodeId& id) {
+    if (const Node* voter = c.find(id)) tally.add(*voter, may_be_deposed(c, round, id));
   };
-  const bool same_voters = round.electorate_tag == electorate_tag(c.voters.list());
-  const size_t others = same_voters ? static_cast<size_t>(std::ranges::count_if(answers, counts)) : 0;
-  const bool own_counts = with_self && !c.voters.unsure() && counts(c.self->id);
-  return others + (own_counts ? 1 : 0);
+  if (round.electorate_tag == electorate_tag(c.voters.list())) std::ranges::for_each(answers, count);
+  if (with_self && !c.voters.unsure()) count(c.self->id);
+  return tally;
 }
 
 bool is_majority(Core& c, const ClaimRound& round, const std::vector<NodeId>& answers, bool with_self) {
-  return count_voters(c, round, answers, with_self) >= quorum(c);
+  return count_voters(c, round, answers, with_self).is_majority();
 }
 
 }  // namespace guccho::cluster

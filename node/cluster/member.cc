@@ -61,6 +61,7 @@ void on_event(Core& c, const Tick&) {
   settle_awaited(c);
   drop_outdated_votes(c);
   drop_outdated_rosters(c);
+  review_shard_wait(c);
   if (c.now - c.reminded_at >= c.config.node_timeout) {
     c.reminded_at = c.now;
     tell_of_failed_candidates(c);

@@ -75,8 +75,7 @@ bool gathers_members(Core& c, const std::vector<bus::Roster::Member>& members) {
 
 // A roster that only a minority stores would keep a good replica from its election, and let no reply go.
 bool reaches_majority(Core& c) {
-  const auto voters = std::ranges::count_if(c.nodes, [&](Node* n) { return reachable(c, *n) && is_voter(c, *n); });
-  return !c.absence.active && static_cast<size_t>(voters) >= quorum(c);
+  return !c.absence.active && reaches_quorum(c);
 }
 
 void update_roster(Core& c) {

@@ -41,6 +41,7 @@ struct Node {
   std::string hostname;
   bus::ClientAddress client;
   std::string zone;
+  bus::Placement placement;
   bool ports_confirmed = false;  // see NodeView
   NodeId shard_id;
 

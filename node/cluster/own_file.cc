@@ -7,6 +7,8 @@
 //   promised <round> <node id or ->
 //   accepted <round> <node id> <version> <founder id> <list|primaries> <id,...>   (absent: nothing accepted)
 //   forgot <still unsure: 0 or 1>                                    (absent: nothing was forgotten)
+//   optional-chosen <voters: 0 or 1> <accepted: 0 or 1>              (absent: neither list is chosen)
+//   optional-joint-<one of the five lines above>                     (while either list has the mode "joint")
 //   optional-loss <kind> <Unix milliseconds> <missed bytes>          (absent: no loss)
 //   optional-shard-member <id>                                       (one line for each)
 //   optional-shard-of <node id> <shard id>                           (one line for each)
@@ -30,6 +32,7 @@ namespace guccho::cluster {
 namespace {
 
 constexpr int kFormat = 1;
+constexpr std::string_view kJoint = "optional-joint-";
 
 std::string id_or_dash(const NodeId& id) {
   return id.is_null() ? "-" : id.str();
@@ -38,7 +41,26 @@ std::string id_or_dash(const NodeId& id) {
 std::string print_list(const bus::VoterList& list) {
   std::string ids;
   for (const NodeId& id : list.voters) ids += (ids.empty() ? "" : ",") + id.str();
-  return fmt::format("{} {} {} {}", list.version, list.founder.view(), list.primaries ? "primaries" : "list", ids);
+  const char* mode = list.joint ? "joint" : list.primaries ? "primaries" : "list";
+  return fmt::format("{} {} {} {}", list.version, list.founder.view(), mode, ids);
+}
+
+// An older release cannot obey a joint list. It skips these lines, reads that it has forgotten its votes, and abstains
+// until its peers have shown it a list that it knows.
+std::string print_electorate(const OwnState& own) {
+  const ElectorateState& e = own.electorate;
+  const bool is_joint = e.list.joint || e.accepted.joint;
+  std::string out = is_joint ? "forgot 1\n" : "";
+  const auto add = [&](const std::string& line) { out += fmt::format("{}{}\n", is_joint ? kJoint : "", line); };
+  if (e.list.version != 0) add("voters " + print_list(e.list));
+  if (e.promised_round != 0) add(fmt::format("promised {} {}", e.promised_round, id_or_dash(e.promised_node)));
+  if (e.accepted.version != 0) {
+    add(fmt::format("accepted {} {} {}", e.accepted_round, id_or_dash(e.accepted_node), print_list(e.accepted)));
+  }
+  if (own.forgot) add(fmt::format("forgot {:d}", e.unsure));
+  if (e.list.chosen || e.accepted.chosen)
+    add(fmt::format("optional-chosen {:d} {:d}", e.list.chosen, e.accepted.chosen));
+  return out;
 }
 
 // Reads values off a line; any failure sticks.
@@ -70,8 +92,9 @@ class Values {
   bus::VoterList list() {
     bus::VoterList out{.version = number(), .founder = id()};
     const std::string_view mode = word();
-    if (mode != "list" && mode != "primaries") ok_ = false;
+    if (mode != "list" && mode != "primaries" && mode != "joint") ok_ = false;
     out.primaries = mode == "primaries";
+    out.joint = mode == "joint";
     std::string_view ids = word();
     while (!ids.empty()) {
       const auto parsed = NodeId::parse(ids.substr(0, ids.find(',')));
@@ -111,6 +134,10 @@ class Values {
 // Whether the name is known; its values go into `own`.
 bool parse_line(std::string_view name, Values& v, OwnState& own) {
   ElectorateState& e = own.electorate;
+  if (name.starts_with(kJoint)) {
+    name.remove_prefix(kJoint.size());
+    if (name == "voters") own.forgot = e.unsure = false;  // the line before it was for older releases
+  }
   if (name == "generation") {
     own.generation = DataGeneration(v.number());
     own.base = DataGeneration(v.number());
@@ -132,6 +159,9 @@ bool parse_line(std::string_view name, Values& v, OwnState& own) {
   } else if (name == "forgot") {
     own.forgot = true;
     e.unsure = v.number() != 0;
+  } else if (name == "optional-chosen") {
+    e.list.chosen = v.number() != 0;
+    e.accepted.chosen = v.number() != 0;
   } else if (name == "optional-loss") {
     own.loss.kind = static_cast<DataLoss::Kind>(v.number());
     own.loss.at = UnixMillis(Millis(static_cast<int64_t>(v.number())));
@@ -187,17 +217,11 @@ Result<OwnState> parse_own_file(std::string_view text) {
 }
 
 std::string print_own_file(const OwnState& own) {
-  const ElectorateState& e = own.electorate;
   std::string out = fmt::format("guccho-state {}\n", kFormat);
   out += fmt::format("generation {} {} {}\n", own.generation.value, own.base.value, own.loss_accepted ? 1 : 0);
   out += fmt::format("held {} {}\n", id_or_dash(own.held.source), own.held.generation.value);
   out += fmt::format("shard {}\n", own.shard_id.view());
-  if (e.list.version != 0) out += fmt::format("voters {}\n", print_list(e.list));
-  if (e.promised_round != 0) out += fmt::format("promised {} {}\n", e.promised_round, id_or_dash(e.promised_node));
-  if (e.accepted.version != 0) {
-    out += fmt::format("accepted {} {} {}\n", e.accepted_round, id_or_dash(e.accepted_node), print_list(e.accepted));
-  }
-  if (own.forgot) out += fmt::format("forgot {}\n", e.unsure ? 1 : 0);
+  out += print_electorate(own);
   if (own.loss.kind != DataLoss::Kind::kNone) {
     out += fmt::format("optional-loss {} {} {}\n", static_cast<int>(own.loss.kind),
                        static_cast<uint64_t>(own.loss.at.time_since_epoch().count()), own.loss.missed_bytes);

@@ -315,10 +315,11 @@ Answer handle(Core& c, const request::ElectOnProof& r) {
 
 // A voter that is linked from here is alive, whatever the proof says.
 bool majority_has_ended(Core& c, const std::vector<NodeId>& ended) {
-  const auto gone = std::ranges::count_if(c.nodes, [&](const Node* n) {
-    return n != c.self && !n->link_open && is_voter(c, *n) && std::ranges::find(ended, n->id) != ended.end();
-  });
-  return gone > 0 && voter_count(c) - static_cast<size_t>(gone) < quorum(c);
+  Tally gone(c);
+  for (const Node* n : c.nodes) {
+    if (n != c.self && !n->link_open && std::ranges::find(ended, n->id) != ended.end()) gone.add(*n);
+  }
+  return gone.prevents_majority();
 }
 
 Answer handle(Core& c, const request::DropVoters& r) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/cluster/core.h"
+#include "node/cluster/tally.h"
 
 namespace guccho::cluster {
 
@@ -83,9 +84,12 @@ void on_fail_message(Core& c, Node& sender, const NodeId& about);
 
 // voters.cc: who votes, and by how many.
 bool is_voter(Core& c, const Node& node);
+// Of a joint list, these two count the list alone. Decisions use a Tally.
 size_t voter_count(Core& c);
 size_t quorum(Core& c);
+// Both hold while the list is joint.
 bool votes_by_list(const Core& c);
+bool votes_by_primaries(const Core& c);
 // Fewer than three voters: nobody is elected by vote, but for a handover on which both agree.
 bool is_small_list(const Core& c);
 // Such a list, and not even its successor can be decided without us.
@@ -98,9 +102,15 @@ size_t judges_needed(Core& c);
 bool accepted_small_list(const Core& c);
 // Nobody is elected by vote: a small list, or fewer than three slot-owning primaries that vote.
 bool no_automatic_failover(Core& c);
-// Does whoever can be elected need one of those whom we have just heard? Of `voters` in all, `heard` answered us, and
-// of those `steady` count by our list and are not on the way to another (is_steady_voter in electorate.h).
-bool meets_every_majority(const Core& c, size_t voters, size_t heard, size_t steady);
+// Does whoever can be elected need one of the voters that we have just `heard`? Of those, the `steady` ones count by
+// our list and are not on the way to another (is_steady_voter in electorate.h).
+bool meets_every_majority(const Core& c, const Tally& heard, const Tally& steady);
+
+// The voters that this node reaches are a majority.
+bool reaches_quorum(Core& c);
+
+// shard_wait.cc: each tick.
+void review_shard_wait(Core& c);
 
 // electorate.cc: agreement on the voter list.
 void electorate_tick(Core& c);
@@ -261,7 +271,7 @@ bool is_against(Core& c, const bus::OpenVote& vote, const Node& primary);
 bool may_have_successor(Core& c, const std::vector<bus::OpenVote>& votes, const NodeId& voter);
 // Notes the sender's answer, if it counts by our voters.
 void note_answer(Core& c, ClaimRound& round, const Node& sender, const bus::Message& m);
-size_t count_voters(Core& c, const ClaimRound& round, const std::vector<NodeId>& answers, bool with_self);
+Tally count_voters(Core& c, const ClaimRound& round, const std::vector<NodeId>& answers, bool with_self);
 bool is_majority(Core& c, const ClaimRound& round, const std::vector<NodeId>& answers, bool with_self);
 
 // claims.cc: a majority of the voters decides that slots change their owner.

@@ -122,6 +122,9 @@ void publish_view(Core& c) {
   v.slots_fail = c.census.slots_fail;
   v.electorate = {
       .primaries = !votes_by_list(c), .voters = c.voters.list(), .no_automatic_failover = no_automatic_failover(c)};
+  v.electorate.is_voter = is_voter(c, *c.self);
+  v.placement = c.self->placement;
+  v.shard_waits = c.shard_wait.shown;
   v.held = c.own.held;
   v.loss = c.own.loss;
   if (!c.own.arrival.from.is_null()) {

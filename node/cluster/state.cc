@@ -22,26 +22,17 @@ constexpr uint16_t kUnreachable = bus::kFlagFail | bus::kFlagPfail;
 // Whose reach decides: the voters who could elect somebody in our place, or, of a small list, who could have made it
 // greater.
 void count_reach(Core& c) {
-  c.census.voters = c.census.reachable_voters = c.census.steady_voters = 0;
-  if (may_be_replaced_unseen(c)) {
-    c.census.voters = 1;
-    return;
-  }
-  if (votes_by_list(c)) {
-    for (const NodeId& id : c.voters.list().voters) {
-      const Node* n = c.find(id);
-      ++c.census.voters;
-      if (n == nullptr || n->has(kUnreachable) || (n == c.self && c.voters.unsure())) continue;
-      ++c.census.reachable_voters;
-      c.census.steady_voters += is_steady_voter(c, *n) ? 1 : 0;
-    }
-    return;
-  }
+  Tally heard(c);
+  Tally steady(c);
+  const bool by_list = votes_by_list(c);
   for (const Node* n : c.nodes) {
-    if (!n->is_primary() || !n->owns_slots()) continue;
-    ++c.census.voters;
-    c.census.reachable_voters += !n->has(kUnreachable) ? 1 : 0;
+    if (n->has(kUnreachable) || !is_voter(c, *n) || (by_list && n == c.self && c.voters.unsure())) continue;
+    heard.add(*n);
+    if (by_list && is_steady_voter(c, *n)) steady.add(*n);
   }
+  const bool is_blind = may_be_replaced_unseen(c);
+  c.census.has_voters = is_blind || voter_count(c) > 0;
+  c.census.meets_every_majority = !is_blind && meets_every_majority(c, heard, steady);
 }
 
 void count_slots(Core& c) {
@@ -59,9 +50,9 @@ void count_slots(Core& c) {
 DownReason judge(Core& c) {
   // Without slot owners at all there is nothing to serve, as in Redis. Looked at first: the wait after a partition is
   // due whatever else was wrong meanwhile.
-  const bool minority = !meets_every_majority(c, c.census.voters, c.census.reachable_voters, c.census.steady_voters);
+  const bool minority = !c.census.meets_every_majority;
   // While nobody owned slots there was nothing to be replaced in: a cluster that is just formed serves at once.
-  if (minority && c.census.voters > 0) c.minority_since = c.now;
+  if (minority && c.census.has_voters) c.minority_since = c.now;
   if (!c.loaded) return DownReason::kLoading;
   if (c.awaiting.active) return DownReason::kAwaitingTakeover;
   if (c.config.require_full_coverage && (c.slots.assigned() < kSlotCount || c.census.slots_fail > 0))

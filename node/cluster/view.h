@@ -92,6 +92,11 @@ struct ElectorateView {
   bool primaries = true;  // slot-owning primaries vote, as in Redis; otherwise `voters` do
   bus::VoterList voters;
   bool no_automatic_failover = false;  // fewer than three voters: nothing can be decided by vote
+  bool is_voter = false;               // this node
+
+  std::string_view rule() const {
+    return primaries ? "primaries" : voters.joint ? "joint" : voters.chosen ? "chosen" : "all";
+  }
 };
 
 // Message counts for CLUSTER INFO, by bus::MessageType 0 to 10.
@@ -112,6 +117,8 @@ struct View {
   uint16_t slots_pfail = 0;
   uint16_t slots_fail = 0;
   ElectorateView electorate;
+  bus::Placement placement;      // of this node
+  std::string_view shard_waits;  // static text (shard_wait.cc)
   HeldData held;               // whose data we hold, for decide_full_sync()
   DataLoss loss;
   std::vector<NodeId> shard_peers;  // while slots arrive: the other nodes that must have their keys

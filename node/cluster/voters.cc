@@ -45,6 +45,7 @@ uint32_t electorate_digest(const bus::VoterList& list) {
   };
   add(list.founder.view());
   add(list.primaries ? "primaries" : "list");
+  if (list.joint) add("joint");
   for (const NodeId& id : list.voters) add(id.view());
   return std::max(digest, 1U);
 }
@@ -63,9 +64,24 @@ bool votes_by_list(const Core& c) {
   return c.voters.list().version != 0 && !c.voters.list().primaries;
 }
 
+bool votes_by_primaries(const Core& c) {
+  return !votes_by_list(c) || c.voters.list().joint;
+}
+
 bool is_voter(Core& c, const Node& node) {
-  if (votes_by_list(c)) return is_on_list(c.voters.list(), node.id);
-  return slot_primary(node);
+  return (votes_by_list(c) && is_on_list(c.voters.list(), node.id)) || (votes_by_primaries(c) && slot_primary(node));
+}
+
+bool can_read(const Node& n, const bus::VoterList& list) {
+  return !list.joint || n.version.knows_healing();
+}
+
+bool has_our_founder(const Core& c, const Node& n) {
+  return n.own.electorate_tag != 0 && same_founder(n.own.electorate_tag, electorate_tag(c.voters.list()));
+}
+
+bool has_another_founder(const Core& c, const Node& n) {
+  return &n != c.self && n.own.electorate_tag != 0 && !has_our_founder(c, n);
 }
 
 size_t voter_count(Core& c) {
@@ -76,8 +92,16 @@ size_t quorum(Core& c) {
   return voter_count(c) / 2 + 1;
 }
 
+bool reaches_quorum(Core& c) {
+  Tally voters(c);
+  for (const Node* n : c.nodes) {
+    if (reachable(c, *n)) voters.add(*n);
+  }
+  return voters.is_majority();
+}
+
 bool is_judge(Core& c, const Node& node) {
-  return is_small_list(c) ? slot_primary(node) : is_voter(c, node);
+  return votes_by_list(c) && !is_small_list(c) ? is_on_list(c.voters.list(), node.id) : slot_primary(node);
 }
 
 size_t judges_needed(Core& c) {
@@ -97,10 +121,8 @@ bool is_steady_voter(const Core& c, const Node& n) {
 // primaries with a replica each, two nodes can elect nobody. But whoever accepted another list may help a smaller
 // majority, so those do not count, and nothing does once we accepted one ourselves: if it was decided without us, then
 // by a majority of voters who accepted it, and each of those is silent or says so.
-bool meets_every_majority(const Core& c, size_t voters, size_t heard, size_t steady) {
-  const size_t majority = voters / 2 + 1;
-  if (heard >= majority) return true;
-  return votes_by_list(c) && !may_have_accepted(c) && voters - steady < majority;
+bool meets_every_majority(const Core& c, const Tally& heard, const Tally& steady) {
+  return heard.is_majority() || (!votes_by_primaries(c) && !may_have_accepted(c) && steady.prevents_majority());
 }
 
 bool may_elect_for(const Core& c, const Node& primary, uint64_t candidate_tag) {

@@ -19,7 +19,8 @@ void Checker::check_electorate(int node, const cluster::View& view) {
   if (list.version == 0) return;
   const auto [it, added] = lists_.emplace(std::pair(list.founder, list.version), list);
   if (!added) {
-    if (it->second != list) {
+    // Joint lists share the majority of the primaries.
+    if (it->second != list && !(it->second.joint && list.joint)) {
       broken("electorate_agreed", name(node) + " has another voter list of version " + std::to_string(list.version) +
                                       " than somebody before it");
     }
@@ -32,6 +33,10 @@ void Checker::check_electorate(int node, const cluster::View& view) {
 }
 
 void Checker::check_consecutive(const bus::VoterList& before, const bus::VoterList& after) {
+  if ((before.primaries && after.chosen && !after.joint) ||
+      (before.chosen && after.primaries && !before.joint && world_.shape().second == 0)) {
+    broken("electorate_joint", "voter list " + std::to_string(after.version) + " skips the joint list");
+  }
   // While the slot-owning primaries vote, elections change who that is; the list keeps who agreed to it at the time.
   if (before.primaries) return;
   // A single voter takes on as many as there are: by its list nobody is elected.

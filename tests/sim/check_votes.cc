@@ -111,6 +111,14 @@ void Checker::check_votes_got(int node, const cluster::View& old, const cluster:
                                            std::to_string(view.self().config_epoch.value) + " with " +
                                            std::to_string(count) + " of " + std::to_string(voters.size()) + " votes");
   }
+  if (!old.electorate.voters.joint || !view.electorate.voters.joint) return;
+  const auto has_primaries = [&](const cluster::View& v) {
+    std::vector<int> primaries = slot_primaries_of(v);
+    std::ranges::replace(primaries, node, index(old.self().primary_id));
+    return 2 * votes(v, primaries) > primaries.size();
+  };
+  if (!has_primaries(old) && !has_primaries(view))
+    broken("joint_needs_both", name(node) + " won without the primaries");
 }
 
 }  // namespace guccho::sim

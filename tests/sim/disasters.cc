@@ -7,7 +7,6 @@
 namespace guccho::sim {
 namespace {
 
-constexpr int kZones = 3;
 constexpr int kLargeCluster = 30;
 // A file takes two syncs of 0.6 s.
 constexpr Millis kSlowFile{1200};
@@ -20,6 +19,12 @@ void Disasters::happen() {
                                                          &Disasters::lose_candidate, &Disasters::lose_majority_for_long,
                                                          &Disasters::cut_power,      &Disasters::slow_down_disks,
                                                          &Disasters::passing_fault,  &Disasters::passing_fault};
+  if (world_.has_zones()) {
+    hand_over_some();
+    only_a_zone_died_ = world_.size() > kLargeCluster || below(3) == 0;
+    if (only_a_zone_died_) return lose_zone();
+    if (below(2) == 0) begin_switch_of_voters();
+  }
   only_primaries_died_ = world_.size() > kLargeCluster || below(10) == 0;
   if (only_primaries_died_) return lose_primaries();
   count_ = 1 + below(3);
@@ -30,7 +35,7 @@ void Disasters::happen() {
 }
 
 Micros Disasters::bound() const {
-  if (only_primaries_died_) return world_.node_timeout() + Millis(2000);
+  if (only_primaries_died_ || only_a_zone_died_) return world_.node_timeout() + Millis(2000);
   return 15 * world_.node_timeout() + (30 + 10 * world_.shape().primaries) * world_.file_delay;
 }
 
@@ -49,9 +54,9 @@ void Disasters::lose_primaries() {
 }
 
 void Disasters::lose_zone() {
-  const int zone = below(kZones);
+  const int zone = below(Shape::kZones);
   for (int node = 0; node < world_.size(); ++node) {
-    if ((world_.shape().shard_of(node) + node / world_.shape().primaries) % kZones == zone) lose(node);
+    if (world_.shape().zone_of(node) == zone) lose(node);
   }
 }
 
@@ -98,6 +103,27 @@ void Disasters::slow_down_disks() {
   world_.trace_event("slow disks", -1);
   world_.file_delay = kSlowFile;
   lose(clients_.leader_of(below(world_.shape().primaries)));
+}
+
+// Afterwards the primaries lie in any zones.
+void Disasters::hand_over_some() {
+  const int shards = world_.shape().primaries;
+  for (int left = below(4); left > 0; --left) {
+    world_.process(shards + below(world_.size() - shards)).request(cluster::request::Failover{}, nullptr);
+    world_.run_for(Millis(3000));
+  }
+}
+
+// Returns about when the list becomes joint, on the way to classic voters or back.
+void Disasters::begin_switch_of_voters() {
+  Process& p = world_.process(below(world_.size()));
+  p.switch_voters();
+  if (below(2) == 0) {
+    world_.run_for(Millis(3000));
+    p.switch_voters();
+  }
+  for (int waited = 0; waited < 3000 && !p.view()->electorate.voters.joint; ++waited) world_.run_for(Millis(1));
+  world_.run_for(Micros(below(150'000)));
 }
 
 void Disasters::passing_fault() {

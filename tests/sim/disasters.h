@@ -18,6 +18,7 @@ class Disasters {
   // The time in which each shard that may serve has to do so.
   Micros bound() const;
   bool only_primaries_died() const { return only_primaries_died_; }
+  bool only_a_zone_died() const { return only_a_zone_died_; }
   bool only_disks_slowed() const { return count_ == 1 && world_.file_delay > Micros(0); }
 
  private:
@@ -29,6 +30,8 @@ class Disasters {
   void cut_power();
   void slow_down_disks();
   void passing_fault();
+  void hand_over_some();
+  void begin_switch_of_voters();
 
   void lose(int node);
   int below(int limit) { return static_cast<int>(rng_.below(static_cast<uint64_t>(limit))); }
@@ -39,6 +42,7 @@ class Disasters {
   Rng rng_;
   int count_ = 0;
   bool only_primaries_died_ = false;
+  bool only_a_zone_died_ = false;
 };
 
 }  // namespace guccho::sim

@@ -23,7 +23,7 @@ bool Liveness::play() {
   if (world_.acknowledges()) routers_.emplace(world_, *clients_);
   world_.set_writes(true);
   if (!demand("cluster_forms", Millis(20'000), [this] { return several_electorates(world_); })) return false;
-  world_.run_for(Millis(2000));
+  world_.run_for(Millis(world_.has_zones() ? 4000 : 2000));
   Disasters disasters(world_, *clients_, *faults_);
   elections_.clear();
   false_failures_ = 0;
@@ -54,6 +54,7 @@ void Liveness::check_cost(const Disasters& disasters) {
   if (disasters.only_primaries_died() && primaries >= 20 && std::ssize(elections_) >= primaries) {
     world_.broken("shards_take_turns", fmt::format("{} elections", elections_.size()));
   }
+  if (disasters.only_a_zone_died() && recovery_.exempt != 0) world_.broken("zone_may_fail", "a shard waits");
   if (disasters.only_disks_slowed() && false_failures_ != 0)
     world_.broken("slow_is_not_dead", "a running node was declared failed");
 }
@@ -89,20 +90,18 @@ bool Liveness::is_in_doubt(const Process& voter) const {
 }
 
 bool Liveness::has_majority() const {
-  auto voters = static_cast<size_t>(world_.shape().primaries);
-  size_t running = 0;
+  bus::VoterList list{.primaries = true};
+  int primaries = 0;
   for (int node = 0; node < world_.size(); ++node) {
     const Process& p = world_.process(node);
     if (!p.running() || p.view() == nullptr) continue;
-    const cluster::ElectorateView& electorate = p.view()->electorate;
-    if (electorate.primaries) {
-      running += p.view()->self().slot_count > 0 && !is_in_doubt(p) ? 1 : 0;
-    } else {
-      voters = electorate.voters.voters.size();
-      running += static_cast<size_t>(std::ranges::count(electorate.voters.voters, p.id()));
-    }
+    if (p.view()->electorate.voters.version > list.version) list = p.view()->electorate.voters;
+    primaries += p.view()->self().slot_count > 0 && !is_in_doubt(p) ? 1 : 0;
   }
-  return 2 * running > voters;
+  const bool of_primaries = 2 * primaries > world_.shape().primaries;
+  const auto listed =
+      std::ranges::count_if(list.voters, [this](const NodeId& id) { return world_.process_of(id)->running(); });
+  return list.primaries ? of_primaries : 2 * listed > std::ssize(list.voters) && (of_primaries || !list.joint);
 }
 
 bool Liveness::may_serve(const Process& copy) const {
@@ -117,6 +116,9 @@ bool Liveness::may_serve(const Process& copy) const {
   const auto newest = rosters_.find(shard);
   if (newest == rosters_.end()) return false;
   const auto& [roster, primary_boot] = newest->second;
+  // The roster's primary has stood again after its successor failed at once. That has replaced the roster.
+  const Process& author = *world_.process_of(roster.primary);
+  if (&author != &copy && author.stood_in().value > roster.epoch.value) return false;
   const bus::Roster::Member self{copy.id(), copy.data.gate.boot()};
   return std::ranges::count(roster.members, self) != 0 || self == bus::Roster::Member{roster.primary, primary_boot};
 }

@@ -1,6 +1,7 @@
 // The scenario of --liveness: disasters strike a cluster with default timeouts, and their dead stay dead.
 //
 //   shard_comes_back   each shard that may serve does so within a bound
+//   zone_may_fail      with --zones, no shard waits after the loss of one zone
 //   shards_take_turns  primaries that die together cost fewer than two elections each
 //   slow_is_not_dead   no node counts as failed because its disk is slow
 //   converges          the cluster becomes whole again when the dead return after all

@@ -24,6 +24,7 @@ struct Options {
   bool moves = false;       // the scenario of moves.h
   bool plots = false;       // with the written executions of plots.h
   bool liveness = false;    // the scenario of liveness.h
+  bool zones = false;       // nodes announce zones, and the voters change between chosen and classic ones
   bool acknowledge = false;
   bool old_switch = false;  // its slots change their owner as in release 0.1.0
   bool faults = true;

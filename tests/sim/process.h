@@ -65,6 +65,11 @@ class Process {
   void break_disk(bool broken) { disk_.broken = broken; }
   // While it is down: our own file beside nodes.conf is removed.
   void lose_own_file() { disk_.own.clear(); }
+  // Switches cluster-voters between auto and classic.
+  void switch_voters() {
+    config_.classic_voters = !config_.classic_voters;
+    if (alive()) post(cluster::ConfigChanged{config_});
+  }
   void jump_wall_clock(Millis by) { clock_.jump_wall(by); }
   void change_address(std::string ip) { ip_ = std::move(ip); }
   // A new node in place of one that ended for good: an empty disk and another name.

@@ -63,6 +63,7 @@ class Run {
   bool attach_replicas();
   bool form_lists();
   void meet_other_cluster();
+  void switch_voters(int times);
   bool move_slots();
   bool rage();
   bool settle();
@@ -129,6 +130,7 @@ bool Run::form() {
     return false;
   }
   world_.checker.cluster_formed();
+  if (options_.zones && !options_.liveness) switch_voters(20 + static_cast<int>(world_.rng.below(2)));
   return world_.ok();
 }
 
@@ -140,7 +142,7 @@ bool Run::form_lists() {
     for (int i = 0; i < world_.size(); ++i) {
       const auto& e = world_.process(i).view()->electorate;
       const int primaries = shape.in_second(i) ? shape.second : shape.primaries - shape.second;
-      if (primaries >= 3) continue;
+      if (primaries >= 3 || e.voters.chosen) continue;
       if (e.primaries || static_cast<int>(e.voters.voters.size()) != shape.formed_with(i)) {
         return fmt::format("n{} has no list of all members", i);
       }
@@ -232,6 +234,11 @@ bool Run::attach_replicas() {
 }
 
 // --- faults, and the quiet after them ---
+
+void Run::switch_voters(int times) {
+  world_.process(0).switch_voters();
+  if (times > 1) world_.after(Millis(world_.rng.below(4000)), [this, times] { switch_voters(times - 1); });
+}
 
 bool Run::move_slots() {
   moves_.emplace(world_, nemesis_, options_);

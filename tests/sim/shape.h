@@ -17,6 +17,9 @@ struct Shape {
   int owners() const { return primaries - empty; }
   int nodes() const { return primaries * (1 + replicas); }
   // Member numbers: primaries first, then the replicas round by round, so that node i follows primary i % primaries.
+  // The copies of a shard lie in different zones.
+  static constexpr int kZones = 3;
+  int zone_of(int node) const { return (shard_of(node) + node / primaries) % kZones; }
   int shard_of(int node) const { return node % primaries; }
   bool starts_as_primary(int node) const { return node < primaries; }
   bool in_second(int node) const { return shard_of(node) >= primaries - second; }

@@ -61,6 +61,7 @@ void World::make_processes() {
     config.require_full_coverage = !options_.liveness;  // each shard is judged alone
     config.announce.tcp_port = 6379;
     config.announce.bus_port = 16379;
+    if (options_.zones) config.announce.zone = std::to_string(shape_.zone_of(i));
     if (announce) config.announce.ip = address(i, 0);
     by_address_[address(i, 0)] = i;
     // 200 ppm is a bad quartz; a minute is a wall clock that nobody set.

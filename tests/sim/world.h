@@ -64,6 +64,7 @@ class World {
   Micros write_time();
   Micros connect_timeout() const { return node_timeout_; }
   int64_t backlog() const { return backlog_; }
+  bool has_zones() const { return options_.zones; }
   bool acknowledges() const { return options_.acknowledge; }
   bool writes_on() const { return writes_on_; }
   void set_writes(bool on) { writes_on_ = on; }
