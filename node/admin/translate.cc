@@ -109,6 +109,11 @@ void set_view(const View& view, v1::NodeStatus* out) {
   out->mutable_electorate()->set_version(electorate.primaries ? 0 : electorate.voters.version);
   for (const NodeId& id : electorate.voters.voters) out->mutable_electorate()->add_voter_ids(id.str());
   out->mutable_electorate()->set_can_decide(!electorate.no_automatic_failover);
+  out->mutable_electorate()->set_chosen(electorate.voters.chosen);
+  out->mutable_electorate()->set_joint(electorate.voters.joint);
+  out->mutable_electorate()->set_wants_classic(view.placement.wants_classic);
+  out->set_machine(view.placement.machine);
+  out->set_shard_waits(std::string(view.shard_waits));
 }
 
 v1::ReplicationLink to_proto(ReplicationLink link) {

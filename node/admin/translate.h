@@ -11,9 +11,11 @@
 
 namespace guccho::admin {
 
-inline constexpr std::array kCapabilities = {"watch", "accept-term", "meet", "meet-expected", "assign", "replicate",
-    "failover", "takeover", "ended-voters", "forget", "forget-on-proof", "migrate", "config", "reload-certificates", "drain",
-    "shutdown", "cancel-migration", "live-settings"};
+inline constexpr std::array kCapabilities = {
+    "watch",           "accept-term",      "meet",          "meet-expected",       "assign",
+    "replicate",       "failover",         "takeover",      "ended-voters",        "forget",
+    "forget-on-proof", "migrate",          "config",        "reload-certificates", "drain",
+    "shutdown",        "cancel-migration", "live-settings", "chosen-voters",       "linearizable-reads"};
 
 void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* out);
 

@@ -40,6 +40,7 @@ enum class TlsAuthClients : uint8_t { kNo, kYes, kOptional };
 // What CLUSTER SLOTS, CLUSTER SHARDS and redirections name as a node's address.
 enum class EndpointType : uint8_t { kIp, kHostname, kUnknown };
 enum class RouterUncertain : uint8_t { kReply, kClose };
+enum class Voters : uint8_t { kAuto, kClassic };
 enum class Acknowledge : uint8_t { kPrimary, kReplica };
 enum class ReadFrom : uint8_t { kPrimary, kReplica, kNearest };
 
@@ -128,6 +129,7 @@ struct Config {
   bool router_retry_writes = true;
   bool router_span_primaries = true;
   Acknowledge acknowledge = Acknowledge::kPrimary;
+  bool linearizable_reads = false;
   ReadFrom router_read_from = ReadFrom::kPrimary;
   std::string unixsocket;                         // empty: none
   uint32_t unixsocketperm = 0;                    // file mode; 0: what the umask leaves
@@ -207,6 +209,8 @@ struct Config {
   std::string cluster_announce_hostname;
   std::string cluster_announce_human_nodename;
   std::string availability_zone;
+  std::string cluster_announce_machine;
+  Voters cluster_voters = Voters::kAuto;
   Millis cluster_manual_failover_timeout{5000};
   uint16_t cluster_announce_port = 0;
   uint16_t cluster_announce_tls_port = 0;

@@ -128,6 +128,7 @@ std::string print_memory_or_percent(const Directive& d, const Config& c);
 Status read_file_mode(const Directive& d, Arguments args, Config& c);
 std::string print_file_mode(const Directive& d, const Config& c);
 Status read_hostname(const Directive& d, Arguments args, Config& c);
+Status read_machine(const Directive& d, Arguments args, Config& c);
 Status read_zone(const Directive& d, Arguments args, Config& c);
 Status read_human_nodename(const Directive& d, Arguments args, Config& c);
 Status read_backlog_size(const Directive& d, Arguments args, Config& c);

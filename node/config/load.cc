@@ -226,6 +226,13 @@ Status check_users(const Config& c) {
                           c.users.front().where, c.aclfile));
 }
 
+Status check_reads(const Config& c) {
+  if (!c.linearizable_reads) return {};
+  if (c.acknowledge != Acknowledge::kReplica) return fail("linearizable-reads needs 'acknowledge replica'");
+  if (c.router_read_from != ReadFrom::kPrimary) return fail("linearizable-reads needs 'router-read-from primary'");
+  return {};
+}
+
 }  // namespace
 
 Status check_consistency(const Config& c) {
@@ -237,7 +244,8 @@ Status check_consistency(const Config& c) {
     return fail(fmt::format("the bus port would be {} + 10000, which is no port: set cluster-port",
                             c.tls_cluster ? c.tls_port : c.port));
   }
-  for (Status (*check)(const Config&) : {check_ports, check_tls, check_admin, check_announced, check_users}) {
+  for (Status (*check)(const Config&) :
+       {check_ports, check_tls, check_admin, check_announced, check_users, check_reads}) {
     if (Status s = check(c); !s) return s;
   }
   return {};

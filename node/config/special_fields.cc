@@ -132,14 +132,22 @@ Status read_hostname(const Directive&, Arguments args, Config& c) {
   return {};
 }
 
-Status read_zone(const Directive&, Arguments args, Config& c) {
+static Status read_place(std::string_view kind, std::string_view name, std::string& out) {
   constexpr size_t kMaxLength = 255;
   const auto fits = [](char ch) { return is_alnum(ch) || ch == '-' || ch == '.' || ch == '_'; };
-  if (args[0].size() > kMaxLength || !std::ranges::all_of(args[0], fits)) {
-    return fail("a zone has up to 255 letters, digits, hyphens, dots and underscores");
+  if (name.size() > kMaxLength || !std::ranges::all_of(name, fits)) {
+    return fail(std::string(kind) + " has up to 255 letters, digits, hyphens, dots and underscores");
   }
-  c.availability_zone = args[0];
+  out = name;
   return {};
+}
+
+Status read_machine(const Directive&, Arguments args, Config& c) {
+  return read_place("a machine's name", args[0], c.cluster_announce_machine);
+}
+
+Status read_zone(const Directive&, Arguments args, Config& c) {
+  return read_place("a zone", args[0], c.availability_zone);
 }
 
 Status read_human_nodename(const Directive&, Arguments args, Config& c) {

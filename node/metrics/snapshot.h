@@ -212,6 +212,9 @@ struct ClusterPart {
   uint64_t absences = 0;    // of this node: it stood still
   bool state_not_saved = false;
   uint64_t electorate_size = 0;
+  std::string_view voters_rule;
+  bool is_voter = false;
+  std::string shard_waits;
   uint64_t data_generation = 0;
   std::string node_id;
   std::string shard_id;

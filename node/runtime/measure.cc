@@ -59,6 +59,9 @@ void measure_cluster(const cluster::View& view, metrics::ClusterPart& out) {
   out.slots_importing = view.slots->importing.size();
   out.awaiting_data = view.down_reason == cluster::DownReason::kAwaitingTakeover;
   out.electorate_size = view.electorate.primaries ? view.size : view.electorate.voters.voters.size();
+  out.voters_rule = view.electorate.rule();
+  out.is_voter = view.electorate.is_voter;
+  out.shard_waits = view.shard_waits;
   if (view.members) {
     if (view.self().is_primary()) out.acknowledge_copies = 1 + view.members->size();
     out.acknowledge_member = std::ranges::count(*view.members, view.self().id) != 0;

@@ -1,7 +1,7 @@
 """Clients of cluster ports and of router ports that write to shared keys, and record each outcome.
 
-Each write returns something of the state that it met, so a lost or repeated write shows in a later reply. No client reads before
-the end, because a deposed primary may serve old data for a while.
+Each write returns something of the state that it met, so a lost or repeated write shows in a later reply. Clients read before
+the end only with linearizable-reads, because otherwise a deposed primary may serve old data for a while.
 """
 
 import collections
@@ -67,8 +67,12 @@ class Client(threading.Thread):
         return self._dice.choice([("SET", history.text, value, "GET"), ("APPEND", history.text, value), ("INCR", history.counter),
                                   ("RPUSH", history.queue, value), ("LPOP", history.queue)])
 
+    def _read(self, history: History) -> Command:
+        return self._dice.choice(history.reads())
+
     def _turn(self) -> None:
-        pipeline = [(history, Operation(self._number, [self._write(history) for _ in range(self._dice.choice((1, 1, 1, 3)))]))
+        command = self._read if self._number >= CLIENTS - self._load.readers else self._write
+        pipeline = [(history, Operation(self._number, [command(history) for _ in range(self._dice.choice((1, 1, 1, 3)))]))
                     for history in self.choose_histories(self._dice.randint(1, 3))]
         try:
             port = self.choose_port(pipeline[0][0].slot)
@@ -155,7 +159,8 @@ class RouterClient(Client):
 class Load:
     """The clients of one round, and their histories. The test keeps `nodes` current."""
 
-    def __init__(self, name: str, nodes: list[Node]) -> None:
+    def __init__(self, name: str, nodes: list[Node], readers: int = 0) -> None:
+        self.readers = readers  # so many of the clients only read
         self.name, self.nodes, self.recorder, self.ending = name, nodes, Recorder(name), threading.Event()
         kinds = itertools.cycle(itertools.product((ClusterClient, RouterClient), (HASTY_SECONDS, PATIENT_SECONDS)))
         self._clients = [kind(self, number, seconds) for number, (kind, seconds) in zip(range(CLIENTS), kinds, strict=False)]

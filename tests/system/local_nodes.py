@@ -18,11 +18,16 @@ exec setpriv --clear-groups --regid $(({FIRST_GROUP} + ${{place%-*}} * {MOST_PLA
 """
 
 
-def prepare_network(directory):
-    """Call it in a network of the test's own. Returns the program that the operator has to run nodes with."""
+def mark_connections():
+    """Call it in a network of the test's own."""
     for group in range(FIRST_GROUP, FIRST_GROUP + MOST_SHARDS * MOST_PLACES):
         run("iptables", "-A", "OUTPUT", "-p", "tcp", "--syn", "-m", "owner", "--gid-owner", group,
             "-j", "CONNMARK", "--set-mark", group)
+
+
+def prepare_network(directory):
+    """Returns the program that the operator has to run nodes with."""
+    mark_connections()
     program = Path(directory, "node-in-its-group")
     program.write_text(NODE_PROGRAM)
     program.chmod(0o755)

@@ -42,6 +42,8 @@ cluster::Config cluster_config_of(const config::Config& c, uint16_t bus_port) {
   if (c.live) out.addresses = {c.live, &c.live->addresses};
   out.manual_failover_timeout = c.cluster_manual_failover_timeout;
   out.announce.zone = c.availability_zone;
+  out.announce.machine = c.cluster_announce_machine;
+  out.classic_voters = c.cluster_voters == config::Voters::kClassic;
   out.announce.ip = c.cluster_announce_ip;
   out.announce.tcp_port = or_else(c.cluster_announce_port, c.port);
   out.announce.tls_port = or_else(c.cluster_announce_tls_port, c.tls_port);

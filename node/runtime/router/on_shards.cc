@@ -81,7 +81,12 @@ std::vector<NodeId> nodes_written_to(Job& job) {
 std::vector<Call> for_each_shard(const Job& job, const Message& message) {
   std::vector<Call> calls;
   for (const Slot slot : job.worker.routes().shard_slots) calls.push_back({.message = message, .route = Route(slot)});
-  if (calls.empty()) calls.push_back({.message = message});  // it waits for an owner as any command does
+  // A slot without an owner waits and fails as any command on it does, so that no answer leaves its keys out.
+  if (job.view().slots->assigned < kSlotCount) {
+    const auto& owners = job.view().slots->owner;
+    const Slot slot(static_cast<uint16_t>(std::ranges::find(owners, cluster::kNoNode) - owners.begin()));
+    calls.push_back({.message = message, .route = Route(slot)});
+  }
   return calls;
 }
 

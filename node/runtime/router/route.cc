@@ -65,6 +65,7 @@ std::string Route::failure(const cluster::View& view) const {
         "executed by {}",
         owner != nullptr ? name_of(view, owner->id) : "any node");
   }
+  if (view.owner_of(slot_) == nullptr) return fmt::format("{}: slot {} has no owner", refusal_, slot_.value);
   const auto silent =
       std::ranges::find_if(view.nodes, [](const auto& n) { return n.slot_count != 0 && !is_reachable(n); });
   if (silent == view.nodes.end() || !refusal_.starts_with("CLUSTERDOWN")) return refusal_;

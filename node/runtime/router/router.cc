@@ -83,8 +83,7 @@ std::string_view refusal_of(const CommandSpec& spec) {
 // While a slot moves key by key, some of its keys are at the target already.
 bool has_all_keys(const RouteTable& routes) {
   const cluster::View& view = *routes.view;
-  if (routes.shard_slots.size() != 1 ||
-      !std::ranges::all_of(view.slots->migrating, &cluster::SlotTable::Moving::whole)) {
+  if (!routes.has_one_primary || !std::ranges::all_of(view.slots->migrating, &cluster::SlotTable::Moving::whole)) {
     return false;
   }
   const cluster::NodeIndex owner = view.slots->owner[routes.shard_slots.front().value];
@@ -119,7 +118,7 @@ Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<
     target = {.slot = target.slot, .reach = target.reach, .elsewhere = true, .spans_primaries = true};
   }
   const bool needs_all = spec.scope == Scope::kOnePrimary || (queueing && spec.scope == Scope::kAllShards);
-  if (needs_all && worker_.routes().shard_slots.size() > 1) {
+  if (needs_all && !worker_.routes().has_one_primary && !worker_.routes().shard_slots.empty()) {
     target = {.nowhere_whole = true, .refusal = Refusal::other(routing::kNeedsOnePrimary)};
   }
   if (worker_.view().forgotten && needs_the_bus(spec)) {

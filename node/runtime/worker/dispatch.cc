@@ -52,6 +52,11 @@ bool allowed_to_subscribers(const CommandSpec& spec) {
   return allowed.contains(&spec);
 }
 
+bool uses_data(const Dispatch& d) {
+  return d.spec.where == Where::kOwner || d.runs_queue || d.spec.has(commands::kWrite) ||
+         d.spec.has(commands::kReadonly);
+}
+
 bool is_pausable(const Connection& c) {
   return c.kind == commands::SessionKind::kNormal || c.kind == commands::SessionKind::kPubsub;
 }
@@ -230,7 +235,22 @@ bool Dispatcher::is_plain(const Connection& c, const Ahead::Command& known_befor
                              !roster_refusal_.empty();
   if (checks_writes && has_effect(spec->flags)) return false;
   return !node_.loading() && !node_.fence.is_up() && !node_.channels.has_monitors() &&
-         !node_.pauses.holds(worker_.now(), spec->has(commands::kWrite));
+         !node_.pauses.holds(worker_.now(), spec->has(commands::kWrite)) && !cannot_probe();
+}
+
+bool Dispatcher::cannot_probe() const {
+  return worker_.config().linearizable_reads && node_.pauses.is_for_failover(worker_.now());
+}
+
+// A reply waits until the members have the whole log. If the log has grown since the request arrived, their receipts
+// prove that none of them had replaced this primary by then. So any record of this batch serves as the probe.
+void Dispatcher::note_use_of_data(Connection& c) {
+  c.note_use_of_data();
+  if (!worker_.config().linearizable_reads || !worker_.log_batch().empty()) [[likely]]
+    return;
+  if (!node_.member_gate.is_active() || !node_.log.active() || !worker_.routes().is_primary || cannot_probe()) return;
+  constexpr std::string_view kProbe[] = {"PING"};
+  worker_.log_batch().add(Database(), kProbe);
 }
 
 Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string_view> args,
@@ -263,7 +283,7 @@ Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string
                                 .any_keys = takes_any_keys(c),
                                 .kept_session = c.numbering.session,
                                 .kept_number = number_to_keep(c, spec.flags)};
-  c.note_use_of_data();
+  note_use_of_data(c);
   if (has_effect(spec.flags)) c.wrote = c.durability.wrote = true;
   if (!known_before.here) {
     worker_.tasks().hand_over(node_.workers.owner_of(slot), c,
@@ -370,6 +390,7 @@ Dispatcher::Check Dispatcher::check_pauses(Connection& c, const Dispatch& d) {
   const auto queue = d.runs_queue ? std::span(c.transaction.queue) : std::span<commands::QueuedCommand>();
   const bool waits =
       node_.pauses.holds(worker_.now(), effect) || (aof_congested_ && effect) || waits_for_bus(d.flags | spec.flags) ||
+      (cannot_probe() && uses_data(d)) ||
       (node_.slot_hold.is_on() && worker_.held().waits_for_slots(caller_of(c), spec, d.args, queue, effect));
   if ((is_pausable(c) && waits && !c.transaction.part.takes_lock()) || (about_data && node_.fence.is_up())) {
     worker_.held().pause_client(c, spec.has(commands::kBlocking));
@@ -535,8 +556,7 @@ Dispatched Dispatcher::run_dispatched(Connection& c, const Dispatch& d) {
   if (c.router) worker_.stats().router_commands.add();
   c.numbering.kept = number_to_keep(c, d.flags);
   if (!d.plan.forward && !d.queueing) {
-    if (spec.where == Where::kOwner || d.runs_queue || spec.has(commands::kWrite) || spec.has(commands::kReadonly))
-      c.note_use_of_data();
+    if (uses_data(d)) note_use_of_data(c);
     // CLUSTER IMPORTSLOTS deletes keys.
     c.wrote |= c.router ? has_effect(d.flags) && !spec.has(commands::kPubsub) && worker_.routes().is_primary
                         : has_effect(d.flags) || spec.has(commands::kAdmin);

@@ -40,6 +40,8 @@ class Dispatcher {
   const std::string& disk_refusal() const { return disk_refusal_; }
   // The AOF, or a member of the shard, is so far behind that writes wait.
   bool is_aof_congested() const { return aof_congested_; }
+  // With linearizable-reads: a hand-over has made the log final, so reads wait as writes do.
+  bool cannot_probe() const;
 
  private:
   // The result of one group of checks.
@@ -63,6 +65,7 @@ class Dispatcher {
   bool is_permitted(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
   bool takes_any_keys(const Connection& c) const;
 
+  void note_use_of_data(Connection& c);
   Dispatched run_dispatched(Connection& c, const Dispatch& d);
   Dispatched run_here(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                       Slot slot, const commands::Caller& caller);

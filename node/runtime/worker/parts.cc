@@ -38,7 +38,7 @@ void Parts::log(const std::string& record) {
 
 // A pause and a move wait for locks. So a lock must not wait for them while its transaction has others.
 std::string_view Parts::obstacle_to_lock(const locks::Lock& lock, bool writes) const {
-  if (node_.pauses.holds(worker_.now(), writes)) return commands::kLockPaused;
+  if (node_.pauses.holds(worker_.now(), writes) || worker_.dispatcher().cannot_probe()) return commands::kLockPaused;
   const bool holds = node_.slot_hold.holds(worker_.now(), writes);
   const auto is_moving = [&](Slot slot) {
     if (holds && node_.slot_hold.contains(slot)) return true;

@@ -82,7 +82,7 @@ class Cluster:
         if self.primaries >= 3 or any(other.kind.name != "guccho" for other in self.servers):
             return True
         info = server.call("INFO", "guccho").decode()
-        return f"electorate_size:{len(self.living())}\r\n" in info
+        return "voters_rule:chosen" in info or f"electorate_size:{len(self.living())}\r\n" in info
 
     def living(self):
         return [server for server in self.servers if server.alive() and not server.frozen]
