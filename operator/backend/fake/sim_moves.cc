@@ -81,6 +81,7 @@ void SimNodes::move_slots(SimNode& source) {
   if (!target || target->state.role != Role::kPrimary || source.state.role != Role::kPrimary) {
     migration.state = Migration::State::kRolledBack;
     migration.reason = "the target or this node is no primary any more";
+    source.migrating.clear();  // as a real source does; the target learns nothing of it
     return;
   }
   if (!move_faults.failure.empty()) return roll_back(source, move_faults.failure);

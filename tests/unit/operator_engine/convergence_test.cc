@@ -193,6 +193,10 @@ TEST_P(Convergence, ARightSpecIsEnough) {
   }
 }
 
+TEST(ConvergenceOfOneSeed, ARolloutGoesOnAfterTheTargetOfAMoveHasDied) {
+  Mishaps(4297).run();
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, Convergence, testing::Range<uint64_t>(0, kParts));
 
 }  // namespace
