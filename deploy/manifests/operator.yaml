@@ -70,6 +70,10 @@ spec:
     - jsonPath: .status.standby.lagSeconds
       name: Lag
       type: integer
+    - jsonPath: .status.tolerance.canLose
+      name: Can-Lose
+      priority: 1
+      type: string
     name: v1
     schema:
       openAPIV3Schema:
@@ -229,6 +233,9 @@ spec:
                 - message: spec.durability says when a write is acknowledged, not
                     the directive acknowledge
                   rule: self.all(k, !k.matches('(?i)^acknowledge$'))
+                - message: set spec.durability.linearizableReads, not the directive
+                    linearizable-reads
+                  rule: self.all(k, !k.matches('(?i)^linearizable-reads$'))
                 - message: spec.persistence says what is kept on disk, not appendonly
                     or save
                   rule: self.all(k, !k.matches('(?i)^(appendonly|save)$'))
@@ -260,7 +267,16 @@ spec:
                     - primary
                     - replica
                     type: string
+                  linearizableReads:
+                    description: 'true: a read is never stale, at the cost of a round
+                      trip to the replicas. It needs acknowledge replica, and nodes
+                      of 0.3.0.'
+                    type: boolean
                 type: object
+                x-kubernetes-validations:
+                - message: linearizableReads needs acknowledge replica
+                  rule: '!has(self.linearizableReads) || !self.linearizableReads ||
+                    self.acknowledge == ''replica'''
               follow:
                 description: The cluster is a read-only copy of a Redis, Valkey or
                   Guccho, single or cluster. Remove the field to cut over. A cluster
@@ -1306,6 +1322,29 @@ spec:
                 format: int32
                 minimum: 0
                 type: integer
+              shardsDown:
+                description: The shards that wait for a missing node or for a person.
+                items:
+                  properties:
+                    cause:
+                      description: The same in words.
+                      type: string
+                    command:
+                      description: The next step if the missing nodes have stopped
+                        for good.
+                      type: string
+                    reason:
+                      description: As in the condition ShardDown.
+                      type: string
+                    shard:
+                      description: The number of the shard.
+                      format: int32
+                      minimum: 0
+                      type: integer
+                  required:
+                  - shard
+                  type: object
+                type: array
               spread:
                 description: The value that applies while spec.placement.spread is
                   absent.
@@ -1321,6 +1360,17 @@ spec:
                     type: integer
                   state:
                     description: Copying, Following, Halted or Complete.
+                    type: string
+                type: object
+              tolerance:
+                description: The largest loss after which the nodes would serve every
+                  slot again without the operator.
+                properties:
+                  canLose:
+                    description: Any one Zone, Machine or Node (a pod), or Nothing.
+                    type: string
+                  limitedBy:
+                    description: Why the cluster cannot lose more.
                     type: string
                 type: object
               version:

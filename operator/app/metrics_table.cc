@@ -51,6 +51,15 @@ Samples condition_reasons(const ClusterFigures& cluster) {
   return samples;
 }
 
+Samples shards_that_are_down(const ClusterFigures& cluster) {
+  if (!cluster.status) return {};
+  Samples samples;
+  const std::vector<DownShard>& all = cluster.status->shards_down;
+  for (const DownShard& down : all) samples.push_back({{std::to_string(down.shard), down.reason, down.command}, 1});
+  if (all.empty()) samples.push_back({{"", "", ""}, 0});
+  return samples;
+}
+
 // By the pod's name. A pod that never ended is there with zeros, so that Prometheus sees its first restart as an
 // increase.
 std::map<std::string, LastEnd> ends_of_pods(const ClusterFigures& cluster) {
@@ -102,6 +111,8 @@ std::span<const MetricRow> metrics_table() {
        "1 while a condition of the cluster's status is True, 0 while it is False or Unknown", condition_values},
       {"guccho_cluster_condition_reason", kGauge, {"condition", "status", "reason"},
        "Always 1; the labels have the status and the reason of each condition", condition_reasons},
+      {"guccho_cluster_shard_down", kGauge, {"shard", "reason", "command"},
+       "1 for each shard that waits for a missing node or for a person; a single 0 if none does", shards_that_are_down},
       {"guccho_cluster_instances_wanted", kGauge, {}, "Nodes that the resource asks for",
        +[](Cluster c) { return c.wanted ? unlabelled(c.wanted->primaries * (1 + c.wanted->replicas)) : Samples(); }},
       {"guccho_cluster_replicas_wanted", kGauge, {}, "Replicas that the resource asks for, for each primary",

@@ -68,6 +68,9 @@ int show_status(const RedisCluster& cluster) {
     say("  the operator has not looked at the newest spec yet");
   if (const std::string line = moves_line(cluster.status); !line.empty()) say(line);
   for (const std::string& line : transfer_lines(cluster.status.transfers, wall_clock())) say(line);
+  if (const Tolerance& tolerance = cluster.status.tolerance; !tolerance.can_lose.empty()) {
+    say("  can lose: " + tolerance.can_lose + (tolerance.limited_by.empty() ? "" : "; " + tolerance.limited_by));
+  }
   if (cluster.status.live) say_access(*cluster.status.live);
   std::vector<std::vector<std::string>> rows = {{"POD", "ROLE", "IN SYNC", "KEYS", "MACHINE", "ZONE", "SLOTS"}};
   for (const NodeSummary& node : cluster.status.nodes) {

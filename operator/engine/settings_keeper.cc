@@ -85,6 +85,22 @@ std::optional<Trouble> trouble_of_room(const Observed& observed, const RedisClus
   return hold ? std::optional(Trouble{"RolloutBlocked", hold->name, hold->message}) : std::nullopt;
 }
 
+// Returns the directives that tell a node where it runs and which voters to have, as far as they differ from its own.
+std::map<std::string, std::string> placement_for(const RedisCluster& cluster, const World& world, InstanceId place,
+                                                 const NodeStatus& status) {
+  std::map<std::string, std::string> due;
+  const auto want = [&](const char* name, const std::string& value, const std::string& present) {
+    if (!value.empty() && value != present && !cluster.spec.config.contains(name)) due[name] = value;
+  };
+  const Instance& instance = *world.find(place);
+  want("availability-zone", instance.zone, status.zone);
+  if (!status.chooses_voters) return due;
+  if (world.has_pods) want("cluster-announce-machine", instance.host_name, status.machine);
+  want("cluster-voters", runs_at_least(cluster, kFirstHealingRelease) ? "auto" : "classic",
+       status.electorate.wants_classic ? "classic" : "auto");
+  return due;
+}
+
 void add_troubles(Observed& observed, const std::vector<Trouble>& troubles) {
   observed.world.troubles.insert(observed.world.troubles.end(), troubles.begin(), troubles.end());
 }
@@ -133,6 +149,8 @@ void SettingsKeeper::look(const Round& round, Observed& observed) {
       .has_strangers = has_strangers(observed, cluster),
       .lacks_voters =
           std::ranges::any_of(observed.nodes, [](const auto& n) { return !n.second.electorate.can_decide; }),
+      .all_probe_reads = observed.nodes.size() == observed.world.instances.size() &&
+                         std::ranges::all_of(observed.nodes, [](const auto& n) { return n.second.probes_reads; }),
       .rolled_out = runs_everywhere(observed.world, revision_of(cluster)),
       .lacks_room = stored_ ? trouble_of_room(observed, cluster, *stored_) : std::nullopt,
       .judge = [&](const config::LiveSettings& settings) { return judge(round, observed, settings); }};
@@ -211,6 +229,8 @@ void SettingsKeeper::continue_record(const Round& round, const Situation& situat
     progress.pending = "the nodes get new settings";
   } else if (round.cluster.spec.acknowledge_replica && !stored_->live.directives.contains("acknowledge")) {
     progress.pending = "acknowledge replica is not on yet. It needs three voters, and 0.2.0 on all nodes";
+  } else if (round.cluster.spec.linearizable_reads && !stored_->live.directives.contains("linearizable-reads")) {
+    progress.pending = "linearizable reads are not on yet. They need 0.3.0 on all nodes";
   } else if (!situation.sources.password.shown) {
     progress.pending = "applications do not see the newest settings yet";
   } else if (std::ranges::count(observed.world.troubles, "ListenerPending", &Trouble::type) != 0) {
@@ -235,7 +255,6 @@ Answer SettingsKeeper::act(const Round& round, const Observed& observed, const C
 
 Answer SettingsKeeper::push(const Round& round, const Observed& observed) {
   const std::string digest = config::digest_of(stored_->live);
-  const bool sets_zones = !round.cluster.spec.config.contains("availability-zone") && !round.cluster.spec.paused;
   refusal_.reset();
   for (const auto& [place, status] : observed.nodes) {
     if (status.live_settings.empty()) continue;
@@ -244,9 +263,9 @@ Answer SettingsKeeper::push(const Round& round, const Observed& observed) {
     if (status.live_settings != digest) {
       answer = round.nodes.set_live_settings(node, config::print_live_settings(stored_->live), false, round.call);
     }
-    const std::string& zone = observed.world.find(place)->zone;
-    if (answer.ok() && sets_zones && !zone.empty() && zone != status.zone) {
-      answer = round.nodes.set_config(node, {{"availability-zone", zone}}, round.call);
+    const auto placement = placement_for(round.cluster, observed.world, place, status);
+    if (answer.ok() && !placement.empty() && !round.cluster.spec.paused) {
+      answer = round.nodes.set_config(node, placement, round.call);
     }
     if (answer.ok()) continue;
     answer.reason = fmt::format("{}: {}", Wording(observed, round.cluster).place(place), printable(answer.reason));

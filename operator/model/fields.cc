@@ -107,6 +107,7 @@ RedisClusterSpec spec_of(const json& spec) {
   if (placement.contains("spread")) out.placement.spread = placement.at("spread").get<bool>();
   out.slot_moves = slot_moves_of(spec.value("slotMoves", json::object()));
   out.acknowledge_replica = text_at(spec.value("durability", json::object()), "acknowledge") == "replica";
+  out.linearizable_reads = spec.value("durability", json::object()).value("linearizableReads", false);
   out.allow_pause = spec.at("updateStrategy").value("allowPause", false);
   out.service_metadata = metadata_of(spec.value("service", json::object()));
   out.claim_metadata = metadata_of(spec.at("persistence").at("storage"));
@@ -251,6 +252,12 @@ Result<RedisClusterStatus> status_of(const json& in) {
   out.version = text_at(in, "version");
   out.image = text_at(in, "image");
   out.spread = in.value("spread", false);
+  const json tolerance = in.value("tolerance", json::object());
+  out.tolerance = {text_at(tolerance, "canLose"), text_at(tolerance, "limitedBy")};
+  for (const json& down : in.value("shardsDown", json::array())) {
+    out.shards_down.push_back(
+        {bounded(down.at("shard")), text_at(down, "reason"), text_at(down, "cause"), text_at(down, "command")});
+  }
   out.rebalanced = text_at(in, "rebalanced");
   out.restarted = text_at(in, "restarted");
   if (in.contains("extraReplicaInShard")) out.extra_replica = bounded(in.at("extraReplicaInShard"));

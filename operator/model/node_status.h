@@ -41,6 +41,9 @@ struct ElectorateView {
   uint64_t version = 0;
   std::vector<NodeId> voters;
   bool can_decide = false;  // three voters or more
+  bool chosen = false;      // by zone and machine
+  bool joint = false;       // the primaries must agree too
+  bool wants_classic = false;
   friend bool operator==(const ElectorateView&, const ElectorateView&) = default;
 };
 
@@ -101,6 +104,10 @@ struct NodeStatus {
   bool cancels_migrations = false;
   std::string live_settings;  // their digest; empty: it takes none
   std::string zone;
+  std::string machine;
+  bool chooses_voters = false;  // it knows cluster-announce-machine and cluster-voters
+  bool probes_reads = false;    // it knows linearizable-reads
+  std::string shard_waits;      // why its shard does not answer; empty: it knows of no reason
   std::string intake;  // the state of a restore or an import; empty: none
   std::optional<Millis> follow_lag;  // none: no import has reached this process, or the node is older than 0.3.0
   ReplOffset offset;

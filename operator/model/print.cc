@@ -59,6 +59,7 @@ json spec_json(const RedisClusterSpec& spec) {
   if (!moves.bytes_per_second.empty()) out["slotMoves"]["bytesPerSecond"] = moves.bytes_per_second;
   if (moves.balance_by) out["slotMoves"]["balanceBy"] = to_string(*moves.balance_by);
   if (spec.acknowledge_replica) out["durability"]["acknowledge"] = "replica";
+  if (spec.linearizable_reads) out["durability"]["linearizableReads"] = true;
   if (spec.service_metadata != ExtraMetadata()) put(out["service"], spec.service_metadata);
   out["podDisruptionBudget"] = {{"enabled", spec.disruption_budget}};
   out["updateStrategy"] = {{"type", to_string(spec.update_strategy)}};
@@ -149,6 +150,13 @@ json status_json(const RedisClusterStatus& status) {
   put(out, "version", status.version);
   put(out, "image", status.image);
   if (status.spread) out["spread"] = true;
+  if (const Tolerance& tolerance = status.tolerance; !tolerance.can_lose.empty()) {
+    out["tolerance"] = {{"canLose", tolerance.can_lose}, {"limitedBy", tolerance.limited_by}};
+  }
+  for (const DownShard& down : status.shards_down) {
+    out["shardsDown"].push_back(
+        {{"shard", down.shard}, {"reason", down.reason}, {"cause", down.cause}, {"command", down.command}});
+  }
   if (status.moves) out["moves"] = moves_json(*status.moves);
   put(out, "rebalanced", status.rebalanced);
   put(out, "restarted", status.restarted);

@@ -120,6 +120,7 @@ struct RedisClusterSpec {
   PlacementSpec placement;
   SlotMovesSpec slot_moves;
   bool acknowledge_replica = false;  // spec.durability.acknowledge
+  bool linearizable_reads = false;   // spec.durability.linearizableReads
   bool disruption_budget = true;  // one for each shard
   UpdateStrategy update_strategy = UpdateStrategy::kRollingUpdate;
   bool allow_pause = false;        // a shard without replicas may restart from its files, and serves nothing meanwhile
@@ -241,6 +242,22 @@ struct PodMove {
   friend bool operator==(const PodMove&, const PodMove&) = default;
 };
 
+// The largest loss after which the nodes would serve every slot again without the operator.
+struct Tolerance {
+  std::string can_lose;    // Zone, Machine, Node or Nothing; empty: the cluster is not formed
+  std::string limited_by;  // why it cannot lose more
+  friend bool operator==(const Tolerance&, const Tolerance&) = default;
+};
+
+// A shard that does not answer until a node returns or a person decides.
+struct DownShard {
+  int shard = 0;
+  std::string reason;  // CamelCase
+  std::string cause;
+  std::string command;
+  friend bool operator==(const DownShard&, const DownShard&) = default;
+};
+
 // What the operator last said. It is also the planner's only memory: which node lived where, and whether the cluster
 // was ever formed, and into how many shards. Apart from the counts of keys it has discrete facts only, so that it is
 // written when something happened.
@@ -265,6 +282,8 @@ struct RedisClusterStatus {
   std::optional<PodMove> pod_move;
   std::optional<LiveStatus> live;  // none: the nodes take no live settings
   TransfersStatus transfers;
+  Tolerance tolerance;
+  std::vector<DownShard> shards_down;
   std::vector<ShardLoss> losses;  // the newest first; one for each shard at most
   std::vector<Condition> conditions;
   // Also of nodes that are silent, and of removed places until they are forgotten everywhere and their storage is gone.

@@ -29,13 +29,17 @@ std::string_view image_tag(std::string_view image) {
   return colon == image.npos || image[colon] == '/' ? std::string_view() : image.substr(colon + 1);
 }
 
-bool has_live_settings(const RedisCluster& cluster) {
+bool runs_at_least(const RedisCluster& cluster, std::string_view release) {
   const RedisClusterSpec& spec = cluster.spec;
-  const auto first = version_numbers(kFirstLiveRelease);
+  const auto first = version_numbers(release);
   if (!spec.version.empty()) return version_numbers(spec.version) >= first;
   // A tag beyond the operator's own release may be a number of the user's own.
   const auto tag = version_numbers(image_tag(spec.image));
   return (tag && tag <= version_numbers(release_version()) ? tag : version_numbers(cluster.status.version)) >= first;
+}
+
+bool has_live_settings(const RedisCluster& cluster) {
+  return runs_at_least(cluster, kFirstLiveRelease);
 }
 
 std::string field_too_new(const RedisCluster& cluster) {
@@ -45,8 +49,10 @@ std::string field_too_new(const RedisCluster& cluster) {
   if (spec.node_tls.value_or(NodeTls::kNone) != NodeTls::kNone) field = "nodeTLS";
   if (spec.acknowledge_replica) field = "durability";
   if (spec.tls) field = "tls";
-  if (field.empty() || has_live_settings(cluster)) return {};
-  return fmt::format("spec.{}: nodes before {} lack it, so raise spec.version", field, kFirstLiveRelease);
+  if (spec.linearizable_reads) field = "durability.linearizableReads";
+  const std::string_view first = spec.linearizable_reads ? kFirstHealingRelease : kFirstLiveRelease;
+  if (field.empty() || runs_at_least(cluster, first)) return {};
+  return fmt::format("spec.{}: nodes before {} lack it, so raise spec.version", field, first);
 }
 
 }  // namespace guccho::ops

@@ -18,7 +18,11 @@ std::optional<VersionNumbers> version_numbers(std::string_view version);
 std::string_view image_tag(std::string_view image);
 
 inline constexpr std::string_view kFirstLiveRelease = "0.2.0";
+// It has chosen voters and linearizable reads, and answers no command about all keys for a part of them.
+inline constexpr std::string_view kFirstHealingRelease = "0.3.0";
 
+// Nodes that start by this resource are of this release or a later one.
+bool runs_at_least(const RedisCluster& cluster, std::string_view release);
 // Nodes that start by this resource take live settings.
 bool has_live_settings(const RedisCluster& cluster);
 // Names a field of the spec that the cluster's release lacks; empty: there is none.

@@ -21,7 +21,7 @@ struct KnownRule {
   bool (*holds)(const json& self);
 };
 
-constexpr std::array<KnownRule, 10> kKnownRules = {{
+constexpr std::array<KnownRule, 11> kKnownRules = {{
     {"self.primaries * (1 + self.replicasPerPrimary) <= 1000",
      [](const json& self) {
        return self.at("primaries").get<int64_t>() * (1 + self.at("replicasPerPrimary").get<int64_t>()) <= 1000;
@@ -33,6 +33,8 @@ constexpr std::array<KnownRule, 10> kKnownRules = {{
        return !self.contains("durability") || self.at("durability").at("acknowledge") != "replica" ||
               (replicas > 0 && self.at("primaries").get<int64_t>() + replicas > 2);
      }},
+    {"!has(self.linearizableReads) || !self.linearizableReads || self.acknowledge == 'replica'",
+     [](const json& self) { return !self.value("linearizableReads", false) || self.at("acknowledge") == "replica"; }},
     {"!(has(self.secretName) && has(self.passwordFile))",
      [](const json& self) { return !(self.contains("secretName") && self.contains("passwordFile")); }},
     {"!(has(self.passwordSecret) && has(self.passwordFile))",

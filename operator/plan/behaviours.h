@@ -111,6 +111,13 @@ std::vector<NodeSummary> nodes_of(const Picture& picture, const Draft& draft, Un
 // status_ready.cc: the conditions Ready and SlotsAssigned, without their times.
 Condition readiness(const Picture& picture);
 Condition slot_assignment(const Picture& picture);
+// status_tolerance.cc
+Tolerance tolerance_of(const Picture& picture);
+// status_down.cc: the shards that have waited for a while, and for which this plan can do nothing.
+std::vector<DownShard> down_shards(const Picture& picture, const Draft& draft, UnixMillis now);
+Hold describe_down_shards(const std::vector<DownShard>& shards);
+// Explains a node's NodeStatus::shard_waits.
+std::string cause_of_wait(const Member& member);
 // status_change.cc: why only a person can bring the spec into force, given the other conditions of the new status.
 std::optional<Hold> stall_of(const Picture& picture, const Draft& draft, const RedisClusterStatus& status, UnixMillis now);
 // news.cc: failovers and restarts between the last status and this one.

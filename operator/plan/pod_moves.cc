@@ -63,7 +63,7 @@ const Member* pod_to_move(const Picture& picture, const VoterPlacement& placemen
 void begin(const Picture& picture, Draft& draft, UnixMillis now) {
   const auto placement = placement_of_voters(picture);
   if (!placement) return;
-  if (placement->excess() == 0) return draft.pod_move.reset();
+  if (placement->excess() == 0 || nodes_spread_their_voters(picture)) return draft.pod_move.reset();
   if (!spreads_pods(picture.desired) || picture.memory.extra_replica || !is_at_peace(picture, draft)) return;
   const World& world = picture.observed.world;
   std::set<std::string> machines(world.open_machines.begin(), world.open_machines.end());

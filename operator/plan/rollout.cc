@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <map>
 
+#include "operator/model/releases.h"
 #include "operator/plan/behaviours.h"
 #include "operator/plan/death.h"
 #include "operator/plan/handover.h"
@@ -37,6 +38,13 @@ bool crashed_lately(const Picture& picture, const Member& member) {
   return before->last_end && picture.observed.world.at - before->last_end->at < kWatched;
 }
 
+// The operator does that before the way back to an older release (settings_keeper.cc).
+bool restores_classic_voters(const Picture& picture) {
+  const RedisCluster& cluster = picture.desired;
+  return !runs_at_least(cluster, kFirstHealingRelease) && !cluster.spec.config.contains("cluster-voters") &&
+         std::ranges::all_of(picture.observed.nodes, [](const auto& node) { return node.second.chooses_voters; });
+}
+
 // Why a node may not be ended now, in words: something else is under way or amiss. `candidate` itself need not be well.
 std::optional<std::string> unrest(const Picture& picture, const Rollout& rollout, const Draft& draft,
                                   const Member* candidate) {
@@ -55,6 +63,7 @@ std::optional<std::string> unrest(const Picture& picture, const Rollout& rollout
     const NodeStatus& status = *member.status;
     const bool moves = !status.migrating.empty() || !status.importing.empty() || picture.migrates(member.id);
     if (moves && !draft.in_stuck_move.contains(member.id)) return member.str() + " moves slots";
+    if (status.electorate.chosen && restores_classic_voters(picture)) return member.str() + " still has chosen voters";
     if (status.awaiting_data) return member.str() + " waits for the node that has its data";
     if (!member.wanted || picture.owns_slots(member.id)) continue;
     // A new shard's primary has no slots yet, and may get none before the rollout has brought it more memory.

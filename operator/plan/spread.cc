@@ -1,5 +1,6 @@
 // Primaries vote. If one machine has so many of them that the others are no majority, its end leaves nobody who can
-// elect their replicas: then primaries hand their role to replicas on other machines.
+// elect their replicas: then primaries hand their role to replicas on other machines. Chosen voters do not need that,
+// but it still spreads the load, and the primaries vote again when an older or foreign node joins.
 #include "operator/plan/spread.h"
 
 #include <fmt/format.h>
@@ -68,9 +69,18 @@ std::optional<VoterPlacement> placement_of_voters(const Picture& picture) {
   return out;
 }
 
+bool nodes_spread_their_voters(const Picture& picture) {
+  std::set<std::string_view> machines;
+  for (const Member& member : picture.members) {
+    const bool stays = member.wanted && member.place.ordinal < picture.size && member.instance != nullptr;
+    if (stays && member.usable() && member.status->electorate.chosen) machines.insert(member.instance->host_name);
+  }
+  return machines.size() >= kFewestVoters;
+}
+
 std::optional<std::string> majority_on_one_machine(const Picture& picture) {
   const auto placement = placement_of_voters(picture);
-  if (!placement) return std::nullopt;
+  if (!placement || nodes_spread_their_voters(picture)) return std::nullopt;
   for (const auto& [machine, voters] : placement->by_machine) {
     if (voters.size() <= placement->most()) continue;
     return fmt::format("{} of {} {} run on {}: if it fails, too few are left to elect {}", voters.size(),

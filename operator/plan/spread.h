@@ -25,6 +25,9 @@ struct VoterPlacement {
 // Nothing when fewer than three vote, or when some machine is not known.
 std::optional<VoterPlacement> placement_of_voters(const Picture& picture);
 
+// The nodes choose their voters, and run on enough machines to keep a majority off each.
+bool nodes_spread_their_voters(const Picture& picture);
+
 // No step, fault or rollout is under way. A change for the sake of a fault that may come must not meet one that is
 // there.
 bool is_at_peace(const Picture& picture, const Draft& draft);

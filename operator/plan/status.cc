@@ -54,6 +54,8 @@ class StatusMaker {
     if (!unready && !formed) ready = {"Ready", ConditionStatus::kFalse, "NotFormed", unformed.value_or("")};
     const Reason unfilled = awaited_data(picture_.desired, picture_.observed);
     if (!unready && unfilled) ready = {"Ready", ConditionStatus::kFalse, unfilled->name, unfilled->message};
+    if (formed) out_.tolerance = tolerance_of(picture_);
+    if (ready.status == ConditionStatus::kFalse) out_.shards_down = down_shards(picture_, draft_, now_);
     put(std::move(ready));
     put("Degraded", bool(degraded), degraded.value_or(make("AsAskedFor", "every instance does what it shall")));
     put("ClusterFormed", formed,
@@ -75,6 +77,7 @@ class StatusMaker {
     if (const auto use = cross_slot_use(picture_)) put("CrossSlotCommands", true, *use);
     put_foreign_keys();
     put_one_copy();
+    if (!out_.shards_down.empty()) put("ShardDown", true, describe_down_shards(out_.shards_down));
     put_moves(picture_, draft_, now_, out_);
     put_change(formed, unready ? unready : unfilled && !progress ? unfilled : degraded, progress);
     return std::move(out_);

@@ -72,6 +72,12 @@ std::optional<Condition> fault_of_answering(const Picture& picture) {
       return not_ready("ClusterDown", fmt::format("{} sees the cluster as down", member.str()));
     }
   }
+  for (const Member& member : picture.members) {
+    if (member.usable() && picture.owns_slots(member.id) && !member.status->shard_waits.empty()) {
+      return not_ready("ShardWaits",
+                       fmt::format("shard {} does not answer: {}", member.place.shard, cause_of_wait(member)));
+    }
+  }
   if (!picture.views_agree) return not_ready("ViewsDiffer", "the nodes do not agree yet who owns each slot");
   return std::nullopt;
 }

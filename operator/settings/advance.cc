@@ -20,6 +20,7 @@ constexpr size_t kMostAccepted = 16;
 constexpr uint16_t kFirstListenerPort = 6381;
 // More than the steps of the longest change.
 constexpr int kStepsOfNewCluster = 8;
+constexpr const char* kFullCoverage = "cluster-require-full-coverage";
 
 std::string value_of(const config::LiveDirectives& directives, const std::string& name) {
   const auto found = directives.find(name);
@@ -65,6 +66,9 @@ void advance_directives(SettingsStep& step) {
   const bool can_acknowledge =
       directives.contains("acknowledge") || (step.situation.all_live && !step.situation.lacks_voters);
   if (step.spec.acknowledge_replica && can_acknowledge) wanted["acknowledge"] = "replica";
+  const bool can_probe = directives.contains("linearizable-reads") || step.situation.all_probe_reads;
+  if (step.spec.linearizable_reads && can_acknowledge && can_probe) wanted["linearizable-reads"] = "yes";
+  if (step.stored.isolates_shards) wanted.try_emplace(kFullCoverage, "no");
   if (wanted == directives) return;
   if (auto obstacle = obstacle_to(step, wanted)) return step.trouble(std::move(*obstacle));
   directives = std::move(wanted);
@@ -182,6 +186,7 @@ Result<Advanced> advance(const SettingsRecord& stored, const Situation& situatio
     advance_directives(step);
   } else {
     step.next.live.directives.erase("acknowledge");  // it would shut the earlier release's nodes out
+    step.next.live.directives.erase("linearizable-reads");
   }
   show_password_in_directives(step.next);
   advance_listeners(step);
@@ -195,6 +200,7 @@ Result<FirstRecord> first_record(const Situation& situation, bool is_new) {
   const std::string& password = *situation.sources.first_password;
   SettingsRecord record = record_with_password(password, situation);
   record.closes_bus = is_new && situation.sources.closes_bus;
+  record.isolates_shards = is_new && runs_at_least(situation.cluster, kFirstHealingRelease);
   record.live.open = password.empty();
   record.live.users[kDefaultLogin] = {};
   if (!password.empty()) record.live.users[kDefaultLogin].hashes = {accepted_form(password)};
@@ -206,6 +212,7 @@ Result<FirstRecord> first_record(const Situation& situation, bool is_new) {
                           .now = situation.now,
                           .agreed = is_new,
                           .all_live = is_new,
+                          .all_probe_reads = is_new,
                           .judge = situation.judge};
   for (int i = 0; i < (is_new ? kStepsOfNewCluster : 1); ++i) {
     Result<Advanced> advanced = advance(record, at_once);
@@ -225,6 +232,8 @@ SettingsRecord recovered_record(config::LiveSettings live, const Situation& situ
   const auto words = split_line(value_of(live.directives, "requirepass"));
   SettingsRecord record = record_with_password(words && !words->empty() ? words->front() : "", situation);
   record.closes_bus = live.bus != config::BusTls::kAccepted;
+  record.isolates_shards =
+      value_of(live.directives, kFullCoverage) == "no" && !situation.cluster.spec.config.contains(kFullCoverage);
   record.publishes_tls = !live.clients.certificate.empty();
   const std::string& trusted = situation.sources.shown_authorities;
   if (!trusted.empty()) record.published_authorities = {trusted};

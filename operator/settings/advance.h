@@ -28,6 +28,7 @@ struct Situation {
   bool all_live = false;              // no node runs without them, or may start so
   bool has_strangers = false;         // the cluster has members that the operator did not make
   bool lacks_voters = false;          // some node counts fewer than three
+  bool all_probe_reads = false;       // every node knows linearizable-reads
   bool rolled_out = false;            // every node runs the spec's revision
   std::optional<Trouble> lacks_room;  // the data does not fit the spec's maxmemory
   std::function<Judgement(const config::LiveSettings&)> judge;

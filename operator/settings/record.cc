@@ -39,6 +39,7 @@ void read_memory(const json& in, SettingsRecord& out) {
   for (const auto& [name, field] : kKeyPairs) out.*field = {in.at(name).at("certificate"), in.at(name).at("key")};
   for (const json& authority : in.at("publishedAuthorities")) out.published_authorities.push_back(bytes_of(authority));
   out.closes_bus = in.at("closesBus");
+  out.isolates_shards = in.value("isolatesShards", false);
   out.node_password = in.at("nodePassword");
   out.rotated_authority = in.at("rotatedAuthority");
   out.publishes_tls = in.at("publishesTLS");
@@ -57,6 +58,7 @@ std::string print_memory(const SettingsRecord& record) {
               {"publishesTLS", record.publishes_tls},
               {"publishedAuthorities", json::array()},
               {"startedWith", record.started_with}};
+  if (record.isolates_shards) out["isolatesShards"] = true;
   for (const auto& [name, login] : record.logins) {
     out["logins"][name] = {{"generated", stored_text(login.generated)}, {"rotated", login.rotated}};
     if (login.published) out["logins"][name]["published"] = stored_text(*login.published);

@@ -147,6 +147,10 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message) {
   if (message.has_members()) out.members.emplace();
   for (const std::string& id : message.members().ids()) out.members->push_back(read.id(id, "members"));
   out.zone = message.zone();
+  out.machine = message.machine();
+  out.chooses_voters = std::ranges::count(message.capabilities(), "chosen-voters") != 0;
+  out.probes_reads = std::ranges::count(message.capabilities(), "linearizable-reads") != 0;
+  out.shard_waits = message.shard_waits();
   out.offset = ReplOffset(message.replication_offset());
   out.link = link_of(message.link());
   out.in_sync = message.in_sync();
@@ -161,6 +165,9 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message) {
     out.electorate.voters.push_back(read.id(id, "electorate.voter_ids"));
   }
   out.electorate.can_decide = message.electorate().can_decide();
+  out.electorate.chosen = message.electorate().chosen();
+  out.electorate.joint = message.electorate().joint();
+  out.electorate.wants_classic = message.electorate().wants_classic();
   for (const wire::Peer& peer : message.peers()) out.peers.push_back(peer_of(peer, read));
   out.draining = message.draining();
   out.sync_error = message.sync_error();

@@ -104,6 +104,21 @@ tests:
               description: See `kubectl -n web logs shop-2-0`.
   - interval: 1m
     input_series:
+      - series: 'guccho_cluster_shard_down{namespace="web", cluster="shop", shard="2", reason="NoMember", command="guccho-cli X"}'
+        values: 1x5
+    alert_rule_test:
+      - {eval_time: 0m, alertname: GucchoShardDown}
+      - eval_time: 2m
+        alertname: GucchoShardDown
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: web, cluster: shop, shard: "2", reason: NoMember, command: guccho-cli X}
+            exp_annotations:
+              summary: 'web/shop: shard 2 needs a person: NoMember'
+              description: >-
+                Bring the missing nodes back. If they have stopped for good, and you accept the loss of their last writes:
+                `guccho-cli X`
+  - interval: 1m
+    input_series:
       - {series: 'guccho_acknowledge_copies{namespace="web", cluster="shop", pod="shop-0-0"}', values: '2 1x10'}
       - {series: 'guccho_slots_owned{namespace="web", cluster="shop", pod="shop-0-0"}', values: '16384x11'}
       - {series: 'guccho_acknowledge_copies{namespace="web", cluster="shop", pod="shop-1-0"}', values: '1x11'}

@@ -22,13 +22,32 @@ THAWED_SECONDS = 5  # several rounds of an operator
 
 
 class Machines(ClusterCase):
-    def test_a_primary_loses_its_machine(self) -> None:
+    def test_primaries_lose_their_machine(self) -> None:
         self.make(primaries=3, replicasPerPrimary=1)
         self.wait_settled(6)
+        self.crowd_two_primaries()
         # Nothing tells a client of a machine without power that its connection is dead: the others count.
         self.harm("without power", self.power_off, self.kubernetes.power_on, lambda load: load.longest_wait)
         # Last, since no pod goes back to a machine only because it is there again.
         self.harm("drained", self.kubernetes.drain, self.kubernetes.uncordon, lambda load: load.longest_gap)
+
+    def crowd_two_primaries(self) -> None:
+        """The operator is paused, so it neither spreads them again nor helps in the failover."""
+        until(lambda: self.status()["tolerance"]["canLose"] == "Zone", 180, "the cluster can lose a zone")
+        self.patch(paused=True)
+        self.wait_condition("Paused")
+        pods = self.pods("guccho.io/cluster=shop")
+        machine = max((self.node(role)["spec"]["nodeName"] for role in ("primary", "replica")),
+                      key=[pod["spec"]["nodeName"] for pod in pods].count)
+        for pod in pods:
+            if pod["spec"]["nodeName"] == machine and pod["metadata"]["labels"]["guccho.io/role"] == "replica":
+                self.kubernetes.execute(pod, "guccho-cli", "CLUSTER", "FAILOVER")
+
+        def is_crowded() -> bool:
+            status = self.status()
+            machines = [node["machine"] for node in status["nodes"] if node.get("slots")]
+            return machines[0] == machine and machines.count(machine) >= 2 and status["tolerance"]["canLose"] == "Zone"
+        until(is_crowded, 60, f"{machine} has two primaries")
 
     def harm(self, way: str, harm: Callable[[str], None], mend: Callable[[str], None],
              gap: Callable[[Load], float]) -> None:
@@ -44,6 +63,7 @@ class Machines(ClusterCase):
                     load.goes_on()
                 finally:
                     mend(machine)
+                self.patch(paused=False)
                 self.wait_replaced(primary, seconds=240)
                 self.wait_settled(6, seconds=240)
             expect_in_time(f"longest gap, machine {way}", gap(load), GAP)

@@ -109,3 +109,13 @@ class Upgrade(ClusterCase):
         self.assertIn(f" {VERSION} ", self.kubernetes.execute(self.node("primary"), "guccho-node", "--version"))
         self.back_up("after")
         self.assertEqual((self.secret("shop-user-app")["password"], self.backup_status("before")), (password, backup))
+        self.go_back()
+
+    def go_back(self) -> None:
+        def count_keys() -> int:
+            return sum(int(self.kubernetes.execute(self.node("primary", shard), "guccho-cli", "DBSIZE")) for shard in (0, 1))
+        keys = count_keys()
+        self.patch(version=last_release.VERSION)
+        until(lambda: {image for _, _, image in self.runs()} == {OLD_IMAGE}, 240, "every pod has the old image")
+        self.wait_settled(4)
+        self.assertEqual(count_keys(), keys)

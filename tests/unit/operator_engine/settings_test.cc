@@ -61,6 +61,21 @@ TEST(Settings, DurabilityIsSwitchedWithoutARestart) {
   EXPECT_EQ(d.count("restart"), 0);
 }
 
+TEST(Settings, OnlyANewClusterServesItsOtherShardsByDefault) {
+  const std::string name = "cluster-require-full-coverage";
+  LiveDriver upgraded;
+  ASSERT_TRUE(upgraded.settle());
+  upgraded.change([](RedisCluster& c) { c.spec.version = "0.3.0"; });
+  ASSERT_TRUE(upgraded.settle());
+  EXPECT_FALSE(upgraded.of_nodes().front().directives.contains(name));
+  LiveDriver d([](RedisClusterSpec& spec) { spec.version = "0.3.0"; });
+  ASSERT_TRUE(d.settle());
+  EXPECT_EQ(d.of_nodes().front().directives.at(name), "no");
+  d.change([&](RedisCluster& c) { c.spec.config[name] = "yes"; });
+  ASSERT_TRUE(d.settle());
+  EXPECT_EQ(d.of_nodes().front().directives.at(name), "yes");
+}
+
 // How many nodes have the directive.
 long acknowledging(LiveDriver& d) {
   return std::ranges::count_if(d.of_nodes(), [](const auto& node) { return node.directives.contains("acknowledge"); });

@@ -72,7 +72,7 @@ spec:
     topologyKey: topology.kubernetes.io/zone
     required: true
     spread: false
-  durability: {acknowledge: replica}
+  durability: {acknowledge: replica, linearizableReads: true}
   slotMoves: {bytesPerSecond: 50Mi, balanceBy: memory}
   podDisruptionBudget:
     enabled: false
@@ -138,6 +138,9 @@ status:
   restarted: sunday
   extraReplicaInShard: 2
   podMove: {shard: 2, ordinal: 1, run: 4c1e/0, began: '2024-05-01T10:00:00.000Z', machines: 9f3a, excess: 1, over: true}
+  tolerance: {canLose: Machine, limitedBy: the zone of c-0-0 is unknown}
+  shardsDown:
+    - {shard: 1, reason: NoMember, cause: c-1-1 has lost its primary, command: CLUSTER FAILOVER FORCE ACCEPT-LOSS}
   losses:
     - shard: 2
       time: 2024-05-01T10:10:30.123Z

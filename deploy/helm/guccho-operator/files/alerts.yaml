@@ -53,6 +53,17 @@ groups:
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: {{ $value }} slots are not served'
           description: *describe
+      - alert: GucchoShardDown
+        expr: >-
+          max by (namespace, cluster, shard, reason, command) (guccho_cluster_shard_down) == 1
+          unless on (namespace, cluster) namespace_cluster:guccho_planned_pause:count
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: shard {{ $labels.shard }} needs a person: {{ $labels.reason }}'
+          description: >-
+            Bring the missing nodes back. If they have stopped for good, and you accept the loss of their last writes:
+            `{{ $labels.command }}`
       - alert: GucchoDataLost
         expr: max by (namespace, cluster) (guccho_cluster_condition{condition="DataLost"}) == 1
         labels: {severity: critical}

@@ -36,6 +36,7 @@ spec:
         - {name: Backup, type: date, jsonPath: .status.backup.lastTime}
         - {name: Standby, type: string, jsonPath: .status.standby.state}
         - {name: Lag, type: integer, jsonPath: .status.standby.lagSeconds}
+        - {name: Can-Lose, type: string, priority: 1, jsonPath: .status.tolerance.canLose}
       schema:
         openAPIV3Schema:
           type: object
@@ -131,6 +132,8 @@ spec:
                       message: spec.auth says who may enter, not requirepass, masterauth, masteruser or aclfile
                     - rule: self.all(k, !k.matches('(?i)^acknowledge$'))
                       message: spec.durability says when a write is acknowledged, not the directive acknowledge
+                    - rule: self.all(k, !k.matches('(?i)^linearizable-reads$'))
+                      message: set spec.durability.linearizableReads, not the directive linearizable-reads
                     - rule: self.all(k, !k.matches('(?i)^(appendonly|save)$'))
                       message: spec.persistence says what is kept on disk, not appendonly or save
                     - rule: >-
@@ -566,6 +569,14 @@ spec:
                       description: >-
                         With replica, a reply waits until each replica that can be elected has the write, so a failover
                         loses no acknowledged write.
+                    linearizableReads:
+                      type: boolean
+                      description: >-
+                        true: a read is never stale, at the cost of a round trip to the replicas. It needs acknowledge
+                        replica, and nodes of 0.3.0.
+                  x-kubernetes-validations:
+                    - rule: "!has(self.linearizableReads) || !self.linearizableReads || self.acknowledge == 'replica'"
+                      message: linearizableReads needs acknowledge replica
                 slotMoves:
                   description: How slots move in a scaling or a rebalance. A change restarts no pod.
                   type: object
@@ -808,6 +819,23 @@ spec:
                 rebalanced:
                   type: string
                   description: The last value of the annotation guccho.io/rebalance that was carried out.
+                tolerance:
+                  type: object
+                  description: The largest loss after which the nodes would serve every slot again without the operator.
+                  properties:
+                    canLose: {type: string, description: 'Any one Zone, Machine or Node (a pod), or Nothing.'}
+                    limitedBy: {type: string, description: Why the cluster cannot lose more.}
+                shardsDown:
+                  type: array
+                  description: The shards that wait for a missing node or for a person.
+                  items:
+                    type: object
+                    required: [shard]
+                    properties:
+                      shard: {type: integer, format: int32, minimum: 0, description: The number of the shard.}
+                      reason: {type: string, description: As in the condition ShardDown.}
+                      cause: {type: string, description: The same in words.}
+                      command: {type: string, description: The next step if the missing nodes have stopped for good.}
                 losses:
                   type: array
                   description: >-
