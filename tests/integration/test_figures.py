@@ -23,7 +23,8 @@ from integration.lib.wait import until
 ROW_OF_LINE = re.compile(r"(listener|slave)\d+|(cmdstat|errorstat|latency_percentiles_usec)_.*|cluster_stats_messages_.+_(\w+)"
                          r"|(mem_account_)(?!total).+")
 # What this test cannot bring about.
-NOT_DRIVEN = {"uptime_in_days": "takes a day", "mem_kernel": "needs a control group"}
+NOT_DRIVEN = {"uptime_in_days": "takes a day", "mem_kernel": "needs a control group",
+              "shard_waits": "needs a lasting outage, which test_zones.py brings about"}
 
 
 class Figures(Case):
