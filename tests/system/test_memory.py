@@ -3,6 +3,7 @@
 `./dev memory` runs it for an hour. `tests/run.py --server redis system.test_memory` shows how redis-server fares.
 """
 
+import contextlib
 import itertools
 import resource
 import time
@@ -105,6 +106,20 @@ class OrdinaryDays(Limited):
         resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
         # It ends with 1 at the first error reply or closed connection.
         run("redis-benchmark", "-p", server.port, "-q", "-t", "set,get", "-c", 3000, "-n", 9000, "-r", 100, "-d", 60_000)
+
+    def test_the_reads_of_thousands_of_clients_pile_up_at_a_busy_worker(self):
+        resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+        for size in (60_000, 30_000):
+            with self.subTest(size=size), contextlib.ExitStack() as stack:
+                server = self.node(io_threads=2, tcp_backlog=4096)
+                self.write(server, "key", 1800, 100_000)
+                server.call("SET", "hot", NOISE[:size])
+                busy, *readers = [stack.enter_context(server.connect()) for _ in range(4000)]
+                readers[-1].call("PING")
+                busy.send(encode("EVAL", "for i = 1, 6e7 do end", 1, "hot"))
+                for reader in readers:
+                    reader.send(encode("GET", "hot"))
+                self.assertEqual({reader.read() for reader in readers}, {NOISE[:size]})
 
     def test_an_aof_of_values_that_changed_in_size_loads(self):
         server = self.node(appendonly="yes", auto_aof_rewrite_percentage=0)

@@ -302,7 +302,9 @@ bool Connection::flush(size_t most) {
     resume_deferred();
   if (large_request_) [[unlikely]]
     end_large_request();
-  if (out_.capacity() > reply_allowance() && hold_ != Hold::kOutput) [[unlikely]]
+  // The empty buffers of thousands of clients add up before the next periodic check.
+  const size_t kept = memory_pressure() == Pressure::kNone ? reply_allowance() : kSmallRead;
+  if (out_.capacity() > kept && hold_ != Hold::kOutput) [[unlikely]]
     out_.shrink(0);
   if (hold_ == Hold::kOutput && out_.size() < most_output() / 2) {
     hold_ = Hold::kExclusive;

@@ -202,6 +202,7 @@ void HeldCommands::resume_at(uint16_t worker, uint64_t client) {
     const auto queue = deferred.queues_.find(client);
     if (queue == deferred.queues_.end()) return;
     queue->second.awaits_reader = false;
+    queue->second.since = nanos_now();
     deferred.due_ = true;
   });
 }
@@ -209,7 +210,9 @@ void HeldCommands::resume_at(uint16_t worker, uint64_t client) {
 void HeldCommands::run_queues() {
   due_ = false;
   uint64_t awaited = 0;
-  for (auto entry = queues_.begin(); entry != queues_.end();) {
+  auto entry = queues_.upper_bound(last_served_);
+  for (size_t left = queues_.size(); left > 0; --left) {
+    if (entry == queues_.end()) entry = queues_.begin();
     Queue& queue = entry->second;
     if (!queue.awaits_reader) drain(queue);
     awaited += queue.reply_bytes;
@@ -219,12 +222,21 @@ void HeldCommands::run_queues() {
   awaited_.set(awaited);
 }
 
+// Thousands of clients may be resumed at once. Short replies ask for no room, so their sum is limited here.
+bool HeldCommands::waits_for_other_replies(const Queue& queue, const ReplyBatch& replies) const {
+  if (is_too_much(replies.bytes.size())) return true;
+  return memory_pressure() >= Pressure::kHold && !queue.tasks.front().task.admitted &&
+         worker_.memory_gate().judge_reply(0, queue.since) == MemoryGate::Verdict::kWait;
+}
+
 void HeldCommands::drain(Queue& queue) {
   ReplyBatch& replies = worker_.mailbox().replies_to(queue.tasks.front().from);
+  if (waits_for_other_replies(queue, replies)) return;
   const size_t before = replies.bytes.size();
   while (!queue.tasks.empty()) {
     if (replies.bytes.size() - before >= reply_allowance()) return await_reader(queue);
     if (!run_first(queue, replies)) return;
+    last_served_ = queue.tasks.front().task.client_id;
     bytes_ -= memory_of(queue.tasks.front());
     queue.tasks.pop_front();
     queue.reply_bytes = 0;

@@ -11,9 +11,9 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <span>
 #include <string_view>
-#include <unordered_map>
 #include <unordered_set>
 #include <vector>
 
@@ -92,7 +92,7 @@ class HeldCommands {
     std::deque<HeldTask> tasks;
     bool awaits_reader = false;
     uint64_t reply_bytes = 0;  // that the first task needs
-    uint64_t since = 0;        // it does so, by nanos_now()
+    uint64_t since = 0;        // it waits for room, by nanos_now()
   };
 
   bool may_touch_held(const commands::CommandSpec& spec, std::span<const std::string_view> args);
@@ -103,6 +103,7 @@ class HeldCommands {
   void run_queues();
   Queue& add(uint16_t from, Task& task, std::span<const std::string_view> args);
   void await_reader(Queue& queue);
+  bool waits_for_other_replies(const Queue& queue, const ReplyBatch& replies) const;
   void drain(Queue& queue);
   bool run_first(Queue& queue, ReplyBatch& replies);
 
@@ -112,7 +113,8 @@ class HeldCommands {
   std::vector<SectionJob> paused_jobs_;
   std::vector<HeldTask> paused_tasks_;                // in the order in which they came
   std::unordered_set<uint64_t> paused_task_clients_;  // their later tasks wait too
-  std::unordered_map<uint64_t, Queue> queues_;        // by client; each is bounded by Connection::kMaxOutstanding
+  std::map<uint64_t, Queue> queues_;                  // by client; each is bounded by Connection::kMaxOutstanding
+  uint64_t last_served_ = 0;                          // the queues take turns, beginning behind this client
   std::vector<commands::KeyPosition> key_scratch_;
   size_t bytes_ = 0;
   CountedMemory awaited_{MemoryUse::kAwaited};
