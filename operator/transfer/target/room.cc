@@ -27,7 +27,8 @@ std::string mebibytes_text(uint64_t bytes) {
 
 // Clients fill a node up to the line `rest`. A transfer may use two more bands, which leaves one for its requests.
 uint64_t room_within_memory_limit(std::string_view info, bool may_exceed) {
-  constexpr uint64_t kStaticData = uint64_t{4} << 20;
+  // An empty node has 1.2 MiB. A generous figure would refuse a small, full node its own backup.
+  constexpr uint64_t kStaticData = uint64_t{1536} << 10;
   const MemoryLines lines = MemoryLines::of(info_count(info, "mem_limit"));
   if (lines.limit == 0) return 0;
   uint64_t overhead = kStaticData;
