@@ -65,6 +65,8 @@ std::optional<std::string> foreign(const Picture& picture, const Member& member)
 // takeover.cc: proof of death promotes a replica where too few can vote, or where no replica stands for election.
 void take_over(const Picture& picture, Draft& draft, UnixMillis now);
 
+// Compares two answering replicas of one primary.
+bool has_better_copy(const Picture& picture, const Member& one, const Member& other);
 // The replica that would take this dead primary's place; null: none is fit for it.
 const Member* heir_of(const Picture& picture, const Death& death);
 // Adds the step, and the loss if the replica was not in sync.
@@ -111,7 +113,7 @@ std::vector<NodeSummary> nodes_of(const Picture& picture, const Draft& draft, Un
 // status_ready.cc: the conditions Ready and SlotsAssigned, without their times.
 Condition readiness(const Picture& picture);
 Condition slot_assignment(const Picture& picture);
-// status_tolerance.cc
+// status_tolerance.cc: the cluster must serve every slot.
 Tolerance tolerance_of(const Picture& picture);
 // status_down.cc: the shards that have waited for a while, and for which this plan can do nothing.
 std::vector<DownShard> down_shards(const Picture& picture, const Draft& draft, UnixMillis now);

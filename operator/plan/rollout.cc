@@ -38,7 +38,7 @@ bool crashed_lately(const Picture& picture, const Member& member) {
   return before->last_end && picture.observed.world.at - before->last_end->at < kWatched;
 }
 
-// The operator does that before the way back to an older release (settings_keeper.cc).
+// Before a rollback to an older release, settings_keeper.cc sets `cluster-voters classic` on every node.
 bool restores_classic_voters(const Picture& picture) {
   const RedisCluster& cluster = picture.desired;
   return !runs_at_least(cluster, kFirstHealingRelease) && !cluster.spec.config.contains("cluster-voters") &&

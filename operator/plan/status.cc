@@ -54,7 +54,7 @@ class StatusMaker {
     if (!unready && !formed) ready = {"Ready", ConditionStatus::kFalse, "NotFormed", unformed.value_or("")};
     const Reason unfilled = awaited_data(picture_.desired, picture_.observed);
     if (!unready && unfilled) ready = {"Ready", ConditionStatus::kFalse, unfilled->name, unfilled->message};
-    if (formed) out_.tolerance = tolerance_of(picture_);
+    if (formed) out_.tolerance = unready ? Tolerance{"Nothing", unready->message} : tolerance_of(picture_);
     if (ready.status == ConditionStatus::kFalse) out_.shards_down = down_shards(picture_, draft_, now_);
     put(std::move(ready));
     put("Degraded", bool(degraded), degraded.value_or(make("AsAskedFor", "every instance does what it shall")));

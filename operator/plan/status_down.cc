@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <tuple>
 
 #include "operator/plan/behaviours.h"
 
@@ -12,7 +11,7 @@ namespace {
 // A container that has crashed is back by then, and the operator has given the orders for which it has proof.
 constexpr Millis kSelfHealingTime{30'000};
 
-enum class Remedy : uint8_t { kForce, kTakeover, kForget };
+enum class Remedy : uint8_t { kInspect, kForce, kTakeover, kForget };
 
 struct KnownWait {
   std::string_view reason;
@@ -20,9 +19,10 @@ struct KnownWait {
   Remedy remedy;
 };
 
-// The first row stands for a reason that this operator does not know.
+// The first row stands for every other reason. The replica may be yielding to a better copy, so no command may force
+// it.
 constexpr KnownWait kKnownWaits[] = {
-    {"NotElected", "has lost its primary, and is not elected", Remedy::kForce},
+    {"NotElected", "has lost its primary, and is not elected", Remedy::kInspect},
     {"NoMajority", "reaches no majority of the voters", Remedy::kTakeover},
     {"NoAutomaticFailover", "has lost its primary, and fewer than three nodes vote", Remedy::kTakeover},
     {"VotesForgotten", "has lost its primary and its own state file", Remedy::kTakeover},
@@ -55,6 +55,7 @@ std::vector<std::string> commands_to_forget_failed(const Picture& picture, const
 
 std::string command_for(const Picture& picture, const Member& at) {
   const Remedy remedy = wait_of(at).remedy;
+  if (remedy == Remedy::kInspect) return picture.words.command(at.place, "INFO guccho");
   if (remedy != Remedy::kForget && at.status->role == Role::kReplica) {
     const char* order = remedy == Remedy::kForce ? "FORCE" : "TAKEOVER";
     return picture.words.command(at.place, fmt::format("CLUSTER FAILOVER {} ACCEPT-LOSS", order));
@@ -69,10 +70,8 @@ std::string command_for(const Picture& picture, const Member& at) {
 const Member* speaker_for(const Picture& picture, const NodeId& owner) {
   if (const Member* member = picture.by_id(owner)) return member;
   const std::vector<const Member*> replicas = picture.followers(owner);
-  const auto rank = [&](const Member* m) {
-    return std::tuple(was_in_sync(picture, *m), m->status->keys > 0, m->status->offset);
-  };
-  return replicas.empty() ? nullptr : std::ranges::max(replicas, {}, rank);
+  const auto is_worse = [&](const Member* one, const Member* other) { return has_better_copy(picture, *other, *one); };
+  return replicas.empty() ? nullptr : std::ranges::max(replicas, is_worse);
 }
 
 // Only the loss of the shard's data can end this wait, so the command shows the missing node instead.
@@ -112,7 +111,7 @@ std::vector<DownShard> down_shards(const Picture& picture, const Draft& draft, U
                       command_for(picture, *speaker)});
     }
   }
-  // New primaries for the former often end the wait of the latter.
+  // A running primary often waits only for the votes of the lost ones, so a person must replace those first.
   std::vector<DownShard>& first = without_primary.empty() ? with_primary : without_primary;
   std::ranges::sort(first, {}, &DownShard::shard);
   first.erase(std::ranges::unique(first, {}, &DownShard::shard).begin(), first.end());

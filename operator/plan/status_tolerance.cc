@@ -95,8 +95,6 @@ std::string worst_loss(const Picture& picture, const Reserves& reserves, const L
 }  // namespace
 
 Tolerance tolerance_of(const Picture& picture) {
-  if (const Condition ready = readiness(picture); ready.status != ConditionStatus::kTrue)
-    return {"Nothing", ready.message};
   const Reserves reserves(picture);
   Tolerance tolerance{.can_lose = "Nothing", .limited_by = ""};
   for (const LossKind& kind : kLossKinds) {

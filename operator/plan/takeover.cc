@@ -50,14 +50,18 @@ bool needs_force(const Picture& picture, const Death& death, const Member& heir,
 
 }  // namespace
 
-// The follower with the most data, of those that were in sync when their primary was last heard. Once the primary's
-// data is gone, the others count too.
-const Member* heir_of(const Picture& picture, const Death& death) {
+bool has_better_copy(const Picture& picture, const Member& one, const Member& other) {
   // The offset of a replica that is not in sync may be that of another stream.
   const auto rank = [&](const Member& follower) {
     const bool in_sync = was_in_sync(picture, follower);
     return std::tuple(in_sync, in_sync || follower.status->keys > 0, follower.status->offset);
   };
+  return rank(one) > rank(other);
+}
+
+// The follower with the most data, of those that were in sync when their primary was last heard. Once the primary's
+// data is gone, the others count too.
+const Member* heir_of(const Picture& picture, const Death& death) {
   const Member* best = nullptr;
   for (const Member* follower : picture.followers(death.proof.node)) {
     const bool in_sync = was_in_sync(picture, *follower);
@@ -66,7 +70,7 @@ const Member* heir_of(const Picture& picture, const Death& death) {
     const Member* back = picture.by_id(death.proof.node);
     if (!in_sync && back && back->status->keys != 0 && back->status->offset >= follower->status->offset) continue;
     if (!follower->usable()) continue;
-    if (!best || rank(*follower) > rank(*best)) best = follower;
+    if (!best || has_better_copy(picture, *follower, *best)) best = follower;
   }
   return best;
 }

@@ -87,7 +87,7 @@ class Disasters(DisasterCase):
                 self.play_round(kept)
         finally:
             print(f"seed {SEED}: {listed(self.counts)}; the slowest recovery took {self.slowest:.1f} s")
-        self.assertLessEqual(self.counts["shards without an in-sync copy"], 2 + self.counts["rounds"] // 4)
+        self.assertLessEqual(self.counts["shards without an in-sync copy"], 1 + self.counts["rounds"] // 50)
         shutil.rmtree(kept)
 
     def play_round(self, kept):

@@ -113,6 +113,8 @@ TEST(Refusals, AConfigurationIsJudgedForTheReleaseOfItsNodes) {
   EXPECT_THAT(problem("", "guccho:main", "of-tomorrow", "1"), HasSubstr("name its release in spec.version"));
   EXPECT_EQ(problem("99.0.0", "", "of-tomorrow", "1"), "perhaps");
   EXPECT_THAT(problem("0.1.0", "", "router-retry-writes", "no"), HasSubstr("raise spec.version"));
+  EXPECT_THAT(problem("0.2.0", "", "cluster-voters", "classic"), HasSubstr("nodes before 0.3.0 lack it"));
+  EXPECT_THAT(problem("0.2.0", "", "cluster-announce-machine", "a"), HasSubstr("nodes before 0.3.0 lack it"));
   cluster.spec = {.version = "0.1.0", .acknowledge_replica = true};
   EXPECT_THAT(config_problem(cluster).value().message, HasSubstr("spec.durability: nodes before 0.2.0 lack it"));
 }

@@ -100,6 +100,27 @@ TEST(ShardDown, NamesTheShardTheCauseAndTheCommand) {
   EXPECT_EQ(condition(s.run(), "ShardDown").reason, "NoCopy");
 }
 
+TEST(ShardDown, ForcesNoReplicaThatYieldsToABetterCopy) {
+  for (const char* reason : {"OlderData", "PrimaryIsBack", "OfALaterRelease"}) {
+    Scene s = located("123456", "");
+    s.silence({2, 0});
+    s.seen_failed({2, 0});
+    s.node({2, 1}).shard_waits = reason;
+    EXPECT_THAT(shard_down_after_a_minute(s).message, testing::EndsWith("INFO guccho")) << reason;
+  }
+}
+
+TEST(ShardDown, NamesTheNewestCopyAlsoIfItsKeysWereDeleted) {
+  Scene s(1, 2);
+  s.formed();
+  s.silence({0, 0});
+  s.seen_failed({0, 0});
+  s.node({0, 1}).shard_waits = s.node({0, 2}).shard_waits = "NoMajority";
+  s.node({0, 2}).keys = 0;
+  s.node({0, 2}).offset = ReplOffset(2000);
+  EXPECT_THAT(shard_down_after_a_minute(s).message, HasSubstr("7002 CLUSTER FAILOVER TAKEOVER"));
+}
+
 TEST(Successor, IsNoReplicaWhoseFilesFail) {
   Scene s = located("121321", "");
   ASSERT_FALSE(s.run().steps.empty());
