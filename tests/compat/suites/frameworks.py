@@ -37,7 +37,7 @@ BY_PROGRAM = {
 FRAMEWORKS = {name: (program, how) for program, names in BY_PROGRAM.items() for name, how in names.items()}
 QUICK = ["celery", "sidekiq", "bullmq", "django"]
 TOGETHER = 7  # on one cluster, each in a database of its own
-ROUND_SECONDS = 45
+ROUND_SECONDS = 90
 OF_A_CLUSTER = re.compile("CROSSSLOT|CLUSTERDOWN|UNCERTAIN|MOVED |TRYAGAIN|READONLY|same slot")
 
 

@@ -12,4 +12,5 @@ class Frameworks(unittest.TestCase):
     def test_they_work_while_a_primary_dies(self):
         report = Report(frameworks.run(None, None, frameworks.QUICK), Exclusions("frameworks"))
         report.print()
-        self.assertEqual((len(report.passed), report.failed), (8, []))
+        self.assertFalse({name: report.results[name][1].splitlines()[-2:] for name in report.failed})
+        self.assertEqual(len(report.passed), 8)

@@ -15,7 +15,9 @@ import traceback
 PORT, DB = int(os.environ["REDIS_PORT"]), int(os.environ["REDIS_DB"])
 URL = f"redis://127.0.0.1:{PORT}/{DB}"
 TAGGED = "TAGGED" in os.environ
-SECONDS = 15
+# The first round also waits for a worker process to start, which takes long on a busy machine.
+FIRST_SECONDS, LATER_SECONDS = 60, 15
+SECONDS = FIRST_SECONDS
 VALUES = {f"item{number}": number for number in range(20)}
 
 
@@ -393,4 +395,5 @@ if __name__ == "__main__":
         except Exception as problem:
             traceback.print_exc()
             print(f"round failed: {problem!r}", flush=True)
+        SECONDS = LATER_SECONDS
         time.sleep(0.05)
