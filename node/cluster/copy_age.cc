@@ -12,6 +12,8 @@ namespace {
 
 // repl-ping-replica-period, which voters of Redis assume when they judge how old data may be.
 constexpr Millis kReplicationPing{10000};
+constexpr Millis kLateBurst{100};
+
 // It has not synced with its successor, so it lacks each write that the successor took.
 bool is_former_primary(const Core& c) {
   return !c.replication.link_up && c.own.held.source == c.self->id && c.served_until;
@@ -31,6 +33,10 @@ std::optional<Instant> last_in_sync(const Core& c) {
 }  // namespace
 
 void note_serving(Core& c, Node& primary) {
+  // A network that heals delivers old messages, even those of a dead sender. A primary that serves soon sends more.
+  if (primary.heard_serving && c.now - primary.heard > 2 * c.config.node_timeout)
+    primary.late_until = c.now + kLateBurst;
+  if (c.now < primary.late_until) return;
   // Just after a stand-still, a message may have waited in its socket for all that time.
   primary.heard_serving = has_just_resumed(c) ? c.stand_still.from : c.now;
 }

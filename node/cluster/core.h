@@ -10,6 +10,7 @@
 #include "node/base/random.h"
 #include "node/cluster/candidacy.h"
 #include "node/cluster/config.h"
+#include "node/cluster/disk_delay.h"
 #include "node/cluster/effects.h"
 #include "node/cluster/epoch_clock.h"
 #include "node/cluster/failure_detector.h"
@@ -275,6 +276,7 @@ struct Core {
   std::optional<Instant> save_later_since;
   bool save_soon = false;  // news of others: promises nothing, should survive a crash
   std::optional<Instant> saved_at;
+  DiskDelay disk_delay;
   // Our own file lists something that has ended. It may be written only behind a nodes.conf that has the outcome.
   bool own_outdated = false;
   bool save_claim = false;  // what is written in this step is a claim (Promises::mark_claim)

@@ -54,12 +54,21 @@ uint32_t count_shards_ahead(const Core& c) {
   }));
 }
 
+// An election waits for four files in turn: the candidate's, two of each voter, and the winner's.
+Millis disk_time(const Core& c) {
+  return 4 * c.disk_delay.get();
+}
+
+Millis time_for_shards(const Core& c, uint32_t shards) {
+  return (kShardTurn + disk_time(c)) * shards;
+}
+
 Millis step_for(const Core& c) {
   bool redis_sibling = false;
   for (const Node* r : electable_siblings(c)) redis_sibling |= !r->is_guccho();
   if (redis_sibling) return kRedisRankStep;
   const auto scaled = std::chrono::ceil<Millis>(c.round_trip * kStepRoundTrips);
-  return std::clamp(scaled, kMinStep, kMaxStep);
+  return std::clamp(scaled, kMinStep, kMaxStep) + disk_time(c);
 }
 
 Millis election_delay(Core& c, uint32_t rank) {
@@ -129,7 +138,9 @@ Millis retry_delay(Core& c) {
   const bool yields = std::ranges::any_of(electable_siblings(c), [&](const Node* r) {
     return goes_first(c, *r) && !is_suspected(*r) && r->stood_at && c.now - *r->stood_at < pause;
   });
-  return yields ? pause : jitter(c, kRetryJitter * (1 << std::min(c.election.failures() - 1, kMostJitterDoublings)));
+  return yields ? pause
+                : jitter(c, kRetryJitter * (1 << std::min(c.election.failures() - 1, kMostJitterDoublings)) +
+                                disk_time(c));
 }
 
 void begin_attempt(Core& c, bool is_forced) {
@@ -139,7 +150,7 @@ void begin_attempt(Core& c, bool is_forced) {
   e.schedule(c.now + delay + retry_delay(c), rank);
   if (is_forced) return;
   const uint32_t ahead = count_shards_ahead(c);
-  e.queue_behind(ahead, e.start() + kShardTurn * ahead);
+  e.queue_behind(ahead, e.start() + time_for_shards(c, ahead));
   if (e.start() == c.now) return;
   c.notice(fmt::format("Start of election delayed for {} milliseconds (rank #{}, offset {}).",
                        std::chrono::ceil<Millis>(e.start() - c.now).count(), rank, c.replication.offset.value));
@@ -157,7 +168,7 @@ void update_ranks(Core& c) {
     c.notice(fmt::format("Replica rank updated to #{}, added {} milliseconds of delay.", rank, added.count()));
   }
   if (const uint32_t ahead = count_shards_ahead(c); ahead < e.shards_ahead()) {
-    e.queue_behind(ahead, std::min<Instant>(e.start(), c.now + kShardTurn * ahead + step_for(c) * e.rank()));
+    e.queue_behind(ahead, std::min<Instant>(e.start(), c.now + time_for_shards(c, ahead) + step_for(c) * e.rank()));
   }
 }
 
@@ -182,7 +193,7 @@ uint32_t rank_among_siblings(const Core& c) {
 
 // It doubles with each timeout, so an election ends on slow disks too.
 Millis election_deadline(const Core& c) {
-  return std::max(c.config.node_timeout * 2, kMinTimeout) *
+  return std::max({c.config.node_timeout * 2, kMinTimeout, 2 * disk_time(c)}) *
          (1 << std::min(c.election.timeouts(), kMostDeadlineDoublings));
 }
 

@@ -167,6 +167,7 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   const Commitments before = commitments_of(c);
   if (!c.started) first_step(c);
   notice_stand_still(c);
+  c.disk_delay.note_step(c.now);
   std::visit([&c](const auto& e) { on_event(c, e); }, event);
   review_loneness(c);
   review_claims(c);

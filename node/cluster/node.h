@@ -72,6 +72,7 @@ struct Node {
   Instant forgot_us_until{};   // it sent a farewell, and no PING since
   Instant heard{};             // last message of any kind from it
   std::optional<Instant> heard_serving;  // last message in which it said that it serves
+  Instant late_until{};                  // its messages until then may have waited in the network
   bool failed_before_start = false;      // by nodes.conf
   std::optional<Instant> stood_at;       // its last request for votes
   bool answered_here = false;  // it answered a PING since this process started

@@ -15,8 +15,8 @@ bool is_heartbeat(MessageType t) {
 
 // What every message of a known node says about it.
 void learn_from_header(Core& c, Node& sender, const bus::Header& h) {
-  sender.heard = c.now;
   if (h.cluster_ok && !h.primary) note_serving(c, sender);
+  sender.heard = c.now;
   if ((h.message_flags & bus::kMessageExtensions) != 0) sender.takes_extensions = true;
   const PeerVersion version = sender_version(h);
   if (std::exchange(sender.version, version) != version) c.changed(Urgency::kTick);

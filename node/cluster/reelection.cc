@@ -120,7 +120,8 @@ void on_reelection_answer(Core& c, const Node& sender, const bus::Message& m) {
   }
   const bool has_voted = std::ranges::count(round->accepted, sender.id) != 0;
   if (has_voted && round->electorate_tag == electorate_tag(c.voters.list())) return;
-  c.reelection = {.not_before = c.now + jitter(c, c.config.node_timeout)};
+  // Each round costs every voter a write. On slow disks the elections of other shards need time in between.
+  c.reelection = {.not_before = c.now + jitter(c, c.config.node_timeout + 16 * c.disk_delay.get())};
 }
 
 }  // namespace guccho::cluster

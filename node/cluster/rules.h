@@ -147,6 +147,7 @@ Millis election_deadline(const Core& c);
 void schedule_election(Core& c, bool is_forced);
 
 // copy_age.cc: whether a copy is too old to be elected.
+// Call it before Node::heard is updated.
 void note_serving(Core& c, Node& primary);
 // This replica's copy is too old if its primary has served within this time. Zero for a fresh copy.
 std::chrono::seconds needed_silence(const Core& c);

@@ -97,6 +97,7 @@ void save_if_due(Core& c) {
     c.saved_at = c.now;
   }
   if (!promoted) save_own();
+  if (!c.fx.persist.empty()) c.disk_delay.note_save(c.now);
   if (c.save_claim) c.fx.after_persist.mark_claim();
   c.save_conf = c.save_own = c.save_claim = false;
 }

@@ -71,6 +71,7 @@ void Liveness::observe(int from, const bus::Message& message) {
     elections_.emplace(from, message.header.current_epoch);
   const auto* failure = std::get_if<bus::FailBody>(&message.body);
   if (failure != nullptr && world_.process_of(failure->failed)->running()) ++false_failures_;
+  if (failure != nullptr) failed_at_[failure->failed] = world_.now();
   const auto* body = std::get_if<bus::ClaimBody>(&message.body);
   if (body == nullptr || message.header.primary || message.header.slots == nullptr) return;
   const auto own = std::ranges::find(body->ledger.rosters, message.header.sender, &bus::Roster::primary);
@@ -104,6 +105,17 @@ bool Liveness::has_majority() const {
   return list.primaries ? of_primaries : 2 * listed > std::ssize(list.voters) && (of_primaries || !list.joint);
 }
 
+// The copy was declared failed, and another node has restarted since then and since the shard last served.
+bool Liveness::is_age_forgotten(const Process& copy) const {
+  const auto failed = failed_at_.find(copy.id());
+  if (failed == failed_at_.end()) return false;
+  const Instant since = std::max(failed->second, served_at_.at(world_.shape().shard_of(copy.index())));
+  for (int node = 0; node < world_.size(); ++node) {
+    if (world_.process(node).running() && world_.process(node).started_at() > since) return true;
+  }
+  return false;
+}
+
 bool Liveness::may_serve(const Process& copy) const {
   if (!copy.running() || copy.view() == nullptr || copy.data.was_emptied()) return false;
   if (copy.view()->self().slot_count > 0) return !copy.view()->self().generation.awaiting_takeover;
@@ -111,7 +123,8 @@ bool Liveness::may_serve(const Process& copy) const {
   if (!world_.acknowledges()) {
     // By the default cluster-replica-validity-factor. A former primary is too old much sooner.
     const Millis validity(copy.view()->held.source == copy.id() ? 800 : 20'000);
-    return copy.data.current_at() && served_at_.at(shard) - *copy.data.current_at() < validity;
+    const Instant served = is_age_forgotten(copy) ? world_.now() : served_at_.at(shard);
+    return copy.data.current_at() && served - *copy.data.current_at() < validity;
   }
   const auto newest = rosters_.find(shard);
   if (newest == rosters_.end()) return false;

@@ -41,6 +41,7 @@ class Liveness {
   void check_cost(const Disasters& disasters);
   bool is_in_doubt(const Process& voter) const;
   bool has_majority() const;
+  bool is_age_forgotten(const Process& copy) const;
   bool may_serve(const Process& copy) const;
   bool answers(int shard) const;
   std::string shard_that_is_down();
@@ -53,6 +54,7 @@ class Liveness {
   std::optional<MoveFaults> faults_;
   std::map<int, SentRoster> rosters_;  // by shard
   std::map<int, Instant> served_at_;   // by shard: when a primary last said that it serves
+  std::map<NodeId, Instant> failed_at_;
   std::set<std::pair<int, CurrentEpoch>> elections_;
   int false_failures_ = 0;
   Recovery recovery_;

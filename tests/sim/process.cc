@@ -40,7 +40,7 @@ Instant Process::local_now() const {
 void Process::start(Loaded outcome) {
   if (stays_down_) return;
   ++incarnation_;
-  running_since_ = world_.now();
+  started_at_ = running_since_ = world_.now();
   host_silent_ = false;
   frozen_ = writing_ = stop_at_write_ = false;
   auto state = cluster::PersistedState::fresh(id_);

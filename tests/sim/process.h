@@ -59,6 +59,7 @@ class Process {
   void stay_down(bool on) { stays_down_ = on; }
   // The epoch of its last request for votes.
   CurrentEpoch stood_in() const { return stood_in_; }
+  Instant started_at() const { return started_at_; }
   // Ends in the middle of its next write to disk, at a point that the seed chooses.
   void stop_at_next_write(bool on = true) { stop_at_write_ = on; }
   // Writes fail, each after a part of its files that the seed chooses.
@@ -112,6 +113,7 @@ class Process {
   uint32_t incarnation_ = 0;
   bool stays_down_ = false;
   CurrentEpoch stood_in_;
+  Instant started_at_{};
   bool frozen_ = false;
   Instant frozen_since_{};
   uint64_t absence_ = 0;   // number of the one that waits for its confirmation; 0: none
