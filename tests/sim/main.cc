@@ -40,8 +40,9 @@ const char* scenario_flag(const Options& options) {
 
 void print_break(const Options& options, const Outcome& o, bool in_full) {
   if (in_full) fmt::print("{}{}", o.last_events, o.state);
-  fmt::print("BROKEN {}: {}\n  shape {}; again with: sim --seed {}{}{}\n", o.violation->invariant, o.violation->detail,
-             o.shape.str(), o.seed, scenario_flag(options), options.zones ? " --zones" : "");
+  fmt::print("BROKEN {}: {}\n  shape {}; again with: sim --seed {}{}{}{}\n", o.violation->invariant,
+             o.violation->detail, o.shape.str(), o.seed, scenario_flag(options), options.zones ? " --zones" : "",
+             options.idle_phases ? " --idle-phases" : "");
 }
 
 void run_one(const Options& options, uint64_t seed, Totals& totals) {

@@ -18,6 +18,7 @@ constexpr double kShareOfMinutes = 0.3;
 
 bool Moves::play() {
   world_.set_writes(true);
+  world_.has_idle_phases = options_.idle_phases;
   if (options_.acknowledge) routers_.emplace(world_, clients_);
   operate();
   if (!(options_.plots ? plots_.play() : rage())) return false;

@@ -26,6 +26,7 @@ const char* const kUsage =
   --acknowledge       as --moves with acknowledge replica; routers send writes again, and faults aim at the members
   --liveness          nodes die for good, and each shard that may serve must come back; both modes of acknowledge
   --zones             nodes announce three zones, and an administrator switches between chosen and classic voters
+  --idle-phases       with --acknowledge: each node gets no requests for seconds, so it can be replaced without noticing
   --old-switch        with --moves: the unconfirmed switch of clusters with older members, which loses writes
   --no-faults         a quiet world
   --no-codec          hand messages over without encoding them
@@ -95,6 +96,7 @@ bool set_flag(std::string_view name, Options& o) {
   if (name == "--acknowledge") return o.moves = o.acknowledge = true;
   if (name == "--liveness") return o.moves = o.liveness = true;
   if (name == "--zones") return o.zones = true;
+  if (name == "--idle-phases") return o.idle_phases = true;
   if (name == "--old-switch") return o.old_switch = true;
   if (name == "--trace") return o.trace = true;
   if (name == "--replay") return o.replay = true;

@@ -26,6 +26,7 @@ struct Options {
   bool liveness = false;    // the scenario of liveness.h
   bool zones = false;       // nodes announce zones, and the voters change between chosen and classic ones
   bool acknowledge = false;
+  bool idle_phases = false;
   bool old_switch = false;  // its slots change their owner as in release 0.1.0
   bool faults = true;
   bool codec = true;                  // messages pass through the bus codec's encoder and decoder

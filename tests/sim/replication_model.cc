@@ -156,7 +156,7 @@ void ReplicationModel::write_some() {
   has_copy_ = true;
   if (shard < 0 || paused_until_ || self_.view()->writes_paused) return;
   world_.checker.on_serve(self_.index(), shard);
-  if (!world_.writes_on() || world_.rng.below(4) != 0) return;
+  if (!world_.writes_on() || world_.is_idle(self_.index()) || world_.rng.below(4) != 0) return;
   const bool was_empty = position_.empty();
   if (was_empty) position_ = world_.histories.begin(shard);
   position_.offset += 1 + static_cast<int64_t>(world_.rng.below(100));

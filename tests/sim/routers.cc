@@ -34,10 +34,10 @@ void Routers::use(int node) {
   Process& p = world_.process(node);
   if (const auto link = links_.find(node); link != links_.end()) {
     const bool ended = !p.alive() || link->second.losses != p.data.gate.losses() || !p.data.following().is_null();
-    if (ended || world_.rng.below(p.frozen() ? 30 : 300) == 0) return break_link(node);
+    if (ended || world_.rng.below(p.frozen() || world_.has_idle_phases ? 30 : 300) == 0) return break_link(node);
     pass_replies(node);
   }
-  if (!p.data.serves() || link_to(node).replies.size() >= kMostUnderWay) return;
+  if (!p.data.serves() || world_.is_idle(node) || link_to(node).replies.size() >= kMostUnderWay) return;
   std::erase_if(again_, [&](const Write& write) {
     if (!clients_.takes_write(node, write.cell)) return false;
     send(node, write);

@@ -94,6 +94,9 @@ class World {
   Checker checker;
   // Each write of a state file takes this much longer.
   Micros file_delay{0};
+  // With idle phases, each node gets no requests during every other period of four seconds.
+  bool has_idle_phases = false;
+  bool is_idle(int node) const { return has_idle_phases && (now().time_since_epoch() / Millis(4000) + node) % 2 == 0; }
   // Messages for which this holds never arrive.
   std::function<bool(int from, int to, const bus::Message&)> loses;
   // For a scenario that keeps books of its own.
