@@ -105,6 +105,9 @@ class FullClusters(TransferCase):
         self.expect_copy(twin, wanted, 0, policy)
 
         Program("backup", "--from", own, "--to", place).result()
+        if "memory_limit" in limit and policy != "noeviction":
+            # Its data limit varies, and evictions of the old keys would spoil the count.
+            twin.servers[0].call("FLUSHDB", "SYNC")
         evicted = evictions(twin)
         result = Program("restore", "--from", place, "--to", other, "--replace").result()
         self.assertEqual(result["keys"], len(wanted))

@@ -181,8 +181,10 @@ class Restorer {
 
   Status release(Target& target, Attempt& attempt) {
     if (order_.is_dry_run) return {};
+    // A cache may have evicted some of its old keys since the check.
+    const std::vector<Room> before = ask_rooms(cluster_, target.shards(), attempt.stop()).value_or(rooms_);
     if (Status released = target.release(); !released) return released;
-    result_.evicted = count_evictions(cluster_, target.shards(), rooms_, attempt);
+    result_.evicted = count_evictions(cluster_, target.shards(), before, attempt);
     return {};
   }
 
