@@ -101,11 +101,13 @@ class OrdinaryDays(Limited):
         self.assertGreater(server.call("DBSIZE"), 0.9 * keys, "the subscribers cost the cache its keys")
 
     def test_thousands_of_clients_with_large_values(self):
-        server = self.node()
-        self.write(server, "key", 2000, 100_000)
         resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-        # It ends with 1 at the first error reply or closed connection.
-        run("redis-benchmark", "-p", server.port, "-q", "-t", "set,get", "-c", 3000, "-n", 9000, "-r", 100, "-d", 60_000)
+        for size in (60_000, 30_000):
+            with self.subTest(size=size):
+                server = self.node(tcp_backlog=4096)
+                self.write(server, "key", 2000, 100_000)
+                # It ends with 1 at the first error reply or closed connection.
+                run("redis-benchmark", "-p", server.port, "--csv", "-t", "set,get", "-c", 3000, "-n", 9000, "-r", 100, "-d", size)
 
     def test_the_reads_of_thousands_of_clients_pile_up_at_a_busy_worker(self):
         resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)

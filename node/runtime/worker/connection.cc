@@ -171,7 +171,8 @@ void Connection::dispatch_all(Ahead& ahead) {
     const bool skips = skipping_;
     const resp::ParseStatus status = skips ? skip_request(limits) : parser_.next(query_.view(), limits);
     if (status == resp::ParseStatus::kNeedMore) {
-      if (parser_.wanted() > kBigArgument) admit_request();
+      // Near the limit, the shorter requests of thousands of clients add up too.
+      if (parser_.wanted() > kBigArgument || (parser_.wanted() > kSmallRead && is_memory_tight())) admit_request();
       if (skipping_ && !skips) continue;
       break;
     }
@@ -303,8 +304,11 @@ bool Connection::flush(size_t most) {
   if (large_request_) [[unlikely]]
     end_large_request();
   // The empty buffers of thousands of clients add up before the next periodic check.
-  const size_t kept = memory_pressure() == Pressure::kNone ? reply_allowance() : kSmallRead;
-  if (out_.capacity() > kept && hold_ != Hold::kOutput) [[unlikely]]
+  if (memory_pressure() != Pressure::kNone && hold_ == Hold::kNone && !processing_) [[unlikely]] {
+    query_.shrink(kSmallRead);
+    out_.shrink(kSmallRead);
+  }
+  if (out_.capacity() > reply_allowance() && hold_ != Hold::kOutput) [[unlikely]]
     out_.shrink(0);
   if (hold_ == Hold::kOutput && out_.size() < most_output() / 2) {
     hold_ = Hold::kExclusive;
