@@ -1,8 +1,8 @@
 // Finding the keys of a command in its arguments by the key specifications of its record.
 #include "node/commands/command.h"
 #include "node/commands/numbers.h"
-#include "node/commands/string_condition.h"
 #include "node/commands/text.h"
+#include "node/types/string/commands/string_condition.h"
 
 namespace guccho::commands {
 namespace {

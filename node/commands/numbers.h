@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "node/store/string_value.h"
+#include "node/types/string/string_value.h"
 
 namespace guccho::commands {
 

@@ -26,8 +26,8 @@
 #include "node/store/hash_value.h"
 #include "node/store/list_value.h"
 #include "node/store/set_value.h"
-#include "node/store/string_value.h"
 #include "node/store/zset_value.h"
+#include "node/types/string/string_value.h"
 
 namespace guccho::commands {
 namespace {

@@ -14,8 +14,8 @@
 #include "node/store/set_table.h"
 #include "node/store/stream_block.h"
 #include "node/store/stream_value.h"
-#include "node/store/string_value.h"
 #include "node/store/zset_tree.h"
+#include "node/types/string/string_value.h"
 
 namespace guccho::migration {
 namespace {

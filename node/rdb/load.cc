@@ -8,9 +8,9 @@
 #include "node/store/list_value.h"
 #include "node/store/set_value.h"
 #include "node/store/stream_image.h"
-#include "node/store/string_value.h"
 #include "node/store/zset_loader.h"
 #include "node/store/zset_value.h"
+#include "node/types/string/string_value.h"
 
 namespace guccho::rdb {
 

@@ -15,8 +15,8 @@
 #include "node/store/set_table.h"
 #include "node/store/set_value.h"
 #include "node/store/stream_value.h"
-#include "node/store/string_value.h"
 #include "node/store/zset_value.h"
+#include "node/types/string/string_value.h"
 
 namespace guccho::rdb {
 

@@ -4,7 +4,7 @@
 #include "node/store/element_walk.h"
 #include "node/store/list_walk.h"
 #include "node/store/stream_parts.h"
-#include "node/store/string_walk.h"
+#include "node/types/string/string_walk.h"
 
 namespace guccho::store {
 

@@ -1,6 +1,6 @@
 // HyperLogLogs are strings that any SET may have made. Damaged runs are refused everywhere; what is accepted counts the same
 // in both encodings.
-#include "node/store/hyperloglog.h"
+#include "node/types/string/hyperloglog.h"
 
 #include "tests/fuzz/target.h"
 

@@ -12,7 +12,7 @@
 #include "node/store/hash_value.h"
 #include "node/store/list_value.h"
 #include "node/store/stream_value.h"
-#include "node/store/string_value.h"
+#include "node/types/string/string_value.h"
 #include "tests/unit/rdb/support.h"
 
 namespace guccho::rdb {

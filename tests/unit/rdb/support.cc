@@ -8,8 +8,8 @@
 #include "node/store/list_value.h"
 #include "node/store/set_value.h"
 #include "node/store/stream_value.h"
-#include "node/store/string_value.h"
 #include "node/store/zset_value.h"
+#include "node/types/string/string_value.h"
 
 namespace guccho::rdb {
 

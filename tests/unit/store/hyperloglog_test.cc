@@ -1,6 +1,6 @@
 // HyperLogLog against a plain array of registers, and against damaged bytes. That the bytes are Redis' is shown by the
 // differential test.
-#include "node/store/hyperloglog.h"
+#include "node/types/string/hyperloglog.h"
 
 #include <gtest/gtest.h>
 

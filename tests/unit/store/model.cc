@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "node/store/hash_value.h"
-#include "node/store/string_value.h"
+#include "node/types/string/string_value.h"
 
 namespace guccho::store {
 

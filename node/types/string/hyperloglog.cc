@@ -1,6 +1,6 @@
 // Registers and runs, and the estimate of O. Ertl, "New cardinality estimation algorithms for HyperLogLog sketches"
 // (arXiv:1702.01284).
-#include "node/store/hyperloglog.h"
+#include "node/types/string/hyperloglog.h"
 
 #include <algorithm>
 #include <bit>

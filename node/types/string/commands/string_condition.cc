@@ -1,12 +1,12 @@
 // Comparing a string or its digest; DIGEST, DELEX and DELIFEQ.
-#include "node/commands/string_condition.h"
+#include "node/types/string/commands/string_condition.h"
 
 #include <fmt/core.h>
 
 #include "node/commands/handlers.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
-#include "node/store/string_value.h"
+#include "node/types/string/string_value.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>

@@ -9,12 +9,12 @@
 #include "node/commands/intake.h"
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
-#include "node/commands/string_condition.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
 #include "node/config/directives.h"
 #include "node/store/keyspace.h"
-#include "node/store/string_value.h"
+#include "node/types/string/commands/string_condition.h"
+#include "node/types/string/string_value.h"
 
 namespace guccho::commands::handlers {
 namespace {

@@ -6,7 +6,7 @@
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/store/keyspace.h"
-#include "node/store/string_value.h"
+#include "node/types/string/string_value.h"
 
 namespace guccho::commands::handlers {
 namespace {

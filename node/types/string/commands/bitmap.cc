@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "node/commands/bits.h"
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/replicated.h"
@@ -12,7 +11,8 @@
 #include "node/commands/text.h"
 #include "node/config/directives.h"
 #include "node/store/keyspace.h"
-#include "node/store/string_value.h"
+#include "node/types/string/commands/bits.h"
+#include "node/types/string/string_value.h"
 
 namespace guccho::commands {
 

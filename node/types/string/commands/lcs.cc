@@ -11,7 +11,7 @@
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
-#include "node/store/string_value.h"
+#include "node/types/string/string_value.h"
 
 namespace guccho::commands {
 namespace {

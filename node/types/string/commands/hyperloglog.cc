@@ -1,6 +1,6 @@
 // HyperLogLog: PFADD, PFCOUNT, PFMERGE and their tools. The values are strings; what is in them is
 // store/hyperloglog.h's.
-#include "node/store/hyperloglog.h"
+#include "node/types/string/hyperloglog.h"
 
 #include <optional>
 #include <string>
@@ -8,7 +8,7 @@
 #include "node/commands/context.h"
 #include "node/commands/handlers.h"
 #include "node/commands/text.h"
-#include "node/store/string_value.h"
+#include "node/types/string/string_value.h"
 
 namespace guccho::commands {
 namespace {

@@ -1,5 +1,5 @@
 // Delivering a big string, and copying its parts ahead of writes.
-#include "node/store/string_walk.h"
+#include "node/types/string/string_walk.h"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // Reading and changing strings in their four representations.
-#include "node/store/string_value.h"
+#include "node/types/string/string_value.h"
 
 #include <algorithm>
 #include <cassert>
