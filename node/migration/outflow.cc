@@ -7,8 +7,8 @@
 #include "node/base/clock.h"
 #include "node/commands/text.h"
 #include "node/resp/writer.h"
-#include "node/store/list_value.h"
 #include "node/store/value_walk.h"
+#include "node/types/list/list_value.h"
 
 namespace guccho::migration {
 namespace {

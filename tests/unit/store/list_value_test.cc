@@ -1,5 +1,5 @@
 // Lists against std::deque: random edits under several limits, the form that each size asks for, accounting.
-#include "node/store/list_value.h"
+#include "node/types/list/list_value.h"
 
 #include <gtest/gtest.h>
 

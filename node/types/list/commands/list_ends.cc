@@ -1,5 +1,5 @@
 // Ends of lists: their names, taking from them.
-#include "node/commands/list_ends.h"
+#include "node/types/list/commands/list_ends.h"
 
 #include "node/commands/text.h"
 

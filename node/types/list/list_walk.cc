@@ -1,5 +1,5 @@
 // Delivering a list's blocks as they were.
-#include "node/store/list_walk.h"
+#include "node/types/list/list_walk.h"
 
 #include <algorithm>
 

@@ -1,13 +1,13 @@
 // Blocks of big lists: room, descriptors, and the changes that keep to one block.
-#include "node/store/list_blocks.h"
+#include "node/types/list/list_blocks.h"
 
 #include <algorithm>
 #include <new>
 #include <vector>
 
 #include "node/base/copy.h"
-#include "node/store/list_walk.h"
 #include "node/store/listpack.h"
+#include "node/types/list/list_walk.h"
 
 namespace guccho::store {
 

@@ -1,5 +1,5 @@
 // Lists: the packed form, and the steps from it to linked blocks and back.
-#include "node/store/list_value.h"
+#include "node/types/list/list_value.h"
 
 #include <string>
 

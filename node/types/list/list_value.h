@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "node/store/keyspace.h"
-#include "node/store/list_blocks.h"
+#include "node/types/list/list_blocks.h"
 
 namespace guccho::store {
 

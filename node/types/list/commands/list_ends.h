@@ -6,7 +6,7 @@
 
 #include "node/commands/context.h"
 #include "node/store/keyspace.h"
-#include "node/store/list_value.h"
+#include "node/types/list/list_value.h"
 
 namespace guccho::commands {
 

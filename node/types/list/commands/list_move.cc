@@ -2,8 +2,8 @@
 #include <string>
 
 #include "node/commands/handlers.h"
-#include "node/commands/list_ends.h"
 #include "node/commands/times.h"
+#include "node/types/list/commands/list_ends.h"
 
 namespace guccho::commands::handlers {
 namespace {

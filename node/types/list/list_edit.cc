@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "node/store/list_blocks.h"
 #include "node/store/listpack.h"
+#include "node/types/list/list_blocks.h"
 
 namespace guccho::store {
 

@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "node/commands/handlers.h"
-#include "node/commands/list_ends.h"
 #include "node/commands/numbers.h"
 #include "node/commands/ranges.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
+#include "node/types/list/commands/list_ends.h"
 
 namespace guccho::commands::handlers {
 namespace {

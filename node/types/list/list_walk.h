@@ -10,8 +10,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "node/store/list_blocks.h"
 #include "node/store/value_walk.h"
+#include "node/types/list/list_blocks.h"
 
 namespace guccho::store {
 

@@ -16,7 +16,6 @@
 #include "node/base/real.h"
 #include "node/commands/handlers.h"
 #include "node/commands/hash_fields.h"
-#include "node/commands/list_ends.h"
 #include "node/commands/numbers.h"
 #include "node/commands/permission.h"
 #include "node/commands/ranges.h"
@@ -24,9 +23,10 @@
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/hash_value.h"
-#include "node/store/list_value.h"
 #include "node/store/set_value.h"
 #include "node/store/zset_value.h"
+#include "node/types/list/commands/list_ends.h"
+#include "node/types/list/list_value.h"
 #include "node/types/string/string_value.h"
 
 namespace guccho::commands {
