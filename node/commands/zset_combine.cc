@@ -13,7 +13,7 @@
 #include "node/commands/text.h"
 #include "node/commands/zset_support.h"
 #include "node/store/keyspace.h"
-#include "node/store/set_value.h"
+#include "node/types/set/set_value.h"
 
 namespace guccho::commands {
 namespace {

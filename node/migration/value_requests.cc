@@ -10,11 +10,11 @@
 #include "node/rdb/dump.h"
 #include "node/store/hash_table.h"
 #include "node/store/hash_value.h"
-#include "node/store/set_table.h"
 #include "node/store/stream_block.h"
 #include "node/store/stream_value.h"
 #include "node/store/zset_tree.h"
 #include "node/types/list/list_blocks.h"
+#include "node/types/set/set_table.h"
 #include "node/types/string/string_value.h"
 
 namespace guccho::migration {

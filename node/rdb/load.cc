@@ -5,11 +5,11 @@
 #include <unordered_set>
 
 #include "node/store/hash_value.h"
-#include "node/store/set_value.h"
 #include "node/store/stream_image.h"
 #include "node/store/zset_loader.h"
 #include "node/store/zset_value.h"
 #include "node/types/list/list_value.h"
+#include "node/types/set/set_value.h"
 #include "node/types/string/string_value.h"
 
 namespace guccho::rdb {

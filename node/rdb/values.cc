@@ -11,9 +11,9 @@
 #include "node/base/real.h"
 #include "node/rdb/packed.h"
 #include "node/store/hash_value.h"
-#include "node/store/intset.h"
 #include "node/store/listpack.h"
 #include "node/store/zset_value.h"
+#include "node/types/set/intset.h"
 
 namespace guccho::rdb {
 

@@ -8,9 +8,9 @@
 #include "node/base/real.h"
 #include "node/rdb/functions.h"
 #include "node/rdb/writer.h"
-#include "node/store/intset.h"
 #include "node/store/listpack.h"
 #include "node/store/stream_block.h"
+#include "node/types/set/intset.h"
 
 namespace guccho::transfer {
 namespace {

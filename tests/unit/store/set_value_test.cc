@@ -1,5 +1,5 @@
 // Sets against std::set: random edits under small limits, the forms and their steps, intsets byte for byte.
-#include "node/store/set_value.h"
+#include "node/types/set/set_value.h"
 
 #include <gtest/gtest.h>
 
@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "node/base/random.h"
-#include "node/store/intset.h"
 #include "node/store/listpack.h"
-#include "node/store/set_table.h"
 #include "node/store/snapshot.h"
+#include "node/types/set/intset.h"
+#include "node/types/set/set_table.h"
 
 namespace guccho::store {
 namespace {

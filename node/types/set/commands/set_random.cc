@@ -9,7 +9,7 @@
 #include "node/commands/random_choice.h"
 #include "node/commands/ranges.h"
 #include "node/commands/room.h"
-#include "node/commands/set_support.h"
+#include "node/types/set/commands/set_support.h"
 
 namespace guccho::commands {
 namespace {

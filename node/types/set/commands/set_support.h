@@ -5,7 +5,7 @@
 
 #include "node/commands/context.h"
 #include "node/store/keyspace.h"
-#include "node/store/set_value.h"
+#include "node/types/set/set_value.h"
 
 namespace guccho::commands {
 

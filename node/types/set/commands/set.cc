@@ -3,9 +3,9 @@
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/scan_options.h"
-#include "node/commands/set_support.h"
 #include "node/store/keyspace.h"
-#include "node/store/set_value.h"
+#include "node/types/set/commands/set_support.h"
+#include "node/types/set/set_value.h"
 
 namespace guccho::commands {
 

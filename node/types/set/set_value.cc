@@ -1,15 +1,15 @@
 // Sets: the three forms, and the steps from one to the next.
-#include "node/store/set_value.h"
+#include "node/types/set/set_value.h"
 
 #include <algorithm>
 #include <vector>
 
 #include "node/base/prefetch.h"
 #include "node/store/integer.h"
-#include "node/store/intset.h"
 #include "node/store/listpack.h"
 #include "node/store/listpack_codec.h"
-#include "node/store/set_table.h"
+#include "node/types/set/intset.h"
+#include "node/types/set/set_table.h"
 
 namespace guccho::store {
 

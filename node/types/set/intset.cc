@@ -1,5 +1,5 @@
 // Reading, checking and changing intsets.
-#include "node/store/intset.h"
+#include "node/types/set/intset.h"
 
 #include <algorithm>
 #include <cstring>

@@ -8,8 +8,8 @@
 #include "node/commands/handlers.h"
 #include "node/commands/ranges.h"
 #include "node/commands/room.h"
-#include "node/commands/set_support.h"
 #include "node/commands/text.h"
+#include "node/types/set/commands/set_support.h"
 
 namespace guccho::commands {
 namespace {

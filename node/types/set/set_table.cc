@@ -1,5 +1,5 @@
 // Members and whole-table operations of big sets.
-#include "node/store/set_table.h"
+#include "node/types/set/set_table.h"
 
 #include <algorithm>
 #include <new>
