@@ -12,10 +12,10 @@
 #include "node/store/hash_value.h"
 #include "node/store/stream_block.h"
 #include "node/store/stream_value.h"
-#include "node/store/zset_tree.h"
 #include "node/types/list/list_blocks.h"
 #include "node/types/set/set_table.h"
 #include "node/types/string/string_value.h"
+#include "node/types/zset/zset_tree.h"
 
 namespace guccho::migration {
 namespace {

@@ -6,11 +6,11 @@
 
 #include "node/store/hash_value.h"
 #include "node/store/stream_image.h"
-#include "node/store/zset_loader.h"
-#include "node/store/zset_value.h"
 #include "node/types/list/list_value.h"
 #include "node/types/set/set_value.h"
 #include "node/types/string/string_value.h"
+#include "node/types/zset/zset_loader.h"
+#include "node/types/zset/zset_value.h"
 
 namespace guccho::rdb {
 

@@ -12,8 +12,8 @@
 #include "node/rdb/packed.h"
 #include "node/store/hash_value.h"
 #include "node/store/listpack.h"
-#include "node/store/zset_value.h"
 #include "node/types/set/intset.h"
+#include "node/types/zset/zset_value.h"
 
 namespace guccho::rdb {
 

@@ -5,9 +5,9 @@
 
 #include "node/base/random.h"
 #include "node/store/hash_value.h"
-#include "node/store/zset_value.h"
 #include "node/types/list/list_value.h"
 #include "node/types/set/set_value.h"
+#include "node/types/zset/zset_value.h"
 #include "tests/unit/rdb/support.h"
 
 namespace guccho::rdb {

@@ -15,10 +15,10 @@
 #include "node/rdb/writer.h"
 #include "node/store/hash_value.h"
 #include "node/store/stream_value.h"
-#include "node/store/zset_value.h"
 #include "node/types/list/list_value.h"
 #include "node/types/set/set_value.h"
 #include "node/types/string/string_value.h"
+#include "node/types/zset/zset_value.h"
 #include "tests/unit/rdb/support.h"
 
 namespace guccho::rdb {

@@ -1,5 +1,5 @@
 // The tree of a sorted set against an ordered std::set, under random and under ordered changes.
-#include "node/store/rank_tree.h"
+#include "node/types/zset/rank_tree.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Sorted sets at a key: both forms give the same answers, at the cost in memory that is promised.
-#include "node/store/zset_value.h"
+#include "node/types/zset/zset_value.h"
 
 #include <gtest/gtest.h>
 
@@ -9,7 +9,7 @@
 #include <string>
 
 #include "node/base/random.h"
-#include "node/store/zset_tree.h"
+#include "node/types/zset/zset_tree.h"
 
 namespace guccho::store {
 namespace {

@@ -23,11 +23,11 @@
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/hash_value.h"
-#include "node/store/zset_value.h"
 #include "node/types/list/commands/list_ends.h"
 #include "node/types/list/list_value.h"
 #include "node/types/set/set_value.h"
 #include "node/types/string/string_value.h"
+#include "node/types/zset/zset_value.h"
 
 namespace guccho::commands {
 namespace {

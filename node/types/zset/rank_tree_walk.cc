@@ -2,8 +2,8 @@
 #include <cstdlib>
 
 #include "node/base/prefetch.h"
-#include "node/store/rank_tree.h"
-#include "node/store/rank_tree_nodes.h"
+#include "node/types/zset/rank_tree.h"
+#include "node/types/zset/rank_tree_nodes.h"
 
 namespace guccho::store {
 

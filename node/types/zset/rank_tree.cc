@@ -1,13 +1,13 @@
 // Searching and changing the tree of a sorted set. Walking it, freeing it and moving its nodes are in
 // rank_tree_walk.cc.
-#include "node/store/rank_tree.h"
+#include "node/types/zset/rank_tree.h"
 
 #include <algorithm>
 #include <new>
 
 #include "node/base/copy.h"
 #include "node/base/prefetch.h"
-#include "node/store/rank_tree_nodes.h"
+#include "node/types/zset/rank_tree_nodes.h"
 
 namespace guccho::store {
 

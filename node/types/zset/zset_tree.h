@@ -5,9 +5,9 @@
 #include <string_view>
 
 #include "node/store/key.h"
-#include "node/store/rank_tree.h"
 #include "node/store/structure.h"
 #include "node/store/table.h"
+#include "node/types/zset/rank_tree.h"
 
 namespace guccho::store {
 

@@ -7,9 +7,9 @@
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
-#include "node/commands/zset_support.h"
 #include "node/store/integer.h"
 #include "node/store/keyspace.h"
+#include "node/types/zset/commands/zset_support.h"
 
 namespace guccho::commands {
 namespace {

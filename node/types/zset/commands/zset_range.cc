@@ -8,9 +8,9 @@
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
-#include "node/commands/zset_bounds.h"
-#include "node/commands/zset_support.h"
 #include "node/store/keyspace.h"
+#include "node/types/zset/commands/zset_bounds.h"
+#include "node/types/zset/commands/zset_support.h"
 
 namespace guccho::commands {
 namespace {

@@ -1,5 +1,5 @@
 // Reading bounds with redis-server's leniency, and turning them into ranks.
-#include "node/commands/zset_bounds.h"
+#include "node/types/zset/commands/zset_bounds.h"
 
 #include <algorithm>
 #include <charconv>

@@ -8,8 +8,8 @@
 #include "node/commands/host.h"
 #include "node/commands/random_choice.h"
 #include "node/commands/room.h"
-#include "node/commands/zset_support.h"
 #include "node/store/keyspace.h"
+#include "node/types/zset/commands/zset_support.h"
 
 namespace guccho::commands {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "node/commands/context.h"
-#include "node/commands/geohash.h"
+#include "node/types/zset/commands/geohash.h"
 
 namespace guccho::commands {
 

@@ -1,5 +1,5 @@
 // Reading and printing positions, units and distances.
-#include "node/commands/geo_arguments.h"
+#include "node/types/zset/commands/geo_arguments.h"
 
 #include <fmt/core.h>
 

@@ -1,5 +1,5 @@
 // Filling the table of a sorted set first, and its tree afterwards.
-#include "node/store/zset_loader.h"
+#include "node/types/zset/zset_loader.h"
 
 #include <algorithm>
 #include <deque>
@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "node/store/zset_tree.h"
-#include "node/store/zset_value.h"
+#include "node/types/zset/zset_tree.h"
+#include "node/types/zset/zset_value.h"
 
 namespace guccho::store {
 namespace {

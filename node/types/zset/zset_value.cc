@@ -1,5 +1,5 @@
 // Sorted sets: the packed form, the tree, and the step from one to the other.
-#include "node/store/zset_value.h"
+#include "node/types/zset/zset_value.h"
 
 #include <algorithm>
 #include <charconv>
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "node/base/real.h"
-#include "node/store/zset_tree.h"
+#include "node/types/zset/zset_tree.h"
 
 namespace guccho::store {
 

@@ -1,5 +1,5 @@
 // Keeping the two sides of a big sorted set in step.
-#include "node/store/zset_tree.h"
+#include "node/types/zset/zset_tree.h"
 
 #include <new>
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "node/commands/context.h"
-#include "node/store/zset_value.h"
+#include "node/types/zset/zset_value.h"
 
 namespace guccho::commands {
 

@@ -11,9 +11,9 @@
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
-#include "node/commands/zset_support.h"
 #include "node/store/keyspace.h"
 #include "node/types/set/set_value.h"
+#include "node/types/zset/commands/zset_support.h"
 
 namespace guccho::commands {
 namespace {

@@ -1,5 +1,5 @@
 // The shared parts of the sorted set commands.
-#include "node/commands/zset_support.h"
+#include "node/types/zset/commands/zset_support.h"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstring>
 
-#include "node/store/rank_tree.h"
+#include "node/types/zset/rank_tree.h"
 
 namespace guccho::store {
 

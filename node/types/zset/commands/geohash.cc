@@ -1,6 +1,6 @@
 // The arithmetic of cells and distances. Every operation on doubles is in the order that redis-server has it, since
 // replies show all digits.
-#include "node/commands/geohash.h"
+#include "node/types/zset/commands/geohash.h"
 
 #include <algorithm>
 #include <cmath>

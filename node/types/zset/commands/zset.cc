@@ -9,9 +9,9 @@
 #include "node/commands/replicated.h"
 #include "node/commands/scan_options.h"
 #include "node/commands/text.h"
-#include "node/commands/zset_bounds.h"
-#include "node/commands/zset_support.h"
 #include "node/store/keyspace.h"
+#include "node/types/zset/commands/zset_bounds.h"
+#include "node/types/zset/commands/zset_support.h"
 
 namespace guccho::commands::handlers {
 namespace {

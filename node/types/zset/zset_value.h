@@ -11,7 +11,7 @@
 #include "node/base/real.h"
 #include "node/store/keyspace.h"
 #include "node/store/listpack.h"
-#include "node/store/rank_tree.h"
+#include "node/types/zset/rank_tree.h"
 
 namespace guccho::store {
 
