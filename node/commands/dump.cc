@@ -4,7 +4,6 @@
 #include <map>
 
 #include "node/commands/handlers.h"
-#include "node/commands/hash_fields.h"
 #include "node/commands/numbers.h"
 #include "node/commands/restored_size.h"
 #include "node/commands/room.h"
@@ -12,6 +11,7 @@
 #include "node/commands/times.h"
 #include "node/rdb/load.h"
 #include "node/store/keyspace.h"
+#include "node/types/hash/commands/hash_fields.h"
 
 namespace guccho::commands::handlers {
 namespace {

@@ -8,10 +8,10 @@
 
 #include "node/base/real.h"
 #include "node/rdb/dump.h"
-#include "node/store/hash_table.h"
-#include "node/store/hash_value.h"
 #include "node/store/stream_block.h"
 #include "node/store/stream_value.h"
+#include "node/types/hash/hash_table.h"
+#include "node/types/hash/hash_value.h"
 #include "node/types/list/list_blocks.h"
 #include "node/types/set/set_table.h"
 #include "node/types/string/string_value.h"

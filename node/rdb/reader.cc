@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "node/base/crc.h"
-#include "node/store/hash_value.h"
+#include "node/types/hash/hash_value.h"
 
 namespace guccho::rdb {
 

@@ -10,8 +10,8 @@
 
 #include "node/base/real.h"
 #include "node/rdb/packed.h"
-#include "node/store/hash_value.h"
 #include "node/store/listpack.h"
+#include "node/types/hash/hash_value.h"
 #include "node/types/set/intset.h"
 #include "node/types/zset/zset_value.h"
 

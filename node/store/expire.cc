@@ -2,8 +2,8 @@
 // the caller's.
 #include <algorithm>
 
-#include "node/store/hash_value.h"
 #include "node/store/keyspace.h"
+#include "node/types/hash/hash_value.h"
 
 namespace guccho::store {
 

@@ -8,9 +8,9 @@
 #include "node/base/copy.h"
 #include "node/base/prefetch.h"
 #include "node/store/active_snapshot.h"
-#include "node/store/hash_value.h"
 #include "node/store/integer.h"
 #include "node/store/structure.h"
+#include "node/types/hash/hash_value.h"
 
 namespace guccho::store {
 

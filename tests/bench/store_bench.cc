@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "node/base/random.h"
-#include "node/store/hash_value.h"
 #include "node/store/keyspace.h"
+#include "node/types/hash/hash_value.h"
 
 namespace {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "node/base/random.h"
-#include "node/store/hash_value.h"
+#include "node/types/hash/hash_value.h"
 #include "node/types/list/list_value.h"
 #include "node/types/set/set_value.h"
 #include "node/types/zset/zset_value.h"

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "node/store/hash_table.h"
-#include "node/store/hash_value.h"
 #include "node/store/keyspace.h"
+#include "node/types/hash/hash_table.h"
+#include "node/types/hash/hash_value.h"
 
 namespace guccho::store {
 namespace {

@@ -8,8 +8,8 @@
 #include <set>
 #include <string>
 
-#include "node/store/hash_value.h"
 #include "node/store/stream_value.h"
+#include "node/types/hash/hash_value.h"
 #include "node/types/list/list_value.h"
 #include "node/types/set/set_value.h"
 #include "node/types/string/string_value.h"

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "node/store/hash_value.h"
+#include "node/types/hash/hash_value.h"
 #include "node/types/string/string_value.h"
 
 namespace guccho::store {

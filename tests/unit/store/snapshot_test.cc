@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "node/store/hash_table.h"
-#include "node/store/hash_value.h"
 #include "node/store/keyspace.h"
+#include "node/types/hash/hash_table.h"
+#include "node/types/hash/hash_value.h"
 #include "tests/unit/store/model.h"
 
 namespace guccho::store {

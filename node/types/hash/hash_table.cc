@@ -1,5 +1,5 @@
 // Field pairs and whole-table operations of big hashes.
-#include "node/store/hash_table.h"
+#include "node/types/hash/hash_table.h"
 
 #include <algorithm>
 #include <new>

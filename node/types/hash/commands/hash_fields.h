@@ -14,7 +14,7 @@
 
 #include "node/commands/context.h"
 #include "node/commands/times.h"
-#include "node/store/hash_value.h"
+#include "node/types/hash/hash_value.h"
 
 namespace guccho::commands {
 

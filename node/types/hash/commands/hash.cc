@@ -4,11 +4,11 @@
 #include <string>
 
 #include "node/commands/handlers.h"
-#include "node/commands/hash_fields.h"
 #include "node/commands/numbers.h"
 #include "node/commands/scan_options.h"
-#include "node/store/hash_value.h"
 #include "node/store/keyspace.h"
+#include "node/types/hash/commands/hash_fields.h"
+#include "node/types/hash/hash_value.h"
 
 namespace guccho::commands::handlers {
 namespace {

@@ -1,5 +1,5 @@
 // Expired fields, and the arguments that name fields.
-#include "node/commands/hash_fields.h"
+#include "node/types/hash/commands/hash_fields.h"
 
 #include <algorithm>
 

@@ -1,10 +1,10 @@
 // Hashes: the packed forms, the table, and the steps from one to the other. Expiring is in hash_expiry.cc.
-#include "node/store/hash_value.h"
+#include "node/types/hash/hash_value.h"
 
 #include <vector>
 
-#include "node/store/hash_table.h"
 #include "node/store/listpack.h"
+#include "node/types/hash/hash_table.h"
 
 namespace guccho::store {
 

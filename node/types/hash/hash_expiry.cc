@@ -3,10 +3,10 @@
 #include <string>
 #include <vector>
 
-#include "node/store/hash_table.h"
-#include "node/store/hash_value.h"
 #include "node/store/integer.h"
 #include "node/store/listpack.h"
+#include "node/types/hash/hash_table.h"
+#include "node/types/hash/hash_value.h"
 
 namespace guccho::store {
 
