@@ -8,12 +8,12 @@
 
 #include "node/base/real.h"
 #include "node/rdb/dump.h"
-#include "node/store/stream_block.h"
-#include "node/store/stream_value.h"
 #include "node/types/hash/hash_table.h"
 #include "node/types/hash/hash_value.h"
 #include "node/types/list/list_blocks.h"
 #include "node/types/set/set_table.h"
+#include "node/types/stream/stream_block.h"
+#include "node/types/stream/stream_value.h"
 #include "node/types/string/string_value.h"
 #include "node/types/zset/zset_tree.h"
 

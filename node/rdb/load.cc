@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <unordered_set>
 
-#include "node/store/stream_image.h"
 #include "node/types/hash/hash_value.h"
 #include "node/types/list/list_value.h"
 #include "node/types/set/set_value.h"
+#include "node/types/stream/stream_image.h"
 #include "node/types/string/string_value.h"
 #include "node/types/zset/zset_loader.h"
 #include "node/types/zset/zset_value.h"

@@ -12,8 +12,8 @@
 #include "node/rdb/format.h"
 #include "node/rdb/input.h"
 #include "node/rdb/record.h"
-#include "node/rdb/stream_reader.h"
 #include "node/rdb/values.h"
+#include "node/types/stream/stream_reader.h"
 
 namespace guccho::rdb {
 

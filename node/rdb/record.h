@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "node/base/time.h"
-#include "node/store/stream_image.h"
+#include "node/types/stream/stream_image.h"
 
 namespace guccho::rdb {
 

@@ -9,12 +9,12 @@
 #include "node/base/crc.h"
 #include "node/rdb/format.h"
 #include "node/store/integer.h"
-#include "node/store/stream_value.h"
 #include "node/types/hash/hash_table.h"
 #include "node/types/hash/hash_value.h"
 #include "node/types/list/list_value.h"
 #include "node/types/set/set_table.h"
 #include "node/types/set/set_value.h"
+#include "node/types/stream/stream_value.h"
 #include "node/types/string/string_value.h"
 #include "node/types/zset/zset_value.h"
 

@@ -15,8 +15,8 @@
 #include "node/rdb/format.h"
 #include "node/slots/slots.h"
 #include "node/store/entry.h"
-#include "node/store/stream_id.h"
 #include "node/types/list/list_blocks.h"
+#include "node/types/stream/stream_id.h"
 
 namespace guccho::rdb {
 

@@ -2,8 +2,8 @@
 #include "node/store/value_walk.h"
 
 #include "node/store/element_walk.h"
-#include "node/store/stream_parts.h"
 #include "node/types/list/list_walk.h"
+#include "node/types/stream/stream_parts.h"
 #include "node/types/string/string_walk.h"
 
 namespace guccho::store {

@@ -9,8 +9,8 @@
 #include "node/rdb/functions.h"
 #include "node/rdb/writer.h"
 #include "node/store/listpack.h"
-#include "node/store/stream_block.h"
 #include "node/types/set/intset.h"
+#include "node/types/stream/stream_block.h"
 
 namespace guccho::transfer {
 namespace {

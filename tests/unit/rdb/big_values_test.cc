@@ -9,9 +9,9 @@
 
 #include "node/base/random.h"
 #include "node/rdb/snapshot_writer.h"
-#include "node/store/stream_value.h"
 #include "node/types/hash/hash_value.h"
 #include "node/types/list/list_value.h"
+#include "node/types/stream/stream_value.h"
 #include "node/types/string/string_value.h"
 #include "tests/unit/rdb/support.h"
 

@@ -1,5 +1,5 @@
 // The tree of stream ids against std::map.
-#include "node/store/id_tree.h"
+#include "node/types/stream/id_tree.h"
 
 #include <gtest/gtest.h>
 

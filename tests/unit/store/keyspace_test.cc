@@ -8,10 +8,10 @@
 #include <set>
 #include <string>
 
-#include "node/store/stream_value.h"
 #include "node/types/hash/hash_value.h"
 #include "node/types/list/list_value.h"
 #include "node/types/set/set_value.h"
+#include "node/types/stream/stream_value.h"
 #include "node/types/string/string_value.h"
 #include "node/types/zset/zset_value.h"
 #include "tests/unit/store/model.h"

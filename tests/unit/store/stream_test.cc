@@ -1,6 +1,6 @@
 // Streams against a model of std::map: random appends, deletions, trims and group operations; blocks as Redis packs
 // them.
-#include "node/store/stream.h"
+#include "node/types/stream/stream.h"
 
 #include <gtest/gtest.h>
 
@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "node/base/random.h"
-#include "node/store/stream_image.h"
-#include "node/store/stream_value.h"
+#include "node/types/stream/stream_image.h"
+#include "node/types/stream/stream_value.h"
 
 namespace guccho::store {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "node/store/keyspace.h"
-#include "node/store/stream.h"
+#include "node/types/stream/stream.h"
 
 namespace guccho::store {
 

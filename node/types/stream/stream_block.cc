@@ -1,5 +1,5 @@
 // Writing, walking and checking the packed blocks of streams.
-#include "node/store/stream_block.h"
+#include "node/types/stream/stream_block.h"
 
 #include <algorithm>
 #include <cstring>

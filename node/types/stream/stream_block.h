@@ -15,7 +15,7 @@
 #include "node/store/listpack.h"
 #include "node/store/listpack_codec.h"
 #include "node/store/slab.h"
-#include "node/store/stream_id.h"
+#include "node/types/stream/stream_id.h"
 
 namespace guccho::store {
 

@@ -9,8 +9,8 @@
 #include <set>
 #include <string>
 
-#include "node/store/stream.h"
 #include "node/store/value_walk.h"
+#include "node/types/stream/stream.h"
 
 namespace guccho::store {
 

@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "node/base/time.h"
-#include "node/store/id_tree.h"
 #include "node/store/slab.h"
-#include "node/store/stream_id.h"
+#include "node/types/stream/id_tree.h"
+#include "node/types/stream/stream_id.h"
 
 namespace guccho::store {
 

@@ -1,5 +1,5 @@
 // XDELEX, XACKDEL, and such trims. The stream's key is the first argument.
-#include "node/commands/stream_references.h"
+#include "node/types/stream/commands/stream_references.h"
 
 #include <algorithm>
 #include <string>
@@ -7,8 +7,8 @@
 
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
-#include "node/commands/stream_arguments.h"
 #include "node/commands/text.h"
+#include "node/types/stream/commands/stream_arguments.h"
 
 namespace guccho::commands {
 namespace {

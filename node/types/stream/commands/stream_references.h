@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "node/commands/context.h"
-#include "node/store/stream_value.h"
+#include "node/types/stream/stream_value.h"
 
 namespace guccho::commands {
 

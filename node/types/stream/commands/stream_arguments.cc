@@ -1,5 +1,5 @@
 // Reading and printing what the stream commands have in common.
-#include "node/commands/stream_arguments.h"
+#include "node/types/stream/commands/stream_arguments.h"
 
 #include <algorithm>
 #include <cerrno>

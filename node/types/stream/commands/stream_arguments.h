@@ -8,8 +8,8 @@
 #include <string_view>
 
 #include "node/commands/context.h"
-#include "node/commands/stream_references.h"
-#include "node/store/stream_value.h"
+#include "node/types/stream/commands/stream_references.h"
+#include "node/types/stream/stream_value.h"
 
 namespace guccho::commands {
 

@@ -22,7 +22,7 @@
 #include "node/base/result.h"
 #include "node/rdb/format.h"
 #include "node/rdb/input.h"
-#include "node/store/stream_image.h"
+#include "node/types/stream/stream_image.h"
 
 namespace guccho::rdb {
 

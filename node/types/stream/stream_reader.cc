@@ -1,5 +1,5 @@
 // Reading the parts of a stream.
-#include "node/rdb/stream_reader.h"
+#include "node/types/stream/stream_reader.h"
 
 #include <optional>
 #include <string>

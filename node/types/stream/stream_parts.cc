@@ -1,5 +1,5 @@
 // Delivering a stream's blocks as they were.
-#include "node/store/stream_parts.h"
+#include "node/types/stream/stream_parts.h"
 
 #include <algorithm>
 

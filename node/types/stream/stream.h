@@ -9,10 +9,10 @@
 #include <span>
 #include <string_view>
 
-#include "node/store/id_tree.h"
-#include "node/store/stream_block.h"
-#include "node/store/stream_group.h"
 #include "node/store/structure.h"
+#include "node/types/stream/id_tree.h"
+#include "node/types/stream/stream_block.h"
+#include "node/types/stream/stream_group.h"
 
 namespace guccho::store {
 

@@ -1,5 +1,5 @@
 // Making and reading the stream of a key.
-#include "node/store/stream_value.h"
+#include "node/types/stream/stream_value.h"
 
 namespace guccho::store {
 

@@ -6,8 +6,8 @@
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
-#include "node/commands/stream_arguments.h"
 #include "node/commands/text.h"
+#include "node/types/stream/commands/stream_arguments.h"
 
 namespace guccho::commands::handlers {
 namespace {

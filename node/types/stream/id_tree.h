@@ -14,7 +14,7 @@
 #include <functional>
 
 #include "node/store/slab.h"
-#include "node/store/stream_id.h"
+#include "node/types/stream/stream_id.h"
 
 namespace guccho::store {
 

@@ -1,5 +1,5 @@
 // Pending entries and the consumers that have them.
-#include "node/store/stream_group.h"
+#include "node/types/stream/stream_group.h"
 
 #include <algorithm>
 #include <new>

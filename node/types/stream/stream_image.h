@@ -10,7 +10,7 @@
 #include "node/base/result.h"
 #include "node/base/time.h"
 #include "node/store/keyspace.h"
-#include "node/store/stream_id.h"
+#include "node/types/stream/stream_id.h"
 
 namespace guccho::store {
 

@@ -1,5 +1,5 @@
 // Descending, splitting, joining and draining of the tree of stream ids.
-#include "node/store/id_tree.h"
+#include "node/types/stream/id_tree.h"
 
 #include <algorithm>
 #include <cassert>

@@ -1,11 +1,11 @@
 // Entries of a stream: walking, appending, deleting, trimming; and what is known of a group's lag.
-#include "node/store/stream.h"
+#include "node/types/stream/stream.h"
 
 #include <algorithm>
 #include <new>
 
 #include "node/store/keyspace.h"
-#include "node/store/stream_parts.h"
+#include "node/types/stream/stream_parts.h"
 
 namespace guccho::store {
 

@@ -5,9 +5,9 @@
 
 #include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
-#include "node/commands/stream_arguments.h"
 #include "node/commands/text.h"
 #include "node/store/integer.h"
+#include "node/types/stream/commands/stream_arguments.h"
 
 namespace guccho::commands::handlers {
 namespace {

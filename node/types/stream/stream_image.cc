@@ -1,9 +1,9 @@
 // Checking images of streams, and making streams of them.
-#include "node/store/stream_image.h"
+#include "node/types/stream/stream_image.h"
 
 #include <algorithm>
 
-#include "node/store/stream_value.h"
+#include "node/types/stream/stream_value.h"
 
 namespace guccho::store {
 
