@@ -17,9 +17,9 @@
 #include "node/base/result.h"
 #include "node/base/types.h"
 #include "node/cluster/events.h"
-#include "node/commands/command_log.h"
 #include "node/commands/context.h"
-#include "node/commands/latency.h"
+#include "node/commands/server/command_log.h"
+#include "node/commands/server/latency.h"
 #include "node/commands/session.h"
 
 namespace guccho::cluster {

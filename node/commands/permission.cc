@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "node/commands/categories.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 
 namespace guccho::commands {
 namespace {

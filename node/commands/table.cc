@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "node/commands/command.h"
-#include "node/commands/records/records.h"
+#include "node/commands/records.h"
 #include "node/commands/scope.h"
 #include "node/commands/text.h"
 

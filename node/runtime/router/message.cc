@@ -2,7 +2,7 @@
 #include "node/runtime/router/message.h"
 
 #include "node/commands/permission.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/resp/reply_reader.h"
 #include "node/routing/cross_slot.h"
 #include "node/runtime/router/router_reply.h"

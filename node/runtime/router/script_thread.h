@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "node/acl/users.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/scripting/evaluator.h"
 #include "node/scripting/function_engine.h"
 

@@ -3,7 +3,7 @@
 #include <tuple>
 
 #include "node/base/log.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/procedures.h"
 #include "node/runtime/router/router.h"

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/commands/latency.h"
+#include "node/commands/server/latency.h"
 
 namespace guccho::runtime {
 

@@ -11,7 +11,7 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
-#include "node/commands/client_text.h"
+#include "node/commands/connection/client_text.h"
 #include "node/commands/permission.h"
 #include "node/net/link_watch.h"
 #include "node/runtime/worker/client_memory.h"

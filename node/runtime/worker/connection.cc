@@ -6,7 +6,7 @@
 #include "node/base/clock.h"
 #include "node/base/copy.h"
 #include "node/base/growth.h"
-#include "node/commands/client_text.h"
+#include "node/commands/connection/client_text.h"
 #include "node/net/sockets.h"
 #include "node/runtime/worker/worker.h"
 

@@ -7,7 +7,7 @@
 #include "node/base/log.h"
 #include "node/commands/command.h"
 #include "node/commands/permission.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/commands/text.h"
 #include "node/machine/machine.h"
 #include "node/runtime/worker/proxy_exec.h"

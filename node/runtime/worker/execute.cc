@@ -4,7 +4,7 @@
 #include <cstdio>
 
 #include "node/base/clock.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/commands/secrets.h"
 #include "node/runtime/worker/worker.h"
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "node/base/clock.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/runtime/worker/rights.h"
 #include "node/runtime/worker/worker.h"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "node/base/clock.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/commands/text.h"
 #include "node/runtime/worker/worker.h"
 

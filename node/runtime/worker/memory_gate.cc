@@ -5,7 +5,7 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {

@@ -7,8 +7,8 @@
 #include <shared_mutex>
 #include <utility>
 
-#include "node/commands/command_log.h"
 #include "node/commands/intake.h"
+#include "node/commands/server/command_log.h"
 #include "node/config/config.h"
 #include "node/net/tls.h"
 #include "node/oplog/replication_log.h"

@@ -2,7 +2,7 @@
 #include "node/runtime/worker/rights.h"
 
 #include "node/base/clock.h"
-#include "node/commands/client_text.h"
+#include "node/commands/connection/client_text.h"
 #include "node/commands/permission.h"
 #include "node/runtime/worker/worker.h"
 

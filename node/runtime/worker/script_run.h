@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "node/commands/context.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/runtime/worker/worker.h"
 #include "node/scripting/call_room.h"
 #include "node/scripting/host.h"

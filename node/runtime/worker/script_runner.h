@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "node/commands/context.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/scripting/evaluator.h"
 #include "node/scripting/function_engine.h"
 #include "node/scripting/running.h"

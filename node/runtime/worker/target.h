@@ -5,7 +5,7 @@
 #include <string>
 
 #include "node/commands/command.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/commands/session.h"
 #include "node/routing/route_table.h"
 #include "node/routing/routing.h"

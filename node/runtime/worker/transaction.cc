@@ -7,7 +7,7 @@
 #include "node/base/clock.h"
 #include "node/commands/permission.h"
 #include "node/commands/scope.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/runtime/exec_requests.h"
 #include "node/runtime/worker/proxy_exec.h"
 #include "node/runtime/worker/rights.h"

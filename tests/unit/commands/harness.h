@@ -14,7 +14,7 @@
 #include "node/cluster/view.h"
 #include "node/commands/host.h"
 #include "node/commands/intake.h"
-#include "node/commands/scripting.h"
+#include "node/commands/scripts/scripting.h"
 #include "node/scripting/catalog.h"
 #include "node/scripting/evaluator.h"
 #include "node/scripting/running.h"

@@ -1,7 +1,7 @@
 // Geographic indexes: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
 #include "node/commands/handlers.h"
-#include "node/commands/records/key_specs.h"
-#include "node/commands/records/records.h"
+#include "node/commands/key_specs.h"
+#include "node/commands/records.h"
 
 namespace guccho::commands::records {
 namespace {
