@@ -70,6 +70,16 @@ endfunction()
 function(guccho_compile_apart)
   set_source_files_properties(${ARGN} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endfunction()
+# Makes one group of each folder of the target, so that file-local names need to differ only within a folder.
+function(guccho_group_by_folder target)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+  get_target_property(sources ${target} SOURCES)
+  foreach(source ${sources})
+    cmake_path(GET source PARENT_PATH folder)
+    string(MAKE_C_IDENTIFIER "in_${folder}" group)
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+  endforeach()
+endfunction()
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 24)
 if(CMAKE_UNITY_BUILD)
   target_compile_options(guccho_flags INTERFACE -Wno-subobject-linkage)  # g++ takes the sources of a group for headers
@@ -79,7 +89,7 @@ endif()
 # tests get them too, since the linker takes inline functions from the test. All code keeps ASan and UBSan's other checks.
 function(guccho_limit_pointer_checks name)
   if(GUCCHO_SANITIZE MATCHES undefined AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
-     AND NOT name MATCHES "^(guccho_)?(base|slots|resp|store|bus|rdb|scripting|net|oplog|dataset)(_test)?$")
+     AND NOT name MATCHES "^(guccho_)?(base|slots|resp|store|values|bus|rdb|scripting|net|oplog|dataset)(_test)?$")
     set_target_properties(${name} PROPERTIES GUCCHO_NO_POINTER_CHECKS ON)
   endif()
 endfunction()
@@ -100,6 +110,20 @@ function(guccho_executable name)
   target_link_libraries(${name} PRIVATE guccho_flags ${ARG_DEPS})
   guccho_precompile(${name} guccho_standard)
   guccho_limit_pointer_checks(${name})
+endfunction()
+
+# guccho_program_objects(NAME SOURCES main.cc ... [DEPS lib ...]): a program without its registry of value types.
+function(guccho_program_objects name)
+  cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
+  add_library(${name} OBJECT ${ARG_SOURCES})
+  target_link_libraries(${name} PUBLIC guccho_flags ${ARG_DEPS})
+  guccho_precompile(${name} guccho_standard)
+  guccho_limit_pointer_checks(${name})
+endfunction()
+
+function(guccho_program name objects registry)
+  add_executable(${name})
+  target_link_libraries(${name} PRIVATE ${objects} ${registry})
 endfunction()
 
 # guccho_test(NAME SOURCES a_test.cc ... [DEPS lib ...] [PROPERTIES name value ...]): a GoogleTest binary. Each case is a ctest

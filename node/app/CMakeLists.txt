@@ -1,9 +1,10 @@
 # Sanitizer builds have no gRPC: their node runs without the admin, metrics and health endpoints.
 if(GUCCHO_WITH_GRPC)
-  guccho_executable(guccho-node
+  guccho_program_objects(guccho_node_main
     SOURCES daemon.cc main.cc patient_accept.cc services.cc
     DEPS guccho_runtime guccho_supervise guccho_admin guccho_prometheus)
-  target_compile_definitions(guccho-node PRIVATE GUCCHO_WITH_SERVICES)
+  target_compile_definitions(guccho_node_main PRIVATE GUCCHO_WITH_SERVICES)
 else()
-  guccho_executable(guccho-node SOURCES daemon.cc main.cc DEPS guccho_runtime guccho_supervise)
+  guccho_program_objects(guccho_node_main SOURCES daemon.cc main.cc DEPS guccho_runtime guccho_supervise)
 endif()
+guccho_program(guccho-node guccho_node_main guccho_builtin_types)

@@ -1,5 +1,5 @@
 // The declarative command table: dispatch, arity errors, COMMAND (DOCS, INFO, COUNT, GETKEYS, LIST), ACL categories and
-// replication flags all come from these records. The records themselves are in records/, one file a family.
+// replication flags all come from these records. The records stand beside their handlers, one file a family.
 #pragma once
 
 #include <cstdint>
@@ -115,6 +115,10 @@ struct KeySpec {
   int16_t keynum_index = 0;  // kKeynum: where the count is, relative to begin
   int16_t first_key = 0;     // kKeynum: where the first key is, relative to begin
   std::string_view notes = {};
+  // With kKeyVariableFlags: the flags for these arguments.
+  uint16_t (*flags_for)(std::span<const std::string_view> args) = nullptr;
+  // With Begin::kUnknown: whether the patterns in these arguments may name keys of other slots than the first key's.
+  bool (*reaches_beyond_slot)(std::span<const std::string_view> args) = nullptr;
 };
 
 enum DocFlag : uint8_t { kDocDeprecated = 1u << 0, kDocSyscmd = 1u << 1 };

@@ -2,7 +2,6 @@
 #include "node/commands/command.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
-#include "node/types/string/commands/string_condition.h"
 
 namespace guccho::commands {
 namespace {
@@ -107,28 +106,6 @@ void collect_sort_store(const KeySpec& spec, Args args, std::vector<KeyPosition>
   if (stored > 0) out.push_back({static_cast<uint32_t>(stored), spec.flags});
 }
 
-// SET reads the old value only with GET or a condition on it, BITFIELD changes something only with SET or INCRBY.
-uint16_t actual_flags(const CommandSpec& spec, Args args) {
-  if (spec.name == "set") {
-    for (size_t i = 3; i < args.size(); ++i) {
-      if (equals_ignore_case("get", args[i]) || StringCondition::named(args[i], {})) {
-        return kKeyRW | kKeyAccess | kKeyUpdate;
-      }
-    }
-    return kKeyOW | kKeyUpdate;
-  }
-  for (size_t i = 2; i + 2 < args.size(); ++i) {
-    if (equals_ignore_case("get", args[i])) {
-      i += 2;
-    } else if (equals_ignore_case("overflow", args[i])) {
-      i += 1;
-    } else {
-      return kKeyRW | kKeyAccess | kKeyUpdate;
-    }
-  }
-  return kKeyRO | kKeyAccess;
-}
-
 // MIGRATE has one key, or an empty word in its place and any number of keys after all options.
 bool collect_migrated(const CommandSpec& spec, Args args, std::vector<KeyPosition>& out) {
   constexpr size_t kKey = 3;
@@ -175,10 +152,17 @@ bool find_keys(const CommandSpec& spec, std::span<const std::string_view> args, 
     if (!fits) return false;
     if (key.find == KeySpec::Find::kKeynum && out.empty() && !spec.has(kNoMandatoryKeys)) return false;
     if ((key.flags & kKeyVariableFlags) != 0) {
-      for (KeyPosition& position : out) position.flags = actual_flags(spec, args);
+      for (KeyPosition& position : out) position.flags = key.flags_for(args);
     }
   }
   return true;
+}
+
+bool has_patterns_beyond_slot(const CommandSpec& spec, Args args) {
+  for (const KeySpec& key : spec.keys) {
+    if (key.reaches_beyond_slot != nullptr) return key.reaches_beyond_slot(args);
+  }
+  return false;
 }
 
 }  // namespace guccho::commands

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "node/types/string/string_value.h"
+#include "node/store/integer.h"
 
 namespace guccho::commands {
 

@@ -1,4 +1,4 @@
-// The families of the command table and what every record must satisfy, checked at compile time.
+// What every record must satisfy, checked at compile time.
 #pragma once
 
 #include <span>
@@ -7,29 +7,6 @@
 #include "node/commands/command.h"
 
 namespace guccho::commands::records {
-
-std::span<const CommandSpec> acl();
-std::span<const CommandSpec> bitmap();
-std::span<const CommandSpec> cluster();
-std::span<const CommandSpec> connection();
-std::span<const CommandSpec> generic();
-std::span<const CommandSpec> geo();
-std::span<const CommandSpec> hash();
-std::span<const CommandSpec> hyperloglog();
-std::span<const CommandSpec> introspection();
-std::span<const CommandSpec> list();
-std::span<const CommandSpec> memory();
-std::span<const CommandSpec> migrate();
-std::span<const CommandSpec> persistence();
-std::span<const CommandSpec> pubsub();
-std::span<const CommandSpec> scripting();
-std::span<const CommandSpec> server();
-std::span<const CommandSpec> set();
-std::span<const CommandSpec> sort();
-std::span<const CommandSpec> sorted_set();
-std::span<const CommandSpec> stream();
-std::span<const CommandSpec> string();
-std::span<const CommandSpec> transaction();
 
 constexpr bool is_command_name(std::string_view name) {
   for (const char c : name) {

@@ -7,6 +7,7 @@
 
 #include "node/base/real.h"
 #include "node/commands/text.h"
+#include "node/commands/type_commands.h"
 #include "node/rdb/dump.h"
 #include "node/store/keyspace.h"
 
@@ -35,6 +36,13 @@ void replicate_stored(Context& c, const store::KeyRef& key) {
   const store::Entry* entry = c.data(key).find(key);
   if (entry == nullptr) return c.replicate_as({"DEL", key.bytes});
   c.replicate_as({"RESTORE", key.bytes, "0", rdb::dump(*entry), "REPLACE"});
+}
+
+void TypeCommands::replicate_restored(Context& c, std::span<std::string_view> request,
+                                      const store::Entry& entry) const {
+  const std::string payload = rdb::dump(entry);
+  request[3] = payload;
+  c.replicate_as(request);
 }
 
 }  // namespace guccho::commands

@@ -5,10 +5,15 @@
 #include <string>
 #include <vector>
 
+#include "node/commands/cluster/handlers.h"
 #include "node/commands/command.h"
-#include "node/commands/records.h"
+#include "node/commands/connection/handlers.h"
+#include "node/commands/keys/handlers.h"
 #include "node/commands/scope.h"
+#include "node/commands/scripts/handlers.h"
+#include "node/commands/server/handlers.h"
 #include "node/commands/text.h"
+#include "node/commands/type_commands.h"
 
 namespace guccho::commands {
 namespace {
@@ -46,13 +51,11 @@ void set_key_range(CommandSpec& spec) {
 class Table {
  public:
   Table() {
-    const std::array families = {
-        records::acl(),           records::bitmap(),     records::cluster(),    records::connection(),
-        records::generic(),       records::geo(),        records::hash(),       records::hyperloglog(),
-        records::introspection(), records::list(),       records::memory(),     records::migrate(),
-        records::persistence(),   records::pubsub(),     records::scripting(),  records::server(),
-        records::set(),           records::sort(),       records::sorted_set(), records::stream(),
-        records::string(),        records::transaction()};
+    Families families = records_of_all_types();
+    families.insert(families.end(), {records::acl(), records::cluster(), records::connection(), records::databases(),
+                                     records::generic(), records::introspection(), records::memory(),
+                                     records::migrate(), records::persistence(), records::pubsub(),
+                                     records::scripting(), records::server(), records::transaction()});
     size_t total = 0;
     for (const auto family : families) {
       commands_ += family.size();

@@ -64,7 +64,7 @@ class CheckingReader final : public FileReader {
  public:
   CheckingReader(int fd, uint32_t databases) : FileReader(fd, Use::kCheck), databases_(databases) {}
   Status record(rdb::Record&& record) override {
-    least_bytes_ += (record.first ? record.key.size() : 0) + rdb::least_stored_bytes(record);
+    least_bytes_ += (record.first ? record.key.size() : 0) + record.sizes().least_stored;
     return {};
   }
   Status select(uint64_t database) override { return select_database(db_, database, databases_); }

@@ -14,6 +14,8 @@
 #include "node/rdb/dump.h"
 #include "node/resp/writer.h"
 #include "node/store/keyspace.h"
+#include "node/types/definition.h"
+#include "node/types/hash/codec.h"
 
 namespace guccho::migration {
 namespace {
@@ -113,7 +115,7 @@ MigrationRun::Visit MigrationRun::take_batch(Worker& owner) {
 // Not all that changes a stream breaks a WATCH (XACK does not), so its payload is looked at.
 bool MigrationRun::is_unchanged(const store::Entry& entry, const Item& item) const {
   if (item.changed->load(std::memory_order_acquire) || entry.expiry() != item.expiry) return false;
-  return entry.type() != store::Type::kStream || rdb::dump(entry) == item.payload;
+  return types::definition_of(entry.type()).watch_sees_all_changes() || rdb::dump(entry) == item.payload;
 }
 
 void MigrationRun::set_state(Item& item, Item::State state, Worker& owner) const {
@@ -239,7 +241,7 @@ bool MigrationRun::fit_payloads() {
       return false;
     }
     flavor_ = *flavor;
-    if (flavor_ == rdb::Flavor::kValkey) item.payload = payload_for_valkey(item.payload);
+    if (flavor_ == rdb::Flavor::kValkey) item.payload = rdb::payload_for_valkey(item.payload);
   }
   return true;
 }

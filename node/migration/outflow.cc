@@ -72,7 +72,7 @@ Outflow::Left Outflow::fill(Requests& out, const Allowed& allowed, UnixMillis no
 
 void Outflow::measure(Left& left) const {
   const uint64_t names = databases_.sum(&store::Keyspace::noted_changes);
-  const uint64_t behind_walk = walk_ ? walk_->changes.size() + walk_->parts.requests().size() : 0;
+  const uint64_t behind_walk = walk_ ? walk_->changes.size() + walk_->parts.size() : 0;
   left.scanned = next_ == slots_.size() && firsts_ == 0;
   left.needs_walk = walk_ || !queue_.empty();
   left.emptied = emptied_;
@@ -80,7 +80,7 @@ void Outflow::measure(Left& left) const {
   left.memory = names * kBytesPerName + behind_walk;
 }
 
-void Outflow::send_entry(WholeValues& out, Database db, const store::Entry& entry, UnixMillis now) {
+void Outflow::send_entry(ValueRequests& out, Database db, const store::Entry& entry, UnixMillis now) {
   const bool known = big_slots_.contains(key_slot(entry.key())) && bigs_.contains({std::string(entry.key()), db});
   if (known) return;
   if (old_target_ && entry.expired(now)) return out.add_removal(db, entry.key());
@@ -92,7 +92,7 @@ void Outflow::send_entry(WholeValues& out, Database db, const store::Entry& entr
 }
 
 void Outflow::send_changes(Requests& out, UnixMillis now, uint64_t until) {
-  WholeValues values(out, old_target_);
+  ValueRequests values(out, old_target_);
   const size_t before = out.size();
   size_t sent = 0;
   databases_.for_each([&](Database db, store::Keyspace& keyspace) {
@@ -119,7 +119,7 @@ void Outflow::send_changes(Requests& out, UnixMillis now, uint64_t until) {
 void Outflow::scan(Requests& out, size_t bytes, UnixMillis now, uint64_t until) {
   std::vector<std::pair<Database, store::Keyspace*>> keyspaces;
   databases_.for_each([&](Database db, store::Keyspace& keyspace) { keyspaces.emplace_back(db, &keyspace); });
-  WholeValues values(out, old_target_);
+  ValueRequests values(out, old_target_);
   for (const size_t end = out.size() + bytes; next_ < slots_.size() && out.size() < end;) {
     const auto at = std::ranges::find_if(keyspaces, [this](const auto& each) { return each.first.value >= keyspace_; });
     if (at == keyspaces.end()) {
@@ -163,11 +163,11 @@ bool Outflow::begin_walk(Requests& out, bool may_walk) {
   if (is_big) {
     big->second.state = Big::State::kWalked;
     big->second.bytes = databases_[db].memory_usage(*entry);
-    walk_ = std::make_unique<Walk>(big, databases_[db], ValueParts(db), Requests());
-    walk_->keyspace.begin_value_snapshot(key_slot(key), *entry, walk_->parts);
+    walk_ = std::make_unique<Walk>(big, databases_[db]);
+    walk_->keyspace.begin_value_snapshot(key_slot(key), *entry, walk_->values.sink_of_walk(db));
     return true;
   }
-  WholeValues values(out, old_target_);
+  ValueRequests values(out, old_target_);
   entry != nullptr ? values.add(db, *entry) : values.add_removal(db, key);
   values.flush();
   firsts_ -= big->second.first ? 1 : 0;
@@ -183,8 +183,8 @@ void Outflow::send_big(Requests& out, const Allowed& allowed, Left& left, uint64
     const bool limited = big.first && left.first_bytes >= allowed.first_bytes;
     const bool more = limited || walk_->keyspace.snapshot_step(kWalkStepBytes);
     if (!limited) big.bytes -= std::min<uint64_t>(big.bytes, kWalkStepBytes);
-    if (big.first) left.first_bytes += walk_->parts.requests().size();
-    out.take(walk_->parts.requests());
+    if (big.first) left.first_bytes += walk_->parts.size();
+    out.take(walk_->parts);
     if (limited) return;
     if (more) continue;
     out.take(walk_->changes);

@@ -70,14 +70,15 @@ class Outflow {
   struct Walk {
     Bigs::iterator big;
     store::Keyspace& keyspace;
-    ValueParts parts;
-    Requests changes;  // since the walk began
+    Requests parts = {};
+    ValueRequests values{parts, false};
+    Requests changes = {};  // since the walk began
   };
 
   void send_changes(Requests& out, UnixMillis now, uint64_t until);
   void send_big(Requests& out, const Allowed& allowed, Left& left, uint64_t until);
   void scan(Requests& out, size_t bytes, UnixMillis now, uint64_t until);
-  void send_entry(WholeValues& out, Database db, const store::Entry& entry, UnixMillis now);
+  void send_entry(ValueRequests& out, Database db, const store::Entry& entry, UnixMillis now);
   bool begin_walk(Requests& out, bool may_walk);
   void end_walk();
   void queue(Bigs::iterator big, uint64_t bytes);

@@ -31,6 +31,12 @@ void Requests::add(Database db, std::span<const std::string_view> args) {
   ++count_;
 }
 
+void Requests::add(Database db, const resp::RequestBuilder& request) {
+  select(db);
+  request.append_to(bytes_);
+  ++count_;
+}
+
 void Requests::take(Requests& more) {
   if (more.empty()) return;
   finish();
@@ -58,22 +64,6 @@ std::string_view Requests::key_of(size_t index) const {
     }
   }
   return {};
-}
-
-void LongRequest::add(std::string_view argument) {
-  resp::ReplyWriter(bytes_, resp::Version::kResp2).bulk(argument);
-  ++arguments_;
-}
-
-void LongRequest::flush(Requests& out, Database db, std::initializer_list<std::string_view> head) {
-  if (arguments_ == 0) return;
-  out.select(db);
-  resp::ReplyWriter writer(out.bytes_, resp::Version::kResp2);
-  writer.array(head.size() + std::exchange(arguments_, 0));
-  for (const std::string_view word : head) writer.bulk(word);
-  out.bytes_.append(bytes_.view());
-  ++out.count_;
-  bytes_.clear();
 }
 
 }  // namespace guccho::migration

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "node/resp/buffer.h"
+#include "node/resp/request_builder.h"
 #include "node/slots/slots.h"
 
 namespace guccho::migration {
@@ -16,6 +17,7 @@ class Requests {
  public:
   void add(Database db, std::span<const std::string_view> args);
   void add(Database db, std::initializer_list<std::string_view> args) { add(db, std::span(args.begin(), args.size())); }
+  void add(Database db, const resp::RequestBuilder& request);
   // Leaves `more` empty.
   void take(Requests& more);
   void finish() { select(Database()); }
@@ -29,26 +31,11 @@ class Requests {
   std::string_view key_of(size_t index) const;
 
  private:
-  friend class LongRequest;
   void select(Database db);
 
   resp::Buffer bytes_;
   size_t count_ = 0;
   Database db_;
-};
-
-// One request whose arguments come by and by.
-class LongRequest {
- public:
-  void add(std::string_view argument);
-  size_t arguments() const { return arguments_; }
-  size_t size() const { return bytes_.size(); }
-  // Appends the request `head` with the arguments so far, unless there are none.
-  void flush(Requests& out, Database db, std::initializer_list<std::string_view> head);
-
- private:
-  resp::Buffer bytes_;
-  size_t arguments_ = 0;
 };
 
 }  // namespace guccho::migration

@@ -52,10 +52,4 @@ Result<rdb::Flavor> ask_flavor(net::Dialogue& target) {
   return valkey ? rdb::Flavor::kValkey : rdb::Flavor::kRedis;
 }
 
-std::string payload_for_valkey(const std::string& payload) {
-  const Result<rdb::Record> record = rdb::restore(payload);
-  const auto* fields = record ? std::get_if<rdb::TimedFieldList>(&record->value) : nullptr;
-  return fields != nullptr ? rdb::dump_for_valkey(*fields) : payload;
-}
-
 }  // namespace guccho::migration

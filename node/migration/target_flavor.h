@@ -12,7 +12,4 @@ namespace guccho::migration {
 // Asks for INFO. Fails when the target says that it is too old for such hashes. One that does not say gets Redis' form.
 Result<rdb::Flavor> ask_flavor(net::Dialogue& target);
 
-// A payload of rdb::dump() for which rdb::is_newer() holds, as Valkey reads it.
-std::string payload_for_valkey(const std::string& payload);
-
 }  // namespace guccho::migration

@@ -1,62 +1,45 @@
-// Keys as the requests that make them at another node. The target passes them on to its replicas and its AOF, so they
-// are commands of Redis 7.0, but for the expiries of hash fields.
+// The keys of leaving slots as requests for the target.
 #pragma once
 
-#include <cstdint>
-#include <optional>
-#include <string>
-
 #include "node/migration/requests.h"
-#include "node/store/snapshot.h"
+#include "node/types/rebuilder.h"
 
 namespace guccho::migration {
 
-// Small values, each in one piece. Short strings share one request until flush(), so they must be of one slot.
-class WholeValues {
+class ValueRequests final : private types::RequestSink {
  public:
   // `old_target`: it takes nothing but RESTORE-ASKING, and DEL behind ASKING.
-  WholeValues(Requests& out, bool old_target) : out_(out), old_target_(old_target) {}
+  ValueRequests(Requests& out, bool old_target) : out_(out), old_target_(old_target) {}
 
-  void add(Database db, const store::Entry& entry);
-  void add_removal(Database db, std::string_view key);
-  void flush() { strings_.flush(out_, strings_db_, {"MSET"}); }
+  // Adds a value in one piece. Short strings share one request until flush(), so they must be of one slot.
+  void add(Database db, const store::Entry& entry) {
+    select(db);
+    old_target_ ? rebuilder_.add_payload("RESTORE-ASKING", entry) : rebuilder_.add_entry(entry);
+  }
+  void add_removal(Database db, std::string_view key) {
+    if (old_target_) out_.add(db, {"ASKING"});
+    out_.add(db, {"DEL", key});
+  }
+  void flush() { rebuilder_.flush(); }
+
+  // Takes one big value in parts, as it was when its walk began.
+  store::SnapshotSink& sink_of_walk(Database db) {
+    select(db);
+    return rebuilder_;
+  }
 
  private:
-  void add_timed_hash(Database db, const store::Entry& entry);
+  void select(Database db) {
+    if (db != db_) flush();
+    db_ = db;
+  }
+  void add_request(std::span<const std::string_view> request) override { out_.add(db_, request); }
+  void add_request(const resp::RequestBuilder& request) override { out_.add(db_, request); }
 
   Requests& out_;
   const bool old_target_;
-  LongRequest strings_;
-  Database strings_db_;
-};
-
-// One big value in parts, as it was when its walk began.
-class ValueParts final : public store::SnapshotSink {
- public:
-  explicit ValueParts(Database db) : db_(db) {}
-
-  // The requests that are whole.
-  Requests& requests() { return out_; }
-
-  void entry(Slot /*slot*/, const store::Entry& /*entry*/) override {}
-  void begin_value(uint64_t id, const store::Entry& entry) override;
-  void elements(uint64_t id, store::Type type, std::span<void* const> items) override;
-  void list_block(uint64_t id, const store::ListBlock& block) override;
-  void stream_block(uint64_t id, const store::StreamId& master, std::string_view listpack) override;
-  void string_part(uint64_t id, std::string_view bytes) override;
-  void end_value(uint64_t id) override;
-
- private:
-  void flush_if_long();
-  void flush();
-
-  const Database db_;
-  std::string key_;
-  std::string_view command_;  // that adds elements
-  LongRequest elements_;
-  Requests out_;
-  Requests field_expiries_;  // of the fields in elements_
-  Requests at_end_;
+  Database db_;
+  types::Rebuilder rebuilder_{*this, types::Rebuilder::Keys::kMayExist};
 };
 
 }  // namespace guccho::migration

@@ -1,6 +1,6 @@
 find_package(liblzf REQUIRED)
 guccho_library(guccho_rdb
   SOURCES dump.cc format.cc functions.cc input.cc load.cc long_string.cc packed.cc reader.cc reader_modules.cc
-          reader_parts.cc record.cc snapshot_writer.cc ../types/stream/stream_reader.cc values.cc writer.cc
+          reader_parts.cc snapshot_writer.cc writer.cc
   DEPS guccho_store fmt::fmt liblzf::liblzf)
 guccho_compile_apart(functions.cc)

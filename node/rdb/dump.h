@@ -12,11 +12,8 @@
 namespace guccho::rdb {
 
 std::string dump(const store::Entry& entry, bool compress = true);
-// A stream with its groups and without its entries.
-std::string dump_stream_groups(const store::Entry& entry);
-// A hash with fields that expire, as Valkey 9 reads it, and as a plain hash that every server reads.
-std::string dump_for_valkey(const TimedFieldList& fields);
-std::string dump_without_expiries(const TimedFieldList& fields);
+// Makes a payload of a type byte and a value.
+void append_footer(std::string& payload, int version);
 
 // Whether version and checksum are fine: what is checked before the value is looked at.
 bool is_dump(std::string_view payload);

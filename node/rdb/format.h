@@ -21,6 +21,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string_view>
 
 namespace guccho::rdb {
@@ -89,19 +90,27 @@ enum class Shape : uint8_t {
   kUnsupported,  // known by name, refused
   kOneString,    // one string, plain or packed
   kStrings,      // a count, then as many strings
+  kPacks,        // likewise, and each string is packed
   kPairs,        // a count, then twice as many strings
   kScored,       // a count, then as many strings, each followed by a score
+  kTextScored,   // likewise, and the score is text
   kTimedPairs,   // the earliest expiry (u64), a count, then as many of: a length, a string, a string
   kTimedString,  // the earliest expiry (u64), then one string
   kTriples,      // a count, then as many of: a string, a string, an expiry (i64)
   kNodes,        // a count, then as many pairs of a container (a length) and a string
-  kStream,       // see stream_reader.h
+  kOwn,          // the type has a reader of its own; it begins with a count, then twice as many strings
 };
+
+class Codec;
+class ValueReader;
 
 struct TypeInfo {
   uint8_t type;
   std::string_view name;
   Shape shape;
+  std::unique_ptr<ValueReader> (*make_reader)(ValueType) = nullptr;  // for Shape::kOwn
+  bool of_valkey = false;                                            // the number means this only in Valkey's version
+  const Codec* codec = nullptr;                                      // set by type_info()
 };
 
 // What a node of a list (type 18) holds.

@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "node/base/crc.h"
-#include "node/types/hash/hash_value.h"
 
 namespace guccho::rdb {
 
@@ -105,8 +104,8 @@ Status Reader::read_unit(Input& in) {
       return read_timed(in);
     case State::kTriple:
       return read_triple(in);
-    case State::kStream:
-      return read_stream(in);
+    case State::kOwn:
+      return read_own(in);
     case State::kModuleKey:
       return read_module_head(in, true);
     case State::kModuleField:
@@ -242,9 +241,9 @@ Status Reader::read_key(Input& in) {
   std::string key = in.string();
   if (!in.whole()) return {};
   record_.key = std::move(key);
-  if (type_->shape == Shape::kStream) {
-    stream_.start(static_cast<ValueType>(type_->type));
-    state_ = State::kStream;
+  if (type_->shape == Shape::kOwn) {
+    own_reader_ = type_->make_reader(static_cast<ValueType>(type_->type));
+    state_ = State::kOwn;
     return {};
   }
   parts_ = {};
@@ -263,7 +262,8 @@ Status Reader::read_count(Input& in) {
   if (!in.whole()) return {};
   if (count > UINT64_MAX / 2) return fail(fmt::format("a count of {} cannot be right", count));
   strings_left_ = type_->shape == Shape::kPairs ? 2 * count : count;
-  state_ = type_->shape == Shape::kScored       ? State::kScored
+  const bool is_scored = type_->shape == Shape::kScored || type_->shape == Shape::kTextScored;
+  state_ = is_scored                            ? State::kScored
            : type_->shape == Shape::kTimedPairs ? State::kTimed
            : type_->shape == Shape::kTriples    ? State::kTriple
                                                 : State::kString;
@@ -286,7 +286,7 @@ Status Reader::read_value_string(Input& in) {
 
 Status Reader::read_scored(Input& in) {
   std::string member = in.string();
-  const double score = in.score(type_->type == static_cast<uint8_t>(ValueType::kZset2));
+  const double score = in.score(type_->shape == Shape::kScored);
   if (!in.whole()) return {};
   parts_.scored.emplace_back(std::move(member), score);
   return end_element(sizeof(ScoredList::value_type) + parts_.scored.back().first.size());
@@ -296,7 +296,7 @@ Status Reader::read_scored(Input& in) {
 Status Reader::read_earliest(Input& in) {
   const uint64_t earliest = in.little_endian(8);
   if (in.short_of_bytes()) return {};
-  if (earliest > uint64_t{store::HashValue::kMaxExpiry} + 1) return fail("a hash with an expiry that cannot be right");
+  if (earliest > uint64_t{store::kMaxFieldExpiry} + 1) return fail("a hash with an expiry that cannot be right");
   earliest_ = static_cast<int64_t>(earliest);
   state_ = type_->shape == Shape::kTimedString ? State::kString : State::kCount;
   return {};
@@ -307,7 +307,7 @@ Status Reader::read_timed(Input& in) {
   TimedField field{.field = in.string(), .value = in.last_string()};
   if (!in.whole()) return {};
   if (distance != 0) {
-    constexpr auto kMax = static_cast<uint64_t>(store::HashValue::kMaxExpiry);
+    constexpr auto kMax = static_cast<uint64_t>(store::kMaxFieldExpiry);
     if (distance > kMax || static_cast<uint64_t>(earliest_) + (distance - 1) > kMax) {
       return fail("a hash with an expiry that cannot be right");
     }
@@ -322,16 +322,16 @@ Status Reader::read_triple(Input& in) {
   const auto expiry = static_cast<int64_t>(in.little_endian(8));
   if (!in.whole()) return {};
   if (expiry < -1) return fail("a hash with an expiry that cannot be right");
-  if (expiry != -1) field.expiry = std::clamp<int64_t>(expiry, 1, store::HashValue::kMaxGivenExpiry);
+  if (expiry != -1) field.expiry = std::clamp<int64_t>(expiry, 1, store::kMaxGivenFieldExpiry);
   const TimedField& kept = parts_.timed.emplace_back(std::move(field));
   return end_element(sizeof kept + kept.field.size() + kept.value.size());
 }
 
-Status Reader::read_stream(Input& in) {
-  if (Status status = stream_.read(in); !status || !in.whole()) return status;
-  if (!stream_.done()) return is_part_full(stream_.bytes()) ? deliver_part(stream_.take_part()) : Status{};
+Status Reader::read_own(Input& in) {
+  if (Status status = own_reader_->read(in); !status || !in.whole()) return status;
+  if (!own_reader_->done()) return is_part_full(own_reader_->bytes()) ? deliver_part(own_reader_->take()) : Status{};
   state_ = State::kOpcode;
-  record_.value = stream_.take();
+  record_.value = own_reader_->take();
   return deliver();
 }
 
@@ -340,7 +340,7 @@ Status Reader::end_element(size_t bytes) {
   part_bytes_ += bytes;
   const bool lacks_value = type_->shape == Shape::kPairs && strings_left_ % 2 != 0;
   if (lacks_value || !is_part_full(part_bytes_)) return {};
-  Result<Value> value = value_of(*type_, parts_);
+  Result<Value> value = type_->codec->decode(*type_, parts_);
   parts_ = {};
   part_bytes_ = 0;
   return value ? deliver_part(std::move(*value)) : std::unexpected(value.error());
@@ -348,7 +348,7 @@ Status Reader::end_element(size_t bytes) {
 
 Status Reader::finish_value() {
   state_ = State::kOpcode;
-  Result<Value> value = value_of(*type_, parts_);
+  Result<Value> value = type_->codec->decode(*type_, parts_);
   parts_ = {};
   if (!value) return std::unexpected(value.error());
   record_.value = std::move(*value);
@@ -357,7 +357,7 @@ Status Reader::finish_value() {
 
 Status Reader::deliver() {
   Record record = std::exchange(record_, Record{});
-  if (record.first && is_empty(record.value)) {
+  if (record.first && record.image() != nullptr && record.image()->empty()) {
     ++empty_keys_;
     return {};
   }

@@ -9,11 +9,10 @@
 #include <string_view>
 
 #include "node/base/result.h"
+#include "node/rdb/codec.h"
 #include "node/rdb/format.h"
 #include "node/rdb/input.h"
 #include "node/rdb/record.h"
-#include "node/rdb/values.h"
-#include "node/types/stream/stream_reader.h"
 
 namespace guccho::rdb {
 
@@ -90,7 +89,7 @@ class Reader {
     kTimed,
     kTriple,
     kScored,
-    kStream,
+    kOwn,
     kModuleKey,
     kModuleField,
     kChecksum,
@@ -115,7 +114,7 @@ class Reader {
   Status read_timed(Input& in);
   Status read_triple(Input& in);
   Status read_slot_import(Input& in);
-  Status read_stream(Input& in);
+  Status read_own(Input& in);
   Status read_checksum(Input& in);
   Status start_value(uint8_t type);
   // After an element that takes about so much memory.
@@ -129,6 +128,7 @@ class Reader {
   Status begin_long_string(LongString string, size_t head_size);
   Result<bool> step_in_long_string();
   Status end_long_element();
+  Value take_string_part();
 
   // ---- reader_modules.cc ----
   Status read_module_head(Input& in, bool has_key);
@@ -150,7 +150,7 @@ class Reader {
   ValueParts parts_;
   size_t part_bytes_ = 0;  // that parts_ takes in memory
   int64_t earliest_ = 0;
-  StreamReader stream_;
+  std::unique_ptr<ValueReader> own_reader_;
   uint64_t empty_keys_ = 0;
 
   // The long string being read.

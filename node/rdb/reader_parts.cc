@@ -11,7 +11,7 @@ bool Reader::is_part_full(size_t bytes) const {
 }
 
 Status Reader::deliver_part(Value&& value) {
-  if (is_empty(value)) return {};
+  if (std::get<std::unique_ptr<Image>>(value)->empty()) return {};
   return sink_.record(
       {.key = record_.key, .value = std::move(value), .first = std::exchange(record_.first, false), .last = false});
 }
@@ -23,10 +23,8 @@ Status Reader::begin_long_string(LongString string, size_t head_size) {
   Long& begun = long_.emplace(Long{.string = std::move(string), .unit = buffer_.substr(taken_, head_size)});
   const Shape shape = type_->shape;
   const bool is_value = type_->type == static_cast<uint8_t>(ValueType::kString);
-  const bool is_plain_element =
-      shape == Shape::kPairs || shape == Shape::kTimedPairs ||
-      (shape == Shape::kStrings && type_->type != static_cast<uint8_t>(ValueType::kListQuicklist)) ||
-      (shape == Shape::kNodes && begun.unit.front() == static_cast<char>(Container::kPlain));
+  const bool is_plain_element = shape == Shape::kPairs || shape == Shape::kTimedPairs || shape == Shape::kStrings ||
+                                (shape == Shape::kNodes && begun.unit.front() == static_cast<char>(Container::kPlain));
   if (in_parts_->drops_long_elements && (is_value || is_plain_element)) {
     begun.dropped = is_plain_element;
     return {};
@@ -49,16 +47,22 @@ Result<bool> Reader::step_in_long_string() {
     if (done) status = end_long_element();
   } else if (done) {
     // A string that came in one step is no part.
-    record_.value = record_.first ? Value(std::move(long_->decoded))
-                                  : Value(StringPart{std::move(long_->decoded), long_->string.size()});
+    record_.value = record_.first ? Value(std::move(long_->decoded)) : take_string_part();
     long_.reset();
     state_ = State::kOpcode;
     status = deliver();
   } else if (is_part_full(long_->decoded.size())) {
-    status = deliver_part(StringPart{std::exchange(long_->decoded, {}), long_->string.size()});
+    status = deliver_part(take_string_part());
   }
   if (!status) return at_offset(status.error());
   return true;
+}
+
+// Any bytes are a valid string, so the codec cannot fail.
+Value Reader::take_string_part() {
+  ValueParts part{.whole_size = long_->string.size()};
+  part.strings.push_back(std::exchange(long_->decoded, {}));
+  return type_->codec->decode(*type_, part).value();
 }
 
 // Reads the element's unit again, now with its string.

@@ -2,56 +2,18 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
-#include <utility>
 #include <variant>
-#include <vector>
 
 #include "node/base/time.h"
-#include "node/types/stream/stream_image.h"
+#include "node/rdb/image.h"
 
 namespace guccho::rdb {
 
-struct PackedHash {
-  std::string listpack;  // checked: well-formed, distinct fields
-};
-// A field may come twice: load() refuses that, at no cost of its own.
-using FieldList = std::vector<std::pair<std::string, std::string>>;
-// Fields that expire. Checked: expiries that the store can hold. A field may come twice: load() refuses that.
-struct TimedField {
-  std::string field;
-  std::string value;
-  int64_t expiry = 0;  // milliseconds since 1970; 0: none
-};
-using TimedFieldList = std::vector<TimedField>;
-// A list is a row of nodes: listpacks (checked, not empty), or single elements.
-struct ListNode {
-  std::string bytes;
-  bool listpack = false;
-};
-using ListNodes = std::vector<ListNode>;
-struct PackedSet {
-  std::string listpack;  // checked: well-formed, distinct members
-};
-struct IntegerSet {
-  std::string intset;  // checked
-};
-// A member may come twice: load() refuses that.
-using MemberList = std::vector<std::string>;
-struct PackedZset {
-  std::string listpack;  // checked: well-formed, distinct members in order
-};
-// Checked: no NaN. In any order; a member may come twice: load() refuses that.
-using ScoredList = std::vector<std::pair<std::string, double>>;
-// The next bytes of a long string that comes in parts.
-struct StringPart {
-  std::string bytes;
-  uint64_t whole_size = 0;
-};
-// A string's bytes; a hash, a list, a set, a sorted set in one of their forms; a stream that was checked.
-using Value = std::variant<std::string, PackedHash, FieldList, TimedFieldList, ListNodes, PackedSet, IntegerSet,
-                           MemberList, PackedZset, ScoredList, store::StreamImage, StringPart>;
+// A whole string needs no image. An image is never null.
+using Value = std::variant<std::string, std::unique_ptr<Image>>;
 
 struct Record {
   std::string key;
@@ -63,11 +25,16 @@ struct Record {
   // be empty, and only the last one has the expiry, the idle time and the frequency.
   bool first = true;
   bool last = true;
+
+  // Null for a whole string.
+  Image* image() const { return value.index() == 0 ? nullptr : std::get<1>(value).get(); }
+  // Linear in the value's elements.
+  Sizes sizes() const { return value.index() == 0 ? Sizes().add_element(std::get<0>(value)) : image()->sizes(); }
 };
 
 // About the bytes that the record takes in memory. Linear in its elements.
-size_t memory_of(const Record& record);
-// The bytes that the record's value takes in a keyspace, at the least.
-size_t least_stored_bytes(const Record& record);
+inline size_t memory_of(const Record& record) {
+  return sizeof record + record.key.size() + record.sizes().memory;
+}
 
 }  // namespace guccho::rdb

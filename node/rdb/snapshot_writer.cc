@@ -1,6 +1,8 @@
 // Records of a snapshot, whole or put together from parts.
 #include "node/rdb/snapshot_writer.h"
 
+#include "node/rdb/codec.h"
+
 namespace guccho::rdb {
 
 void SnapshotWriter::entry(Slot, const store::Entry& entry) {
@@ -21,20 +23,8 @@ void SnapshotWriter::grow(uint64_t id, Append append) {
   grew();
 }
 
-void SnapshotWriter::elements(uint64_t id, store::Type, std::span<void* const> items) {
-  grow(id, [&](Unfinished& value) { append_elements(value.bytes.tail(), value.form, items, options_); });
-}
-
-void SnapshotWriter::list_block(uint64_t id, const store::ListBlock& block) {
-  grow(id, [&](Unfinished& value) { append_block(value.bytes.tail(), block, options_); });
-}
-
-void SnapshotWriter::stream_block(uint64_t id, const store::StreamId& master, std::string_view listpack) {
-  grow(id, [&](Unfinished& value) { append_block(value.bytes.tail(), master, listpack, options_); });
-}
-
-void SnapshotWriter::string_part(uint64_t id, std::string_view bytes) {
-  grow(id, [&](Unfinished& value) { value.bytes.tail() += bytes; });
+void SnapshotWriter::elements(uint64_t id, store::Type type, store::WalkedItems items) {
+  grow(id, [&](Unfinished& value) { codec_of(type).save_items(value.bytes.tail(), value.form, items, options_); });
 }
 
 void SnapshotWriter::end_value(uint64_t id) {

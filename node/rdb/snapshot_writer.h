@@ -54,10 +54,7 @@ class SnapshotWriter : public store::SnapshotSink {
 
   void entry(Slot slot, const store::Entry& entry) override;
   void begin_value(uint64_t id, const store::Entry& entry) override;
-  void elements(uint64_t id, store::Type type, std::span<void* const> items) override;
-  void list_block(uint64_t id, const store::ListBlock& block) override;
-  void stream_block(uint64_t id, const store::StreamId& master, std::string_view listpack) override;
-  void string_part(uint64_t id, std::string_view bytes) override;
+  void elements(uint64_t id, store::Type type, store::WalkedItems items) override;
   void end_value(uint64_t id) override;
 
   // Whole records since the last take_records().

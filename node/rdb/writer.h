@@ -12,11 +12,10 @@
 #include <utility>
 #include <vector>
 
+#include "node/base/types.h"
 #include "node/rdb/format.h"
 #include "node/slots/slots.h"
 #include "node/store/entry.h"
-#include "node/types/list/list_blocks.h"
-#include "node/types/stream/stream_id.h"
 
 namespace guccho::rdb {
 
@@ -35,18 +34,10 @@ std::string select_record(Database database);
 // blocks, then these, then the tail. append_head() returns what is needed later and may not be the value's own any more
 // then.
 struct ValueForm {
-  store::Type type;
   std::optional<int64_t> earliest_expiry;  // of a hash whose fields expire
   std::string tail;                        // of a stream: its counters and groups
 };
 ValueForm append_head(std::string& out, const store::Entry& entry, const WriteOptions& options);
-// Of a hash, set or sorted set, in any order.
-void append_elements(std::string& out, const ValueForm& form, std::span<void* const> items,
-                     const WriteOptions& options);
-// Of a list or stream, in its order.
-void append_block(std::string& out, const store::ListBlock& block, const WriteOptions& options);
-void append_block(std::string& out, const store::StreamId& master, std::string_view listpack,
-                  const WriteOptions& options);
 
 // Where a stream goes: a file, a socket's buffer. Errors are the sink's to keep; the writer never looks back.
 class ByteSink {
@@ -86,11 +77,14 @@ class StreamWriter {
   uint64_t size_ = 0;
 };
 
-// Building blocks, for those who frame their own payloads (DUMP).
+// Building blocks, for codecs and for payloads (DUMP).
 void append_length(std::string& out, uint64_t length);
-// The value of a stream as if it had never had an entry, with its groups and their pending entries.
-void append_stream_groups(std::string& out, const store::Entry& entry);
-void append_valkey_expiry(std::string& out, int64_t field_expiry);
+void append_type_and_key(std::string& out, ValueType type, const store::Entry& entry, bool compress);
+void append_big_endian(std::string& out, uint64_t value, int bytes);
+template <class T>
+void append_little_endian(std::string& out, T value) {
+  for (size_t i = 0; i < sizeof(T); ++i) out.push_back(static_cast<char>(static_cast<uint64_t>(value) >> (8 * i)));
+}
 void append_string(std::string& out, std::string_view bytes, bool compress);
 
 }  // namespace guccho::rdb

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "node/base/prefetch.h"
+#include "node/store/stored_type.h"
 #include "node/store/structure.h"
 
 namespace guccho::store {
@@ -95,7 +96,7 @@ void Snapshot::deliver(Slot slot, const Entry& entry) {
 }
 
 Snapshot::Walk& Snapshot::begin_walk(Slot slot, const Entry& entry) {
-  walks_.push_back({ValueWalk::begin(next_walk_++, slot, entry, sink_, keyspace_.alloc_)});
+  walks_.push_back({stored_type(entry.type()).walk(next_walk_++, slot, entry, sink_, keyspace_.alloc_)});
   return walks_.back();
 }
 

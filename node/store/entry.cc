@@ -5,25 +5,12 @@
 #include <new>
 
 #include "node/base/copy.h"
+#include "node/store/stored_type.h"
 
 namespace guccho::store {
 
 std::string_view type_name(Type type) {
-  switch (type) {
-    case Type::kString:
-      return "string";
-    case Type::kList:
-      return "list";
-    case Type::kSet:
-      return "set";
-    case Type::kZset:
-      return "zset";
-    case Type::kHash:
-      return "hash";
-    case Type::kStream:
-      return "stream";
-  }
-  return "unknown";
+  return stored_type(type).name();
 }
 
 std::string_view encoding_name(Encoding encoding) {
@@ -52,65 +39,8 @@ std::string_view encoding_name(Encoding encoding) {
   return "unknown";
 }
 
-namespace {
-
-Encoding string_encoding(Entry::StringRepr repr) {
-  switch (repr) {
-    case Entry::StringRepr::kInt:
-      return Encoding::kInt;
-    case Entry::StringRepr::kEmbstr:
-      return Encoding::kEmbstr;
-    case Entry::StringRepr::kRawInline:
-    case Entry::StringRepr::kRawExternal:
-      break;
-  }
-  return Encoding::kRaw;
-}
-
-Encoding set_encoding(Entry::SetRepr repr) {
-  switch (repr) {
-    case Entry::SetRepr::kIntegers:
-      return Encoding::kIntset;
-    case Entry::SetRepr::kPacked:
-      return Encoding::kListpack;
-    case Entry::SetRepr::kTable:
-      break;
-  }
-  return Encoding::kHashtable;
-}
-
-Encoding hash_encoding(Entry::HashRepr repr) {
-  switch (repr) {
-    case Entry::HashRepr::kPacked:
-      return Encoding::kListpack;
-    case Entry::HashRepr::kPackedTimed:
-    case Entry::HashRepr::kTriples:
-      return Encoding::kListpackEx;
-    case Entry::HashRepr::kTable:
-    case Entry::HashRepr::kTableTimed:
-      break;
-  }
-  return Encoding::kHashtable;
-}
-
-}  // namespace
-
 Encoding Entry::encoding() const {
-  switch (type()) {
-    case Type::kString:
-      return string_encoding(static_cast<StringRepr>(repr()));
-    case Type::kList:
-      return repr() == uint8_t(ListRepr::kPacked) ? Encoding::kListpack : Encoding::kQuicklist;
-    case Type::kSet:
-      return set_encoding(static_cast<SetRepr>(repr()));
-    case Type::kZset:
-      return repr() == uint8_t(ZsetRepr::kPacked) ? Encoding::kListpack : Encoding::kSkiplist;
-    case Type::kHash:
-      return hash_encoding(static_cast<HashRepr>(repr()));
-    case Type::kStream:
-      return Encoding::kStream;
-  }
-  return Encoding::kRaw;
+  return stored_type(type()).encoding(*this);
 }
 
 int64_t Entry::expiry_millis() const {

@@ -3,20 +3,20 @@
 #include <algorithm>
 
 #include "node/store/keyspace.h"
-#include "node/types/hash/hash_value.h"
+#include "node/store/stored_type.h"
 
 namespace guccho::store {
 
 // The bound that the key's fields now have. A hash that became empty is left so, for expire_slot to erase.
 int64_t Keyspace::expire_fields(const KeyRef& key, Entry* entry, ExpireTask& task) {
-  HashValue hash(*this, key, entry);
-  const auto told = [&](std::span<const std::string_view> fields) {
+  const TimedFields& timed = *stored_type(entry->type()).timed_fields();
+  const auto told = [&](std::span<const std::string_view> fields, bool last) {
     task.progress.expired_fields += fields.size();
-    if (task.on_fields) task.on_fields(key.slot, entry->key(), fields, fields.size() == hash.size());
+    if (task.on_fields) task.on_fields(key.slot, entry->key(), fields, last);
   };
   const size_t left = task.budget - std::min(task.budget, task.progress.examined);
-  task.progress.examined += hash.expire(task.now, std::max<size_t>(left, 1), told);
-  return hash.timed() ? field_expiry_bound(*entry) : TableCore::kNoBound;
+  task.progress.examined += timed.expire(*this, key, entry, task.now, std::max<size_t>(left, 1), std::cref(told));
+  return entry->has_timed_fields() ? timed.expiry_bound(*entry) : TableCore::kNoBound;
 }
 
 // Each slot, and each segment in it, has a lower bound of its expiries and of its hashes' fields': the cycle reads only
@@ -42,12 +42,13 @@ bool Keyspace::expire_slot(size_t index, ExpireTask& task) {
         bound = std::min(bound, entry->expiry_millis());
       }
       if (!entry->has_timed_fields()) continue;
-      int64_t fields_bound = field_expiry_bound(*entry);
+      const TimedFields& timed = *stored_type(entry->type()).timed_fields();
+      int64_t fields_bound = timed.expiry_bound(*entry);
       if (fields_bound < task.limit) {
         const std::string name(entry->key());  // the entry may move while it loses fields
         fields_bound = expire_fields({slot, name}, entry, task);
       }
-      if (hash_size(*entry) == 0) {
+      if (timed.is_empty(*entry)) {
         emptied.push_back(entry);
       } else {
         bound = std::min(bound, fields_bound);

@@ -9,8 +9,8 @@
 #include "node/base/prefetch.h"
 #include "node/store/active_snapshot.h"
 #include "node/store/integer.h"
+#include "node/store/stored_type.h"
 #include "node/store/structure.h"
-#include "node/types/hash/hash_value.h"
 
 namespace guccho::store {
 
@@ -127,7 +127,7 @@ void Keyspace::note_bound(const KeyRef& key, int64_t millis) {
 
 // For an entry whose value came from elsewhere.
 void Keyspace::note_fields(const KeyRef& key, const Entry& entry) {
-  if (entry.has_timed_fields()) note_bound(key, field_expiry_bound(entry));
+  if (entry.has_timed_fields()) note_bound(key, stored_type(entry.type()).timed_fields()->expiry_bound(entry));
 }
 
 // ---- entries ----

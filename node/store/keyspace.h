@@ -282,7 +282,7 @@ class Keyspace {
 
   PackedLimits& packed_limits() { return packed_limits_; }
 
-  // ---- for the value types of this folder (StringValue, HashValue) ----
+  // ---- for node/types ----
 
   // While it lives, what the allocator hands out and takes back is charged to the slot.
   class Charge {

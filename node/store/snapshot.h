@@ -10,8 +10,7 @@
 
 namespace guccho::store {
 
-struct ListBlock;
-struct StreamId;
+using WalkedItems = std::span<const void* const>;
 
 // Receives each entry that existed at the cut exactly once, with the value it had then, in no promised order (an entry
 // about to be changed is delivered out of turn). Entries and items are valid during the call only; the sink copies or
@@ -26,11 +25,8 @@ class SnapshotSink {
   virtual ~SnapshotSink() = default;
   virtual void entry(Slot slot, const Entry& entry) = 0;
   virtual void begin_value(uint64_t id, const Entry& entry) = 0;
-  // Items of the structure's element_table(): FieldPairs of a hash, Members of a set, ScoredItems of a sorted set.
-  virtual void elements(uint64_t id, Type type, std::span<void* const> items) = 0;
-  virtual void list_block(uint64_t id, const ListBlock& block) = 0;
-  virtual void stream_block(uint64_t id, const StreamId& master, std::string_view listpack) = 0;
-  virtual void string_part(uint64_t id, std::string_view bytes) = 0;
+  // Only the value's type knows what the items point to: elements of its table, blocks, or bytes.
+  virtual void elements(uint64_t id, Type type, WalkedItems items) = 0;
   virtual void end_value(uint64_t id) = 0;
 };
 

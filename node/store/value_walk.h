@@ -1,7 +1,7 @@
 // The walk of a snapshot through one big value, in parts: what Snapshot does with the keys of a slot, one level down.
 // What is about to change ahead of the walk is delivered, or kept for it, as it was at the cut: so a write to a big
-// value costs what it touches, and no turn of the loop serialises a value as a whole. By kind of value: element_walk.h
-// (hashes, sets, sorted sets), list_walk.h, stream_parts.h, string_walk.h.
+// value costs what it touches, and no turn of the loop serialises a value as a whole. Each type chooses its walk
+// (StoredType::walk). Types with a table of elements share element_walk.h.
 #pragma once
 
 #include <cstddef>
@@ -29,9 +29,6 @@ class ValueWalk {
     if (value.is_structure()) return is_big(*value.structure());
     return entry.type() == Type::kString && SlabAllocator::is_mapped(value.size);
   }
-  // Announces the value, which suits, to the sink. Changes of the structure come to the walk until it ends; the
-  // structure outlives it, or says so by structure_gone().
-  static std::unique_ptr<ValueWalk> begin(uint64_t id, Slot slot, const Entry& entry, SnapshotSink& sink, SlabAllocator& alloc);
 
   virtual ~ValueWalk() {
     if (structure_ != nullptr) structure_->set_walk(nullptr);
@@ -54,11 +51,15 @@ class ValueWalk {
   bool done() const { return done_; }
 
  protected:
+  // Announces the value, which suits, to the sink. Changes of the structure come to the walk until it ends; the
+  // structure outlives it, or says so by structure_gone().
   ValueWalk(uint64_t id, Slot slot, const Entry& entry, SnapshotSink& sink)
       : id_(id), sink_(sink), slot_(slot), structure_(entry.external().is_structure() ? entry.external().structure() : nullptr) {
     if (structure_ != nullptr) structure_->set_walk(this);
     sink_.begin_value(id_, entry);
   }
+  // The type's codec knows what `item` points to.
+  void deliver_one(Type type, const void* item) { sink_.elements(id_, type, {&item, 1}); }
   void finish() {
     done_ = true;
     sink_.end_value(id_);

@@ -11,10 +11,11 @@ guccho_library(guccho_operator_app
     kubectl.cc live_table.cc metrics_table.cc plugin.cc resource_file.cc terminal.cc transfer_options.cc
   DEPS guccho_operator_engine guccho_operator_plan guccho_operator_local guccho_operator_kubernetes guccho_operator_nodes
        guccho_prometheus CLI11::CLI11 nlohmann_json::nlohmann_json)
-guccho_executable(guccho
+guccho_program_objects(guccho_command_main
   SOURCES guccho.cc transfer_commands.cc transfer_screen.cc transfer_servers.cc
           backup_commands.cc import_commands.cc restore_command.cc
   DEPS guccho_operator_app guccho_transfer guccho_transfer_restore)
+guccho_program(guccho guccho_command_main guccho_builtin_types)
 # kubectl finds its plugins by their names.
 add_custom_command(TARGET guccho POST_BUILD
   COMMAND ${CMAKE_COMMAND} -E create_symlink guccho $<TARGET_FILE_DIR:guccho>/kubectl-guccho)

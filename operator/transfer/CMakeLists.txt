@@ -5,7 +5,7 @@ add_subdirectory(client)
 add_subdirectory(store)
 guccho_library(guccho_transfer
   SOURCES attempt.cc progress.cc shard.cc backups/choice.cc backups/lineage.cc backups/retention.cc
-          keys/dump.cc keys/elements.cc keys/key_sink.cc keys/sync.cc
+          keys/dump.cc keys/key_sink.cc keys/sync.cc
           keys/footprint.cc keys/modules.cc target/rights.cc target/room.cc
           target/feed.cc target/key_writer.cc target/target.cc
           backups/backup.cc backups/catalog.cc backups/cut.cc backups/manifest.cc backups/prune.cc
@@ -13,5 +13,5 @@ guccho_library(guccho_transfer
           import/replay.cc import/takeover.cc
           import/admission.cc import/batch.cc import/checkpoint.cc import/followers.cc import/refill.cc import/rewind.cc
           import/source_checks.cc import/stream_cursor.cc target/claim_rules.cc
-  DEPS guccho_transfer_client guccho_transfer_store guccho_commands guccho_rdb nlohmann_json::nlohmann_json)
+  DEPS guccho_transfer_client guccho_transfer_store guccho_commands guccho_rdb guccho_types nlohmann_json::nlohmann_json)
 add_subdirectory(restore)

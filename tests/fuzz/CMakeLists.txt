@@ -5,10 +5,10 @@ guccho_library(guccho_fuzz_targets
        guccho_transfer)
 target_compile_options(guccho_fuzz_targets PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow>)  # see guccho_precompile
 
-guccho_test(fuzz_replay_test SOURCES replay_test.cc DEPS guccho_fuzz_targets)
+guccho_test(fuzz_replay_test SOURCES replay_test.cc DEPS guccho_fuzz_targets guccho_builtin_types)
 target_compile_definitions(fuzz_replay_test PRIVATE GUCCHO_FUZZ_CORPUS="${CMAKE_CURRENT_SOURCE_DIR}/corpus")
 
 if(GUCCHO_FUZZ)
-  guccho_executable(guccho_fuzz SOURCES libfuzzer.cc DEPS guccho_fuzz_targets)
+  guccho_executable(guccho_fuzz SOURCES libfuzzer.cc DEPS guccho_fuzz_targets guccho_builtin_types)
   target_link_options(guccho_fuzz PRIVATE -fsanitize=fuzzer)
 endif()

@@ -1,7 +1,7 @@
 // CLUSTER: membership, roles and epochs, which are the member core's to decide. Slots are in cluster_slots.cc, the
 // views of the cluster in cluster_views.cc.
 #include "node/commands/cluster/cluster_request.h"
-#include "node/commands/handlers.h"
+#include "node/commands/cluster/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"

@@ -1,6 +1,6 @@
 // The CLUSTER command and the cluster modes of a connection: the records of the command table. Facts as COMMAND and
 // COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
+#include "node/commands/cluster/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 
@@ -480,7 +480,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
     },
 };
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kClusterRecords[] = {
     {
         .name = "asking",
         .handler = handlers::asking,
@@ -502,20 +502,6 @@ constexpr CommandSpec kRecords[] = {
         .group = "cluster",
         .summary = "A container for cluster commands",
         .complexity = "Depends on subcommand.",
-    },
-    {
-        .name = "clusterscan",
-        .handler = handlers::clusterscan,
-        .arity = -2,
-        .flags = kReadonly,
-        .categories = kCatKeyspace,
-        .where = Where::kExclusive,
-        .tips = "nondeterministic_output request_policy:special response_policy:special",
-        .since = "9.1.0",
-        .group = "cluster",
-        .summary = "Walk over the keys of the cluster, with a cursor that is redirected like a key",
-        .complexity = "O(N) for N keys in all",
-        .arguments = "cursor/string pattern/pattern=MATCH? count/integer=COUNT? type/string=TYPE? slot/integer=SLOT?",
     },
     {
         .name = "readonly",
@@ -542,12 +528,12 @@ constexpr CommandSpec kRecords[] = {
         .complexity = "O(1)",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kClusterRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> cluster() {
-  return kRecords;
+  return kClusterRecords;
 }
 
 }  // namespace guccho::commands::records

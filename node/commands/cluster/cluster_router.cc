@@ -14,7 +14,7 @@
 //   SCRIPTS            the SHA-1 of each script
 //   SIZE               how many slots this node owns, and how many keys of the selected database it answers for
 #include "node/cluster/view.h"
-#include "node/commands/handlers.h"
+#include "node/commands/cluster/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
 #include "node/commands/permission.h"

@@ -1,7 +1,7 @@
 // CLUSTER: giving slots to nodes, and the keys in a slot.
 #include "node/cluster/view.h"
 #include "node/commands/cluster/cluster_request.h"
-#include "node/commands/handlers.h"
+#include "node/commands/cluster/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"

@@ -6,7 +6,7 @@
 #include "node/base/memory_limit.h"
 #include "node/cluster/view.h"
 #include "node/commands/cluster/cluster_request.h"
-#include "node/commands/handlers.h"
+#include "node/commands/cluster/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/intake.h"
 #include "node/commands/numbers.h"

@@ -6,7 +6,7 @@
 
 #include "node/commands/connection/client_filter.h"
 #include "node/commands/connection/client_text.h"
-#include "node/commands/handlers.h"
+#include "node/commands/connection/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"

@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "node/commands/handlers.h"
+#include "node/commands/connection/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"

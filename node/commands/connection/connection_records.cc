@@ -1,6 +1,6 @@
 // Connections: PING, HELLO, AUTH, CLIENT and their like: the records of the command table. Facts as COMMAND and COMMAND
 // DOCS of Redis print them.
-#include "node/commands/handlers.h"
+#include "node/commands/connection/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 
@@ -292,7 +292,7 @@ constexpr CommandSpec kClientSubcommands[] = {
     },
 };
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kConnectionRecords[] = {
     {
         .name = "auth",
         .handler = handlers::auth,
@@ -384,26 +384,13 @@ constexpr CommandSpec kRecords[] = {
         .summary = "Reset the connection",
         .complexity = "O(1)",
     },
-    {
-        .name = "select",
-        .handler = handlers::select,
-        .arity = 2,
-        .flags = kLoading | kStale | kFast,
-        .categories = kCatConnection,
-        .where = Where::kHome,
-        .since = "1.0.0",
-        .group = "connection",
-        .summary = "Change the selected database for the current connection",
-        .complexity = "O(1)",
-        .arguments = "index/integer",
-    },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kConnectionRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> connection() {
-  return kRecords;
+  return kConnectionRecords;
 }
 
 }  // namespace guccho::commands::records

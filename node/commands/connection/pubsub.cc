@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "node/base/glob.h"
+#include "node/commands/connection/handlers.h"
 #include "node/commands/connection/subscriptions.h"
-#include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
 

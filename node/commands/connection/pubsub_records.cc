@@ -1,5 +1,5 @@
 // Pub/sub: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
+#include "node/commands/connection/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 
@@ -88,7 +88,7 @@ constexpr CommandSpec kPubsubSubcommands[] = {
     },
 };
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kPubsubRecords[] = {
     {
         .name = "psubscribe",
         .handler = handlers::psubscribe,
@@ -201,12 +201,12 @@ constexpr CommandSpec kRecords[] = {
         .arguments = "channel/string?*",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kPubsubRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> pubsub() {
-  return kRecords;
+  return kPubsubRecords;
 }
 
 }  // namespace guccho::commands::records

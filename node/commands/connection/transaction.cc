@@ -1,7 +1,7 @@
 // MULTI, DISCARD and UNWATCH, which touch the connection only. WATCH and EXEC are the executor's: they need every
 // worker's keys.
+#include "node/commands/connection/handlers.h"
 #include "node/commands/context.h"
-#include "node/commands/handlers.h"
 
 namespace guccho::commands::handlers {
 

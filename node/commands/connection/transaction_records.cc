@@ -1,12 +1,12 @@
 // Transactions: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
+#include "node/commands/connection/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 
 namespace guccho::commands::records {
 namespace {
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kTransactionRecords[] = {
     {
         .name = "discard",
         .handler = handlers::discard,
@@ -67,12 +67,12 @@ constexpr CommandSpec kRecords[] = {
         .arguments = "key/key#0*",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kTransactionRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> transaction() {
-  return kRecords;
+  return kTransactionRecords;
 }
 
 }  // namespace guccho::commands::records

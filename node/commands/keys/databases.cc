@@ -2,8 +2,8 @@
 #include <utility>
 
 #include "node/cluster/view.h"
-#include "node/commands/handlers.h"
 #include "node/commands/host.h"
+#include "node/commands/keys/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/ranges.h"
 #include "node/commands/room.h"

@@ -1,17 +1,15 @@
 // DUMP and RESTORE: one value as bytes.
 #include "node/rdb/dump.h"
 
-#include <map>
-
-#include "node/commands/handlers.h"
+#include "node/commands/keys/handlers.h"
 #include "node/commands/keys/restored_size.h"
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
+#include "node/commands/type_commands.h"
 #include "node/rdb/load.h"
 #include "node/store/keyspace.h"
-#include "node/types/hash/commands/hash_fields.h"
 
 namespace guccho::commands::handlers {
 namespace {
@@ -83,23 +81,6 @@ std::optional<Expiry> read_ttl(Context& c, bool absolute) {
   return Expiry{UnixMillis(Millis(when))};
 }
 
-// Redis and Valkey each have a form of their own for such a hash, and one log serves both.
-void replicate_timed_hash(Context& c, std::span<std::string_view> request, const store::Entry& entry) {
-  rdb::TimedFieldList fields;
-  store::for_each_timed_field(entry, [&](std::string_view field, std::string_view value, int64_t expiry) {
-    fields.push_back({std::string(field), std::string(value), expiry});
-  });
-  const std::string payload = rdb::dump_without_expiries(fields);
-  request[3] = payload;
-  c.replicate_as(request);
-  std::map<int64_t, std::vector<std::string_view>> by_expiry;
-  for (const rdb::TimedField& each : fields) {
-    if (each.expiry != store::HashValue::kNoExpiry) by_expiry[each.expiry].push_back(each.field);
-  }
-  for (const auto& [expiry, names] : by_expiry)
-    replicate_fields(c, {"HPEXPIREAT", c.arg(1), std::to_string(expiry)}, names);
-}
-
 // As it was sent, but for the time, which becomes absolute, and for the payload of a newer server.
 void replicate_restore(Context& c, const RestoreOptions& o, std::optional<UnixMillis> when) {
   std::vector<std::string_view> request(c.args.begin(), c.args.end());
@@ -108,12 +89,10 @@ void replicate_restore(Context& c, const RestoreOptions& o, std::optional<UnixMi
     request[2] = time = std::to_string(when->time_since_epoch().count());
     request.emplace_back("ABSTTL");
   }
-  std::string payload;
   if (rdb::is_newer(c.arg(3)) && !c.caller.from_primary) {
     const store::Entry* entry = c.data().find(c.key(1));
     if (entry == nullptr) return c.replicate_as({"DEL", c.arg(1)});
-    if (entry->has_timed_fields()) return replicate_timed_hash(c, request, *entry);
-    request[3] = payload = rdb::dump(*entry);
+    return commands_of(entry->type()).replicate_restored(c, request, *entry);
   }
   c.replicate_as(request);
 }

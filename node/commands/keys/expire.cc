@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "node/commands/handlers.h"
+#include "node/commands/keys/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"

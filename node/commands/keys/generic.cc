@@ -1,9 +1,9 @@
 // Keys of any type: deleting, renaming, asking. Expiry is in expire.cc, walks over all keys in scan.cc.
 #include <algorithm>
 
-#include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
+#include "node/commands/keys/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/ranges.h"
 #include "node/commands/room.h"

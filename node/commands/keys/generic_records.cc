@@ -1,6 +1,6 @@
 // Keys of any type: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
+#include "node/commands/keys/handlers.h"
 #include "node/commands/records.h"
 
 namespace guccho::commands::records {
@@ -84,7 +84,7 @@ constexpr CommandSpec kObjectSubcommands[] = {
     },
 };
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kGenericRecords[] = {
     {
         .name = "copy",
         .handler = handlers::copy,
@@ -482,12 +482,12 @@ constexpr CommandSpec kRecords[] = {
         .arguments = "numlocal/integer numreplicas/integer timeout/integer",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kGenericRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> generic() {
-  return kRecords;
+  return kGenericRecords;
 }
 
 }  // namespace guccho::commands::records

@@ -2,8 +2,8 @@
 #include <charconv>
 #include <unordered_set>
 
-#include "node/commands/handlers.h"
 #include "node/commands/host.h"
+#include "node/commands/keys/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
 

@@ -1,5 +1,5 @@
 // MIGRATE: the record of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
+#include "node/commands/keys/handlers.h"
 #include "node/commands/records.h"
 
 namespace guccho::commands::records {
@@ -13,7 +13,7 @@ constexpr KeySpec kMigrateKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyDelete, 
                                      .keyword = "KEYS",
                                      .last = -1}};
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kMigrateRecords[] = {
     {
         .name = "migrate",
         .handler = handlers::migrate,
@@ -39,12 +39,12 @@ constexpr CommandSpec kRecords[] = {
                      "key/key#1=KEYS@3.0.6?*",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kMigrateRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> migrate() {
-  return kRecords;
+  return kMigrateRecords;
 }
 
 }  // namespace guccho::commands::records

@@ -29,10 +29,10 @@ uint64_t pass_element(rdb::Input& in, const rdb::TypeInfo& type) {
   const Shape shape = type.shape;
   if (shape == Shape::kNodes || shape == Shape::kTimedPairs) in.length();
   uint64_t bytes = pass_string(in);
-  if (shape == Shape::kPairs || shape == Shape::kTimedPairs || shape == Shape::kTriples || shape == Shape::kStream) {
+  if (shape == Shape::kPairs || shape == Shape::kTimedPairs || shape == Shape::kTriples || shape == Shape::kOwn) {
     bytes += pass_string(in);
   }
-  if (shape == Shape::kScored) in.score(type.type == static_cast<uint8_t>(rdb::ValueType::kZset2));
+  if (shape == Shape::kScored || shape == Shape::kTextScored) in.score(shape == Shape::kScored);
   if (shape == Shape::kTriples) in.take(8);
   return bytes;
 }

@@ -7,9 +7,9 @@
 
 #include "node/base/crc.h"
 #include "node/base/glob.h"
-#include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
+#include "node/commands/scripts/handlers.h"
 #include "node/commands/text.h"
 #include "node/rdb/functions.h"
 #include "node/scripting/catalog.h"

@@ -4,10 +4,10 @@
 #include <optional>
 #include <string>
 
-#include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
+#include "node/commands/scripts/handlers.h"
 #include "node/commands/text.h"
 #include "node/scripting/evaluator.h"
 #include "node/scripting/running.h"

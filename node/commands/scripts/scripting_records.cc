@@ -1,6 +1,6 @@
 // Scripts and functions: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/records.h"
+#include "node/commands/scripts/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -240,7 +240,7 @@ constexpr CommandSpec kScriptSubcommands[] = {
     },
 };
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kScriptingRecords[] = {
     {
         .name = "eval",
         .handler = handlers::eval,
@@ -340,12 +340,12 @@ constexpr CommandSpec kRecords[] = {
         .complexity = "Depends on subcommand.",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kScriptingRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> scripting() {
-  return kRecords;
+  return kScriptingRecords;
 }
 
 }  // namespace guccho::commands::records

@@ -3,11 +3,11 @@
 #include <cstdio>
 
 #include "node/commands/categories.h"
-#include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
 #include "node/commands/permission.h"
+#include "node/commands/server/handlers.h"
 #include "node/commands/text.h"
 
 namespace guccho::commands {

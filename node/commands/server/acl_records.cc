@@ -1,6 +1,6 @@
 // ACL: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/records.h"
+#include "node/commands/server/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -163,7 +163,7 @@ constexpr CommandSpec kSubcommands[] = {
     },
 };
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kAclRecords[] = {
     {
         .name = "acl",
         .arity = -2,
@@ -175,12 +175,12 @@ constexpr CommandSpec kRecords[] = {
         .complexity = "Depends on subcommand.",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kAclRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> acl() {
-  return kRecords;
+  return kAclRecords;
 }
 
 }  // namespace guccho::commands::records

@@ -7,11 +7,11 @@
 #include <map>
 #include <utility>
 
-#include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
 #include "node/commands/secrets.h"
+#include "node/commands/server/handlers.h"
 #include "node/commands/text.h"
 
 namespace guccho::commands {

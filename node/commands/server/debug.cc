@@ -4,11 +4,11 @@
 #include <cstdio>
 #include <thread>
 
-#include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
+#include "node/commands/server/handlers.h"
 #include "node/commands/text.h"
 #include "node/rdb/dump.h"
 #include "node/store/keyspace.h"

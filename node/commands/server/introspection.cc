@@ -6,11 +6,11 @@
 #include "node/base/glob.h"
 #include "node/commands/categories.h"
 #include "node/commands/context.h"
-#include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/permission.h"
 #include "node/commands/room.h"
 #include "node/commands/server/arguments.h"
+#include "node/commands/server/handlers.h"
 #include "node/commands/text.h"
 
 namespace guccho::commands {

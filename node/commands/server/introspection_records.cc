@@ -1,7 +1,7 @@
 // COMMAND: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/commands/server/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -101,7 +101,7 @@ constexpr CommandSpec kCommandSubcommands[] = {
     },
 };
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kIntrospectionRecords[] = {
     {
         .name = "command",
         .handler = handlers::command,
@@ -117,12 +117,12 @@ constexpr CommandSpec kRecords[] = {
         .complexity = "O(N) where N is the total number of Redis commands",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kIntrospectionRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> introspection() {
-  return kRecords;
+  return kIntrospectionRecords;
 }
 
 }  // namespace guccho::commands::records

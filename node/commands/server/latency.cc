@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <array>
 
-#include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
+#include "node/commands/server/handlers.h"
 
 namespace guccho::commands {
 

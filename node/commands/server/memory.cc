@@ -1,10 +1,10 @@
 // MEMORY: what the node's memory goes to.
 #include <algorithm>
 
-#include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
+#include "node/commands/server/handlers.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
 

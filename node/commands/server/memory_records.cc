@@ -1,7 +1,7 @@
 // MEMORY and LATENCY: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/commands/server/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -166,7 +166,7 @@ constexpr CommandSpec kMemorySubcommands[] = {
     },
 };
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kMemoryRecords[] = {
     {
         .name = "latency",
         .arity = -2,
@@ -188,12 +188,12 @@ constexpr CommandSpec kRecords[] = {
         .complexity = "Depends on subcommand.",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kMemoryRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> memory() {
-  return kRecords;
+  return kMemoryRecords;
 }
 
 }  // namespace guccho::commands::records

@@ -1,9 +1,9 @@
 // Commands about files, and about modules, of which there are none.
 #include <string>
 
-#include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
+#include "node/commands/server/handlers.h"
 #include "node/commands/text.h"
 
 namespace guccho::commands::handlers {

@@ -1,6 +1,6 @@
 // Files and modules: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/records.h"
+#include "node/commands/server/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -67,7 +67,7 @@ constexpr CommandSpec kModuleSubcommands[] = {
     },
 };
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kPersistenceRecords[] = {
     {
         .name = "bgrewriteaof",
         .handler = handlers::bgrewriteaof,
@@ -127,12 +127,12 @@ constexpr CommandSpec kRecords[] = {
         .complexity = "O(N) where N is the total number of keys in all databases",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kPersistenceRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> persistence() {
-  return kRecords;
+  return kPersistenceRecords;
 }
 
 }  // namespace guccho::commands::records

@@ -3,10 +3,10 @@
 
 #include "node/base/version.h"
 #include "node/cluster/view.h"
-#include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
+#include "node/commands/server/handlers.h"
 #include "node/commands/text.h"
 #include "node/scripting/running.h"
 

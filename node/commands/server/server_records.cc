@@ -1,8 +1,8 @@
 // The server: CONFIG, INFO, replication, process: the records of the command table. Facts as COMMAND and COMMAND DOCS
 // of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/commands/server/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -178,7 +178,7 @@ constexpr CommandSpec kSlowlogSubcommands[] = {
     },
 };
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kServerRecords[] = {
     {
         .name = "commandlog",
         .arity = -2,
@@ -198,19 +198,6 @@ constexpr CommandSpec kRecords[] = {
         .group = "server",
         .summary = "A container for server configuration commands",
         .complexity = "Depends on subcommand.",
-    },
-    {
-        .name = "dbsize",
-        .handler = handlers::dbsize,
-        .arity = 1,
-        .flags = kReadonly | kFast,
-        .categories = kCatKeyspace,
-        .where = Where::kHome,
-        .tips = "request_policy:all_shards response_policy:agg_sum",
-        .since = "1.0.0",
-        .group = "server",
-        .summary = "Return the number of keys in the selected database",
-        .complexity = "O(1)",
     },
     {
         .name = "debug",
@@ -236,38 +223,6 @@ constexpr CommandSpec kRecords[] = {
         .complexity = "O(1)",
         .arguments = "target/block=TO?{host/string port/integer force/pure-token=FORCE?} abort/pure-token=ABORT? "
                      "milliseconds/integer=TIMEOUT?",
-    },
-    {
-        .name = "flushall",
-        .handler = handlers::flushall,
-        .arity = -1,
-        .flags = kWrite,
-        .categories = kCatKeyspace | kCatDangerous,
-        .where = Where::kExclusive,
-        .tips = "request_policy:all_shards response_policy:all_succeeded",
-        .since = "1.0.0",
-        .group = "server",
-        .summary = "Remove all keys from all databases",
-        .complexity = "O(N) where N is the total number of keys in all databases",
-        .history = "4.0.0 Added the `ASYNC` flushing mode modifier.\n"
-                   "6.2.0 Added the `SYNC` flushing mode modifier.",
-        .arguments = "async/oneof?{async/pure-token=ASYNC@4.0.0 sync/pure-token=SYNC@6.2.0}",
-    },
-    {
-        .name = "flushdb",
-        .handler = handlers::flushdb,
-        .arity = -1,
-        .flags = kWrite,
-        .categories = kCatKeyspace | kCatDangerous,
-        .where = Where::kExclusive,
-        .tips = "request_policy:all_shards response_policy:all_succeeded",
-        .since = "1.0.0",
-        .group = "server",
-        .summary = "Remove all keys from the current database",
-        .complexity = "O(N) where N is the number of keys in the selected database",
-        .history = "4.0.0 Added the `ASYNC` flushing mode modifier.\n"
-                   "6.2.0 Added the `SYNC` flushing mode modifier.",
-        .arguments = "async/oneof?{async/pure-token=ASYNC@4.0.0 sync/pure-token=SYNC@6.2.0}",
     },
     {
         .name = "info",
@@ -396,19 +351,6 @@ constexpr CommandSpec kRecords[] = {
         .complexity = "Depends on subcommand.",
     },
     {
-        .name = "swapdb",
-        .handler = handlers::swapdb,
-        .arity = 3,
-        .flags = kWrite | kFast,
-        .categories = kCatKeyspace | kCatDangerous,
-        .where = Where::kExclusive,
-        .since = "4.0.0",
-        .group = "server",
-        .summary = "Swaps two Redis databases",
-        .complexity = "O(N) where N is the count of clients watching or blocking on keys from both databases.",
-        .arguments = "index1/integer index2/integer",
-    },
-    {
         .name = "sync",
         .handler = handlers::sync,
         .arity = 1,
@@ -431,12 +373,12 @@ constexpr CommandSpec kRecords[] = {
         .complexity = "O(1)",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kServerRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> server() {
-  return kRecords;
+  return kServerRecords;
 }
 
 }  // namespace guccho::commands::records

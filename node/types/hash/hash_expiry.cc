@@ -54,7 +54,7 @@ void insert_triple(ListpackBlock& block, std::string_view field, std::string_vie
 
 // Zero stands for none, and what is earlier is as dead.
 int64_t stored_expiry(UnixMillis when) {
-  return std::clamp<int64_t>(when.time_since_epoch().count(), 1, HashValue::kMaxExpiry);
+  return std::clamp<int64_t>(when.time_since_epoch().count(), 1, store::kMaxFieldExpiry);
 }
 
 void HashValue::settle() {

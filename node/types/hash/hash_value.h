@@ -10,6 +10,7 @@
 
 #include "node/base/random.h"
 #include "node/store/keyspace.h"
+#include "node/store/stored_type.h"
 
 namespace guccho::store {
 
@@ -29,10 +30,6 @@ class HashValue {
   using Visit = std::function<void(std::string_view field, std::string_view value)>;
   using VisitNames = std::function<void(std::span<const std::string_view> fields)>;
   static constexpr int64_t kNoExpiry = 0;
-  // The latest expiry that a field can have, in milliseconds since 1970.
-  static constexpr int64_t kMaxExpiry = (int64_t{1} << 48) - 1;
-  // The latest that a command gives, in the year 4199: two bits stay free, as in Redis. Valkey's later ones end here.
-  static constexpr int64_t kMaxGivenExpiry = kMaxExpiry >> 2;
 
   HashValue(Keyspace& keyspace, const KeyRef& key, Entry* entry) : keyspace_(keyspace), key_(key), entry_(entry) {}
 
@@ -105,7 +102,7 @@ class HashValue {
 Entry* adopt_packed_hash(Keyspace& keyspace, const KeyRef& key, std::string_view listpack);
 // The listpack of a packed hash; nothing for a table.
 std::optional<std::string_view> packed_hash_bytes(const Entry& entry);
-// As an expiry is stored: at least 1, at most HashValue::kMaxExpiry.
+// As an expiry is stored: at least 1, at most store::kMaxFieldExpiry.
 int64_t stored_expiry(UnixMillis when);
 // The listpack of triples of a packed hash with expiries; nothing for other hashes.
 std::optional<std::string_view> timed_hash_bytes(const Entry& entry);

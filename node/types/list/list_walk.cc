@@ -30,7 +30,7 @@ size_t ListWalk::step(size_t budget_bytes) {
   size_t spent = 0;
   while (spent < budget_bytes && next_ < blocks_.size()) {
     const ListBlock& block = blocks_[next_];
-    sink_.list_block(id_, block);
+    deliver_one(Type::kList, &block);
     spent += block.used();
     kept_.erase(next_);
     ++next_;

@@ -33,13 +33,13 @@ size_t StreamParts::step(size_t budget_bytes) {
     const bool from_live = live && live.id() <= last_ && (kept_.empty() || live.id() < kept_.begin()->first);
     if (from_live) {
       const std::string_view bytes = Stream::block(live).listpack();
-      sink_.stream_block(id_, live.id(), bytes);
+      deliver({live.id(), bytes});
       spent += bytes.size();
       delivered_ = live.id();
       live.next();
     } else if (!kept_.empty()) {
       const auto first = kept_.extract(kept_.begin());
-      sink_.stream_block(id_, first.key(), first.mapped());
+      deliver({first.key(), first.mapped()});
       spent += first.mapped().size();
       delivered_ = first.key();
       if (live && live.id() == *delivered_) live.next();

@@ -16,6 +16,12 @@ namespace guccho::store {
 
 class StreamParts final : public ValueWalk {
  public:
+  // The item that the sink gets.
+  struct Block {
+    StreamId master;
+    std::string_view listpack;
+  };
+
   StreamParts(uint64_t id, Slot slot, const Entry& entry, SnapshotSink& sink);
 
   void before_change(const StreamId& master, const StreamBlock& block);
@@ -24,6 +30,7 @@ class StreamParts final : public ValueWalk {
   size_t step(size_t budget_bytes) override;
 
  private:
+  void deliver(const Block& block) { deliver_one(Type::kStream, &block); }
   bool ahead(const StreamId& master) const {
     return !done() && master <= last_ && (!delivered_ || master > *delivered_);
   }

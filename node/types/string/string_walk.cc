@@ -18,7 +18,7 @@ StringWalk::StringWalk(uint64_t id, Slot slot, const Entry& entry, SnapshotSink&
 size_t StringWalk::step(size_t) {
   const auto copy = copies_.extract(position_);
   const std::string_view part = copy ? std::string_view(copy.mapped()) : part_at(position_);
-  sink_.string_part(id_, part);
+  deliver_one(Type::kString, &part);
   position_ += part.size();
   if (position_ == size_) finish();
   return part.size();

@@ -4,7 +4,7 @@
 #include <functional>
 #include <set>
 
-#include "operator/transfer/keys/elements.h"
+#include "node/types/digest.h"
 #include "operator/transfer/keys/key_sink.h"
 
 namespace guccho::transfer {
@@ -15,7 +15,7 @@ struct KeyDigest {
 };
 
 // It leaves out the times of a stream's consumers, and keys and fields that have expired.
-class Digests final : public KeySink, private ElementSink {
+class Digests final : public KeySink {
  public:
   using Take = std::function<Status(Database, std::string_view key, KeyDigest)>;
   Digests(const SlotSet& slots, UnixMillis now, Take take) : KeySink(slots), now_(now), take_(std::move(take)) {}
@@ -25,17 +25,11 @@ class Digests final : public KeySink, private ElementSink {
 
  private:
   Status take(Slot slot, rdb::Record&& record) override;
-  void element(std::span<const std::string_view> words, int64_t expiry) override;
-  void add_groups();
 
   const UnixMillis now_;
   const Take take_;
   std::set<uint64_t> libraries_;
-  // Of the key that is being read.
-  KeyType type_ = KeyType::kString;
-  uint64_t content_ = 0;
-  bool has_elements_ = false;
-  store::StreamImage stream_;
+  std::unique_ptr<types::Digest> digest_;  // of the key that is being read
 };
 
 }  // namespace guccho::transfer

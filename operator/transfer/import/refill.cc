@@ -118,7 +118,7 @@ Status Refill::admit(uint64_t held) {
 
 Status Refill::write_to(Feed& feed) {
   // A scan may return a key twice.
-  KeyWriter writer(feed, slots_, inflow_ != nullptr ? KeyWriter::Keys::kAbsent : KeyWriter::Keys::kMayExist);
+  KeyWriter writer(feed, slots_, inflow_ != nullptr ? KeyWriter::Keys::kAbsent : KeyWriter::Keys::kMayRepeat);
   writer.skip_modules(parts_.copy.order().skips_modules);
   RdbInput input(name_, writer);
   const auto take = [&](std::string_view bytes) {

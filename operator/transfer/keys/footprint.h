@@ -7,8 +7,6 @@
 
 namespace guccho::transfer {
 
-// Without the key's place in its slot's table.
-uint64_t string_footprint(std::string_view key, std::string_view value, bool expires);
 // Of one slot's table.
 uint64_t table_footprint(uint64_t keys);
 // The longest argument that KeyWriter makes of this record, or about that for packed values.

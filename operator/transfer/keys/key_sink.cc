@@ -5,6 +5,7 @@
 
 #include "node/base/intake_mark.h"
 #include "node/base/words.h"
+#include "node/types/string/codec.h"
 #include "operator/transfer/client/connection.h"
 
 namespace guccho::transfer {
@@ -61,14 +62,14 @@ Status Census::take(Slot slot, rdb::Record&& record) {
   const bool begins_key = record.first;
   const uint64_t longest = longest_argument(record);
   const Result<uint64_t> bytes = packing_ ? measure_footprint(std::move(record), *packing_)
-                                          : (begins_key ? record.key.size() : 0) + rdb::least_stored_bytes(record);
+                                          : (begins_key ? record.key.size() : 0) + record.sizes().least_stored;
   if (!bytes) return std::unexpected(bytes.error());
   count(slot, begins_key, *bytes, longest);
   return {};
 }
 
 Status Census::take_string(Slot slot, std::string_view key, std::string_view value, std::optional<UnixMillis> expiry) {
-  count(slot, true, string_footprint(key, value, expiry.has_value()), std::max(key.size(), value.size()));
+  count(slot, true, rdb::string_footprint(key, value, expiry.has_value()), std::max(key.size(), value.size()));
   return {};
 }
 

@@ -36,16 +36,6 @@ Status begin_failed_transaction(Connection& node) {
 
 }  // namespace
 
-void Request::add(std::string_view word) {
-  resp::ReplyWriter(body_, resp::Version::kResp2).bulk(word);
-  ++words_;
-}
-
-void Request::append_to(resp::Buffer& out) const {
-  resp::ReplyWriter(out, resp::Version::kResp2).array(words_);
-  out.append(body_.view());
-}
-
 Feed::Feed(const Cluster& cluster, const std::vector<Shard>& shards, Attempt& attempt, Mode mode)
     : attempt_(attempt), mode_(mode) {
   for (const Shard& shard : shards) {
@@ -97,7 +87,7 @@ Feed::Batch& Feed::batch_for(Lane& lane, Database db) {
   return lane.filling;
 }
 
-void Feed::add(Slot slot, Database db, const Request& request) {
+void Feed::add(Slot slot, Database db, const resp::RequestBuilder& request) {
   if (!status_) return;
   Lane& lane = lanes_[lane_of_[slot.value]];
   request.append_to(batch_for(lane, db).bytes);

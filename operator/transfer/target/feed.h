@@ -4,31 +4,11 @@
 #include <deque>
 #include <set>
 
+#include "node/resp/request_builder.h"
 #include "operator/transfer/attempt.h"
 #include "operator/transfer/shard.h"
 
 namespace guccho::transfer {
-
-// A command that grows word by word.
-class Request {
- public:
-  void add(std::string_view word);
-  void add(Arguments more) {
-    for (const std::string_view word : more) add(word);
-  }
-  void clear() {
-    body_.clear();
-    words_ = 0;
-  }
-  bool empty() const { return words_ == 0; }
-  // It keeps a worker of the target for about a tenth of a millisecond.
-  bool is_full() const { return words_ >= 1024 || body_.size() >= (size_t{64} << 10); }
-  void append_to(resp::Buffer& out) const;
-
- private:
-  resp::Buffer body_;
-  size_t words_ = 0;
-};
 
 // The first error stays, and makes all further steps do nothing. It gives the attempt up unless the cluster is
 // changing.
@@ -46,7 +26,7 @@ class Feed {
   bool is_one_shard(Slot a, Slot b) const { return lane_of_[a.value] == lane_of_[b.value]; }
   bool has_one_shard() const { return lanes_[lane_of_[0]].slots.size() == kSlotCount; }
 
-  void add(Slot slot, Database db, const Request& request);
+  void add(Slot slot, Database db, const resp::RequestBuilder& request);
   void add(Slot slot, Database db, Arguments request);
   void add(Slot slot, Database db, Words request) { add(slot, db, Arguments(request.begin(), request.size())); }
   // `tolerated`: an error reply with this text counts as done.

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "node/base/random.h"
+#include "node/types/definition.h"
 
 namespace guccho::transfer {
 namespace {
@@ -20,23 +21,13 @@ Status try_all_writes(Feed& feed) {
   // Only a pattern for all keys matches both.
   for (const std::string& key : {std::string(), fmt::format("{:x}", random_seed())})
     feed.add_to_all(Words{"SET", key, ""});
-  const std::vector<std::vector<std::string_view>> commands = {{"FLUSHALL", "SYNC"},
-                                                               {"FUNCTION", "FLUSH"},
-                                                               {"FUNCTION", "LOAD", "REPLACE", ""},
-                                                               {"SELECT", "65535"},
-                                                               {"UNLINK", ""},
-                                                               {"MSET", "", ""},
-                                                               {"SETRANGE", "", "0", ""},
-                                                               {"RPUSH", "", ""},
-                                                               {"SADD", "", ""},
-                                                               {"ZADD", "", "0", ""},
-                                                               {"HSET", "", "", ""},
-                                                               {"HPEXPIREAT", "", "1", "FIELDS", "1", ""},
-                                                               {"RESTORE", "", "0", ""},
-                                                               {"XADD", "", "1", "", ""},
-                                                               {"XSETID", "", "1"},
-                                                               {"PEXPIREAT", "", "1"}};
-  for (const auto& command : commands) feed.add_to_all(command);
+  const types::Definition::Requests for_all_types = {
+      {"FLUSHALL", "SYNC"}, {"FUNCTION", "FLUSH"}, {"FUNCTION", "LOAD", "REPLACE", ""},
+      {"SELECT", "65535"},  {"UNLINK", ""},        {"PEXPIREAT", "", "1"}};
+  for (const auto& request : for_all_types) feed.add_to_all(request);
+  for (const types::Definition* type : types::all_definitions()) {
+    for (const auto& request : type->sample_requests()) feed.add_to_all(request);
+  }
   return {};
 }
 

@@ -3,5 +3,5 @@ guccho_test(commands_test
           harness.cc hash_expire_test.cc hash_test.cc list_test.cc newer_test.cc pubsub_test.cc room_test.cc
           scripting_test.cc server_test.cc set_test.cc
           sort_test.cc stream_test.cc string_test.cc table_test.cc zset_test.cc
-  DEPS guccho_commands guccho_store guccho_resp)
+  DEPS guccho_commands guccho_builtin_types guccho_store guccho_resp)
 guccho_compile_apart(hash_test.cc list_test.cc set_test.cc string_test.cc zset_test.cc)

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "node/rdb/dump.h"
+#include "node/types/stream/stream_part.h"
 
 namespace guccho::rdb {
 namespace {
@@ -30,7 +31,7 @@ Result<Record> restored_with(std::string_view rest) {
 TEST(NewerStreams, ProducersAreSkipped) {
   const Result<Record> record = restored_with(kPending);
   ASSERT_TRUE(record) << record.error().text;
-  const auto& stream = std::get<store::StreamImage>(record->value);
+  const auto& stream = dynamic_cast<const StreamPart&>(*record->image()).stream;
   EXPECT_EQ(stream.length, 1U);
   EXPECT_EQ(stream.groups.at(0).consumers.at(0).pending.size(), 1U);
 }

@@ -1,1 +1,1 @@
-guccho_test(router_test SOURCES info_totals_test.cc router_reply_test.cc DEPS guccho_runtime)
+guccho_test(router_test SOURCES info_totals_test.cc router_reply_test.cc DEPS guccho_runtime guccho_builtin_types)

@@ -87,7 +87,7 @@ TEST_F(HashExpiry, ATableKeepsExpiriesThroughConversionAndGrowth) {
   EXPECT_EQ(hash().expiry("timed"), HashValue::kNoExpiry);
   EXPECT_EQ(keyspace.timed_hashes(), 0u);
   hash().set_expiry("timed", at(INT64_MAX));
-  EXPECT_EQ(hash().expiry("timed"), HashValue::kMaxExpiry) << "what the formats can hold";
+  EXPECT_EQ(hash().expiry("timed"), store::kMaxFieldExpiry) << "what the formats can hold";
   hash().set_expiry("timed", at(-5));
   EXPECT_EQ(hash().expiry("timed"), 1) << "zero stands for none";
 }

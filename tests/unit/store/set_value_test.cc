@@ -163,13 +163,10 @@ struct PartsSink : SnapshotSink {
     ++begun;
     EXPECT_EQ(SetView(&entry).size(), 5000u);
   }
-  void elements(uint64_t, Type type, std::span<void* const> items) override {
+  void elements(uint64_t, Type type, WalkedItems items) override {
     EXPECT_EQ(type, Type::kSet);
     for (const void* item : items) EXPECT_TRUE(members.emplace(SetTable::text(item)).second);
   }
-  void list_block(uint64_t, const ListBlock&) override { ADD_FAILURE() << "there is no list"; }
-  void stream_block(uint64_t, const StreamId&, std::string_view) override { ADD_FAILURE() << "there is no stream"; }
-  void string_part(uint64_t, std::string_view) override { ADD_FAILURE() << "there is no big string"; }
   void end_value(uint64_t) override { ++ended; }
 };
 

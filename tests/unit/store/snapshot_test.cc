@@ -24,7 +24,7 @@ struct Collector : SnapshotSink {
   void begin_value(uint64_t id, const Entry& entry) override {
     EXPECT_TRUE(values_.emplace(id, Value{std::string(entry.key()), hash_size(entry), {}}).second);
   }
-  void elements(uint64_t id, Type type, std::span<void* const> items) override {
+  void elements(uint64_t id, Type type, WalkedItems items) override {
     ASSERT_EQ(type, Type::kHash);
     for (const void* item : items) {
       const auto& pair = *static_cast<const FieldPair*>(item);
@@ -33,9 +33,6 @@ struct Collector : SnapshotSink {
       ++parts;
     }
   }
-  void list_block(uint64_t, const ListBlock&) override { ADD_FAILURE() << "there is no list"; }
-  void stream_block(uint64_t, const StreamId&, std::string_view) override { ADD_FAILURE() << "there is no stream"; }
-  void string_part(uint64_t, std::string_view) override { ADD_FAILURE() << "there is no big string"; }
   void end_value(uint64_t id) override {
     auto value = values_.extract(id);
     EXPECT_EQ(value.mapped().fields.size(), value.mapped().count);

@@ -258,7 +258,7 @@ TEST(ZsetValueTest, SnapshotsAreOfTheirMoment) {
       names.emplace(id, entry.key());
       sizes.emplace(id, ZsetView(&entry).size());
     }
-    void elements(uint64_t id, Type type, std::span<void* const> items) override {
+    void elements(uint64_t id, Type type, WalkedItems items) override {
       ASSERT_EQ(type, Type::kZset);
       for (const void* each : items) {
         const auto& item = *static_cast<const ScoredItem*>(each);
@@ -266,9 +266,6 @@ TEST(ZsetValueTest, SnapshotsAreOfTheirMoment) {
         ++parts;
       }
     }
-    void list_block(uint64_t, const ListBlock&) override { ADD_FAILURE() << "there is no list"; }
-    void stream_block(uint64_t, const StreamId&, std::string_view) override { ADD_FAILURE() << "there is no stream"; }
-    void string_part(uint64_t, std::string_view) override { ADD_FAILURE() << "there is no big string"; }
     void end_value(uint64_t id) override { EXPECT_EQ(got[names.at(id)].size(), sizes.at(id)); }
     std::map<uint64_t, std::string> names;
     std::map<uint64_t, size_t> sizes;

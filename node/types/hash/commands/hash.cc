@@ -3,10 +3,10 @@
 #include <cmath>
 #include <string>
 
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/scan_options.h"
 #include "node/store/keyspace.h"
+#include "node/types/hash/commands/handlers.h"
 #include "node/types/hash/commands/hash_fields.h"
 #include "node/types/hash/hash_value.h"
 

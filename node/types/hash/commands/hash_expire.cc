@@ -1,10 +1,10 @@
 // When fields of hashes end: HEXPIRE, HTTL, HPERSIST and their relatives. What keys have in expire.cc.
 #include <vector>
 
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
+#include "node/types/hash/commands/handlers.h"
 #include "node/types/hash/commands/hash_fields.h"
 
 namespace guccho::commands::handlers {

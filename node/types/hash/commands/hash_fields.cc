@@ -97,7 +97,7 @@ std::optional<std::span<const std::string_view>> read_fields(Context& c, size_t 
 }
 
 std::optional<UnixMillis> read_field_expiry(Context& c, const ExpiryArgument& argument) {
-  constexpr int64_t kMax = HashValue::kMaxGivenExpiry;
+  constexpr int64_t kMax = store::kMaxGivenFieldExpiry;
   const auto number = parse_integer(argument.text);
   if (!number) {
     c.not_an_integer();

@@ -3,11 +3,11 @@
 #include <string>
 #include <vector>
 
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
+#include "node/types/hash/commands/handlers.h"
 #include "node/types/hash/commands/hash_fields.h"
 
 namespace guccho::commands::handlers {

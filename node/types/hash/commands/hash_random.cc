@@ -2,11 +2,11 @@
 #include <algorithm>
 
 #include "node/base/random.h"
-#include "node/commands/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/random_choice.h"
 #include "node/commands/room.h"
 #include "node/store/keyspace.h"
+#include "node/types/hash/commands/handlers.h"
 #include "node/types/hash/commands/hash_fields.h"
 #include "node/types/hash/hash_value.h"
 

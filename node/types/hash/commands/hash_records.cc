@@ -1,14 +1,14 @@
 // Hashes: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/types/hash/commands/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
 
 constexpr KeySpec kHdelKeys[] = {{.flags = kKeyRW | kKeyDelete, .index = 1}};
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kHashRecords[] = {
     {
         .name = "hdel",
         .handler = handlers::hdel,
@@ -424,12 +424,12 @@ constexpr CommandSpec kRecords[] = {
         .arguments = "key/key#0",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kHashRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> hash() {
-  return kRecords;
+  return kHashRecords;
 }
 
 }  // namespace guccho::commands::records

@@ -2,11 +2,11 @@
 // several keys and waiting for them in list_pop.cc.
 #include <algorithm>
 
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/ranges.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
+#include "node/types/list/commands/handlers.h"
 #include "node/types/list/commands/list_ends.h"
 
 namespace guccho::commands::handlers {

@@ -1,8 +1,8 @@
 // Moving an element from the end of one list to the end of another: LMOVE, RPOPLPUSH, and their blocking forms.
 #include <string>
 
-#include "node/commands/handlers.h"
 #include "node/commands/times.h"
+#include "node/types/list/commands/handlers.h"
 #include "node/types/list/commands/list_ends.h"
 
 namespace guccho::commands::handlers {

@@ -2,12 +2,12 @@
 #include <algorithm>
 #include <span>
 
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/ranges.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
+#include "node/types/list/commands/handlers.h"
 #include "node/types/list/commands/list_ends.h"
 
 namespace guccho::commands::handlers {

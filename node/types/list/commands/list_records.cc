@@ -1,7 +1,7 @@
 // Lists: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/types/list/commands/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -15,7 +15,7 @@ constexpr KeySpec kPopCounted[] = {
 constexpr KeySpec kPopCountedSecond[] = {
     {.flags = kKeyRW | kKeyAccess | kKeyDelete, .index = 2, .find = KeySpec::Find::kKeynum, .first_key = 1}};
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kListRecords[] = {
     {
         .name = "blmove",
         .handler = handlers::blmove,
@@ -334,12 +334,12 @@ constexpr CommandSpec kRecords[] = {
         .arguments = "key/key#0 element/string*",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kListRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> list() {
-  return kRecords;
+  return kListRecords;
 }
 
 }  // namespace guccho::commands::records

@@ -14,7 +14,6 @@
 #include <vector>
 
 #include "node/base/real.h"
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/permission.h"
 #include "node/commands/ranges.h"
@@ -23,6 +22,7 @@
 #include "node/commands/text.h"
 #include "node/types/hash/commands/hash_fields.h"
 #include "node/types/hash/hash_value.h"
+#include "node/types/list/commands/handlers.h"
 #include "node/types/list/commands/list_ends.h"
 #include "node/types/list/list_value.h"
 #include "node/types/set/set_value.h"
@@ -388,8 +388,7 @@ void sort(Context& c, bool may_store) {
 
 }  // namespace
 
-bool has_patterns_beyond_slot(const CommandSpec& spec, std::span<const std::string_view> args) {
-  if (!spec.name.starts_with("sort")) return false;
+bool sort_reaches_beyond_slot(std::span<const std::string_view> args) {
   for (size_t i = 2; i + 1 < args.size(); ++i) {
     const std::string_view pattern = args[i + 1];
     const bool names_keys = (equals_ignore_case("by", args[i]) && pattern.contains('*')) ||

@@ -1,7 +1,7 @@
 // SORT: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/types/list/commands/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -13,7 +13,8 @@ constexpr KeySpec kPatternKeys = {
     .find = KeySpec::Find::kUnknown,
     .notes =
         "For the optional BY/GET keyword. It is marked 'unknown' because the key names derive from the content of "
-        "the key we sort"};
+        "the key we sort",
+    .reaches_beyond_slot = sort_reaches_beyond_slot};
 constexpr KeySpec kStoredKey = {
     .flags = kKeyOW | kKeyUpdate,
     .begin = KeySpec::Begin::kUnknown,
@@ -24,7 +25,7 @@ constexpr KeySpec kStoredKey = {
 constexpr KeySpec kSortKeys[] = {kSortedKey, kPatternKeys, kStoredKey};
 constexpr KeySpec kSortRoKeys[] = {kSortedKey, kPatternKeys};
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kSortRecords[] = {
     {
         .name = "sort",
         .handler = handlers::sort,
@@ -58,12 +59,12 @@ constexpr CommandSpec kRecords[] = {
                      "sorting/pure-token=ALPHA?",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kSortRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> sort() {
-  return kRecords;
+  return kSortRecords;
 }
 
 }  // namespace guccho::commands::records

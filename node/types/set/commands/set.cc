@@ -1,9 +1,9 @@
 // Sets: members one by one. SPOP and SRANDMEMBER are in set_random.cc, intersections, unions and differences in
 // set_combine.cc.
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/scan_options.h"
 #include "node/store/keyspace.h"
+#include "node/types/set/commands/handlers.h"
 #include "node/types/set/commands/set_support.h"
 #include "node/types/set/set_value.h"
 

@@ -5,10 +5,10 @@
 #include <unordered_set>
 #include <vector>
 
-#include "node/commands/handlers.h"
 #include "node/commands/ranges.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
+#include "node/types/set/commands/handlers.h"
 #include "node/types/set/commands/set_support.h"
 
 namespace guccho::commands {

@@ -4,11 +4,11 @@
 #include <vector>
 
 #include "node/base/random.h"
-#include "node/commands/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/random_choice.h"
 #include "node/commands/ranges.h"
 #include "node/commands/room.h"
+#include "node/types/set/commands/handlers.h"
 #include "node/types/set/commands/set_support.h"
 
 namespace guccho::commands {

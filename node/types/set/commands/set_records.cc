@@ -1,7 +1,7 @@
 // Sets: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/types/set/commands/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -17,7 +17,7 @@ constexpr KeySpec kStoreKeys[] = {{.flags = kKeyOW | kKeyUpdate, .index = 1},
 constexpr KeySpec kInterstoreKeys[] = {{.flags = kKeyRW | kKeyUpdate, .index = 1},
                                        {.flags = kKeyRO | kKeyAccess, .index = 2, .last = -1}};
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kSetRecords[] = {
     {
         .name = "sadd",
         .handler = handlers::sadd,
@@ -258,12 +258,12 @@ constexpr CommandSpec kRecords[] = {
         .arguments = "destination/key#0 key/key#1*",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kSetRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> set() {
-  return kRecords;
+  return kSetRecords;
 }
 
 }  // namespace guccho::commands::records

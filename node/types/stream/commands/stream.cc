@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <vector>
 
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
 #include "node/store/integer.h"
+#include "node/types/stream/commands/handlers.h"
 #include "node/types/stream/commands/stream_arguments.h"
 
 namespace guccho::commands::handlers {

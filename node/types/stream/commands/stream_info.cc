@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <string>
 
-#include "node/commands/handlers.h"
 #include "node/commands/help.h"
 #include "node/commands/text.h"
+#include "node/types/stream/commands/handlers.h"
 #include "node/types/stream/commands/stream_arguments.h"
 
 namespace guccho::commands::handlers {

@@ -1,7 +1,7 @@
 // Streams: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/types/stream/commands/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -173,7 +173,7 @@ constexpr CommandSpec kInfo[] = {
     },
 };
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kStreamRecords[] = {
     {
         .name = "xack",
         .handler = handlers::xack,
@@ -441,12 +441,12 @@ constexpr CommandSpec kRecords[] = {
                      "delref/pure-token=DELREF acked/pure-token=ACKED}",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kStreamRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> stream() {
-  return kRecords;
+  return kStreamRecords;
 }
 
 }  // namespace guccho::commands::records

@@ -3,12 +3,12 @@
 #include <string>
 #include <vector>
 
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
 #include "node/types/string/commands/bits.h"
+#include "node/types/string/commands/handlers.h"
 #include "node/types/string/string_value.h"
 
 namespace guccho::commands {

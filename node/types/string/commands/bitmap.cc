@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/replicated.h"
 #include "node/commands/room.h"
@@ -12,6 +11,7 @@
 #include "node/config/directives.h"
 #include "node/store/keyspace.h"
 #include "node/types/string/commands/bits.h"
+#include "node/types/string/commands/handlers.h"
 #include "node/types/string/string_value.h"
 
 namespace guccho::commands {

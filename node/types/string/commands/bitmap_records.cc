@@ -1,18 +1,34 @@
 // Strings as arrays of bits: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/commands/text.h"
+#include "node/types/string/commands/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
 
+// BITFIELD changes its key only with SET or INCRBY.
+uint16_t key_flags_of_bitfield(std::span<const std::string_view> args) {
+  for (size_t i = 2; i + 2 < args.size(); ++i) {
+    if (equals_ignore_case("get", args[i])) {
+      i += 2;
+    } else if (equals_ignore_case("overflow", args[i])) {
+      i += 1;
+    } else {
+      return kKeyRW | kKeyAccess | kKeyUpdate;
+    }
+  }
+  return kKeyRO | kKeyAccess;
+}
+
 constexpr KeySpec kBitfieldKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyUpdate | kKeyVariableFlags,
                                       .index = 1,
-                                      .notes = "This command allows both access and modification of the key"}};
+                                      .notes = "This command allows both access and modification of the key",
+                                      .flags_for = key_flags_of_bitfield}};
 constexpr KeySpec kBitopKeys[] = {{.flags = kKeyOW | kKeyUpdate, .index = 2},
                                   {.flags = kKeyRO | kKeyAccess, .index = 3, .last = -1}};
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kBitmapRecords[] = {
     {
         .name = "bitcount",
         .handler = handlers::bitcount,
@@ -115,12 +131,12 @@ constexpr CommandSpec kRecords[] = {
         .arguments = "key/key#0 offset/integer value/integer",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kBitmapRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> bitmap() {
-  return kRecords;
+  return kBitmapRecords;
 }
 
 }  // namespace guccho::commands::records

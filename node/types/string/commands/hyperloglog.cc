@@ -6,8 +6,8 @@
 #include <string>
 
 #include "node/commands/context.h"
-#include "node/commands/handlers.h"
 #include "node/commands/text.h"
+#include "node/types/string/commands/handlers.h"
 #include "node/types/string/string_value.h"
 
 namespace guccho::commands {

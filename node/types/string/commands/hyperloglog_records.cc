@@ -1,7 +1,7 @@
 // HyperLogLog: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/types/string/commands/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -15,7 +15,7 @@ constexpr KeySpec kDebugKey[] = {{.flags = kKeyRW | kKeyAccess, .index = 2}};
 constexpr KeySpec kMergeKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyInsert, .index = 1},
                                   {.flags = kKeyRO | kKeyAccess, .index = 2, .last = -1}};
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kHyperloglogRecords[] = {
     {
         .name = "pfadd",
         .handler = handlers::pfadd,
@@ -84,12 +84,12 @@ constexpr CommandSpec kRecords[] = {
         .complexity = "N/A",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kHyperloglogRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> hyperloglog() {
-  return kRecords;
+  return kHyperloglogRecords;
 }
 
 }  // namespace guccho::commands::records

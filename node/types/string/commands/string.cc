@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "node/base/memory_limit.h"
-#include "node/commands/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/intake.h"
 #include "node/commands/numbers.h"
@@ -13,6 +12,7 @@
 #include "node/commands/times.h"
 #include "node/config/directives.h"
 #include "node/store/keyspace.h"
+#include "node/types/string/commands/handlers.h"
 #include "node/types/string/commands/string_condition.h"
 #include "node/types/string/string_value.h"
 

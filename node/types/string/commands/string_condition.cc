@@ -3,9 +3,9 @@
 
 #include <fmt/core.h>
 
-#include "node/commands/handlers.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
+#include "node/types/string/commands/handlers.h"
 #include "node/types/string/string_value.h"
 
 #define XXH_INLINE_ALL

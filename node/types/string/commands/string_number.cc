@@ -3,9 +3,9 @@
 #include <limits>
 
 #include "node/commands/context.h"
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/store/keyspace.h"
+#include "node/types/string/commands/handlers.h"
 #include "node/types/string/string_value.h"
 
 namespace guccho::commands::handlers {

@@ -1,7 +1,9 @@
 // Strings: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/commands/text.h"
+#include "node/types/string/commands/handlers.h"
+#include "node/types/string/commands/string_condition.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -13,11 +15,23 @@ constexpr KeySpec kMsetKeys[] = {{.flags = kKeyOW | kKeyUpdate, .index = 1, .las
 constexpr KeySpec kMsetexKeys[] = {
     {.flags = kKeyOW | kKeyUpdate, .index = 1, .find = KeySpec::Find::kKeynum, .step = 2, .first_key = 1}};
 constexpr KeySpec kMsetnxKeys[] = {{.flags = kKeyOW | kKeyInsert, .index = 1, .last = -1, .step = 2}};
+
+// SET reads the old value only with GET or with a condition on that value.
+uint16_t key_flags_of_set(std::span<const std::string_view> args) {
+  for (size_t i = 3; i < args.size(); ++i) {
+    if (equals_ignore_case("get", args[i]) || StringCondition::named(args[i], {})) {
+      return kKeyRW | kKeyAccess | kKeyUpdate;
+    }
+  }
+  return kKeyOW | kKeyUpdate;
+}
+
 constexpr KeySpec kSetKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyUpdate | kKeyVariableFlags,
                                  .index = 1,
-                                 .notes = "RW and ACCESS due to the optional `GET` argument"}};
+                                 .notes = "RW and ACCESS due to the optional `GET` argument",
+                                 .flags_for = key_flags_of_set}};
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kStringRecords[] = {
     {
         .name = "append",
         .handler = handlers::append,
@@ -392,12 +406,12 @@ constexpr CommandSpec kRecords[] = {
         .arguments = "key/key#0 start/integer end/integer",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kStringRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> string() {
-  return kRecords;
+  return kStringRecords;
 }
 
 }  // namespace guccho::commands::records

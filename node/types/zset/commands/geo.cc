@@ -2,10 +2,10 @@
 #include <vector>
 
 #include "node/base/real.h"
-#include "node/commands/handlers.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
 #include "node/types/zset/commands/geo_arguments.h"
+#include "node/types/zset/commands/handlers.h"
 #include "node/types/zset/commands/zset_support.h"
 
 namespace guccho::commands::handlers {

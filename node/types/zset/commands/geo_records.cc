@@ -1,7 +1,7 @@
 // Geographic indexes: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/types/zset/commands/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -17,7 +17,7 @@ constexpr KeySpec kGeoradiusbymemberKeys[] = {
 constexpr KeySpec kGeosearchstoreKeys[] = {{.flags = kKeyOW | kKeyUpdate, .index = 1},
                                            {.flags = kKeyRO | kKeyAccess, .index = 2}};
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kGeoRecords[] = {
     {
         .name = "geoadd",
         .handler = handlers::geoadd,
@@ -207,12 +207,12 @@ constexpr CommandSpec kRecords[] = {
             "count/block?{count/integer=COUNT any/pure-token=ANY?} storedist/pure-token=STOREDIST?",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kGeoRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> geo() {
-  return kRecords;
+  return kGeoRecords;
 }
 
 }  // namespace guccho::commands::records

@@ -4,13 +4,13 @@
 #include <string>
 #include <vector>
 
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/replicated.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
 #include "node/types/zset/commands/geo_arguments.h"
+#include "node/types/zset/commands/handlers.h"
 #include "node/types/zset/commands/zset_support.h"
 
 namespace guccho::commands {

@@ -1,7 +1,7 @@
 // Sorted sets: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
-#include "node/commands/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/types/zset/commands/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
@@ -20,7 +20,7 @@ constexpr KeySpec kZrangestoreKeys[] = {{.flags = kKeyOW | kKeyUpdate, .index = 
                                         {.flags = kKeyRO | kKeyAccess, .index = 2}};
 constexpr KeySpec kZremKeys[] = {{.flags = kKeyRW | kKeyDelete, .index = 1}};
 
-constexpr CommandSpec kRecords[] = {
+constexpr CommandSpec kSortedSetRecords[] = {
     {
         .name = "bzmpop",
         .handler = handlers::bzmpop,
@@ -559,12 +559,12 @@ constexpr CommandSpec kRecords[] = {
                      "aggregate/oneof=AGGREGATE?{sum/pure-token=SUM min/pure-token=MIN max/pure-token=MAX}",
     },
 };
-static_assert(well_formed(kRecords));
+static_assert(well_formed(kSortedSetRecords));
 
 }  // namespace
 
 std::span<const CommandSpec> sorted_set() {
-  return kRecords;
+  return kSortedSetRecords;
 }
 
 }  // namespace guccho::commands::records

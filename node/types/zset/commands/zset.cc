@@ -4,12 +4,12 @@
 #include <vector>
 
 #include "node/base/real.h"
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/replicated.h"
 #include "node/commands/scan_options.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
+#include "node/types/zset/commands/handlers.h"
 #include "node/types/zset/commands/zset_bounds.h"
 #include "node/types/zset/commands/zset_support.h"
 

@@ -7,12 +7,12 @@
 #include <unordered_map>
 #include <vector>
 
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
 #include "node/types/set/set_value.h"
+#include "node/types/zset/commands/handlers.h"
 #include "node/types/zset/commands/zset_support.h"
 
 namespace guccho::commands {

@@ -2,13 +2,13 @@
 #include <algorithm>
 #include <limits>
 
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/commands/times.h"
 #include "node/store/integer.h"
 #include "node/store/keyspace.h"
+#include "node/types/zset/commands/handlers.h"
 #include "node/types/zset/commands/zset_support.h"
 
 namespace guccho::commands {

@@ -4,11 +4,11 @@
 #include <vector>
 
 #include "node/base/random.h"
-#include "node/commands/handlers.h"
 #include "node/commands/host.h"
 #include "node/commands/random_choice.h"
 #include "node/commands/room.h"
 #include "node/store/keyspace.h"
+#include "node/types/zset/commands/handlers.h"
 #include "node/types/zset/commands/zset_support.h"
 
 namespace guccho::commands {

@@ -4,11 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "node/commands/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
+#include "node/types/zset/commands/handlers.h"
 #include "node/types/zset/commands/zset_bounds.h"
 #include "node/types/zset/commands/zset_support.h"
 

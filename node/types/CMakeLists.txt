@@ -1,0 +1,31 @@
+# The value types. A new type needs its folder, and its name in this line.
+set(GUCCHO_TYPES string list set zset hash stream CACHE INTERNAL "")
+
+# guccho_type_registry(NAME TYPES string ... [DEPS lib ...]): tells the store, RDB and the command table which types exist.
+# A program that uses one of these links one registry.
+function(guccho_type_registry name)
+  cmake_parse_arguments(ARG "" "" "TYPES;DEPS" ${ARGN})
+  list(TRANSFORM ARG_TYPES APPEND _type)
+  list(JOIN ARG_TYPES , getters)
+  add_library(${name} OBJECT ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/registry.cc)
+  target_compile_definitions(${name} PRIVATE GUCCHO_TYPES=${getters})
+  target_link_libraries(${name} PUBLIC ${ARG_DEPS} guccho_types)
+  guccho_precompile(${name} guccho_standard)
+endfunction()
+
+foreach(type ${GUCCHO_TYPES})
+  file(GLOB own_values CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${type}/*.cc)
+  file(GLOB own_commands CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${type}/commands/*.cc)
+  list(REMOVE_ITEM own_values ${type}/type.cc)
+  list(APPEND values ${own_values})
+  list(APPEND commands ${own_commands})
+  list(APPEND definitions ${type}/type.cc)
+endforeach()
+
+guccho_library(guccho_values SOURCES ${values} DEPS guccho_store guccho_rdb)
+guccho_library(guccho_types SOURCES rebuilder.cc ${definitions} ${commands} DEPS guccho_values guccho_commands guccho_resp)
+guccho_group_by_folder(guccho_values)
+guccho_group_by_folder(guccho_types)
+set_source_files_properties(rebuilder.cc ${definitions} PROPERTIES UNITY_GROUP definitions)
+guccho_compile_apart(hash/hash_value.cc stream/commands/stream_claim.cc)
+guccho_type_registry(guccho_builtin_types TYPES ${GUCCHO_TYPES})
