@@ -1,6 +1,6 @@
 guccho_library(guccho_commands
-  SOURCES context.cc help.cc intake.cc keys.cc numbers.cc part.cc permission.cc random_choice.cc ranges.cc replicated.cc
-          room.cc scope.cc secrets.cc slot_notes.cc spanning.cc table.cc times.cc cluster/cluster.cc
+  SOURCES context.cc dialects.cc help.cc intake.cc keys.cc numbers.cc part.cc permission.cc random_choice.cc ranges.cc replicated.cc
+          room.cc secrets.cc slot_notes.cc table.cc times.cc cluster/cluster.cc
           cluster/cluster_moves.cc cluster/cluster_records.cc cluster/cluster_router.cc cluster/cluster_slots.cc
           cluster/cluster_transfer.cc cluster/cluster_views.cc cluster/slot_stats.cc connection/client.cc
           connection/client_filter.cc connection/client_tracking.cc connection/connection.cc

@@ -3,14 +3,18 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "node/commands/traits.h"
+
 namespace guccho::commands {
 
 class Context;
+struct ElementMove;
 using Handler = void (*)(Context&);
 
 // Flags as COMMAND INFO prints them (Redis 7.2 "command flags").
@@ -73,19 +77,6 @@ enum class Where : uint8_t {
   kExclusive,  // with all workers parked at a batch boundary; sees the Session and every worker's data
 };
 
-// What a command is about when it comes in on the router port. scope.cc has the table.
-enum class Scope : uint8_t {
-  kKeys,        // its keys; spanning.h says how, when they lie on several primaries
-  kEachKey,     // its keys, wherever each one is
-  kAllShards,   // the data of all primaries
-  kAnyShard,    // what each primary has a copy of
-  kOnePrimary,  // all data, which one primary must have
-  kAllNodes,    // primaries and replicas
-  kConnection,
-  kNode,  // the node that the client is connected to
-  kRefused,
-};
-
 enum KeySpecFlag : uint16_t {
   kKeyRO = 1u << 0,
   kKeyRW = 1u << 1,
@@ -135,6 +126,26 @@ struct CommandSpec {
   // is asked for ahead of the execution. Negative: from the end; 0: none.
   int8_t element = 0;
   std::span<const CommandSpec> subcommands = {};
+
+  // traits.h explains these.
+  Scope scope = Scope::kUnset;
+  ScopeRule rule = ScopeRule::kNone;
+  Spanning spanning = Spanning::kNever;
+  Fanout fanout = Fanout::kByScope;
+  Preparation preparation = Preparation::kNone;
+  Role role = Role::kNone;
+  ShardEffect effect = ShardEffect::kNone;
+  std::optional<SubscriptionKind> subscribes = {};
+  uint16_t traits = 0;
+  // The command that repeats its effect on one key. It takes that key's share of the arguments.
+  std::string_view for_one_key = {};
+  // For a command that moves an element from its first key to its second: the step at each key.
+  ElementMove (*split_move)(std::span<const std::string_view> args) = nullptr;
+  // The arguments that are numbers of databases.
+  std::vector<std::string_view> (*named_databases)(std::span<const std::string_view> args) = nullptr;
+  // Whether it waits for the locks of all slots: it changes any keys, cuts a backup, or changes a slot's owner.
+  bool (*needs_all_slots)(std::span<const std::string_view> args) = nullptr;
+
   std::string_view tips = {};  // separated by blanks
   std::string_view since = {};
   std::string_view group = {};
@@ -150,7 +161,6 @@ struct CommandSpec {
   std::string_view full_name = {};
   const CommandSpec* parent = nullptr;
   uint16_t id = 0;
-  Scope scope = Scope::kKeys;
   // Its only key is args[1].
   bool one_key = false;
   // ... and all that it needs is that key's owner: no waiting, no scripts, no channels.
@@ -162,7 +172,24 @@ struct CommandSpec {
   int16_t key_step = 0;
 
   constexpr bool has(CommandFlag f) const { return (flags & f) != 0; }
+  constexpr bool has(Trait t) const { return (traits & t) != 0; }
+  // MULTI, EXEC, DISCARD, WATCH or UNWATCH.
+  constexpr bool is_about_transaction() const { return (categories & kCatTransaction) != 0; }
+  constexpr bool waits_for_copies() const {
+    return fanout == Fanout::kWaitForReplicas || fanout == Fanout::kWaitForFiles;
+  }
+  // The number of its keys precedes them.
+  constexpr bool counts_keys() const { return !keys.empty() && keys[0].find == KeySpec::Find::kKeynum; }
+  constexpr bool deletes_keys() const { return !keys.empty() && (keys[0].flags & kKeyRM) != 0; }
+  // A whole value leaves its first key for its second.
+  constexpr bool renames() const { return spanning == Spanning::kValue && (keys[0].flags & kKeyDelete) != 0; }
 };
+
+// `spec` is null for an unknown command.
+constexpr Role role_of(const CommandSpec* spec) {
+  return spec != nullptr ? spec->role : Role::kNone;
+}
+const CommandSpec& exec_command();
 
 // Finds a command by its name in any letter case; null when there is none. O(1), no allocation.
 const CommandSpec* find_command(std::string_view name);

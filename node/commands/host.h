@@ -21,6 +21,7 @@
 #include "node/commands/server/command_log.h"
 #include "node/commands/server/latency.h"
 #include "node/commands/session.h"
+#include "node/commands/traits.h"
 
 namespace guccho::cluster {
 struct View;
@@ -168,8 +169,6 @@ struct ClusterLink {
   size_t send_buffer_allocated = 0;
   size_t send_buffer_used = 0;
 };
-
-enum class SubscriptionKind : uint8_t { kChannel, kPattern, kShard };
 
 // What commands on keys of one slot cost (CLUSTER SLOT-STATS).
 struct SlotUsage {

@@ -127,7 +127,7 @@ bool collect_migrated(const CommandSpec& spec, Args args, std::vector<KeyPositio
 
 bool find_keys(const CommandSpec& spec, std::span<const std::string_view> args, std::vector<KeyPosition>& out) {
   out.clear();
-  if (spec.keys.size() == 2 && (spec.keys.back().flags & kKeyIncomplete) != 0 && spec.name == "migrate") {
+  if (spec.has(kSendsKeysAway)) {
     return collect_migrated(spec, args, out);
   }
   for (const KeySpec& key : spec.keys) {

@@ -8,6 +8,17 @@
 
 namespace guccho::commands::records {
 
+// For CommandSpec::needs_all_slots.
+inline bool always(std::span<const std::string_view>) {
+  return true;
+}
+
+// For CommandSpec::named_databases.
+template <size_t kFirst>
+std::vector<std::string_view> arguments_from(std::span<const std::string_view> args) {
+  return {args.begin() + kFirst, args.end()};
+}
+
 constexpr bool is_command_name(std::string_view name) {
   for (const char c : name) {
     if (!((c >= 'a' && c <= 'z') || c == '-' || c == '_')) return false;
@@ -27,6 +38,10 @@ constexpr bool well_formed(const KeySpec& key) {
          (key.begin == KeySpec::Begin::kKeyword) == !key.keyword.empty();
 }
 
+constexpr bool may_have_several_keys(const CommandSpec& spec) {
+  return spec.keys.size() > 1 || spec.counts_keys() || (!spec.keys.empty() && spec.keys[0].last != 0);
+}
+
 constexpr bool well_formed(const CommandSpec& spec, bool subcommand) {
   if (!is_command_name(spec.name) || spec.arity == 0 || spec.since.empty() || spec.group.empty()) return false;
   if (subcommand && (spec.arity == -1 || spec.arity == 1 || !spec.subcommands.empty())) return false;
@@ -36,6 +51,9 @@ constexpr bool well_formed(const CommandSpec& spec, bool subcommand) {
   if (!spec.subcommands.empty() && spec.arity != -1 && spec.arity != -2) return false;
   // Data commands run on the owner of their keys; without keys there is no owner.
   if (spec.where == Where::kOwner && spec.keys.empty()) return false;
+  // The router must know what a command without keys is about, and how to split one with several keys.
+  if (!subcommand && spec.keys.empty() && spec.scope == Scope::kUnset) return false;
+  if (spec.scope == Scope::kUnset && may_have_several_keys(spec) && spec.spanning == Spanning::kNever) return false;
   for (const KeySpec& key : spec.keys) {
     if (!well_formed(key)) return false;
   }

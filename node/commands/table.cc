@@ -9,7 +9,6 @@
 #include "node/commands/command.h"
 #include "node/commands/connection/handlers.h"
 #include "node/commands/keys/handlers.h"
-#include "node/commands/scope.h"
 #include "node/commands/scripts/handlers.h"
 #include "node/commands/server/handlers.h"
 #include "node/commands/text.h"
@@ -102,7 +101,8 @@ class Table {
       spec.full_name = full_names_.emplace_back(std::string(parent->name) + "|" + std::string(spec.name));
     }
     set_key_range(spec);
-    spec.scope = scope_of(spec).value_or(Scope::kRefused);
+    if (spec.scope == Scope::kUnset) spec.scope = spec.keys.empty() && parent != nullptr ? parent->scope : Scope::kKeys;
+    if (parent != nullptr) spec.traits |= parent->traits;
     spec.one_key = spec.keys.size() == 1 && spec.keys[0].begin == KeySpec::Begin::kIndex && spec.keys[0].index == 1 &&
                    spec.keys[0].find == KeySpec::Find::kRange && spec.keys[0].last == 0;
     spec.plain = spec.one_key && spec.where == Where::kOwner && (spec.keys[0].flags & kKeyNotKey) == 0 &&
@@ -154,6 +154,10 @@ std::string unknown_command(std::span<const std::string_view> args) {
 
 const CommandSpec* find_command(std::string_view name) {
   return table().find(name);
+}
+const CommandSpec& exec_command() {
+  static const CommandSpec& exec = *find_command("exec");
+  return exec;
 }
 std::span<const CommandSpec> all_commands() {
   return table().commands();

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/commands/dialects.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
 
@@ -24,17 +25,17 @@ size_t bytes_of(std::span<const std::string_view> args) {
 }  // namespace
 
 void StreamApplier::take(std::span<const std::string_view> args, uint64_t position) {
-  if (commands::same_word(args[0], "multi")) {
+  Command command{.position = position, .spec = commands::resolve(args)};
+  if (role_of(command.spec) == commands::Role::kMulti) {
     in_transaction_ = true;
     return;
   }
-  if (commands::same_word(args[0], "exec")) {
+  if (role_of(command.spec) == commands::Role::kExec) {
     in_transaction_ = false;
     if (db_ == Database() || dealer_.feedback().source == Source::kFile) return apply_transaction();
     refuse(position, "SELECT", kOnlyDatabase0);
     return drop_transaction();
   }
-  Command command{.position = position, .spec = commands::resolve(args)};
   if (!in_transaction_) last_command_ = command.spec;
   if (!is_to_be_applied(command, args)) return;
   find_place(command, args);
@@ -72,25 +73,25 @@ void StreamApplier::select(uint64_t position, std::string_view number) {
 bool StreamApplier::is_to_be_applied(Command& command, std::span<const std::string_view> args) {
   const auto refuse = [&](std::string_view why) { return this->refuse(command.position, args[0], why); };
   const commands::CommandSpec* spec = command.spec;
-  if (is_cluster_order(args)) return false;
+  if (commands::is_cluster_order(args)) return false;
   if (spec == nullptr || spec->handler == nullptr) return refuse("the command is not known here");
   if (!commands::arity_fits(*spec, args.size())) return refuse("wrong number of arguments");
-  if (spec->name == "select") {
+  if (spec->role == commands::Role::kSelect) {
     select(command.position, args[1]);
     return false;
   }
-  if (spec->name == "replconf") {
+  if (spec->role == commands::Role::kReplconf) {
     acknowledgement_requested_ |= args.size() > 1 && commands::same_word(args[1], "getack");
     return false;
   }
-  if (spec->name == "ping") {
+  if (spec->role == commands::Role::kPing) {
     if (args.size() == 2) take_note(args[1]);
     return false;
   }
   // The others may need a connection. Redis 6 also replicates SCRIPT LOAD.
   const bool about_data = spec->where == commands::Where::kOwner || spec->group == "scripting" ||
                           spec->has(commands::kMayReplicate) ||
-                          (spec->has(commands::kWrite) && spec->name != "migrate");
+                          (spec->has(commands::kWrite) && !spec->has(commands::kSendsKeysAway));
   return about_data || refuse("no server replicates this command");
 }
 

@@ -19,12 +19,6 @@
 
 namespace guccho::dataset {
 
-// Valkey's stream has these among its writes. They change no data.
-inline bool is_cluster_order(std::span<const std::string_view> request) {
-  const auto is = [&](size_t i, std::string_view word) { return commands::equals_ignore_case(word, request[i]); };
-  return is(0, "cluster") && request.size() > 2 && (is(1, "setslot") || is(1, "syncslots") || is(1, "failover"));
-}
-
 class StreamApplier {
  public:
   // The stream begins at `offset`.

@@ -5,10 +5,9 @@
 #include <array>
 
 #include "node/base/clock.h"
-#include "node/commands/text.h"
+#include "node/commands/element_move.h"
 #include "node/resp/writer.h"
 #include "node/store/value_walk.h"
-#include "node/types/list/list_value.h"
 
 namespace guccho::migration {
 namespace {
@@ -214,34 +213,27 @@ void Outflow::follow(Bigs::iterator big, std::span<const std::string_view> reque
   changes.add(big->first.second, request);
 }
 
-// LMOVE and RPOPLPUSH, the commands of reliable queues.
-void Outflow::follow_list_move(Bigs::iterator big, const Write& write, bool is_source) {
-  const std::string_view key = big->first.first;
+// The other key is followed apart, or sent whole.
+void Outflow::follow_element_move(Bigs::iterator big, const Write& write, bool is_source) {
   if (write.args[1] == write.args[2]) return is_source ? follow(big, write.args) : void();
-  const bool lmove = write.spec.name == "lmove";
-  const bool left = lmove ? commands::equals_ignore_case("left", write.args[is_source ? 3 : 4]) : !is_source;
-  if (is_source) return follow(big, std::array<std::string_view, 2>{left ? "LPOP" : "RPOP", key});
-  const store::ListView list(*find(big->first));
-  const store::ListCursor pushed(list.blocks(), list.size(), left ? 0 : list.size() - 1);
+  const commands::ElementMove move = write.spec.split_move(write.args);
+  if (is_source) return follow(big, move.take);
   store::IntText scratch;
-  follow(big, std::array<std::string_view, 3>{left ? "LPUSH" : "RPUSH", key, pushed.element().text(scratch)});
+  follow(big, move.put(move.named ? *move.named : move.find_moved(*find(big->first), scratch)));
 }
 
 void Outflow::note(const Write& write, const commands::KeyPosition& key) {
   const std::string_view name = write.args[key.index];
   if (bigs_.empty() || (key.flags & commands::kKeyRO) != 0 || !big_slots_.contains(key_slot(name))) return;
-  const std::string_view command = write.spec.name;
-  if (command == "move" || command == "copy") {
+  if (write.spec.named_databases != nullptr) {
     auto big = bigs_.lower_bound({std::string(name), Database()});
     for (; big != bigs_.end() && big->first.first == name; ++big) send_again(big);
     return;
   }
   const auto big = bigs_.find({std::string(name), write.db});
   if (big == bigs_.end() || big->second.state == Big::State::kQueued) return;
-  if (command == "lmove" || command == "rpoplpush") return follow_list_move(big, write, key.index == 1);
-  if (command == "smove")
-    return follow(big, std::array<std::string_view, 3>{key.index == 1 ? "SREM" : "SADD", name, write.args[3]});
-  const bool alone = write.keys.size() == 1 && command != "del" && command != "unlink";
+  if (write.spec.split_move != nullptr) return follow_element_move(big, write, key.index == 1);
+  const bool alone = write.keys.size() == 1 && !write.spec.deletes_keys();
   alone ? follow(big, write.args) : send_again(big);
 }
 

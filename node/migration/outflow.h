@@ -56,7 +56,7 @@ class Outflow {
 
   // For each key of each write.
   void note(const Write& write, const commands::KeyPosition& key);
-  void note_keyless(const Write& write) { emptied_ |= write.spec.name == "swapdb"; }
+  void note_keyless(const Write& write) { emptied_ |= write.spec.effect == commands::ShardEffect::kSwapsDatabases; }
 
  private:
   using Name = std::pair<std::string, Database>;
@@ -84,7 +84,7 @@ class Outflow {
   void queue(Bigs::iterator big, uint64_t bytes);
   void send_again(Bigs::iterator big);
   void follow(Bigs::iterator big, std::span<const std::string_view> request);
-  void follow_list_move(Bigs::iterator big, const Write& write, bool is_source);
+  void follow_element_move(Bigs::iterator big, const Write& write, bool is_source);
   const store::Entry* find(const Name& name) const;
   void measure(Left& left) const;
 

@@ -3,9 +3,6 @@
 
 #include <algorithm>
 
-#include "node/commands/text.h"
-#include "node/rdb/dump.h"
-
 namespace guccho::replication {
 
 namespace {
@@ -31,13 +28,6 @@ bool knows_field_expiry(const ReplicaHello& hello, std::string_view ip, const cl
   // Earlier versions of ours tell nothing on this link.
   return std::ranges::any_of(
       view.nodes, [&](const cluster::NodeView& n) { return n.is_guccho() && is_at(n, ip, hello.listening_port); });
-}
-
-bool LogDialect::is_newer(std::span<const std::string_view> request) {
-  constexpr size_t kPayload = 3;
-  const auto is = [&](std::string_view name) { return commands::equals_ignore_case(name, request[0]); };
-  if (is("restore") || is("restore-asking")) return request.size() > kPayload && rdb::is_newer(request[kPayload]);
-  return is("hpexpireat") || is("hpersist") || is("hsetex");
 }
 
 }  // namespace guccho::replication

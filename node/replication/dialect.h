@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "node/cluster/view.h"
+#include "node/commands/dialects.h"
 #include "node/config/config.h"
 #include "node/rdb/format.h"
 #include "node/replication/replica_hello.h"
@@ -42,7 +43,7 @@ class LogDialect {
  public:
   // Any thread, before the request is appended.
   void note(std::span<const std::string_view> request) {
-    if (request[0].size() >= kShortestNewerName && is_newer(request)) oldest_from_.store(kNowhere);
+    if (commands::is_newer_than_redis_7(request)) oldest_from_.store(kNowhere);
   }
   // Inside the exclusive section: at this position no field expires.
   void note_plain_data(int64_t position) {
@@ -54,9 +55,7 @@ class LogDialect {
   void restart() { oldest_from_.store(0); }
 
  private:
-  static constexpr size_t kShortestNewerName = 6;
   static constexpr int64_t kNowhere = INT64_MAX;
-  static bool is_newer(std::span<const std::string_view> request);
 
   std::atomic<int64_t> oldest_from_{0};
 };

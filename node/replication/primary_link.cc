@@ -8,6 +8,7 @@
 #include "node/base/memory_limit.h"
 #include "node/base/version.h"
 #include "node/cluster/generation.h"
+#include "node/commands/dialects.h"
 #include "node/config/live_settings.h"
 #include "node/dataset/load.h"
 #include "node/dataset/room.h"
@@ -587,7 +588,7 @@ void PrimaryLink::take_stream() {
     if (!parser_.args().empty() && !replication_.diverged_.load(std::memory_order_relaxed)) {
       replication_.node_.log_dialect().note(parser_.args());
       named_successor_ = false;
-      dataset::is_cluster_order(parser_.args()) ? take_order(parser_.args()) : applier_.take(parser_.args());
+      commands::is_cluster_order(parser_.args()) ? take_order(parser_.args()) : applier_.take(parser_.args());
     }
     // What follows may mean something else here: it may be of another database.
     if (replication_.diverged_.load(std::memory_order_relaxed)) break;

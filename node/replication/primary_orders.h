@@ -7,11 +7,12 @@
 #include <vector>
 
 #include "node/cluster/events.h"
+#include "node/commands/dialects.h"
 #include "node/rdb/writer.h"
 
 namespace guccho::replication {
 
-// Of a request for which dataset::is_cluster_order() holds. Nothing: it means nothing to a replica.
+// Of a request for which commands::is_cluster_order() holds. Nothing: it means nothing to a replica.
 // In kTakeOver, `node` is the replica that is meant.
 std::optional<cluster::PrimaryOrder> parse_order(std::span<const std::string_view> request);
 

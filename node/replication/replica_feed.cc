@@ -93,9 +93,9 @@ void ReplicaFeed::take_requests() {
     const auto args = parser_.args();
     if (args.empty()) last_acknowledged = monotonic_now();  // an empty line: it is busy loading
     if (!args.empty()) session_.last_command = commands::resolve(args);
-    if (args.size() >= 2 && args[0] == "REPLCONF" && args[1] == "RECEIVED" && !take_receipt(args)) return;
-    if (args.size() >= 3 && (args[0] == "REPLCONF" || args[0] == "replconf") &&
-        (args[1] == "ACK" || args[1] == "ack")) {
+    const bool is_replconf = role_of(session_.last_command) == commands::Role::kReplconf;
+    if (args.size() >= 2 && is_replconf && args[1] == "RECEIVED" && !take_receipt(args)) return;
+    if (args.size() >= 3 && is_replconf && (args[1] == "ACK" || args[1] == "ack")) {
       int64_t offset = 0;
       std::from_chars(args[2].data(), args[2].data() + args[2].size(), offset);
       acknowledged = std::max(acknowledged, offset);

@@ -98,14 +98,13 @@ void ReplicaCommands::wait_for_replicas(commands::Acknowledged what, int64_t rep
 
 void ReplicaCommands::replication_command(Session& session, commands::Context& context) {
   auto& connection = static_cast<Connection&>(session);
-  const std::string_view name = context.spec.name;
-  if (name == "replconf") {
+  if (context.spec.role == commands::Role::kReplconf) {
     if (context.argc() % 2 == 0) return context.syntax_error();
     if (read_hello(context, connection.replica_hello)) context.reply.ok();
     return;
   }
   replication::SyncRequest request;
-  request.old_sync = name == "sync";
+  request.old_sync = context.argc() == 1;  // SYNC names no position
   if (!request.old_sync) {
     request.replication_id = context.arg(1);
     const std::string_view offset = context.arg(2);

@@ -3,9 +3,14 @@
 #include "node/commands/cluster/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/commands/text.h"
 
 namespace guccho::commands::records {
 namespace {
+
+bool holds_for_backup(std::span<const std::string_view> args) {
+  return equals_ignore_case("hold", args[2]);
+}
 
 constexpr CommandSpec kClusterSubcommands[] = {
     {
@@ -38,6 +43,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .arity = -3,
         .flags = kAdmin | kNoScript | kNoMulti,
         .where = Where::kExclusive,
+        .needs_all_slots = holds_for_backup,
         .since = "7.2.0",
         .group = "cluster",
         .summary = "An internal command that holds writes for the cut of a backup",
@@ -136,6 +142,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .flags = kWrite | kAdmin | kNoScript | kNoAsyncLoading,
         .categories = kCatKeyspace,
         .where = Where::kExclusive,
+        .effect = ShardEffect::kClearsSlot,
         .since = "9.0.0",
         .group = "cluster",
         .summary = "Delete the keys of a slot",
@@ -230,6 +237,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .arity = -3,
         .flags = kAdmin | kNoScript | kNoMulti | kStale | kSkipMonitor,
         .where = Where::kHome,
+        .scope = Scope::kNode,
         .since = "7.2.0",
         .group = "cluster",
         .summary = "An internal command for a restore or an import",
@@ -410,6 +418,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .arity = -4,
         .flags = kAdmin | kStale | kNoAsyncLoading,
         .where = Where::kHome,
+        .needs_all_slots = always,
         .since = "3.0.0",
         .group = "cluster",
         .summary = "Bind a hash slot to a specific node",
@@ -488,6 +497,8 @@ constexpr CommandSpec kClusterRecords[] = {
         .flags = kFast,
         .categories = kCatConnection,
         .where = Where::kHome,
+        .scope = Scope::kConnection,
+        .role = Role::kAsking,
         .since = "3.0.0",
         .group = "cluster",
         .summary = "Sent by cluster clients after an -ASK redirect",
@@ -498,6 +509,7 @@ constexpr CommandSpec kClusterRecords[] = {
         .arity = -2,
         .where = Where::kHome,
         .subcommands = kClusterSubcommands,
+        .scope = Scope::kRefused,
         .since = "3.0.0",
         .group = "cluster",
         .summary = "A container for cluster commands",
@@ -510,6 +522,7 @@ constexpr CommandSpec kClusterRecords[] = {
         .flags = kLoading | kStale | kFast,
         .categories = kCatConnection,
         .where = Where::kHome,
+        .scope = Scope::kConnection,
         .since = "3.0.0",
         .group = "cluster",
         .summary = "Enables read queries for a connection to a cluster replica node",
@@ -522,6 +535,7 @@ constexpr CommandSpec kClusterRecords[] = {
         .flags = kLoading | kStale | kFast,
         .categories = kCatConnection,
         .where = Where::kHome,
+        .scope = Scope::kConnection,
         .since = "3.0.0",
         .group = "cluster",
         .summary = "Disables read queries for a connection to a cluster replica node",

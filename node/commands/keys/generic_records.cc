@@ -2,9 +2,18 @@
 #include "node/commands/key_specs.h"
 #include "node/commands/keys/handlers.h"
 #include "node/commands/records.h"
+#include "node/commands/text.h"
 
 namespace guccho::commands::records {
 namespace {
+
+std::vector<std::string_view> databases_of_copy(std::span<const std::string_view> args) {
+  std::vector<std::string_view> numbers;
+  for (size_t i = 3; i + 1 < args.size(); ++i) {
+    if (equals_ignore_case("db", args[i])) numbers.push_back(args[i + 1]);
+  }
+  return numbers;
+}
 
 constexpr KeySpec kCopyKeys[] = {{.flags = kKeyRO | kKeyAccess, .index = 1},
                                  {.flags = kKeyOW | kKeyUpdate, .index = 2}};
@@ -92,6 +101,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .flags = kWrite | kDenyOom,
         .categories = kCatKeyspace,
         .keys = kCopyKeys,
+        .spanning = Spanning::kValue,
+        .named_databases = databases_of_copy,
         .since = "6.2.0",
         .group = "generic",
         .summary = "Copy a key",
@@ -105,6 +116,9 @@ constexpr CommandSpec kGenericRecords[] = {
         .flags = kWrite,
         .categories = kCatKeyspace,
         .keys = kRemoveKeys,
+        .scope = Scope::kEachKey,
+        .spanning = Spanning::kByKey,
+        .for_one_key = "UNLINK",
         .tips = "request_policy:multi_shard response_policy:agg_sum",
         .since = "1.0.0",
         .group = "generic",
@@ -138,6 +152,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .flags = kReadonly | kFast,
         .categories = kCatKeyspace,
         .keys = kProbeKeys,
+        .scope = Scope::kEachKey,
+        .spanning = Spanning::kByKey,
         .tips = "request_policy:multi_shard response_policy:agg_sum",
         .since = "1.0.0",
         .group = "generic",
@@ -196,6 +212,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .flags = kReadonly,
         .categories = kCatKeyspace | kCatDangerous,
         .where = Where::kExclusive,
+        .scope = Scope::kAllShards,
+        .fanout = Fanout::kListKeys,
         .tips = "request_policy:all_shards nondeterministic_output_order",
         .since = "1.0.0",
         .group = "generic",
@@ -211,6 +229,7 @@ constexpr CommandSpec kGenericRecords[] = {
         .flags = kWrite | kFast,
         .categories = kCatKeyspace,
         .keys = kModifyKey,
+        .named_databases = arguments_from<2>,
         .since = "1.0.0",
         .group = "generic",
         .summary = "Move a key to another database",
@@ -222,6 +241,7 @@ constexpr CommandSpec kGenericRecords[] = {
         .arity = -2,
         .where = Where::kHome,
         .subcommands = kObjectSubcommands,
+        .scope = Scope::kNode,
         .since = "2.2.3",
         .group = "generic",
         .summary = "A container for object introspection commands",
@@ -305,6 +325,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .flags = kReadonly,
         .categories = kCatKeyspace,
         .where = Where::kExclusive,
+        .scope = Scope::kAllShards,
+        .fanout = Fanout::kRandomKey,
         .tips = "request_policy:all_shards nondeterministic_output",
         .since = "1.0.0",
         .group = "generic",
@@ -318,6 +340,7 @@ constexpr CommandSpec kGenericRecords[] = {
         .flags = kWrite,
         .categories = kCatKeyspace,
         .keys = kRenameKeys,
+        .spanning = Spanning::kValue,
         .since = "1.0.0",
         .group = "generic",
         .summary = "Rename a key",
@@ -331,6 +354,7 @@ constexpr CommandSpec kGenericRecords[] = {
         .flags = kWrite | kFast,
         .categories = kCatKeyspace,
         .keys = kRenamenxKeys,
+        .spanning = Spanning::kValue,
         .since = "1.0.0",
         .group = "generic",
         .summary = "Rename a key, only if the new key does not exist",
@@ -386,6 +410,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .flags = kReadonly,
         .categories = kCatKeyspace,
         .where = Where::kExclusive,
+        .scope = Scope::kAllShards,
+        .fanout = Fanout::kScanKeys,
         .tips = "nondeterministic_output request_policy:special",
         .since = "2.8.0",
         .group = "generic",
@@ -402,6 +428,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .flags = kReadonly | kFast,
         .categories = kCatKeyspace,
         .keys = kProbeKeys,
+        .scope = Scope::kEachKey,
+        .spanning = Spanning::kByKey,
         .tips = "request_policy:multi_shard response_policy:agg_sum",
         .since = "3.2.1",
         .group = "generic",
@@ -444,6 +472,9 @@ constexpr CommandSpec kGenericRecords[] = {
         .flags = kWrite | kFast,
         .categories = kCatKeyspace,
         .keys = kRemoveKeys,
+        .scope = Scope::kEachKey,
+        .spanning = Spanning::kByKey,
+        .for_one_key = "UNLINK",
         .tips = "request_policy:multi_shard response_policy:agg_sum",
         .since = "4.0.0",
         .group = "generic",
@@ -459,6 +490,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .arity = 3,
         .categories = kCatConnection,
         .where = Where::kHome,
+        .scope = Scope::kAllShards,
+        .fanout = Fanout::kWaitForReplicas,
         .tips = "request_policy:all_shards response_policy:agg_min",
         .since = "3.0.0",
         .group = "generic",
@@ -473,6 +506,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .arity = 4,
         .categories = kCatConnection,
         .where = Where::kHome,
+        .scope = Scope::kAllShards,
+        .fanout = Fanout::kWaitForFiles,
         .tips = "request_policy:all_shards response_policy:agg_min",
         .since = "7.2.0",
         .group = "generic",

@@ -110,6 +110,7 @@ constexpr CommandSpec kIntrospectionRecords[] = {
         .categories = kCatConnection,
         .where = Where::kHome,
         .subcommands = kCommandSubcommands,
+        .scope = Scope::kNode,
         .tips = "nondeterministic_output_order",
         .since = "2.8.13",
         .group = "server",

@@ -15,7 +15,7 @@ void Message::describe(Worker& worker, const commands::CommandSpec& spec, std::s
   if (spec.plain) return;
   script |= commands::is_script_call(spec);
   checks_rights |= commands::checks_rights_itself(spec, args);
-  if (!spec.name.starts_with("evalsha")) return;
+  if (spec.role != commands::Role::kEvalSha) return;
   if (const auto* known = worker.scripts().evaluator().by_sha(args[1])) scripts.push_back(known->script);
 }
 

@@ -15,7 +15,7 @@ namespace {
 // The client IDs among the arguments. A word that is no number ends a filter's list.
 std::vector<uint64_t> named_ids(const commands::CommandSpec& spec, std::span<const std::string_view> args) {
   std::vector<uint64_t> ids;
-  bool in_list = spec.name == "unblock";
+  bool in_list = spec.fanout == commands::Fanout::kUnblockClient;
   for (const std::string_view word : args.subspan(2)) {
     const std::optional<int64_t> number = commands::parse_integer(word);
     if (in_list && number) ids.push_back(static_cast<uint64_t>(*number));
@@ -35,7 +35,7 @@ bool names_clients_here(const Connection& c, const commands::CommandSpec& spec,
                         std::span<const std::string_view> args) {
   const std::vector<uint64_t> ids = named_ids(spec, args);
   const auto is_of = [](uint64_t prefix) { return [prefix](uint64_t id) { return client_id_prefix(id) == prefix; }; };
-  if (ids.empty()) return spec.name == "unblock";
+  if (ids.empty()) return spec.fanout == commands::Fanout::kUnblockClient;
   return std::ranges::any_of(ids, is_of(0)) || std::ranges::all_of(ids, is_of(client_id_prefix(c.id)));
 }
 

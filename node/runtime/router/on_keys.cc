@@ -70,8 +70,8 @@ class Split {
       }
     }
     if (failed != nullptr) return answer_failure(*failed, done);
-    if (job_.spec->name == "mget") return answer_values();
-    job_.spec->name == "mset" ? job_.answer("+OK\r\n") : job_.answer_integer(sum);
+    if (job_.spec->fanout == commands::Fanout::kValues) return answer_values();
+    job_.spec->fanout == commands::Fanout::kOk ? job_.answer("+OK\r\n") : job_.answer_integer(sum);
   }
 
  private:
@@ -145,8 +145,8 @@ class Split {
 // The timeout is the last argument, the first one of BLMPOP and BZMPOP, or what comes after BLOCK.
 bool waits_for_ever(const commands::CommandSpec& spec, std::span<const std::string_view> args) {
   std::string_view timeout = args.back();
-  if (spec.name.ends_with("mpop")) timeout = args[1];
-  if (spec.name.starts_with("x")) {
+  if (spec.counts_keys()) timeout = args[1];
+  if (spec.spanning == commands::Spanning::kStreams) {
     const auto word =
         std::ranges::find_if(args, [](std::string_view a) { return commands::equals_ignore_case("block", a); });
     timeout = args.end() - word < 2 ? "" : word[1];
@@ -178,6 +178,7 @@ Steps look_for_receipt(Job& job, Call& call, const std::string& receipt, Instant
 }  // namespace
 
 Steps pin_stream_positions(Job& job, bool& failed) {
+  if (job.spec->spanning != commands::Spanning::kStreams || job.spec->has(commands::kWrite)) co_return;
   std::vector<commands::KeyPosition> keys;
   if (!commands::find_keys(*job.spec, job.args, keys) || keys.empty()) co_return;
   const size_t first_key = keys.front().index;
@@ -232,7 +233,7 @@ Steps each_key(Job& job) {
 // It follows its slot, and its timeout begins again then.
 Steps blocking(Job& job) {
   bool failed = false;
-  if (job.spec->name == "xread") co_await pin_stream_positions(job, failed);
+  co_await pin_stream_positions(job, failed);
   if (failed) co_return;
   job.router.jobs().count_as_blocked(job);
   if (job.client->client_closed()) job.worker.output().schedule(*job.client);  // which ends the wait

@@ -42,11 +42,9 @@ std::pair<int64_t, bool> recency_of(std::string_view entry) {
   constexpr size_t kTime = 1;
   constexpr size_t kWords = 3;
   resp::Elements words(element_of(entry, kWords));
-  const auto next_is = [&words](std::string_view word) {
-    return words.left() != 0 && commands::equals_ignore_case(word, resp::text_of(words.next()));
-  };
-  const bool of_log = words.left() == 2 ? next_is("slowlog") : next_is("commandlog");
-  return {resp::integer_of(element_of(entry, kTime)), !(of_log && next_is("reset"))};
+  const std::string_view names[] = {resp::text_of(words.next()), resp::text_of(words.next())};
+  const commands::CommandSpec* spec = commands::resolve(names);
+  return {resp::integer_of(element_of(entry, kTime)), spec == nullptr || !spec->has(commands::kClearsCommandLog)};
 }
 
 // An entry of ACL LOG in RESP2 is a list of names and values.

@@ -37,7 +37,7 @@ std::vector<Call> for_other_nodes(const Job& job, const std::string& request) {
 Steps others_then_here(Job& job, std::vector<Call>& calls, std::optional<Millis> patience) {
   co_await job.at_nodes(calls, patience);
   Call here{.message = {.request = job.request}, .purpose = Purpose::kQuestions, .node = job.view().self().id};
-  here.alone = job.spec->name == "save";
+  here.alone = job.spec->has(commands::kWritesFile);
   if (job.spec->where == commands::Where::kExclusive) {
     co_await run_in_section(job, here);
   } else {
@@ -71,10 +71,10 @@ void answer_order(Job& job, std::span<const Call> calls, bool all) {
 Steps order(Job& job) {
   std::vector<Call> calls = for_other_nodes(job, job.request);
   // Other clients' questions must not wait behind a file that is being written.
-  for (Call& call : calls) call.alone = job.spec->name == "save";
+  for (Call& call : calls) call.alone = job.spec->has(commands::kWritesFile);
   co_await others_then_here(job, calls, std::nullopt);
   // A failed node may come back with the users that it had.
-  answer_order(job, calls, job.spec->full_name.starts_with("acl|"));
+  answer_order(job, calls, job.spec->has(commands::kNeedsFailedNodes));
 }
 
 // A backup job waits until it changes, so it is the time of the oldest file.

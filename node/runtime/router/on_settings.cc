@@ -123,7 +123,7 @@ Steps config_set(Job& job) {
 Steps change_users(Job& job) {
   const std::span<const std::string_view> args = job.args;
   acl::Users users = *job.worker.node().users.current();
-  if (job.spec->name == "deluser") {
+  if (job.spec->fanout == commands::Fanout::kDeleteUsers) {
     for (const std::string_view name : args.subspan(2)) users.remove(name);
   } else if (Status s = users.set(commands::acl_rules(job.worker.config()), args[2], args.subspan(3)); !s) {
     co_return job.fail("ERR " + s.error().text);

@@ -160,8 +160,9 @@ Steps wait(Job& job) {
     job.client->note_logged(job.worker.node().log.head());
     job.client->routed = {.lost_writes = lost};
   }
-  job.spec->name == "wait" ? job.answer_integer(replicas)
-                           : job.answer(fmt::format("*2\r\n:{}\r\n:{}\r\n", in_file, replicas));
+  job.spec->fanout == commands::Fanout::kWaitForReplicas
+      ? job.answer_integer(replicas)
+      : job.answer(fmt::format("*2\r\n:{}\r\n:{}\r\n", in_file, replicas));
 }
 
 }  // namespace guccho::runtime::procedures

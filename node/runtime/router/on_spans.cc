@@ -41,7 +41,7 @@ const std::string_view* stream_option(const SpanCommand& c, std::string_view nam
 
 // Nothing: it does not wait. 0: for ever.
 std::optional<Millis> timeout_of(Span& span, const SpanCommand& c) {
-  if (c.spec.group == "stream") {
+  if (c.spec.spanning == commands::Spanning::kStreams) {
     const std::string_view* block = stream_option(c, "block");
     return block != nullptr ? std::optional(Millis(commands::parse_integer(*block).value_or(0))) : std::nullopt;
   }
@@ -114,10 +114,10 @@ Steps blocking_across(Job& job) {
   job.worker.stats().commands[job.spec->id].cross_slot.add();
   job.worker.stats().router_spans.add();
   bool failed = false;
-  if (job.spec->name == "xread") co_await pin_stream_positions(job, failed);
+  co_await pin_stream_positions(job, failed);
   if (failed) co_return;
   const Instant began = job.router.upstreams().now();
-  const bool moves = job.spec->name == "blmove" || job.spec->name == "brpoplpush";
+  const bool moves = job.spec->split_move != nullptr;
   std::string reply;
   const SpanCommand command(*job.spec, job.args, reply);
   Span span(job);
@@ -128,7 +128,7 @@ Steps blocking_across(Job& job) {
     co_await run_once(span, command, moves);
     const std::optional<Millis> timeout = is_null_reply(reply) ? timeout_of(span, command) : std::nullopt;
     if (!timeout || job.client == nullptr) co_return answer_with(job, reply);
-    if (job.spec->group == "stream") co_await find_positions(span, command, ids);
+    if (job.spec->spanning == commands::Spanning::kStreams) co_await find_positions(span, command, ids);
     job.endless = *timeout == Millis(0);
     const auto is_late = [&] {
       return !job.endless && std::chrono::floor<Millis>(job.router.upstreams().now() - began) >= *timeout;

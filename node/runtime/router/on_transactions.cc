@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <map>
 
-#include "node/commands/scope.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/procedures.h"
 #include "node/runtime/router/router.h"
@@ -20,16 +19,16 @@ namespace {
 bool runs_here(const commands::CommandSpec& spec) {
   using commands::Scope;
   return spec.scope == Scope::kConnection || spec.scope == Scope::kNode || spec.scope == Scope::kRefused ||
-         spec.name.ends_with("subscribe") || spec.name == "info" || spec.name == "lastsave" ||
-         (spec.scope == Scope::kAllNodes && spec.has(commands::kAdmin));
+         spec.has(commands::kLocalInExec) || (spec.scope == Scope::kAllNodes && spec.has(commands::kAdmin));
 }
 
 bool runs_there(const commands::CommandSpec& spec) {
-  return !runs_here(spec) || spec.name == "select";
+  return !runs_here(spec) || spec.role == commands::Role::kSelect;
 }
 
 bool selects(const ExecJob& exec) {
-  return std::ranges::any_of(exec.queue, [](const commands::QueuedCommand& q) { return q.spec->name == "select"; });
+  return std::ranges::any_of(exec.queue,
+                             [](const commands::QueuedCommand& q) { return q.spec->role == commands::Role::kSelect; });
 }
 
 void answer_watch_broken(Job& job) {
@@ -159,7 +158,7 @@ Steps run_queue(Span& span, std::vector<std::string>& replies) {
     if (!runs_there(*q.spec) || !span.is_good()) continue;
     const std::vector<std::string_view> args = views_of(q);
     const SpanCommand command(*q.spec, args, replies[at++]);
-    if (q.spec->name == "select") {
+    if (q.spec->role == commands::Role::kSelect) {
       co_await select_in_span(span, args, command.reply);
     } else {
       co_await run_in_span(span, command);

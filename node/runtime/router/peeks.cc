@@ -31,7 +31,8 @@ Steps Peeks::keep_peeking(Job& job) {
     co_await job.at_owner(call);
     if (!call.ok()) co_await job.sleep();
     const bool is_idle = call.ok() && is_null_reply(call.reply);
-    const bool wakes_all = !call.ok() || (is_idle && decode(peek.request).front() == "XREAD");
+    const bool wakes_all =
+        !call.ok() || (is_idle && commands::resolve(decode(peek.request))->spanning == commands::Spanning::kStreams);
     for (bool wakes = wakes_all || !is_idle; wakes && !waiters.empty(); wakes = wakes_all) {
       Wait& first = *waiters.begin()->second;
       first.leave();

@@ -13,7 +13,7 @@ Steps each_key(Job& job);
 // BLPOP and its kin.
 Steps blocking(Job& job);
 // XREAD's "$", and "+" at an empty stream, mean another entry each time that the command is sent. This puts the ID of
-// the stream's last entry in their place. `failed`: the job has its answer.
+// the stream's last entry in their place. It leaves other commands as they are. `failed`: the job has its answer.
 Steps pin_stream_positions(Job& job, bool& failed);
 
 // ---- on_spans.cc: as whole() and blocking(), for keys of several primaries ----

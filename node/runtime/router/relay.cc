@@ -49,13 +49,11 @@ Relay::Interest::~Interest() {
 
 std::vector<Relay::Topic> Relay::topics_of(const commands::CommandSpec& spec, std::span<const std::string_view> args) {
   std::vector<Topic> topics;
-  if (spec.name == "tracking") {
+  if (!spec.subscribes) {  // CLIENT TRACKING
     if (commands::equals_ignore_case("on", args[2])) topics.emplace_back();
     return topics;
   }
-  SubscriptionKind kind = SubscriptionKind::kChannel;
-  if (spec.name != "subscribe")
-    kind = spec.name == "ssubscribe" ? SubscriptionKind::kShard : SubscriptionKind::kPattern;
+  const SubscriptionKind kind = *spec.subscribes;
   for (const std::string_view name : args.subspan(1)) {
     if (needs_relay(kind, name)) topics.push_back({kind, std::string(name)});
   }

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "node/commands/permission.h"
-#include "node/commands/scope.h"
 #include "node/routing/cross_slot.h"
 #include "node/runtime/router/client.h"
 #include "node/runtime/router/procedures.h"
@@ -14,64 +13,85 @@
 namespace guccho::runtime {
 
 using commands::CommandSpec;
+using commands::Fanout;
+using commands::Preparation;
 using commands::Reach;
 using commands::Scope;
 using commands::ScopeRule;
 
 namespace {
 
-constexpr std::pair<std::string_view, Procedure> kProcedures[] = {
-    {"acl|deluser", procedures::change_users},
-    {"acl|log", procedures::acl_log},
-    {"acl|setuser", procedures::change_users},
-    {"client|kill", procedures::end_clients},
-    {"client|list", procedures::list_clients},
-    {"client|unblock", procedures::end_clients},
-    {"commandlog|get", procedures::read_command_log},
-    {"commandlog|len", procedures::count_command_log},
-    {"config|set", procedures::config_set},
-    {"dbsize", procedures::dbsize},
-    {"function|kill", procedures::kill},
-    {"info", procedures::info},
-    {"keys", procedures::keys},
-    {"lastsave", procedures::lastsave},
-    {"pubsub|channels", procedures::list_channels},
-    {"pubsub|numpat", procedures::count_patterns},
-    {"pubsub|numsub", procedures::count_subscribers},
-    {"pubsub|shardchannels", procedures::list_channels},
-    {"pubsub|shardnumsub", procedures::count_subscribers},
-    {"randomkey", procedures::randomkey},
-    {"role", procedures::role},
-    {"scan", procedures::scan},
-    {"script|exists", procedures::script_exists},
-    {"script|flush", procedures::script_flush},
-    {"script|kill", procedures::kill},
-    {"script|load", procedures::script_load},
-    {"slowlog|get", procedures::read_command_log},
-    {"slowlog|len", procedures::count_command_log},
-    {"spublish", procedures::spublish},
-    {"wait", procedures::wait},
-    {"waitaof", procedures::wait},
-};
+Procedure procedure_of(Fanout fanout) {
+  switch (fanout) {
+    case Fanout::kAclLog:
+      return procedures::acl_log;
+    case Fanout::kSetUser:
+    case Fanout::kDeleteUsers:
+      return procedures::change_users;
+    case Fanout::kListClients:
+      return procedures::list_clients;
+    case Fanout::kKillClients:
+    case Fanout::kUnblockClient:
+      return procedures::end_clients;
+    case Fanout::kReadLog:
+      return procedures::read_command_log;
+    case Fanout::kCountLog:
+      return procedures::count_command_log;
+    case Fanout::kSetConfig:
+      return procedures::config_set;
+    case Fanout::kCountKeys:
+      return procedures::dbsize;
+    case Fanout::kListKeys:
+      return procedures::keys;
+    case Fanout::kScanKeys:
+      return procedures::scan;
+    case Fanout::kRandomKey:
+      return procedures::randomkey;
+    case Fanout::kInfo:
+      return procedures::info;
+    case Fanout::kLastSave:
+      return procedures::lastsave;
+    case Fanout::kRole:
+      return procedures::role;
+    case Fanout::kListChannels:
+      return procedures::list_channels;
+    case Fanout::kCountPatterns:
+      return procedures::count_patterns;
+    case Fanout::kCountSubscribers:
+      return procedures::count_subscribers;
+    case Fanout::kShardMessage:
+      return procedures::spublish;
+    case Fanout::kFindScripts:
+      return procedures::script_exists;
+    case Fanout::kFlushScripts:
+      return procedures::script_flush;
+    case Fanout::kLoadScript:
+      return procedures::script_load;
+    case Fanout::kKillScript:
+      return procedures::kill;
+    case Fanout::kWaitForReplicas:
+    case Fanout::kWaitForFiles:
+      return procedures::wait;
+    case Fanout::kByScope:
+    case Fanout::kValues:
+    case Fanout::kOk:
+      break;
+  }
+  return nullptr;
+}
 
 // Null: it goes into a lane if it has keys, and else runs here.
 Procedure procedure_of(const CommandSpec& spec, std::span<const std::string_view> args, Reach reach) {
   if (spec.scope == Scope::kEachKey) return reach == Reach::kSlot ? nullptr : procedures::each_key;
   if (spec.scope == Scope::kKeys) {
     if (spec.has(commands::kBlocking)) return procedures::blocking;
-    if (spec.name == "watch") return procedures::watch;
+    if (spec.role == commands::Role::kWatch) return procedures::watch;
     return reach == Reach::kSlot && !is_script_without_keys(spec, args) ? nullptr : procedures::whole;
   }
-  for (const auto& [name, procedure] : kProcedures) {
-    if (name == spec.full_name) return procedure;
-  }
+  if (const Procedure own = procedure_of(spec.fanout)) return own;
   if (spec.scope == Scope::kAllShards) return procedures::write_to_all;
-  if (commands::scope_rule_of(spec) == ScopeRule::kOrder) return procedures::order;
+  if (spec.rule == ScopeRule::kOrder) return procedures::order;
   return spec.scope == Scope::kAnyShard || spec.scope == Scope::kOnePrimary ? procedures::whole : nullptr;
-}
-
-bool needs_the_bus(const CommandSpec& spec) {
-  return spec.name == "publish" || spec.name == "subscribe" || spec.name == "psubscribe";
 }
 
 std::string_view refusal_of(const CommandSpec& spec) {
@@ -104,7 +124,7 @@ bool Router::may_span() const {
 
 Procedure Router::procedure_for(const CommandSpec& spec, std::span<const std::string_view> args,
                                 const Target& target) const {
-  if (!target.spans_primaries || !may_span() || spec.scope != Scope::kKeys || spec.name == "watch") {
+  if (!target.spans_primaries || !may_span() || spec.scope != Scope::kKeys || spec.role == commands::Role::kWatch) {
     return procedure_of(spec, args, target.reach);
   }
   return spec.has(commands::kBlocking) ? procedures::blocking_across : procedures::across;
@@ -121,7 +141,7 @@ Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<
   if (needs_all && !worker_.routes().has_one_primary && !worker_.routes().shard_slots.empty()) {
     target = {.nowhere_whole = true, .refusal = Refusal::other(routing::kNeedsOnePrimary)};
   }
-  if (worker_.view().forgotten && needs_the_bus(spec)) {
+  if (worker_.view().forgotten && spec.has(commands::kNeedsBus)) {
     target = {.refusal = Refusal::other("CLUSTERDOWN This node was removed from the cluster; connect to another one")};
     c.close_after_reply = true;
     return Way::kHere;
@@ -146,15 +166,14 @@ Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<
   return c.has_outstanding() ? Way::kLater : Way::kAway;
 }
 
-// Empty: no rule of the command's row refuses it.
+// Empty: no rule of the command's record refuses it.
 std::string_view Router::refusal_by_rule(const Connection& c, const CommandSpec& spec,
                                          std::span<const std::string_view> args, bool queueing) const {
-  const ScopeRule rule = commands::scope_rule_of(spec);
-  if (rule == ScopeRule::kOrder && queueing && leaves(c, spec, args, {})) {
+  if (spec.rule == ScopeRule::kOrder && queueing && leaves(c, spec, args, {})) {
     return "ERR This command goes to all nodes of the cluster, which a transaction cannot do; send it outside of MULTI";
   }
   // All primaries have the same functions.
-  if (rule == ScopeRule::kWholeCopy && !c.replica_hello.functions_only && !has_all_keys(worker_.routes())) {
+  if (spec.rule == ScopeRule::kWholeCopy && !c.replica_hello.functions_only && !has_all_keys(worker_.routes())) {
     return "ERR This node has only a part of the cluster's keys, so the router port gives no copy; take one at the "
            "cluster port of each primary";
   }
@@ -165,16 +184,15 @@ std::string_view Router::refusal_by_rule(const Connection& c, const CommandSpec&
 Procedure Router::preparation(const Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                               bool queueing) {
   if (spec.plain || worker_.routes().is_alone) return nullptr;
-  if (spec.name.starts_with("evalsha") || spec.full_name == "script|show") {
+  if (spec.preparation == Preparation::kFetchScript) {
     const bool known = worker_.scripts().evaluator().by_sha(args[spec.parent != nullptr ? 2 : 1]) != nullptr;
     return known ? nullptr : procedures::fetch_script;
   }
   if (queueing) return nullptr;
-  if (spec.name == "publish") {
+  if (spec.preparation == Preparation::kCountReceivers) {
     return receivers_.client == c.id && receivers_.channel == args[1] ? nullptr : procedures::count_receivers;
   }
-  const bool subscribes =
-      spec.name == "tracking" || (spec.scope == Scope::kAllNodes && spec.name.ends_with("subscribe"));
+  const bool subscribes = spec.preparation == Preparation::kOpenRelay;
   return subscribes && !Relay::topics_of(spec, args).empty() ? procedures::open_relay : nullptr;
 }
 
@@ -194,13 +212,12 @@ bool Router::leaves(const Connection& c, const CommandSpec& spec, std::span<cons
       if (!target.slot) return false;
       if (target.elsewhere || target.nowhere_whole) return true;
       // A transaction runs where its watch is.
-      if ((spec.categories & commands::kCatTransaction) != 0) {
+      if (spec.is_about_transaction()) {
         if (c.transaction.watches_elsewhere || c.transaction.watch_broken) return c.transaction.watches_elsewhere;
       }
       return target.route_at_owner || lanes_.hold(c, *target.slot);
     case Scope::kAllShards:
-      return !routes.serves_all ||
-             (spec.name.starts_with("wait") && (!c.routed.wrote_at.empty() || c.routed.lost_writes)) ||
+      return !routes.serves_all || (spec.waits_for_copies() && (!c.routed.wrote_at.empty() || c.routed.lost_writes)) ||
              (spec.group == "scripting" && !routes.is_alone);
     case Scope::kOnePrimary:
       return !routes.serves_all;
@@ -208,13 +225,16 @@ bool Router::leaves(const Connection& c, const CommandSpec& spec, std::span<cons
       return routes.home_slot.has_value();
     case Scope::kAllNodes:
       if (routes.is_alone || procedure_of(spec, args, target.reach) == nullptr) return false;
-      if (spec.full_name.starts_with("client|")) return !procedures::names_clients_here(c, spec, args);
-      if (spec.name == "kill") return !worker_.node().busy_scripts.any();
-      return spec.name != "set" || procedures::sets_shared_directive(args);
+      if (spec.fanout == Fanout::kListClients || spec.fanout == Fanout::kKillClients ||
+          spec.fanout == Fanout::kUnblockClient)
+        return !procedures::names_clients_here(c, spec, args);
+      if (spec.fanout == Fanout::kKillScript) return !worker_.node().busy_scripts.any();
+      return spec.fanout != Fanout::kSetConfig || procedures::sets_shared_directive(args);
     case Scope::kNode:
-      return spec.name == "role" && !routes.is_alone;
+      return spec.fanout == Fanout::kRole && !routes.is_alone;
     case Scope::kConnection:
     case Scope::kRefused:
+    case Scope::kUnset:
       break;
   }
   return false;
@@ -302,7 +322,7 @@ void Router::start_exec(Procedure procedure, Connection& c, uint64_t sequence, s
   }
   c.hold(Hold::kDrain);
   Job& job = jobs_.start(procedure, &c, sequence);
-  job.spec = commands::find_command("exec");
+  job.spec = &commands::exec_command();
   job.slot = target.slot.value_or(Slot());
   job.exec = std::move(exec);
   job.spans_primaries = target.spans_primaries;

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "node/commands/numbers.h"
-#include "node/commands/spanning.h"
 #include "node/routing/cross_slot.h"
 
 namespace guccho::runtime {
@@ -21,7 +20,7 @@ Steps refuse_keys_apart(Span& /*span*/, const SpanCommand& c) {
 
 SpanningWay spanning_way_of(const commands::CommandSpec& spec) {
   using commands::Spanning;
-  switch (commands::spanning_of(spec)) {
+  switch (spec.spanning) {
     case Spanning::kByKey:
       return spanning::by_key;
     case Spanning::kSetTogether:

@@ -112,8 +112,8 @@ Steps by_key(Span& span, const SpanCommand& c) {
   const Shares shares(span, c, c.args[0], static_cast<size_t>(c.spec.key_step));
   co_await span.flush();
   if (!shares.error().empty()) co_return void(c.reply = shares.error());
-  if (c.spec.name != "mget")
-    co_return void(c.reply = c.spec.name == "mset" ? "+OK\r\n" : fmt::format(":{}\r\n", shares.sum()));
+  if (c.spec.fanout != commands::Fanout::kValues)
+    co_return void(c.reply = c.spec.fanout == commands::Fanout::kOk ? "+OK\r\n" : fmt::format(":{}\r\n", shares.sum()));
   std::map<size_t, resp::Elements> values;
   for (const auto& [group, share] : shares.by_group) values.emplace(group, share.reply);
   c.reply = fmt::format("*{}\r\n", c.keys.size());
@@ -121,7 +121,7 @@ Steps by_key(Span& span, const SpanCommand& c) {
 }
 
 Steps set_together(Span& span, const SpanCommand& c) {
-  const bool has_options = c.spec.name == "msetex";
+  const bool has_options = c.spec.counts_keys();
   if (!has_options && lacks_value(c)) co_return;
   const Words options = c.args.subspan(std::min<size_t>(c.keys.back().index + 2, c.args.size()));
   const auto has = [&](std::string_view word) {
@@ -163,7 +163,7 @@ Steps pop_first(Span& span, const SpanCommand& c) {
     std::vector<std::string_view> words(c.args.begin(), c.args.end());
     const auto keys = words.begin() + static_cast<ptrdiff_t>(begin);
     words.insert(words.erase(keys, keys + std::ssize(c.keys)), keys_of(run).begin(), keys_of(run).end());
-    if (c.spec.name.ends_with("mpop")) words[begin - 1] = count;
+    if (c.spec.counts_keys()) words[begin - 1] = count;
     span.add(c.slot(run.first), words, &c.reply);
     co_await span.flush();
     if (!span.is_good() || !is_null_reply(c.reply)) co_return;

@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "node/commands/numbers.h"
-#include "node/commands/scope.h"
 #include "node/routing/cross_slot.h"
 #include "node/runtime/router/router.h"
 #include "node/runtime/router/span_commands.h"
@@ -27,17 +26,17 @@ struct FoundScript {
 };
 
 FoundScript find_script(Worker& worker, const SpanCommand& c) {
-  FoundScript found{.call = {.read_only = c.spec.name.ends_with("_ro"),
+  FoundScript found{.call = {.read_only = c.spec.has(commands::kReadonly),
                              .what = c.args[1],
                              .keys = c.args.subspan(3, c.keys.size()),
                              .args = c.args.subspan(3 + c.keys.size())}};
-  if (c.spec.name.starts_with("fcall")) {
+  if (c.spec.role == commands::Role::kCallFunction) {
     found.call.kind = ScriptCall::Kind::kFunction;
     const auto function = worker.node().functions.find(c.args[1]);
     function ? void(found.flags = function->info().flags) : void(found.error = "ERR Function not found");
     return found;
   }
-  if (c.spec.name.starts_with("evalsha")) {
+  if (c.spec.role == commands::Role::kEvalSha) {
     found.script = worker.node().scripts.find(c.args[1]);
     if (!found.script) found.error = "NOSCRIPT No matching script. Please use EVAL.";
   } else if (const auto compiled = worker.scripts().evaluator().by_body(c.args[1], scripting::Origin::kEval)) {
@@ -76,7 +75,7 @@ Steps serve_command(Span& span, const FoundScript& found, const ScriptThread::Co
   }
   if (error.empty() && spec->scope == commands::Scope::kRefused) error = commands::kNoClusterSupport;
   if (!error.empty()) co_return void(reply = error_reply_of(error));
-  if (spec->name == "select") co_return co_await select_in_span(span, asked.args, reply);
+  if (spec->role == commands::Role::kSelect) co_return co_await select_in_span(span, asked.args, reply);
   const SpanCommand command(*spec, asked.args, reply);
   for (size_t i = 0; i < command.keys.size(); ++i) {
     if (!span.holds(command.slot(i)) && span.is_good()) co_await span.extend(command.slot(i));

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "node/base/memory_limit.h"
+#include "node/commands/element_move.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
 #include "node/resp/reply_reader.h"
@@ -72,6 +73,10 @@ Steps gather(Span& span, const SpanCommand& c, std::map<std::string_view, Dumped
   for (const auto& [key, value] : values) has_failed(span, c, value.payload);
 }
 
+bool always_replaces(const commands::CommandSpec& spec) {
+  return spec.renames() && (spec.keys[1].flags & commands::kKeyUpdate) != 0;
+}
+
 struct CopyTarget {
   Database db;
   bool replaces = false;
@@ -79,7 +84,7 @@ struct CopyTarget {
 
 // The options are valid.
 CopyTarget copy_target_of(const SpanCommand& c, Database db) {
-  CopyTarget target{.db = db, .replaces = c.spec.name == "rename"};
+  CopyTarget target{.db = db, .replaces = always_replaces(c.spec)};
   for (size_t i = 3; i < c.args.size(); ++i) {
     if (commands::equals_ignore_case("replace", c.args[i])) {
       target.replaces = true;
@@ -95,34 +100,33 @@ CopyTarget copy_target_of(const SpanCommand& c, Database db) {
 Steps move_element(Span& span, const SpanCommand& c) {
   c.reply = Scratch(span.job.worker, span.caller).run(c.args);
   if (is_error_reply(c.reply)) co_return;
-  const bool names_ends = c.spec.name.ends_with("lmove");
-  const bool from_head = names_ends && commands::equals_ignore_case("left", c.args[3]);
-  const bool to_head = !names_ends || commands::equals_ignore_case("left", c.args[4]);
-  span.add({"LINDEX", c.key(0), from_head ? "0" : "-1"}, &c.reply);
+  const commands::ElementMove move = c.spec.split_move(c.args);
+  span.add(c.slot(0), move.peek, &c.reply);
   co_await span.flush();
   if (has_failed(span, c, c.reply) || is_null_reply(c.reply)) co_return;
   std::string pushed;
-  span.add({to_head ? "LPUSH" : "RPUSH", c.key(1), resp::text_of(c.reply)}, &pushed);
+  span.add(c.slot(1), move.put(resp::text_of(c.reply)), &pushed);
   co_await span.flush();
-  if (!has_failed(span, c, pushed)) span.add({from_head ? "LPOP" : "RPOP", c.key(0)}, &c.reply);
+  if (!has_failed(span, c, pushed)) span.add(c.slot(0), move.take, &c.reply);
 }
 
 Steps move_member(Span& span, const SpanCommand& c) {
+  const commands::ElementMove move = c.spec.split_move(c.args);
   std::string source;
   std::string target;
   span.add({"SCARD", c.key(0)}, &source);
-  span.add({"SISMEMBER", c.key(0), c.args[3]}, &c.reply);
+  span.add(c.slot(0), move.peek, &c.reply);
   span.add({"SCARD", c.key(1)}, &target);
   co_await span.flush();
   if (has_failed(span, c, source) || resp::integer_of(source) == 0) co_return;
   if (has_failed(span, c, target) || resp::integer_of(c.reply) == 0) co_return;
-  span.add({"SADD", c.key(1), c.args[3]}, &target);
+  span.add(c.slot(1), move.put(*move.named), &target);
   co_await span.flush();
-  if (!has_failed(span, c, target)) span.add({"SREM", c.key(0), c.args[3]}, &c.reply);
+  if (!has_failed(span, c, target)) span.add(c.slot(0), move.take, &c.reply);
 }
 
 Steps move_value(Span& span, const SpanCommand& c) {
-  const bool copies = c.spec.name == "copy";
+  const bool copies = !c.spec.renames();
   const std::string without_source = Scratch(span.job.worker, span.caller).run(c.args);
   if (copies && has_failed(span, c, without_source)) co_return;
   std::map<std::string_view, Dumped> values{{c.key(0), {}}};
@@ -143,7 +147,7 @@ Steps move_value(Span& span, const SpanCommand& c) {
   if (restored.starts_with("-BUSYKEY")) co_return void(c.reply = ":0\r\n");
   if (has_failed(span, c, restored)) co_return;
   if (!copies) span.add({"DEL", c.key(0)}, nullptr);
-  c.reply = c.spec.name == "rename" ? "+OK\r\n" : ":1\r\n";
+  c.reply = always_replaces(c.spec) ? "+OK\r\n" : ":1\r\n";
 }
 
 // The source's owner sorts, since it has the keys of the patterns.

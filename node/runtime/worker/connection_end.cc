@@ -70,7 +70,7 @@ void Connection::stop_waiting() {
     const bool given_up = of_router || paused_command_blocks || home_.node().pauses.is_by_command(home_.now());
     if (given_up || home_.now() - last_interaction > kLongestPause) give_up();
   } else if (hold_ == Hold::kDeferred) {
-    if (last_command->name.starts_with("wait")) give_up();
+    if (last_command->waits_for_copies()) give_up();
   } else if (hold_ == Hold::kDrain && last_command != nullptr) {
     if (router) home_.router().client_closed(id);
     if (last_command->has(commands::kBlocking)) home_.clients().cancel_blocked(*this);

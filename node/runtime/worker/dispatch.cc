@@ -1,7 +1,6 @@
 // Checks in redis-server's order, routing, hand-over.
 #include "node/runtime/worker/dispatch.h"
 
-#include <set>
 #include <variant>
 
 #include "node/base/log.h"
@@ -17,40 +16,10 @@
 namespace guccho::runtime {
 
 using commands::CommandSpec;
+using commands::Role;
 using commands::Where;
 
 namespace {
-
-// Commands that the dispatcher treats by itself.
-struct Known {
-  const CommandSpec* asking = commands::find_command("asking");
-  const CommandSpec* client = commands::find_command("client");
-  const CommandSpec* discard = commands::find_command("discard");
-  const CommandSpec* exec = commands::find_command("exec");
-  const CommandSpec* multi = commands::find_command("multi");
-  const CommandSpec* quit = commands::find_command("quit");
-  const CommandSpec* reset = commands::find_command("reset");
-  const CommandSpec* unwatch = commands::find_command("unwatch");
-  const CommandSpec* watch = commands::find_command("watch");
-};
-
-const Known& known() {
-  static const Known instance;
-  return instance;
-}
-
-// The commands that a subscriber may send in RESP2, where a reply and a message look alike.
-bool allowed_to_subscribers(const CommandSpec& spec) {
-  static const std::set<const CommandSpec*> allowed = [] {
-    std::set<const CommandSpec*> out;
-    for (const std::string_view name : {"subscribe", "ssubscribe", "psubscribe", "unsubscribe", "sunsubscribe",
-                                        "punsubscribe", "ping", "quit", "reset"}) {
-      out.insert(commands::find_command(name));
-    }
-    return out;
-  }();
-  return allowed.contains(&spec);
-}
 
 bool uses_data(const Dispatch& d) {
   return d.spec.where == Where::kOwner || d.runs_queue || d.spec.has(commands::kWrite) ||
@@ -67,7 +36,8 @@ bool is_import(const Connection& c, const CommandSpec& spec) {
 }
 
 bool is_closed_to(const Connection& c, const CommandSpec& spec) {
-  return c.kind == commands::SessionKind::kPubsub && c.resp == resp::Version::kResp2 && !allowed_to_subscribers(spec);
+  return c.kind == commands::SessionKind::kPubsub && c.resp == resp::Version::kResp2 &&
+         !spec.has(commands::kForSubscribers);
 }
 
 uint64_t number_to_keep(const Connection& c, uint32_t flags) {
@@ -85,16 +55,17 @@ bool is_http(std::string_view word) {
 
 void Dispatcher::refuse(Connection& c, const CommandSpec* spec, const Refusal& refusal) {
   count_refusal(worker_.stats(), spec, refusal);
-  if (spec == known().exec) c.transaction = {};
+  if (role_of(spec) == Role::kExec) c.transaction = {};
   if (c.transaction.active) c.transaction.poisoned = true;
   // A transfer's pipeline would go on in the wrong database. No program has this run, since theirs are odd.
   constexpr uint64_t kLockedOut = 2;
-  if (c.intake_run != 0 && spec != nullptr && spec->name == "select") c.intake_run = kLockedOut;
+  if (c.intake_run != 0 && role_of(spec) == Role::kSelect) c.intake_run = kLockedOut;
   resp::ReplyWriter(c.reply_target(), c.resp).error(refusal.text);
 }
 
 void Dispatcher::reject(Connection& c, const CommandSpec* spec, Refusal refusal) {
-  if (spec == known().exec) refusal.text = exec_abort(refusal.text.substr(refusal.text.starts_with("ERR ") ? 4 : 0));
+  if (role_of(spec) == Role::kExec)
+    refusal.text = exec_abort(refusal.text.substr(refusal.text.starts_with("ERR ") ? 4 : 0));
   refuse(c, spec, refusal);
 }
 
@@ -317,7 +288,7 @@ Dispatched Dispatcher::dispatch(Connection& c, std::span<const std::string_view>
   if (c.reply_mode == Mode::kSkipThis && (done == Dispatched::kLater || answered)) [[unlikely]]
     c.reply_mode = done == Dispatched::kTaken ? Mode::kOn : Mode::kSkipNext;
   // ASKING is about the next command, or transaction.
-  if (done == Dispatched::kTaken && c.asking && !c.transaction.active && known_before.spec != known().asking)
+  if (done == Dispatched::kTaken && c.asking && !c.transaction.active && role_of(known_before.spec) != Role::kAsking)
     c.asking = false;
   return done;
 }
@@ -330,12 +301,11 @@ Dispatched Dispatcher::dispatch_once(Connection& c, std::span<const std::string_
   if (check != Check::kPassed) return stopped(check);
 
   Dispatch d{.spec = *spec, .args = args};
-  d.runs_queue = spec == known().exec && c.transaction.active;
+  d.runs_queue = role_of(spec) == Role::kExec && c.transaction.active;
   d.flags =
       d.runs_queue ? Transactions::exec_flags(*spec, c.transaction) : worker_.scripts().effective_flags(*spec, args);
-  d.about_transaction = spec == known().exec || spec == known().multi || spec == known().discard ||
-                        spec == known().watch || spec == known().unwatch;
-  d.queueing = c.transaction.active && !d.about_transaction && spec != known().quit && spec != known().reset;
+  d.about_transaction = spec->is_about_transaction();
+  d.queueing = c.transaction.active && !d.about_transaction && !spec->has(commands::kNeverQueued);
 
   check = check_pauses(c, d);
   if (check == Check::kPassed) check = check_intake(c, d);
@@ -362,8 +332,8 @@ Dispatcher::Check Dispatcher::check_client(Connection& c, const CommandSpec* spe
     c.close_soon();
     return Check::kWaits;
   }
-  const bool by_proxy = spec == known().exec && !c.router && is_proxy_exec(args);
-  const bool is_part = spec == known().multi && c.trusted_router && commands::parse_part(args);
+  const bool by_proxy = role_of(spec) == Role::kExec && !c.router && is_proxy_exec(args);
+  const bool is_part = role_of(spec) == Role::kMulti && c.trusted_router && commands::parse_part(args);
   if (spec == nullptr || (!commands::arity_fits(*spec, args.size()) && !by_proxy && !is_part)) {
     return refused(c, spec, commands::arity_error(spec, args));
   }
@@ -386,7 +356,7 @@ Dispatcher::Check Dispatcher::check_pauses(Connection& c, const Dispatch& d) {
     c.hold(Hold::kDrain);
     return Check::kWaits;
   }
-  const bool about_data = spec.where != Where::kHome || &spec == known().exec;
+  const bool about_data = spec.where != Where::kHome || spec.role == Role::kExec;
   const auto queue = d.runs_queue ? std::span(c.transaction.queue) : std::span<commands::QueuedCommand>();
   const bool waits =
       node_.pauses.holds(worker_.now(), effect) || (aof_congested_ && effect) || waits_for_bus(d.flags | spec.flags) ||
@@ -476,8 +446,7 @@ Dispatcher::Check Dispatcher::check_node(Connection& c, const Dispatch& d) {
     return refused(c, &spec, "CLUSTERDOWN The cluster is down");
   }
   // Subscriptions and watches take memory that nothing else bounds.
-  const bool registers = &spec == known().watch || (spec.has(commands::kPubsub) && spec.name.ends_with("subscribe") &&
-                                                    !spec.name.ends_with("unsubscribe"));
+  const bool registers = spec.role == Role::kWatch || spec.subscribes;
   const auto verdict =
       c.was_admitted(c.commands + 1) ? MemoryGate::Verdict::kGo : worker_.memory_gate().judge_write(refused_for);
   if (verdict == MemoryGate::Verdict::kRefuse || (registers && is_memory_full())) {
@@ -589,7 +558,7 @@ Dispatched Dispatcher::run_dispatched(Connection& c, const Dispatch& d) {
   }
   // CLIENT CACHING is about the next command, or transaction.
   if (done == Dispatched::kTaken && c.tracking && c.tracking->caching && !c.transaction.active &&
-      spec.parent != known().client) {
+      !spec.has(commands::kKeepsCaching)) {
     c.tracking->caching = false;
   }
   worker_.finish_unit();

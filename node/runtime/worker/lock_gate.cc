@@ -13,12 +13,8 @@ namespace {
 
 using RequestKind = locks::Request::Kind;
 
-// It changes any keys, cuts a backup, or changes a slot's owner.
 bool needs_all_slots(const commands::CommandSpec& spec, std::span<const std::string_view> args) {
-  if (spec.full_name == "cluster|backup") return commands::equals_ignore_case("hold", args[2]);
-  if (spec.parent != nullptr) return spec.full_name == "cluster|setslot";
-  return spec.name == "flushall" || spec.name == "flushdb" || spec.name == "swapdb" ||
-         commands::has_patterns_beyond_slot(spec, args);
+  return spec.needs_all_slots != nullptr ? spec.needs_all_slots(args) : commands::has_patterns_beyond_slot(spec, args);
 }
 
 void sort_slots(locks::Request& request) {

@@ -58,11 +58,11 @@ scripting::Origin origin_of(const commands::Caller& caller) {
 }
 
 bool is_function(const CommandSpec& spec) {
-  return spec.name.starts_with("fcall");
+  return spec.role == commands::Role::kCallFunction;
 }
 
 bool is_by_sha(const CommandSpec& spec) {
-  return spec.name.starts_with("evalsha");
+  return spec.role == commands::Role::kEvalSha;
 }
 
 }  // namespace

@@ -37,7 +37,7 @@ void KeySurvey::add_command(const commands::CommandSpec& spec, std::span<const s
   query_.asking = spec.has(commands::kAsking) && (!query_.slot || query_.asking);
   if (spec.one_key) return add_key(args[1]);
   if (!commands::find_keys(spec, args, positions)) return;
-  query_.migrate_command = !query_.slot && spec.name == "migrate";
+  query_.migrate_command = !query_.slot && spec.has(commands::kSendsKeysAway);
   for (const commands::KeyPosition& k : positions) {
     if (!of_other_primary_) add_key(args[k.index]);
   }

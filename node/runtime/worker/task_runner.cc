@@ -16,8 +16,7 @@ constexpr size_t kMostTasksAtSleeper = 256;
 constexpr size_t kMostBytesAtSleeper = size_t{64} << 10;
 
 bool is_short(const Task& task) {
-  static const commands::CommandSpec* const set = commands::find_command("set");
-  return task.spec->plain && !task.route_here && (task.spec->has(commands::kFast) || task.spec == set);
+  return task.spec->plain && !task.route_here && (task.spec->has(commands::kFast) || task.spec->has(commands::kShort));
 }
 
 }  // namespace

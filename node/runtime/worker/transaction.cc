@@ -6,7 +6,6 @@
 
 #include "node/base/clock.h"
 #include "node/commands/permission.h"
-#include "node/commands/scope.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/runtime/exec_requests.h"
 #include "node/runtime/worker/proxy_exec.h"
@@ -126,7 +125,7 @@ void Transactions::run_command(Connection& c, const Dispatch& d) {
   resp::ReplyWriter reply(c.reply_target(), c.resp);
   worker_.stats().commands_processed.add();
   worker_.stats().commands[spec.id].record(0);
-  if (spec.name == "multi") {
+  if (spec.role == commands::Role::kMulti) {
     if (c.transaction.active) return fail_command(worker_, c, spec, "ERR MULTI calls can not be nested");
     if (const std::optional<commands::Part> part = commands::parse_part(args)) {
       if (part->step != commands::Part::Step::kCheck) end_transaction(c);
@@ -135,15 +134,15 @@ void Transactions::run_command(Connection& c, const Dispatch& d) {
     }
     c.transaction.active = true;
     reply.ok();
-  } else if (spec.name == "discard") {
+  } else if (spec.role == commands::Role::kDiscard) {
     if (!c.transaction.active) return fail_command(worker_, c, spec, "ERR DISCARD without MULTI");
     end_transaction(c);
     reply.ok();
-  } else if (spec.name == "unwatch") {
+  } else if (spec.role == commands::Role::kUnwatch) {
     if (c.transaction.active) return queue_command(c, d);
     end_transaction(c);
     reply.ok();
-  } else if (spec.name == "watch") {
+  } else if (spec.role == commands::Role::kWatch) {
     if (c.transaction.active) return fail_command(worker_, c, spec, "ERR WATCH inside MULTI is not allowed");
     run_watch(c, d);
   } else if (!d.runs_queue) {
@@ -214,7 +213,7 @@ uint32_t Transactions::exec_flags(const CommandSpec& exec, const commands::Trans
 }
 
 void Transactions::run_exec(Connection& c, std::span<const std::string_view> args, const ExecPlan& plan) {
-  const CommandSpec& spec = *commands::find_command("exec");
+  const CommandSpec& spec = commands::exec_command();
   resp::ReplyWriter reply(c.reply_target(), c.resp);
   const Target& target = plan.target;
   // After the slots of the queued commands, as in Redis.
@@ -271,7 +270,7 @@ void Transactions::run_exec_in_section(Connection& c, const std::shared_ptr<Exec
     if (const Refusal refusal = worker_.locator().recheck_route(*job, caller); !refusal) {
       deferred = execute_whole(worker_, *job, caller, connection, session);
     } else if (!connection.router) {
-      worker_.dispatcher().refuse(connection, commands::find_command("exec"), refusal);
+      worker_.dispatcher().refuse(connection, &commands::exec_command(), refusal);
     } else if (job->watch) {
       resp::ReplyWriter(connection.reply_target(), connection.resp).null_array();
     } else {
@@ -287,7 +286,7 @@ void Transactions::run_exec_in_section(Connection& c, const std::shared_ptr<Exec
 // The other node knows nothing of the user, nor our monitors of that node.
 void Transactions::forward_exec(Connection& c, std::string_view word, std::unique_ptr<ExecJob> job,
                                 const Target& target) {
-  const CommandSpec& spec = *commands::find_command("exec");
+  const CommandSpec& spec = commands::exec_command();
   const bool watches_elsewhere = c.transaction.watches_elsewhere;
   end_transaction(c);
   for (const std::string& denial : exec_denials(c, job->queue)) {
@@ -315,7 +314,7 @@ void Transactions::execute_exec(const ExecJob& job, commands::Caller caller, com
   const auto show_exec = [&] {
     if (!job.shown) return;
     const std::string_view request[] = {job.shown->word};
-    worker_.executor().feed_monitors(job.shown->client, caller.db, request, *commands::find_command("exec"));
+    worker_.executor().feed_monitors(job.shown->client, caller.db, request, commands::exec_command());
   };
   if (job.watch && job.watch->is_broken(worker_.now())) {
     show_exec();

@@ -267,7 +267,7 @@ Result<std::string_view> Connection::reply() {
   return whole;
 }
 
-Result<std::string_view> Connection::call(Words request) {
+Result<std::string_view> Connection::call(Arguments request) {
   if (const Status sent = send(request); !sent) return std::unexpected(sent.error());
   return reply();
 }

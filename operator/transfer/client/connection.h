@@ -46,7 +46,8 @@ class Connection {
   Result<std::string_view> any_reply();
   // Likewise, but an error reply is an error.
   Result<std::string_view> reply();
-  Result<std::string_view> call(Words request);
+  Result<std::string_view> call(Arguments request);
+  Result<std::string_view> call(Words request) { return call(Arguments(request)); }
 
   // For input that is no reply. False: nothing came within `wait`.
   Result<bool> read_within(Millis wait);

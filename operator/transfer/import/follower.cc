@@ -270,12 +270,13 @@ Status Follower::apply_commands(Inflow& inflow) {
       return attempt_.give_up(fmt::format("{}: {}", inflow.link().name(), parser.error()));
     if (parsed == resp::ParseStatus::kNeedMore) break;
     const Arguments command = parser.args().empty() ? Arguments(kNothing) : parser.args();
-    if (commands::equals_ignore_case("multi", command[0]) && !is_transaction_whole(pending.view())) break;
+    const commands::CommandSpec* spec = commands::resolve(command);
+    if (role_of(spec) == commands::Role::kMulti && !is_transaction_whole(pending.view())) break;
     // One check covers all commands that had arrived before it.
-    if (Replay::may_be_for_a_move(command) && !std::exchange(has_checked, true)) {
+    if (Replay::may_be_for_a_move(spec, command) && !std::exchange(has_checked, true)) {
       if (Status checked = check_slots(); !checked) return checked;
     }
-    const Result<Replay::Outcome> outcome = cursor_->apply(command, parser.consumed());
+    const Result<Replay::Outcome> outcome = cursor_->apply(spec, command, parser.consumed());
     if (!outcome || *outcome != Replay::Outcome::kDone) {
       // A follower that resumed here would stop at the same command.
       if (Status left = cursor_->abandon(slots_); !left) return left;
@@ -285,8 +286,7 @@ Status Follower::apply_commands(Inflow& inflow) {
       // The other follower of this primary stops at the same command. One new follower then takes the slots of both.
       slots_.clear();
     }
-    if (commands::equals_ignore_case("replconf", command[0]) && cursor_->commit())
-      inflow.acknowledge(cursor_->offset(), true);
+    if (role_of(spec) == commands::Role::kReplconf && cursor_->commit()) inflow.acknowledge(cursor_->offset(), true);
   }
   return feed_->status();
 }

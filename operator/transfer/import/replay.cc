@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "node/commands/dialects.h"
+#include "node/commands/element_move.h"
 #include "node/commands/text.h"
 #include "node/resp/reply_reader.h"
 #include "operator/transfer/import/batch.h"
@@ -14,20 +16,15 @@
 namespace guccho::transfer {
 namespace {
 
-bool is_any_of(std::string_view word, Words names) {
-  return std::ranges::any_of(names, [&](std::string_view name) { return commands::equals_ignore_case(name, word); });
-}
+using commands::Role;
+using commands::ShardEffect;
 
-// Redis 8.6 replicates the names by which XADD knows a repeated entry. The source has decided that this one is none.
-std::vector<std::string_view> without_producer(Arguments xadd) {
-  std::vector<std::string_view> out(xadd.begin(), xadd.end());
-  for (auto word = out.begin() + 2; word != out.end() && !word->contains('-'); ++word) {
-    const ptrdiff_t words = is_any_of(*word, {"idmp"}) ? 3 : is_any_of(*word, {"idmpauto"}) ? 2 : 0;
-    if (words == 0 || words > out.end() - word) continue;
-    out.erase(word, word + words);
-    break;
-  }
-  return out;
+// Such a command changes no key that the source owns.
+bool is_skipped(const commands::CommandSpec* spec, Arguments command) {
+  if (commands::is_about_slots(command)) return spec == nullptr || spec->effect == ShardEffect::kNone;
+  if (spec == nullptr) return commands::is_about_producers(command);
+  return spec->role == Role::kMulti || spec->role == Role::kExec || spec->role == Role::kReplconf ||
+         spec->has(commands::kPubsub);
 }
 
 }  // namespace
@@ -41,17 +38,13 @@ Feed& Replay::direct_feed() {
   return feed_;
 }
 
-bool Replay::may_be_for_a_move(Arguments command) {
-  return is_any_of(command[0], {"del", "unlink", "cluster", "flushall", "trimslots"});
+bool Replay::may_be_for_a_move(const commands::CommandSpec* spec, Arguments command) {
+  return commands::is_about_slots(command) ||
+         (spec != nullptr && (spec->deletes_keys() || spec->effect == ShardEffect::kClearsAll));
 }
 
-Result<Replay::Outcome> Replay::apply(Arguments command, const SlotSet& slots) {
-  const commands::CommandSpec* spec = commands::resolve(command);
-  // These change no key that the source owns, or only its memory of repeated stream entries.
-  const bool is_skipped = is_any_of(command[0], {"multi", "exec", "replconf", "publish", "spublish", "trimslots",
-                                                 "xidmprecord", "xcfgset"}) ||
-                          (is_any_of(command[0], {"cluster"}) && (spec == nullptr || spec->name != "flushslot"));
-  if (is_skipped) return Outcome::kDone;
+Result<Replay::Outcome> Replay::apply(const commands::CommandSpec* spec, Arguments command, const SlotSet& slots) {
+  if (is_skipped(spec, command)) return Outcome::kDone;
   if (spec == nullptr || !commands::arity_fits(*spec, command.size())) {
     return fail(fmt::format("the source has run {}, which Guccho lacks", quoted_key(command[0])));
   }
@@ -71,18 +64,11 @@ Result<Replay::Outcome> Replay::apply(Arguments command, const SlotSet& slots) {
     return fail(fmt::format("the source has run SORT of {} with BY or GET, which needs a target of one primary",
                             quoted_key(command[1])));
   }
-  if (spec->name == "xadd") {
-    write(first, without_producer(command));
-  } else if (ours == keys_.size() && is_one_shard) {
-    write(first, command);
-  } else if (is_any_of(spec->name, {"del", "unlink", "mset", "msetnx"})) {
-    // MSETNX is replicated only when it has set its keys.
-    for (const commands::KeyPosition& key : keys_) {
-      const Slot slot = key_slot(command[key.index]);
-      if (slots.contains(slot) && spec->name.starts_with("mset"))
-        write(slot, Words{"SET", command[key.index], command[key.index + 1]});
-      if (slots.contains(slot) && !spec->name.starts_with("mset")) write(slot, Words{"UNLINK", command[key.index]});
-    }
+  if (ours == keys_.size() && is_one_shard) {
+    const std::vector<std::string_view> shorter = commands::without_producer(command);
+    write(first, shorter.empty() ? command : shorter);
+  } else if (!spec->for_one_key.empty()) {
+    write_key_by_key(*spec, command, slots);
   } else if (ours != keys_.size()) {
     return Outcome::kSpansFollowers;
   } else {
@@ -91,30 +77,42 @@ Result<Replay::Outcome> Replay::apply(Arguments command, const SlotSet& slots) {
   return Outcome::kDone;
 }
 
+// MSETNX is replicated only when it has set its keys.
+void Replay::write_key_by_key(const commands::CommandSpec& spec, Arguments command, const SlotSet& slots) {
+  std::vector<std::string_view> words;
+  for (const commands::KeyPosition& key : keys_) {
+    const Slot slot = key_slot(command[key.index]);
+    if (!slots.contains(slot)) continue;
+    const Arguments share = command.subspan(key.index, std::min<size_t>(spec.key_step, command.size() - key.index));
+    words.assign({spec.for_one_key});
+    words.insert(words.end(), share.begin(), share.end());
+    write(slot, words);
+  }
+}
+
 Result<Replay::Outcome> Replay::apply_without_keys(const commands::CommandSpec& spec, Arguments command,
                                                    const SlotSet& slots) {
-  const std::string_view name = spec.full_name;
-  if (name == "select") {
+  if (spec.role == Role::kSelect) {
     db_ = Database(static_cast<uint16_t>(number_in(command[1])));
-  } else if (name == "ping") {
+  } else if (spec.role == Role::kPing) {
     const bool is_mark = command.size() == 2 && command[1].starts_with(kIntakePing);
     if (is_mark && IntakeMark::read(command[1].substr(kIntakePing.size())).is_partial())
       return Outcome::kSourceIsPartial;
-  } else if (name == "flushall" || name == "flushdb") {
-    direct_feed().clear(slots, name == "flushdb" ? std::optional(db_) : std::nullopt);
-  } else if (name == "cluster|flushslot") {
+  } else if (spec.effect == ShardEffect::kClearsAll || spec.effect == ShardEffect::kClearsDatabase) {
+    direct_feed().clear(slots, spec.effect == ShardEffect::kClearsDatabase ? std::optional(db_) : std::nullopt);
+  } else if (spec.effect == ShardEffect::kClearsSlot) {
     const Result<Slot> gone = parse_slot(command[2]);
     if (gone && slots.contains(*gone)) direct_feed().clear(SlotSet::where([&](Slot slot) { return *gone == slot; }));
-  } else if (name == "swapdb") {
+  } else if (spec.effect == ShardEffect::kSwapsDatabases) {
     if (slots.size() != kSlotCount) return Outcome::kSpansFollowers;
     direct_feed().add_to_all(command);
-  } else if (name == "function|load") {
+  } else if (spec.effect == ShardEffect::kLoadsLibrary) {
     // Each shard of a source sends the same library.
     direct_feed().add_to_all(Words{"FUNCTION", "LOAD", "REPLACE", command.back()});
-  } else if (name == "function|restore") {
-    const bool flushes = is_any_of(command.back(), {"flush"});
+  } else if (spec.effect == ShardEffect::kRestoresLibraries) {
+    const bool flushes = commands::equals_ignore_case("flush", command.back());
     direct_feed().add_to_all(Words{"FUNCTION", "RESTORE", command[2], flushes ? "FLUSH" : "REPLACE"});
-  } else if (name.starts_with("function|") || name.starts_with("script|")) {
+  } else if (spec.parent != nullptr && (spec.categories & commands::kCatScripting) != 0) {
     direct_feed().add_to_all(command, "ERR Library not found");
   } else {
     return fail(
@@ -125,22 +123,16 @@ Result<Replay::Outcome> Replay::apply_without_keys(const commands::CommandSpec& 
 
 void Replay::apply_over_shards(const commands::CommandSpec& spec, Arguments command) {
   if (batch_ != nullptr) batch_->leave_transactions();
-  if (spec.name == "lmove" || spec.name == "rpoplpush") {
-    move_item(command);
-  } else if (spec.name == "smove") {
-    feed_.add(key_slot(command[1]), db_, {"SREM", command[1], command[3]});
-    feed_.add(key_slot(command[2]), db_, {"SADD", command[2], command[3]});
-  } else {
-    run_beside_copies(command);
+  if (spec.split_move == nullptr) return run_beside_copies(command);
+  const commands::ElementMove move = spec.split_move(command);
+  const Slot source = key_slot(command[1]);
+  const Slot destination = key_slot(move.destination);
+  if (move.named) {
+    feed_.add(source, db_, move.take);
+    feed_.add(destination, db_, move.put(*move.named));
+  } else if (const std::string taken = feed_.call(source, db_, move.take); !taken.starts_with("$-")) {
+    feed_.add(destination, db_, move.put(resp::text_of(taken)));
   }
-}
-
-void Replay::move_item(Arguments command) {
-  const bool from_left = command.size() > 4 && is_any_of(command[3], {"left"});
-  const bool to_right = command.size() > 4 && is_any_of(command[4], {"right"});
-  const std::string item = feed_.call(key_slot(command[1]), db_, {from_left ? "LPOP" : "RPOP", command[1]});
-  if (item.starts_with("$-")) return;
-  feed_.add(key_slot(command[2]), db_, {to_right ? "RPUSH" : "LPUSH", command[2], resp::text_of(item)});
 }
 
 // The command runs at the shard of its destination, on copies of the keys of other shards.

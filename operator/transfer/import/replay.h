@@ -19,9 +19,10 @@ class Replay {
   explicit Replay(Feed& feed, CheckpointedBatch* batch = nullptr) : feed_(feed), batch_(batch) {}
 
   // A source deletes the keys of slots that leave it in the same words as a client does.
-  static bool may_be_for_a_move(Arguments command);
+  static bool may_be_for_a_move(const commands::CommandSpec* spec, Arguments command);
   // Commands on other slots are skipped. An error names a command that cannot be applied.
-  Result<Outcome> apply(Arguments command, const SlotSet& slots);
+  // `spec` is the result of commands::resolve().
+  Result<Outcome> apply(const commands::CommandSpec* spec, Arguments command, const SlotSet& slots);
   void select(Database db) { db_ = db; }
   Database database() const { return db_; }
 
@@ -31,7 +32,7 @@ class Replay {
   Feed& direct_feed();
   Result<Outcome> apply_without_keys(const commands::CommandSpec& spec, Arguments command, const SlotSet& slots);
   void apply_over_shards(const commands::CommandSpec& spec, Arguments command);
-  void move_item(Arguments command);
+  void write_key_by_key(const commands::CommandSpec& spec, Arguments command, const SlotSet& slots);
   void run_beside_copies(Arguments command);
   void copy_key(std::string_view from, std::string_view to);
 

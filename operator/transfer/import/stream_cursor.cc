@@ -15,14 +15,16 @@ constexpr size_t kUsualCommands = 2048;
 // A node holds a copy of each queued command, so a longer one runs outside of a transaction.
 constexpr int64_t kLongestBatch = int64_t{1} << 20;
 
-bool is_named(Arguments command, Words names) {
-  return std::ranges::any_of(names,
-                             [&](std::string_view name) { return commands::equals_ignore_case(name, command[0]); });
+// The others only frame the stream, or carry messages.
+bool may_change_data(const commands::CommandSpec* spec) {
+  if (spec == nullptr) return true;
+  using enum commands::Role;
+  return spec->role != kPing && spec->role != kReplconf && spec->role != kSelect && !spec->has(commands::kPubsub);
 }
 
 // Redis 8 deletes the keys of slots that have left it by TRIMSLOTS RANGES count first last...
 bool trims_any_of(Arguments command, const SlotSet& slots) {
-  if (!is_named(command, {"trimslots"})) return false;
+  if (!commands::equals_ignore_case("trimslots", command[0])) return false;
   SlotSet trimmed;
   for (size_t i = 3; i + 1 < command.size(); i += 2) {
     const Result<Slot> first = parse_slot(command[i]);
@@ -48,7 +50,7 @@ void StreamCursor::include_reached_slots() {
     reached_ |= ahead_.front().slots;
 }
 
-Result<Replay::Outcome> StreamCursor::replay(Arguments command, size_t bytes) {
+Result<Replay::Outcome> StreamCursor::replay(const commands::CommandSpec* spec, Arguments command, size_t bytes) {
   const bool skips_modules = copy_.order().skips_modules;
   if (command[0].contains('.')) {
     if (!skips_modules) return module_refusal("the source has run " + quoted_key(command[0]));
@@ -58,19 +60,19 @@ Result<Replay::Outcome> StreamCursor::replay(Arguments command, size_t bytes) {
   // These slots have left the primary and come back, so a new follower must copy them.
   if (trims_any_of(command, reached_)) return Replay::Outcome::kSpansFollowers;
   // The feed tolerates the RENAME of a key that was left out, but a transaction would stop there.
-  if (std::cmp_greater(bytes, kLongestBatch) || (skips_modules && is_named(command, {"rename", "renamenx"})))
+  if (std::cmp_greater(bytes, kLongestBatch) || (skips_modules && spec != nullptr && spec->renames()))
     batch_.leave_transactions();
-  return replay_.apply(command, reached_);
+  return replay_.apply(spec, command, reached_);
 }
 
-Result<Replay::Outcome> StreamCursor::apply(Arguments command, size_t bytes) {
-  Result<Replay::Outcome> outcome = replay(command, bytes);
+Result<Replay::Outcome> StreamCursor::apply(const commands::CommandSpec* spec, Arguments command, size_t bytes) {
+  Result<Replay::Outcome> outcome = replay(spec, command, bytes);
   if (!outcome || *outcome != Replay::Outcome::kDone) return outcome;
   at_.position.offset += static_cast<int64_t>(bytes);
   at_.db = replay_.database();
-  if (is_named(command, {"multi", "exec"})) {
-    in_source_transaction_ = is_named(command, {"multi"});
-  } else if (!is_named(command, {"ping", "replconf", "select", "publish", "spublish"})) {
+  if (spec != nullptr && spec->is_about_transaction()) {
+    in_source_transaction_ = spec->role == commands::Role::kMulti;
+  } else if (may_change_data(spec)) {
     at_.last_write = offset();
   }
   const int64_t queued = offset() - committed_;

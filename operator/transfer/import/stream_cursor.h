@@ -15,7 +15,7 @@ class StreamCursor {
 
   int64_t offset() const { return at_.position.offset; }
   // `bytes` is the command's length in the stream. The cursor passes the command only with the outcome kDone.
-  Result<Replay::Outcome> apply(Arguments command, size_t bytes);
+  Result<Replay::Outcome> apply(const commands::CommandSpec* spec, Arguments command, size_t bytes);
   // Returns once the target has all commands so far.
   Status commit();
   // Call it when the source has answered. Also brings the checkpoints of shards without writes up to date.
@@ -25,7 +25,7 @@ class StreamCursor {
 
  private:
   void include_reached_slots();
-  Result<Replay::Outcome> replay(Arguments command, size_t bytes);
+  Result<Replay::Outcome> replay(const commands::CommandSpec* spec, Arguments command, size_t bytes);
 
   Feed& feed_;
   Copy& copy_;

@@ -6,8 +6,8 @@
 
 #include <algorithm>
 
+#include "node/commands/dialects.h"
 #include "node/commands/room.h"
-#include "node/commands/text.h"
 #include "node/persistence/aof_reader.h"
 #include "operator/transfer/import/replay.h"
 
@@ -48,14 +48,6 @@ Result<uint64_t> read_aof_commands(const std::string& path, const Spool& bytes, 
   return read->whole_size;
 }
 
-// Modules name their commands like JSON.SET. Redis' own module for vector sets does not.
-bool writes_module_data(Arguments command) {
-  constexpr char kModulePayload = 7;
-  const auto is = [&](std::string_view name) { return commands::equals_ignore_case(name, command[0]); };
-  if (is("restore") || is("restore-asking")) return command.size() > 3 && command[3].starts_with(kModulePayload);
-  return command[0].contains('.') || is("vadd") || is("vrem") || is("vsetattr");
-}
-
 }  // namespace
 
 Status AofCommands::add_file(const std::string& path, Spool&& bytes, bool is_last, const Run& run) {
@@ -73,7 +65,7 @@ Status AofCommands::add_file(const std::string& path, Spool&& bytes, bool is_las
 }
 
 Status AofCommands::check(Arguments command) {
-  if (writes_module_data(command)) {
+  if (commands::writes_module_data(command)) {
     if (!skips_modules_) return module_refusal(quoted_key(command[0]) + " writes the data of a module");
     ++skipped_.commands;
     skipped_.add_name(quoted_key(command[0]));
@@ -83,15 +75,12 @@ Status AofCommands::check(Arguments command) {
   const commands::CommandSpec* spec = commands::resolve(command);
   // Replay judges these, in the rehearsal.
   if (spec == nullptr || !commands::arity_fits(*spec, command.size())) return {};
-  const auto use_database = [&](std::string_view number) {
-    databases_ = std::max(databases_, std::min<uint64_t>(static_cast<uint64_t>(number_in(number)), UINT32_MAX) + 1);
-  };
-  if (spec->name == "select" || spec->name == "swapdb") use_database(command[1]);
-  if (spec->name == "move" || spec->name == "swapdb") use_database(command[2]);
-  for (size_t i = 3; spec->name == "copy" && i + 1 < command.size(); ++i) {
-    if (commands::equals_ignore_case("db", command[i])) use_database(command[i + 1]);
+  if (spec->named_databases != nullptr) {
+    for (const std::string_view number : spec->named_databases(command)) {
+      databases_ = std::max(databases_, std::min<uint64_t>(static_cast<uint64_t>(number_in(number)), UINT32_MAX) + 1);
+    }
   }
-  if (spec->name == "ping" && command.back().starts_with(kIntakePing))
+  if (spec->role == commands::Role::kPing && command.back().starts_with(kIntakePing))
     is_of_partial_shard_ = IntakeMark::read(command.back().substr(kIntakePing.size())).is_partial();
   uint64_t bytes = 0;
   for (const std::string_view word : command.subspan(1)) {
@@ -115,8 +104,8 @@ Status AofCommands::write(Feed& feed, const Run& run) const {
   for (const File& file : files_) {
     Replay replay(feed);
     const auto read = read_aof_commands(file.path, file.bytes, file.whole_size, run, [&](Arguments command) {
-      if (!feed.status() || writes_module_data(command)) return feed.status();
-      return status_of(replay.apply(command, slots));
+      if (!feed.status() || commands::writes_module_data(command)) return feed.status();
+      return status_of(replay.apply(commands::resolve(command), command, slots));
     });
     if (!read) return error_of(read);
   }

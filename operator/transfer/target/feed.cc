@@ -147,7 +147,7 @@ Connection* Feed::direct(Slot slot, Database db) {
   return status_ ? &lane.node : nullptr;
 }
 
-std::string Feed::call(Slot slot, Database db, Words request) {
+std::string Feed::call(Slot slot, Database db, Arguments request) {
   Connection* node = direct(slot, db);
   const Result<std::string_view> reply = node != nullptr ? node->call(request) : "";
   fail_with(status_of(reply));

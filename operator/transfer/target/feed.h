@@ -41,7 +41,8 @@ class Feed {
   // rehearsal.
   Connection* direct(Slot slot, Database db);
   // The reply of such a command; empty after an error.
-  std::string call(Slot slot, Database db, Words request);
+  std::string call(Slot slot, Database db, Arguments request);
+  std::string call(Slot slot, Database db, Words request) { return call(slot, db, Arguments(request)); }
 
  private:
   struct Batch {

@@ -3,19 +3,89 @@
 #include <fmt/format.h>
 
 #include <set>
+#include <stdexcept>
 
-#include "node/commands/scope.h"
-#include "node/commands/spanning.h"
+#include "node/commands/command.h"
+
+namespace {
+
+using namespace guccho::commands;
+
+struct ScopeRow {
+  Scope scope;
+  std::string_view title;
+  std::string_view meaning;
+  ScopeRule rule = ScopeRule::kNone;
+};
+
+constexpr ScopeRow kScopes[] = {
+    {Scope::kKeys, "At its keys",
+     "The primary that has the keys runs the command. For keys of several primaries, see the command's row."},
+    {Scope::kEachKey, "Over the cluster: key by key",
+     "Each primary gets its keys in one command. That is atomic within a primary, and not between primaries."},
+    {Scope::kAllShards, "Over the cluster: all primaries",
+     "The router joins the answers of all primaries. Inside MULTI or a script these need a cluster of one primary."},
+    {Scope::kAnyShard, "Over the cluster: any primary", "One primary answers, since all have the same."},
+    {Scope::kAllNodes, "Over the cluster: all nodes",
+     "Primaries and replicas take part. Inside MULTI or a script, one node answers."},
+    {Scope::kAllNodes, "Over the cluster: an order to each node",
+     "Each node that runs executes it, and an error names the nodes that did not. It is refused inside MULTI.",
+     ScopeRule::kOrder},
+    {Scope::kOnePrimary, "Only with one primary", "A cluster of several primaries answers CROSSSLOT."},
+    {Scope::kNode, "Only at a node that has all keys",
+     "A node of the only shard answers. With several primaries, use the cluster port of each.", ScopeRule::kWholeCopy},
+    {Scope::kConnection, "About the connection", "The node that the client is connected to answers."},
+    {Scope::kNode, "About the node", "The node that the client is connected to answers for itself."},
+    {Scope::kRefused, "Refused", "Use the cluster port."},
+};
+
+const ScopeRow* scope_row_of(const CommandSpec& spec) {
+  for (const ScopeRow& row : kScopes) {
+    if (row.scope == spec.scope && row.rule == spec.rule) return &row;
+  }
+  throw std::logic_error(fmt::format("no row describes the scope of {}", spec.full_name));
+}
+
+std::string_view meaning_of(Spanning spanning) {
+  switch (spanning) {
+    case Spanning::kNever:
+      break;
+    case Spanning::kByKey:
+      return "Atomic inside MULTI or a script.";
+    case Spanning::kSetTogether:
+      return "Atomic.";
+    case Spanning::kPop:
+      return "Tries the keys in their order. A blocking pop takes no lock.";
+    case Spanning::kStreams:
+      return "Reads each stream at its primary, without a lock.";
+    case Spanning::kElement:
+      return "Atomic. Pushes first, then pops.";
+    case Spanning::kMember:
+      return "Atomic. Adds first, then removes.";
+    case Spanning::kValue:
+      return "Atomic, up to 64 MB. Writes the destination first.";
+    case Spanning::kSort:
+      return "Atomic, up to 64 MB. Patterns need the hash tag of the sorted key.";
+    case Spanning::kCombine:
+      return "Atomic. Brings up to 64 MB of values together.";
+    case Spanning::kScript:
+      return "Isolated. Each of its commands takes a round trip.";
+    case Spanning::kTransaction:
+      return "Isolated, and all or nothing.";
+  }
+  return "";
+}
+
+}  // namespace
 
 int main(int argc, char**) {
-  using namespace guccho::commands;
   for (size_t id = 0; argc > 1 && id < command_id_count(); ++id) {
     const CommandSpec& spec = command_by_id(static_cast<uint16_t>(id));
     if (!spec.subcommands.empty()) continue;
-    fmt::print("{}\t{}\t{}\n", spec.full_name, scope_row_of(spec)->title, meaning_of(spanning_of(spec)));
+    fmt::print("{}\t{}\t{}\n", spec.full_name, scope_row_of(spec)->title, meaning_of(spec.spanning));
   }
   if (argc > 1) return 0;
-  for (const ScopeRow& row : scope_table()) {
+  for (const ScopeRow& row : kScopes) {
     std::set<std::string_view> names;
     for (size_t id = 0; id < command_id_count(); ++id) {
       const CommandSpec& spec = command_by_id(static_cast<uint16_t>(id));

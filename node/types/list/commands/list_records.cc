@@ -1,10 +1,35 @@
 // Lists: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+#include "node/commands/element_move.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/commands/text.h"
 #include "node/types/list/commands/handlers.h"
+#include "node/types/list/list_value.h"
 
 namespace guccho::commands::records {
 namespace {
+
+template <bool kHead>
+std::string_view element_at_end(const store::Entry& entry, store::IntText& scratch) {
+  const store::ListView list(entry);
+  return list.at(kHead ? 0 : list.size() - 1).element().text(scratch);
+}
+
+ElementMove split_list_move(std::span<const std::string_view> args, bool from_head, bool to_head) {
+  return {.peek = {"LINDEX", args[1], from_head ? "0" : "-1"},
+          .take = {from_head ? "LPOP" : "RPOP", args[1]},
+          .put_command = to_head ? "LPUSH" : "RPUSH",
+          .destination = args[2],
+          .find_moved = to_head ? element_at_end<true> : element_at_end<false>};
+}
+
+ElementMove split_lmove(std::span<const std::string_view> args) {
+  return split_list_move(args, equals_ignore_case("left", args[3]), equals_ignore_case("left", args[4]));
+}
+
+ElementMove split_rpoplpush(std::span<const std::string_view> args) {
+  return split_list_move(args, false, true);
+}
 
 constexpr KeySpec kShortenKey[] = {{.flags = kKeyRW | kKeyDelete, .index = 1}};
 constexpr KeySpec kMoveKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyDelete, .index = 1},
@@ -23,6 +48,8 @@ constexpr CommandSpec kListRecords[] = {
         .flags = kWrite | kDenyOom | kBlocking,
         .categories = kCatList,
         .keys = kMoveKeys,
+        .spanning = Spanning::kElement,
+        .split_move = split_lmove,
         .since = "6.2.0",
         .group = "list",
         .summary = "Pop an element from a list, push it to another list and return it; or block until one is available",
@@ -37,6 +64,7 @@ constexpr CommandSpec kListRecords[] = {
         .flags = kWrite | kBlocking | kMovableKeys,
         .categories = kCatList,
         .keys = kPopCountedSecond,
+        .spanning = Spanning::kPop,
         .since = "7.0.0",
         .group = "list",
         .summary = "Pop elements from a list, or block until one is available",
@@ -51,6 +79,7 @@ constexpr CommandSpec kListRecords[] = {
         .flags = kWrite | kBlocking,
         .categories = kCatList,
         .keys = kPopKeys,
+        .spanning = Spanning::kPop,
         .since = "2.0.0",
         .group = "list",
         .summary = "Remove and get the first element in a list, or block until one is available",
@@ -65,6 +94,7 @@ constexpr CommandSpec kListRecords[] = {
         .flags = kWrite | kBlocking,
         .categories = kCatList,
         .keys = kPopKeys,
+        .spanning = Spanning::kPop,
         .since = "2.0.0",
         .group = "list",
         .summary = "Remove and get the last element in a list, or block until one is available",
@@ -79,6 +109,8 @@ constexpr CommandSpec kListRecords[] = {
         .flags = kWrite | kDenyOom | kBlocking,
         .categories = kCatList,
         .keys = kMoveKeys,
+        .spanning = Spanning::kElement,
+        .split_move = split_rpoplpush,
         .since = "2.2.0",
         .group = "list",
         .doc_flags = kDocDeprecated,
@@ -139,6 +171,8 @@ constexpr CommandSpec kListRecords[] = {
         .flags = kWrite | kDenyOom,
         .categories = kCatList,
         .keys = kMoveKeys,
+        .spanning = Spanning::kElement,
+        .split_move = split_lmove,
         .since = "6.2.0",
         .group = "list",
         .summary = "Pop an element from a list, push it to another list and return it",
@@ -153,6 +187,7 @@ constexpr CommandSpec kListRecords[] = {
         .flags = kWrite | kMovableKeys,
         .categories = kCatList,
         .keys = kPopCounted,
+        .spanning = Spanning::kPop,
         .since = "7.0.0",
         .group = "list",
         .summary = "Pop elements from a list",
@@ -294,6 +329,8 @@ constexpr CommandSpec kListRecords[] = {
         .flags = kWrite | kDenyOom,
         .categories = kCatList,
         .keys = kMoveKeys,
+        .spanning = Spanning::kElement,
+        .split_move = split_rpoplpush,
         .since = "1.2.0",
         .group = "list",
         .doc_flags = kDocDeprecated,

@@ -1,10 +1,19 @@
 // Sets: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+#include "node/commands/element_move.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 #include "node/types/set/commands/handlers.h"
 
 namespace guccho::commands::records {
 namespace {
+
+ElementMove split_smove(std::span<const std::string_view> args) {
+  return {.peek = {"SISMEMBER", args[1], args[3]},
+          .take = {"SREM", args[1], args[3]},
+          .put_command = "SADD",
+          .destination = args[2],
+          .named = args[3]};
+}
 
 constexpr KeySpec kShortenKey[] = {{.flags = kKeyRW | kKeyDelete, .index = 1}};
 constexpr KeySpec kMoveKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyDelete, .index = 1},
@@ -54,6 +63,7 @@ constexpr CommandSpec kSetRecords[] = {
         .flags = kReadonly,
         .categories = kCatSet,
         .keys = kReadKeys,
+        .spanning = Spanning::kCombine,
         .tips = "nondeterministic_output_order",
         .since = "1.0.0",
         .group = "set",
@@ -68,6 +78,7 @@ constexpr CommandSpec kSetRecords[] = {
         .flags = kWrite | kDenyOom,
         .categories = kCatSet,
         .keys = kStoreKeys,
+        .spanning = Spanning::kCombine,
         .since = "1.0.0",
         .group = "set",
         .summary = "Subtract multiple sets and store the resulting set in a key",
@@ -81,6 +92,7 @@ constexpr CommandSpec kSetRecords[] = {
         .flags = kReadonly,
         .categories = kCatSet,
         .keys = kReadKeys,
+        .spanning = Spanning::kCombine,
         .tips = "nondeterministic_output_order",
         .since = "1.0.0",
         .group = "set",
@@ -95,6 +107,7 @@ constexpr CommandSpec kSetRecords[] = {
         .flags = kReadonly | kMovableKeys,
         .categories = kCatSet,
         .keys = kCountedKeys,
+        .spanning = Spanning::kCombine,
         .since = "7.0.0",
         .group = "set",
         .summary = "Intersect multiple sets and return the cardinality of the result",
@@ -108,6 +121,7 @@ constexpr CommandSpec kSetRecords[] = {
         .flags = kWrite | kDenyOom,
         .categories = kCatSet,
         .keys = kInterstoreKeys,
+        .spanning = Spanning::kCombine,
         .since = "1.0.0",
         .group = "set",
         .summary = "Intersect multiple sets and store the resulting set in a key",
@@ -163,6 +177,8 @@ constexpr CommandSpec kSetRecords[] = {
         .flags = kWrite | kFast,
         .categories = kCatSet,
         .keys = kMoveKeys,
+        .spanning = Spanning::kMember,
+        .split_move = split_smove,
         .since = "1.0.0",
         .group = "set",
         .summary = "Move a member from one set to another",
@@ -237,6 +253,7 @@ constexpr CommandSpec kSetRecords[] = {
         .flags = kReadonly,
         .categories = kCatSet,
         .keys = kReadKeys,
+        .spanning = Spanning::kCombine,
         .tips = "nondeterministic_output_order",
         .since = "1.0.0",
         .group = "set",
@@ -251,6 +268,7 @@ constexpr CommandSpec kSetRecords[] = {
         .flags = kWrite | kDenyOom,
         .categories = kCatSet,
         .keys = kStoreKeys,
+        .spanning = Spanning::kCombine,
         .since = "1.0.0",
         .group = "set",
         .summary = "Add multiple sets and store the resulting set in a key",

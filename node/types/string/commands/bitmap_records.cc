@@ -81,6 +81,7 @@ constexpr CommandSpec kBitmapRecords[] = {
         .flags = kWrite | kDenyOom,
         .categories = kCatBitmap,
         .keys = kBitopKeys,
+        .spanning = Spanning::kCombine,
         .since = "2.6.0",
         .group = "bitmap",
         .summary = "Perform bitwise operations between strings",

@@ -1,0 +1,54 @@
+// The names that other servers use.
+#include "node/commands/dialects.h"
+
+#include <algorithm>
+
+#include "node/rdb/dump.h"
+
+namespace guccho::commands {
+namespace {
+
+bool is_any_of(std::string_view word, std::initializer_list<std::string_view> names) {
+  return std::ranges::any_of(names, [&](std::string_view name) { return equals_ignore_case(name, word); });
+}
+
+// Empty unless the request is a RESTORE.
+std::string_view payload_in(std::span<const std::string_view> request) {
+  constexpr size_t kPayload = 3;
+  return request.size() > kPayload && is_any_of(request[0], {"restore", "restore-asking"}) ? request[kPayload] : "";
+}
+
+}  // namespace
+
+bool has_newer_words(std::span<const std::string_view> request) {
+  return is_any_of(request[0], {"hpexpireat", "hpersist", "hsetex"}) || rdb::is_newer(payload_in(request));
+}
+
+bool is_about_slots(std::span<const std::string_view> request) {
+  return is_any_of(request[0], {"cluster", "trimslots"});
+}
+
+bool is_about_producers(std::span<const std::string_view> request) {
+  return is_any_of(request[0], {"xidmprecord", "xcfgset"});
+}
+
+std::vector<std::string_view> without_producer(std::span<const std::string_view> request) {
+  if (!equals_ignore_case("xadd", request[0])) return {};
+  for (auto word = request.begin() + 2; word != request.end() && !word->contains('-'); ++word) {
+    const ptrdiff_t words = is_any_of(*word, {"idmp"}) ? 3 : is_any_of(*word, {"idmpauto"}) ? 2 : 0;
+    if (words == 0 || words > request.end() - word) continue;
+    std::vector<std::string_view> out(request.begin(), word);
+    out.insert(out.end(), word + words, request.end());
+    return out;
+  }
+  return {};
+}
+
+// Modules name their commands like JSON.SET. Redis' own module for vector sets does not.
+bool writes_module_data(std::span<const std::string_view> request) {
+  constexpr char kModulePayload = 7;
+  return request[0].contains('.') || is_any_of(request[0], {"vadd", "vrem", "vsetattr"}) ||
+         payload_in(request).starts_with(kModulePayload);
+}
+
+}  // namespace guccho::commands

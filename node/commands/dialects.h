@@ -1,0 +1,36 @@
+// Where the replication streams of Redis, Valkey and Guccho differ. Most of these commands and options have no record.
+#pragma once
+
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "node/commands/text.h"
+
+namespace guccho::commands {
+
+// Valkey's stream has these among its writes. They change no data.
+inline bool is_cluster_order(std::span<const std::string_view> request) {
+  const auto is = [&](size_t i, std::string_view word) { return equals_ignore_case(word, request[i]); };
+  return is(0, "cluster") && request.size() > 2 && (is(1, "setslot") || is(1, "syncslots") || is(1, "failover"));
+}
+
+// Whether Redis 7.0 would refuse this request of our log.
+bool has_newer_words(std::span<const std::string_view> request);
+// The same, without a call for most requests.
+inline bool is_newer_than_redis_7(std::span<const std::string_view> request) {
+  constexpr size_t kShortestNewerName = 6;
+  return request[0].size() >= kShortestNewerName && has_newer_words(request);
+}
+
+// Any CLUSTER command, or Redis 8's deletion of the keys of slots that have left.
+bool is_about_slots(std::span<const std::string_view> request);
+// Redis 8.6 remembers who added a stream entry, to know a repeated one. These commands change only that memory.
+bool is_about_producers(std::span<const std::string_view> request);
+// The request of an XADD without the names of its producer. The source has decided that the entry is not repeated.
+// Empty for any other request, and for an XADD without such names.
+std::vector<std::string_view> without_producer(std::span<const std::string_view> request);
+
+bool writes_module_data(std::span<const std::string_view> request);
+
+}  // namespace guccho::commands
