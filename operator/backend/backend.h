@@ -82,9 +82,6 @@ class Backend {
   virtual Answer release_storage(const ObjectKey& cluster, const std::string& storage_id, const std::string& evidence,
                                  const CallContext& call) = 0;
 
-  // Bytes. Refused where the world has no sizes, and for less than the present size.
-  virtual Answer grow_storage(const ObjectKey& cluster, int shard, uint64_t size, const CallContext& call) = 0;
-
   // Publishes who is primary and who replica (labels, a file): for others to read, never read back by the planner.
   virtual Answer set_roles(const ObjectKey& cluster, const std::map<InstanceId, Role>& roles,
                            const CallContext& call) = 0;

@@ -66,9 +66,6 @@ class NodeAdmin {
   virtual Answer forget(const NodeRef& node, const NodeId& forgotten, const ProofOfDeath* proof,
                         const CallContext& call) = 0;
 
-  virtual Result<std::map<std::string, std::string>> get_config(const NodeRef& node,
-                                                                std::span<const std::string> patterns,
-                                                                const CallContext& call) = 0;
   virtual Answer set_config(const NodeRef& node, const std::map<std::string, std::string>& values,
                             const CallContext& call) = 0;
   // Both in the form of config::print_live_settings(). With `only_check` the node says whether it would take them.

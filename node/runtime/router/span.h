@@ -44,7 +44,6 @@ class Span {
   bool holds(Slot slot) const { return group_of_.contains(slot); }
   bool holds_at(const NodeId& node, Slot slot) const { return holds(slot) && groups_[group_of_.at(slot)].node == node; }
   bool holds_at(const NodeId& node) const;
-  bool is_locked() const { return locked_; }
   // Equal for slots whose commands can go in one part.
   size_t group_of(Slot slot);
   // For commands without keys.

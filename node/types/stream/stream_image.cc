@@ -164,8 +164,4 @@ Result<Entry*> extend_stream(Keyspace& keyspace, const KeyRef& key, Entry* entry
   return value.entry();
 }
 
-Entry* adopt_stream(Keyspace& keyspace, const KeyRef& key, StreamImage&& image) {
-  return extend_stream(keyspace, key, nullptr, std::move(image)).value();
-}
-
 }  // namespace guccho::store

@@ -72,8 +72,6 @@ class StreamCheck {
   bool any_ = false;
 };
 
-// Makes the key from an image that passed the checks. The key must be absent. Takes the blocks' memory as it goes.
-Entry* adopt_stream(Keyspace& keyspace, const KeyRef& key, StreamImage&& image);
 // Adds one of several images to the stream at `entry`, or makes the absent key for null. The blocks and numbers must
 // have passed the checks. A group may span images, so this function checks the groups.
 Result<Entry*> extend_stream(Keyspace& keyspace, const KeyRef& key, Entry* entry, StreamImage&& image);

@@ -281,18 +281,6 @@ Answer FakeWorld::release_storage(const ObjectKey&, const std::string& storage_i
   });
 }
 
-Answer FakeWorld::grow_storage(const ObjectKey&, int shard, uint64_t size, const CallContext&) {
-  return perform(fmt::format("grow_storage {} {}", shard, size), [&] {
-    for (auto& [id, place] : places_) {
-      if (id.shard == shard && size < place.instance.storage.size) return Answer::refused("less than the present size");
-    }
-    for (auto& [id, place] : places_) {
-      if (id.shard == shard) place.instance.storage.size = size;
-    }
-    return Answer::accepted();
-  });
-}
-
 // Publishing roles is not an act of a plan: it is not counted and no fault touches it.
 Answer FakeWorld::set_roles(const ObjectKey&, const std::map<InstanceId, Role>& roles, const CallContext&) {
   if (dead()) return Answer::unanswered("this operator is dead");
@@ -377,11 +365,6 @@ Answer FakeWorld::forget(const NodeRef& node, const NodeId& forgotten, const Pro
 
 Result<std::vector<std::string>> FakeWorld::capabilities(const NodeRef&, const CallContext&) {
   return std::vector<std::string>{"takeover"};
-}
-
-Result<std::map<std::string, std::string>> FakeWorld::get_config(const NodeRef&, std::span<const std::string>,
-                                                                 const CallContext&) {
-  return fail("simulated nodes have no configuration");
 }
 
 Answer FakeWorld::set_config(const NodeRef& node, const std::map<std::string, std::string>& values, const CallContext&) {

@@ -118,7 +118,6 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   Answer remove_shard(const ObjectKey& cluster, int shard, const CallContext& call) override;
   Answer release_storage(const ObjectKey& cluster, const std::string& storage_id, const std::string& evidence,
                          const CallContext& call) override;
-  Answer grow_storage(const ObjectKey& cluster, int shard, uint64_t size, const CallContext& call) override;
   Answer set_roles(const ObjectKey& cluster, const std::map<InstanceId, Role>& roles, const CallContext& call) override;
   void emit(const ObjectKey& cluster, const Event& event) override;
 
@@ -134,8 +133,6 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   Answer failover(const NodeRef& node, FailoverMode mode, const ProofOfDeath* proof, const CallContext& call) override;
   Answer forget(const NodeRef& node, const NodeId& forgotten, const ProofOfDeath* proof,
                 const CallContext& call) override;
-  Result<std::map<std::string, std::string>> get_config(const NodeRef& node, std::span<const std::string> patterns,
-                                                        const CallContext& call) override;
   Answer set_config(const NodeRef& node, const std::map<std::string, std::string>& values,
                     const CallContext& call) override;
   Answer migrate(const NodeRef& node, const MigrationOrder& order, const CallContext& call) override;

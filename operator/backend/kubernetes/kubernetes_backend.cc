@@ -464,10 +464,6 @@ Answer KubernetesBackend::release_storage(const ObjectKey& cluster, const std::s
   return Answer::accepted();
 }
 
-Answer KubernetesBackend::grow_storage(const ObjectKey&, int, uint64_t, const CallContext&) {
-  return Answer::refused("volumes grow with spec.persistence.storage.size");
-}
-
 Answer KubernetesBackend::set_roles(const ObjectKey& cluster, const std::map<InstanceId, Role>& roles,
                                     const CallContext& call) {
   for (const auto& [place, role] : roles) {

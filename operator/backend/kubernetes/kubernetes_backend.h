@@ -48,7 +48,6 @@ class KubernetesBackend final : public Backend {
   // Deletes a claim. An emptyDir goes with its pod.
   Answer release_storage(const ObjectKey& cluster, const std::string& storage_id, const std::string& evidence,
                          const CallContext& call) override;
-  Answer grow_storage(const ObjectKey& cluster, int shard, uint64_t size, const CallContext& call) override;
   Answer set_roles(const ObjectKey& cluster, const std::map<InstanceId, Role>& roles, const CallContext& call) override;
   void emit(const ObjectKey& cluster, const Event& event) override;
 

@@ -440,10 +440,6 @@ Answer LocalBackend::release_storage(const ObjectKey&, const std::string& storag
   return Answer::accepted();
 }
 
-Answer LocalBackend::grow_storage(const ObjectKey&, int, uint64_t, const CallContext&) {
-  return Answer::refused("a local directory has no size");
-}
-
 Answer LocalBackend::set_roles(const ObjectKey&, const std::map<InstanceId, Role>& roles, const CallContext&) {
   return answer_of(state_.write_roles(roles));
 }

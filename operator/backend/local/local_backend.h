@@ -51,7 +51,6 @@ class LocalBackend final : public Backend {
   Answer remove_shard(const ObjectKey& cluster, int shard, const CallContext& call) override;
   Answer release_storage(const ObjectKey& cluster, const std::string& storage_id, const std::string& evidence,
                          const CallContext& call) override;
-  Answer grow_storage(const ObjectKey& cluster, int shard, uint64_t size, const CallContext& call) override;
   Answer set_roles(const ObjectKey& cluster, const std::map<InstanceId, Role>& roles, const CallContext& call) override;
   void emit(const ObjectKey& cluster, const Event& event) override;
 

@@ -132,17 +132,6 @@ class GrpcNodeAdmin final : public NodeAdmin {
     return mutate(&Stub::Forget, request, node, call);
   }
 
-  Result<std::map<std::string, std::string>> get_config(const NodeRef& node, std::span<const std::string> patterns,
-                                                        const CallContext& call) override {
-    wire::GetConfigRequest request;
-    for (const std::string& pattern : patterns) request.add_patterns(pattern);
-    wire::GetConfigResponse response;
-    BoundedContext context(call);
-    const auto done = stub(node)->GetConfig(context.get(), request, &response);
-    if (!done.ok()) return silence(node, done);
-    return std::map<std::string, std::string>(response.values().begin(), response.values().end());
-  }
-
   Answer set_config(const NodeRef& node, const std::map<std::string, std::string>& values,
                     const CallContext& call) override {
     wire::SetConfigRequest request;

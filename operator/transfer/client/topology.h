@@ -27,7 +27,6 @@ struct Member {
 struct Topology {
   std::vector<Member> members;
 
-  bool is_single() const { return members.front().id.empty(); }
   const Member& myself() const;
   // The primaries that have slots, in the order of their first slots.
   std::vector<Member> owners() const;

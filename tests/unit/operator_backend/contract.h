@@ -212,16 +212,6 @@ TEST_P(BackendContract, ShardsAreRemovedFromTheHighest) {
   EXPECT_EQ(look().instances.size(), 1u);
 }
 
-TEST_P(BackendContract, StorageNeverShrinks) {
-  bring_up(0, 1);
-  const uint64_t size = look().instances[0].storage.size;
-  if (size > 1) {
-    EXPECT_EQ(backend().grow_storage(key(), 0, size - 1, call()).kind, Answer::Kind::kRefused);
-  }
-  const Answer grown = backend().grow_storage(key(), 0, size + 1'000'000, call());
-  EXPECT_TRUE(grown.ok() || (grown.kind == Answer::Kind::kRefused && !grown.reason.empty()));
-}
-
 TEST_P(BackendContract, RolesAndEventsAreTakenAgainAndAgain) {
   bring_up(0, 2);
   const std::map<InstanceId, Role> roles = {{{0, 0}, Role::kPrimary}, {{0, 1}, Role::kReplica}};

@@ -411,7 +411,7 @@ TEST(Stream, ManyConsumersOfAnImageInAnyOrder) {
   }
   Keyspace keyspace(0, 1);
   const auto begin = std::chrono::steady_clock::now();
-  const Stream& stream = stream_of(*adopt_stream(keyspace, {key_slot("s"), "s"}, std::move(image)));
+  const Stream& stream = stream_of(*extend_stream(keyspace, {key_slot("s"), "s"}, nullptr, std::move(image)).value());
   EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(20));  // and not minutes
   EXPECT_EQ(stream.groups()[0]->name(), "g");
   const auto& consumers = stream.groups()[0]->consumers();

@@ -31,12 +31,9 @@ inline constexpr ResourceKind kServices{"", "v1", "Service", "services"};
 inline constexpr ResourceKind kClaims{"", "v1", "PersistentVolumeClaim", "persistentvolumeclaims"};
 inline constexpr ResourceKind kSecrets{"", "v1", "Secret", "secrets"};
 inline constexpr ResourceKind kConfigMaps{"", "v1", "ConfigMap", "configmaps"};
-inline constexpr ResourceKind kVolumeClaims{"", "v1", "PersistentVolumeClaim", "persistentvolumeclaims"};
 inline constexpr ResourceKind kEvents{"", "v1", "Event", "events"};
 inline constexpr ResourceKind kNodes{"", "v1", "Node", "nodes", /*namespaced=*/false};
 inline constexpr ResourceKind kDisruptionBudgets{"policy", "v1", "PodDisruptionBudget", "poddisruptionbudgets"};
-inline constexpr ResourceKind kStorageClasses{"storage.k8s.io", "v1", "StorageClass", "storageclasses",
-                                              /*namespaced=*/false};
 inline constexpr ResourceKind kLeases{"coordination.k8s.io", "v1", "Lease", "leases"};
 
 }  // namespace guccho::ops::kube
