@@ -2,9 +2,9 @@
 #include "operator/app/status_json.h"
 
 #include <nlohmann/json.hpp>
-#include <set>
 
 #include "node/supervise/identity.h"
+#include "operator/model/conditions.h"
 #include "operator/model/print.h"
 #include "operator/model/transfers_json.h"
 
@@ -46,10 +46,9 @@ ordered_json moves_json(const std::optional<Moves>& moves) {
 
 // The planner takes nodes that were ended on purpose for failed ones.
 Condition after_shutdown(const Condition& planned) {
-  static const std::set<std::string> kStillValid = {"DataLost", "Paused"};
-  static const std::set<std::string> kFalse = {"Ready", "Degraded", "Progressing", "Reconciling", "Stalled"};
-  if (kStillValid.contains(planned.type)) return planned;
-  const auto status = kFalse.contains(planned.type) ? ConditionStatus::kFalse : ConditionStatus::kUnknown;
+  if (condition_kind(planned.type).while_down == WhileDown::kKept) return planned;
+  const auto status = condition_kind(planned.type).while_down == WhileDown::kFalse ? ConditionStatus::kFalse
+                                                                                   : ConditionStatus::kUnknown;
   return {planned.type, status, "ShutDown", "`guccho down` ended the nodes", planned.last_transition};
 }
 

@@ -7,6 +7,7 @@
 #include <array>
 
 #include "operator/app/terminal.h"
+#include "operator/model/conditions.h"
 #include "operator/model/print.h"
 
 namespace guccho::ops::app {
@@ -143,9 +144,8 @@ std::vector<std::string> summary_lines(const RedisCluster& cluster) {
       to_string(status.phase), status.primaries, cluster.spec.primaries, status.replicas,
       cluster.spec.primaries * cluster.spec.replicas_per_primary, status.ready_instances, cluster.spec.total())};
   // What should be True is shown while it is not, and the rest while it is.
-  constexpr std::array<std::string_view, 3> kWanted = {"Ready", "ClusterFormed", "SlotsAssigned"};
   for (const Condition& condition : status.conditions) {
-    const bool wanted = std::ranges::find(kWanted, condition.type) != kWanted.end();
+    const bool wanted = condition_kind(condition.type).is_good;
     // All instances of a local cluster run on one machine, as asked for.
     if (condition.type == "PlacementLimited" || wanted == (condition.status == ConditionStatus::kTrue)) continue;
     if (repeats_progress(status, condition)) continue;

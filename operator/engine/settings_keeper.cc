@@ -7,6 +7,7 @@
 #include <array>
 
 #include "node/base/encoding.h"
+#include "operator/model/conditions.h"
 #include "operator/model/releases.h"
 #include "operator/plan/wording.h"
 #include "operator/settings/report.h"
@@ -18,9 +19,6 @@ namespace {
 constexpr Millis kJudgementKept = std::chrono::minutes(1);
 // Hundreds of new users must not delay a failover. The next round asks about the rest.
 constexpr int kQuestionsOfRound = 20;
-constexpr std::array<std::string_view, 9> kSettingsTroubles = {
-    "ConfigInvalid",  "CertificateInvalid",    "CertificateLacksNames", "SettingsRefused", "UserNotReady",
-    "NodeTLSPending", "PasswordChangePending", "SecretMissing",         "RolloutBlocked"};
 
 bool may_run(const Instance& instance) {
   return !std::holds_alternative<Gone>(instance.life) && !std::holds_alternative<Pending>(instance.life);
@@ -286,8 +284,7 @@ void recall_settings(const RedisCluster& cluster, Observed& observed) {
     return;
   }
   for (const Condition& condition : status.conditions) {
-    if (condition.status != ConditionStatus::kTrue || std::ranges::count(kSettingsTroubles, condition.type) == 0)
-      continue;
+    if (condition.status != ConditionStatus::kTrue || !condition_kind(condition.type).of_settings) continue;
     // The planner makes this condition too, for other reasons.
     if (condition.type == "RolloutBlocked" && condition.reason != "NotEnoughMemory") continue;
     add_troubles(observed, {{condition.type, condition.reason, condition.message}});

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "operator/model/conditions.h"
 #include "operator/plan/behaviours.h"
 #include "operator/plan/capacity.h"
 #include "operator/plan/rollout.h"
@@ -13,14 +14,6 @@ namespace {
 // A registry, an autoscaler or a machine that reboots gets this much time.
 constexpr Millis kPatience = std::chrono::minutes(5);
 
-// A trouble of the world stalls the change at once, unless its type or reason stands in one of these lists.
-constexpr std::array<std::string_view, 8> kAdvice = {
-    "NoMemoryLimit",         "NoCpuRequest", "DrainBlocked",  "NoStorage",
-    "CertificateLacksNames", "UserNotReady", "BackupFailing", "BackupHeld"};
-constexpr std::array<std::string_view, 10> kMayPass = {
-    "ListenerPending", "SecretMissing", "EarlierOwner",   "ImageUnavailable", "PodUnschedulable",
-    "PodNotStarted",   "PodCrashing",   "RestoreFailing", "FollowFailing",    "ReadOnlyCopy"};
-
 // Holds that name a decision for a person.
 constexpr std::array<std::string_view, 5> kDecisions = {kNotEnoughMemory, "OnlyCopyInPod", "SameIdentity",
                                                         "UnknownOwner", "VotersLost"};
@@ -29,8 +22,11 @@ bool is_in(const auto& list, std::string_view name) {
   return std::ranges::find(list, name) != list.end();
 }
 
-bool is_in(const auto& list, const Trouble& trouble) {
-  return is_in(list, trouble.type) || is_in(list, trouble.reason);
+Stalls stalls(const Trouble& trouble) {
+  for (const auto& [reason, when] : kStallsByReason) {
+    if (reason == trouble.reason) return when;
+  }
+  return condition_kind(trouble.type).stalls;
 }
 
 bool has_lasted(const RedisClusterStatus& status, std::string_view type, ConditionStatus value, UnixMillis now) {
@@ -42,8 +38,8 @@ const Condition* lasting_fault(const RedisClusterStatus& status, UnixMillis now)
   for (const ConditionStatus value : {ConditionStatus::kFalse, ConditionStatus::kUnknown}) {
     if (has_lasted(status, "Ready", value, now)) return status.condition("Ready");
   }
-  for (const char* type : {"Degraded", "RolloutBlocked", "ScaleInBlocked", "ScaleOutBlocked", "RebalanceBlocked"}) {
-    if (has_lasted(status, type, ConditionStatus::kTrue, now)) return status.condition(type);
+  for (const ConditionKind& kind : kConditions) {
+    if (kind.is_fault && has_lasted(status, kind.type, ConditionStatus::kTrue, now)) return status.condition(kind.type);
   }
   return nullptr;
 }
@@ -64,7 +60,7 @@ bool makes_progress(const Picture& picture, const Draft& draft) {
 
 std::optional<Hold> stall_at_once(const Picture& picture, const Draft& draft) {
   for (const Trouble& trouble : picture.observed.world.troubles) {
-    if (!is_in(kAdvice, trouble) && !is_in(kMayPass, trouble)) return Hold{trouble.type, trouble.message};
+    if (stalls(trouble) == Stalls::kAtOnce) return Hold{trouble.type, trouble.message};
   }
   for (const auto& blocked :
        {draft.rollout_blocked, draft.scale_in_blocked, draft.scale_out_blocked, draft.rebalance_blocked}) {
@@ -95,7 +91,7 @@ std::optional<Hold> stall_of(const Picture& picture, const Draft& draft, const R
   const Condition* fault = overdue ? lasting_fault(status, now) : nullptr;
   // The world knows the cause better than the nodes do.
   for (const Trouble& trouble : picture.observed.world.troubles) {
-    if (!is_in(kMayPass, trouble)) continue;
+    if (stalls(trouble) != Stalls::kIfItLasts) continue;
     if (fault != nullptr || has_lasted(status, trouble.type, ConditionStatus::kTrue, now)) {
       return Hold{trouble.type, trouble.message};
     }

@@ -1,4 +1,4 @@
-"""Each condition that the operator can set has an entry in the manual."""
+"""Each condition that the operator can set has a row in the table of conditions, and an entry in the manual."""
 
 import re
 import unittest
@@ -18,5 +18,7 @@ class Conditions(unittest.TestCase):
                    ROOT / "operator/engine/settings_keeper.cc", *(ROOT / "operator").glob("settings/*.cc"),
                    *(ROOT / "operator").glob("backend/**/*.cc")]
         types = {"".join(match) for source in sources for match in SETTERS.findall(source.read_text())}
+        table = (ROOT / "operator/model/conditions.h").read_text()
+        self.assertEqual(sorted(types), sorted(re.findall(r'\.type = "(\w+)"', table)))
         page = (ROOT / "docs/kubernetes/troubleshooting.md").read_text()
         self.assertEqual(types, set(re.findall(r"^### (\w+)$", page, re.MULTILINE)))

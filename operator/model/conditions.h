@@ -1,0 +1,100 @@
+// The conditions of a RedisCluster's status, and how the operator treats each. docs/kubernetes/troubleshooting.md
+// explains them.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+#include <utility>
+
+namespace guccho::ops {
+
+// When a Trouble sets the condition Stalled.
+enum class Stalls : uint8_t { kAtOnce, kIfItLasts, kNever };
+// What `guccho status` shows of a stored condition while no operator runs the cluster.
+enum class WhileDown : uint8_t { kUnknown, kKept, kFalse };
+
+struct ConditionKind {
+  std::string_view type;
+  Stalls stalls = Stalls::kAtOnce;
+  bool is_good = false;      // it is True in a healthy cluster
+  bool is_fault = false;     // if it stays True, an overdue change is stalled; the first such row gives the reason
+  bool of_settings = false;  // it tells of a problem with live settings
+  WhileDown while_down = WhileDown::kUnknown;
+};
+
+inline constexpr ConditionKind kConditions[] = {
+    {.type = "Ready", .is_good = true, .while_down = WhileDown::kFalse},
+    {.type = "ShardDown"},
+    {.type = "Reconciling", .while_down = WhileDown::kFalse},
+    {.type = "Stalled", .while_down = WhileDown::kFalse},
+    {.type = "Progressing", .while_down = WhileDown::kFalse},
+    {.type = "Degraded", .is_fault = true, .while_down = WhileDown::kFalse},
+    {.type = "DataLost", .while_down = WhileDown::kKept},
+    {.type = "RolloutPending"},
+    {.type = "RolloutBlocked", .is_fault = true, .of_settings = true},
+    {.type = "ScaleInBlocked", .is_fault = true},
+    {.type = "ScaleOutBlocked", .is_fault = true},
+    {.type = "RebalanceBlocked", .is_fault = true},
+    {.type = "Paused", .while_down = WhileDown::kKept},
+    {.type = "ReconcileFailed"},
+    {.type = "ImageUnavailable", .stalls = Stalls::kIfItLasts},
+    {.type = "PodUnschedulable", .stalls = Stalls::kIfItLasts},
+    {.type = "PodNotStarted", .stalls = Stalls::kIfItLasts},
+    {.type = "PodCrashing", .stalls = Stalls::kIfItLasts},
+    {.type = "PodTemplateInvalid"},
+    {.type = "ConfigInvalid", .of_settings = true},
+    {.type = "QuotaExceeded"},
+    {.type = "PodNotCreated"},
+    {.type = "NameTaken"},
+    {.type = "ObjectRefused"},
+    {.type = "PermissionMissing"},
+    {.type = "MetadataInvalid"},
+    {.type = "SecretMissing", .stalls = Stalls::kIfItLasts, .of_settings = true},
+    {.type = "SecretMalformed"},
+    {.type = "PasswordChangePending", .of_settings = true},
+    {.type = "PasswordLost"},
+    {.type = "UserNotReady", .stalls = Stalls::kNever, .of_settings = true},
+    {.type = "CertificateInvalid", .of_settings = true},
+    {.type = "CertificateLacksNames", .stalls = Stalls::kNever, .of_settings = true},
+    {.type = "SettingsRefused", .of_settings = true},
+    {.type = "NodeTLSPending", .of_settings = true},
+    {.type = "ListenerRefused"},
+    {.type = "ListenerPending", .stalls = Stalls::kIfItLasts},
+    {.type = "PersistenceFailing"},
+    {.type = "PersistenceUnavailable"},
+    {.type = "StorageUnchanged"},
+    {.type = "ClaimDeleted"},
+    {.type = "ForeignKeys"},
+    {.type = "OneCopy"},
+    {.type = "BackupFailing", .stalls = Stalls::kNever},
+    {.type = "BackupHeld", .stalls = Stalls::kNever},
+    {.type = "RestoreFailing", .stalls = Stalls::kIfItLasts},
+    {.type = "FollowFailing", .stalls = Stalls::kIfItLasts},
+    {.type = "FollowRefused"},
+    {.type = "ReadOnlyCopy", .stalls = Stalls::kIfItLasts},
+    {.type = "NoAutomaticFailover"},
+    {.type = "PlacementLimited"},
+    {.type = "DrainBlocked", .stalls = Stalls::kNever},
+    {.type = "NoMemoryLimit", .stalls = Stalls::kNever},
+    {.type = "NoCpuRequest", .stalls = Stalls::kNever},
+    {.type = "CrossSlotCommands"},
+    {.type = "ClusterFormed", .is_good = true},
+    {.type = "SlotsAssigned", .is_good = true},
+};
+
+// A Trouble with one of these reasons stalls so, whatever its type.
+inline constexpr std::pair<std::string_view, Stalls> kStallsByReason[] = {
+    {"NoStorage", Stalls::kNever},
+    {"EarlierOwner", Stalls::kIfItLasts},
+    {"SecretMissing", Stalls::kIfItLasts},
+};
+
+// A type that a newer operator has written gets the defaults.
+constexpr ConditionKind condition_kind(std::string_view type) {
+  for (const ConditionKind& kind : kConditions) {
+    if (kind.type == type) return kind;
+  }
+  return {.type = type};
+}
+
+}  // namespace guccho::ops
