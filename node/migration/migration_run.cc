@@ -11,7 +11,9 @@
 #include "node/cluster/view.h"
 #include "node/migration/host.h"
 #include "node/migration/target_flavor.h"
+#include "node/net/sockets.h"
 #include "node/rdb/dump.h"
+#include "node/resp/reply_reader.h"
 #include "node/resp/writer.h"
 #include "node/store/keyspace.h"
 #include "node/types/definition.h"
@@ -40,7 +42,7 @@ MigrationRun::MigrationRun(Host& node, const commands::Migration& migration, con
       login_(login),
       stop_(stop),
       owner_(node.worker(node.owner_of(migration.slot))),
-      there_(stop) {}
+      there_({.node_stops = &stop}) {}
 
 std::string MigrationRun::run() {
   while (next_ < migration_.keys.size()) {
@@ -51,7 +53,7 @@ std::string MigrationRun::run() {
     if (batch_.empty()) continue;
     any_ = true;
     carry_batch();
-    if (not_ours_ || there_.failure() != net::Dialogue::Failure::kNone || !unsure_.empty() || !unfit_.empty()) break;
+    if (not_ours_ || there_.is_broken() || !unsure_.empty() || !unfit_.empty()) break;
   }
   return reply();
 }
@@ -127,7 +129,7 @@ void MigrationRun::set_state(Item& item, Item::State state, Worker& owner) const
 
 // Deletes what arrived as it is here now, and notes what has changed.
 MigrationRun::Visit MigrationRun::settle(Worker& owner) {
-  const bool failed = there_.failure() != net::Dialogue::Failure::kNone;
+  const bool failed = there_.is_broken();
   const auto forget = [&] {
     for (Item& item : batch_) owner.leaving().remove(item.key);
   };
@@ -172,12 +174,13 @@ MigrationRun::Visit MigrationRun::settle(Worker& owner) {
 // ---- the dialogue ----
 
 bool MigrationRun::open() {
-  if (there_.is_open()) return true;
+  if (there_.stream().is_open()) return true;
   const auto config = node_.config();
-  if (!there_.open(migration_.host, login_, node_.tls().get(), migration_.timeout)) return false;
+  there_.set_patience(migration_.timeout);
+  if (!there_.connect_to_peer(migration_.host, login_, node_.tls().get())) return false;
   for (const uint16_t port : {config->port, config->tls_port, config->router_port}) {
     // Were it missed, the keys would be found changed by their own arrival, and stay.
-    if (there_.is_with_own_port(port)) {
+    if (net::is_to_own_port(there_.stream().fd(), port)) {
       to_itself_ = true;
       return false;
     }
@@ -197,10 +200,10 @@ bool MigrationRun::open() {
   }
   if (questions == 0) return true;
   if (!there_.write(out.view())) return false;
-  std::string line;
   for (; questions > 0; --questions) {
-    if (!there_.read_line(line)) return false;
-    if (line.starts_with('-') && refusal_.empty()) refusal_ = line.substr(1);
+    const Result<std::string_view> reply = there_.any_reply();
+    if (!reply) return false;
+    if (reply->starts_with('-') && refusal_.empty()) refusal_ = resp::text_of(*reply);
   }
   return refusal_.empty();
 }
@@ -219,7 +222,7 @@ void MigrationRun::carry_batch() {
       not_ours_ = true;
       return;
     }
-    if (there_.failure() != net::Dialogue::Failure::kNone) break;
+    if (there_.is_broken()) break;
   }
   if (migration_.copy) return;
   for (const Item& item : batch_) {
@@ -265,16 +268,16 @@ void MigrationRun::send_and_read() {
     out.clear();
   }
   if (!there_.write(out.view())) return;
-  std::string line;
   for (Item& item : batch_) {
     if (item.state != Item::State::kUnknown) continue;
-    if (!there_.read_line(line)) return;
-    if (line.starts_with('+')) {
+    const Result<std::string_view> reply = there_.any_reply();
+    if (!reply) return;
+    if (reply->starts_with('+')) {
       item.state = migration_.copy ? Item::State::kDone : Item::State::kAccepted;
       item.there = true;
     } else {
       item.state = Item::State::kRefused;
-      if (refusal_.empty()) refusal_ = line.starts_with('-') ? line.substr(1) : "unexpected reply";
+      if (refusal_.empty()) refusal_ = reply->starts_with('-') ? resp::text_of(*reply) : "unexpected reply";
     }
   }
 }
@@ -294,11 +297,10 @@ void MigrationRun::undo_over_there() {
     resp::append_request(out, asking);
     resp::append_request(out, del);
   }
-  bool told = there_.write(out.view());
-  std::string line;
+  bool told = there_.write(out.view()).has_value();
   for (Item* item : wrong) {
     // A server outside of a cluster knows no ASKING, and needs none.
-    told = told && there_.read_line(line) && there_.read_line(line) && line.starts_with(':');
+    told = told && there_.any_reply() && there_.any_reply().value_or("").starts_with(':');
     if (told) item->there = false;
     if (!told && unsure_.empty()) unsure_ = item->key;
   }
@@ -308,13 +310,13 @@ void MigrationRun::undo_over_there() {
 
 std::string MigrationRun::failure_text() const {
   switch (there_.failure()) {
-    case net::Dialogue::Failure::kNone:
+    case net::Client::Failure::kNone:
       break;
-    case net::Dialogue::Failure::kConnect:
+    case net::Client::Failure::kConnect:
       return "IOERR error or timeout connecting to the client";
-    case net::Dialogue::Failure::kWrite:
+    case net::Client::Failure::kWrite:
       return "IOERR error or timeout writing to target instance";
-    case net::Dialogue::Failure::kRead:
+    case net::Client::Failure::kRead:
       return "IOERR error or timeout reading to target instance";
   }
   return {};
@@ -334,7 +336,7 @@ std::string MigrationRun::reply() const {
     log::warning("MIGRATE to {}:{}: '{}' changed while it was sent, and the target may hold what it was before ({})",
                  migration_.host, migration_.port, unsure_, there_.reason());
     if (error.empty()) error = "ERR MIGRATE could not take back at the target what changed here: '" + unsure_ + "'";
-  } else if (there_.failure() != net::Dialogue::Failure::kNone) {
+  } else if (there_.is_broken()) {
     log::warning("MIGRATE to {}:{} failed: {}", migration_.host, migration_.port, there_.reason());
   }
   resp::Buffer out;

@@ -11,7 +11,7 @@
 #include "node/base/time.h"
 #include "node/commands/host.h"
 #include "node/commands/session.h"
-#include "node/net/dialogue.h"
+#include "node/net/client.h"
 #include "node/rdb/format.h"
 #include "node/store/entry.h"
 
@@ -71,7 +71,7 @@ class MigrationRun {
   const net::PeerLogin& login_;
   const Wakeup& stop_;
   Worker& owner_;
-  net::Dialogue there_;
+  net::Client there_;
   std::vector<Item> batch_;
   size_t next_ = 0;  // of the migration's keys
   int round_ = 0;    // of the batch

@@ -41,7 +41,8 @@ Status PeerLink::open(const Host& node, Millis patience) {
   };
   const auto login = net::peer_login(*node.config(), net::LinkPurpose::kSlotMove, {peer->tcp_port, peer->tls_port});
   if (!login) return unreachable(login.error().text);
-  if (!dialogue_.open(peer->ip, *login, node.tls().get(), patience)) return unreachable(dialogue_.reason());
+  client_.set_patience(patience);
+  if (!client_.connect_to_peer(peer->ip, *login, node.tls().get())) return unreachable(client_.reason());
   if (const auto auth = login->credentials.auth_request(); !auth.empty()) {
     Requests request;
     request.add(Database(), auth);
@@ -100,30 +101,27 @@ Status PeerLink::exchange(Instant until) {
   const bool writes = written_batches_ < batches_.size();
   std::string_view out = writes ? batches_[written_batches_].requests.bytes().substr(written_bytes_) : "";
   const size_t unwritten = out.size();
-  const size_t unread = dialogue_.input().size();
-  const bool alive = dialogue_.exchange(out, until);
-  if (out.size() != unwritten || dialogue_.input().size() != unread) last_progress_ = monotonic_now();
+  const Result<bool> progress = client_.exchange(out, until);
+  if (progress.value_or(false)) last_progress_ = monotonic_now();
   written_bytes_ += unwritten - out.size();
   if (writes && out.empty()) {
     ++written_batches_;
     written_bytes_ = 0;
   }
   if (Status s = take_replies(); !s) return s;
-  if (!alive) return fail(fmt::format("the connection to {} is lost: {}", peer_.view(), dialogue_.reason()));
+  if (!progress) return fail(fmt::format("the connection to {} is lost: {}", peer_.view(), client_.reason()));
   if (monotonic_now() - last_progress_ < kSilence) return {};
   return fail(fmt::format("{} has not answered for {} s", peer_.view(), kSilence.count() / 1000));
 }
 
 Status PeerLink::take_replies() {
   constexpr size_t kMostSpare = 8;
-  resp::Buffer& in = dialogue_.input();
   while (!batches_.empty()) {
-    const resp::FrameStatus frame = framer_.next(in.view());
-    if (frame == resp::FrameStatus::kNeedMore) return {};
-    if (frame == resp::FrameStatus::kError) return fail(fmt::format("{} does not speak RESP", peer_.view()));
+    const Result<std::string_view> reply = client_.buffered_reply();
+    if (!reply) return fail(fmt::format("{} does not speak RESP", peer_.view()));
+    if (reply->empty()) return {};
     Batch& batch = batches_.front();
-    if (Status s = take_reply(batch, in.view().substr(0, framer_.size())); !s) return s;
-    in.consume(framer_.size());
+    if (Status s = take_reply(batch, *reply); !s) return s;
     if (++batch.answered < batch.requests.count()) continue;
     if (written_batches_ == 0) return fail(fmt::format("{} answers before it is asked", peer_.view()));
     bytes_ -= batch.requests.size();

@@ -1,4 +1,4 @@
-// A pipelined connection to another node of this cluster, for a thread that may wait. No call but open() waits beyond
+// A pipeline of batches to another node of this cluster, for a thread that may wait. No call but open() waits beyond
 // the time that it is given, so a stalled peer holds up no client of this node.
 #pragma once
 
@@ -10,8 +10,7 @@
 #include "node/base/result.h"
 #include "node/base/types.h"
 #include "node/migration/requests.h"
-#include "node/net/dialogue.h"
-#include "node/resp/reply_framer.h"
+#include "node/net/client.h"
 
 namespace guccho::migration {
 
@@ -22,7 +21,7 @@ class PeerLink {
   // A peer that neither reads nor answers for so long is lost.
   static constexpr Millis kSilence{10'000};
 
-  PeerLink(const NodeId& peer, const Wakeup& stop) : peer_(peer), dialogue_(stop) {}
+  PeerLink(const NodeId& peer, const Wakeup& stop) : peer_(peer), client_({.node_stops = &stop}) {}
 
   // Connects, and asks for the login and the peer's ID. wait() fails unless both are as they should be.
   Status open(const Host& node, Millis patience);
@@ -53,8 +52,7 @@ class PeerLink {
   Status take_reply(const Batch& batch, std::string_view reply);
 
   const NodeId peer_;
-  net::Dialogue dialogue_;
-  resp::ReplyFramer framer_{resp::kAnyReply};
+  net::Client client_;
   std::deque<Batch> batches_;  // unanswered
   size_t bytes_ = 0;           // of these
   // So much of them has been written.

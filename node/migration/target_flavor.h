@@ -4,12 +4,12 @@
 #include <string>
 
 #include "node/base/result.h"
-#include "node/net/dialogue.h"
+#include "node/net/client.h"
 #include "node/rdb/format.h"
 
 namespace guccho::migration {
 
 // Asks for INFO. Fails when the target says that it is too old for such hashes. One that does not say gets Redis' form.
-Result<rdb::Flavor> ask_flavor(net::Dialogue& target);
+Result<rdb::Flavor> ask_flavor(net::Client& target);
 
 }  // namespace guccho::migration

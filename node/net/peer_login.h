@@ -39,7 +39,7 @@ struct PeerLogin {
   uint16_t port = 0;
   Transport transport = Transport::kPlain;
   Credentials credentials = {};
-  std::string source_ip = {};  // for a Dialogue; empty: the system chooses
+  std::string source_ip = {};  // for a Client; empty: the system chooses
 };
 
 Transport bus_transport(const config::Config& config);

@@ -17,22 +17,28 @@ namespace guccho::net {
 namespace {
 
 Result<std::string> look_up(const std::string& name) {
-  addrinfo hints{};
-  hints.ai_family = AF_UNSPEC;
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  if (const int error = getaddrinfo(name.c_str(), nullptr, &hints, &found); error != 0) {
-    return fail("host name '" + name + "': " + gai_strerror(error));
-  }
-  const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> owner(found, &freeaddrinfo);
-  char text[NI_MAXHOST];
-  if (getnameinfo(found->ai_addr, found->ai_addrlen, text, sizeof text, nullptr, 0, NI_NUMERICHOST) != 0) {
-    return fail("host name '" + name + "' has an address that cannot be printed");
-  }
-  return std::string(text);
+  const Result<std::vector<std::string>> ips = resolve(name);
+  if (!ips) return fail("host name '" + name + "': " + ips.error().text);
+  return ips->front();
 }
 
 }  // namespace
+
+Result<std::vector<std::string>> resolve(const std::string& host) {
+  const addrinfo hints{.ai_socktype = SOCK_STREAM};
+  addrinfo* found = nullptr;
+  if (const int error = getaddrinfo(host.c_str(), nullptr, &hints, &found); error != 0)
+    return fail(gai_strerror(error));
+  const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> owner(found, &freeaddrinfo);
+  std::vector<std::string> ips;
+  for (const addrinfo* each = found; each != nullptr; each = each->ai_next) {
+    char text[NI_MAXHOST];
+    if (getnameinfo(each->ai_addr, each->ai_addrlen, text, sizeof text, nullptr, 0, NI_NUMERICHOST) == 0)
+      ips.emplace_back(text);
+  }
+  if (ips.empty()) return fail("it has no address that can be printed");
+  return ips;
+}
 
 struct Resolver::State {
   std::mutex mutex;

@@ -7,10 +7,14 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "node/base/result.h"
 
 namespace guccho::net {
+
+// At least one address, as text and in the system's order. The calling thread waits. The error does not name the host.
+Result<std::vector<std::string>> resolve(const std::string& host);
 
 class Resolver {
  public:

@@ -4,7 +4,7 @@
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <grp.h>
-#include <netdb.h>
+#include <net/if.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
@@ -14,7 +14,10 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <charconv>
 #include <cstring>
+
+#include "node/net/resolver.h"
 
 namespace guccho::net {
 namespace {
@@ -25,7 +28,7 @@ struct Address {
   sockaddr* raw() { return reinterpret_cast<sockaddr*>(&storage); }
 };
 
-Result<Address> parse_address(const std::string& ip, uint16_t port) {
+std::optional<Address> parse_ip(const std::string& ip, uint16_t port) {
   Address a;
   auto* v4 = reinterpret_cast<sockaddr_in*>(&a.storage);
   auto* v6 = reinterpret_cast<sockaddr_in6*>(&a.storage);
@@ -35,23 +38,27 @@ Result<Address> parse_address(const std::string& ip, uint16_t port) {
     a.length = sizeof *v4;
     return a;
   }
-  if (inet_pton(AF_INET6, ip.c_str(), &v6->sin6_addr) == 1) {
+  const size_t zone = ip.find('%');  // of a link-local address: an interface's name or number follows
+  if (inet_pton(AF_INET6, ip.substr(0, zone).c_str(), &v6->sin6_addr) == 1) {
+    if (zone != std::string::npos) {
+      v6->sin6_scope_id = if_nametoindex(&ip[zone + 1]);
+      if (v6->sin6_scope_id == 0) std::from_chars(&ip[zone + 1], ip.data() + ip.size(), v6->sin6_scope_id);
+    }
     v6->sin6_family = AF_INET6;
     v6->sin6_port = htons(port);
     a.length = sizeof *v6;
     return a;
   }
-  // A name: bind and announce addresses may be host names.
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  if (const int rc = getaddrinfo(ip.c_str(), std::to_string(port).c_str(), &hints, &found); rc != 0) {
-    return fail(std::string("'") + ip + "': " + gai_strerror(rc));
-  }
-  std::memcpy(&a.storage, found->ai_addr, found->ai_addrlen);
-  a.length = found->ai_addrlen;
-  freeaddrinfo(found);
-  return a;
+  return std::nullopt;
+}
+
+// Bind and announce addresses may be host names.
+Result<Address> parse_address(const std::string& host, uint16_t port) {
+  if (const std::optional<Address> a = parse_ip(host, port)) return *a;
+  const Result<std::vector<std::string>> ips = resolve(host);
+  const std::optional<Address> a = ips ? parse_ip(ips->front(), port) : std::nullopt;
+  if (!a) return fail("'" + host + "': " + (ips ? "it has no IP address" : ips.error().text));
+  return *a;
 }
 
 // "ip" and port of a socket address; an IPv4 address inside IPv6 is shown as IPv4.
@@ -229,6 +236,12 @@ std::string local_ip(int fd) {
   Address a;
   uint16_t port = 0;
   return getsockname(fd, a.raw(), &a.length) == 0 ? print_ip(a.storage, port) : std::string();
+}
+
+bool is_to_own_port(int fd, uint16_t port) {
+  Address a;
+  uint16_t there = 0;
+  return getpeername(fd, a.raw(), &a.length) == 0 && print_ip(a.storage, there) == local_ip(fd) && there == port;
 }
 
 std::string local_address(int fd) {

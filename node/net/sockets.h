@@ -44,6 +44,8 @@ std::string join_address(const std::string& ip, uint16_t port);
 // The addresses of an established socket, without the port; empty on error.
 std::string remote_ip(int fd);
 std::string local_ip(int fd);
+// Whether the other end has an address of this machine, and this port.
+bool is_to_own_port(int fd, uint16_t port);
 // "ip:port" of our end of an established socket; empty on error.
 std::string local_address(int fd);
 

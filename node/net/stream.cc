@@ -3,6 +3,7 @@
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -22,6 +23,10 @@ std::atomic<uint64_t> failed_handshakes{0};
 
 constexpr char kTlsHandshakeRecord = 0x16;
 constexpr std::string_view kTlsRequired = "-ERR This port takes only TLS\r\n";
+
+bool is_ip(const std::string& host) {
+  return host.contains(':') || host.find_first_not_of("0123456789.") == std::string::npos;
+}
 
 }  // namespace
 
@@ -93,13 +98,48 @@ void Stream::begin_as_server(SSL_CTX* context, config::TlsAuthClients auth) {
 
 Stream Stream::dialled(int fd, Transport transport, const TlsContexts* contexts) {
   Stream s = plain(fd);
-  if (transport == Transport::kPlain) return s;
-  const bool as_node = transport == Transport::kNodeTls;
-  s.ssl_ = SSL_new((as_node ? contexts->node_client : contexts->client).get());
-  if (as_node) SSL_set_tlsext_host_name(s.ssl_, config::kNodeServerName);
-  SSL_set_fd(s.ssl_, fd);
-  SSL_set_connect_state(s.ssl_);
+  s.begin_as_peer(transport, contexts);
   return s;
+}
+
+void Stream::begin_as_peer(Transport transport, const TlsContexts* contexts) {
+  if (transport == Transport::kTls) begin_as_client(contexts->client.get(), {});
+  if (transport == Transport::kNodeTls) begin_as_client(contexts->node_client.get(), config::kNodeServerName);
+}
+
+void Stream::begin_as_client(SSL_CTX* context, const std::string& server_name) {
+  ssl_ = SSL_new(context);
+  if (ssl_ == nullptr) throw std::bad_alloc();  // the stream must not go on in plain text
+  if (!server_name.empty() && !is_ip(server_name)) SSL_set_tlsext_host_name(ssl_, server_name.c_str());
+  SSL_set_fd(ssl_, fd_);
+  SSL_set_connect_state(ssl_);
+}
+
+IoResult Stream::handshake() {
+  forget_other_errors();
+  wants_write_ = false;
+  errno = 0;
+  const int result = SSL_do_handshake(ssl_);
+  return result > 0 ? IoResult{IoStatus::kDone} : tls_outcome(result);
+}
+
+bool Stream::is_certified_for(const std::string& name) const {
+  X509* certificate = SSL_get0_peer_certificate(ssl_);
+  if (certificate == nullptr || name.empty()) return false;
+  return (is_ip(name) ? X509_check_ip_asc(certificate, name.c_str(), 0)
+                      : X509_check_host(certificate, name.c_str(), name.size(), 0, nullptr)) == 1;
+}
+
+void Stream::forget_other_errors() const {
+  if (ssl_ != nullptr) ERR_clear_error();
+}
+
+// OpenSSL's text is "error:CODE:LIBRARY::REASON".
+std::string Stream::reason_for_user() const {
+  if (ssl_ == nullptr || !reason_.starts_with("error:")) return reason_;
+  const long verdict = SSL_get_verify_result(ssl_);
+  if (verdict != X509_V_OK) return std::string("its certificate: ") + X509_verify_cert_error_string(verdict);
+  return "TLS: " + reason_.substr(reason_.rfind(':') + 1);
 }
 
 void Stream::end_output() {

@@ -61,6 +61,16 @@ class Stream {
   // `contexts` may be null for plain text.
   static Stream dialled(int fd, Transport transport, const TlsContexts* contexts);
 
+  // These turn a plain stream into TLS before its first byte. A `server_name` that is empty or an address is not sent.
+  void begin_as_client(SSL_CTX* context, const std::string& server_name);
+  void begin_as_peer(Transport transport, const TlsContexts* contexts);
+  // For a client that checks the server's name before it sends anything.
+  IoResult handshake();
+  // After the handshake: whether the peer's certificate is for this host name or address.
+  bool is_certified_for(const std::string& name) const;
+  // Before a read or write, in a thread where another library may have left errors of OpenSSL.
+  void forget_other_errors() const;
+
   int fd() const { return fd_; }
   bool is_open() const { return fd_ >= 0; }
   bool is_tls() const { return ssl_ != nullptr; }
@@ -80,6 +90,8 @@ class Stream {
   // the socket is writable all that time. Ask again after each read.
   bool waits_for_room(bool unsent) const { return wants_write_ || (unsent && !(is_tls() && awaits_handshake())); }
   const std::string& reason() const { return reason_; }
+  // The same without OpenSSL's codes, and with the flaw of a refused certificate.
+  std::string reason_for_user() const;
   // Tells the peer that no more bytes follow. Both sides can still use the other direction.
   void end_output();
   void close();

@@ -7,6 +7,7 @@
 #include <openssl/x509.h>
 
 #include <algorithm>
+#include <cstring>
 #include <ctime>
 #include <sstream>
 #include <string>
@@ -246,6 +247,25 @@ std::optional<int64_t> certificates_end(const std::string& file) {
 
 void SslContextDeleter::operator()(SSL_CTX* context) const {
   SSL_CTX_free(context);
+}
+
+Result<SslContext> load_client_context(const TlsFiles& files) {
+  const auto failure = [](const std::string& file) {
+    const unsigned long code = ERR_get_error();
+    ERR_clear_error();
+    const char* text = ERR_SYSTEM_ERROR(code) ? std::strerror(ERR_GET_REASON(code)) : ERR_reason_error_string(code);
+    return fail(file + ": " + (text != nullptr ? text : "an error of TLS"));
+  };
+  Result<SslContext> made = make_context(config::Config(), false);
+  if (!made) return made;
+  SSL_CTX* context = made->get();
+  const int trusted = files.authorities.empty() ? SSL_CTX_set_default_verify_paths(context)
+                                                : SSL_CTX_load_verify_file(context, files.authorities.c_str());
+  if (trusted != 1) return failure(files.authorities);
+  if (files.certificate.empty()) return made;
+  if (SSL_CTX_use_certificate_chain_file(context, files.certificate.c_str()) != 1) return failure(files.certificate);
+  if (SSL_CTX_use_PrivateKey_file(context, files.key.c_str(), SSL_FILETYPE_PEM) != 1) return failure(files.key);
+  return made;
 }
 
 bool wants_tls(const config::Config& c) {

@@ -8,6 +8,7 @@
 
 #include "node/base/result.h"
 #include "node/config/config.h"
+#include "node/net/tls_files.h"
 
 using SSL_CTX = struct ssl_ctx_st;
 
@@ -36,6 +37,9 @@ struct TlsContexts {
 
 // The same of the certificates in a PEM file; nothing when it has none or cannot be read.
 std::optional<int64_t> certificates_end(const std::string& file);
+
+// For a client of any server. The error names the file.
+Result<SslContext> load_client_context(const TlsFiles& files);
 
 // Whether any directive asks for TLS.
 bool wants_tls(const config::Config& config);

@@ -16,8 +16,6 @@
 
 namespace guccho::replication {
 
-// What our replicas say with REPLCONF capa.
-inline constexpr std::string_view kFieldExpiryCapability = "hash-field-expiry";
 inline constexpr std::string_view kFieldExpiryRefusal =
     "FieldExpiryUnknown: hashes here have fields that expire, and the replica did not say that it knows them (for "
     "Redis "

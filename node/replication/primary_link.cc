@@ -6,7 +6,6 @@
 #include "node/base/clock.h"
 #include "node/base/log.h"
 #include "node/base/memory_limit.h"
-#include "node/base/version.h"
 #include "node/cluster/generation.h"
 #include "node/commands/dialects.h"
 #include "node/config/live_settings.h"
@@ -19,7 +18,6 @@
 #include "node/replication/full_sync.h"
 #include "node/replication/host.h"
 #include "node/replication/primary_orders.h"
-#include "node/replication/psync_reply.h"
 #include "node/replication/replication.h"
 #include "node/resp/writer.h"
 
@@ -258,15 +256,14 @@ void PrimaryLink::send_handshake() {
     request({"REPLCONF", "ip-address", config->replica_announce_ip});
     answers_.push_back(Answer::kOther);
   }
-  request({"REPLCONF", "capa", "eof", "capa", "psync2", "capa", kFieldExpiryCapability});
+  resp::append_request(b, net::kCapabilitiesRequest);
   answers_.push_back(Answer::kOther);
-  // Valkey sends hash fields that expire only after the first, and hands over at its shutdown only after the second.
-  // Redis answers both with an error, which does no harm.
   const auto view = replication_.node_.view();
   if (const cluster::NodeView* n = view->find(primary_); n != nullptr && !n->is_guccho()) {
-    request({"REPLCONF", "version", kValkeyVersion});
+    resp::append_request(b, net::kVersionRequest);
     answers_.push_back(Answer::kOther);
   }
+  // Valkey hands over at its shutdown only after this. Redis answers with an error, which does no harm.
   request({"REPLCONF", "set-cluster-node-id", view->self().id.view()});
   answers_.push_back(Answer::kOther);
   connected_at_ = wall_now();
@@ -282,20 +279,12 @@ bool PrimaryLink::is_our_primary(std::string_view name) const {
   return n != nullptr && n->link_up && n->pong_received > connected_at_;
 }
 
-// Once everything before it is answered: a Redis primary refuses PSYNC while it has replies to send.
 void PrimaryLink::send_psync() {
-  resp::Buffer b;
   // What we have may be continued when the primary knows our history; our own id counts after a demotion.
-  asked_to_continue_ = replication_.node_.replication_log().active() && !replication_.diverged_.load();
-  if (asked_to_continue_) {
-    const std::string next = std::to_string(applier_.read_offset() + 1);
-    const std::initializer_list<std::string_view> args{"PSYNC", replication_.replid_, next};
-    resp::append_request(b, {args.begin(), args.size()});
-  } else {
-    const std::initializer_list<std::string_view> args{"PSYNC", "?", "-1"};
-    resp::append_request(b, {args.begin(), args.size()});
-  }
-  send(b.view());
+  const bool may_continue = replication_.node_.replication_log().active() && !replication_.diverged_.load();
+  asked_from_ =
+      may_continue ? net::StreamPosition{replication_.replid_, applier_.read_offset()} : net::StreamPosition();
+  send(net::psync_request(asked_from_));
 }
 
 // What one read gives, and what follows from it; false when there was nothing, or the link is no more.
@@ -410,14 +399,13 @@ bool PrimaryLink::take_answer(const std::string& line) {
 }
 
 void PrimaryLink::take_psync_reply(std::string_view line) {
-  const Result<PsyncReply> reply = parse_psync_reply(line);
+  const Result<net::SyncAnswer> reply = net::parse_sync_answer(line, asked_from_);
   if (!reply) return disconnect(reply.error().text);
-  if (!reply->full) {
-    if (!asked_to_continue_) return disconnect("the primary continues what we have not asked for");
-    if (!reply->replid.empty() && reply->replid != replication_.replid_) {
+  if (!reply->is_full) {
+    if (reply->position.history != replication_.replid_) {
       replication_.replid2_ = replication_.replid_;
       replication_.second_offset_ = applier_.read_offset() + 1;
-      replication_.set_id(reply->replid);
+      replication_.set_id(reply->position.history);
       replication_.drop_feeds("it must learn the new replication ID");
     }
     log::notice("Successful partial resynchronization with the primary {}", net::join_address(ip_, port_));
@@ -430,8 +418,8 @@ void PrimaryLink::take_psync_reply(std::string_view line) {
     replication_.publish_status();
     return;
   }
-  new_replid_ = reply->replid;
-  new_offset_ = reply->offset;
+  new_replid_ = reply->position.history;
+  new_offset_ = reply->position.offset;
   // Data is given up only for data that contains it.
   const auto view = replication_.node_.view();
   const cluster::NodeView* n = view->find(primary_);

@@ -25,6 +25,7 @@
 #include "node/commands/host.h"
 #include "node/dataset/stream_applier.h"
 #include "node/net/poller.h"
+#include "node/net/psync.h"
 #include "node/net/stream.h"
 #include "node/replication/transfer.h"
 #include "node/resp/buffer.h"
@@ -122,7 +123,7 @@ class PrimaryLink final : public EventHandler {
   // What the next lines of the handshake answer, before PSYNC's.
   enum class Answer : uint8_t { kPassword, kIdLength, kId, kOther };
   std::deque<Answer> answers_;
-  bool asked_to_continue_ = false;
+  net::StreamPosition asked_from_;
   uint32_t watched_ = 0;  // events of the socket
   bool reading_ = true;   // false: too much is not applied yet, what comes waits in the kernel
   Instant last_sign_{};   // of life, while nothing else was said

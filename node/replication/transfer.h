@@ -3,9 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "node/base/result.h"
+#include "node/net/psync.h"
 #include "node/resp/buffer.h"
 
 namespace guccho::replication {
@@ -26,20 +28,13 @@ class Transfer {
   // Of the payload, without the mark.
   uint64_t bytes() const { return bytes_; }
   // Its whole length; 0 when the primary did not tell it.
-  uint64_t announced_bytes() const { return left_ < 0 ? 0 : bytes_ + static_cast<uint64_t>(left_); }
+  uint64_t announced_bytes() const { return frame_ ? frame_->length() : 0; }
 
  private:
-  static constexpr size_t kMarkLength = 40;
-
-  Status take_header(std::string line);
   Status write(std::string_view bytes);
-  Result<bool> cut_mark(std::string_view bytes);
 
   const int fd_;
-  bool started_ = false;
-  int64_t left_ = -1;  // -1: until the mark
-  std::string mark_;   // 40 bytes that end a transfer of unknown length
-  std::string tail_;   // the last bytes received, to find the mark
+  std::optional<net::SnapshotFrame> frame_;
   uint64_t bytes_ = 0;
 };
 

@@ -7,11 +7,36 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
-#include "node/net/peer_client.h"
+#include "node/net/client.h"
 #include "node/replication/replication.h"
+#include "node/resp/reply_reader.h"
 #include "node/runtime/node.h"
 
 namespace guccho::runtime {
+namespace {
+
+// Returns the replica's reply, or its refusal of the login, as one line. The address may belong to another node by now,
+// and that node is asked for nothing.
+Result<std::string> ask_to_take_over(const cluster::NodeView& replica, const net::PeerLogin& login,
+                                     const net::TlsContexts* tls) {
+  constexpr Millis kTimeout{2000};
+  net::Client client({.patience = kTimeout, .deadline = monotonic_now() + kTimeout});
+  if (!client.connect_to_peer(replica.ip, login, tls)) return fail(client.reason());
+  Result<std::string_view> reply;
+  const auto passes = [&](const std::vector<std::string_view>& request) {
+    if (!request.empty()) reply = client.ask(request);
+    return reply && !reply->starts_with('-');
+  };
+  if (passes(login.credentials.auth_request()) && passes({"CLUSTER", "MYID"})) {
+    const std::string id(resp::text_of(*reply));
+    if (id != replica.id.view()) return fail("another node answers there: " + id);
+    passes({"CLUSTER", "FAILOVER"});
+  }
+  if (!reply) return std::unexpected(reply.error());
+  return std::string(reply->substr(0, reply->find('\r')));
+}
+
+}  // namespace
 
 // Asks the most advanced replica to take over by a manual failover, which loses no write, and waits for it. The next
 // one is asked only when this one refuses, as one does that stops: without an answer it may have begun.
@@ -33,9 +58,7 @@ Result<std::string> HandOver::run(Instant deadline, const std::function<bool()>&
     log::notice("Handing the primary role over to {}", heir->id.view());
     const auto login = net::peer_login(*config, net::LinkPurpose::kReplication, {heir->tcp_port, heir->tls_port});
     if (!login) return fail("ERR the replica cannot be asked: " + login.error().text);
-    const Result<std::string> answer =
-        net::ask_peer({.ip = heir->ip, .id = heir->id, .login = *login, .tls = state_.tls(), .timeout = Millis(2000)},
-                      {"CLUSTER", "FAILOVER"});
+    const Result<std::string> answer = ask_to_take_over(*heir, *login, state_.tls().get());
     if (!answer) return fail("ERR the replica cannot be asked: " + answer.error().text);
     if (answer->starts_with('+')) {
       chosen = heir;

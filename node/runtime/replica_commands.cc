@@ -6,6 +6,7 @@
 
 #include "node/base/clock.h"
 #include "node/commands/numbers.h"
+#include "node/net/psync.h"
 #include "node/replication/full_sync.h"
 #include "node/replication/replication.h"
 #include "node/runtime/node.h"
@@ -40,7 +41,7 @@ bool read_hello(const commands::Context& c, replication::ReplicaHello& hello) {
       hello.can_eof |= equals(value, "eof");
       hello.can_psync2 |= equals(value, "psync2");
       // Redis 8 is known by the second.
-      hello.can_field_expiry |= equals(value, replication::kFieldExpiryCapability) || equals(value, "rdb-channel-repl");
+      hello.can_field_expiry |= equals(value, net::kFieldExpiryCapability) || equals(value, "rdb-channel-repl");
     } else if (equals(option, "version")) {
       std::from_chars(value.data(), value.data() + value.size(), hello.major_version);
     } else if (equals(option, "rdb-filter-only")) {

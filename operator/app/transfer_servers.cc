@@ -35,7 +35,7 @@ Result<transfer::Server> server_of(const Endpoint& endpoint, std::string_view si
 
 // Another server may have the port of a node that has stopped, and a restore would replace its keys.
 Status expect_node(const transfer::Server& server, const NodeId& node) {
-  Result<transfer::Connection> connection = transfer::Connection::open(server, {}, Millis(5000));
+  Result<transfer::Connection> connection = transfer::open_connection(server, {}, Millis(5000));
   if (!connection) return std::unexpected(connection.error());
   const Result<std::string_view> id = connection->call({"CLUSTER", "MYID"});
   if (!id) return std::unexpected(id.error());

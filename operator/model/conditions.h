@@ -10,7 +10,7 @@ namespace guccho::ops {
 
 // When a Trouble sets the condition Stalled.
 enum class Stalls : uint8_t { kAtOnce, kIfItLasts, kNever };
-// What `guccho status` shows of a stored condition while no operator runs the cluster.
+// What `guccho status` shows of a condition after `guccho down`.
 enum class WhileDown : uint8_t { kUnknown, kKept, kFalse };
 
 struct ConditionKind {

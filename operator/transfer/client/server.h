@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "node/base/result.h"
+#include "node/net/tls_files.h"
 
 namespace guccho::transfer {
 
@@ -18,13 +19,7 @@ struct Address {
   friend bool operator==(const Address&, const Address&) = default;
 };
 
-// Files in PEM. They are read for each connection, so renewed ones count.
-struct TlsFiles {
-  std::string authorities;  // empty: the system's
-  std::string certificate;  // empty: none is shown
-  std::string key;
-  std::string server_name;  // empty: the server's host
-};
+using net::TlsFiles;
 
 struct Server {
   Address address;

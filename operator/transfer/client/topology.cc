@@ -75,7 +75,7 @@ Result<Topology> as_single_server(Connection& node, const Address& asked, const 
 
 Result<Connection> open_member(const Server& server, const std::string& id, const std::stop_token& stop,
                                Millis patience) {
-  Result<Connection> connection = Connection::open(server, stop, patience);
+  Result<Connection> connection = open_connection(server, stop, patience);
   if (!connection || id.empty()) return connection;
   const Result<std::string_view> reply = connection->call({"CLUSTER", "MYID"});
   if (!reply) return std::unexpected(reply.error());
@@ -139,7 +139,7 @@ Result<Topology> ask_topology(Connection& node, const Address& asked) {
 }
 
 Result<Topology> Cluster::topology(const std::stop_token& stop) {
-  Result<Connection> seed = Connection::open(seed_, stop, kTopologyPatience);
+  Result<Connection> seed = open_connection(seed_, stop, kTopologyPatience);
   Result<Topology> found = seed ? ask_topology(*seed, seed_.address) : std::unexpected(seed.error());
   std::unique_lock lock(mutex_);
   if (found) at_seed_ = found->myself().id;

@@ -49,8 +49,7 @@ class Cluster {
   // Asks the node that the user named. If that is gone, it asks the members of the last answer.
   Result<Topology> topology(const std::stop_token& stop);
   // Tries the member's address, its host name, and the address that the user named. The node's ID must match there.
-  Result<Connection> connect(const Member& member, const std::stop_token& stop,
-                             Millis patience = Connection::kUsualPatience) const;
+  Result<Connection> connect(const Member& member, const std::stop_token& stop, Millis patience = kUsualPatience) const;
 
  private:
   std::vector<Address> addresses_of(const Member& member) const;

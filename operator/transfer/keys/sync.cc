@@ -1,4 +1,4 @@
-// The greeting, and the two framings of a snapshot.
+// Sends and reads what node/net/psync.h describes.
 #include "operator/transfer/keys/sync.h"
 
 #include <fmt/format.h>
@@ -6,10 +6,10 @@
 namespace guccho::transfer {
 
 Status greet_as_replica(Connection& server, Wanted wanted) {
-  // Valkey sends hash fields that expire only to a replica of its own version. A server may lack any of these options.
-  for (const Words option : {Words{"REPLCONF", "capa", "eof", "capa", "psync2", "capa", "hash-field-expiry"},
-                             Words{"REPLCONF", "version", "9.1.0"},
-                             Words{"REPLCONF", "rdb-only", wanted == Wanted::kSnapshot ? "1" : "0"}}) {
+  const std::string_view rdb_only[] = {"REPLCONF", "rdb-only", wanted == Wanted::kSnapshot ? "1" : "0"};
+  // A server may lack any of these options.
+  for (const Arguments option :
+       std::initializer_list<Arguments>{net::kCapabilitiesRequest, net::kVersionRequest, rdb_only}) {
     const Result<std::string_view> reply = server.call(option);
     if (!reply && server.is_broken()) return std::unexpected(reply.error());
   }
@@ -17,21 +17,14 @@ Status greet_as_replica(Connection& server, Wanted wanted) {
 }
 
 Status ask_for_sync(Connection& server, const Position& from) {
-  return server.send({"PSYNC", from.history, std::to_string(from.offset + 1)});
+  return server.write(net::psync_request(from));
 }
 
 Result<SyncAnswer> read_sync_answer(Connection& server, const Position& from) {
   const Result<std::string> line = server.line();
   if (!line) return std::unexpected(line.error());
-  const size_t blank = std::min(line->find(' '), line->size());
-  const std::string_view word = std::string_view(*line).substr(0, blank);
-  const std::string_view rest = std::string_view(*line).substr(std::min(blank + 1, line->size()));
-  const std::string history(rest.substr(0, rest.find(' ')));
-  if (word == "+CONTINUE" && from.offset >= 0)
-    return SyncAnswer{false, {history.empty() ? from.history : history, from.offset}};
-  if (word == "+FULLRESYNC" && rest.contains(' '))
-    return SyncAnswer{true, {history, number_in(rest.substr(history.size() + 1))}};
-  return fail(fmt::format("{}: '{}' is no answer to PSYNC", server.name(), *line));
+  Result<SyncAnswer> answer = net::parse_sync_answer(*line, from);
+  return answer ? answer : fail(fmt::format("{}: {}", server.name(), answer.error().text));
 }
 
 bool is_sync_refusal(const Error& error) {
@@ -40,21 +33,15 @@ bool is_sync_refusal(const Error& error) {
 }
 
 Status read_snapshot(Connection& server, const std::function<Status(std::string_view)>& take) {
-  constexpr std::string_view kMarked = "$EOF:";
   const Result<std::string> head = server.line();
   if (!head) return std::unexpected(head.error());
-  if (!head->starts_with('$')) return fail(fmt::format("{}: '{}' begins no snapshot", server.name(), *head));
-  // Nothing follows the mark until the replica has acknowledged.
-  const std::string mark = head->starts_with(kMarked) ? head->substr(kMarked.size()) : "";
-  uint64_t left = mark.empty() ? static_cast<uint64_t>(number_in(std::string_view(*head).substr(1))) : UINT64_MAX;
+  Result<net::SnapshotFrame> frame = net::SnapshotFrame::of_header(*head);
+  if (!frame) return fail(fmt::format("{}: {}", server.name(), frame.error().text));
   for (;;) {
-    const std::string_view input = server.input().view();
-    const size_t size = std::min<uint64_t>(left, input.size() - std::min(input.size(), mark.size()));
-    const bool is_last = mark.empty() ? size == left : input.ends_with(mark);
-    if (Status taken = take(input.substr(0, size)); !taken) return taken;
-    server.input().consume(is_last ? size + mark.size() : size);
-    if (is_last) return {};
-    left -= size;
+    const net::SnapshotFrame::Piece piece = frame->next(server.input().view());
+    if (Status taken = take(piece.bytes); !taken) return taken;
+    server.input().consume(piece.consumed);
+    if (piece.is_last) return {};
     if (Status read = server.read_more(); !read) return read;
   }
 }

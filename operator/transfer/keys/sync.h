@@ -1,22 +1,15 @@
-// A replica's side of PSYNC, with Redis, Valkey or Guccho.
+// The steps of PSYNC over a transfer's connection.
 #pragma once
 
 #include <functional>
 
+#include "node/net/psync.h"
 #include "operator/transfer/client/connection.h"
 
 namespace guccho::transfer {
 
-// A place in a primary's stream.
-struct Position {
-  std::string history = "?";  // the replication ID; "?": none
-  int64_t offset = -2;        // bytes of the history so far
-};
-
-struct SyncAnswer {
-  bool is_full = false;  // a snapshot comes first
-  Position position;
-};
+using Position = net::StreamPosition;
+using net::SyncAnswer;
 
 enum class Wanted : bool { kSnapshot, kStream };
 

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "node/net/dialogue.h"
+#include "node/net/client.h"
 
 namespace guccho::net {
 namespace {
@@ -94,11 +94,10 @@ TEST(PeerLogin, MigrateFollowsTlsClusterAndItsOwnArguments) {
   EXPECT_EQ(migrate_login(config, 9, {.password = ""}).credentials.auth_request(), (Words{"AUTH", ""}));
 }
 
-TEST(PeerLogin, ADialogueWithoutCertificatesDoesNotFallBackToPlainText) {
-  const Wakeup stop;
-  Dialogue dialogue(stop);
-  EXPECT_FALSE(dialogue.open("127.0.0.1", {.port = 0, .transport = Transport::kTls}, nullptr, Millis(1)));
-  EXPECT_EQ(dialogue.reason(), "this node has no certificates");
+TEST(PeerLogin, AClientWithoutCertificatesDoesNotFallBackToPlainText) {
+  Client client({.patience = Millis(1)});
+  EXPECT_FALSE(client.connect_to_peer("127.0.0.1", {.port = 0, .transport = Transport::kTls}, nullptr));
+  EXPECT_EQ(client.reason(), "this node has no certificates");
 }
 
 }  // namespace

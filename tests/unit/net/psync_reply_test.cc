@@ -1,9 +1,9 @@
 // Answers to PSYNC: numbers that cannot be are refused before anything is done with them.
-#include "node/replication/psync_reply.h"
+#include "node/net/psync_reply.h"
 
 #include <gtest/gtest.h>
 
-namespace guccho::replication {
+namespace guccho::net {
 namespace {
 
 const std::string kId(40, 'a');
@@ -56,4 +56,4 @@ TEST(PsyncReply, RefusesWhatCannotBe) {
 }
 
 }  // namespace
-}  // namespace guccho::replication
+}  // namespace guccho::net

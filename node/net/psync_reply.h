@@ -7,7 +7,7 @@
 
 #include "node/base/result.h"
 
-namespace guccho::replication {
+namespace guccho::net {
 
 struct PsyncReply {
   bool full = false;   // FULLRESYNC: the data set follows, and then the stream from `offset` on; otherwise CONTINUE
@@ -22,4 +22,4 @@ inline constexpr int64_t kMostReplOffset = int64_t{1} << 62;
 // quote the line.
 Result<PsyncReply> parse_psync_reply(std::string_view line);
 
-}  // namespace guccho::replication
+}  // namespace guccho::net

@@ -1,10 +1,10 @@
 // +FULLRESYNC and +CONTINUE.
-#include "node/replication/psync_reply.h"
+#include "node/net/psync_reply.h"
 
 #include <algorithm>
 #include <charconv>
 
-namespace guccho::replication {
+namespace guccho::net {
 namespace {
 
 constexpr std::string_view kFull = "+FULLRESYNC ";
@@ -41,4 +41,4 @@ Result<PsyncReply> parse_psync_reply(std::string_view line) {
   return reply;
 }
 
-}  // namespace guccho::replication
+}  // namespace guccho::net
