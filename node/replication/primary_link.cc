@@ -15,10 +15,11 @@
 #include "node/net/link_watch.h"
 #include "node/net/peer_login.h"
 #include "node/net/sockets.h"
+#include "node/replication/feeder.h"
+#include "node/replication/follower.h"
 #include "node/replication/full_sync.h"
 #include "node/replication/host.h"
 #include "node/replication/primary_orders.h"
-#include "node/replication/replication.h"
 #include "node/resp/writer.h"
 
 namespace guccho::replication {
@@ -46,28 +47,30 @@ size_t most_unapplied() {
 
 }  // namespace
 
-PrimaryLink::PrimaryLink(Replication& replication, NodeId primary)
-    : replication_(replication),
+PrimaryLink::PrimaryLink(const ThreadContext& thread, Follower& follower, Feeder& feeder, NodeId primary)
+    : thread_(thread),
+      follower_(follower),
+      feeder_(feeder),
       primary_(primary),
-      dealer_(replication.node_,
-              {dataset::Source::kPrimary, replication.wakeup_,
-               [&replication](uint64_t, auto command, auto why) { replication.diverge(command, why); }},
+      dealer_(thread.node,
+              {dataset::Source::kPrimary, thread.wakeup,
+               [&follower](uint64_t, auto command, auto why) { follower.diverge(command, why); }},
               [this] { say_alive(); }),
-      applier_(replication.node_, dealer_, replication.node_.replication_log().head()) {
+      applier_(thread.node, dealer_, thread.node.replication_log().head()) {
   refresh_address();
 }
 
 PrimaryLink::~PrimaryLink() {
-  if (stream_.is_open()) replication_.poller_.remove(stream_.fd());
+  if (stream_.is_open()) thread_.poller.remove(stream_.fd());
 }
 
 void PrimaryLink::refresh_address() {
-  const auto view = replication_.node_.view();
+  const auto view = thread_.node.view();
   const cluster::NodeView* n = view->find(primary_);
   if (n == nullptr) return;
   // Without a login the port is 0, and the link waits until the primary announces a suitable one.
   const net::PeerLogin login =
-      net::peer_login(*replication_.node_.config(), net::LinkPurpose::kReplication, {n->tcp_port, n->tls_port})
+      net::peer_login(*thread_.node.config(), net::LinkPurpose::kReplication, {n->tcp_port, n->tls_port})
           .value_or(net::PeerLogin());
   if (n->ip == ip_ && login.port == port_ && login.transport == transport_) return;
   const bool moved = n->ip != ip_ || login.port != port_;
@@ -102,19 +105,19 @@ std::string_view PrimaryLink::role_state() const {
 // ---- connection ----
 
 void PrimaryLink::connect() {
-  const auto config = replication_.node_.config();
+  const auto config = thread_.node.config();
   next_attempt_ = monotonic_now() + kRetryPeriod;
   if (ip_.empty() || port_ == 0) return;
   Result<int> fd = net::connect_tcp(ip_, port_, config->bind_source_addr);
   if (!fd) return;
   net::set_no_delay(*fd);
   net::watch_link(*fd, config->cluster_node_timeout);
-  stream_ = net::Stream::dialled(*fd, transport_, replication_.node_.tls().get());
+  stream_ = net::Stream::dialled(*fd, transport_, thread_.node.tls().get());
   state_ = State::kConnecting;
   last_io_ = monotonic_now();
   reading_ = true;
   watched_ = EPOLLIN | EPOLLOUT;
-  replication_.poller_.add(*fd, watched_, *this);
+  thread_.poller.add(*fd, watched_, *this);
 }
 
 void PrimaryLink::disconnect(const std::string& why) {
@@ -122,17 +125,16 @@ void PrimaryLink::disconnect(const std::string& why) {
     log::warning("Connection with the primary {} lost: {}", net::join_address(ip_, port_), why);
     applier_.advance(0);
     down_since_ = monotonic_now();
-    replication_.link_up_.store(false);
+    follower_.set_link_up(false);
     // Only now, since a stream that goes on may repeat what a former primary ordered.
-    if (std::exchange(named_successor_, false) && !replication_.diverged_.load()) {
-      replication_.node_.tell_core(
-          cluster::PrimaryOrder{.kind = cluster::PrimaryOrder::Kind::kTakeOver, .node = primary_});
+    if (std::exchange(named_successor_, false) && !follower_.has_diverged()) {
+      thread_.node.tell_core(cluster::PrimaryOrder{.kind = cluster::PrimaryOrder::Kind::kTakeOver, .node = primary_});
     }
   } else if (state_ == State::kTransfer || state_ == State::kHandshake) {
     log::warning("Synchronisation with the primary {} failed: {}", net::join_address(ip_, port_), why);
     note_sync_error(why);
   }
-  if (stream_.is_open()) replication_.poller_.remove(stream_.fd());
+  if (stream_.is_open()) thread_.poller.remove(stream_.fd());
   stream_.close();
   stream_ = net::Stream();
   transfer_.reset();
@@ -148,7 +150,7 @@ void PrimaryLink::disconnect(const std::string& why) {
   applier_.drop_transaction();
   state_ = State::kIdle;
   next_attempt_ = monotonic_now() + kRetryPeriod;
-  replication_.publish_status();
+  thread_.publish_status();
 }
 
 void PrimaryLink::note_sync_error(std::string_view why) {
@@ -174,7 +176,7 @@ void PrimaryLink::on_events(uint32_t events) {
   if (state_ == State::kConnecting) {
     const int error = net::connect_error(stream_.fd());
     if (error != 0) {
-      replication_.poller_.remove(stream_.fd());
+      thread_.poller.remove(stream_.fd());
       stream_.close();
       state_ = State::kIdle;
       return;
@@ -218,7 +220,7 @@ void PrimaryLink::watch() {
   const uint32_t wanted = (reading_ ? EPOLLIN : 0u) | (writes ? EPOLLOUT : 0u);
   if (wanted == watched_) return;
   watched_ = wanted;
-  replication_.poller_.modify(stream_.fd(), wanted, *this);
+  thread_.poller.modify(stream_.fd(), wanted, *this);
 }
 
 // While this thread waits for workers, or loads: the primary must not take that for a dead replica.
@@ -234,7 +236,7 @@ void PrimaryLink::say_alive() {
 
 void PrimaryLink::send_handshake() {
   state_ = State::kHandshake;
-  const auto config = replication_.node_.config();
+  const auto config = thread_.node.config();
   resp::Buffer b;
   const auto request = [&b](std::initializer_list<std::string_view> args) {
     resp::append_request(b, {args.begin(), args.size()});
@@ -258,7 +260,7 @@ void PrimaryLink::send_handshake() {
   }
   resp::append_request(b, net::kCapabilitiesRequest);
   answers_.push_back(Answer::kOther);
-  const auto view = replication_.node_.view();
+  const auto view = thread_.node.view();
   if (const cluster::NodeView* n = view->find(primary_); n != nullptr && !n->is_guccho()) {
     resp::append_request(b, net::kVersionRequest);
     answers_.push_back(Answer::kOther);
@@ -274,16 +276,16 @@ bool PrimaryLink::is_our_primary(std::string_view name) const {
   const auto id = NodeId::parse(name);
   if (!id || *id == primary_) return true;
   // Older versions go by their former name after CLUSTER RESET HARD. On the bus it has proved who it is.
-  const auto view = replication_.node_.view();
+  const auto view = thread_.node.view();
   const cluster::NodeView* n = view->find(primary_);
   return n != nullptr && n->link_up && n->pong_received > connected_at_;
 }
 
 void PrimaryLink::send_psync() {
   // What we have may be continued when the primary knows our history; our own id counts after a demotion.
-  const bool may_continue = replication_.node_.replication_log().active() && !replication_.diverged_.load();
+  const bool may_continue = thread_.node.replication_log().active() && !follower_.has_diverged();
   asked_from_ =
-      may_continue ? net::StreamPosition{replication_.replid_, applier_.read_offset()} : net::StreamPosition();
+      may_continue ? net::StreamPosition{thread_.history.id(), applier_.read_offset()} : net::StreamPosition();
   send(net::psync_request(asked_from_));
 }
 
@@ -300,7 +302,7 @@ bool PrimaryLink::read_some() {
     return false;
   }
   in_.commit(r.bytes);
-  replication_.bytes_received_ += r.bytes;
+  follower_.count_received(r.bytes);
   last_io_ = monotonic_now();
   consume();
   return state_ != State::kIdle;
@@ -324,15 +326,15 @@ void PrimaryLink::read() {
   do {
     if (!read_some()) break;
     reading_ = state_ != State::kOnline ||
-               (dealer_.unapplied_bytes() < most_unapplied() && !replication_.node_.must_pause_stream() && !waits_for_room());
+               (dealer_.unapplied_bytes() < most_unapplied() && !thread_.node.must_pause_stream() && !waits_for_room());
   } while (reading_ && stream_.has_buffered_input());
   if (state_ != State::kIdle) watch();
 }
 
 // Before the link ends: what the kernel holds of the stream was sent by the primary, and is applied.
 void PrimaryLink::drain() {
-  const uint64_t end = replication_.bytes_received_ + kMostHeld;
-  while (state_ == State::kOnline && replication_.bytes_received_ < end && read_some()) {
+  const uint64_t end = follower_.bytes_received() + kMostHeld;
+  while (state_ == State::kOnline && follower_.bytes_received() < end && read_some()) {
     dealer_.wait_until_applied(2 * most_unapplied());
   }
 }
@@ -402,26 +404,24 @@ void PrimaryLink::take_psync_reply(std::string_view line) {
   const Result<net::SyncAnswer> reply = net::parse_sync_answer(line, asked_from_);
   if (!reply) return disconnect(reply.error().text);
   if (!reply->is_full) {
-    if (reply->position.history != replication_.replid_) {
-      replication_.replid2_ = replication_.replid_;
-      replication_.second_offset_ = applier_.read_offset() + 1;
-      replication_.set_id(reply->position.history);
-      replication_.drop_feeds("it must learn the new replication ID");
+    if (reply->position.history != thread_.history.id()) {
+      thread_.history.branch(reply->position.history, applier_.read_offset() + 1);
+      feeder_.drop_feeds("it must learn the new replication ID");
     }
     log::notice("Successful partial resynchronization with the primary {}", net::join_address(ip_, port_));
     state_ = State::kOnline;
     if (client_id_ == 0) begin_client();
     down_since_.reset();
     sync_error_.clear();
-    replication_.link_up_.store(true);
-    replication_.node_.tell_core(cluster::SyncedFrom{primary_});
-    replication_.publish_status();
+    follower_.set_link_up(true);
+    thread_.node.tell_core(cluster::SyncedFrom{primary_});
+    thread_.publish_status();
     return;
   }
   new_replid_ = reply->position.history;
   new_offset_ = reply->position.offset;
   // Data is given up only for data that contains it.
-  const auto view = replication_.node_.view();
+  const auto view = thread_.node.view();
   const cluster::NodeView* n = view->find(primary_);
   if (n != nullptr) {
     const cluster::SyncDecision d = cluster::decide_full_sync(view->held, primary_, n->generation);
@@ -429,7 +429,7 @@ void PrimaryLink::take_psync_reply(std::string_view line) {
       return disconnect("refused: the primary restarted without the data that we hold of it");
     }
   }
-  Result<int> fd = replication_.node_.data_dir().temporary();
+  Result<int> fd = thread_.node.data_dir().temporary();
   if (!fd) return back_off(fd.error().text);
   transfer_ = std::make_unique<Transfer>(*fd);
   transfer_read_ = 0;
@@ -447,7 +447,7 @@ void PrimaryLink::take_transfer() {
 }
 
 void PrimaryLink::finish_transfer() {
-  Host& node = replication_.node_;
+  Host& node = thread_.node;
   log::notice("Transfer complete ({} bytes): checking and loading", transfer_read_);
   const auto between = [this] { say_alive(); };
   if (Status s = dataset::check_rdb(transfer_->fd(), node.database_count(), between); !s) {
@@ -456,14 +456,14 @@ void PrimaryLink::finish_transfer() {
   }
   dealer_.wait_until_applied();
   // A snapshot for our own replicas would keep the old data in memory.
-  replication_.drop_feeds("our data set was replaced");
-  replication_.full_sync_.reset();
-  replication_.renew_boot();
+  feeder_.drop_feeds("our data set was replaced");
+  feeder_.drop_full_sync();
+  follower_.renew_boot();
   file_complete_at_.reset();
   (void)node.erase_kept_boot();  // if it stays, it fits only the old files
   node.outcomes().with([](auto& state) { state.kept.forget(); });
   node.forget_locks();
-  node.tell_core(replication_.status_event());
+  thread_.report_to_core();
   node.before_full_sync();
   Status loaded;
   const auto begin_stream = [&] {
@@ -477,11 +477,11 @@ void PrimaryLink::finish_transfer() {
     });
   } else {
     node.set_loading(true);
-    loaded = dataset::replace_data(node, replication_.wakeup_, transfer_->fd(), between);
+    loaded = dataset::replace_data(node, thread_.wakeup, transfer_->fd(), between);
     node.run_exclusively(begin_stream);
   }
   const std::unique_ptr<Transfer> payload = std::move(transfer_);
-  replication_.fed_ = new_offset_;
+  feeder_.restart_at(new_offset_);
   applier_.restart(new_offset_);
   if (!loaded) {
     // What we had is gone and what came is not whole: hold nothing rather than half.
@@ -490,34 +490,32 @@ void PrimaryLink::finish_transfer() {
       node.clear_data();
       node.replication_log().deactivate();
     });
-    replication_.diverged_.store(true);
+    follower_.set_diverged(true);
     node.after_full_sync(-1, between);
     return back_off("cannot load the transfer: " + loaded.error().text);
   }
   node.set_loading(false);
-  replication_.diverged_.store(false);
-  replication_.set_id(new_replid_);
+  follower_.set_diverged(false);
+  thread_.history.begin(new_replid_);
   node.after_full_sync(payload->fd(), between);
-  replication_.replid2_ = std::string(40, '0');
-  replication_.second_offset_ = -1;
   acknowledged_ = -1;
   state_ = State::kOnline;
   last_io_ = monotonic_now();  // nobody listened meanwhile: it is not the primary that was silent
   begin_client();
   down_since_.reset();
   sync_error_.clear();
-  replication_.link_up_.store(true);
+  follower_.set_link_up(true);
   node.tell_core(cluster::SyncedFrom{primary_});
   for (cluster::PrimaryOrder& order : orders_in_snapshot(dataset::read_aux_fields(payload->fd())))
     node.tell_core(std::move(order));
-  replication_.publish_status();
+  thread_.publish_status();
   log::notice("Synchronisation with the primary {} finished", net::join_address(ip_, port_));
 }
 
 // ---- as a client ----
 
 void PrimaryLink::begin_client() {
-  client_id_ = replication_.node_.next_client_id();
+  client_id_ = thread_.node.next_client_id();
   client_since_ = wall_now();
   applier_.reset_last_command();
 }
@@ -548,12 +546,12 @@ void PrimaryLink::end_session(uint64_t client_id) {
 void PrimaryLink::take_order(std::span<const std::string_view> request) {
   std::optional<cluster::PrimaryOrder> order = parse_order(request);
   if (!order) return;
-  if (order->kind != cluster::PrimaryOrder::Kind::kTakeOver) return replication_.node_.tell_core(std::move(*order));
-  named_successor_ = order->node == replication_.node_.view()->self().id;
+  if (order->kind != cluster::PrimaryOrder::Kind::kTakeOver) return thread_.node.tell_core(std::move(*order));
+  named_successor_ = order->node == thread_.node.view()->self().id;
 }
 
 bool PrimaryLink::take_outcomes(std::string_view record, size_t bytes_behind) {
-  SharedOutcomes& shared = replication_.node_.outcomes();
+  SharedOutcomes& shared = thread_.node.outcomes();
   if (const std::optional<outcomes::BatchRecord> batch = outcomes::parse_batch(record)) {
     if (batch->covered_bytes > bytes_behind) return false;
     shared.with([&](auto& state) { state.kept.take_batch(*batch); });
@@ -573,21 +571,21 @@ void PrimaryLink::take_stream() {
       if (!take_outcomes(args[1], in_.size() - scanned_ - parser_.consumed())) break;
       if (args[1].starts_with(locks::kRecordPrefix)) lock_records_.emplace_back(args[1]);
     }
-    if (!parser_.args().empty() && !replication_.diverged_.load(std::memory_order_relaxed)) {
-      replication_.node_.log_dialect().note(parser_.args());
+    if (!parser_.args().empty() && !follower_.has_diverged()) {
+      thread_.node.log_dialect().note(parser_.args());
       named_successor_ = false;
       commands::is_cluster_order(parser_.args()) ? take_order(parser_.args()) : applier_.take(parser_.args());
     }
     // What follows may mean something else here: it may be of another database.
-    if (replication_.diverged_.load(std::memory_order_relaxed)) break;
+    if (follower_.has_diverged()) break;
     scanned_ += parser_.consumed();
     if (applier_.in_transaction()) continue;
     boundary = scanned_;
-    for (const std::string& record : lock_records_) replication_.node_.take_lock_record(record);
+    for (const std::string& record : lock_records_) thread_.node.take_lock_record(record);
     lock_records_.clear();
   }
   if (boundary != 0) {
-    replication_.append_received(in_.view().substr(0, boundary));
+    follower_.append_received(in_.view().substr(0, boundary));
     in_.consume(boundary);
     scanned_ -= boundary;
     if (in_.capacity() > 4 * kKeptInput && in_.size() <= kKeptInput) {
@@ -596,7 +594,7 @@ void PrimaryLink::take_stream() {
       in_.swap(rest);
     }
     applier_.advance(static_cast<int64_t>(boundary));
-    replication_.feed_all();
+    feeder_.feed_all();
   }
   // Commands before the mistake count: they are applied, and are not to be asked for again.
   if (status == resp::ParseStatus::kError) disconnect("the stream is malformed: " + parser_.error());
@@ -611,9 +609,9 @@ void PrimaryLink::finish() {
 void PrimaryLink::acknowledge(Instant now) {
   const int64_t applied = applier_.applied_offset();
   // After the offset was read: a worker tells of a failure before it tells of its progress.
-  if (replication_.diverged_.load()) return back_off(*replication_.divergence_.load());
+  if (follower_.has_diverged()) return back_off(follower_.divergence());
   const bool requested = applier_.acknowledgement_requested();
-  const int64_t in_file = std::min(replication_.in_file_.load(), applied);
+  const int64_t in_file = std::min(follower_.in_file(), applied);
   // A request may be that of a WAITAOF, which waits for the sync behind it.
   const bool synced_since = in_file > acknowledged_in_file_ && acknowledged_in_file_ < requested_at_;
   const bool moved = applied != acknowledged_ || in_file != acknowledged_in_file_;
@@ -637,22 +635,22 @@ void PrimaryLink::acknowledge(Instant now) {
 
 // A promotion applies all that was received. With `appendfsync always` the writes must also outlast this process.
 void PrimaryLink::send_receipt() {
-  if (!replication_.node_.view()->primary_keeps_roster()) return;
+  if (!thread_.node.view()->primary_keeps_roster()) return;
   int64_t received = applier_.read_offset();
-  const auto config = replication_.node_.config();
-  const int64_t in_file = replication_.in_file_.load();
+  const auto config = thread_.node.config();
+  const int64_t in_file = follower_.in_file();
   if (config->appendfsync == config::Fsync::kAlways && in_file >= 0) {
     // Earlier receipts may have told of writes that were only in memory.
     if (!file_complete_at_) file_complete_at_ = received;
-    if (in_file >= *file_complete_at_) replication_.node_.keep_boot(replication_.boot_.load());
+    if (in_file >= *file_complete_at_) thread_.node.keep_boot(follower_.boot());
     received = std::min(received, in_file);
   } else {
     file_complete_at_.reset();
-    if (!replication_.node_.erase_kept_boot()) return;
+    if (!thread_.node.erase_kept_boot()) return;
   }
   if (std::exchange(receipted_, received) == received) return;
   const std::string offset = std::to_string(received);
-  const std::string boot = std::to_string(replication_.boot_.load());
+  const std::string boot = std::to_string(follower_.boot());
   const std::string_view request[] = {"REPLCONF", "RECEIVED", offset, boot};
   resp::append_request(out_, request);
   flush();
@@ -661,11 +659,12 @@ void PrimaryLink::send_receipt() {
 void PrimaryLink::turn(Instant now) {
   input_memory_.set(in_.capacity());
   dealer_.push();
-  if (!reading_ && dealer_.unapplied_bytes() <= most_unapplied() / 2 && !replication_.node_.must_pause_stream() && !waits_for_room()) {
+  if (!reading_ && dealer_.unapplied_bytes() <= most_unapplied() / 2 && !thread_.node.must_pause_stream() &&
+      !waits_for_room()) {
     reading_ = true;
     read();  // TLS may hold bytes of which no event tells
   }
-  const bool links_tls = config::live_of(*replication_.node_.config()).links_tls;
+  const bool links_tls = config::live_of(*thread_.node.config()).links_tls;
   if (state_ == State::kOnline && links_tls != (transport_ == net::Transport::kNodeTls)) refresh_address();
   if (state_ == State::kIdle && now >= next_attempt_) {
     refresh_address();
@@ -673,11 +672,11 @@ void PrimaryLink::turn(Instant now) {
   }
   if (state_ == State::kOnline) acknowledge(now);
   if (state_ == State::kOnline) send_receipt();
-  const Millis node_timeout = replication_.node_.config()->cluster_node_timeout;
+  const Millis node_timeout = thread_.node.config()->cluster_node_timeout;
   if (state_ != State::kIdle && now - last_io_ > 2 * node_timeout && net::is_dropped(stream_.fd(), node_timeout)) {
     return disconnect("its packets get no answer");
   }
-  const auto silent = [&] { return monotonic_now() - last_io_ > replication_.node_.config()->repl_timeout; };
+  const auto silent = [&] { return monotonic_now() - last_io_ > thread_.node.config()->repl_timeout; };
   if (state_ == State::kIdle || !reading_ || !silent()) return;
   // This thread may have waited for workers for long: what came meanwhile says that the primary is there.
   if (state_ != State::kConnecting) read();

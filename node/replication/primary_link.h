@@ -33,13 +33,15 @@
 
 namespace guccho::replication {
 
-class Replication;
+class Feeder;
+class Follower;
+struct ThreadContext;
 
 class PrimaryLink final : public EventHandler {
  public:
   enum class State : uint8_t { kIdle, kConnecting, kHandshake, kTransfer, kOnline };
 
-  PrimaryLink(Replication& replication, NodeId primary);
+  PrimaryLink(const ThreadContext& thread, Follower& follower, Feeder& feeder, NodeId primary);
   ~PrimaryLink() override;
 
   void on_events(uint32_t events) override;
@@ -106,7 +108,9 @@ class PrimaryLink final : public EventHandler {
   void watch();
   void say_alive();
 
-  Replication& replication_;
+  const ThreadContext& thread_;
+  Follower& follower_;
+  Feeder& feeder_;
   const NodeId primary_;
   State state_ = State::kIdle;
   std::string ip_;

@@ -10,8 +10,8 @@
 #include "node/commands/numbers.h"
 #include "node/files/spool.h"
 #include "node/net/sockets.h"
+#include "node/replication/feeder.h"
 #include "node/replication/host.h"
-#include "node/replication/replication.h"
 
 namespace guccho::replication {
 namespace {
@@ -22,28 +22,29 @@ constexpr int64_t kLittle = 256 * 1024;
 
 }  // namespace
 
-ReplicaFeed::ReplicaFeed(Replication& replication, net::Stream stream, std::string unread, ReplicaHello h,
-                         SyncRequest r, commands::Session session)
+ReplicaFeed::ReplicaFeed(const ThreadContext& thread, Feeder& feeder, net::Stream stream, std::string unread,
+                         ReplicaHello h, SyncRequest r, commands::Session session)
     : hello(std::move(h)),
       request(std::move(r)),
       client_id(session.id),
-      replication_(replication),
+      thread_(thread),
+      feeder_(feeder),
       stream_(std::move(stream)),
       session_(std::move(session)) {
   ip = hello.ip.empty() ? net::remote_ip(stream_.fd()) : hello.ip;
   connected_at_ = last_acknowledged = last_written = monotonic_now();
   in_.append(unread);
-  replication_.poller_.add(stream_.fd(), EPOLLIN, *this);
+  thread_.poller.add(stream_.fd(), EPOLLIN, *this);
 }
 
 ReplicaFeed::~ReplicaFeed() {
-  replication_.poller_.remove(stream_.fd());
+  thread_.poller.remove(stream_.fd());
 }
 
 void ReplicaFeed::fail(const std::string& why) {
   if (dead) return;
   dead = true;
-  if (boot != 0) replication_.forget_member(*this);
+  if (boot != 0) feeder_.forget_member(*this);
   if (hello.rdb_only && state == State::kSent) return;
   log::warning("Connection with replica {}:{} lost: {}", ip, hello.listening_port, why);
 }
@@ -52,7 +53,7 @@ void ReplicaFeed::on_events(uint32_t events) {
   if (dead) return;
   if ((events & (EPOLLHUP | EPOLLERR)) != 0) return fail("connection reset");
   if ((events & EPOLLIN) != 0) read();
-  if (!dead && (events & EPOLLOUT) != 0) feed(replication_.fed_);
+  if (!dead && (events & EPOLLOUT) != 0) feed(feeder_.fed());
 }
 
 void ReplicaFeed::read() {
@@ -78,7 +79,7 @@ bool ReplicaFeed::take_receipt(std::span<const std::string_view> args) {
     fail("it acknowledges offset " + std::to_string(*offset) + ", which it was not sent");
   } else if (state == State::kOnline) {
     boot = static_cast<uint64_t>(*named_boot);
-    replication_.note_member({.node = hello.node, .boot = boot, .received = ReplOffset(*offset)});
+    feeder_.note_member({.node = hello.node, .boot = boot, .received = ReplOffset(*offset)});
   }
   return !dead;
 }
@@ -108,9 +109,9 @@ void ReplicaFeed::take_requests() {
       if (state == State::kSent && !hello.rdb_only) {
         log::notice("Synchronization with replica {}:{} succeeded", ip, hello.listening_port);
         go_online(position);
-        replication_.publish_status();
+        thread_.publish_status();
       }
-      replication_.positions_changed_ = true;
+      feeder_.note_progress();
     }
     in_.consume(parser_.consumed());
   }
@@ -118,7 +119,7 @@ void ReplicaFeed::take_requests() {
 
 void ReplicaFeed::send(std::string_view bytes) {
   out_.append(bytes);
-  feed(replication_.fed_);
+  feed(feeder_.fed());
 }
 
 void ReplicaFeed::transfer_sent() {
@@ -139,12 +140,12 @@ void ReplicaFeed::go_online(int64_t from) {
   last_acknowledged = monotonic_now();
   state = State::kOnline;
   // The end of its former link may never arrive here, and WAIT must not count a replica twice.
-  for (const auto& other : replication_.feeds_) {
+  for (const auto& other : feeder_.feeds()) {
     const bool is_former =
         !hello.node.is_null() && other->hello.node == hello.node && other->last_acknowledged < connected_at_;
     if (is_former && other->state == State::kOnline) other->fail("it has connected again");
   }
-  feed(replication_.fed_);
+  feed(feeder_.fed());
 }
 
 // The three parts of the output in their order. Each returns true when all of its part was written; false when the
@@ -172,7 +173,7 @@ bool ReplicaFeed::write_queued() {
       return false;
     }
     out_.consume(r.bytes);
-    replication_.bytes_sent_ += r.bytes;
+    feeder_.counters().bytes_sent += r.bytes;
     last_written = monotonic_now();
   }
   return true;
@@ -195,25 +196,25 @@ bool ReplicaFeed::write_file() {
   // It acknowledges when it has loaded: nothing of what it was sent counts as its own before.
   last_acknowledged = monotonic_now();
   state = hello.rdb_only ? State::kSent : State::kOnline;
-  replication_.publish_status();
+  thread_.publish_status();
   return true;
 }
 
 bool ReplicaFeed::write_log(int64_t committed) {
-  if (needs_log() && !knows_field_expiry && !replication_.node_.log_dialect().is_oldest_from(position)) {
+  if (needs_log() && !knows_field_expiry && !thread_.node.log_dialect().is_oldest_from(position)) {
     fail(std::string(kFieldExpiryRefusal));
     return false;
   }
   if (state != State::kOnline) return true;
   while (position < committed) {
-    const net::IoResult r = stream_.write(replication_.node_.replication_log().read(position, committed));
+    const net::IoResult r = stream_.write(thread_.node.replication_log().read(position, committed));
     if (r.status == net::IoStatus::kWouldBlock) return false;
     if (r.status != net::IoStatus::kDone) {
       fail(stream_.reason().empty() ? "closed" : stream_.reason());
       return false;
     }
     position += static_cast<int64_t>(r.bytes);
-    replication_.bytes_sent_ += r.bytes;
+    feeder_.counters().bytes_sent += r.bytes;
     last_written = monotonic_now();
   }
   return true;
@@ -245,7 +246,7 @@ void ReplicaFeed::update_interest(bool more) {
   const bool want = more || stream_.wants_write();
   if (want == watching_writes_) return;
   watching_writes_ = want;
-  replication_.poller_.modify(stream_.fd(), EPOLLIN | (want ? EPOLLOUT : 0u), *this);
+  thread_.poller.modify(stream_.fd(), EPOLLIN | (want ? EPOLLOUT : 0u), *this);
 }
 
 }  // namespace guccho::replication

@@ -20,7 +20,8 @@
 
 namespace guccho::replication {
 
-class Replication;
+class Feeder;
+struct ThreadContext;
 
 class ReplicaFeed final : public EventHandler {
  public:
@@ -35,8 +36,8 @@ class ReplicaFeed final : public EventHandler {
   };
 
   // `session` is what the connection was before it became a replica's, for CLIENT LIST.
-  ReplicaFeed(Replication& replication, net::Stream stream, std::string unread, ReplicaHello hello, SyncRequest request,
-              commands::Session session);
+  ReplicaFeed(const ThreadContext& thread, Feeder& feeder, net::Stream stream, std::string unread, ReplicaHello hello,
+              SyncRequest request, commands::Session session);
   ~ReplicaFeed() override;
 
   void on_events(uint32_t events) override;
@@ -93,7 +94,8 @@ class ReplicaFeed final : public EventHandler {
   bool write_log(int64_t committed);
   void update_interest(bool more);
 
-  Replication& replication_;
+  const ThreadContext& thread_;
+  Feeder& feeder_;
   Instant connected_at_{};
   net::Stream stream_;
   resp::Buffer in_;

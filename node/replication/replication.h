@@ -1,4 +1,5 @@
-// The replication thread: feeds replicas from the log, follows a primary, keeps acknowledged offsets, answers WAIT.
+// The replication thread: it runs the primary's end (feeder.h) and the replica's end (follower.h), answers WAIT, and
+// is the only part that other threads call.
 #pragma once
 
 #include <array>
@@ -21,14 +22,11 @@
 #include "node/net/poller.h"
 #include "node/net/stream.h"
 #include "node/replication/ack_waiters.h"
+#include "node/replication/feeder.h"
+#include "node/replication/follower.h"
 #include "node/replication/replica_hello.h"
 
 namespace guccho::replication {
-
-class Host;
-class ReplicaFeed;
-class PrimaryLink;
-class FullSync;
 
 class Replication {
  public:
@@ -75,9 +73,6 @@ class Replication {
   // there, the write is on its way to them. What the sockets do not take at once, and what else there is to do, is the
   // thread's.
   void log_grew();
-  // A write of the primary's stream could not be applied. Until a full sync has replaced the data, this replica
-  // acknowledges nothing and does not stand for election.
-  void diverge(std::string_view command, std::string_view why);
   // The view has news for this thread.
   void look_at_view() { wakeup_.notify(); }
   // See dataset::Host.
@@ -94,7 +89,7 @@ class Replication {
   // Received and sent since the start, as of a tenth of a second ago.
   std::pair<uint64_t, uint64_t> bytes() const;
   cluster::ReplicationStatus status_event() const;
-  bool link_up() const { return link_up_.load(std::memory_order_relaxed); }
+  bool link_up() const { return follower_.is_link_up(); }
   // Replicas that are online and acknowledged within min-replicas-max-lag.
   uint64_t good_replicas() const { return good_replicas_.load(std::memory_order_relaxed); }
   // Any replica (also one that is still syncing) is attached.
@@ -105,45 +100,22 @@ class Replication {
   int64_t offset() const;
 
  private:
-  friend class ReplicaFeed;
-  friend class PrimaryLink;
-
+  PrimaryLink* link() const { return follower_.link(); }
   void run();
   void post(std::function<void()> work);
-  void set_id(std::string id);
   bool has_posted();
   void take_posted();
   void every_second();
-  void feed_all();
-  bool feed_online();
   void wake() {
     if (sleeping_.exchange(false, std::memory_order_acq_rel)) wakeup_.notify();
   }
-  void serve(ReplicaFeed& feed, const SyncRequest& request);
-  bool can_continue(const SyncRequest& request) const;
-  static void refuse_for_field_expiry(ReplicaFeed& feed);
-  void begin_full_sync();
   void cut(const std::function<void()>& work);
-  void begin_transfer();
-  void give_up_cut();
   void answer_waiters(Instant now);
-  void append_received(std::string_view bytes);
-  int64_t needed_from() const;
-  void make_room();
-  // memory_relief.cc
-  void relieve_memory(Instant now);
-  bool is_left_to_memory_limit(const ReplicaFeed& feed, Instant now) const;
-  void reap();
-  // Every replica must start over.
-  void drop_feeds(const std::string& why);
   void publish_status();
   // False: this node's log takes nothing of its own now.
   bool may_append() const;
   void append_own(std::string_view request);
   void append_summary();
-  void note_member(const cluster::ReplicaProgress& progress);
-  void forget_member(const ReplicaFeed& feed);
-  void renew_boot();
 
   Host& node_;
   net::Poller poller_;
@@ -158,26 +130,21 @@ class Replication {
   // Held by the thread while it is awake, and by others while they feed replicas: all that follows belongs to who holds
   // it. Others only try, so nobody waits for the thread, which may wait for workers.
   std::mutex turn_;
-  std::vector<std::unique_ptr<ReplicaFeed>> feeds_;
-  std::unique_ptr<PrimaryLink> link_;
-  std::unique_ptr<FullSync> full_sync_;
-  std::string replid_;
-  std::string replid2_ = std::string(40, '0');
-  int64_t second_offset_ = -1;
-  bool positions_changed_ = false;  // of replicas: who waits for them must be looked at
+  History history_{node_};
+  const ThreadContext context_{.node = node_,
+                               .poller = poller_,
+                               .wakeup = wakeup_,
+                               .history = history_,
+                               .publish_status = [this] { publish_status(); },
+                               .report_to_core =
+                                   [this] {
+                                     if (!stopping_.load()) node_.tell_core(status_event());
+                                   }};
+  Feeder feeder_{context_};
+  Follower follower_{context_, feeder_};
   Instant last_second_{};
   Instant last_ping_{};
-  Instant full_since_{};  // the last look at which memory was not full
-  int64_t fed_ = 0;  // greatest committed position seen
-  uint64_t full_syncs_ = 0;
-  uint64_t partial_ok_ = 0;
-  uint64_t partial_refused_ = 0;
-  uint64_t bytes_sent_ = 0;
-  uint64_t bytes_received_ = 0;
-  bool restarted_ = false;  // replid2_ is that of the files, and no primary was followed since
-  int64_t trimmed_at_ = 0;  // fed_ at the last trim
   std::atomic<bool> begun_{false};
-  std::atomic<int64_t> in_file_{-1};
 
   std::mutex cut_mutex_;      // held during a cut that this thread does not wait for
   uint64_t links_begun_ = 0;  // changed under it
@@ -186,11 +153,6 @@ class Replication {
   std::atomic<bool> acknowledgements_wanted_{false};
   bool follows_ = false;  // of the control thread
 
-  std::atomic<bool> link_up_{false};
-  std::atomic<uint64_t> boot_{0};  // see cluster::ReplicationStatus
-  std::atomic<bool> diverged_{false};
-  std::atomic<uint64_t> divergences_{0};
-  std::atomic<std::shared_ptr<const std::string>> divergence_;  // what could not be applied last, and why
   std::atomic<uint64_t> good_replicas_{0};
   std::atomic<size_t> replica_count_{0};
   std::atomic<uint64_t> buffer_bytes_{0};

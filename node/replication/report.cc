@@ -17,16 +17,16 @@ void Replication::publish_status() {
   Published p;
   const Instant now = monotonic_now();
   const auto config = node_.config();
-  const bool is_replica = link_ != nullptr;
+  const bool is_replica = link() != nullptr;
   const int64_t head = node_.replication_log().head();
   p.status.is_primary = !is_replica;
-  p.status.replication_id = replid_;
-  p.status.replication_id2 = replid2_;
-  p.status.second_offset = ReplOffset(second_offset_);
-  p.status.offset = ReplOffset(is_replica ? link_->applied_offset() : head);
+  p.status.replication_id = history_.id();
+  p.status.replication_id2 = history_.former_id();
+  p.status.second_offset = ReplOffset(history_.former_end());
+  p.status.offset = ReplOffset(is_replica ? link()->applied_offset() : head);
   uint64_t good = 0;
   uint64_t buffers = 0;
-  for (const auto& f : feeds_) {
+  for (const auto& f : feeder_.feeds()) {
     if (f->dead) continue;
     p.part.buffer_bytes += f->queued();
     buffers += f->buffer_bytes();
@@ -40,7 +40,7 @@ void Replication::publish_status() {
                                  .acknowledged = ReplOffset(f->acknowledged),
                                  .in_file = ReplOffset(f->in_file),
                                  .lag = lag});
-    p.sessions.push_back(f->describe(fed_));
+    p.sessions.push_back(f->describe(feeder_.fed()));
     p.part.replicas.push_back(
         {.ip = f->ip,
          .port = f->hello.listening_port,
@@ -50,7 +50,7 @@ void Replication::publish_status() {
          .offset = f->acknowledged,
          .lag_seconds = lag.count() / 1000});
   }
-  positions_changed_ = true;
+  feeder_.note_progress();
   good_replicas_.store(good);
   buffer_bytes_.store(buffers);
   replica_count_.store(p.status.replicas.size());
@@ -62,47 +62,47 @@ void Replication::publish_status() {
   p.part.announced = config->replica_announced;
   p.part.min_replicas_to_write = config->counts_good_replicas() ? config->min_replicas_to_write : 0;
   p.part.good_replicas = good;
-  p.part.replid = replid_;
-  p.part.replid2 = replid2_;
+  p.part.replid = history_.id();
+  p.part.replid2 = history_.former_id();
   p.part.offset = p.status.offset.value;
-  p.part.second_offset = second_offset_;
+  p.part.second_offset = history_.former_end();
   p.part.backlog_active = node_.replication_log().active();
   p.part.backlog_size = config->repl_backlog_size;
   p.part.backlog_first_offset = node_.replication_log().active() ? node_.replication_log().first() + 1 : 0;
   p.part.backlog_length =
       node_.replication_log().active() ? static_cast<uint64_t>(head - node_.replication_log().first()) : 0;
-  p.part.full_syncs = full_syncs_;
-  p.part.partial_syncs_ok = partial_ok_;
-  p.part.partial_syncs_refused = partial_refused_;
-  p.part.bytes_received = bytes_received_;
-  p.part.bytes_sent = bytes_sent_;
+  p.part.full_syncs = feeder_.counters().full_syncs;
+  p.part.partial_syncs_ok = feeder_.counters().partial_ok;
+  p.part.partial_syncs_refused = feeder_.counters().partial_refused;
+  p.part.bytes_received = follower_.bytes_received();
+  p.part.bytes_sent = feeder_.counters().bytes_sent;
   if (is_replica) {
-    const bool up = link_->state() == PrimaryLink::State::kOnline;
-    if (up) p.sessions.push_back(link_->describe());
-    const auto idle = std::chrono::duration_cast<Millis>(now - link_->last_io());
-    p.status.primary_ip = link_->ip();
-    p.status.primary_port = link_->port();
-    p.status.link_state = link_->role_state();
+    const bool up = link()->state() == PrimaryLink::State::kOnline;
+    if (up) p.sessions.push_back(link()->describe());
+    const auto idle = std::chrono::duration_cast<Millis>(now - link()->last_io());
+    p.status.primary_ip = link()->ip();
+    p.status.primary_port = link()->port();
+    p.status.link_state = link()->role_state();
     p.status.link_idle = idle;
-    p.status.sync_error = p.part.sync_error = link_->sync_error();
-    p.status.read_offset = ReplOffset(link_->read_offset());
+    p.status.sync_error = p.part.sync_error = link()->sync_error();
+    p.status.read_offset = ReplOffset(link()->read_offset());
     p.event.link_up = up;
-    p.event.full_sync = link_->state() == PrimaryLink::State::kTransfer;
-    p.event.last_interaction = link_->last_io();
-    p.event.down_since = link_->down_since();
-    p.part.master_host = link_->ip();
-    p.part.master_port = link_->port();
+    p.event.full_sync = link()->state() == PrimaryLink::State::kTransfer;
+    p.event.last_interaction = link()->last_io();
+    p.event.down_since = link()->down_since();
+    p.part.master_host = link()->ip();
+    p.part.master_port = link()->port();
     p.part.master_link_up = up;
     p.part.master_last_io_seconds = up ? idle.count() / 1000 : -1;
-    p.part.sync_in_progress = link_->state() == PrimaryLink::State::kTransfer;
-    p.part.replica_read_offset = link_->read_offset();
+    p.part.sync_in_progress = link()->state() == PrimaryLink::State::kTransfer;
+    p.part.replica_read_offset = link()->read_offset();
     p.part.replica_offset = p.status.offset.value;
-    p.part.sync_total_bytes = link_->transfer_announced();
+    p.part.sync_total_bytes = link()->transfer_announced();
     p.part.sync_last_io_seconds = static_cast<uint64_t>(idle.count() / 1000);
-    p.part.sync_read_bytes = link_->transfer_read();
-    if (link_->down_since()) {
+    p.part.sync_read_bytes = link()->transfer_read();
+    if (link()->down_since()) {
       p.part.link_down_seconds =
-          static_cast<uint64_t>(std::chrono::duration_cast<Millis>(now - *link_->down_since()).count() / 1000);
+          static_cast<uint64_t>(std::chrono::duration_cast<Millis>(now - *link()->down_since()).count() / 1000);
     }
   }
   bool link_changed = false;
@@ -117,7 +117,7 @@ void Replication::publish_status() {
 commands::ReplicationStatus Replication::status() const {
   std::lock_guard lock(published_mutex_);
   commands::ReplicationStatus s = published_.status;
-  s.in_file = ReplOffset(in_file_.load());
+  s.in_file = ReplOffset(follower_.in_file());
   if (s.is_primary) s.offset = ReplOffset(node_.replication_log().head());
   s.applied = ReplOffset(offset());
   return s;
@@ -126,8 +126,8 @@ commands::ReplicationStatus Replication::status() const {
 cluster::ReplicationStatus Replication::status_event() const {
   std::lock_guard lock(published_mutex_);
   cluster::ReplicationStatus e = published_.event;
-  e.diverged = diverged_.load();
-  e.boot = boot_.load();
+  e.diverged = follower_.has_diverged();
+  e.boot = follower_.boot();
   node_.member_gate().report(e);
   e.offset = ReplOffset(published_.status.is_primary ? node_.replication_log().head() : offset());
   return e;
@@ -148,8 +148,8 @@ void Replication::measure(metrics::Snapshot& into) const {
   into.replication = published_.part;
   for (size_t i = 0; i < kCounters.size(); ++i) into.replication.*kCounters[i] -= at_reset_[i];
   if (published_.status.is_primary) into.replication.offset = node_.replication_log().head();
-  into.replication.diverged = diverged_.load();
-  into.replication.divergences = divergences_.load();
+  into.replication.diverged = follower_.has_diverged();
+  into.replication.divergences = follower_.divergences();
   into.replication.waiters = waiters_.size();
   // The link to the primary counts as a client, those to replicas do not.
   if (published_.event.link_up) ++into.workers.connected_clients;

@@ -21,7 +21,7 @@ void Replication::wait(commands::Acknowledged what, int64_t position, int64_t re
 }
 
 void Replication::aof_synced(int64_t position) {
-  if (in_file_.exchange(position) == position) return;
+  if (!follower_.set_in_file(position)) return;
   for (const AckWaiters::Answer& a : waiters_.update_own_file(position)) node_.complete(a.reply_to, a.reply);
   if (link_up()) wakeup_.notify();
 }
@@ -44,9 +44,9 @@ void Replication::ask_for_acknowledgements() {
 // Those who reached what they waited for, and those whose time is over.
 void Replication::answer_waiters(Instant now) {
   const auto due = waiters_.next_deadline();
-  if (!std::exchange(positions_changed_, false) && !(due && *due <= now)) return;
+  if (!feeder_.take_progress() && !(due && *due <= now)) return;
   std::vector<AckWaiters::Position> positions;
-  for (const auto& f : feeds_) {
+  for (const auto& f : feeder_.feeds()) {
     if (!f->dead && f->state == ReplicaFeed::State::kOnline) positions.push_back({f->acknowledged, f->in_file});
   }
   for (const AckWaiters::Answer& a : waiters_.update(std::move(positions), now)) node_.complete(a.reply_to, a.reply);
@@ -56,7 +56,7 @@ std::optional<std::vector<std::string>> Replication::lagging(int64_t position, b
   const std::unique_lock turn(turn_, std::try_to_lock);
   if (!turn.owns_lock()) return std::nullopt;
   std::vector<std::string> out;
-  for (const auto& f : feeds_) {
+  for (const auto& f : feeder_.feeds()) {
     const bool waits = f->state == ReplicaFeed::State::kAsked || f->state == ReplicaFeed::State::kWaiting;
     if (f->dead || f->hello.rdb_only || (waits && reachable_only) || f->has_all_before(position)) continue;
     out.push_back(f->ip + ":" + std::to_string(f->hello.listening_port) + " acknowledged offset " +

@@ -1,4 +1,4 @@
-// How a primary at its memory limit treats replicas that are behind.
+// How much of the log a primary keeps, and how a primary at its memory limit treats replicas that are behind.
 //
 // The log keeps every write that a replica still needs. Writers wait for a replica that makes progress, so each full
 // sync ends however fast they write. A replica that takes nothing is let go. Above the ceiling, the last one is let go
@@ -6,9 +6,9 @@
 #include <algorithm>
 
 #include "node/base/memory_limit.h"
+#include "node/replication/feeder.h"
 #include "node/replication/host.h"
 #include "node/replication/replica_feed.h"
-#include "node/replication/replication.h"
 
 namespace guccho::replication {
 namespace {
@@ -26,13 +26,41 @@ bool is_silent(const ReplicaFeed& feed, Instant now) {
 
 }  // namespace
 
+// What is before is of no use to anybody. Before a cut nothing is needed for it: it will be at the head, or behind.
+int64_t Feeder::needed_from() const {
+  int64_t from = fed_ - static_cast<int64_t>(node_.config()->repl_backlog_size);
+  for (const auto& f : feeds_) {
+    if (!f->dead && f->needs_log()) from = std::min(from, f->position);
+  }
+  if (full_sync_ && !full_sync_->begun() && full_sync_->offset() >= 0) from = std::min(from, full_sync_->offset());
+  return from;
+}
+
+// Writers must never wait for a replica that takes nothing, whatever client-output-buffer-limit allows it, nor for a
+// full sync that takes too long.
+void Feeder::make_room() {
+  oplog::ReplicationLog& log = node_.replication_log();
+  if (!log.active()) return;
+  // A segment that is freed as soon as it can be is the next one to be filled, while the processor still caches it.
+  if (std::abs(fed_ - trimmed_at_) >= static_cast<int64_t>(log.kSegmentBytes / 2)) {
+    trimmed_at_ = fed_;
+    log.trim(needed_from());
+  }
+  if (!log.is_full_from(log.first())) return;
+  for (const auto& f : feeds_) {
+    if (f->dead || !f->needs_log() || !log.is_full_from(f->position)) continue;
+    f->fail("the log cannot keep more for it: it is " + std::to_string(log.head() - f->position) + " bytes behind");
+  }
+  log.trim(needed_from());
+}
+
 // Redis' default of client-output-buffer-limit would end every full sync that takes longer than 256 MB of writes.
-bool Replication::is_left_to_memory_limit(const ReplicaFeed& feed, Instant now) const {
+bool Feeder::is_left_to_memory_limit(const ReplicaFeed& feed, Instant now) const {
   static const config::BufferLimit usual = config::Config().client_output_replica;
   return memory_limit() != 0 && node_.config()->client_output_replica == usual && !is_silent(feed, now);
 }
 
-void Replication::relieve_memory(Instant now) {
+void Feeder::relieve_memory(Instant now) {
   oplog::ReplicationLog& log = node_.replication_log();
   if (!is_memory_full()) full_since_ = now;
   if (!is_memory_tight() || !log.active()) return;

@@ -1,55 +1,39 @@
-// A primary's side: the answer to PSYNC, the cut of a full sync, and the feeds.
+// The answer to PSYNC, full syncs, and the timeouts of feeds.
+#include "node/replication/feeder.h"
+
 #include <algorithm>
 #include <utility>
 
 #include "node/base/log.h"
-#include "node/base/random.h"
 #include "node/replication/full_sync.h"
 #include "node/replication/host.h"
-#include "node/replication/primary_link.h"
 #include "node/replication/replica_feed.h"
-#include "node/replication/replication.h"
 
 namespace guccho::replication {
 
-void Replication::log_grew() {
-  std::unique_lock turn(turn_, std::try_to_lock);
-  if (!turn.owns_lock() || !feed_online()) wake();
-}
-
-// By whoever holds the turn. False: something is left for the thread.
-bool Replication::feed_online() {
-  fed_ = std::max(fed_, node_.replication_log().committed());
+bool Feeder::feed_online() {
+  note_log_grew();
   bool all = !full_sync_;
   for (const auto& f : feeds_) all &= f->dead || f->feed_little(fed_);
   make_room();
   return all;
 }
 
-void Replication::adopt_replica(net::Stream stream, std::string unsent, std::string unread, ReplicaHello hello,
-                                SyncRequest request, commands::Session session) {
-  auto shared = std::make_shared<net::Stream>(std::move(stream));
-  post([this, shared, unsent = std::move(unsent), unread = std::move(unread), hello = std::move(hello),
-        request = std::move(request), session = std::move(session)] {
-    auto feed = std::make_unique<ReplicaFeed>(*this, std::move(*shared), unread, hello, request, session);
-    ReplicaFeed& f = *feed;
-    feeds_.push_back(std::move(feed));
-    if (!unsent.empty()) f.send(unsent);
-    serve(f, request);
-    publish_status();
-  });
+void Feeder::adopt(std::unique_ptr<ReplicaFeed> feed, std::string_view unsent) {
+  ReplicaFeed& f = *feeds_.emplace_back(std::move(feed));
+  if (!unsent.empty()) f.send(unsent);
+  serve(f, f.request);
+  thread_.publish_status();
 }
 
-bool Replication::can_continue(const SyncRequest& request) const {
+bool Feeder::can_continue(const SyncRequest& request) const {
   if (request.old_sync || !node_.replication_log().active()) return false;
   const int64_t position = request.offset - 1;
-  const bool ours = request.replication_id == replid_;
-  const bool before = request.replication_id == replid2_ && request.offset <= second_offset_;
-  return (ours || before) && position >= node_.replication_log().first() &&
-         position <= node_.replication_log().committed();
+  return thread_.history.includes(request.replication_id, request.offset) &&
+         position >= node_.replication_log().first() && position <= node_.replication_log().committed();
 }
 
-void Replication::serve(ReplicaFeed& feed, const SyncRequest& request) {
+void Feeder::serve(ReplicaFeed& feed, const SyncRequest& request) {
   feed.knows_field_expiry = knows_field_expiry(feed.hello, feed.ip, *node_.view(), *node_.config());
   const auto timed = [](const store::Keyspace* k) { return k->timed_hashes() != 0; };
   if (!feed.knows_field_expiry && std::ranges::any_of(node_.keyspaces(), timed)) return refuse_for_field_expiry(feed);
@@ -58,14 +42,14 @@ void Replication::serve(ReplicaFeed& feed, const SyncRequest& request) {
     return feed.fail(std::string(kDatabasesRefusal));
   }
   if (can_continue(request) && (feed.knows_field_expiry || node_.log_dialect().is_oldest_from(request.offset - 1))) {
-    ++partial_ok_;
+    ++counters_.partial_ok;
     log::notice("Partial resynchronization request from {}:{} accepted, from offset {}", feed.ip,
                 feed.hello.listening_port, request.offset);
-    feed.send(feed.hello.can_psync2 ? "+CONTINUE " + replid_ + "\r\n" : "+CONTINUE\r\n");
+    feed.send(feed.hello.can_psync2 ? "+CONTINUE " + thread_.history.id() + "\r\n" : "+CONTINUE\r\n");
     node_.outcomes().with([](auto& state) { state.kept.want_summary(); });
     return feed.go_online(request.offset - 1);
   }
-  if (request.offset > 0) ++partial_refused_;
+  if (request.offset > 0) ++counters_.partial_refused;
   // An empty primary must not overwrite what a replica may still hold. Redis replicas try again
   // after this answer, and so do ours.
   const cluster::DownReason down = node_.view()->down_reason;
@@ -74,56 +58,28 @@ void Replication::serve(ReplicaFeed& feed, const SyncRequest& request) {
     return feed.fail("its full sync must wait: we do not know yet whether we have our data");
   }
   log::notice("Full resync requested by replica {}:{}", feed.ip, feed.hello.listening_port);
-  ++full_syncs_;  // as in Redis one for each replica, also when they share the transfer
+  ++counters_.full_syncs;  // as in Redis one for each replica, also when they share the transfer
   feed.state = ReplicaFeed::State::kWaiting;
   begin_full_sync();
 }
 
 // With this code a replica keeps its data, logs the text, and asks again.
-void Replication::refuse_for_field_expiry(ReplicaFeed& feed) {
+void Feeder::refuse_for_field_expiry(ReplicaFeed& feed) {
   feed.send("-NOMASTERLINK " + std::string(kFieldExpiryRefusal) + "\r\n");
   feed.fail(std::string(kFieldExpiryRefusal));
 }
 
 // One at a time; replicas that ask meanwhile wait for the next one, or come along when the cut is not made yet.
-void Replication::begin_full_sync() {
+void Feeder::begin_full_sync() {
   const auto first =
       std::ranges::find_if(feeds_, [](const auto& f) { return !f->dead && f->state == ReplicaFeed::State::kWaiting; });
   if (full_sync_ || first == feeds_.end()) return;
-  full_sync_ = std::make_unique<FullSync>(node_, wakeup_, flavor_of((*first)->hello));
-}
-
-void Replication::request_cut(std::function<void()> work) {
-  post([this, work = std::move(work)] { cut(work); });
-}
-
-void Replication::cut(const std::function<void()>& work) {
-  if (node_.stopping()) return;
-  if (!node_.replication_log().active() && !link_) {
-    // A new history begins, as in Redis when the backlog is made.
-    set_id(random_node_id().str());
-    replid2_ = std::string(40, '0');
-    second_offset_ = -1;
-  }
-  const auto in_section = [&log = node_.replication_log(), work] {
-    if (!log.active()) log.restart(log.head());
-    work();
-  };
-  if (link_) {
-    // Nothing more of the primary's stream may be taken between what is applied and the cut.
-    link_->settle();
-    return node_.run_exclusively(in_section);
-  }
-  // A worker may take long to come to the section (a script runs): the replicas are served meanwhile.
-  node_.request_section([this, in_section, work, links = links_begun_] {
-    const std::lock_guard lock(cut_mutex_);
-    links == links_begun_ ? in_section() : request_cut(work);
-  });
+  full_sync_ = std::make_unique<FullSync>(node_, thread_.wakeup, flavor_of((*first)->hello));
 }
 
 // The cut was made.
-void Replication::begin_transfer() {
-  fed_ = std::max(fed_, node_.replication_log().committed());
+void Feeder::begin_transfer() {
+  note_log_grew();
   std::vector<ReplicaFeed*> waiting;
   for (const auto& f : feeds_) {
     if (f->dead || f->state != ReplicaFeed::State::kWaiting) continue;
@@ -133,12 +89,12 @@ void Replication::begin_transfer() {
       waiting.push_back(f.get());
     }
   }
-  full_sync_->begin(std::move(waiting), replid_);
+  full_sync_->begin(std::move(waiting), thread_.history.id());
   node_.outcomes().with([](auto& state) { state.kept.want_summary(); });
 }
 
 // We follow another node from now on, whose data may replace ours.
-void Replication::give_up_cut() {
+void Feeder::give_up_cut() {
   if (!full_sync_ || full_sync_->begun()) return;
   full_sync_.reset();
   for (const auto& f : feeds_) {
@@ -146,8 +102,8 @@ void Replication::give_up_cut() {
   }
 }
 
-void Replication::feed_all() {
-  fed_ = std::max(fed_, node_.replication_log().committed());
+void Feeder::feed_all() {
+  note_log_grew();
   for (const auto& f : feeds_) f->feed(fed_);
   if (!full_sync_) return;
   if (!full_sync_->begun()) {
@@ -168,21 +124,70 @@ void Replication::feed_all() {
       break;
   }
   full_sync_.reset();
-  publish_status();
+  thread_.publish_status();
   begin_full_sync();
 }
 
-void Replication::drop_feeds(const std::string& why) {
+void Feeder::drop_feeds(const std::string& why) {
   for (const auto& f : feeds_) f->fail(why);
 }
 
-void Replication::reap() {
+void Feeder::reap() {
   const size_t before = feeds_.size();
   for (const auto& f : feeds_) {
     if (f->dead && full_sync_) full_sync_->forget(f.get());
   }
   std::erase_if(feeds_, [](const auto& f) { return f->dead; });
-  if (feeds_.size() != before) publish_status();
+  if (feeds_.size() != before) thread_.publish_status();
+}
+
+void Feeder::stop() {
+  note_log_grew();
+  for (const auto& f : feeds_) f->say_goodbye(fed_);
+  feeds_.clear();
+}
+
+void Feeder::check_timeouts(Instant now) {
+  const auto config = node_.config();
+  for (const auto& f : feeds_) {
+    if (f->dead) continue;
+    // Keeps the link alive while a replica waits for its transfer.
+    using State = ReplicaFeed::State;
+    const bool making = f->state == State::kTransfer && f->needs_length();
+    if (f->state == State::kWaiting || making) f->send("\n");
+    // Acknowledgements are for PSYNC's dialect; before them, what the socket takes shows that somebody is there.
+    const bool acknowledges = (f->state == State::kOnline || f->state == State::kSent) && !f->request.old_sync;
+    if (acknowledges && now - f->last_acknowledged > config->repl_timeout) f->fail("timeout");
+    if (!acknowledges && f->queued() > 0 && now - f->last_written > config->repl_timeout) {
+      f->fail("timeout: it reads nothing");
+    }
+    if (f->needs_log()) {
+      const int64_t behind = fed_ - f->position;
+      // As in Redis a replica is not let go for what the backlog holds anyway: it would come back for just that.
+      config::BufferLimit limit = config->client_output_replica;
+      if (limit.hard != 0) limit.hard = std::max<uint64_t>(limit.hard, config->repl_backlog_size);
+      if (is_left_to_memory_limit(*f, now)) limit = {};
+      if (f->output_limit.exceeded(limit, static_cast<uint64_t>(behind), now)) {
+        f->fail("it is too far behind (client-output-buffer-limit replica)");
+      }
+    }
+  }
+  if (node_.replication_log().active()) node_.replication_log().trim(needed_from());
+}
+
+void Feeder::note_member(const cluster::ReplicaProgress& progress) {
+  if (node_.member_gate().note(progress)) thread_.report_to_core();
+  node_.members_advanced();
+}
+
+// The replica may have a newer link already.
+void Feeder::forget_member(const ReplicaFeed& feed) {
+  const auto is_same = [&](const auto& f) {
+    return !f->dead && f->hello.node == feed.hello.node && f->boot == feed.boot;
+  };
+  if (std::ranges::any_of(feeds_, is_same)) return;
+  node_.member_gate().forget(feed.hello.node, feed.boot);
+  thread_.report_to_core();
 }
 
 }  // namespace guccho::replication

@@ -1,0 +1,23 @@
+// What both ends of replication share on their one thread.
+#pragma once
+
+#include <functional>
+
+#include "node/base/wakeup.h"
+#include "node/net/poller.h"
+#include "node/replication/history.h"
+
+namespace guccho::replication {
+
+struct ThreadContext {
+  Host& node;
+  net::Poller& poller;
+  Wakeup& wakeup;
+  History& history;
+  // Renews the copy of the state that other threads read.
+  std::function<void()> publish_status;
+  // Gives the member core that copy, with the present boot ID and progress of members.
+  std::function<void()> report_to_core;
+};
+
+}  // namespace guccho::replication
