@@ -1,12 +1,12 @@
 guccho_library(guccho_runtime
-  SOURCES worker/blocked_clients.cc worker/blocking.cc worker/channels.cc worker/clients.cc worker/connection.cc
-          worker/connection_end.cc worker/connection_memory.cc worker/defragment.cc worker/dispatch.cc worker/effects.cc
-          worker/eviction.cc worker/exec_job.cc worker/execute.cc worker/expiry.cc worker/held_commands.cc
-          worker/invalidate.cc worker/locate.cc worker/lock_gate.cc worker/parts.cc worker/log_batch.cc worker/mailbox.cc worker/memory_gate.cc
-          worker/node_state.cc worker/output_gate.cc worker/proxy_exec.cc worker/publish.cc worker/pubsub.cc
-          worker/read_ahead.cc worker/reply_order.cc worker/rights.cc worker/script.cc worker/script_busy.cc
-          worker/section.cc worker/target.cc worker/task_runner.cc worker/tracking.cc worker/transaction.cc
-          worker/watch_table.cc worker/worker.cc worker/workers.cc
+  SOURCES worker/core/blocked_clients.cc worker/execution/blocking.cc worker/channels.cc worker/dispatch/clients.cc worker/connection/connection.cc
+          worker/connection/connection_end.cc worker/connection/connection_memory.cc worker/upkeep/defragment.cc worker/dispatch/dispatch.cc worker/execution/effects.cc
+          worker/execution/eviction.cc worker/core/exec_job.cc worker/execution/execute.cc worker/upkeep/expiry.cc worker/tasks/held_commands.cc
+          worker/notify/invalidate.cc worker/lookup/locate.cc worker/lookup/lock_gate.cc worker/execution/parts.cc worker/core/log_batch.cc worker/core/mailbox.cc worker/connection/memory_gate.cc
+          worker/node_state.cc worker/connection/output_gate.cc worker/core/proxy_exec.cc worker/notify/publish.cc worker/core/pubsub.cc
+          worker/connection/read_ahead.cc worker/connection/reply_order.cc worker/connection/rights.cc worker/execution/script.cc worker/execution/script_busy.cc
+          worker/execution/section.cc worker/core/target.cc worker/tasks/task_runner.cc worker/core/tracking.cc worker/dispatch/transaction.cc
+          worker/core/watch_table.cc worker/worker.cc worker/workers.cc
           cluster_commands.cc data.cc diagnostics.cc exclusive.cc exec_requests.cc hand_over.cc host.cc huge_pages.cc
           listener.cc measure.cc memory_keeper.cc node.cc ports.cc outcome_commands.cc replica_commands.cc sessions.cc settings.cc
           shutdown.cc single_job.cc users.cc
@@ -23,4 +23,4 @@ guccho_library(guccho_runtime
        guccho_locks guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
        guccho_persistence guccho_rdb
        guccho_replication guccho_resp guccho_routing guccho_scripting guccho_slots guccho_store)
-guccho_compile_apart(listener.cc router/router_upstream.cc worker/script.cc)
+guccho_compile_apart(listener.cc router/router_upstream.cc worker/execution/script.cc)

@@ -10,7 +10,7 @@
 #include "node/replication/full_sync.h"
 #include "node/replication/replication.h"
 #include "node/runtime/node.h"
-#include "node/runtime/worker/script_run.h"
+#include "node/runtime/worker/execution/script_run.h"
 
 namespace guccho::runtime {
 

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "node/commands/host.h"
-#include "node/runtime/worker/receipts.h"
+#include "node/runtime/worker/core/receipts.h"
 
 namespace guccho::runtime {
 

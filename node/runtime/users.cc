@@ -7,7 +7,7 @@
 #include "node/base/log.h"
 #include "node/commands/permission.h"
 #include "node/runtime/node.h"
-#include "node/runtime/worker/rights.h"
+#include "node/runtime/worker/connection/rights.h"
 
 namespace guccho::runtime {
 

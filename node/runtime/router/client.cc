@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "node/runtime/worker/proxy_exec.h"
+#include "node/runtime/worker/core/proxy_exec.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {

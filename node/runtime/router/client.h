@@ -4,7 +4,7 @@
 #include <string>
 
 #include "node/runtime/router/message.h"
-#include "node/runtime/worker/connection.h"
+#include "node/runtime/worker/connection/connection.h"
 
 namespace guccho::runtime {
 

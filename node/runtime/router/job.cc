@@ -7,7 +7,7 @@
 
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/client.h"
-#include "node/runtime/worker/rights.h"
+#include "node/runtime/worker/connection/rights.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {

@@ -5,7 +5,7 @@
 
 #include "node/runtime/router/client.h"
 #include "node/runtime/router/replica_reads.h"
-#include "node/runtime/worker/rights.h"
+#include "node/runtime/worker/connection/rights.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {

@@ -14,7 +14,7 @@
 
 #include "node/runtime/router/route.h"
 #include "node/runtime/router/upstreams.h"
-#include "node/runtime/worker/connection.h"
+#include "node/runtime/worker/connection/connection.h"
 
 namespace guccho::runtime {
 

@@ -4,7 +4,7 @@
 
 #include <span>
 
-#include "node/runtime/worker/tracking.h"
+#include "node/runtime/worker/core/tracking.h"
 
 namespace guccho::runtime {
 

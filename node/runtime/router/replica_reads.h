@@ -8,7 +8,7 @@
 #include <unordered_map>
 
 #include "node/runtime/router/upstreams.h"
-#include "node/runtime/worker/connection.h"
+#include "node/runtime/worker/connection/connection.h"
 
 namespace guccho::runtime {
 

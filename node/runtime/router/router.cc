@@ -7,7 +7,7 @@
 #include "node/routing/cross_slot.h"
 #include "node/runtime/router/client.h"
 #include "node/runtime/router/procedures.h"
-#include "node/runtime/worker/rights.h"
+#include "node/runtime/worker/connection/rights.h"
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {

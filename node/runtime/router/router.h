@@ -17,7 +17,7 @@
 #include "node/runtime/router/remote_watches.h"
 #include "node/runtime/router/replica_reads.h"
 #include "node/runtime/router/script_thread.h"
-#include "node/runtime/worker/forwarder.h"
+#include "node/runtime/worker/connection/forwarder.h"
 
 namespace guccho::runtime {
 

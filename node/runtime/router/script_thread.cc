@@ -2,7 +2,7 @@
 #include "node/runtime/router/script_thread.h"
 
 #include "node/base/clock.h"
-#include "node/runtime/worker/script_run.h"
+#include "node/runtime/worker/execution/script_run.h"
 
 namespace guccho::runtime {
 

@@ -9,7 +9,7 @@
 #include "node/runtime/router/router.h"
 #include "node/runtime/router/router_reply.h"
 #include "node/runtime/router/span.h"
-#include "node/runtime/worker/proxy_exec.h"
+#include "node/runtime/worker/core/proxy_exec.h"
 
 namespace guccho::runtime {
 

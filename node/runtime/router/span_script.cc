@@ -5,8 +5,8 @@
 #include "node/routing/cross_slot.h"
 #include "node/runtime/router/router.h"
 #include "node/runtime/router/span_commands.h"
-#include "node/runtime/worker/rights.h"
-#include "node/runtime/worker/script_run.h"
+#include "node/runtime/worker/connection/rights.h"
+#include "node/runtime/worker/execution/script_run.h"
 
 namespace guccho::runtime::spanning {
 namespace {

@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "node/base/clock.h"
-#include "node/runtime/worker/script_run.h"
+#include "node/runtime/worker/execution/script_run.h"
 
 namespace guccho::runtime {
 namespace {

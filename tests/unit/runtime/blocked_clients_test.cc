@@ -1,5 +1,5 @@
 // Who waits for which key, in which order, and until when.
-#include "node/runtime/worker/blocked_clients.h"
+#include "node/runtime/worker/core/blocked_clients.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The queue between two workers: order, its memory, and its use from two threads.
-#include "node/runtime/worker/chain_queue.h"
+#include "node/runtime/worker/core/chain_queue.h"
 
 #include <gtest/gtest.h>
 

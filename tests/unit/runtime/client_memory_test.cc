@@ -1,5 +1,5 @@
 // maxmemory-clients in bytes and as a share of maxmemory.
-#include "node/runtime/worker/client_memory.h"
+#include "node/runtime/worker/connection/client_memory.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Messages between workers, and when a wake-up costs a system call.
-#include "node/runtime/worker/mailbox.h"
+#include "node/runtime/worker/core/mailbox.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The directory of subscriptions: who is counted, and where messages go.
-#include "node/runtime/worker/pubsub.h"
+#include "node/runtime/worker/core/pubsub.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Replies leave in the order of their commands, whatever order they come in.
-#include "node/runtime/worker/reply_order.h"
+#include "node/runtime/worker/connection/reply_order.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The queue between two workers: order, fullness, and its use from two threads.
-#include "node/runtime/worker/spsc_queue.h"
+#include "node/runtime/worker/core/spsc_queue.h"
 
 #include <gtest/gtest.h>
 

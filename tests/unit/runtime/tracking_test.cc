@@ -1,5 +1,5 @@
 // Which clients have read which keys.
-#include "node/runtime/worker/tracking.h"
+#include "node/runtime/worker/core/tracking.h"
 
 #include <gtest/gtest.h>
 

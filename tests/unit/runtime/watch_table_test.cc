@@ -1,5 +1,5 @@
 // WATCH: what breaks it and what does not, and that nothing is kept of those who are gone.
-#include "node/runtime/worker/watch_table.h"
+#include "node/runtime/worker/core/watch_table.h"
 
 #include <gtest/gtest.h>
 

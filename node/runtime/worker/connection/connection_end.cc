@@ -1,0 +1,80 @@
+// The end of a connection, after its client has closed the socket, or the sending half of it. A node that stops treats
+// all its connections so.
+//
+// Every complete command that arrived still runs. Replies leave while the socket takes them, and are discarded after
+// that. The connection ends when nothing is left to do. As in redis-server, it ends early at a command that waits for
+// other clients (BLPOP, WAIT, CLIENT PAUSE), and the commands behind that one do not run.
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "node/runtime/worker/connection/connection.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+namespace {
+
+// How long the commands of a closed connection wait for the end of a pause that the node itself began.
+constexpr Millis kLongestPause{30'000};
+
+}  // namespace
+
+void Connection::note_hang_up(uint32_t events) {
+  client_closed_ = true;
+  output_ended_ |= (events & (EPOLLHUP | EPOLLERR)) != 0;
+  stop_waiting();
+}
+
+void Connection::end_input() {
+  client_closed_ = input_ended_ = true;
+  process();
+  stop_waiting();
+}
+
+void Connection::stop_reading() {
+  if (closing_ || processing_ || input_ended_) return;
+  if (reads()) read_input();
+  end_input();
+}
+
+void Connection::abandon() {
+  if (closing_) return;
+  close_after_reply = true;
+  end_output();
+  if (processing_) return;
+  stop_waiting();
+  home_.output().schedule(*this);
+}
+
+bool Connection::owes_replies() const {
+  return !closing_ && (!pending_.empty() || !out_.empty() || hold_ == Hold::kExclusive);
+}
+
+void Connection::end_output() {
+  if (std::exchange(output_ended_, true)) return;
+  client_closed_ = true;
+  // After any failure, reads now come to an end behind the bytes that have arrived.
+  shutdown(stream_.fd(), SHUT_RDWR);
+}
+
+void Connection::stop_waiting() {
+  if (closing_) return;
+  const auto give_up = [this] {
+    close_after_reply = true;
+    if (!owes_replies()) close_soon();
+  };
+  if (hold_ == Hold::kPaused) {
+    // A router that hangs up has told its client that the outcome is unknown, and may send later writes elsewhere.
+    const bool given_up = of_router || paused_command_blocks || home_.node().pauses.is_by_command(home_.now());
+    if (given_up || home_.now() - last_interaction > kLongestPause) give_up();
+  } else if (hold_ == Hold::kDeferred) {
+    if (last_command->waits_for_copies()) give_up();
+  } else if (hold_ == Hold::kDrain && last_command != nullptr) {
+    if (router) home_.router().client_closed(id);
+    if (last_command->has(commands::kBlocking)) home_.clients().cancel_blocked(*this);
+  }
+}
+
+}  // namespace guccho::runtime

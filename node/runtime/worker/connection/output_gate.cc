@@ -1,0 +1,174 @@
+// Flushing connections, and keeping their replies back.
+#include "node/runtime/worker/connection/output_gate.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/runtime/worker/connection/client_memory.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+
+OutputGate::OutputGate(Worker& worker, NodeState& node)
+    : worker_(worker), node_(node), aof_(node.host.aof_gate()), members_(node.member_gate) {}
+
+// A connection's output waits for one turn while other workers are about to add to it. That most often saves one of two
+// sends. A longer wait only adds latency.
+void OutputGate::flush() {
+  node_.notice_absence();
+  if (node_.fence.is_up()) return withhold();
+  const bool counting = client_memory_limit(worker_.config()) != 0;
+  const bool away = node_.shutdown.sends_clients_away();
+  schedule_waiters();
+  // A flush only writes, and schedules nothing.
+  later_.clear();
+  for (Connection* c : flush_list_) {
+    if (c->processing()) {  // its script runs, and this is a turn within its turn
+      later_.push_back(c);
+      continue;
+    }
+    const bool more_to_come = c->handed_over && c->has_outstanding();
+    if (more_to_come && c->wants_flush() && !c->flush_deferred && !c->closing()) {
+      c->flush_deferred = true;
+      later_.push_back(c);
+      continue;
+    }
+    c->in_flush_list = c->handed_over = c->flush_deferred = false;
+    // The limit holds for a large reply even if the socket would take all of it. As in Redis, a small one always
+    // leaves.
+    if (c->ready_bytes() > Connection::kReadChunk) [[unlikely]]
+      worker_.clients().close_if_over_limit(*c);
+    if (c->closing()) continue;
+    const bool all_logged = !c->has_outstanding() && c->held() == Hold::kNone && worker_.log_batch().empty();
+    if (c->wrote && all_logged) c->note_logged(node_.log.head());
+    if (!pass(*c, all_logged) || (away && c->at_rest())) {
+      c->close_soon();
+    } else {
+      worker_.clients().close_if_over_limit(*c);
+    }
+    if (counting) worker_.clients().count_memory(*c);
+  }
+  flush_list_.swap(later_);
+  if (waiters_.empty()) return;
+  wants_news_.store(true);
+  if (aof_.version() != aof_version_ || members_.released() != released_) copies_advanced();
+}
+
+bool OutputGate::is_open_for(Connection& c) {
+  if (waits_for_copies(c) || members_.losses() != losses_ || !worker_.log_batch().empty()) return false;
+  if (worker_.mailbox().has_news() || !worker_.tracker().state().changed.empty()) return false;
+  if (node_.exclusive.inside() || client_memory_limit(worker_.config()) != 0) return false;
+  node_.notice_absence();
+  if (fenced_ || node_.fence.is_up()) return false;
+  worker_.clients().close_if_over_limit(c);
+  return !c.closing();
+}
+
+void OutputGate::flush_for_exit() {
+  if (node_.fence.is_up()) return;
+  (void)node_.host.sync_aof();
+  schedule_waiters();
+  for (const auto& [id, c] : worker_.clients().all()) {
+    if (!c->closing()) pass(*c, false, SIZE_MAX);
+  }
+}
+
+// ---- the fence ----
+
+// Replies that were made stay with their connections.
+void OutputGate::withhold() {
+  fenced_ = true;
+  if (!withheld_slots_) withheld_slots_ = worker_.routes().served;
+  for (Connection* c : flush_list_) {
+    c->in_flush_list = false;
+    withheld_.push_back(c->id);
+  }
+  flush_list_.clear();
+}
+
+void OutputGate::end_absence() {
+  fenced_ = false;
+  worker_.refresh_routes();
+  SlotSet gone = std::exchange(withheld_slots_, {}).value_or(SlotSet());
+  const bool lost = !(gone -= worker_.routes().served).empty();
+  for (const uint64_t id : std::exchange(withheld_, {})) {
+    Connection* c = worker_.find_connection(id);
+    if (c == nullptr) continue;
+    if (lost && c->wants_flush()) {
+      c->close_soon();
+    } else {
+      schedule(*c);
+    }
+  }
+  if (lost) {
+    // Other workers may have run the outstanding commands before they knew of the loss.
+    for (const auto& [id, c] : worker_.clients().all()) {
+      if (c->has_outstanding()) c->close_soon();
+    }
+  }
+  worker_.held().release_paused();
+}
+
+// ---- the AOF and the members ----
+
+void OutputGate::schedule_waiters() {
+  const uint64_t version = aof_.version();
+  const int64_t released = members_.released();
+  if (members_.losses() != losses_) [[unlikely]]
+    end_doubtful_connections();
+  if (version == aof_version_ && released == released_) return;
+  aof_version_ = version;
+  released_ = released;
+  for (const uint64_t id : waiters_) {
+    if (Connection* c = worker_.find_connection(id)) schedule(*c);
+  }
+  waiters_.clear();
+}
+
+void OutputGate::end_doubtful_connections() {
+  losses_ = members_.losses();
+  for (const auto& [id, c] : worker_.clients().all()) {
+    if (c->shows_data() || (c->durability.waiting != 0 && c->durability.waiting_shows_data)) c->close_soon();
+  }
+}
+
+persistence::ReplyGate::Verdict OutputGate::judge(const Connection::Durability& d) const {
+  using Verdict = persistence::ReplyGate::Verdict;
+  const Verdict by_files = aof_.judge(d.position, d.waiting_wrote);
+  if (by_files != Verdict::kSend || !d.waiting_shows_data) return by_files;
+  if (d.position > members_.released()) return Verdict::kWait;
+  // A member has left since the write was taken, and min-replicas-to-write does not allow an OK without it.
+  const bool too_few = d.waiting_wrote && members_.is_active() && node_.lacks_replicas(worker_.config());
+  return too_few ? Verdict::kUncertain : Verdict::kSend;
+}
+
+bool OutputGate::pass_with_copies(Connection& c, bool all_logged, size_t most) {
+  using Verdict = persistence::ReplyGate::Verdict;
+  Connection::Durability& d = c.durability;
+  while (d.cleared < c.ready_bytes()) {
+    if (d.waiting == 0) {
+      d.waiting = c.ready_bytes() - d.cleared;
+      d.waiting_wrote = std::exchange(d.wrote, d.wrote && !all_logged);
+      d.waiting_shows_data = c.shows_data();
+      c.end_use_of_data();
+      // A replica's reads do not wait for its AOF, since its primary has acknowledged those writes. Nor do the replies
+      // of other nodes.
+      const bool is_own = worker_.routes().is_primary && (d.waiting_shows_data || !c.router);
+      d.position = d.waiting_wrote || is_own ? node_.log.head() : -1;
+    }
+    const Verdict verdict = judge(d);
+    if (verdict == Verdict::kUncertain) return false;
+    if (verdict == Verdict::kWait) {
+      waiters_.push_back(c.id);
+      break;
+    }
+    d.cleared += std::exchange(d.waiting, 0);
+  }
+  return c.flush(std::min(most, d.cleared));
+}
+
+void OutputGate::copies_advanced() {
+  if (wants_news_.exchange(false)) worker_.wake();
+}
+
+}  // namespace guccho::runtime

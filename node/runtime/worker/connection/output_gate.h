@@ -1,0 +1,94 @@
+// The one gate that replies pass on their way to the sockets. It opens at the end of a turn, when the replication log
+// has the turn's writes. It keeps replies back for three reasons:
+//
+// - The node's fence is up (state/fence.h). If slots are lost when it falls, the replies may tell of lost writes. Their
+//   connections then end without them, since the client cannot know the outcome.
+// - The AOF has not passed their position (persistence/reply_gate.h). Output leaves in stretches, each with its own
+//   position, so a client that never stops sending still gets its earlier replies.
+// - A member of the shard lacks their position (replication/member_gate.h), likewise. If this node loses slots
+// meanwhile,
+//   their connections end. Replies that tell nothing of this node's data do not wait.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "node/persistence/reply_gate.h"
+#include "node/replication/member_gate.h"
+#include "node/runtime/worker/connection/connection.h"
+#include "node/slots/slots.h"
+
+namespace guccho::runtime {
+
+class NodeState;
+class Worker;
+
+class OutputGate {
+ public:
+  OutputGate(Worker& worker, NodeState& node);
+
+  // The next flush() looks at the connection.
+  void schedule(Connection& c) {
+    if (c.in_flush_list || c.closing()) return;
+    c.in_flush_list = true;
+    flush_list_.push_back(&c);
+  }
+  // The connection ends before the next flush().
+  void unschedule(Connection& c) {
+    if (c.in_flush_list) std::erase(flush_list_, &c);
+  }
+  bool has_scheduled() const { return !flush_list_.empty(); }
+  void flush();
+  // Whether the connection's output may leave in the middle of this turn, since flush() would wait for nothing.
+  bool is_open_for(Connection& c);
+  // The worker ends: all output leaves that the sockets take.
+  void flush_for_exit();
+
+  // Whether the fence was up at the last look.
+  bool was_fenced() const { return fenced_; }
+  void note_fenced() { fenced_ = true; }
+  // The fence has fallen.
+  void end_absence();
+  // Any thread: the AOF or a member has moved.
+  void copies_advanced();
+
+ private:
+  void withhold();
+  void schedule_waiters();
+  void end_doubtful_connections();
+  // Sends about `most` bytes. `all_logged`: the replication log has all writes of the connection. False: the connection
+  // is to be closed.
+  bool pass(Connection& c, bool all_logged, size_t most = Connection::kMostWritten) {
+    if (waits_for_copies(c)) return pass_with_copies(c, all_logged, most);
+    c.durability = {.wrote = c.durability.wrote && !all_logged};
+    c.end_use_of_data();
+    return c.flush(most);
+  }
+  bool waits_for_copies(const Connection& c) const {
+    return aof_.is_active() || members_.is_active() || c.durability.waiting != 0;
+  }
+  bool pass_with_copies(Connection& c, bool all_logged, size_t most);
+  persistence::ReplyGate::Verdict judge(const Connection::Durability& d) const;
+
+  Worker& worker_;
+  NodeState& node_;
+  std::vector<Connection*> flush_list_;
+  std::vector<Connection*> later_;  // scratch
+
+  bool fenced_ = false;
+  std::vector<uint64_t> withheld_;         // connections; may repeat
+  std::optional<SlotSet> withheld_slots_;  // served when their replies were made
+
+  const persistence::ReplyGate& aof_;
+  const replication::MemberGate& members_;
+  std::vector<uint64_t> waiters_;  // may repeat
+  // At the beginning of the last flush().
+  uint64_t aof_version_ = 0;
+  int64_t released_ = 0;
+  uint64_t losses_ = 0;
+  std::atomic<bool> wants_news_{false};
+};
+
+}  // namespace guccho::runtime

@@ -1,0 +1,72 @@
+// Where a command or a transaction can run, by its keys. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "node/commands/command.h"
+#include "node/commands/scripts/scripting.h"
+#include "node/commands/session.h"
+#include "node/routing/route_table.h"
+#include "node/routing/routing.h"
+#include "node/runtime/worker/core/refusal.h"
+
+namespace guccho::runtime {
+
+using routing::RouteTable;
+
+struct Target {
+  std::optional<Slot> slot;  // of the first key; nothing: it has none
+  commands::Reach reach = commands::Reach::kSlot;
+  bool several_workers = false;
+  bool route_at_owner = false;   // a slot is moving: its worker must look whether the keys are there
+  bool elsewhere = false;        // not served here (now)
+  bool nowhere_whole = false;    // the caller may name any keys, but no node takes all of these
+  bool spans_primaries = false;  // ... only since they lie on several primaries
+  Refusal refusal;
+};
+
+// It may need any keys, so it runs alone among the commands of its connection.
+inline bool is_script_without_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args) {
+  return commands::is_script_call(spec) && args[2] == "0";
+}
+
+// Collects keys. It keeps views of them.
+class KeySurvey {
+ public:
+  KeySurvey(const RouteTable& routes, uint16_t workers, const commands::Caller& caller)
+      : routes_(routes), workers_(workers), caller_(caller) {}
+
+  // `positions` is scratch. Arguments that do not fit add nothing: the handler words the error.
+  void add_command(const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                   std::vector<commands::KeyPosition>& positions);
+  void add_key(std::string_view key);
+  // After the commands.
+  void add_watched(std::string_view key);
+  void add_all_slots();
+  // It needs a primary even if it has no keys.
+  void add_any_slot() { any_slot_ = true; }
+
+  bool spans_primaries() const { return of_other_primary_.has_value(); }
+  // Whether target() does without `writes`.
+  bool is_all_served() const { return all_served_; }
+  Target target(bool writes) const;
+
+ private:
+  std::string why_nowhere_whole(Slot first) const;
+
+  const RouteTable& routes_;
+  const uint16_t workers_;
+  const commands::Caller& caller_;
+  routing::Query query_;
+  std::string_view first_key_;
+  std::optional<std::string_view> of_other_slot_;  // watched keys do not count here
+  std::optional<std::string_view> of_other_primary_;
+  std::optional<Slot> unowned_;
+  bool several_workers_ = false;
+  bool all_served_ = true;
+  bool all_slots_ = false;
+  bool any_slot_ = false;
+};
+
+}  // namespace guccho::runtime

@@ -1,0 +1,376 @@
+// Queueing a transaction, planning it, and running it.
+#include "node/runtime/worker/dispatch/transaction.h"
+
+#include <algorithm>
+#include <set>
+
+#include "node/base/clock.h"
+#include "node/commands/permission.h"
+#include "node/commands/scripts/scripting.h"
+#include "node/runtime/exec_requests.h"
+#include "node/runtime/worker/connection/rights.h"
+#include "node/runtime/worker/core/proxy_exec.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+
+using commands::CommandSpec;
+using commands::QueuedCommand;
+using commands::Where;
+
+namespace {
+
+// The error of a queued command that the user may not run (any more), noted for ACL LOG; empty when it may.
+std::string exec_denial(commands::Session& session, const acl::User& user, const CommandSpec& spec,
+                        std::span<const std::string_view> args) {
+  const acl::Verdict verdict = commands::check_permission(user, spec, args);
+  if (verdict) return {};
+  note_denial(static_cast<Connection&>(session),
+              commands::denial_entry(user, spec, args, verdict, acl::LogContext::kMulti));
+  return commands::denial_in_exec(verdict);
+}
+
+// Whether the reply comes later: there are requests to the member core in it, which only commands about more than keys
+// make.
+bool execute_whole(Worker& runner, const ExecJob& job, const commands::Caller& caller, Connection& c,
+                   bool may_ask_core) {
+  if (!may_ask_core) {
+    runner.transactions().execute_exec(job, caller, &c, c.reply_target());
+    return false;
+  }
+  resp::Buffer reply;
+  ExecRequests requests(reply);
+  runner.transactions().execute_exec(job, caller, &c, reply);
+  if (requests.empty()) {
+    c.reply_target().append(reply.view());
+    return false;
+  }
+  requests.submit(runner.node(), {.worker = c.worker, .client_id = c.id});
+  return true;
+}
+
+// Answers a command about the transaction with an error. Unlike a refusal, this does not make EXEC fail.
+void fail_command(Worker& worker, Connection& c, const CommandSpec& spec, std::string_view error) {
+  worker.stats().commands[spec.id].failed.add();
+  worker.stats().errors.record(error);
+  resp::ReplyWriter(c.reply_target(), c.resp).error(error);
+}
+
+void end_transaction(Connection& c) {
+  c.transaction = {};
+}
+
+// The watch that run_watch() made.
+std::shared_ptr<Watch> watch_of(const commands::Transaction& transaction) {
+  return std::static_pointer_cast<Watch>(transaction.watch_broken);
+}
+
+// Adds the keys to those that are watched, which are in order; returns those that were not.
+std::vector<std::string_view> note_watched(std::vector<commands::WatchedKey>& watched, Database db,
+                                           std::span<const std::string_view> keys) {
+  std::vector<std::string_view> fresh(keys.begin(), keys.end());
+  std::ranges::sort(fresh);
+  const auto repeated = std::ranges::unique(fresh);
+  fresh.erase(repeated.begin(), repeated.end());
+  std::erase_if(fresh, [&](std::string_view key) {
+    return std::ranges::binary_search(watched, commands::WatchedKey{db, std::string(key)});
+  });
+  const auto old = static_cast<std::ptrdiff_t>(watched.size());
+  for (const std::string_view key : fresh) watched.push_back({db, std::string(key)});
+  std::inplace_merge(watched.begin(), watched.begin() + old, watched.end());
+  return fresh;
+}
+
+}  // namespace
+
+// Client libraries expect an error at a queued command. phpredis takes any reply to EXEC for an array, and waits.
+Refusal Transactions::refusal_of_spanning(Connection& c, const Target& target) {
+  commands::Transaction& t = c.transaction;
+  if (target.slot) {
+    if (!t.first_slot) t.first_slot = t.watched_keys.empty() ? *target.slot : key_slot(t.watched_keys.front().name);
+    const auto& owners = worker_.view().slots->owner;
+    t.spans_primaries |= target.spans_primaries || owners[t.first_slot->value] != owners[target.slot->value];
+  }
+  if (!t.spans_primaries) return {};
+  if (worker_.router().may_span()) {
+    return Refusal::other(t.queue.size() > commands::kMostSpanningCommands ? commands::kTooManyCommands : "");
+  }
+  const Target whole = plan_exec(c).target;
+  t.spans_primaries = whole.spans_primaries;
+  return whole.spans_primaries ? whole.refusal : Refusal();
+}
+
+void Transactions::queue_command(Connection& c, const Dispatch& d) {
+  const CommandSpec& spec = d.spec;
+  const std::span<const std::string_view> args = d.args;
+  const uint32_t flags = d.flags;
+  if (c.transaction.poisoned) {  // it will not run: nothing is kept of it, and EXEC does not look at its slot
+    resp::ReplyWriter(c.reply_target(), c.resp).simple("QUEUED");
+    return;
+  }
+  QueuedCommand queued{.spec = &spec, .args = {args.begin(), args.end()}};
+  for (const std::string& a : queued.args) c.transaction.queued_bytes += a.size();
+  c.transaction.queue.push_back(std::move(queued));
+  c.transaction.flags_of_any |= flags;
+  c.transaction.flags_of_all &= (flags & commands::kViewOnly) ? flags | commands::kLoading : flags;
+  if (const Refusal refusal = c.router ? refusal_of_spanning(c, d.plan.target) : Refusal()) {
+    return worker_.dispatcher().refuse(c, &spec, refusal);
+  }
+  resp::ReplyWriter(c.reply_target(), c.resp).simple("QUEUED");
+}
+
+void Transactions::run_command(Connection& c, const Dispatch& d) {
+  const CommandSpec& spec = d.spec;
+  const std::span<const std::string_view> args = d.args;
+  resp::ReplyWriter reply(c.reply_target(), c.resp);
+  worker_.stats().commands_processed.add();
+  worker_.stats().commands[spec.id].record(0);
+  if (spec.role == commands::Role::kMulti) {
+    if (c.transaction.active) return fail_command(worker_, c, spec, "ERR MULTI calls can not be nested");
+    if (const std::optional<commands::Part> part = commands::parse_part(args)) {
+      if (part->step != commands::Part::Step::kCheck) end_transaction(c);
+      c.transaction.part = *part;
+      c.transaction.flags_of_any = worker_.parts().flags_of(*part);
+    }
+    c.transaction.active = true;
+    reply.ok();
+  } else if (spec.role == commands::Role::kDiscard) {
+    if (!c.transaction.active) return fail_command(worker_, c, spec, "ERR DISCARD without MULTI");
+    end_transaction(c);
+    reply.ok();
+  } else if (spec.role == commands::Role::kUnwatch) {
+    if (c.transaction.active) return queue_command(c, d);
+    end_transaction(c);
+    reply.ok();
+  } else if (spec.role == commands::Role::kWatch) {
+    if (c.transaction.active) return fail_command(worker_, c, spec, "ERR WATCH inside MULTI is not allowed");
+    run_watch(c, d);
+  } else if (!d.runs_queue) {
+    return fail_command(worker_, c, spec, "ERR EXEC without MULTI");
+  } else {
+    return run_exec(c, args, d.plan);
+  }
+}
+
+void Transactions::run_watch(Connection& c, const Dispatch& d) {
+  const Target& target = d.plan.target;
+  const std::vector<std::string_view> fresh = note_watched(c.transaction.watched_keys, c.db, d.args.subspan(1));
+  if (d.plan.forward) return worker_.router().take(c, d.spec, d.args, target);
+  if (!c.transaction.watch_broken) c.transaction.watch_broken = std::make_shared<Watch>();
+  const uint16_t owner = node_.workers.owner_of(*target.slot);
+  WatchJob job{watch_of(c.transaction)};
+  for (const std::string_view key : fresh) job.watch->slots.push_back(key_slot(key));
+  if (owner == worker_.index() || target.several_workers || fresh.empty()) {
+    execute_watch(job, c.db, fresh);
+    return resp::ReplyWriter(c.reply_target(), c.resp).ok();
+  }
+  Task task{.sequence = c.reserve_reply(),
+            .spec = &d.spec,
+            .slot = *target.slot,
+            .caller = worker_.dispatcher().caller_of(c)};
+  task.watch = std::make_unique<WatchJob>(std::move(job));
+  worker_.tasks().hand_over(owner, c, std::move(task), fresh);
+}
+
+void Transactions::execute_watch(const WatchJob& job, Database db, std::span<const std::string_view> keys) {
+  for (const std::string_view key : keys) {
+    const Slot slot = key_slot(key);
+    Worker& owner = worker_.data_owner(slot);
+    const store::Entry* entry = owner.databases()[db].find({slot, key});
+    const auto expiry = entry == nullptr ? std::nullopt : entry->expiry();
+    const bool stale = expiry && worker_.now() > *expiry;
+    if (expiry && !stale) job.watch->note_expiry(*expiry);
+    owner.transactions().watches_.add(key, job.watch, stale, db);
+  }
+}
+
+ExecPlan Transactions::plan_exec(const Connection& c) {
+  const commands::Transaction& transaction = c.transaction;
+  const commands::Caller caller = worker_.dispatcher().caller_of(c);
+  ExecPlan plan{.target = worker_.locator().find_target(caller, transaction.queue, transaction.watched_keys)};
+  Target& target = plan.target;
+  std::optional<uint16_t> worker;
+  const auto needs = [&](uint16_t one) { target.several_workers |= std::exchange(worker, one).value_or(one) != one; };
+  if (target.slot) needs(node_.workers.owner_of(*target.slot));
+  for (const commands::WatchedKey& key : transaction.watched_keys) needs(node_.workers.owner_of(key_slot(key.name)));
+  for (const QueuedCommand& q : transaction.queue) {
+    // PUBLISH is a barrier of its connection and needs nothing of it.
+    plan.session |= q.spec->where == Where::kHome && !q.spec->has(commands::kMayReplicate);
+    plan.exclusive |= q.spec->where == Where::kExclusive;
+    if (!target.refusal && commands::is_script_call(*q.spec)) {
+      target.several_workers |= worker_.scripts().reaches_far(caller, target.reach, *q.spec, views_of(q));
+    }
+  }
+  if (plan.session) needs(worker_.index());
+  plan.worker = target.several_workers ? worker_.index() : worker.value_or(worker_.index());
+  return plan;
+}
+
+uint32_t Transactions::exec_flags(const CommandSpec& exec, const commands::Transaction& transaction) {
+  constexpr uint32_t kOfAny = commands::kWrite | commands::kDenyOom | commands::kMayReplicate;
+  constexpr uint32_t kOfAll = commands::kStale | commands::kLoading;
+  return (exec.flags | (transaction.flags_of_any & kOfAny)) & ~(~transaction.flags_of_all & kOfAll);
+}
+
+void Transactions::run_exec(Connection& c, std::span<const std::string_view> args, const ExecPlan& plan) {
+  const CommandSpec& spec = commands::exec_command();
+  resp::ReplyWriter reply(c.reply_target(), c.resp);
+  const Target& target = plan.target;
+  // After the slots of the queued commands, as in Redis.
+  if (c.transaction.poisoned) {
+    end_transaction(c);
+    if (node_.channels.has_monitors())
+      worker_.executor().feed_monitors(worker_.executor().monitored_name(c), c.db, args, spec);
+    return fail_command(worker_, c, spec, "EXECABORT Transaction discarded because of previous errors.");
+  }
+  Result<acl::UserRef> on_behalf_of;
+  if (is_proxy_exec(args)) on_behalf_of = user_of_proxy_exec(args, worker_.config(), c.user);
+  if (!on_behalf_of) {
+    return worker_.dispatcher().refuse(c, &spec, Refusal::other(exec_abort("NOPERM " + on_behalf_of.error().text)));
+  }
+  auto job = std::make_unique<ExecJob>();
+  job->queue = std::move(c.transaction.queue);
+  job->watch = watch_of(c.transaction);
+  job->effect = has_effect(c.transaction.flags_of_any);
+  job->watched = std::move(c.transaction.watched_keys);
+  job->part = c.transaction.part;
+  if (plan.forward) return forward_exec(c, args[0], std::move(job), target);
+  job->on_behalf_of = std::move(*on_behalf_of);
+  if (node_.channels.has_monitors() && !c.internal) {
+    job->shown = ExecJob::Shown{.client = worker_.executor().monitored_name(c), .word = std::string(args[0])};
+  }
+  end_transaction(c);
+  commands::Caller caller = worker_.dispatcher().caller_of(c);
+  caller.reach = target.reach;
+  caller.lock = job->part.lock;
+
+  if (plan.exclusive) {
+    run_exec_in_section(c, std::move(job), caller, plan);
+  } else if (plan.worker != worker_.index()) {
+    job->denials = exec_denials(c, job->queue);
+    Task task{.sequence = c.reserve_reply(), .spec = &spec, .slot = target.slot.value_or(Slot()), .caller = caller};
+    task.route_here = target.route_at_owner;
+    task.exec = std::move(job);
+    worker_.tasks().hand_over(plan.worker, c, std::move(task), {});
+    if (c.router) c.hold(Hold::kDrain);  // it may come back for the router
+  } else if (const Refusal refusal =
+                 target.route_at_owner ? worker_.locator().recheck_route(*job, caller) : Refusal()) {
+    // The router has left it here only because of its watch, which nobody kept where the keys are now.
+    if (!c.router) return worker_.dispatcher().refuse(c, &spec, refusal);
+    reply.null_array();
+  } else if (execute_whole(worker_, *job, caller, c, plan.session)) {
+    c.hold(Hold::kDeferred);
+  }
+}
+
+void Transactions::run_exec_in_section(Connection& c, const std::shared_ptr<ExecJob>& job,
+                                       const commands::Caller& caller, const ExecPlan& plan) {
+  const auto run = [this, job, caller, session = plan.session](Connection& connection) {
+    bool deferred = false;
+    if (const Refusal refusal = worker_.locator().recheck_route(*job, caller); !refusal) {
+      deferred = execute_whole(worker_, *job, caller, connection, session);
+    } else if (!connection.router) {
+      worker_.dispatcher().refuse(connection, &commands::exec_command(), refusal);
+    } else if (job->watch) {
+      resp::ReplyWriter(connection.reply_target(), connection.resp).null_array();
+    } else {
+      return worker_.clients().forward_later(connection.id, request_of(*job));
+    }
+    deferred ? connection.hold(Hold::kDeferred) : worker_.clients().release_later(connection.id);
+  };
+  c.hold(Hold::kExclusive);
+  worker_.section().request({.client_id = c.id, .writes = job->effect,
+                             .slots = worker_.lock_gate().request_of(caller, job->queue, job->watched, job->part), .run = run});
+}
+
+// The other node knows nothing of the user, nor our monitors of that node.
+void Transactions::forward_exec(Connection& c, std::string_view word, std::unique_ptr<ExecJob> job,
+                                const Target& target) {
+  const CommandSpec& spec = commands::exec_command();
+  const bool watches_elsewhere = c.transaction.watches_elsewhere;
+  end_transaction(c);
+  for (const std::string& denial : exec_denials(c, job->queue)) {
+    if (!denial.empty()) return worker_.dispatcher().refuse(c, &spec, Refusal::other(exec_abort(denial)));
+  }
+  if (node_.channels.has_monitors()) {
+    const std::string who = worker_.executor().monitored_name(c);
+    for (const QueuedCommand& q : job->queue) worker_.executor().feed_monitors(who, c.db, views_of(q), *q.spec);
+    worker_.executor().feed_monitors(who, c.db, std::array{word}, spec);
+  }
+  worker_.router().take_exec(c, std::move(job), target, watches_elsewhere);
+}
+
+std::vector<std::string> Transactions::exec_denials(Connection& c, std::span<const QueuedCommand> queue) {
+  std::vector<std::string> denials;
+  if (c.user->unrestricted()) return denials;
+  for (const QueuedCommand& q : queue) denials.push_back(exec_denial(c, *c.user, *q.spec, views_of(q)));
+  return denials;
+}
+
+void Transactions::execute_exec(const ExecJob& job, commands::Caller caller, commands::Session* session,
+                                resp::Buffer& out) {
+  resp::ReplyWriter reply(out, caller.resp);
+  // To monitors EXEC comes last, as in redis-server, which shows a command after it ran.
+  const auto show_exec = [&] {
+    if (!job.shown) return;
+    const std::string_view request[] = {job.shown->word};
+    worker_.executor().feed_monitors(job.shown->client, caller.db, request, commands::exec_command());
+  };
+  if (job.watch && job.watch->is_broken(worker_.now())) {
+    show_exec();
+    return reply.null_array();
+  }
+  const size_t mark = out.size();
+  caller.in_exec = true;
+  caller.may_block = false;
+  worker_.log_batch().begin_unit(job.part ? LogBatch::Wrap::kIfSeveral : LogBatch::Wrap::kAlways);
+  if (job.part) {
+    worker_.parts().execute(job, caller, out, [&] { run_queue(job, caller, session, out); });
+  } else {
+    run_queue(job, caller, session, out);
+  }
+  show_exec();
+  worker_.log_batch().end_unit();
+  if (caller.kept_number != 0) worker_.executor().keep_outcome(caller, out.view().substr(mark));
+  worker_.clock().now = wall_now();  // time stood still for the transaction
+}
+
+void Transactions::run_queue(const ExecJob& job, commands::Caller& caller, commands::Session* session,
+                             resp::Buffer& out) {
+  resp::ReplyWriter reply(out, caller.resp);
+  reply.array(job.queue.size());
+  // An import's transaction ends with a checkpoint, which must not vouch for a write that has failed.
+  const bool stops_at_error = session != nullptr && session->intake_run != 0;
+  size_t last_reply = out.size();
+  for (size_t i = 0; i < job.queue.size(); ++i) {
+    if (stops_at_error && out.view().substr(last_reply).starts_with('-')) {
+      reply.error("ERR An earlier command of the import has failed");
+      continue;
+    }
+    last_reply = out.size();
+    const QueuedCommand& q = job.queue[i];
+    const std::vector<std::string_view> args = views_of(q);
+    // Beside its connection the user is asked now: the transaction itself may have changed it (AUTH).
+    std::string denial = job.denials.empty() ? "" : job.denials[i];
+    if (session != nullptr && !session->user->unrestricted()) {
+      denial = exec_denial(*session, *session->user, *q.spec, args);
+    }
+    if (caller.router && q.spec->scope == commands::Scope::kRefused) denial = commands::kNoClusterSupport;
+    if (!denial.empty()) {
+      count_refusal(worker_.stats(), q.spec, Refusal::other(denial));
+      reply.error(denial);
+      continue;
+    }
+    Slot slot;
+    if (!q.spec->keys.empty() && commands::find_keys(*q.spec, args, key_scratch_) && !key_scratch_.empty()) {
+      slot = key_slot(args[key_scratch_.front().index]);
+    }
+    if (session != nullptr) caller.user = session->user->unrestricted() ? nullptr : session->user;
+    if (job.on_behalf_of) caller.user = job.on_behalf_of;
+    if (job.shown) worker_.executor().feed_monitors(job.shown->client, caller.db, args, *q.spec);
+    worker_.executor().execute(*q.spec, args, slot, caller, session, out);
+    if (session != nullptr) caller.db = session->db;
+  }
+}
+
+}  // namespace guccho::runtime

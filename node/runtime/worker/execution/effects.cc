@@ -1,0 +1,125 @@
+// The effects of handlers: on the replication log, and on clients that watch, wait, subscribe or cache.
+#include "node/migration/outflow.h"
+#include "node/runtime/worker/execution/execute.h"
+#include "node/runtime/worker/execution/script_run.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+
+// The keys may be those of other workers, inside the exclusive section.
+void Executor::tell_move(std::span<const std::string_view> args) {
+  const commands::CommandSpec* spec = commands::resolve(args);
+  if (spec == nullptr || !spec->has(commands::kWrite)) return;
+  std::vector<commands::KeyPosition> keys;
+  if (!spec->keys.empty()) commands::find_keys(*spec, args, keys);
+  const migration::Write write{.db = db_, .spec = *spec, .args = args, .keys = keys};
+  if (keys.empty()) worker_.leaving().outflow()->note_keyless(write);
+  for (const commands::KeyPosition& key : keys) {
+    migration::Outflow* outflow = worker_.data_owner(key_slot(args[key.index])).leaving().outflow();
+    if (outflow != nullptr) outflow->note(write, key);
+  }
+}
+
+void Executor::replicate(std::span<const std::string_view> args) {
+  if (worker_.leaving().outflow() != nullptr) [[unlikely]]
+    tell_move(args);
+  if (!node_.log.active() || !worker_.routes().is_primary) return;
+  if (const ScriptRun* script = worker_.scripts().running(); script != nullptr && !script->replicates()) return;
+  node_.log_dialect.note(args);
+  worker_.log_batch().add(db_, args);
+}
+
+void Executor::key_changed(Slot slot, std::string_view key, uint32_t event_class, std::string_view event) {
+  Worker& owner = worker_.data_owner(slot);
+  if (!owner.transactions().watches().empty()) {
+    // The cycle tells of a key before it goes.
+    const auto is_gone = [&] {
+      return event_class == config::kNotifyExpired || owner.databases()[db_].find({slot, key}) == nullptr;
+    };
+    owner.transactions().watches().touch(key, is_gone, db_);
+  }
+  if (!owner.blocked().empty()) owner.blocked().touch(key);
+  if (owner.tracker().state().wanted) owner.tracker().touch(key, running_client_);
+  if ((worker_.config().notify_keyspace_events & event_class) != 0) [[unlikely]] {
+    // The owner of a slot that arrives tells of its changes.
+    if (!worker_.routes().arriving.contains(slot)) worker_.pubsub().notify_key_event(event_class, event, key);
+  }
+}
+
+void Executor::announce_drop(Database db, std::span<const std::string> keys) {
+  const InDatabase selected(*this, db);
+  std::vector<std::string_view> request{"UNLINK"};
+  request.insert(request.end(), keys.begin(), keys.end());
+  replicate(request);
+  for (const std::string& key : keys) {
+    worker_.transactions().watches().touch(key, [] { return true; }, db);
+    if (worker_.tracker().state().wanted) worker_.tracker().touch(key, 0);
+  }
+}
+
+void Executor::key_missed(Slot, std::string_view key) {
+  if ((worker_.config().notify_keyspace_events & config::kNotifyKeyMiss) != 0) [[unlikely]]
+    worker_.pubsub().notify_key_event(config::kNotifyKeyMiss, "keymiss", key);
+}
+
+bool Executor::keeps_expired() const {
+  return !node_.may_drop_keys(worker_.now());
+}
+
+void Executor::replacing_databases(Database a, Database b) {
+  node_.workers.databases_change(a, b);
+}
+
+void Executor::removing_all_keys() {
+  node_.workers.all_keys_go();
+  // Else a restart would bring the keys back.
+  if (!worker_.config().save.empty() && !node_.loading()) node_.host.begin_save();
+}
+
+void Executor::block(const commands::Context& context, const commands::Block& block) {
+  worker_.blocking().block(context, block);
+}
+
+uint64_t Executor::publish(bool sharded, std::string_view channel, std::string_view message) {
+  return worker_.pubsub().publish(sharded, channel, message);
+}
+
+void Executor::run_script(commands::Context& context, const commands::ScriptCall& call) {
+  worker_.scripts().run_script(context, call);
+}
+
+scripting::Evaluator& Executor::evaluator() {
+  return worker_.scripts().evaluator();
+}
+
+// The output gets room for the whole reply, so limits and statistics see its true size. execute() closes the gap.
+void Executor::reply_stored(commands::Context& context, std::string_view bytes) {
+  auto* c = context.caller.in_exec ? nullptr : static_cast<Connection*>(context.session);
+  resp::Buffer& out = context.reply.buffer();
+  if (c == nullptr || !c->is_output(out) || c->tls || context.caller.kept_number != 0) return context.reply.bulk(bytes);
+  const std::string head = "$" + std::to_string(bytes.size()) + "\r\n";
+  out.reserve(head.size() + bytes.size() + 2);
+  out.append(head);
+  out.commit(bytes.size());
+  out.append("\r\n");
+  gap_in_ = c;
+  gap_bytes_ = bytes;
+}
+
+void Executor::count_hit() {
+  worker_.stats().keyspace_hits.add();
+}
+
+void Executor::count_miss() {
+  worker_.stats().keyspace_misses.add();
+}
+
+void Executor::count_expired() {
+  worker_.stats().expired_keys.add();
+}
+
+void Executor::count_expired_fields(size_t fields) {
+  worker_.stats().expired_fields.add(fields);
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,95 @@
+// Runs commands' handlers on a worker, and carries out their effects.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/commands/context.h"
+#include "node/dataset/host.h"
+#include "node/resp/buffer.h"
+#include "node/runtime/worker/connection/connection.h"
+
+namespace guccho::runtime {
+
+class NodeState;
+class Worker;
+
+class Executor final : public commands::EffectSink {
+ public:
+  Executor(Worker& worker, NodeState& node);
+
+  // Runs a handler here; its reply goes to `out`. Returns false when the reply was deferred. A reply that does not fit
+  // the memory is an error, unless the caller can run the command again: then nothing has happened, the result is
+  // false, and `missing_room` has the reply's size.
+  bool execute(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
+               const commands::Caller& caller, commands::Session* session, resp::Buffer& out,
+               uint64_t* missing_room = nullptr);
+  // For a caller with a kept_number, after its command has run. Nothing: the reply comes later.
+  void keep_outcome(const commands::Caller& caller, std::optional<std::string_view> reply);
+  // As dataset::Worker::apply().
+  std::string_view apply(dataset::Source source, const commands::CommandSpec& spec,
+                         std::span<const std::string_view> args, dataset::Place place);
+  // As migration::Worker::announce_drop().
+  void announce_drop(Database db, std::span<const std::string> keys);
+
+  // Of the command that runs.
+  Database database() const { return db_; }
+  uint64_t running_client() const { return running_client_; }
+  // While it lives, replication and keyspace events are about this database.
+  class InDatabase {
+   public:
+    InDatabase(Executor& executor, Database db) : executor_(executor), before_(std::exchange(executor.db_, db)) {}
+    ~InDatabase() { executor_.db_ = before_; }
+    InDatabase(const InDatabase&) = delete;
+    InDatabase& operator=(const InDatabase&) = delete;
+
+   private:
+    Executor& executor_;
+    const Database before_;
+  };
+
+  // ---- MONITOR ----
+  std::string monitored_name(const Connection& c) const;
+  // Nothing when monitors do not see such commands.
+  void feed_monitors(std::string_view who, Database db, std::span<const std::string_view> args,
+                     const commands::CommandSpec& spec);
+
+  // ---- EffectSink ----
+  void use_database(Database db) override { db_ = db; }
+  void replacing_databases(Database a, Database b) override;
+  void replicate(std::span<const std::string_view> args) override;
+  void key_changed(Slot slot, std::string_view key, uint32_t event_class, std::string_view event) override;
+  void key_missed(Slot slot, std::string_view key) override;
+  void removing_all_keys() override;
+  bool keeps_expired() const override;
+  void block(const commands::Context& context, const commands::Block& block) override;
+  uint64_t publish(bool sharded, std::string_view channel, std::string_view message) override;
+  void run_script(commands::Context& context, const commands::ScriptCall& call) override;
+  scripting::Evaluator& evaluator() override;
+  void reply_stored(commands::Context& context, std::string_view bytes) override;
+  void count_hit() override;
+  void count_miss() override;
+  void count_expired() override;
+  void count_expired_fields(size_t fields) override;
+
+ private:
+  void tell_move(std::span<const std::string_view> args);
+  void count_slot_usage(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
+                        uint64_t nanos, size_t reply_bytes, size_t log_mark);
+
+  Worker& worker_;
+  NodeState& node_;
+  const commands::Host& commands_;
+  Database db_;
+  uint64_t running_client_ = 0;
+  // After reply_stored(): the output of this connection has a gap for these bytes, before its last line end.
+  Connection* gap_in_ = nullptr;
+  std::string_view gap_bytes_;
+  resp::Buffer apply_reply_;  // of commands of the primary's stream, looked at and forgotten
+  std::vector<commands::KeyPosition> key_scratch_;
+};
+
+}  // namespace guccho::runtime

@@ -1,0 +1,42 @@
+// An owner's steps in a transaction over several primaries (commands/part.h). They run where an EXEC of the same keys
+// would, after the same checks.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "node/locks/lock.h"
+#include "node/runtime/worker/core/worker_message.h"
+
+namespace guccho::runtime {
+
+class NodeState;
+class Worker;
+
+class Parts {
+ public:
+  // Of a longer reply, the lock says only that the part ran.
+  static constexpr size_t kLongestKeptReply = size_t{256} << 10;
+
+  Parts(Worker& worker, NodeState& node) : worker_(worker), node_(node) {}
+
+  // The flags that the part adds to those of its commands.
+  uint32_t flags_of(const commands::Part& part);
+  // Within EXEC's unit of the log. `run_queue` runs the commands and writes their reply to `out`.
+  void execute(const ExecJob& job, const commands::Caller& caller, resp::Buffer& out,
+               const std::function<void()>& run_queue);
+  // Its last part will not come.
+  void end_lock(locks::LockId id);
+
+ private:
+  // Each returns the error. Empty: none.
+  std::string_view take_lock(const ExecJob& job, const commands::Caller& caller);
+  std::string_view obstacle_to_lock(const locks::Lock& lock, bool writes) const;
+  std::string_view run_part(const ExecJob& job, resp::Buffer& out, const std::function<void()>& run_queue);
+  void log(const std::string& record);
+
+  Worker& worker_;
+  NodeState& node_;
+};
+
+}  // namespace guccho::runtime

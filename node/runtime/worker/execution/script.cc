@@ -1,0 +1,396 @@
+// Scripts on a worker: finding them, the rules that hold for the commands they call, and the data of other workers.
+//
+// A script runs where its keys are, or where its connection is when it declares none. One that then touches a slot of
+// another worker takes the exclusive section in the middle of its turn: nothing has to be undone or run again, and
+// scripts that keep to themselves pay nothing. Only when two do so at the same moment must one give way (TRYAGAIN while
+// it has written nothing); since a script is remembered once it was seen doing so, and runs in the section from its
+// start from then on, that is rare. Scripts that were written for one server often use keys that they do not
+// declare. So where one primary has all slots, a new script of such a client runs in the section until it has shown
+// that it does not.
+#include <mutex>
+#include <shared_mutex>
+
+#include "node/base/clock.h"
+#include "node/base/log.h"
+#include "node/commands/host.h"
+#include "node/commands/permission.h"
+#include "node/runtime/worker/connection/rights.h"
+#include "node/runtime/worker/execution/script_run.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+
+using commands::CommandSpec;
+using commands::ScriptCall;
+using commands::Where;
+
+thread_local Worker* current_worker = nullptr;
+
+namespace {
+
+constexpr std::string_view kAnotherReaches =
+    "TRYAGAIN Another script is using the keys of several workers at the moment";
+// Clients run a script again by themselves when they read TRYAGAIN.
+constexpr std::string_view kAnotherReachesLate =
+    "ERR Another script is using the keys of several workers at the moment; what this one wrote before stays";
+
+constexpr std::string_view kUndeclaredLocked =
+    "TRYAGAIN A transaction over several primaries holds a key that the script has not declared";
+constexpr std::string_view kUndeclaredLockedLate =
+    "ERR A transaction over several primaries holds a key that the script has not declared; its earlier writes stay";
+
+void put_error(resp::Buffer& reply, resp::Version version, std::string_view text) {
+  resp::ReplyWriter(reply, version).error(text);
+}
+
+// What a script of these flags is as a command, for the checks before it runs.
+uint32_t command_flags(uint32_t flags, uint32_t script) {
+  if ((script & scripting::kCompatible) != 0) return flags;
+  flags &= ~(commands::kStale | commands::kDenyOom | commands::kWrite | commands::kMayReplicate);
+  if ((script & (scripting::kAllowOom | scripting::kNoWrites)) == 0) flags |= commands::kDenyOom;
+  if ((script & scripting::kNoWrites) == 0) flags |= commands::kWrite;
+  if ((script & scripting::kAllowStale) != 0) flags |= commands::kStale;
+  return flags;
+}
+
+scripting::Origin origin_of(const commands::Caller& caller) {
+  return caller.from_primary ? scripting::Origin::kPrimary : scripting::Origin::kEval;
+}
+
+bool is_function(const CommandSpec& spec) {
+  return spec.role == commands::Role::kCallFunction;
+}
+
+bool is_by_sha(const CommandSpec& spec) {
+  return spec.role == commands::Role::kEvalSha;
+}
+
+}  // namespace
+
+// ---- before it runs ----
+
+uint32_t ScriptRunner::effective_flags(const CommandSpec& spec, std::span<const std::string_view> args) {
+  if (!spec.has(commands::kSkipMonitor) || !commands::is_script_call(spec)) return spec.flags;
+  if (is_function(spec)) {
+    const auto function = node_.functions.find(args[1]);
+    return function ? command_flags(spec.flags, function->info().flags) : spec.flags;
+  }
+  if (is_by_sha(spec)) {
+    const scripting::Evaluator::Compiled* script = evaluator().by_sha(args[1]);
+    return script == nullptr ? spec.flags : command_flags(spec.flags, script->script->head.flags);
+  }
+  if (!args[1].starts_with("#!")) return spec.flags;
+  const Result<scripting::ScriptHead> head = scripting::parse_script_head(args[1]);
+  return head ? command_flags(spec.flags, head->flags) : spec.flags;
+}
+
+bool ScriptRunner::may_write(const CommandSpec& spec, std::span<const std::string_view> args) {
+  return has_effect(effective_flags(spec, args));
+}
+
+bool ScriptRunner::reaches_far(const commands::Caller& caller, commands::Reach reach, const CommandSpec& spec,
+                               std::span<const std::string_view> args) {
+  if (node_.workers.size() == 1 || !commands::is_script_call(spec)) return false;
+  if (reach != commands::Reach::kSlot) return true;
+  const bool doubts_new = caller.any_keys && worker_.routes().has_one_primary;
+  if (!node_.has_far_scripts() && !doubts_new) return false;
+  const auto habits = habits_of(caller, spec, args);
+  return habits && (habits->uses_undeclared_slots() || (doubts_new && habits->is_new()));
+}
+
+bool ScriptRunner::may_use_undeclared_keys(const commands::Caller& caller, const CommandSpec& spec,
+                                           std::span<const std::string_view> args) {
+  const auto habits = commands::is_script_call(spec) ? habits_of(caller, spec, args) : nullptr;
+  return habits && (habits->uses_undeclared_slots() || (habits->is_new() && is_script_without_keys(spec, args)));
+}
+
+std::shared_ptr<const scripting::Habits> ScriptRunner::habits_of(const commands::Caller& caller, const CommandSpec& spec,
+                                                                 std::span<const std::string_view> args) {
+  if (is_function(spec)) {
+    const auto function = node_.functions.find(args[1]);
+    return function ? function->library->habits : nullptr;
+  }
+  const scripting::Evaluator::Compiled* script =
+      is_by_sha(spec) ? evaluator().by_sha(args[1]) : evaluator().by_body(args[1], origin_of(caller)).value_or(nullptr);
+  return script != nullptr ? script->script->habits : nullptr;
+}
+
+scripting::Evaluator& ScriptRunner::evaluator() {
+  if (!evaluator_) evaluator_ = std::make_unique<scripting::Evaluator>(node_.scripts);
+  return *evaluator_;
+}
+
+void ScriptRunner::run_script(commands::Context& c, const ScriptCall& call) {
+  const auto run = [&](uint32_t flags, scripting::Habits& habits, const auto& start) {
+    ScriptRun script(worker_, c, call, flags, habits);
+    if (const std::string_view error = script.refusal(); !error.empty()) return c.reply.error(error);
+    script_reply_.clear();
+    resp::ReplyWriter reply(script_reply_, c.reply.version());
+    start(script, reply);
+    script.finish();
+    c.reply.raw(script_reply_.view());
+    script_reply_.clear();
+    script_reply_.shrink(1 << 20);
+  };
+  const bool limited = !c.caller.from_primary;
+  if (call.kind == ScriptCall::Kind::kFunction) {
+    if (!functions_) functions_ = std::make_unique<scripting::Functions>(node_.functions);
+    const Result<const scripting::Functions::Ready*> function = functions_->find(call.what, limited);
+    if (!function) return c.reply.error(scripting::error_reply(function.error()));
+    if (*function == nullptr) return c.reply.error("ERR Function not found");
+    return run((*function)->place.info().flags, *(*function)->place.library->habits,
+               [&](ScriptRun& script, resp::ReplyWriter& reply) {
+                 functions_->run(**function, call.keys, call.args, script, reply);
+               });
+  }
+  const scripting::Evaluator::Compiled* compiled = nullptr;
+  if (call.kind == ScriptCall::Kind::kSha) {
+    compiled = evaluator().by_sha(call.what, limited);
+    if (compiled == nullptr && node_.scripts.find(call.what)) return c.reply.error(scripting::kNoRoomForScript);
+    if (compiled == nullptr) return c.reply.error("NOSCRIPT No matching script. Please use EVAL.");
+  } else {
+    const Result<const scripting::Evaluator::Compiled*> found = evaluator().by_body(call.what, origin_of(c.caller));
+    if (!found) return c.reply.error(scripting::error_reply(found.error()));
+    compiled = *found;
+  }
+  run(compiled->script->head.flags, *compiled->script->habits, [&](ScriptRun& script, resp::ReplyWriter& reply) {
+    evaluator_->run(*compiled, call.keys, call.args, script, reply);
+  });
+}
+
+void ScriptRunner::count_memory() {
+  worker_.stats().eval_memory.set(evaluator_ ? evaluator_->memory() : 0);
+  worker_.stats().function_memory.set(functions_ ? functions_->memory() : 0);
+}
+
+// ---- a run ----
+
+ScriptRun::ScriptRun(Worker& worker, commands::Context& context, const ScriptCall& call, uint32_t flags,
+                     scripting::Habits& habits)
+    : worker_(worker),
+      node_(worker.node()),
+      context_(context),
+      call_(call),
+      flags_(flags),
+      habits_(habits),
+      db_(context.caller.db),
+      compatible_((flags & scripting::kCompatible) != 0),
+      read_only_(call.read_only || (!compatible_ && (flags & scripting::kNoWrites) != 0)),
+      from_primary_(context.caller.from_primary),
+      out_of_memory_(context.is_primary && worker.eviction().ensure_memory() == Eviction::Memory::kNone),
+      started_(nanos_now()),
+      command_start_(worker.clock().command_start),
+      now_(worker.clock().now),
+      call_room_(worker.log_batch().size()) {
+  habits_.note_run();
+  worker_.log_batch().begin_unit(LogBatch::Wrap::kIfSeveral);
+  if (!call.keys.empty()) slot_ = context.slot;
+  worker_.scripts().script_ = this;
+}
+
+ScriptRun::~ScriptRun() {
+  finish();
+}
+
+bool ScriptRun::is_stale() const {
+  return !context_.is_primary && !worker_.config().replica_serve_stale_data && !node_.host.link_to_primary_up();
+}
+
+std::string_view ScriptRun::refusal() const {
+  if (compatible_) {
+    if (!is_stale()) return {};
+    return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
+  }
+  if ((flags_ & scripting::kNoCluster) != 0 && !has_all_slots()) {
+    return "ERR Can not run script on cluster, 'no-cluster' flag is set.";
+  }
+  if (out_of_memory_ && (flags_ & (scripting::kAllowOom | scripting::kNoWrites)) == 0) {
+    return "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'";
+  }
+  if (is_stale() && (flags_ & scripting::kAllowStale) == 0) {
+    return "MASTERDOWN Link with MASTER is down, replica-serve-stale-data is set to 'no' and 'allow-stale' flag is not "
+           "set on the script.";
+  }
+  if ((flags_ & scripting::kNoWrites) != 0) return {};
+  if (!context_.is_primary && !from_primary_) return "READONLY Can not run script with write flag on readonly replica.";
+  if (call_.read_only) return "ERR Can not execute a script with write flag using *_ro command.";
+  return {};
+}
+
+void ScriptRun::finish() {
+  if (finished_) return;
+  finished_ = true;
+  if (busy_) {
+    node_.busy_scripts.remove(busy_);
+    if (holds_section_) {
+      node_.exclusive.set_serving(false);
+    } else {
+      node_.exclusive.resume();
+    }
+  }
+  worker_.scripts().script_ = nullptr;
+  worker_.clock().now = now_;
+  worker_.clock().command_start = command_start_;  // the script's time is that of what it called, too
+  worker_.log_batch().end_unit();
+}
+
+// For a command of the script, before it runs.
+void ScriptRun::note_undeclared(const Target& target) {
+  if (!context_.caller.any_keys || context_.caller.reach != commands::Reach::kSlot || !target.slot) return;
+  if (!call_.keys.empty() && target.slot == context_.slot && target.reach == commands::Reach::kSlot) return;
+  habits_.note_undeclared_slot();
+  node_.note_far_script();
+  if (!std::exchange(counted_cross_slot_, true)) worker_.stats().commands[context_.spec.id].cross_slot.add();
+}
+
+void log_for_script(int level, std::string_view text) {
+  switch (level) {
+    case 0:
+      return log::debug("{}", text);
+    case 1:
+      return log::verbose("{}", text);
+    case 2:
+      return log::notice("{}", text);
+    default:
+      return log::warning("{}", text);
+  }
+}
+
+scripting::Permission permission_to_call(const acl::User* user, std::span<const std::string_view> args) {
+  const CommandSpec* spec = commands::resolve(args);
+  if (spec == nullptr) return scripting::Permission::kUnknownCommand;
+  if (user == nullptr || commands::check_permission(*user, *spec, args)) return scripting::Permission::kAllowed;
+  return scripting::Permission::kDenied;
+}
+
+std::string why_script_may_not(NodeState& node, const commands::Caller& caller, const CommandSpec* spec,
+                               std::span<const std::string_view> args, bool read_only, bool is_stale) {
+  if (spec == nullptr) return "ERR Unknown Redis command called from script";
+  if (!commands::arity_fits(*spec, args.size())) return "ERR Wrong number of args calling Redis command from script";
+  if (spec->has(commands::kNoScript)) return "ERR This Redis command is not allowed from script";
+  if (!spec->has(commands::kStale) && is_stale) return "ERR Can not execute the command on a stale replica";
+  const std::string why = denial(node, caller, *spec, args, acl::LogContext::kLua);
+  if (!why.empty()) return "NOPERM ACL failure in script: " + why;
+  if (read_only && has_effect(spec->flags)) return "ERR Write commands are not allowed from read-only scripts.";
+  return {};
+}
+
+// The rules before the keys are looked at, in redis-server's order.
+std::string ScriptRun::why_not(const CommandSpec* spec, std::span<const std::string_view> args) const {
+  if (std::string why = why_script_may_not(node_, context_.caller, spec, args, read_only_, is_stale()); !why.empty()) {
+    return why;
+  }
+  if (!from_primary_) {
+    const std::string_view closed = node_.intake.refusal(spec->flags, worker_.config().await_data);
+    if (!closed.empty()) return std::string(closed);
+  }
+  // A script that has written goes on, lest half of it be done. Only the memory limit stops it (CallRoom).
+  if (spec->has(commands::kWrite) && !written_) {
+    if (!context_.is_primary && !from_primary_) return std::string(kReadonlyError);
+    if (context_.is_primary && !worker_.dispatcher().disk_refusal().empty()) return worker_.dispatcher().disk_refusal();
+    if (context_.is_primary && node_.lacks_replicas(worker_.config())) {
+      return "NOREPLICAS Not enough good replicas to write.";
+    }
+  }
+  const bool allows_oom = !compatible_ && (flags_ & scripting::kAllowOom) != 0;
+  if (out_of_memory_ && !allows_oom && !written_ && spec->has(commands::kDenyOom)) {
+    return "OOM command not allowed when used memory > 'maxmemory'.";
+  }
+  return {};
+}
+
+void ScriptRun::call(std::span<const std::string_view> args, resp::Version version, resp::Buffer& reply) {
+  std::unique_lock alone(node_.nested_turns, std::defer_lock);
+  if (holds_section_) alone.lock();
+  const CommandSpec* spec = commands::resolve(args);
+  if (const std::string error = why_not(spec, args); !error.empty()) return put_error(reply, version, error);
+  const bool stores = spec->has(commands::kDenyOom) || spec->has(commands::kMayReplicate);
+  if (!from_primary_ && !call_room_.admits(args, stores, worker_.log_batch().size())) {
+    return put_error(reply, version, scripting::kNoRoomForScript);
+  }
+  commands::Caller caller = context_.caller;
+  caller.resp = version;
+  caller.in_script = true;
+  caller.in_exec = true;  // nothing may be answered later
+  caller.may_block = false;
+
+  caller.db = db_;
+  Slot slot;
+  if (!spec->keys.empty()) {
+    const Target target = worker_.locator().find_target(caller, *spec, args);
+    caller.reach = target.reach;
+    note_undeclared(target);
+    const bool far = target.several_workers || (target.slot && node_.workers.owner_of(*target.slot) != worker_.index());
+    Refusal refusal = from_primary_ ? Refusal() : target.refusal;
+    if (!refusal && far && !reach()) return put_error(reply, version, another_reaches());
+    if (holds_section_ && !alone.owns_lock()) alone.lock();
+    const bool owner_may_know_more = far && node_.routes.version() != worker_.routes_version();
+    if (!refusal && (target.route_at_owner || owner_may_know_more) && !from_primary_) {
+      refusal = worker_.locator().route_by_keys(caller, *spec, args);
+    }
+    if (refusal.kind == Refusal::Kind::kReadsOnly) {
+      return put_error(reply, version,
+                       "ERR Script attempted to execute a write command while the cluster is down and readonly");
+    }
+    if (refusal.kind == Refusal::Kind::kClusterDown) {
+      return put_error(reply, version, "ERR Script attempted to execute a command while the cluster is down");
+    }
+    if (refusal) {
+      return put_error(reply, version, "ERR Script attempted to access a non local key in a cluster node");
+    }
+    if (!from_primary_ && worker_.lock_gate().is_locked_against(caller, *spec, args)) {
+      habits_.note_undeclared_slot();  // from now on it waits for all locks
+      return put_error(reply, version, written_ ? kUndeclaredLockedLate : kUndeclaredLocked);
+    }
+    if (target.slot) {
+      slot = *target.slot;
+      const bool any_slot = compatible_ || caller.any_keys || (flags_ & scripting::kAllowCrossSlotKeys) != 0;
+      if (!any_slot && slot_ && *slot_ != slot) {
+        return put_error(reply, version, "ERR Script attempted to access keys that do not hash to the same slot");
+      }
+      if (!slot_) slot_ = slot;
+    }
+  }
+  if (spec->where == Where::kExclusive && !reach()) return put_error(reply, version, another_reaches());
+  if (holds_section_ && !alone.owns_lock()) alone.lock();
+  if (spec->has(commands::kWrite)) {
+    if (busy_ && !busy_->begin_write()) return put_error(reply, version, "ERR " + std::string(busy_->kill_text()));
+    written_ = true;
+  }
+  if (node_.channels.has_monitors() && (spec->flags & (commands::kSkipMonitor | commands::kAdmin)) == 0)
+    worker_.executor().feed_monitors("lua", db_, args, *spec);
+  commands::Session* session = nullptr;
+  if (spec->where != Where::kOwner) {
+    if (!worker_.scripts().script_session_) worker_.scripts().script_session_ = std::make_unique<commands::Session>();
+    session = worker_.scripts().script_session_.get();
+    session->worker = worker_.index();
+    session->db = db_;
+    caller.client_id = 0;
+  }
+  if (!worker_.executor().execute(*spec, args, slot, caller, session, reply)) {
+    reply.clear();
+    put_error(reply, version, "ERR This Redis command is not allowed from script");
+  }
+  if (session != nullptr) db_ = session->db;
+}
+
+std::string_view ScriptRun::another_reaches() const {
+  return written_ ? kAnotherReachesLate : kAnotherReaches;
+}
+
+bool ScriptRun::reach() {
+  if (node_.exclusive.inside()) return true;
+  habits_.note_undeclared_slot();
+  node_.note_far_script();
+  if (!node_.exclusive.seize()) return false;
+  worker_.section().note_seized();
+  if (busy_ && !holds_section_) {
+    // The others, parked now, must answer their clients.
+    node_.exclusive.resume();
+    holds_section_ = true;
+    node_.exclusive.set_serving(true);
+  }
+  return true;
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,47 @@
+// Where a command runs: by its slots, and while a slot moves by the keys that are here.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "node/runtime/worker/core/refusal.h"
+#include "node/runtime/worker/core/target.h"
+#include "node/runtime/worker/core/worker_message.h"
+
+namespace guccho::runtime {
+
+class NodeState;
+class Worker;
+
+class Locator {
+ public:
+  Locator(Worker& worker, NodeState& node) : worker_(worker), node_(node) {}
+
+  Target find_target(const commands::Caller& caller, const commands::CommandSpec& spec,
+                     std::span<const std::string_view> args, std::optional<Slot> first_slot = {});
+  Target find_target(const commands::Caller& caller, std::span<const commands::QueuedCommand> queue,
+                     std::span<const commands::WatchedKey> watched);
+  // Why a command or a transaction may not run now that was let through earlier, or by other routes. Its keys must be
+  // this worker's, unless the section is held.
+  Refusal recheck_route(const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                        const commands::Caller& caller);
+  Refusal recheck_route(const ExecJob& job, const commands::Caller& caller);
+  // For a command whose slot is moving.
+  Refusal route_by_keys(const commands::Caller& caller, const commands::CommandSpec& spec,
+                        std::span<const std::string_view> args);
+  void collect_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                    std::vector<std::string_view>& keys);
+
+ private:
+  Target find_import_target(const commands::CommandSpec& spec, std::span<const std::string_view> args);
+  Refusal route_keys(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags);
+  Refusal route_in_slot(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags);
+
+  Worker& worker_;
+  NodeState& node_;
+  std::vector<commands::KeyPosition> key_scratch_;
+};
+
+}  // namespace guccho::runtime

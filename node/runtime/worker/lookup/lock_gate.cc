@@ -1,0 +1,107 @@
+// The slots that a command needs, and its wait.
+#include "node/runtime/worker/lookup/lock_gate.h"
+
+#include <algorithm>
+
+#include "node/base/clock.h"
+#include "node/commands/scripts/scripting.h"
+#include "node/commands/text.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+namespace {
+
+using RequestKind = locks::Request::Kind;
+
+bool needs_all_slots(const commands::CommandSpec& spec, std::span<const std::string_view> args) {
+  return spec.needs_all_slots != nullptr ? spec.needs_all_slots(args) : commands::has_patterns_beyond_slot(spec, args);
+}
+
+void sort_slots(locks::Request& request) {
+  std::ranges::sort(request.slots);
+  const auto repeated = std::ranges::unique(request.slots);
+  request.slots.erase(repeated.begin(), repeated.end());
+}
+
+}  // namespace
+
+void LockGate::add_command(locks::Request& request, const commands::Caller& caller, const commands::CommandSpec& spec,
+                           std::span<const std::string_view> args) {
+  request.all |= needs_all_slots(spec, args) || worker_.scripts().may_use_undeclared_keys(caller, spec, args);
+  if (spec.keys.empty() || spec.where != commands::Where::kOwner || !commands::find_keys(spec, args, key_scratch_)) {
+    return;
+  }
+  for (const commands::KeyPosition& key : key_scratch_) request.slots.push_back(key_slot(args[key.index]));
+}
+
+// A router gives a blocking command, and a transaction with a watch, a connection of its own.
+locks::Request LockGate::request_of(const commands::Caller& caller, const commands::CommandSpec& spec,
+                                    std::span<const std::string_view> args) {
+  const bool shares = caller.of_router && !spec.has(commands::kBlocking);
+  locks::Request request{.kind = shares ? RequestKind::kSharedLink : RequestKind::kCommand,
+                         .waiter = {caller.client_id, worker_.index()}};
+  if (!caller.importing) add_command(request, caller, spec, args);
+  sort_slots(request);
+  return request;
+}
+
+locks::Request LockGate::request_of(const commands::Caller& caller, std::span<const commands::QueuedCommand> queue,
+                                    std::span<const commands::WatchedKey> watched, const commands::Part& part) {
+  locks::Request request{.waiter = {caller.client_id, worker_.index()}};
+  if (part && !part.takes_lock()) return request;
+  if (caller.of_router && watched.empty()) request.kind = RequestKind::kSharedLink;
+  if (part) request.kind = part.step == commands::Part::Step::kTryLock ? RequestKind::kTryLock : RequestKind::kLock;
+  request.first = part.step == commands::Part::Step::kFirstLock;
+  for (const commands::QueuedCommand& q : queue) add_command(request, caller, *q.spec, views_of(q));
+  for (const commands::WatchedKey& key : watched) request.slots.push_back(key_slot(key.name));
+  sort_slots(request);
+  return request;
+}
+
+locks::Verdict LockGate::admit(const locks::Request& request) {
+  const bool is_lock = request.kind == RequestKind::kLock || request.kind == RequestKind::kTryLock;
+  const auto is_marked = [this](Slot slot) { return node_.locks.is_marked(slot); };
+  const bool asks = is_lock || request.all || std::ranges::any_of(request.slots, is_marked);
+  if (!asks || !worker_.routes().is_primary) return locks::Verdict::kGo;
+  return node_.locks.with([&](locks::LockTable& table) { return table.admit(request, monotonic_now()); });
+}
+
+Refusal LockGate::refusal_of(const locks::Request& request) {
+  if (request.kind == RequestKind::kTryLock || request.slots.empty()) {
+    return {Refusal::Kind::kLocked, std::string(commands::kLockBusy)};
+  }
+  return {Refusal::Kind::kLocked, std::string(commands::kSlotLocked) + std::to_string(request.slots.front().value)};
+}
+
+void LockGate::hold(Connection& c) {
+  c.hold(Hold::kPaused);
+  c.paused_command_blocks = false;
+  held_clients_.insert(c.id);
+}
+
+void LockGate::wake(uint64_t client) {
+  worker_.held().retry_tasks();
+  worker_.blocking().retry_locked();
+  if (!worker_.serves_busy()) worker_.held().release_jobs();  // else its timer does
+  Connection* c = held_clients_.erase(client) != 0 ? worker_.find_connection(client) : nullptr;
+  if (c != nullptr && c->held() == Hold::kPaused) c->release();
+}
+
+bool LockGate::is_locked_against(const commands::Caller& caller, const commands::CommandSpec& spec,
+                                 std::span<const std::string_view> args) {
+  if (node_.locks.is_idle() || !worker_.routes().is_primary) return false;
+  const std::vector<Slot> slots = request_of(caller, spec, args).slots;
+  return node_.locks.with([&](const locks::LockTable& table) {
+    return std::ranges::any_of(slots,
+                               [&](Slot s) { return table.holder_of(s) != 0 && table.holder_of(s) != caller.lock; });
+  });
+}
+
+void LockGate::step() {
+  const Instant now = monotonic_now();
+  if (now < next_tick_) return;
+  next_tick_ = now + kTick;
+  node_.locks.with([now](locks::LockTable& table) { table.tick(now); });
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,214 @@
+// Remembering reads, and sending invalidations.
+#include "node/runtime/worker/notify/invalidate.h"
+
+#include <algorithm>
+
+#include "node/commands/scripts/scripting.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+
+using commands::CommandSpec;
+using commands::SessionKind;
+
+namespace {
+
+constexpr std::string_view kChannel = "__redis__:invalidate";
+
+// The changed keys, or null for all of them.
+void write_keys(resp::ReplyWriter& reply, const std::vector<std::string>& keys) {
+  if (keys.empty()) return reply.null();
+  reply.array(keys.size());
+  for (const std::string& key : keys) reply.bulk(key);
+}
+
+void write_push(resp::Buffer& out, const std::vector<std::string>& keys) {
+  resp::ReplyWriter reply(out, resp::Version::kResp3);
+  reply.push(2);
+  reply.bulk("invalidate");
+  write_keys(reply, keys);
+}
+
+}  // namespace
+
+void Tracker::leave(Connection& c) {
+  const std::shared_ptr<const commands::Tracking> had = std::move(c.tracking);
+  state_.clients.erase(&c);
+  state_.count();
+  if (had->prefixes.empty()) return;
+  for (uint16_t i = 0; i < node_.workers.size(); ++i) {
+    Worker& w = node_.workers.at(i);
+    w.post([&w, from = worker_.index(), prefixes = had->prefixes] {
+      for (const std::string& prefix : prefixes) {
+        const auto it = w.tracker().state_.prefixes.find(prefix);
+        --it->second[from];
+        const bool none = std::ranges::all_of(it->second, [](uint32_t n) { return n == 0; });
+        if (none) w.tracker().state_.prefixes.erase(it);
+      }
+      w.tracker().state_.count();
+    });
+  }
+}
+
+// ---- reads and changes ----
+
+void Tracker::remember_keys(const CommandSpec& spec, std::span<const std::string_view> args,
+                            const commands::Caller& caller) {
+  // For a script, the keys that it reads count, and not the keys that it declares.
+  if (spec.keys.empty() || commands::is_script_call(spec)) return;
+  if (!commands::find_keys(spec, args, key_scratch_)) return;
+  constexpr size_t kAlwaysTracked = 1024;
+  // Every worker has its share of the limit.
+  const uint64_t limit = worker_.config().tracking_table_max_keys;
+  const uint64_t share = (limit + node_.workers.size() - 1) / node_.workers.size();
+  for (const commands::KeyPosition& k : key_scratch_) {
+    Worker& owner = worker_.data_owner(key_slot(args[k.index]));
+    TrackingTable& table = owner.tracker().state_.table;
+    table.add(args[k.index], {caller.client_id, caller.worker});
+    while (limit != 0 && table.size() > share) owner.tracker().invalidate_readers(table.any_key(), 0);
+    // Near the memory limit, the table stops growing.
+    if (table.size() > kAlwaysTracked && memory_pressure() != Pressure::kNone)
+      owner.tracker().invalidate_readers(table.any_key(), 0);
+    owner.tracker().state_.count();
+  }
+}
+
+// The timer's part, for a limit that was lowered. While the node is above the limit, some worker is above its share.
+void Tracker::trim_table() {
+  constexpr uint64_t kMostAtOnce = 4096;
+  const uint64_t limit = worker_.config().tracking_table_max_keys;
+  const uint64_t share = limit / node_.workers.size() + (worker_.index() < limit % node_.workers.size() ? 1 : 0);
+  TrackingTable& table = state_.table;
+  if (limit == 0 || table.size() <= share) return;
+  uint64_t total = 0;
+  for (uint16_t i = 0; i < node_.workers.size(); ++i) total += node_.workers.at(i).tracker().state_.key_count.value();
+  const uint64_t excess = std::min<uint64_t>({total - std::min(total, limit), table.size() - share, kMostAtOnce});
+  for (uint64_t i = 0; i < excess; ++i) invalidate_readers(table.any_key(), 0);
+  state_.count();
+}
+
+void Tracker::invalidate_readers(std::string_view key, uint64_t origin) {
+  for (const TrackingTable::Reader& r : state_.table.take(key)) {
+    state_.pending |= r.home == worker_.index();
+    (r.home == worker_.index() ? state_.own : worker_.mailbox().to(r.home).invalidations)
+        .push_back({.client = r.client, .origin = origin, .key = std::string(key)});
+  }
+}
+
+void Tracker::touch(std::string_view key, uint64_t origin) {
+  invalidate_readers(key, origin);
+  for (const auto& [prefix, counts] : state_.prefixes) {
+    if (!key.starts_with(prefix)) continue;
+    std::shared_ptr<BroadcastKeys>& changed = state_.changed[prefix];
+    if (!changed) changed = std::make_shared<BroadcastKeys>(BroadcastKeys{.prefix = prefix, .keys = {}});
+    changed->keys[std::string(key)] = origin;
+  }
+  state_.count();
+}
+
+void Tracker::all_keys_changed() {
+  state_.table.clear();
+  state_.changed.clear();
+  state_.flushed = state_.pending = !state_.clients.empty();
+  state_.count();
+}
+
+// ---- telling ----
+
+void Tracker::deliver_own_invalidations() {
+  if (worker_.serves_busy()) return;  // the script is not over
+  state_.pending = false;
+  for (const Invalidation& i : std::exchange(state_.own, {})) deliver_invalidation(i);
+  if (!std::exchange(state_.flushed, false)) return;
+  const std::vector<Connection*> all(state_.clients.begin(), state_.clients.end());
+  for (Connection* c : all) send_invalidation(*c, {});
+}
+
+void Tracker::deliver_invalidation(const Invalidation& i) {
+  Connection* c = worker_.find_connection(i.client);
+  if (c == nullptr || c->closing() || !c->tracking || c->tracking->broadcast) return;
+  if (c->tracking->no_loop && i.origin == c->id) return;
+  send_invalidation(*c, {i.key});
+}
+
+void Tracker::deliver_broadcast(const BroadcastKeys& b) {
+  const std::vector<Connection*> all(state_.clients.begin(), state_.clients.end());
+  for (Connection* c : all) {
+    if (!c->tracking->broadcast || std::ranges::find(c->tracking->prefixes, b.prefix) == c->tracking->prefixes.end()) {
+      continue;
+    }
+    std::vector<std::string> keys;
+    for (const auto& [key, origin] : b.keys) {
+      if (!c->tracking->no_loop || origin != c->id) keys.push_back(key);
+    }
+    if (!keys.empty()) send_invalidation(*c, keys);
+  }
+}
+
+// At the end of a turn, after the replies to the commands that changed the keys.
+void Tracker::send_broadcasts() {
+  for (const auto& [prefix, changed] : std::exchange(state_.changed, {})) {
+    const auto asked = state_.prefixes.find(prefix);
+    if (asked == state_.prefixes.end()) continue;
+    for (uint16_t w = 0; w < asked->second.size(); ++w) {
+      if (asked->second[w] == 0) continue;
+      if (w == worker_.index()) {
+        deliver_broadcast(*changed);
+      } else {
+        worker_.mailbox().to(w).broadcasts.push_back(changed);
+      }
+    }
+  }
+}
+
+void Tracker::send_invalidation(Connection& c, const std::vector<std::string>& keys) {
+  const commands::Tracking& t = *c.tracking;
+  if (t.redirect == 0) {
+    if (c.resp != resp::Version::kResp3) return;  // there is no way to tell it
+    resp::Buffer out;
+    write_push(out, keys);
+    // A reply that is on its way from another node may hold the old value.
+    const bool may_overtake = !c.router || c.last_command->has(commands::kBlocking);
+    return may_overtake ? c.push_message(out.view()) : c.push_behind_replies(out.view());
+  }
+  if (t.redirect_worker == worker_.index()) return deliver_redirected(t.redirect, c.id, worker_.index(), keys);
+  Worker& w = node_.workers.at(t.redirect_worker);
+  w.post([&w, to = t.redirect, of = c.id, from = worker_.index(), keys] {
+    w.tracker().deliver_redirected(to, of, from, keys);
+  });
+}
+
+void Tracker::deliver_redirected(uint64_t to, uint64_t of, uint16_t of_worker, const std::vector<std::string>& keys) {
+  Connection* c = worker_.find_connection(to);
+  if (c == nullptr || c->closing()) {
+    if (of_worker == worker_.index()) return redirection_broke(of, to);
+    Worker& w = node_.workers.at(of_worker);
+    return w.post([&w, of, to] { w.tracker().redirection_broke(of, to); });
+  }
+  resp::Buffer out;
+  if (c->resp == resp::Version::kResp3) {
+    write_push(out, keys);
+  } else if (c->kind == SessionKind::kPubsub) {
+    resp::ReplyWriter reply(out, c->resp);
+    reply.array(3);
+    reply.bulk("message");
+    reply.bulk(kChannel);
+    write_keys(reply, keys);
+  }
+  if (!out.empty()) c->push_message(out.view());
+}
+
+void Tracker::redirection_broke(uint64_t client, uint64_t to) {
+  Connection* c = worker_.find_connection(client);
+  if (c == nullptr || c->closing() || !c->tracking || c->tracking->redirect != to) return;
+  c->tracking->broken = true;
+  if (c->resp != resp::Version::kResp3) return;
+  resp::Buffer out;
+  resp::ReplyWriter reply(out, c->resp);
+  reply.push(2);
+  reply.bulk("tracking-redir-broken");
+  reply.integer(static_cast<int64_t>(to));
+  c->push_message(out.view());
+}
+
+}  // namespace guccho::runtime

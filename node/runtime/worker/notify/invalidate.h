@@ -1,0 +1,54 @@
+// Client-side caching on one worker: it remembers the readers of its keys, and tells its own connections of changes.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/runtime/worker/connection/connection.h"
+#include "node/runtime/worker/core/tracking.h"
+
+namespace guccho::runtime {
+
+class NodeState;
+class Worker;
+
+class Tracker {
+ public:
+  Tracker(Worker& worker, NodeState& node) : worker_(worker), node_(node) {}
+
+  TrackingState& state() { return state_; }
+  // The connection is gone or switched it off; other workers forget its prefixes in their next turn.
+  void leave(Connection& c);
+
+  // ---- on the keys' worker ----
+  void remember_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args,
+                     const commands::Caller& caller);
+  // A key that somebody may have read was changed by a client, or by nobody (0).
+  void touch(std::string_view key, uint64_t origin);
+  // Inside the exclusive section.
+  void all_keys_changed();
+  void trim_table();
+  void send_broadcasts();
+
+  // ---- on the clients' worker ----
+  void deliver_own_invalidations();
+  void deliver_invalidation(const Invalidation& invalidation);
+  void deliver_broadcast(const BroadcastKeys& broadcast);
+  // To a connection of this worker. No keys: all of them.
+  void send_invalidation(Connection& c, const std::vector<std::string>& keys);
+
+ private:
+  void invalidate_readers(std::string_view key, uint64_t origin);
+  // An invalidation of a connection on worker `of_worker` for one that lives here; no keys: all of them.
+  void deliver_redirected(uint64_t to, uint64_t of, uint16_t of_worker, const std::vector<std::string>& keys);
+  void redirection_broke(uint64_t client, uint64_t to);
+
+  Worker& worker_;
+  NodeState& node_;
+  TrackingState state_;
+  std::vector<commands::KeyPosition> key_scratch_;
+};
+
+}  // namespace guccho::runtime

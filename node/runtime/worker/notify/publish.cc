@@ -1,0 +1,231 @@
+// Subscribing, publishing and delivering.
+#include "node/runtime/worker/notify/publish.h"
+
+#include <algorithm>
+
+#include "node/base/glob.h"
+#include "node/runtime/worker/worker.h"
+
+namespace guccho::runtime {
+
+using commands::SessionKind;
+using commands::SubscriptionKind;
+
+namespace {
+
+// One message in the form of each protocol, written when first needed.
+class Frames {
+ public:
+  explicit Frames(std::initializer_list<std::string_view> parts) : parts_(parts) {}
+  std::string_view as(resp::Version version) {
+    resp::Buffer& b = version == resp::Version::kResp3 ? resp3_ : resp2_;
+    if (b.empty()) {
+      resp::ReplyWriter writer(b, version);
+      writer.push(parts_.size());
+      for (const std::string_view p : parts_) writer.bulk(p);
+    }
+    return b.view();
+  }
+
+ private:
+  const std::vector<std::string_view> parts_;
+  resp::Buffer resp2_;
+  resp::Buffer resp3_;
+};
+
+using Origin = PublishedMessage::Origin;
+
+void send(const LocalSubscriptions::Receivers& receivers, Origin origin, Frames frames) {
+  for (Connection* c : receivers) {
+    if (c->of_router ? origin == Origin::kHere : !c->router || origin != Origin::kCopy) {
+      c->push_message(frames.as(c->resp));
+    }
+  }
+}
+
+StringMap<LocalSubscriptions::Receivers>& of_kind(LocalSubscriptions& s, SubscriptionKind kind) {
+  switch (kind) {
+    case SubscriptionKind::kChannel:
+      return s.channels;
+    case SubscriptionKind::kPattern:
+      return s.patterns;
+    case SubscriptionKind::kShard:
+      break;
+  }
+  return s.shard_channels;
+}
+
+void remove_from(StringMap<LocalSubscriptions::Receivers>& map, std::string_view name, Connection& c) {
+  const auto it = map.find(name);
+  if (it == map.end()) return;
+  it->second.erase(&c);
+  if (it->second.empty()) map.erase(it);
+}
+
+// The shard of a node is named by its primary.
+const NodeId& shard_of(const cluster::NodeView& n) {
+  return n.is_replica() ? n.primary_id : n.id;
+}
+
+}  // namespace
+
+PubSub::PubSub(Worker& worker, NodeState& node)
+    : worker_(worker), node_(node), subscribers_(node.directory), relays_(node.relay_directory) {}
+
+// ---- subscribing ----
+
+void PubSub::subscribed(Connection& c, SubscriptionKind kind, std::string_view name) {
+  if (c.kind == SessionKind::kNormal) c.kind = SessionKind::kPubsub;
+  of_kind(subscriptions_, kind)[std::string(name)].insert(&c);
+  if (c.router) worker_.router().subscription_changed(kind, name, true);
+  SubscriptionDirectory& directory = c.of_router ? node_.relay_directory : node_.directory;
+  if (kind == SubscriptionKind::kPattern) return directory.add_pattern(worker_.index(), name);
+  directory.add(kind == SubscriptionKind::kShard, worker_.index(), name);
+}
+
+void PubSub::unsubscribed(Connection& c, SubscriptionKind kind, std::string_view name) {
+  if (c.kind == SessionKind::kPubsub && c.subscriptions->empty()) c.kind = SessionKind::kNormal;
+  remove_from(of_kind(subscriptions_, kind), name, c);
+  if (c.router) worker_.router().subscription_changed(kind, name, false);
+  SubscriptionDirectory& directory = c.of_router ? node_.relay_directory : node_.directory;
+  if (kind == SubscriptionKind::kPattern) return directory.remove_pattern(worker_.index(), name);
+  directory.remove(kind == SubscriptionKind::kShard, worker_.index(), name);
+}
+
+// The connection is about to be forgotten.
+void PubSub::leave_channels(Connection& c) {
+  commands::Subscriptions had = std::exchange(*c.subscriptions, {});
+  for (const std::string& name : had.channels) unsubscribed(c, SubscriptionKind::kChannel, name);
+  for (const std::string& name : had.patterns) unsubscribed(c, SubscriptionKind::kPattern, name);
+  for (const std::string& name : had.shard_channels) unsubscribed(c, SubscriptionKind::kShard, name);
+}
+
+// Shard channels whose slot has left this shard: their subscribers are told, and subscribe where the slot is now.
+void PubSub::drop_foreign_shard_channels() {
+  if (subscriptions_.shard_channels.empty()) return;
+  const cluster::View& view = *worker_.routes().view;
+  std::vector<std::string> lost;
+  for (const auto& [channel, receivers] : subscriptions_.shard_channels) {
+    const cluster::NodeView* owner = view.owner_of(key_slot(channel));
+    if (owner == nullptr || shard_of(*owner) != shard_of(view.self())) lost.push_back(channel);
+  }
+  for (const std::string& channel : lost) {
+    const LocalSubscriptions::Receivers receivers = subscriptions_.shard_channels[channel];
+    for (Connection* c : receivers) {
+      if (c->router || c->of_router) continue;  // these get the messages of any shard
+      c->subscriptions->shard_channels.erase(channel);
+      unsubscribed(*c, SubscriptionKind::kShard, channel);
+      resp::Buffer out;
+      resp::ReplyWriter reply(out, c->resp);
+      reply.push(3);
+      reply.bulk("sunsubscribe");
+      reply.bulk(channel);
+      reply.integer(static_cast<int64_t>(c->subscriptions->shard_channels.size()));
+      c->push_message(out.view());
+    }
+  }
+  if (!lost.empty()) worker_.wake();
+}
+
+// The cluster has forgotten this node. A closed connection tells a subscriber to subscribe again, at another node.
+void PubSub::close_subscribers() {
+  for (const auto& [id, c] : worker_.clients().all()) {
+    if (!c->subscriptions || c->of_router) continue;
+    if (c->subscriptions->channels.empty() && c->subscriptions->patterns.empty()) continue;
+    c->close_after_reply = true;
+    worker_.output().schedule(*c);
+  }
+  worker_.wake();
+}
+
+// ---- publishing ----
+
+uint64_t PubSub::publish(bool sharded, std::string_view channel, std::string_view message) {
+  const uint64_t receivers = publish_here(sharded ? Origin::kHere : Origin::kBroadcast, sharded, channel, message);
+  publish_to_cluster(sharded, channel, message);
+  return receivers + (sharded ? 0 : worker_.router().receivers_elsewhere(worker_.executor().running_client(), channel));
+}
+
+uint64_t PubSub::publish_here(Origin origin, bool sharded, std::string_view channel, std::string_view message) {
+  receivers_.clear();
+  const uint64_t count = subscribers_.receivers(sharded, channel, receivers_);
+  if (origin == Origin::kHere) relays_.receivers(sharded, channel, receivers_);
+  if (receivers_.empty()) return count;
+  std::ranges::sort(receivers_);
+  const auto repeated = std::ranges::unique(receivers_);
+  receivers_.erase(repeated.begin(), repeated.end());
+  const auto shared = std::make_shared<const PublishedMessage>(
+      PublishedMessage{origin, sharded, std::string(channel), std::string(message)});
+  for (const uint16_t w : receivers_)
+    (w == worker_.index() ? own_messages_ : worker_.mailbox().to(w).published).push_back(shared);
+  return count;
+}
+
+void PubSub::publish_to_cluster(bool sharded, std::string_view channel, std::string_view message) {
+  const cluster::View& view = worker_.view();
+  const bool anybody = sharded
+                           ? std::ranges::any_of(view.nodes,
+                                                 [&](const cluster::NodeView& n) {
+                                                   return &n != &view.self() && shard_of(n) == shard_of(view.self());
+                                                 })
+                           : view.nodes.size() > 1;
+  if (!anybody) return;
+  node_.host.tell_core(
+      cluster::PublishToCluster{.sharded = sharded, .channel = std::string(channel), .message = std::string(message)});
+}
+
+void PubSub::notify_key_event(uint32_t event_class, std::string_view event, std::string_view key) {
+  const uint32_t wanted = worker_.config().notify_keyspace_events;
+  if ((wanted & event_class) == 0) return;
+  const Origin origin = worker_.routes().is_primary ? Origin::kHere : Origin::kCopy;
+  std::string channel;
+  if ((wanted & config::kNotifyKeyspace) != 0) {
+    channel.assign("__keyspace@").append(std::to_string(worker_.executor().database().value)).append("__:").append(key);
+    publish_here(origin, false, channel, event);
+  }
+  if ((wanted & config::kNotifyKeyevent) != 0) {
+    channel.assign("__keyevent@")
+        .append(std::to_string(worker_.executor().database().value))
+        .append("__:")
+        .append(event);
+    publish_here(origin, false, channel, key);
+  }
+}
+
+// ---- delivering ----
+
+void PubSub::deliver_own_messages() {
+  if (worker_.serves_busy()) return;  // the script is not over
+  for (const auto& message : std::exchange(own_messages_, {})) deliver(*message);
+}
+
+void PubSub::deliver(const PublishedMessage& m) {
+  const auto& channels = m.sharded ? subscriptions_.shard_channels : subscriptions_.channels;
+  if (const auto it = channels.find(m.channel); it != channels.end()) {
+    Frames frames({m.sharded ? "smessage" : "message", m.channel, m.message});
+    if (m.sharded && worker_.config().cluster_slot_stats_enabled) [[unlikely]] {
+      const size_t bytes = frames.as(resp::Version::kResp2).size() * it->second.size();
+      worker_.stats().slots.add(key_slot(m.channel).value, {.nanos = 0, .bytes_in = 0, .bytes_out = bytes});
+    }
+    send(it->second, m.origin, std::move(frames));
+  }
+  if (m.sharded) return;
+  for (const auto& [pattern, receivers] : subscriptions_.patterns) {
+    if (glob_match(pattern, m.channel)) send(receivers, m.origin, Frames({"pmessage", pattern, m.channel, m.message}));
+  }
+}
+
+void PubSub::deliver_relayed(SubscriptionKind kind, std::string_view name, std::string_view channel,
+                             std::string_view message) {
+  const auto& subscribed = of_kind(subscriptions_, kind);
+  const auto it = subscribed.find(name);
+  if (it == subscribed.end()) return;
+  Frames frames = kind == SubscriptionKind::kPattern
+                      ? Frames({"pmessage", name, channel, message})
+                      : Frames({kind == SubscriptionKind::kShard ? "smessage" : "message", channel, message});
+  for (Connection* c : it->second) {
+    if (c->router) c->push_message(frames.as(c->resp));
+  }
+}
+
+}  // namespace guccho::runtime

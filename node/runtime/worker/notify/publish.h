@@ -1,0 +1,61 @@
+// Pub/sub on one worker: its connections' subscriptions, publishing, and keyspace events.
+#pragma once
+
+#include <memory>
+#include <string_view>
+#include <vector>
+
+#include "node/commands/host.h"
+#include "node/runtime/worker/connection/connection.h"
+#include "node/runtime/worker/core/pubsub.h"
+#include "node/runtime/worker/core/worker_message.h"
+
+namespace guccho::runtime {
+
+class NodeState;
+class Worker;
+
+class PubSub {
+ public:
+  PubSub(Worker& worker, NodeState& node);
+
+  // ---- subscribing ----
+  // As in commands::MessagesHost.
+  void subscribed(Connection& c, commands::SubscriptionKind kind, std::string_view name);
+  void unsubscribed(Connection& c, commands::SubscriptionKind kind, std::string_view name);
+  void leave_channels(Connection& c);
+  // The routes have changed.
+  void drop_foreign_shard_channels();
+  void close_subscribers();
+
+  // ---- publishing ----
+  // As EffectSink::publish().
+  uint64_t publish(bool sharded, std::string_view channel, std::string_view message);
+  void notify_key_event(uint32_t event_class, std::string_view event, std::string_view key);
+
+  // ---- delivering ----
+  // To this worker's subscribers.
+  void deliver(const PublishedMessage& message);
+  // A message of another node, to the subscribers of `name` on the router port.
+  void deliver_relayed(commands::SubscriptionKind kind, std::string_view name, std::string_view channel,
+                       std::string_view message);
+  // Messages to this worker's own subscribers wait for the end of the command, transaction or script.
+  bool has_own_messages() const { return !own_messages_.empty(); }
+  void deliver_own_messages();
+
+ private:
+  // To the subscribers of this node only; returns how many.
+  uint64_t publish_here(PublishedMessage::Origin origin, bool sharded, std::string_view channel,
+                        std::string_view message);
+  void publish_to_cluster(bool sharded, std::string_view channel, std::string_view message);
+
+  Worker& worker_;
+  NodeState& node_;
+  LocalSubscriptions subscriptions_;
+  std::vector<std::shared_ptr<const PublishedMessage>> own_messages_;  // of the running unit, to our own subscribers
+  DirectoryReader subscribers_;
+  DirectoryReader relays_;
+  std::vector<uint16_t> receivers_;  // scratch
+};
+
+}  // namespace guccho::runtime
