@@ -1,12 +1,20 @@
 guccho_library(guccho_runtime
-  SOURCES worker/core/blocked_clients.cc worker/execution/blocking.cc worker/channels.cc worker/dispatch/clients.cc worker/connection/connection.cc
-          worker/connection/connection_end.cc worker/connection/connection_memory.cc worker/upkeep/defragment.cc worker/dispatch/dispatch.cc worker/execution/effects.cc
-          worker/execution/eviction.cc worker/core/exec_job.cc worker/execution/execute.cc worker/upkeep/expiry.cc worker/tasks/held_commands.cc
-          worker/notify/invalidate.cc worker/lookup/locate.cc worker/lookup/lock_gate.cc worker/execution/parts.cc worker/core/log_batch.cc worker/core/mailbox.cc worker/connection/memory_gate.cc
-          worker/node_state.cc worker/connection/output_gate.cc worker/core/proxy_exec.cc worker/notify/publish.cc worker/core/pubsub.cc
-          worker/connection/read_ahead.cc worker/connection/reply_order.cc worker/connection/rights.cc worker/execution/script.cc worker/execution/script_busy.cc
-          worker/execution/section.cc worker/core/target.cc worker/tasks/task_runner.cc worker/core/tracking.cc worker/dispatch/transaction.cc
-          worker/core/watch_table.cc worker/worker.cc worker/workers.cc
+  SOURCES worker/connection/callers.cc worker/connection/client_limits.cc worker/connection/connection.cc
+          worker/connection/connection_end.cc worker/connection/connection_memory.cc worker/connection/memory_gate.cc
+          worker/connection/output_gate.cc worker/connection/read_ahead.cc worker/connection/reply_order.cc
+          worker/connection/rights.cc worker/connection/waiting_clients.cc worker/dispatch/admission.cc
+          worker/dispatch/clients.cc worker/dispatch/dispatch.cc worker/dispatch/transaction.cc
+          worker/execution/blocking.cc worker/execution/effects.cc worker/execution/eviction.cc
+          worker/execution/execute.cc worker/execution/node_checks.cc worker/execution/parts.cc
+          worker/execution/script.cc worker/execution/script_busy.cc worker/execution/section.cc
+          worker/execution/section_jobs.cc worker/execution/transaction_runner.cc worker/execution/unit_end.cc
+          worker/tasks/held_commands.cc worker/tasks/task_executor.cc worker/tasks/task_runner.cc
+          worker/notify/invalidate.cc worker/notify/publish.cc worker/lookup/locate.cc worker/lookup/lock_gate.cc
+          worker/lookup/script_inspector.cc worker/core/blocked_clients.cc worker/core/exec_job.cc
+          worker/core/log_batch.cc worker/core/mailbox.cc worker/core/proxy_exec.cc worker/core/pubsub.cc
+          worker/core/target.cc worker/core/tracking.cc worker/core/watch_table.cc worker/core/worker_state.cc
+          worker/upkeep/defragment.cc worker/upkeep/expiry.cc worker/upkeep/memory_upkeep.cc worker/channels.cc
+          worker/nested_turn.cc worker/node_state.cc worker/worker.cc worker/workers.cc
           cluster_commands.cc data.cc diagnostics.cc exclusive.cc exec_requests.cc hand_over.cc host.cc huge_pages.cc
           listener.cc measure.cc memory_keeper.cc node.cc ports.cc outcome_commands.cc replica_commands.cc sessions.cc settings.cc
           shutdown.cc single_job.cc users.cc

@@ -24,7 +24,7 @@ void Host::release_slots() {
     worker->post([w = worker.get()] {
       if (w->serves_busy()) return;  // its timer releases them
       w->refresh_routes();
-      w->held().release_paused();
+      w->release_paused();
     });
   }
 }

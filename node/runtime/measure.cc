@@ -184,7 +184,7 @@ metrics::Snapshot Diagnostics::measure() const {
   measure_tls(state_.tls().get(), s.tls);
   s.pubsub = state_.directory.measure();
   for (const auto& w : state_.workers.all()) {
-    const TrackingState& t = w->tracker().state();
+    const TrackingState& t = w->tracking();
     s.tracking.clients += t.client_count.value();
     s.tracking.keys += t.key_count.value();
     s.tracking.items += t.item_count.value();

@@ -126,7 +126,7 @@ metrics::MemoryAccount MemoryKeeper::account() const {
       a.outside_heap += kept + keyspace->allocator().mapped().pinned();
     }
     a.clients += worker.clients().memory();
-    a.queues += worker.memory_gate().queue_bytes();
+    a.queues += worker.memory_upkeep().queue_bytes();
   }
   a.queues += node_.workers.at(0).eviction().bytes_under_way();
   a.clients += counted_memory(MemoryUse::kRouter);
@@ -156,9 +156,9 @@ memory::Usage MemoryKeeper::usage() {
                       .unsent = a.snapshots + at_least_zero(a.replication, node_.config()->repl_backlog_size),
                       .wanted = wanted_.exchange(0)};
   for (uint16_t i = 0; i < node_.workers.size(); ++i) {
-    const MemoryGate& gate = node_.workers.at(i).memory_gate();
-    usage.holes = at_least_zero(usage.holes, gate.settled_holes());
-    usage.largest_value = std::max(usage.largest_value, gate.largest_value());
+    Worker& worker = node_.workers.at(i);
+    usage.holes = at_least_zero(usage.holes, worker.defragmenter().settled_holes());
+    usage.largest_value = std::max(usage.largest_value, worker.memory_upkeep().largest_value());
   }
   return usage;
 }

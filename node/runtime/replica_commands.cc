@@ -132,7 +132,7 @@ void ReplicaCommands::replication_command(Session& session, commands::Context& c
   }
   // The stream leaves the worker after this turn, when the command is out of the connection's hands.
   context.defer();
-  Worker& home = connection.home();
+  Worker& home = home_of(connection);
   home.post([this, &home, id = connection.id, request] {
     Connection* c = home.find_connection(id);
     if (c == nullptr || c->closing()) return;

@@ -11,7 +11,7 @@ using commands::Session;
 
 void Sessions::for_each_session(const std::function<void(Session&)>& visit) {
   for (auto& w : state_.workers.all()) {
-    for (auto& [id, c] : w->clients().all()) {
+    for (auto& [id, c] : w->connections().all()) {
       if (c->closing() || c->internal) continue;
       c->update_usage();
       c->blocked = c->held() == Hold::kDeferred || c->held() == Hold::kPaused || w->router().blocks(id) ||
@@ -35,7 +35,7 @@ void Sessions::close_session(Session& session, bool after_reply) {
     return c.close_soon();
   }
   c.close_after_reply = true;
-  c.home().output().schedule(c);
+  home_of(c).connections().schedule(c);
 }
 
 void Sessions::pause_clients(UnixMillis until, bool all) {
@@ -59,7 +59,7 @@ bool Sessions::release_for_backup(uint64_t client_id) {
 void Sessions::wake_paused() {
   for (auto& w : state_.workers.all()) {
     w->post([&worker = *w] {
-      if (!worker.serves_busy()) worker.held().release_paused();  // else its timer does, after the script
+      if (!worker.serves_busy()) worker.release_paused();  // else its timer does, after the script
     });
   }
 }

@@ -9,7 +9,7 @@
 namespace guccho::runtime {
 
 void answer_error(Connection& c, uint64_t sequence, std::string_view text) {
-  Worker& worker = c.home();
+  Worker& worker = home_of(c);
   if (text.starts_with("UNCERTAIN")) {
     worker.stats().router_uncertain.add();
     if (worker.config().router_uncertain == config::RouterUncertain::kClose) return c.close_soon();

@@ -32,7 +32,7 @@ Call Job::call_of_command(Slot at) const {
 }
 
 std::string Job::run_here(const commands::CommandSpec& command, std::span<const std::string_view> words) {
-  commands::Caller caller = worker.dispatcher().caller_of(*client);
+  commands::Caller caller = caller_of(*client);
   caller.in_exec = true;  // nothing may be answered later
   caller.may_block = false;
   resp::Buffer out;
@@ -65,7 +65,7 @@ void Job::send(Call& call, const cluster::NodeView& node) {
 
 // A node redirects each queued command by itself, so no node says that a move has parted the keys of a transaction.
 bool Job::find_keys_apart(Call& call) {
-  const Target target = worker.locator().find_target(worker.dispatcher().caller_of(*client), exec->queue, {});
+  const Target target = worker.locator().find_target(caller_of(*client), exec->queue, {});
   if (!target.spans_primaries) return false;
   call.state = Call::State::kDone;
   call.reply = "-" + target.refusal.text + "\r\n";
@@ -201,8 +201,7 @@ std::string Job::failure(const Call& call) const {
 
 void Job::judge_again() {
   if (client == nullptr || outlives_client || client->user->unrestricted() || !interruption.empty()) return;
-  const std::string denial =
-      late_denial(worker.node(), worker.dispatcher().caller_of(*client), *spec, args, exec.get());
+  const std::string denial = late_denial(worker.node(), caller_of(*client), *spec, args, exec.get());
   if (!denial.empty()) interruption = "-" + denial + "\r\n";
 }
 
@@ -289,7 +288,7 @@ void Jobs::end_blocking(Job& job) {
 void Job::set_counted(bool counted) {
   if (std::exchange(counted_, counted) == counted) return;
   counted ? ++jobs_.blocked_ : --jobs_.blocked_;
-  worker.clients().count_blocked();
+  worker.waiting().count_blocked();
 }
 
 void Jobs::client_gone(uint64_t client) {

@@ -125,8 +125,7 @@ Lanes::Attempt Lanes::try_send(Forward& f) {
   Connection& c = *f.client;
   if (f.parked && !c.user->unrestricted()) {
     const std::vector<std::string_view> args = decode(f.message.request);
-    const std::string denial =
-        late_denial(worker_.node(), worker_.dispatcher().caller_of(c), *commands::resolve(args), args, nullptr);
+    const std::string denial = late_denial(worker_.node(), caller_of(c), *commands::resolve(args), args, nullptr);
     if (!denial.empty()) {
       fail(f, denial);
       return Attempt::kEnded;

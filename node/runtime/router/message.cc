@@ -11,12 +11,12 @@
 namespace guccho::runtime {
 
 void Message::describe(Worker& worker, const commands::CommandSpec& spec, std::span<const std::string_view> args) {
-  writes |= has_effect(spec.plain ? spec.flags : worker.scripts().effective_flags(spec, args));
+  writes |= has_effect(spec.plain ? spec.flags : worker.script_inspector().effective_flags(spec, args));
   if (spec.plain) return;
   script |= commands::is_script_call(spec);
   checks_rights |= commands::checks_rights_itself(spec, args);
   if (spec.role != commands::Role::kEvalSha) return;
-  if (const auto* known = worker.scripts().evaluator().by_sha(args[1])) scripts.push_back(known->script);
+  if (const auto* known = worker.script_inspector().evaluator().by_sha(args[1])) scripts.push_back(known->script);
 }
 
 size_t Message::write_to(resp::Buffer& out, bool asking) const {

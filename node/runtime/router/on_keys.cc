@@ -236,7 +236,7 @@ Steps blocking(Job& job) {
   co_await pin_stream_positions(job, failed);
   if (failed) co_return;
   job.router.jobs().count_as_blocked(job);
-  if (job.client->client_closed()) job.worker.output().schedule(*job.client);  // which ends the wait
+  if (job.client->client_closed()) job.worker.connections().schedule(*job.client);  // which ends the wait
   job.endless = waits_for_ever(*job.spec, job.args);
   Call call = job.call_of_command(job.slot);
   call.alone = true;

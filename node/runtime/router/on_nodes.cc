@@ -14,11 +14,11 @@ namespace {
 // On the client's own connection, which the command may spare or close after its reply.
 Steps run_in_section(Job& job, Call& call) {
   // The section runs it only while the client is there, and so long this job is.
-  job.worker.section().request({.client_id = job.client->id, .run = [&](Connection&) {
-                                  call.reply = job.run_here(*job.spec, job.args);
-                                  call.state = Call::State::kDone;
-                                  job.worker.post([&jobs = job.router.jobs()] { jobs.wake_sleepers(); });
-                                }});
+  job.worker.section_jobs().request({.client_id = job.client->id, .run = [&](Connection&) {
+                                       call.reply = job.run_here(*job.spec, job.args);
+                                       call.state = Call::State::kDone;
+                                       job.worker.post([&jobs = job.router.jobs()] { jobs.wake_sleepers(); });
+                                     }});
   while (call.state != Call::State::kDone) co_await job.sleep();
 }
 

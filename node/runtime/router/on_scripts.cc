@@ -17,7 +17,7 @@ namespace guccho::runtime::procedures {
 namespace {
 
 void keep_script(Job& job, const Call& shown) {
-  if (shown.ok()) (void)job.worker.scripts().evaluator().by_body(resp::text_of(shown.reply));
+  if (shown.ok()) (void)job.worker.script_inspector().evaluator().by_body(resp::text_of(shown.reply));
 }
 
 const cluster::NodeView* other_primary(const cluster::View& view) {

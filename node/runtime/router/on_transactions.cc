@@ -84,7 +84,7 @@ Steps answer_transaction(Job& job, Call& call) {
   if (!needs_section) co_return job.answer(complete_here(job, theirs));
   // It runs only while the client is there, and so long this job is.
   std::string reply;
-  job.worker.section().request(
+  job.worker.section_jobs().request(
       {.client_id = job.client->id, .run = [&](Connection&) { reply = complete_here(job, theirs); }});
   while (reply.empty()) co_await job.sleep();
   job.answer(reply);

@@ -10,12 +10,12 @@
 namespace guccho::runtime {
 
 bool RemoteTracking::has_clients() const {
-  return std::ranges::any_of(worker_.tracker().state().clients, &Connection::router);
+  return std::ranges::any_of(worker_.tracking().clients, &Connection::router);
 }
 
 std::vector<Connection*> RemoteTracking::clients() const {
   std::vector<Connection*> all;
-  std::ranges::copy_if(worker_.tracker().state().clients, std::back_inserter(all), &Connection::router);
+  std::ranges::copy_if(worker_.tracking().clients, std::back_inserter(all), &Connection::router);
   return all;
 }
 
@@ -42,7 +42,7 @@ void RemoteTracking::changed(std::string_view keys, bool here) {
   if (!keys.starts_with('*') && !here) return all_changed();
   std::vector<std::string_view> names;
   for (resp::Elements each(keys); each.left() != 0;) tell_readers(names.emplace_back(resp::text_of(each.next())));
-  if (here || worker_.tracker().state().prefixes.empty()) return;
+  if (here || worker_.tracking().prefixes.empty()) return;
   for (Connection* c : clients()) {
     std::vector<std::string> wanted;
     for (const std::string_view name : names) {

@@ -185,7 +185,7 @@ Procedure Router::preparation(const Connection& c, const CommandSpec& spec, std:
                               bool queueing) {
   if (spec.plain || worker_.routes().is_alone) return nullptr;
   if (spec.preparation == Preparation::kFetchScript) {
-    const bool known = worker_.scripts().evaluator().by_sha(args[spec.parent != nullptr ? 2 : 1]) != nullptr;
+    const bool known = worker_.script_inspector().evaluator().by_sha(args[spec.parent != nullptr ? 2 : 1]) != nullptr;
     return known ? nullptr : procedures::fetch_script;
   }
   if (queueing) return nullptr;
@@ -336,7 +336,7 @@ void Router::take_back(uint64_t client, uint64_t sequence, std::string_view requ
   std::unique_ptr<ExecJob> exec = exec_job_of(request);
   const std::vector<std::string_view> args = decode(request);
   const CommandSpec& spec = *commands::resolve(args);
-  const commands::Caller caller = worker_.dispatcher().caller_of(*c);
+  const commands::Caller caller = caller_of(*c);
   if (const std::string denial = late_denial(worker_.node(), caller, spec, args, exec.get()); !denial.empty()) {
     return answer_error(*c, sequence, denial);
   }

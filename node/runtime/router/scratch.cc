@@ -11,7 +11,7 @@ Scratch::Scratch(Worker& worker, const commands::Caller& caller)
 }
 
 scripting::Evaluator& Scratch::evaluator() {
-  return worker_.scripts().evaluator();
+  return worker_.script_inspector().evaluator();
 }
 
 std::string Scratch::run(std::span<const std::string_view> words) {

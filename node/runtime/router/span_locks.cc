@@ -36,7 +36,7 @@ Steps send_unlock(Job& job) {
 
 Span::Span(Job& its_job)
     : job(its_job),
-      caller(its_job.worker.dispatcher().caller_of(*its_job.client)),
+      caller(caller_of(*its_job.client)),
       rights_(caller.user ? proxy_exec_request(*caller.user) : ""),
       db_(caller.db),
       version_(caller.resp) {}
@@ -56,7 +56,7 @@ void Span::need(Slot slot, uint32_t command_flags) {
 
 void Span::need(const commands::CommandSpec& spec, Words args) {
   std::vector<commands::KeyPosition> keys;
-  const uint32_t flags = job.worker.scripts().effective_flags(spec, args);
+  const uint32_t flags = job.worker.script_inspector().effective_flags(spec, args);
   if (!spec.keys.empty()) commands::find_keys(spec, args, keys);
   for (const commands::KeyPosition& key : keys) {
     const bool only_read = (key.flags & commands::kKeyRO) != 0 && spec.group != "stream" && has_effect(flags);

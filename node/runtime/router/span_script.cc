@@ -39,7 +39,7 @@ FoundScript find_script(Worker& worker, const SpanCommand& c) {
   if (c.spec.role == commands::Role::kEvalSha) {
     found.script = worker.node().scripts.find(c.args[1]);
     if (!found.script) found.error = "NOSCRIPT No matching script. Please use EVAL.";
-  } else if (const auto compiled = worker.scripts().evaluator().by_body(c.args[1], scripting::Origin::kEval)) {
+  } else if (const auto compiled = worker.script_inspector().evaluator().by_body(c.args[1], scripting::Origin::kEval)) {
     found.script = (*compiled)->script;
   } else {
     found.error = scripting::error_reply(compiled.error());

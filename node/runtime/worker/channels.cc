@@ -14,12 +14,12 @@ using commands::SubscriptionKind;
 
 void Channels::subscribed(Session& session, SubscriptionKind kind, std::string_view name) {
   auto& c = static_cast<Connection&>(session);
-  c.home().pubsub().subscribed(c, kind, name);
+  home_of(c).pubsub().subscribed(c, kind, name);
 }
 
 void Channels::unsubscribed(Session& session, SubscriptionKind kind, std::string_view name) {
   auto& c = static_cast<Connection&>(session);
-  c.home().pubsub().unsubscribed(c, kind, name);
+  home_of(c).pubsub().unsubscribed(c, kind, name);
 }
 
 std::vector<std::string> Channels::channels(bool sharded) {
@@ -66,20 +66,20 @@ void Channels::deliver_from_cluster(bool sharded, std::string channel, std::stri
 
 void Channels::start_tracking(commands::Session& session) {
   auto& c = static_cast<Connection&>(session);
-  c.home().tracker().state().clients.insert(&c);
+  c.home().tracking().clients.insert(&c);
   for (auto& w : node_.workers.all()) {
     for (const std::string& prefix : c.tracking->prefixes) {
-      std::vector<uint32_t>& counts = w->tracker().state().prefixes[prefix];
+      std::vector<uint32_t>& counts = w->tracking().prefixes[prefix];
       counts.resize(node_.workers.size());
       ++counts[c.home().index()];
     }
-    w->tracker().state().count();
+    w->tracking().count();
   }
 }
 
 void Channels::stop_tracking(commands::Session& session) {
   auto& c = static_cast<Connection&>(session);
-  c.home().tracker().leave(c);
+  home_of(c).tracker().leave(c);
 }
 
 // ---- monitors ----
@@ -99,7 +99,7 @@ void Channels::feed_monitors(const std::string& line) {
   for (auto& w : node_.workers.all()) {
     Worker* worker = w.get();
     worker->post([worker, shared] {
-      for (auto& [id, c] : worker->clients().all()) {
+      for (auto& [id, c] : worker->connections().all()) {
         if (c->kind == commands::SessionKind::kMonitor) c->push_output(*shared);
       }
     });

@@ -18,7 +18,7 @@ NodeState::NodeState(const config::Config& config, WorkerHost& node)
     : host(node),
       locks([this](const locks::Waiter& waiter) {
         Worker& worker = workers.at(waiter.worker);
-        worker.post([&worker, client = waiter.client] { worker.lock_gate().wake(client); });
+        worker.post([&worker, client = waiter.client] { worker.wake_at_lock(client); });
       }),
       users(default_users(config)),
       directory(static_cast<uint16_t>(config.io_threads)),
@@ -72,7 +72,7 @@ void NodeState::take_role(const cluster::View& view, const routing::RouteTable& 
 
 // Replicas confirm the keys of slots that arrive, and so have this summary before the slots are ours. With an older
 // one, they could take the slots for unchanged after these have left again.
-void NodeState::log_summary(Worker& worker) {
+void NodeState::log_summary(WorkerState& worker) {
   if (!log.active() || pauses.is_for_failover(wall_now())) return;
   const std::string summary =
       outcomes.with([](auto& state) { return state.kept.is_summary_due() ? state.kept.take_summary() : ""; });

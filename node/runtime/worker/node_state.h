@@ -38,6 +38,8 @@
 
 namespace guccho::runtime {
 
+class WorkerState;
+
 class NodeState {
  public:
   // Workers::create() makes the workers, once the host is whole.
@@ -70,7 +72,7 @@ class NodeState {
   void take_role(const cluster::View& view, const routing::RouteTable& fresh);
   // On that worker's thread, or inside the exclusive section: after the slots have changed, or the first link was
   // numbered.
-  void log_summary(Worker& worker);
+  void log_summary(WorkerState& worker);
   // How often this node has become a primary.
   uint64_t term() const { return term_.load(); }
   // Raises the fence if the control thread is so late that peers may suspect this node.

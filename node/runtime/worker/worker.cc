@@ -5,7 +5,6 @@
 #include <cstdint>
 
 #include "node/base/clock.h"
-#include "node/runtime/worker/execution/script_run.h"
 
 namespace guccho::runtime {
 namespace {
@@ -28,12 +27,6 @@ Millis millis_until(uint64_t due, uint64_t now) {
   return Millis(now >= due ? 0 : static_cast<int64_t>((due - now) / 1'000'000 + 1));
 }
 
-void finish_own_unit(Worker& worker) {
-  if (worker.blocked().has_ready()) worker.blocking().serve_ready();
-  if (worker.pubsub().has_own_messages()) worker.pubsub().deliver_own_messages();
-  if (worker.tracker().state().pending) worker.tracker().deliver_own_invalidations();
-}
-
 void count_data(Worker& worker) {
   using store::Keyspace;
   dataset::Databases& databases = worker.databases();
@@ -49,22 +42,37 @@ void count_data(Worker& worker) {
 
 }  // namespace
 
+thread_local Worker* current_worker = nullptr;
+
 Worker::Worker(NodeState& node, uint16_t index, uint16_t count)
-    : node_(node),
-      index_(index),
-      count_(count),
-      clock_{.now = wall_now()},
-      stats_(commands::command_id_count()),
-      databases_(index, count, node.config()->database_count()) {
-  poller_.add(mailbox_.fd(), EPOLLIN | EPOLLET, mailbox_.handler());
+    : WorkerState(node, index, count, ReadAhead::kGathered) {
+  executor_.set_handlers(blocking_, scripts_);
 }
 
 Worker::~Worker() = default;
+
+void Worker::connect_parts() {
+  const auto connect_all = [this]<class Part>(Part& own, auto part_of) {
+    std::vector<Part*> all;
+    for (const auto& worker : node_.workers.all()) all.push_back(&std::invoke(part_of, *worker));
+    own.connect(std::move(all));
+  };
+  connect_all(static_cast<WorkerState&>(*this), std::identity());
+  connect_all(mailbox_, &Worker::mailbox_);
+  connect_all(client_limits_, &Worker::client_limits_);
+  connect_all(tracker_, &Worker::tracker_);
+  connect_all(eviction_, &Worker::eviction_);
+  connect_all(blocking_, &Worker::blocking_);
+  connect_all(unit_end_, &Worker::unit_end_);
+  connect_all(held_, &Worker::held_);
+  connect_all(tasks_, &Worker::tasks_);
+}
 
 void Worker::start() {
   node_.exclusive.join();
   thread_ = std::thread([this] {
     current_worker = this;
+    busy_server = this;
     set_growth_guard(&memory_gate_);
     next_periodic_ = nanos_now();
     while (!node_.shutdown.is_stopping()) turn();
@@ -118,7 +126,7 @@ void Worker::refresh_routes() {
   }
   // A successor has told the routers that the rest of these links never ran. TCP may still deliver it, seconds later.
   if (const uint64_t term = node_.term(); std::exchange(term_, term) != term) {
-    for (const auto& [id, c] : clients_.all()) {
+    for (const auto& [id, c] : connections_.all()) {
       if (c->numbering.session != 0) c->abandon();
     }
   }
@@ -132,11 +140,22 @@ void Worker::close_client(uint64_t id) {
   if (Connection* c = find_connection(id)) c->close_soon();
 }
 
-void Worker::note_if_slow(std::string_view event, uint64_t nanos) {
-  const auto micros = Micros(static_cast<int64_t>(nanos / 1000));
-  if (config_->latency_monitor_threshold.count() != 0 && micros >= config_->latency_monitor_threshold) {
-    node_.latency.note(event, clock_.now, micros);
-  }
+void Worker::release_paused() {
+  waiting_.release_paused();
+  section_jobs_.release_paused();
+}
+
+void Worker::wake_at_lock(uint64_t client) {
+  held_.retry_tasks();
+  blocking_.retry_locked();
+  if (!serves_busy()) section_jobs_.release_paused();  // else the timer does
+  waiting_.release_for_lock(client);
+}
+
+void Worker::end_absence() {
+  refresh_routes();
+  output_.end_absence();
+  release_paused();
 }
 
 // ---- a turn ----
@@ -144,14 +163,14 @@ void Worker::note_if_slow(std::string_view event, uint64_t nanos) {
 Millis Worker::sleep_time(bool parked) {
   const uint64_t now = nanos_now();
   const bool snapshot_runs = snapshot_step_ && !snapshot_waits_ && snapshot_not_before_ < now + kShortestSleepNanos;
-  const bool wants_section = section_.is_wanted();
+  const bool wants_section = section_jobs_.is_wanted();
   if (parked || mailbox_.has_input() || !applies_.empty() || snapshot_runs || eviction_.is_asked() ||
       databases_.sum(&store::Keyspace::pending_frees) > 0 || (wants_section && !node_.busy_scripts.any())) {
     return Millis(0);
   }
   Millis timeout = millis_until(next_periodic_, now);
-  if (output_.has_scheduled()) timeout = std::min(timeout, kFlushDelay);
-  if (expiry_.has_more() || snapshot_step_ || dispatcher_.is_aof_congested() || eviction_.has_waiters() ||
+  if (!connections_.scheduled().empty()) timeout = std::min(timeout, kFlushDelay);
+  if (expiry_.has_more() || snapshot_step_ || node_checks_.is_aof_congested() || eviction_.has_waiters() ||
       wants_section || memory_gate_.has_waiters() || held_.is_due()) {
     timeout = std::min(timeout, Millis(1));
   }
@@ -165,7 +184,7 @@ Millis Worker::sleep_time(bool parked) {
 void Worker::turn(Millis longest_sleep) {
   const bool parks = node_.exclusive.requested();
   if (parks) {
-    node_.exclusive.park([this] { scripts_.serve_while_busy(kBusyPause); });
+    node_.exclusive.park([this] { serve_while_busy(kBusyPause); });
     // A script or a transaction of another worker may have changed keys here.
     clock_ = {.now = wall_now(), .command_start = nanos_now()};
     finish_unit();
@@ -184,27 +203,27 @@ void Worker::turn(Millis longest_sleep) {
     clock_ = {.now = wall_now(), .command_start = start};
     databases_.set_access_clock(clock_.now);
     node_.notice_absence();
-    dispatcher_.look_at_files();
+    if (node_checks_.look_at_files()) release_paused();
     eviction_.forget_room();
     tasks_.receive();
     read_ahead_.set_gathering(true);
   });
   read_ahead_.run_gathered();
-  if (output_.was_fenced() && !node_.fence.is_up()) output_.end_absence();
-  if (section_.is_wanted()) section_.retry();
+  if (output_.was_fenced() && !node_.fence.is_up()) end_absence();
+  if (section_jobs_.is_wanted()) section_jobs_.retry();
   if (!node_.locks.is_idle()) lock_gate_.step();
   mailbox_.run_posted();
   tasks_.run_due();
   tasks_.run_at_sleepers();
   take_applies();
-  if (memory_gate_.needs_turn()) memory_gate_.turn();
+  if (memory_gate_.needs_turn()) memory_upkeep_.turn();
   if (eviction_.is_asked()) eviction_.evict_when_asked();
   if (eviction_.has_waiters()) eviction_.release_waiters();
-  dispatcher_.release_publishers();
+  if (node_checks_.look_at_bus()) release_paused();
   // Clients that waited for a hand-over are sent on at once, since this node may be stopped next.
-  if (held_.paused_clients() != 0 && !routes_->is_primary && !output_.was_fenced() && !dispatcher_.is_aof_congested() &&
-      !node_.pauses.holds(clock_.now, true)) {
-    held_.release_paused();
+  if (waiting_.paused_clients() != 0 && !routes_->is_primary && !output_.was_fenced() &&
+      !node_checks_.is_aof_congested() && !node_.pauses.holds(clock_.now, true)) {
+    release_paused();
   }
   if (router_->active()) router_->step();
   if (databases_.free_step(kFreeBudget)) stats_.lazyfree_pending.set(databases_.sum(&store::Keyspace::pending_frees));
@@ -214,7 +233,7 @@ void Worker::turn(Millis longest_sleep) {
   if (blocked().next_deadline() != 0) blocking_.time_out();
   finish_unit();
   tasks_.deliver_own_replies();
-  if (!tracker_.state().changed.empty()) tracker_.send_broadcasts();
+  if (!tracking_.changed.empty()) tracker_.send_broadcasts();
   commit_turn();
   if (snapshot_step_) step_snapshot(start, events == 0 && !woken);
   for (const auto& keyspace : databases_.all()) {
@@ -273,44 +292,7 @@ void Worker::measure_turn(uint64_t start) {
   }
 }
 
-// ---- the end of a command, and of a turn ----
-
-void Worker::finish_unit_slowly() {
-  if (serves_busy()) return;  // the script is not over
-  finish_own_unit(*this);
-  // To serve a client changes keys, for which clients of any worker may wait.
-  for (bool again = node_.exclusive.inside(); again;) {
-    again = false;
-    for (uint16_t i = 0; i < count_; ++i) {
-      Worker& other = node_.workers.at(i);
-      if (!other.has_unfinished()) continue;
-      section_.act_for(other, [&] { finish_own_unit(other); });
-      again = true;
-    }
-  }
-  section_.release_if_held_long();
-}
-
-int64_t Worker::append_log_batch() {
-  std::string_view record;
-  if (!log_batch_.outcomes().empty()) {
-    const uint64_t lineage = node_.outcomes.with([this](auto& state) {
-      state.kept.add(log_batch_.outcomes().bytes());
-      return state.kept.lineage();
-    });
-    if (node_.log.active()) record = log_batch_.record_of_outcomes(lineage);
-  }
-  const int64_t end = record.empty() ? node_.log.append(index_, log_batch_.finished())
-                                     : node_.log.append(index_, record, log_batch_.finished());
-  log_batch_.consume_finished();
-  return end;
-}
-
-void Worker::append_finished_units() {
-  if (log_batch_.finished().empty() && log_batch_.outcomes().empty()) return;
-  append_log_batch();
-  node_.host.log_grew();
-}
+// ---- the end of a turn ----
 
 void Worker::commit_turn() {
   router_->flush();
@@ -318,7 +300,7 @@ void Worker::commit_turn() {
   append_finished_units();
   mailbox_.flush();
   output_.flush();
-  clients_.evict();
+  client_limits_.evict();
   clients_.reap();
 }
 
@@ -334,13 +316,13 @@ void Worker::periodic() {
   node_.host.watch_files();
   if (!node_.loading()) eviction_.watch_memory();
   defragmenter_.watch_fragmentation();
-  transactions_.watches().sweep(kSweepBudget);
+  watches_.sweep(kSweepBudget);
   tracker_.trim_table();
   router_->step();
-  held_.release_paused();
-  memory_gate_.look_after_memory(once_a_second);
+  release_paused();
+  memory_upkeep_.look_after_memory(once_a_second);
   clients_.look_after(once_a_second);
-  stats_.watched_keys.set(transactions_.watches().size());
+  stats_.watched_keys.set(watches_.size());
   count_data(*this);
   scripts_.count_memory();
 }

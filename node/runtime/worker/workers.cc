@@ -13,8 +13,8 @@ namespace {
 void break_watches(Worker& worker, Database watched, Database holder) {
   store::Keyspace* data = worker.databases().find(holder);
   if (data == nullptr) return;
-  worker.transactions().watches().touch_existing(
-      [&](std::string_view key) { return data->find({key_slot(key), key}) != nullptr; }, watched);
+  worker.watches().touch_existing([&](std::string_view key) { return data->find({key_slot(key), key}) != nullptr; },
+                                  watched);
 }
 
 }  // namespace
@@ -26,14 +26,12 @@ Workers::Workers(NodeState& node, uint16_t count) : node_(node), count_(count) {
 Workers::~Workers() = default;
 
 void Workers::create(const std::function<std::unique_ptr<Forwarder>(Worker&)>& make_router) {
-  std::vector<Mailbox*> mailboxes;
   for (uint16_t i = 0; i < count_; ++i) {
     Worker& worker = *workers_.emplace_back(std::make_unique<Worker>(node_, i, count_));
     worker.set_router(make_router(worker));
     worker.set_config(node_.config());
-    mailboxes.push_back(&worker.mailbox());
   }
-  for (Mailbox* mailbox : mailboxes) mailbox->connect(mailboxes);
+  for (const auto& worker : workers_) worker->connect_parts();
 }
 
 void Workers::destroy() {
@@ -42,6 +40,12 @@ void Workers::destroy() {
 
 void Workers::wake_all() {
   for (auto& w : workers_) w->wake();
+}
+
+void Workers::post_to_client(uint16_t worker, uint64_t client, std::function<void(Connection&)> work) const {
+  at(worker).post([&home = at(worker), client, work = std::move(work)] {
+    if (Connection* c = home.find_connection(client)) work(*c);
+  });
 }
 
 void Workers::complete(Deferred reply_to, std::string resp_bytes, Errors errors) {

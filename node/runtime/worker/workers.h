@@ -12,6 +12,7 @@
 
 namespace guccho::runtime {
 
+class Connection;
 class Forwarder;
 class NodeState;
 class Worker;
@@ -30,6 +31,8 @@ class Workers final : public commands::DataHost {
   const std::vector<std::unique_ptr<Worker>>& all() const { return workers_; }
   uint16_t owner_of(Slot slot) const { return static_cast<uint16_t>(slot.value % count_); }
   void wake_all();
+  // Runs `work` on that worker's thread, unless the client is gone by then.
+  void post_to_client(uint16_t worker, uint64_t client, std::function<void(Connection&)> work) const;
   enum class Errors : bool { kCounted, kUncounted };
   // Gives a deferred reply to its client. `errors` says whether an error reply counts in INFO errorstats.
   void complete(commands::Deferred reply_to, std::string resp_bytes, Errors errors = Errors::kCounted);

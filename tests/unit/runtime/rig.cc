@@ -99,7 +99,7 @@ void Rig::configure(const std::function<void(config::Config&)>& edit) {
 
 void Rig::unpause() {
   node.pauses.unpause_by_command();
-  for (const auto& each : node.workers.all()) each->held().release_paused();
+  for (const auto& each : node.workers.all()) each->release_paused();
 }
 
 Client Rig::connect(uint16_t index) {

@@ -14,7 +14,7 @@ TEST_F(TransactionsTest, ATransactionRunsAtTheWorkerOfItsKeys) {
 TEST_F(TransactionsTest, AChangeAtAnotherWorkerBreaksTheWatch) {
   const Client client = connect(0);
   EXPECT_EQ(ask(client, "WATCH a"), "+OK|");
-  EXPECT_EQ(worker(1).transactions().watches().size(), 1U);
+  EXPECT_EQ(worker(1).watches().size(), 1U);
   EXPECT_EQ(ask(connect(1), "SET a 5"), "+OK|");
   EXPECT_EQ(ask(client, "MULTI;INCR a;EXEC;GET a"), "+OK|+QUEUED|*-1|$1|5|");
 }
@@ -38,7 +38,7 @@ using ScriptRunnerTest = Rig;
 TEST_F(ScriptRunnerTest, TheHeadOfAScriptDecidesWhetherItWrites) {
   const auto may_write = [&](std::string_view script) {
     const std::string_view args[] = {"EVAL", script, "0"};
-    return worker(0).scripts().may_write(*commands::resolve(args), args);
+    return worker(0).script_inspector().may_write(*commands::resolve(args), args);
   };
   EXPECT_TRUE(may_write("return 1"));
   EXPECT_FALSE(may_write("#!lua flags=no-writes\nreturn 1"));
@@ -66,7 +66,7 @@ TEST_F(ExpiryTest, DueKeysGoUnlessWritesArePaused) {
   EXPECT_EQ(ask(connect(0), "SET b 1 EX 100;SET {b}stays 1"), "+OK|+OK|");
   const auto keys_after_a_cycle = [&] {
     worker(0).clock().now = wall_now() + Millis(200'000);
-    Expiry expiry(worker(0), node);
+    Expiry expiry(worker(0), {worker(0).executor()});
     do {
       expiry.step();
     } while (expiry.has_more());
@@ -97,7 +97,7 @@ TEST_F(SectionAccessTest, AJobThatWritesWaitsForTheEndOfAPause) {
   const Client client = connect(0);
   int runs = 0;
   pause_writes();
-  worker(0).section().request({.client_id = client.id, .writes = true, .run = [&](Connection&) { ++runs; }});
+  worker(0).section_jobs().request({.client_id = client.id, .writes = true, .run = [&](Connection&) { ++runs; }});
   EXPECT_EQ(runs, 0);
   unpause();
   EXPECT_EQ(runs, 1);

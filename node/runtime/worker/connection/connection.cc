@@ -8,11 +8,13 @@
 #include "node/base/growth.h"
 #include "node/commands/connection/client_text.h"
 #include "node/net/sockets.h"
-#include "node/runtime/worker/worker.h"
+#include "node/runtime/worker/connection/connection_table.h"
+#include "node/runtime/worker/connection/read_ahead.h"
 
 namespace guccho::runtime {
 
-Connection::Connection(Worker& home, net::Stream stream) : home_(home), stream_(std::move(stream)) {
+Connection::Connection(WorkerState& home, const Uses& uses, net::Stream stream)
+    : home_(home), uses_(uses), stream_(std::move(stream)) {
   fd = stream_.fd();
   tls = stream_.is_tls();
   interest_ = EPOLLIN;
@@ -31,7 +33,7 @@ void Connection::on_events(uint32_t events) {
   }
   if ((events & EPOLLOUT) != 0) {
     if (stream_.wants_write() && out_.empty() && !input_ended_) read_input();
-    home_.output().schedule(*this);
+    uses_.connections.schedule(*this);
   }
   if ((events & EPOLLIN) != 0) {
     // Held: leave the bytes to the kernel, whose window then holds the client back.
@@ -43,19 +45,19 @@ void Connection::on_events(uint32_t events) {
 void Connection::read_input() {
   ahead_ = nullptr;  // the buffer may move
   if (sends_long_values_ && hold_ == Hold::kNone && query_.size() <= kBigArgument && !tls && !is_memory_tight() &&
-      !home_.memory_gate().reads_little()) [[unlikely]] {
+      !uses_.memory_gate.reads_little()) [[unlikely]] {
     return read_long_requests();
   }
   for (bool more = !sends_little_ || !read_little(); more; more = stream_.has_buffered_input()) {
     const bool big = parser_.wanted() > query_.size() + kBigArgument && parser_.wanted() <= admitted_;
-    const bool little = home_.memory_gate().reads_little() && admitted_ == 0 && !skipping_;
+    const bool little = uses_.memory_gate.reads_little() && admitted_ == 0 && !skipping_;
     const size_t room = big ? parser_.wanted() - query_.size() : little ? kSmallRead : kReadChunk;
     char* into = query_.reserve(room);
     // The buffer of a big argument may have room for a great many commands behind it.
     if (!read_once(into, big || little ? room : std::min(query_.spare(), kMostRead))) break;
   }
   if (closing_ || input_ended_) return;
-  if (!home_.read_ahead().gather(*this)) process();
+  if (!uses_.read_ahead.gather(*this)) process();
 }
 
 bool Connection::read_little() {
@@ -69,7 +71,7 @@ bool Connection::read_little() {
 // Long values are copied twice, from the kernel and into the store. With one buffer for all connections, the bytes stay
 // in the processor's cache in between.
 void Connection::read_long_requests() {
-  resp::Buffer& spare = home_.clients().spare_input();
+  resp::Buffer& spare = uses_.connections.spare_input();
   const auto exchange = [&] {
     spare.clear();
     spare.append(query_.view());
@@ -140,8 +142,8 @@ void Connection::process() {
   processing_ = false;
   if (large_request_) [[unlikely]]
     end_large_request();
-  home_.tasks().deliver_what_waited();
-  home_.output().schedule(*this);
+  uses_.handler.commands_ended();
+  uses_.connections.schedule(*this);
 }
 
 void Connection::dispatch_all(Ahead& ahead) {
@@ -157,13 +159,13 @@ void Connection::dispatch_all(Ahead& ahead) {
     if (ahead.next == ahead.commands.size() && !parser_.inside_command()) {
       ahead.next = 0;
       ahead.commands.parse(query_.view(), limits);
-      home_.read_ahead().prefetch(ahead, db);
+      uses_.read_ahead.prefetch(ahead, db);
     }
     if (ahead.next < ahead.commands.size()) {
       const size_t i = ahead.next++;
       const size_t bytes = ahead.commands.bytes(i);
       const size_t arguments = ahead.commands.args(i).size();
-      if (home_.dispatcher().dispatch(*this, ahead.commands.args(i), ahead.known[i]) == Dispatched::kLater) break;
+      if (uses_.handler.dispatch(*this, ahead.commands.args(i), ahead.known[i]) == Dispatched::kLater) break;
       consume_request(bytes, arguments);
       if (authenticated != limits.authenticated) ahead.commands.clear();
       continue;
@@ -191,7 +193,9 @@ void Connection::dispatch_all(Ahead& ahead) {
     if (!large_request_) request_room_.release();
     const size_t consumed = parser_.consumed();
     const size_t arguments = parser_.args().size();
-    if (arguments != 0 && home_.dispatcher().dispatch(*this, parser_.args()) == Dispatched::kLater) break;
+    if (arguments != 0 && uses_.handler.dispatch(*this, parser_.args(), {.spec = commands::resolve(parser_.args())}) ==
+                              Dispatched::kLater)
+      break;
     consume_request(consumed, arguments);
   }
 }
@@ -215,7 +219,7 @@ void Connection::place_reply(uint64_t sequence, std::string_view bytes, ReplyOrd
   }
   if (!pending_.fill(sequence, bytes, out_, source)) return;
   if (pending_.empty() && hold_ == Hold::kDrain) release();
-  home_.output().schedule(*this);
+  uses_.connections.schedule(*this);
 }
 
 resp::Buffer& Connection::muted_target() {
@@ -233,14 +237,14 @@ void Connection::end_muted() {
 void Connection::push_output(std::string_view bytes) {
   if (muted() || (bytes.size() > out_.spare() && !make_room_for(bytes.size()))) return;
   reply_target().append(bytes);
-  home_.output().schedule(*this);
+  uses_.connections.schedule(*this);
 }
 
 void Connection::push_message(std::string_view bytes) {
-  if (processing_ && home_.serves_busy()) return home_.tasks().defer_message(*this, bytes);
+  if (processing_ && home_.serves_busy()) return uses_.handler.defer_message(*this, bytes);
   if (bytes.size() > out_.spare() && !make_room_for(bytes.size())) return;
   out_.append(bytes);
-  home_.output().schedule(*this);
+  uses_.connections.schedule(*this);
 }
 
 void Connection::push_behind_replies(std::string_view bytes) {
@@ -312,7 +316,7 @@ bool Connection::flush(size_t most) {
     out_.shrink(0);
   if (hold_ == Hold::kOutput && out_.size() < most_output() / 2) {
     hold_ = Hold::kExclusive;
-    home_.clients().release_later(id);
+    uses_.connections.release_later(id);
   }
   if (out_.empty() && close_after_reply && pending_.empty()) return false;
   if (client_closed_) [[unlikely]] {
@@ -343,7 +347,7 @@ void Connection::fill_gap(std::string_view bytes, bool may_write) {
 void Connection::close_soon() {
   if (closing_) return;
   closing_ = true;
-  home_.clients().close_later(*this);
+  uses_.connections.closed().push_back(id);
 }
 
 bool Connection::at_rest() const {

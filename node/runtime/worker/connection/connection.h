@@ -24,15 +24,18 @@
 #include "node/resp/batch.h"
 #include "node/resp/buffer.h"
 #include "node/resp/parser.h"
+#include "node/runtime/worker/connection/command_handler.h"
 #include "node/runtime/worker/connection/memory_gate.h"
 #include "node/runtime/worker/connection/reply_order.h"
+#include "node/runtime/worker/core/worker_state.h"
 #include "node/slots/slots.h"
 #include "node/store/key.h"
 #include "node/store/table.h"
 
 namespace guccho::runtime {
 
-class Worker;
+class ConnectionTable;
+class ReadAhead;
 
 // Why a connection takes no further commands at the moment.
 enum class Hold : uint8_t {
@@ -42,23 +45,6 @@ enum class Hold : uint8_t {
   kExclusive,  // waits for the exclusive section, or for Clients::release_later()
   kPaused,     // CLIENT PAUSE, a manual failover, or a lack of memory
   kOutput,     // too much is unsent: until the client reads. Its input is still read, since it may write first
-};
-
-// Commands that were parsed together and are dispatched one by one.
-struct Ahead {
-  struct Command {
-    const commands::CommandSpec* spec = nullptr;  // null: there is none of that name
-    std::optional<store::KeyRef> key;             // the first argument, which most often is one
-    const store::Keyspace* data = nullptr;        // to fetch it from
-    bool here = false;                            // the slot of that is this worker's
-    // What is being fetched for it (read_ahead.h).
-    std::string_view element;
-    const store::TableCore* elements = nullptr;
-    uint64_t element_hash = 0;
-  };
-  resp::CommandBatch commands;
-  std::array<Command, resp::CommandBatch::kMaxCommands> known;
-  size_t next = 0;  // the command to be dispatched
 };
 
 class Connection final : public EventHandler, public commands::Session {
@@ -89,7 +75,14 @@ class Connection final : public EventHandler, public commands::Session {
   static constexpr size_t kLongArgument = 256;  // on average
   static constexpr size_t kLongRead = 320 * 1024;
 
-  Connection(Worker& home, net::Stream stream);
+  // The connections of one worker share it.
+  struct Uses {
+    ConnectionTable& connections;
+    MemoryGate& memory_gate;
+    ReadAhead& read_ahead;
+    CommandHandler& handler;
+  };
+  Connection(WorkerState& home, const Uses& uses, net::Stream stream);
   ~Connection() override;
 
   void on_events(uint32_t events) override;
@@ -98,8 +91,8 @@ class Connection final : public EventHandler, public commands::Session {
   bool muted() const { return reply_mode == commands::ReplyMode::kOff || reply_mode == commands::ReplyMode::kSkipThis; }
   // Nothing that was said before matters for the next command.
   bool is_plain() const {
-    return authenticated && !transaction.active && kind == commands::SessionKind::kNormal &&
-           reply_mode == commands::ReplyMode::kOn && !asking && !no_touch && tracking == nullptr && intake_run == 0;
+    return !transaction.active && reply_mode == commands::ReplyMode::kOn && !asking && !no_touch &&
+           tracking == nullptr && intake_run == 0;
   }
   // A command of this connection runs: its buffers must be left alone.
   bool processing() const { return processing_; }
@@ -277,7 +270,7 @@ class Connection final : public EventHandler, public commands::Session {
   // The worker where its last blocking command waits, or waited.
   static constexpr uint16_t kNowhere = 0xffff;
   uint16_t blocked_at = kNowhere;
-  Worker& home() { return home_; }
+  WorkerState& home() const { return home_; }
 
  private:
   void read_input();
@@ -309,7 +302,8 @@ class Connection final : public EventHandler, public commands::Session {
   bool over_query_limit() const;
   resp::ParserLimits limits() const;
 
-  Worker& home_;
+  WorkerState& home_;
+  const Uses& uses_;
   net::Stream stream_;
   resp::Buffer query_;
   resp::Buffer out_;

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "node/runtime/worker/connection/connection.h"
-#include "node/runtime/worker/worker.h"
+#include "node/runtime/worker/connection/connection_table.h"
 
 namespace guccho::runtime {
 namespace {
@@ -45,7 +45,7 @@ void Connection::abandon() {
   end_output();
   if (processing_) return;
   stop_waiting();
-  home_.output().schedule(*this);
+  uses_.connections.schedule(*this);
 }
 
 bool Connection::owes_replies() const {
@@ -72,8 +72,7 @@ void Connection::stop_waiting() {
   } else if (hold_ == Hold::kDeferred) {
     if (last_command->waits_for_copies()) give_up();
   } else if (hold_ == Hold::kDrain && last_command != nullptr) {
-    if (router) home_.router().client_closed(id);
-    if (last_command->has(commands::kBlocking)) home_.clients().cancel_blocked(*this);
+    uses_.handler.end_wait(*this);
   }
 }
 

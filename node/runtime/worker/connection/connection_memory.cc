@@ -3,8 +3,9 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
+#include "node/runtime/worker/connection/callers.h"
 #include "node/runtime/worker/connection/connection.h"
-#include "node/runtime/worker/worker.h"
+#include "node/runtime/worker/connection/connection_table.h"
 
 namespace guccho::runtime {
 
@@ -30,7 +31,7 @@ void Connection::admit_request() {
   if (large && has_outstanding()) return hold(Hold::kDrain);
   if (large_request_ && admitted_ == 0 && has_outstanding()) return hold(Hold::kDrain);  // it has the promise
   const commands::CommandSpec* spec = commands::find_command(parser_.name(query_.view()));
-  switch (home_.memory_gate().admit_request(*this, spec, cost, query_.size(), request_room_)) {
+  switch (uses_.memory_gate.admit_request(*this, spec, cost, query_.size(), request_room_)) {
     case MemoryGate::Verdict::kGo:
       admitted_ = size;
       admitted_at_ = home_.now();
@@ -53,7 +54,7 @@ void Connection::admit_request() {
 MemoryGate::Verdict Connection::admit_transaction(const commands::CommandSpec& exec) {
   const size_t size = transaction.queued_bytes;
   if (memory_limit() == 0 || size <= kBigArgument) return MemoryGate::Verdict::kGo;
-  const MemoryGate::Verdict verdict = home_.memory_gate().admit_request(*this, &exec, size, size, request_room_);
+  const MemoryGate::Verdict verdict = uses_.memory_gate.admit_request(*this, &exec, size, size, request_room_);
   large_request_ |= verdict == MemoryGate::Verdict::kGo;
   if (verdict == MemoryGate::Verdict::kRefuse) memory_wait_ = {};
   return verdict;
@@ -67,7 +68,7 @@ resp::ParseStatus Connection::skip_request(const resp::ParserLimits& limits) {
   if (query_.capacity() > 4 * kMostRead) query_.fit();
   if (status == resp::ParseStatus::kNeedMore) return status;
   skipping_ = false;
-  home_.dispatcher().reject(*this, skipped_command_, Refusal::no_memory(kNoRoomForRequest));
+  reject(*this, skipped_command_, Refusal::no_memory(kNoRoomForRequest));
   return status;
 }
 
@@ -90,14 +91,14 @@ size_t Connection::most_output() const {
 }
 
 bool Connection::reads_while_held() const {
-  if (home_.memory_gate().reads_little()) return query_.empty();
+  if (uses_.memory_gate.reads_little()) return query_.empty();
   if (query_.size() <= kReadChunk) return true;
   return waits_for_reader() && (memory_limit() == 0 || would_fit(0, memory_lines().evict));
 }
 
 void Connection::note_deferred(uint16_t at, uint64_t sequence) {
   deferred_.push_back({at, sequence});
-  home_.output().schedule(*this);
+  uses_.connections.schedule(*this);
 }
 
 // The first place in the reply order always gets its turn, since nothing leaves before it.
@@ -105,7 +106,7 @@ void Connection::resume_deferred() {
   if (out_.size() >= most_output() && !closing_) return;
   std::erase_if(deferred_, [this](const Deferral& d) {
     if (output_bytes() >= most_output() && d.sequence != pending_.first() && !closing_) return false;
-    home_.held().resume_at(d.worker, id);
+    uses_.handler.resume_at(d.worker, id);
     return true;
   });
 }

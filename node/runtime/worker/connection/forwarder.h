@@ -61,4 +61,7 @@ class Forwarder {
   virtual void step() = 0;
 };
 
+// A worker gets its router after its parts are made.
+using ForwarderPtr = std::unique_ptr<Forwarder>;
+
 }  // namespace guccho::runtime

@@ -1,4 +1,4 @@
-// Verdicts on writes, requests and replies; the clients that wait for them; memory that a worker can give back.
+// Verdicts on writes, requests and replies, and the clients that wait for them.
 #include "node/runtime/worker/connection/memory_gate.h"
 
 #include <algorithm>
@@ -6,7 +6,7 @@
 #include "node/base/clock.h"
 #include "node/base/log.h"
 #include "node/commands/scripts/scripting.h"
-#include "node/runtime/worker/worker.h"
+#include "node/runtime/worker/connection/connection_table.h"
 
 namespace guccho::runtime {
 namespace {
@@ -14,11 +14,6 @@ namespace {
 // A shorter reply is always made.
 constexpr size_t kGuardedReply = size_t{32} << 10;
 constexpr uint64_t kLookNanos = 1'000'000;
-constexpr uint64_t kGiveBackNanos = 10'000'000;
-// A client that has not read for this long gives its memory up to writers that wait.
-constexpr Millis kStalled{2000};
-// The same for a client that sends without reading, once the node reads no more of it: both would wait for ever.
-constexpr Millis kDeadlocked{10'000};
 
 bool has_waited_too_long(uint64_t since) {
   return nanos_now() - since >= static_cast<uint64_t>(std::chrono::nanoseconds(memory::kLongestWait).count());
@@ -152,7 +147,7 @@ bool MemoryGate::is_ready(const Waiter& waiter) const {
 void MemoryGate::release_waiters() {
   std::vector<Waiter> staying;
   for (const Waiter& waiter : std::exchange(waiters_, {})) {
-    Connection* c = worker_.find_connection(waiter.client);
+    Connection* c = uses_.connections.find(waiter.client);
     if (c == nullptr || c->held() != Hold::kPaused) continue;
     if (is_ready(waiter)) {
       c->release();
@@ -167,73 +162,17 @@ void MemoryGate::release_waiters() {
   awaited_.set(awaited);
 }
 
-// ---- giving memory back ----
-
-void MemoryGate::turn() {
+Pressure MemoryGate::begin_turn() {
   reply_room_.release();
   const Pressure pressure = memory_pressure();
-  MemoryKeeper& keeper = worker_.node().memory_keeper;
-  if (pressure > std::exchange(seen_, pressure)) keeper.hurry();
-  const uint64_t now = nanos_now();
-  if (now >= next_give_back_ && (pressure != Pressure::kNone || has_waiters())) {
-    next_give_back_ = now + kGiveBackNanos;
-    give_back();
-  }
+  if (pressure > std::exchange(seen_, pressure)) worker_.node().memory_keeper.hurry();
+  return pressure;
+}
+
+void MemoryGate::look_at_waiters(uint64_t now) {
   if (now < next_look_ || !has_waiters()) return;
   next_look_ = now + kLookNanos;
   release_waiters();
-}
-
-void MemoryGate::give_back() {
-  for (const auto& keyspace : worker_.databases().all()) keyspace->allocator().release_free();
-  if (!worker_.node().loading()) worker_.eviction().watch_memory();
-  worker_.defragmenter().watch_fragmentation();
-}
-
-void MemoryGate::look_after_memory(bool once_a_second) {
-  const bool tight = is_memory_tight();
-  size_t largest = 0;
-  for (const auto& keyspace : worker_.databases().all()) {
-    if (once_a_second) keyspace->allocator().release_some();
-    // No request can bring a larger element, and snapshots and loads take a larger string in parts.
-    largest = std::max(largest, keyspace->allocator().mapped().largest(memory_limit() / 4));
-  }
-  largest_value_.set(largest);
-  if (tight || once_a_second) {
-    worker_.mailbox().free_spares();
-    worker_.log_batch().free_spare_room();
-  }
-  queue_bytes_.set(worker_.mailbox().bytes() + worker_.log_batch().memory() + worker_.held().bytes());
-  if (memory_limit() == 0) return;
-  if (tight) give_back();
-  MemoryKeeper::trim_own_heap();
-  for (const auto& [id, c] : worker_.clients().all()) {
-    if (tight || (once_a_second && worker_.now() - c->last_interaction > Millis(1000))) c->free_buffers();
-    c->read_again();
-    if (c->is_deadlocked(kDeadlocked)) c->close_for_memory("it sends without reading its replies");
-  }
-  if (is_memory_short()) close_hoarding_clients();
-}
-
-// The largest of the clients that hold memory and do not work it off, if together they hold enough to matter.
-void MemoryGate::close_hoarding_clients() {
-  const uint64_t much = memory_lines().band / 2;
-  std::vector<std::pair<size_t, Connection*>> hoarders;
-  uint64_t sum = 0;
-  size_t largest = 0;
-  for (const auto& [id, c] : worker_.clients().all()) {
-    const bool listens = c->kind == commands::SessionKind::kPubsub || c->kind == commands::SessionKind::kMonitor;
-    if (c->no_evict || c->closing() || (c->of_router && !listens)) continue;
-    if (!c->is_stalled(kStalled) && !(listens && c->output_bytes() > much / worker_.node().workers.size())) continue;
-    const size_t bytes = c->memory() + c->promised_bytes();
-    hoarders.emplace_back(bytes, c.get());
-    sum += bytes;
-    largest = std::max(largest, bytes);
-  }
-  if (sum * worker_.node().workers.size() + worker_.node().memory_keeper.socket_memory() < much) return;
-  for (const auto& [bytes, c] : hoarders) {
-    if (bytes >= largest / 2) c->close_for_memory("writers wait for its buffers");
-  }
 }
 
 }  // namespace guccho::runtime

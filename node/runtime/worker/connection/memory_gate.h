@@ -13,12 +13,13 @@
 #include "node/commands/command.h"
 #include "node/commands/context.h"
 #include "node/resp/buffer.h"
+#include "node/runtime/worker/core/worker_state.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::runtime {
 
 class Connection;
-class Worker;
+class ConnectionTable;
 
 inline constexpr std::string_view kNoRoomToWrite = "OOM command not allowed when the node is at its memory limit.";
 inline constexpr std::string_view kNoRoomForRequest = "OOM the request does not fit the node's memory limit.";
@@ -33,7 +34,10 @@ class MemoryGate final : public GrowthGuard {
  public:
   enum class Verdict : uint8_t { kGo, kWait, kRefuse };
 
-  explicit MemoryGate(Worker& worker) : worker_(worker) {}
+  struct Uses {
+    ConnectionTable& connections;
+  };
+  MemoryGate(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   // For a command with these flags, while the pressure is kHold or more.
   Verdict judge_write(uint32_t flags) const;
@@ -92,16 +96,9 @@ class MemoryGate final : public GrowthGuard {
     return memory_pressure() != Pressure::kNone || seen_ != Pressure::kNone || has_waiters() ||
            reply_room_.bytes() != 0;
   }
-  void turn();
-  // About ten times a second.
-  void look_after_memory(bool once_a_second);
-
-  // ---- for the account; any thread ----
-  uint64_t queue_bytes() const { return queue_bytes_.get(); }
-  uint64_t largest_value() const { return largest_value_.get(); }
-  // Fragmentation that compaction could not remove.
-  uint64_t settled_holes() const { return settled_holes_.get(); }
-  void set_settled_holes(uint64_t bytes) { settled_holes_.set(bytes); }
+  // Returns the pressure.
+  Pressure begin_turn();
+  void look_at_waiters(uint64_t now);
 
  private:
   struct Waiter {
@@ -122,10 +119,9 @@ class MemoryGate final : public GrowthGuard {
   bool may_be_refused(const Running& command) const;
   bool is_ready(const Waiter& waiter) const;
   void release_waiters();
-  void give_back();
-  void close_hoarding_clients();
 
-  Worker& worker_;
+  WorkerState& worker_;
+  const Uses uses_;
   // Of the thread, since in the exclusive section one thread runs the commands of any worker.
   static inline thread_local const Running* running_ = nullptr;
   MemoryPromise reply_room_;  // until the next growth, or the end of the turn
@@ -133,10 +129,6 @@ class MemoryGate final : public GrowthGuard {
   CountedMemory awaited_{MemoryUse::kAwaited};
   Pressure seen_ = Pressure::kNone;
   uint64_t next_look_ = 0;
-  uint64_t next_give_back_ = 0;
-  Relaxed<uint64_t> queue_bytes_;
-  Relaxed<uint64_t> largest_value_;
-  Relaxed<uint64_t> settled_holes_;
 };
 
 }  // namespace guccho::runtime

@@ -5,12 +5,8 @@
 #include <utility>
 
 #include "node/runtime/worker/connection/client_memory.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
-
-OutputGate::OutputGate(Worker& worker, NodeState& node)
-    : worker_(worker), node_(node), aof_(node.host.aof_gate()), members_(node.member_gate) {}
 
 // A connection's output waits for one turn while other workers are about to add to it. That most often saves one of two
 // sends. A longer wait only adds latency.
@@ -37,16 +33,16 @@ void OutputGate::flush() {
     // The limit holds for a large reply even if the socket would take all of it. As in Redis, a small one always
     // leaves.
     if (c->ready_bytes() > Connection::kReadChunk) [[unlikely]]
-      worker_.clients().close_if_over_limit(*c);
+      uses_.client_limits.close_if_over_limit(*c);
     if (c->closing()) continue;
     const bool all_logged = !c->has_outstanding() && c->held() == Hold::kNone && worker_.log_batch().empty();
     if (c->wrote && all_logged) c->note_logged(node_.log.head());
     if (!pass(*c, all_logged) || (away && c->at_rest())) {
       c->close_soon();
     } else {
-      worker_.clients().close_if_over_limit(*c);
+      uses_.client_limits.close_if_over_limit(*c);
     }
-    if (counting) worker_.clients().count_memory(*c);
+    if (counting) uses_.client_limits.count_memory(*c);
   }
   flush_list_.swap(later_);
   if (waiters_.empty()) return;
@@ -56,11 +52,11 @@ void OutputGate::flush() {
 
 bool OutputGate::is_open_for(Connection& c) {
   if (waits_for_copies(c) || members_.losses() != losses_ || !worker_.log_batch().empty()) return false;
-  if (worker_.mailbox().has_news() || !worker_.tracker().state().changed.empty()) return false;
+  if (worker_.mailbox().has_news() || !worker_.tracking().changed.empty()) return false;
   if (node_.exclusive.inside() || client_memory_limit(worker_.config()) != 0) return false;
   node_.notice_absence();
   if (fenced_ || node_.fence.is_up()) return false;
-  worker_.clients().close_if_over_limit(c);
+  uses_.client_limits.close_if_over_limit(c);
   return !c.closing();
 }
 
@@ -68,7 +64,7 @@ void OutputGate::flush_for_exit() {
   if (node_.fence.is_up()) return;
   (void)node_.host.sync_aof();
   schedule_waiters();
-  for (const auto& [id, c] : worker_.clients().all()) {
+  for (const auto& [id, c] : uses_.connections.all()) {
     if (!c->closing()) pass(*c, false, SIZE_MAX);
   }
 }
@@ -88,25 +84,23 @@ void OutputGate::withhold() {
 
 void OutputGate::end_absence() {
   fenced_ = false;
-  worker_.refresh_routes();
   SlotSet gone = std::exchange(withheld_slots_, {}).value_or(SlotSet());
   const bool lost = !(gone -= worker_.routes().served).empty();
   for (const uint64_t id : std::exchange(withheld_, {})) {
-    Connection* c = worker_.find_connection(id);
+    Connection* c = uses_.connections.find(id);
     if (c == nullptr) continue;
     if (lost && c->wants_flush()) {
       c->close_soon();
     } else {
-      schedule(*c);
+      uses_.connections.schedule(*c);
     }
   }
   if (lost) {
     // Other workers may have run the outstanding commands before they knew of the loss.
-    for (const auto& [id, c] : worker_.clients().all()) {
+    for (const auto& [id, c] : uses_.connections.all()) {
       if (c->has_outstanding()) c->close_soon();
     }
   }
-  worker_.held().release_paused();
 }
 
 // ---- the AOF and the members ----
@@ -120,14 +114,14 @@ void OutputGate::schedule_waiters() {
   aof_version_ = version;
   released_ = released;
   for (const uint64_t id : waiters_) {
-    if (Connection* c = worker_.find_connection(id)) schedule(*c);
+    if (Connection* c = uses_.connections.find(id)) uses_.connections.schedule(*c);
   }
   waiters_.clear();
 }
 
 void OutputGate::end_doubtful_connections() {
   losses_ = members_.losses();
-  for (const auto& [id, c] : worker_.clients().all()) {
+  for (const auto& [id, c] : uses_.connections.all()) {
     if (c->shows_data() || (c->durability.waiting != 0 && c->durability.waiting_shows_data)) c->close_soon();
   }
 }

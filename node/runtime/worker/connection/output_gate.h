@@ -17,29 +17,22 @@
 
 #include "node/persistence/reply_gate.h"
 #include "node/replication/member_gate.h"
+#include "node/runtime/worker/connection/client_limits.h"
 #include "node/runtime/worker/connection/connection.h"
+#include "node/runtime/worker/connection/connection_table.h"
+#include "node/runtime/worker/core/worker_state.h"
 #include "node/slots/slots.h"
 
 namespace guccho::runtime {
 
-class NodeState;
-class Worker;
-
 class OutputGate {
  public:
-  OutputGate(Worker& worker, NodeState& node);
+  struct Uses {
+    ConnectionTable& connections;
+    ClientLimits& client_limits;
+  };
+  OutputGate(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
-  // The next flush() looks at the connection.
-  void schedule(Connection& c) {
-    if (c.in_flush_list || c.closing()) return;
-    c.in_flush_list = true;
-    flush_list_.push_back(&c);
-  }
-  // The connection ends before the next flush().
-  void unschedule(Connection& c) {
-    if (c.in_flush_list) std::erase(flush_list_, &c);
-  }
-  bool has_scheduled() const { return !flush_list_.empty(); }
   void flush();
   // Whether the connection's output may leave in the middle of this turn, since flush() would wait for nothing.
   bool is_open_for(Connection& c);
@@ -49,7 +42,7 @@ class OutputGate {
   // Whether the fence was up at the last look.
   bool was_fenced() const { return fenced_; }
   void note_fenced() { fenced_ = true; }
-  // The fence has fallen.
+  // The fence has fallen, and the worker has its newest routes.
   void end_absence();
   // Any thread: the AOF or a member has moved.
   void copies_advanced();
@@ -72,17 +65,18 @@ class OutputGate {
   bool pass_with_copies(Connection& c, bool all_logged, size_t most);
   persistence::ReplyGate::Verdict judge(const Connection::Durability& d) const;
 
-  Worker& worker_;
-  NodeState& node_;
-  std::vector<Connection*> flush_list_;
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
+  std::vector<Connection*>& flush_list_ = uses_.connections.scheduled();
   std::vector<Connection*> later_;  // scratch
 
   bool fenced_ = false;
   std::vector<uint64_t> withheld_;         // connections; may repeat
   std::optional<SlotSet> withheld_slots_;  // served when their replies were made
 
-  const persistence::ReplyGate& aof_;
-  const replication::MemberGate& members_;
+  const persistence::ReplyGate& aof_ = node_.host.aof_gate();
+  const replication::MemberGate& members_ = node_.member_gate;
   std::vector<uint64_t> waiters_;  // may repeat
   // At the beginning of the last flush().
   uint64_t aof_version_ = 0;

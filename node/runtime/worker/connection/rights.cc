@@ -4,7 +4,6 @@
 #include "node/base/clock.h"
 #include "node/commands/connection/client_text.h"
 #include "node/commands/permission.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -14,10 +13,8 @@ std::string denial(NodeState& node, const commands::Caller& caller, const comman
   const acl::Verdict verdict = commands::check_permission(*caller.user, spec, args);
   if (verdict) return {};
   // The connection's worker knows the client.
-  Worker& home = node.workers.at(caller.worker);
-  home.post([&home, id = caller.client_id, entry = commands::denial_entry(*caller.user, spec, args, verdict, context)] {
-    if (Connection* c = home.find_connection(id); c != nullptr) note_denial(*c, entry);
-  });
+  const acl::LogEntry entry = commands::denial_entry(*caller.user, spec, args, verdict, context);
+  node.workers.post_to_client(caller.worker, caller.client_id, [entry](Connection& c) { note_denial(c, entry); });
   return commands::denial_text(*caller.user, spec, args, verdict, false);
 }
 
@@ -56,6 +53,15 @@ void note_denial(Connection& connection, acl::LogEntry entry) {
   connection.update_usage();
   entry.client = commands::describe_client(connection, now);
   connection.home().node().users.note_denial(std::move(entry), now, connection.home().config().acllog_max_len);
+}
+
+std::string exec_denial(commands::Session& session, const acl::User& user, const commands::CommandSpec& spec,
+                        std::span<const std::string_view> args) {
+  const acl::Verdict verdict = commands::check_permission(user, spec, args);
+  if (verdict) return {};
+  note_denial(static_cast<Connection&>(session),
+              commands::denial_entry(user, spec, args, verdict, acl::LogContext::kMulti));
+  return commands::denial_in_exec(verdict);
 }
 
 }  // namespace guccho::runtime

@@ -22,4 +22,8 @@ std::string late_denial(NodeState& node, const commands::Caller& caller, const c
 // On the connection's worker. The entry does not name the client yet.
 void note_denial(Connection& connection, acl::LogEntry entry);
 
+// The error of a queued command that the user may not run (any more), noted for ACL LOG; empty when it may.
+std::string exec_denial(commands::Session& session, const acl::User& user, const commands::CommandSpec& spec,
+                        std::span<const std::string_view> args);
+
 }  // namespace guccho::runtime

@@ -7,63 +7,60 @@
 #include <string_view>
 
 #include "node/runtime/worker/connection/connection.h"
+#include "node/runtime/worker/connection/connection_table.h"
+#include "node/runtime/worker/connection/forwarder.h"
+#include "node/runtime/worker/connection/memory_gate.h"
+#include "node/runtime/worker/connection/waiting_clients.h"
 #include "node/runtime/worker/core/dispatched.h"
 #include "node/runtime/worker/core/refusal.h"
+#include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/dispatch/admission.h"
+#include "node/runtime/worker/dispatch/transaction.h"
+#include "node/runtime/worker/execution/blocking.h"
+#include "node/runtime/worker/execution/execute.h"
+#include "node/runtime/worker/execution/node_checks.h"
+#include "node/runtime/worker/execution/section_jobs.h"
+#include "node/runtime/worker/execution/unit_end.h"
+#include "node/runtime/worker/lookup/locate.h"
+#include "node/runtime/worker/lookup/lock_gate.h"
+#include "node/runtime/worker/lookup/script_inspector.h"
+#include "node/runtime/worker/tasks/held_commands.h"
+#include "node/runtime/worker/tasks/task_runner.h"
 
 namespace guccho::runtime {
 
-class NodeState;
-class Worker;
-
-class Dispatcher {
+class Dispatcher final : public CommandHandler {
  public:
-  Dispatcher(Worker& worker, NodeState& node) : worker_(worker), node_(node) {}
+  struct Uses {
+    ScriptInspector& script_inspector;
+    Locator& locator;
+    LockGate& lock_gate;
+    ConnectionTable& connections;
+    MemoryGate& memory_gate;
+    WaitingClients& waiting;
+    Executor& executor;
+    NodeChecks& node_checks;
+    Blocking& blocking;
+    UnitEnd& unit_end;
+    SectionJobs& section_jobs;
+    HeldCommands& held;
+    TaskRunner& tasks;
+    Transactions& transactions;
+    Admission& admission;
+    const ForwarderPtr& router;
+  };
+  Dispatcher(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
-  // One command, complete in the query buffer.
-  Dispatched dispatch(Connection& connection, std::span<const std::string_view> args);
-  Dispatched dispatch(Connection& connection, std::span<const std::string_view> args, const Ahead::Command& known);
-
-  // Answers with an error before execution. A transaction that is being queued is lost by it.
-  void refuse(Connection& c, const commands::CommandSpec* spec, const Refusal& refusal);
-  // The same. An EXEC is told that its transaction is lost.
-  void reject(Connection& c, const commands::CommandSpec* spec, Refusal refusal);
-
-  commands::Caller caller_of(const Connection& c) const;
-  // Whether the node as a whole takes a command with these flags now; the error text otherwise.
-  std::string_view node_refusal(uint32_t flags);
-
-  // At the beginning of a turn.
-  void look_at_files();
-  // Once in each turn: the clients that wait for room on the cluster bus go on.
-  void release_publishers();
-  // The error for writes while the files fail; else empty.
-  const std::string& disk_refusal() const { return disk_refusal_; }
-  // The AOF, or a member of the shard, is so far behind that writes wait.
-  bool is_aof_congested() const { return aof_congested_; }
-  // With linearizable-reads: a hand-over has made the log final, so reads wait as writes do.
-  bool cannot_probe() const;
+  Dispatched dispatch(Connection& c, std::span<const std::string_view> args, const Ahead::Command& known) override;
+  void commands_ended() override { uses_.tasks.deliver_what_waited(); }
+  void defer_message(const Connection& c, std::string_view bytes) override { uses_.tasks.defer_message(c, bytes); }
+  void resume_at(uint16_t worker, uint64_t client) override { uses_.held.resume_at(worker, client); }
+  void end_wait(Connection& c) override;
 
  private:
-  // The result of one group of checks.
-  enum class Check : uint8_t { kPassed, kRefused, kWaits };
-
-  bool is_plain(const Connection& connection, const Ahead::Command& known, size_t argc) const;
   Dispatched dispatch_plain(Connection& c, std::span<const std::string_view> args, const Ahead::Command& known);
   // dispatch() without the states of a connection that last for one command.
   Dispatched dispatch_once(Connection& c, std::span<const std::string_view> args, const Ahead::Command& known);
-
-  // The checks, in redis-server's order.
-  Check check_client(Connection& c, const commands::CommandSpec* spec, std::span<const std::string_view> args);
-  bool waits_for_bus(uint32_t flags);
-  Check check_pauses(Connection& c, const Dispatch& d);
-  Check check_intake(Connection& c, const Dispatch& d);
-  Check find_way(Connection& c, Dispatch& d, std::optional<Slot> first_slot);
-  Check check_node(Connection& c, const Dispatch& d);
-  Check check_context(Connection& c, const Dispatch& d);
-  Check check_locks(Connection& c, const Dispatch& d);
-  Check refused(Connection& c, const commands::CommandSpec* spec, std::string_view error);
-  bool is_permitted(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
-  bool takes_any_keys(const Connection& c) const;
 
   void note_use_of_data(Connection& c);
   Dispatched run_dispatched(Connection& c, const Dispatch& d);
@@ -74,13 +71,9 @@ class Dispatcher {
   void run_at_home(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
   void run_exclusive(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args);
 
-  Worker& worker_;
-  NodeState& node_;
-  std::string disk_refusal_;
-  std::string roster_refusal_;
-  bool has_waiting_publishers_ = false;
-  bool aof_congested_ = false;
-  bool memory_wait_ = false;  // node_refusal(): the command must wait until keys are evicted
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
 };
 
 }  // namespace guccho::runtime

@@ -1,4 +1,4 @@
-// Queueing a transaction, planning it, and running it.
+// Queueing a transaction, planning it, and sending it to where it runs.
 #include "node/runtime/worker/dispatch/transaction.h"
 
 #include <algorithm>
@@ -8,9 +8,9 @@
 #include "node/commands/permission.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/runtime/exec_requests.h"
+#include "node/runtime/worker/connection/callers.h"
 #include "node/runtime/worker/connection/rights.h"
 #include "node/runtime/worker/core/proxy_exec.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -20,37 +20,27 @@ using commands::Where;
 
 namespace {
 
-// The error of a queued command that the user may not run (any more), noted for ACL LOG; empty when it may.
-std::string exec_denial(commands::Session& session, const acl::User& user, const CommandSpec& spec,
-                        std::span<const std::string_view> args) {
-  const acl::Verdict verdict = commands::check_permission(user, spec, args);
-  if (verdict) return {};
-  note_denial(static_cast<Connection&>(session),
-              commands::denial_entry(user, spec, args, verdict, acl::LogContext::kMulti));
-  return commands::denial_in_exec(verdict);
-}
-
 // Whether the reply comes later: there are requests to the member core in it, which only commands about more than keys
 // make.
-bool execute_whole(Worker& runner, const ExecJob& job, const commands::Caller& caller, Connection& c,
+bool execute_whole(TransactionRunner& runner, const ExecJob& job, const commands::Caller& caller, Connection& c,
                    bool may_ask_core) {
   if (!may_ask_core) {
-    runner.transactions().execute_exec(job, caller, &c, c.reply_target());
+    runner.execute_exec(job, caller, &c, c.reply_target());
     return false;
   }
   resp::Buffer reply;
   ExecRequests requests(reply);
-  runner.transactions().execute_exec(job, caller, &c, reply);
+  runner.execute_exec(job, caller, &c, reply);
   if (requests.empty()) {
     c.reply_target().append(reply.view());
     return false;
   }
-  requests.submit(runner.node(), {.worker = c.worker, .client_id = c.id});
+  requests.submit(c.home().node(), {.worker = c.worker, .client_id = c.id});
   return true;
 }
 
 // Answers a command about the transaction with an error. Unlike a refusal, this does not make EXEC fail.
-void fail_command(Worker& worker, Connection& c, const CommandSpec& spec, std::string_view error) {
+void fail_command(WorkerState& worker, Connection& c, const CommandSpec& spec, std::string_view error) {
   worker.stats().commands[spec.id].failed.add();
   worker.stats().errors.record(error);
   resp::ReplyWriter(c.reply_target(), c.resp).error(error);
@@ -92,7 +82,7 @@ Refusal Transactions::refusal_of_spanning(Connection& c, const Target& target) {
     t.spans_primaries |= target.spans_primaries || owners[t.first_slot->value] != owners[target.slot->value];
   }
   if (!t.spans_primaries) return {};
-  if (worker_.router().may_span()) {
+  if (uses_.router->may_span()) {
     return Refusal::other(t.queue.size() > commands::kMostSpanningCommands ? commands::kTooManyCommands : "");
   }
   const Target whole = plan_exec(c).target;
@@ -114,7 +104,7 @@ void Transactions::queue_command(Connection& c, const Dispatch& d) {
   c.transaction.flags_of_any |= flags;
   c.transaction.flags_of_all &= (flags & commands::kViewOnly) ? flags | commands::kLoading : flags;
   if (const Refusal refusal = c.router ? refusal_of_spanning(c, d.plan.target) : Refusal()) {
-    return worker_.dispatcher().refuse(c, &spec, refusal);
+    return refuse(c, &spec, refusal);
   }
   resp::ReplyWriter(c.reply_target(), c.resp).simple("QUEUED");
 }
@@ -130,7 +120,7 @@ void Transactions::run_command(Connection& c, const Dispatch& d) {
     if (const std::optional<commands::Part> part = commands::parse_part(args)) {
       if (part->step != commands::Part::Step::kCheck) end_transaction(c);
       c.transaction.part = *part;
-      c.transaction.flags_of_any = worker_.parts().flags_of(*part);
+      c.transaction.flags_of_any = uses_.parts.flags_of(*part);
     }
     c.transaction.active = true;
     reply.ok();
@@ -155,39 +145,24 @@ void Transactions::run_command(Connection& c, const Dispatch& d) {
 void Transactions::run_watch(Connection& c, const Dispatch& d) {
   const Target& target = d.plan.target;
   const std::vector<std::string_view> fresh = note_watched(c.transaction.watched_keys, c.db, d.args.subspan(1));
-  if (d.plan.forward) return worker_.router().take(c, d.spec, d.args, target);
+  if (d.plan.forward) return uses_.router->take(c, d.spec, d.args, target);
   if (!c.transaction.watch_broken) c.transaction.watch_broken = std::make_shared<Watch>();
   const uint16_t owner = node_.workers.owner_of(*target.slot);
   WatchJob job{watch_of(c.transaction)};
   for (const std::string_view key : fresh) job.watch->slots.push_back(key_slot(key));
   if (owner == worker_.index() || target.several_workers || fresh.empty()) {
-    execute_watch(job, c.db, fresh);
+    uses_.transaction_runner.execute_watch(job, c.db, fresh);
     return resp::ReplyWriter(c.reply_target(), c.resp).ok();
   }
-  Task task{.sequence = c.reserve_reply(),
-            .spec = &d.spec,
-            .slot = *target.slot,
-            .caller = worker_.dispatcher().caller_of(c)};
+  Task task{.sequence = c.reserve_reply(), .spec = &d.spec, .slot = *target.slot, .caller = caller_of(c)};
   task.watch = std::make_unique<WatchJob>(std::move(job));
-  worker_.tasks().hand_over(owner, c, std::move(task), fresh);
-}
-
-void Transactions::execute_watch(const WatchJob& job, Database db, std::span<const std::string_view> keys) {
-  for (const std::string_view key : keys) {
-    const Slot slot = key_slot(key);
-    Worker& owner = worker_.data_owner(slot);
-    const store::Entry* entry = owner.databases()[db].find({slot, key});
-    const auto expiry = entry == nullptr ? std::nullopt : entry->expiry();
-    const bool stale = expiry && worker_.now() > *expiry;
-    if (expiry && !stale) job.watch->note_expiry(*expiry);
-    owner.transactions().watches_.add(key, job.watch, stale, db);
-  }
+  uses_.tasks.hand_over(owner, c, std::move(task), fresh);
 }
 
 ExecPlan Transactions::plan_exec(const Connection& c) {
   const commands::Transaction& transaction = c.transaction;
-  const commands::Caller caller = worker_.dispatcher().caller_of(c);
-  ExecPlan plan{.target = worker_.locator().find_target(caller, transaction.queue, transaction.watched_keys)};
+  const commands::Caller caller = caller_of(c);
+  ExecPlan plan{.target = uses_.locator.find_target(caller, transaction.queue, transaction.watched_keys)};
   Target& target = plan.target;
   std::optional<uint16_t> worker;
   const auto needs = [&](uint16_t one) { target.several_workers |= std::exchange(worker, one).value_or(one) != one; };
@@ -198,7 +173,7 @@ ExecPlan Transactions::plan_exec(const Connection& c) {
     plan.session |= q.spec->where == Where::kHome && !q.spec->has(commands::kMayReplicate);
     plan.exclusive |= q.spec->where == Where::kExclusive;
     if (!target.refusal && commands::is_script_call(*q.spec)) {
-      target.several_workers |= worker_.scripts().reaches_far(caller, target.reach, *q.spec, views_of(q));
+      target.several_workers |= uses_.script_inspector.reaches_far(caller, target.reach, *q.spec, views_of(q));
     }
   }
   if (plan.session) needs(worker_.index());
@@ -219,14 +194,13 @@ void Transactions::run_exec(Connection& c, std::span<const std::string_view> arg
   // After the slots of the queued commands, as in Redis.
   if (c.transaction.poisoned) {
     end_transaction(c);
-    if (node_.channels.has_monitors())
-      worker_.executor().feed_monitors(worker_.executor().monitored_name(c), c.db, args, spec);
+    if (node_.channels.has_monitors()) uses_.executor.feed_monitors(uses_.executor.monitored_name(c), c.db, args, spec);
     return fail_command(worker_, c, spec, "EXECABORT Transaction discarded because of previous errors.");
   }
   Result<acl::UserRef> on_behalf_of;
   if (is_proxy_exec(args)) on_behalf_of = user_of_proxy_exec(args, worker_.config(), c.user);
   if (!on_behalf_of) {
-    return worker_.dispatcher().refuse(c, &spec, Refusal::other(exec_abort("NOPERM " + on_behalf_of.error().text)));
+    return refuse(c, &spec, Refusal::other(exec_abort("NOPERM " + on_behalf_of.error().text)));
   }
   auto job = std::make_unique<ExecJob>();
   job->queue = std::move(c.transaction.queue);
@@ -237,10 +211,10 @@ void Transactions::run_exec(Connection& c, std::span<const std::string_view> arg
   if (plan.forward) return forward_exec(c, args[0], std::move(job), target);
   job->on_behalf_of = std::move(*on_behalf_of);
   if (node_.channels.has_monitors() && !c.internal) {
-    job->shown = ExecJob::Shown{.client = worker_.executor().monitored_name(c), .word = std::string(args[0])};
+    job->shown = ExecJob::Shown{.client = uses_.executor.monitored_name(c), .word = std::string(args[0])};
   }
   end_transaction(c);
-  commands::Caller caller = worker_.dispatcher().caller_of(c);
+  commands::Caller caller = caller_of(c);
   caller.reach = target.reach;
   caller.lock = job->part.lock;
 
@@ -251,14 +225,13 @@ void Transactions::run_exec(Connection& c, std::span<const std::string_view> arg
     Task task{.sequence = c.reserve_reply(), .spec = &spec, .slot = target.slot.value_or(Slot()), .caller = caller};
     task.route_here = target.route_at_owner;
     task.exec = std::move(job);
-    worker_.tasks().hand_over(plan.worker, c, std::move(task), {});
+    uses_.tasks.hand_over(plan.worker, c, std::move(task), {});
     if (c.router) c.hold(Hold::kDrain);  // it may come back for the router
-  } else if (const Refusal refusal =
-                 target.route_at_owner ? worker_.locator().recheck_route(*job, caller) : Refusal()) {
+  } else if (const Refusal refusal = target.route_at_owner ? uses_.locator.recheck_route(*job, caller) : Refusal()) {
     // The router has left it here only because of its watch, which nobody kept where the keys are now.
-    if (!c.router) return worker_.dispatcher().refuse(c, &spec, refusal);
+    if (!c.router) return refuse(c, &spec, refusal);
     reply.null_array();
-  } else if (execute_whole(worker_, *job, caller, c, plan.session)) {
+  } else if (execute_whole(uses_.transaction_runner, *job, caller, c, plan.session)) {
     c.hold(Hold::kDeferred);
   }
 }
@@ -267,20 +240,22 @@ void Transactions::run_exec_in_section(Connection& c, const std::shared_ptr<Exec
                                        const commands::Caller& caller, const ExecPlan& plan) {
   const auto run = [this, job, caller, session = plan.session](Connection& connection) {
     bool deferred = false;
-    if (const Refusal refusal = worker_.locator().recheck_route(*job, caller); !refusal) {
-      deferred = execute_whole(worker_, *job, caller, connection, session);
+    if (const Refusal refusal = uses_.locator.recheck_route(*job, caller); !refusal) {
+      deferred = execute_whole(uses_.transaction_runner, *job, caller, connection, session);
     } else if (!connection.router) {
-      worker_.dispatcher().refuse(connection, &commands::exec_command(), refusal);
+      refuse(connection, &commands::exec_command(), refusal);
     } else if (job->watch) {
       resp::ReplyWriter(connection.reply_target(), connection.resp).null_array();
     } else {
-      return worker_.clients().forward_later(connection.id, request_of(*job));
+      return uses_.waiting.forward_later(connection.id, request_of(*job));
     }
-    deferred ? connection.hold(Hold::kDeferred) : worker_.clients().release_later(connection.id);
+    deferred ? connection.hold(Hold::kDeferred) : uses_.connections.release_later(connection.id);
   };
   c.hold(Hold::kExclusive);
-  worker_.section().request({.client_id = c.id, .writes = job->effect,
-                             .slots = worker_.lock_gate().request_of(caller, job->queue, job->watched, job->part), .run = run});
+  uses_.section_jobs.request({.client_id = c.id,
+                              .writes = job->effect,
+                              .slots = uses_.lock_gate.request_of(caller, job->queue, job->watched, job->part),
+                              .run = run});
 }
 
 // The other node knows nothing of the user, nor our monitors of that node.
@@ -290,14 +265,14 @@ void Transactions::forward_exec(Connection& c, std::string_view word, std::uniqu
   const bool watches_elsewhere = c.transaction.watches_elsewhere;
   end_transaction(c);
   for (const std::string& denial : exec_denials(c, job->queue)) {
-    if (!denial.empty()) return worker_.dispatcher().refuse(c, &spec, Refusal::other(exec_abort(denial)));
+    if (!denial.empty()) return refuse(c, &spec, Refusal::other(exec_abort(denial)));
   }
   if (node_.channels.has_monitors()) {
-    const std::string who = worker_.executor().monitored_name(c);
-    for (const QueuedCommand& q : job->queue) worker_.executor().feed_monitors(who, c.db, views_of(q), *q.spec);
-    worker_.executor().feed_monitors(who, c.db, std::array{word}, spec);
+    const std::string who = uses_.executor.monitored_name(c);
+    for (const QueuedCommand& q : job->queue) uses_.executor.feed_monitors(who, c.db, views_of(q), *q.spec);
+    uses_.executor.feed_monitors(who, c.db, std::array{word}, spec);
   }
-  worker_.router().take_exec(c, std::move(job), target, watches_elsewhere);
+  uses_.router->take_exec(c, std::move(job), target, watches_elsewhere);
 }
 
 std::vector<std::string> Transactions::exec_denials(Connection& c, std::span<const QueuedCommand> queue) {
@@ -305,72 +280,6 @@ std::vector<std::string> Transactions::exec_denials(Connection& c, std::span<con
   if (c.user->unrestricted()) return denials;
   for (const QueuedCommand& q : queue) denials.push_back(exec_denial(c, *c.user, *q.spec, views_of(q)));
   return denials;
-}
-
-void Transactions::execute_exec(const ExecJob& job, commands::Caller caller, commands::Session* session,
-                                resp::Buffer& out) {
-  resp::ReplyWriter reply(out, caller.resp);
-  // To monitors EXEC comes last, as in redis-server, which shows a command after it ran.
-  const auto show_exec = [&] {
-    if (!job.shown) return;
-    const std::string_view request[] = {job.shown->word};
-    worker_.executor().feed_monitors(job.shown->client, caller.db, request, commands::exec_command());
-  };
-  if (job.watch && job.watch->is_broken(worker_.now())) {
-    show_exec();
-    return reply.null_array();
-  }
-  const size_t mark = out.size();
-  caller.in_exec = true;
-  caller.may_block = false;
-  worker_.log_batch().begin_unit(job.part ? LogBatch::Wrap::kIfSeveral : LogBatch::Wrap::kAlways);
-  if (job.part) {
-    worker_.parts().execute(job, caller, out, [&] { run_queue(job, caller, session, out); });
-  } else {
-    run_queue(job, caller, session, out);
-  }
-  show_exec();
-  worker_.log_batch().end_unit();
-  if (caller.kept_number != 0) worker_.executor().keep_outcome(caller, out.view().substr(mark));
-  worker_.clock().now = wall_now();  // time stood still for the transaction
-}
-
-void Transactions::run_queue(const ExecJob& job, commands::Caller& caller, commands::Session* session,
-                             resp::Buffer& out) {
-  resp::ReplyWriter reply(out, caller.resp);
-  reply.array(job.queue.size());
-  // An import's transaction ends with a checkpoint, which must not vouch for a write that has failed.
-  const bool stops_at_error = session != nullptr && session->intake_run != 0;
-  size_t last_reply = out.size();
-  for (size_t i = 0; i < job.queue.size(); ++i) {
-    if (stops_at_error && out.view().substr(last_reply).starts_with('-')) {
-      reply.error("ERR An earlier command of the import has failed");
-      continue;
-    }
-    last_reply = out.size();
-    const QueuedCommand& q = job.queue[i];
-    const std::vector<std::string_view> args = views_of(q);
-    // Beside its connection the user is asked now: the transaction itself may have changed it (AUTH).
-    std::string denial = job.denials.empty() ? "" : job.denials[i];
-    if (session != nullptr && !session->user->unrestricted()) {
-      denial = exec_denial(*session, *session->user, *q.spec, args);
-    }
-    if (caller.router && q.spec->scope == commands::Scope::kRefused) denial = commands::kNoClusterSupport;
-    if (!denial.empty()) {
-      count_refusal(worker_.stats(), q.spec, Refusal::other(denial));
-      reply.error(denial);
-      continue;
-    }
-    Slot slot;
-    if (!q.spec->keys.empty() && commands::find_keys(*q.spec, args, key_scratch_) && !key_scratch_.empty()) {
-      slot = key_slot(args[key_scratch_.front().index]);
-    }
-    if (session != nullptr) caller.user = session->user->unrestricted() ? nullptr : session->user;
-    if (job.on_behalf_of) caller.user = job.on_behalf_of;
-    if (job.shown) worker_.executor().feed_monitors(job.shown->client, caller.db, args, *q.spec);
-    worker_.executor().execute(*q.spec, args, slot, caller, session, out);
-    if (session != nullptr) caller.db = session->db;
-  }
 }
 
 }  // namespace guccho::runtime

@@ -11,20 +11,41 @@
 #include <vector>
 
 #include "node/runtime/worker/connection/connection.h"
+#include "node/runtime/worker/connection/connection_table.h"
+#include "node/runtime/worker/connection/forwarder.h"
+#include "node/runtime/worker/connection/waiting_clients.h"
 #include "node/runtime/worker/core/dispatched.h"
 #include "node/runtime/worker/core/watch_table.h"
 #include "node/runtime/worker/core/worker_message.h"
+#include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/execution/execute.h"
+#include "node/runtime/worker/execution/parts.h"
+#include "node/runtime/worker/execution/section_jobs.h"
+#include "node/runtime/worker/execution/transaction_runner.h"
+#include "node/runtime/worker/lookup/locate.h"
+#include "node/runtime/worker/lookup/lock_gate.h"
+#include "node/runtime/worker/lookup/script_inspector.h"
+#include "node/runtime/worker/tasks/task_runner.h"
 
 namespace guccho::runtime {
 
-class NodeState;
-class Worker;
-
 class Transactions {
  public:
-  Transactions(Worker& worker, NodeState& node) : worker_(worker), node_(node) {}
+  struct Uses {
+    ScriptInspector& script_inspector;
+    Locator& locator;
+    LockGate& lock_gate;
+    ConnectionTable& connections;
+    WaitingClients& waiting;
+    Executor& executor;
+    Parts& parts;
+    TransactionRunner& transaction_runner;
+    SectionJobs& section_jobs;
+    TaskRunner& tasks;
+    const ForwarderPtr& router;
+  };
+  Transactions(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
-  // ---- on the connection's worker ----
   void queue_command(Connection& c, const Dispatch& d);
   // One of the five commands.
   void run_command(Connection& c, const Dispatch& d);
@@ -32,30 +53,20 @@ class Transactions {
   // EXEC's own flags and those of its queue, as redis-server takes them together.
   static uint32_t exec_flags(const commands::CommandSpec& exec, const commands::Transaction& transaction);
 
-  // ---- on the keys' worker ----
-  // Runs a whole transaction here.
-  void execute_exec(const ExecJob& job, commands::Caller caller, commands::Session* session, resp::Buffer& out);
-  // Registers a client's watch on keys of this worker, or of any while the section is held.
-  void execute_watch(const WatchJob& job, Database db, std::span<const std::string_view> keys);
-  // The watches on this worker's keys.
-  WatchTable& watches() { return watches_; }
-
  private:
   // For a client of the router port, whose last queued command has this target.
   Refusal refusal_of_spanning(Connection& c, const Target& target);
   void run_watch(Connection& c, const Dispatch& d);
   void run_exec(Connection& c, std::span<const std::string_view> args, const ExecPlan& plan);
-  void run_queue(const ExecJob& job, commands::Caller& caller, commands::Session* session, resp::Buffer& out);
   // For each queued command: the error if the connection's user may no longer run it, else an empty text.
   std::vector<std::string> exec_denials(Connection& c, std::span<const commands::QueuedCommand> queue);
   void forward_exec(Connection& c, std::string_view word, std::unique_ptr<ExecJob> job, const Target& target);
   void run_exec_in_section(Connection& c, const std::shared_ptr<ExecJob>& job, const commands::Caller& caller,
                            const ExecPlan& plan);
 
-  Worker& worker_;
-  NodeState& node_;
-  WatchTable watches_;
-  std::vector<commands::KeyPosition> key_scratch_;
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
 };
 
 }  // namespace guccho::runtime

@@ -1,4 +1,6 @@
 // Blocking commands on the worker that owns their keys: waiting, being served, giving up.
+#include "node/runtime/worker/execution/blocking.h"
+
 #include <algorithm>
 #include <limits>
 #include <variant>
@@ -7,7 +9,6 @@
 #include "node/base/log.h"
 #include "node/routing/routing.h"
 #include "node/runtime/worker/connection/rights.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -60,11 +61,11 @@ bool Blocking::execute(const CommandSpec& spec, std::span<const std::string_view
 // See receipts.h.
 bool Blocking::execute_with_receipt(const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                                     const commands::Caller& caller, commands::Session* session, resp::Buffer& out) {
-  if (caller.receipt == 0) return worker_.executor().execute(spec, args, slot, caller, session, out);
+  if (caller.receipt == 0) return uses_.executor.execute(spec, args, slot, caller, session, out);
   LogBatch& log = worker_.log_batch();
   const size_t before = log.size();
   log.begin_unit(LogBatch::Wrap::kIfSeveral);
-  const bool answered = worker_.executor().execute(spec, args, slot, caller, session, out);
+  const bool answered = uses_.executor.execute(spec, args, slot, caller, session, out);
   if (answered && log.size() != before) {
     const std::string number = std::to_string(caller.receipt);
     const std::string_view request[] = {"PING", number};
@@ -82,13 +83,13 @@ void Blocking::place_stand_ins(BlockedCommand& command) {
   command.keys = std::exchange(keys[worker_.index()], {});
   for (uint16_t i = 0; i < node.workers.size(); ++i) {
     if (keys[i].empty()) continue;
-    node.workers.at(i).blocked().add({.place = command.place,
-                                      .caller = {.db = command.caller.db},
-                                      .keys = std::move(keys[i]),
-                                      .type = command.type,
-                                      .when_gone = command.when_gone,
-                                      .needs_section = true,
-                                      .is_stand_in = true});
+    worker_.at_worker(i).blocked().add({.place = command.place,
+                                        .caller = {.db = command.caller.db},
+                                        .keys = std::move(keys[i]),
+                                        .type = command.type,
+                                        .when_gone = command.when_gone,
+                                        .needs_section = true,
+                                        .is_stand_in = true});
   }
 }
 
@@ -100,21 +101,20 @@ std::optional<BlockedClients::Ticket> Blocking::ticket_of(const ReplyPlace& plac
 // A stand-in that outlives its command serves nobody.
 BlockedCommand Blocking::remove(BlockedClients::Ticket ticket) {
   BlockedCommand command = blocked_.remove(ticket);
-  worker_.clients().count_blocked();
+  uses_.waiting.count_blocked();
   if (!command.needs_section || command.is_stand_in) return command;
   NodeState& node = worker_.node();
   for (uint16_t i = 0; i < node.workers.size(); ++i) {
     if (i == worker_.index()) continue;
-    const auto forget = [&other = node.workers.at(i).blocking(), place = command.place] {
+    const auto forget = [&other = at_worker(i), place = command.place] {
       if (const auto stand_in = other.ticket_of(place)) other.remove(*stand_in);
     };
-    node.exclusive.inside() && !worker_.serves_busy() ? forget() : node.workers.at(i).post(forget);
+    node.exclusive.inside() && !worker_.serves_busy() ? forget() : worker_.at_worker(i).post(forget);
   }
   return command;
 }
 
 void Blocking::block(const commands::Context& context, const commands::Block& block) {
-  blocked_now_ = true;
   if (serving_) return;  // it keeps its place and its deadline
   if (place_ == nullptr) {
     log::warning("{} cannot wait here", context.spec.full_name);
@@ -138,10 +138,10 @@ void Blocking::block(const commands::Context& context, const commands::Block& bl
   const uint64_t room = (std::numeric_limits<uint64_t>::max() - command.since) / kNanosPerMilli;
   if (timeout != 0 && timeout < room) command.deadline = command.since + timeout * kNanosPerMilli;
   command.needs_section = context.caller.reach != commands::Reach::kSlot &&
-                          worker_.locator().find_target(context.caller, context.spec, context.args).several_workers;
+                          uses_.locator.find_target(context.caller, context.spec, context.args).several_workers;
   if (command.needs_section) place_stand_ins(command);
   blocked_.add(std::move(command));
-  worker_.clients().count_blocked();
+  uses_.waiting.count_blocked();
 }
 
 // ---- being served ----
@@ -164,7 +164,7 @@ void Blocking::serve_waiters_of(const std::string& key) {
     const auto has_it = [&](store::Keyspace& data) { return data.find(name) != nullptr; };
     if (entry == nullptr && !blocked_.wanted_when_gone(key) && databases.sum(has_it) == 0) return;
     if (!command.when_gone && (entry == nullptr || entry->type() != command.type)) continue;
-    if (command.needs_section && !worker_.section().take()) {
+    if (command.needs_section && !uses_.section.take()) {
       deferred_keys_.insert(key);
       return;
     }
@@ -187,20 +187,20 @@ void Blocking::retry_locked() {
 bool Blocking::passes_locks(const BlockedCommand& command) {
   const BlockedCommand* whole = &command;
   if (command.is_stand_in) {
-    Blocking& home = worker_.node().workers.at(command.place.worker).blocking();
+    Blocking& home = at_worker(command.place.worker);
     const auto ticket = home.ticket_of(command.place);
     if (!ticket) return true;
     whole = home.blocked_.find(*ticket);
   }
   const std::vector<std::string_view> args(whole->args.begin(), whole->args.end());
-  LockGate& gate = worker_.lock_gate();
+  LockGate& gate = uses_.lock_gate;
   return gate.admit(gate.request_of(whole->caller, *whole->spec, args)) == locks::Verdict::kGo;
 }
 
 void Blocking::serve_at_home(ReplyPlace place) {
-  Worker& home = worker_.node().workers.at(place.worker);
-  if (const auto ticket = home.blocking().ticket_of(place)) {
-    worker_.section().act_for(home, [&] { home.blocking().serve(*ticket); });
+  Blocking& home = at_worker(place.worker);
+  if (const auto ticket = home.ticket_of(place)) {
+    uses_.section.act_for(home.worker_, [&] { home.serve(*ticket); });
   }
 }
 
@@ -208,7 +208,7 @@ void Blocking::serve(BlockedClients::Ticket ticket) {
   const BlockedCommand& command = *blocked_.find(ticket);
   // Nothing is taken for a connection that is about to be forgotten.
   const bool ours = command.place.worker == worker_.index();
-  const Connection* c = ours ? worker_.find_connection(command.place.client) : nullptr;
+  const Connection* c = ours ? uses_.connections.find(command.place.client) : nullptr;
   if (ours && (c == nullptr || c->closing())) {
     remove(ticket);
     return;
@@ -219,11 +219,11 @@ void Blocking::serve(BlockedClients::Ticket ticket) {
   std::string refusal = denial(worker_.node(), command.caller, spec, args, acl::LogContext::kTopLevel);
   if (!refusal.empty()) refusal.insert(0, "NOPERM ");
   if (refusal.empty()) refusal = worker_.node().intake.refusal(spec.flags, worker_.config().await_data);
-  if (refusal.empty()) refusal = worker_.dispatcher().node_refusal(spec.flags);
+  if (refusal.empty()) refusal = uses_.node_checks.node_refusal(spec.flags);
   const bool is_served =
       command.caller.reach == commands::Reach::kSlot && worker_.routes().served.contains(command.slot);
   if (refusal.empty() && !is_served) {
-    refusal = worker_.locator().recheck_route(spec, args, command.caller).text;
+    refusal = uses_.locator.recheck_route(spec, args, command.caller).text;
     if (!refusal.empty() && command.caller.router) return send_elsewhere(ticket);
   }
   if (!refusal.empty()) {
@@ -312,7 +312,7 @@ void Blocking::send_elsewhere(BlockedClients::Ticket ticket) {
 std::string Blocking::why_not_here(const BlockedCommand& command) const {
   if (command.caller.reach != commands::Reach::kSlot) {
     const std::vector<std::string_view> args(command.args.begin(), command.args.end());
-    return worker_.locator().find_target(command.caller, *command.spec, args).refusal.text;
+    return uses_.locator.find_target(command.caller, *command.spec, args).refusal.text;
   }
   const cluster::View& view = *worker_.routes().view;
   const auto is_slot = [&](const auto& moving) { return moving.slot == command.slot; };

@@ -7,16 +7,31 @@
 
 #include "node/commands/context.h"
 #include "node/runtime/worker/connection/connection.h"
+#include "node/runtime/worker/connection/connection_table.h"
+#include "node/runtime/worker/connection/waiting_clients.h"
 #include "node/runtime/worker/core/blocked_clients.h"
 #include "node/runtime/worker/core/worker_message.h"
+#include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/execution/execute.h"
+#include "node/runtime/worker/execution/node_checks.h"
+#include "node/runtime/worker/execution/section.h"
+#include "node/runtime/worker/lookup/locate.h"
+#include "node/runtime/worker/lookup/lock_gate.h"
 
 namespace guccho::runtime {
 
-class Blocking {
+class Blocking final : public BlockHandler, public PerWorker<Blocking> {
  public:
-  explicit Blocking(Worker& worker) : worker_(worker) {}
-
-  BlockedClients& clients() { return blocked_; }
+  struct Uses {
+    Locator& locator;
+    LockGate& lock_gate;
+    ConnectionTable& connections;
+    WaitingClients& waiting;
+    SectionAccess& section;
+    Executor& executor;
+    NodeChecks& node_checks;
+  };
+  Blocking(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   // A command of a connection of this worker.
   void run(Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
@@ -24,9 +39,7 @@ class Blocking {
   // As Executor::execute(). When the command waits, nothing is written, and its reply comes later to `place`.
   bool execute(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                const commands::Caller& caller, commands::Session* session, const ReplyPlace& place, resp::Buffer& out);
-  void block(const commands::Context& context, const commands::Block& block);
-  // Whether the handler that has just run called block().
-  bool take_blocked_now() { return std::exchange(blocked_now_, false); }
+  void block(const commands::Context& context, const commands::Block& block) override;
 
   void serve_ready();
   // Keys are ready whose waiters need the exclusive section, which was refused.
@@ -60,13 +73,13 @@ class Blocking {
   void send_elsewhere(BlockedClients::Ticket ticket);
   std::string why_not_here(const BlockedCommand& command) const;
 
-  Worker& worker_;
-  BlockedClients blocked_;
+  WorkerState& worker_;
+  const Uses uses_;
+  BlockedClients& blocked_ = worker_.blocked();
   std::set<std::string> deferred_keys_;
   std::set<std::string> locked_keys_;
   const ReplyPlace* place_ = nullptr;  // of the command that runs and may wait
-  bool blocked_now_ = false;
-  bool serving_ = false;  // a waiting command runs again
+  bool serving_ = false;               // a waiting command runs again
   resp::Buffer served_reply_;
 };
 

@@ -1,8 +1,6 @@
 // The effects of handlers: on the replication log, and on clients that watch, wait, subscribe or cache.
 #include "node/migration/outflow.h"
 #include "node/runtime/worker/execution/execute.h"
-#include "node/runtime/worker/execution/script_run.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -12,7 +10,7 @@ void Executor::tell_move(std::span<const std::string_view> args) {
   if (spec == nullptr || !spec->has(commands::kWrite)) return;
   std::vector<commands::KeyPosition> keys;
   if (!spec->keys.empty()) commands::find_keys(*spec, args, keys);
-  const migration::Write write{.db = db_, .spec = *spec, .args = args, .keys = keys};
+  const migration::Write write{.db = worker_.running().db, .spec = *spec, .args = args, .keys = keys};
   if (keys.empty()) worker_.leaving().outflow()->note_keyless(write);
   for (const commands::KeyPosition& key : keys) {
     migration::Outflow* outflow = worker_.data_owner(key_slot(args[key.index])).leaving().outflow();
@@ -24,25 +22,26 @@ void Executor::replicate(std::span<const std::string_view> args) {
   if (worker_.leaving().outflow() != nullptr) [[unlikely]]
     tell_move(args);
   if (!node_.log.active() || !worker_.routes().is_primary) return;
-  if (const ScriptRun* script = worker_.scripts().running(); script != nullptr && !script->replicates()) return;
+  if (!worker_.running().replicates) return;
   node_.log_dialect.note(args);
-  worker_.log_batch().add(db_, args);
+  worker_.log_batch().add(worker_.running().db, args);
 }
 
 void Executor::key_changed(Slot slot, std::string_view key, uint32_t event_class, std::string_view event) {
-  Worker& owner = worker_.data_owner(slot);
-  if (!owner.transactions().watches().empty()) {
+  WorkerState& owner = worker_.data_owner(slot);
+  if (!owner.watches().empty()) {
     // The cycle tells of a key before it goes.
     const auto is_gone = [&] {
-      return event_class == config::kNotifyExpired || owner.databases()[db_].find({slot, key}) == nullptr;
+      return event_class == config::kNotifyExpired ||
+             owner.databases()[worker_.running().db].find({slot, key}) == nullptr;
     };
-    owner.transactions().watches().touch(key, is_gone, db_);
+    owner.watches().touch(key, is_gone, worker_.running().db);
   }
   if (!owner.blocked().empty()) owner.blocked().touch(key);
-  if (owner.tracker().state().wanted) owner.tracker().touch(key, running_client_);
+  if (owner.tracking().wanted) uses_.tracker.at_worker(owner.index()).touch(key, worker_.running().client);
   if ((worker_.config().notify_keyspace_events & event_class) != 0) [[unlikely]] {
     // The owner of a slot that arrives tells of its changes.
-    if (!worker_.routes().arriving.contains(slot)) worker_.pubsub().notify_key_event(event_class, event, key);
+    if (!worker_.routes().arriving.contains(slot)) uses_.pubsub.notify_key_event(event_class, event, key);
   }
 }
 
@@ -52,14 +51,14 @@ void Executor::announce_drop(Database db, std::span<const std::string> keys) {
   request.insert(request.end(), keys.begin(), keys.end());
   replicate(request);
   for (const std::string& key : keys) {
-    worker_.transactions().watches().touch(key, [] { return true; }, db);
-    if (worker_.tracker().state().wanted) worker_.tracker().touch(key, 0);
+    worker_.watches().touch(key, [] { return true; }, db);
+    if (worker_.tracking().wanted) uses_.tracker.touch(key, 0);
   }
 }
 
 void Executor::key_missed(Slot, std::string_view key) {
   if ((worker_.config().notify_keyspace_events & config::kNotifyKeyMiss) != 0) [[unlikely]]
-    worker_.pubsub().notify_key_event(config::kNotifyKeyMiss, "keymiss", key);
+    uses_.pubsub.notify_key_event(config::kNotifyKeyMiss, "keymiss", key);
 }
 
 bool Executor::keeps_expired() const {
@@ -77,19 +76,20 @@ void Executor::removing_all_keys() {
 }
 
 void Executor::block(const commands::Context& context, const commands::Block& block) {
-  worker_.blocking().block(context, block);
+  blocked_now_ = true;
+  blocking_->block(context, block);
 }
 
 uint64_t Executor::publish(bool sharded, std::string_view channel, std::string_view message) {
-  return worker_.pubsub().publish(sharded, channel, message);
+  return uses_.pubsub.publish(sharded, channel, message);
 }
 
 void Executor::run_script(commands::Context& context, const commands::ScriptCall& call) {
-  worker_.scripts().run_script(context, call);
+  scripts_->run_script(context, call);
 }
 
 scripting::Evaluator& Executor::evaluator() {
-  return worker_.scripts().evaluator();
+  return uses_.script_inspector.evaluator();
 }
 
 // The output gets room for the whole reply, so limits and statistics see its true size. execute() closes the gap.

@@ -7,12 +7,13 @@
 // as by redis-server while its eviction runs over its time limit, until the node is above maxmemory by the slack, with
 // what is on its way to other workers counted as memory; from there on commands that need memory wait for the
 // evictions.
+#include "node/runtime/worker/execution/eviction.h"
+
 #include <algorithm>
 #include <cmath>
 #include <optional>
 
 #include "node/base/clock.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 namespace {
@@ -93,8 +94,8 @@ uint64_t Eviction::bytes_under_way() const {
   if (count_ == 1) return 0;
   uint64_t handed = 0;
   uint64_t taken = 0;
-  for (uint16_t i = 0; i < count_; ++i) handed += node_.workers.at(i).eviction().handed_bytes_.value();
-  for (uint16_t i = 0; i < count_; ++i) taken += node_.workers.at(i).eviction().taken_bytes_.value();
+  for (uint16_t i = 0; i < count_; ++i) handed += at_worker(i).handed_bytes_.value();
+  for (uint16_t i = 0; i < count_; ++i) taken += at_worker(i).taken_bytes_.value();
   return handed - std::min(handed, taken);  // what was handed over and done between the two sums is in the second only
 }
 
@@ -106,7 +107,7 @@ void Eviction::ask_to_evict() {
 bool Eviction::ask_all_to_evict() {
   bool possible = false;
   for (uint16_t i = 0; i < count_; ++i) {
-    Eviction& w = node_.workers.at(i).eviction();
+    Eviction& w = at_worker(i);
     if (w.evictable_keys() == 0 && w.databases_.sum(&store::Keyspace::pending_frees) == 0) continue;
     possible = true;
     w.ask_to_evict();
@@ -131,7 +132,7 @@ Eviction::Memory Eviction::ensure_memory() {
     if (maxmemory == 0) return Memory::kEnough;
     // The source has freed what it deleted.
     for (uint16_t i = 0; i < count_; ++i) {
-      if (node_.workers.at(i).eviction().databases_.sum(&store::Keyspace::pending_frees) != 0) return Memory::kEnough;
+      if (at_worker(i).databases_.sum(&store::Keyspace::pending_frees) != 0) return Memory::kEnough;
     }
     const bool fits = node_.workers.data_memory() <= most_while_marked(maxmemory, node_.intake.mark());
     return fits ? Memory::kEnough : Memory::kNone;
@@ -175,10 +176,10 @@ void Eviction::evict_until(store::EvictionPolicy policy, uint64_t end) {
         if (Eviction* other = better_place_to_evict(policy, victim->score)) return other->ask_to_evict();
       }
       const std::string_view request[] = {worker_.config().lazyfree_lazy_eviction ? "UNLINK" : "DEL", victim->key};
-      const Executor::InDatabase selected(worker_.executor(), victim->db);
+      const Executor::InDatabase selected(uses_.executor, victim->db);
       databases_[victim->db].erase({victim->slot, victim->key});
-      worker_.executor().replicate(request);
-      worker_.executor().key_changed(victim->slot, victim->key, config::kNotifyEvicted, "evicted");
+      uses_.executor.replicate(request);
+      uses_.executor.key_changed(victim->slot, victim->key, config::kNotifyEvicted, "evicted");
       worker_.stats().evicted_keys.add();
     }
     if (nanos_now() > end) return ask_to_evict();
@@ -200,11 +201,11 @@ std::optional<Eviction::Victim> Eviction::sample_victim(store::EvictionPolicy po
 Eviction* Eviction::better_place_to_evict(store::EvictionPolicy policy, uint64_t own_score) {
   if (is_random(policy)) {
     size_t total = 0;
-    for (uint16_t i = 0; i < count_; ++i) total += node_.workers.at(i).eviction().evictable_keys();
+    for (uint16_t i = 0; i < count_; ++i) total += at_worker(i).evictable_keys();
     if (total == 0) return nullptr;
     uint64_t drawn = own_score % total;  // a random number under this policy
     for (uint16_t i = 0; i < count_; ++i) {
-      Eviction& w = node_.workers.at(i).eviction();
+      Eviction& w = at_worker(i);
       const size_t keys = w.evictable_keys();
       if (drawn < keys) return &w == this ? nullptr : &w;
       drawn -= keys;
@@ -214,7 +215,7 @@ Eviction* Eviction::better_place_to_evict(store::EvictionPolicy policy, uint64_t
   Eviction* best = nullptr;
   uint64_t best_score = own_score + kNoVictim + 1;
   for (uint16_t i = 0; i < count_; ++i) {
-    Eviction& w = node_.workers.at(i).eviction();
+    Eviction& w = at_worker(i);
     const uint64_t score = w.score_.load(std::memory_order_relaxed);
     if (&w == this || w.evictable_keys() == 0) continue;
     if (score == kNoSample) return &w;
@@ -255,7 +256,7 @@ void Eviction::release_waiters() {
     if (evicting || bytes_under_way() > 0) return;
   }
   for (const uint64_t id : std::exchange(waiters_, {})) {
-    if (Connection* c = worker_.find_connection(id); c != nullptr && c->held() == Hold::kPaused) c->release();
+    if (Connection* c = uses_.connections.find(id); c != nullptr && c->held() == Hold::kPaused) c->release();
   }
 }
 

@@ -7,13 +7,13 @@
 
 #include "node/dataset/databases.h"
 #include "node/metrics/worker_stats.h"
+#include "node/runtime/worker/connection/connection_table.h"
+#include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/execution/execute.h"
 
 namespace guccho::runtime {
 
-class NodeState;
-class Worker;
-
-class Eviction {
+class Eviction : public PerWorker<Eviction> {
  public:
   enum class Memory : uint8_t {
     kEnough,
@@ -22,8 +22,11 @@ class Eviction {
     kNone   // nothing can be freed
   };
 
-  Eviction(NodeState& node, Worker& worker, dataset::Databases& databases, uint16_t workers)
-      : node_(node), worker_(worker), databases_(databases), count_(workers) {}
+  struct Uses {
+    ConnectionTable& connections;
+    Executor& executor;
+  };
+  Eviction(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   // Before a command that needs memory.
   Memory ensure_memory();
@@ -66,11 +69,12 @@ class Eviction {
   uint64_t limit() const;
   uint64_t memory_limit_with_slack() const;
 
-  NodeState& node_;
-  Worker& worker_;
-  dataset::Databases& databases_;
-  const uint16_t count_;     // of workers
-  uint64_t room_until_ = 0;  // of own_bytes()
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
+  dataset::Databases& databases_ = worker_.databases();
+  const uint16_t count_ = node_.workers.size();  // of workers
+  uint64_t room_until_ = 0;                      // of own_bytes()
   std::vector<uint64_t> waiters_;
   std::atomic<bool> asked_{false};
   metrics::Counter handed_bytes_;

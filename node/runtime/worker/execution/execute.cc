@@ -6,7 +6,6 @@
 #include "node/base/clock.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/commands/secrets.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -66,8 +65,6 @@ void append_escaped(std::string& out, std::string_view bytes) {
 
 }  // namespace
 
-Executor::Executor(Worker& worker, NodeState& node) : worker_(worker), node_(node), commands_(node.host.commands()) {}
-
 bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                        const commands::Caller& caller, commands::Session* session, resp::Buffer& out,
                        uint64_t* missing_room) {
@@ -79,7 +76,7 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
       spec.where == Where::kOwner ? worker_.data_owner(slot).databases()[caller.db] : worker_.databases()[Database()];
   commands::Context context(args, spec, writer, data, slot, worker_.now(), worker_.config(), caller, session, commands_,
                             *this, worker_.routes().is_primary);
-  const uint64_t outer = std::exchange(running_client_, caller.client_id);
+  const uint64_t outer = std::exchange(worker_.running().client, caller.client_id);
   try {
     const MemoryGate::Running running(spec, caller, out, data);
     if (caller.in_exec && must_not_grow(spec, caller)) [[unlikely]] {
@@ -93,14 +90,14 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
     out.fit();
     if (missing_room != nullptr) {
       *missing_room = reply.bytes;
-      running_client_ = outer;
+      worker_.running().client = outer;
       return false;
     }
     worker_.stats().memory_refusals.add();
     writer.error(kNoRoomForReply);
   }
-  running_client_ = outer;
-  if (worker_.blocking().take_blocked_now()) [[unlikely]] {
+  worker_.running().client = outer;
+  if (std::exchange(blocked_now_, false)) [[unlikely]] {
     worker_.clock().command_start = nanos_now();
     return false;
   }
@@ -108,7 +105,7 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
   if (caller.kept_number != 0 && !caller.in_exec)
     keep_outcome(caller, context.deferred() ? std::nullopt : std::optional(out.view().substr(mark)));
   if (caller.tracked && spec.has(commands::kReadonly)) [[unlikely]]
-    worker_.tracker().remember_keys(spec, args, caller);
+    uses_.tracker.remember_keys(spec, args, caller);
   metrics::CommandStats& command_stats = worker_.stats().commands[spec.id];
   const uint64_t end = nanos_now();
   command_stats.record(end - worker_.clock().command_start);
@@ -136,7 +133,7 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
   }
   if (gap_in_ != nullptr) [[unlikely]] {
     Connection& c = *std::exchange(gap_in_, nullptr);
-    c.fill_gap(gap_bytes_, worker_.output().is_open_for(c));
+    c.fill_gap(gap_bytes_, uses_.output.is_open_for(c));
     worker_.clock().command_start = nanos_now();
   }
   return !context.deferred();
@@ -173,7 +170,7 @@ std::string_view Executor::apply(dataset::Source source, const commands::Command
 // The commands that a script calls are part of the script's own cost.
 void Executor::count_slot_usage(const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                                 uint64_t nanos, size_t reply_bytes, size_t log_mark) {
-  if (worker_.scripts().running() != nullptr || spec.keys.empty()) return;
+  if (worker_.running().in_script || spec.keys.empty()) return;
   if (!commands::find_keys(spec, args, key_scratch_) || key_scratch_.empty()) return;
   const size_t replicated = worker_.log_batch().size() - std::min(log_mark, worker_.log_batch().size());
   worker_.stats().slots.add(slot.value, {.nanos = nanos,

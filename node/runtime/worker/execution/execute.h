@@ -11,15 +11,39 @@
 #include "node/dataset/host.h"
 #include "node/resp/buffer.h"
 #include "node/runtime/worker/connection/connection.h"
+#include "node/runtime/worker/connection/output_gate.h"
+#include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/lookup/script_inspector.h"
+#include "node/runtime/worker/notify/invalidate.h"
+#include "node/runtime/worker/notify/publish.h"
 
 namespace guccho::runtime {
 
-class NodeState;
-class Worker;
+// A handler may wait or run a script, and both execute further commands. So these two parts stand above the executor.
+class BlockHandler {
+ public:
+  virtual ~BlockHandler() = default;
+  virtual void block(const commands::Context& context, const commands::Block& block) = 0;
+};
+class ScriptHandler {
+ public:
+  virtual ~ScriptHandler() = default;
+  virtual void run_script(commands::Context& context, const commands::ScriptCall& call) = 0;
+};
 
 class Executor final : public commands::EffectSink {
  public:
-  Executor(Worker& worker, NodeState& node);
+  struct Uses {
+    ScriptInspector& script_inspector;
+    OutputGate& output;
+    PubSub& pubsub;
+    Tracker& tracker;
+  };
+  Executor(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
+  void set_handlers(BlockHandler& blocking, ScriptHandler& scripts) {
+    blocking_ = &blocking;
+    scripts_ = &scripts;
+  }
 
   // Runs a handler here; its reply goes to `out`. Returns false when the reply was deferred. A reply that does not fit
   // the memory is an error, unless the caller can run the command again: then nothing has happened, the result is
@@ -35,19 +59,17 @@ class Executor final : public commands::EffectSink {
   // As migration::Worker::announce_drop().
   void announce_drop(Database db, std::span<const std::string> keys);
 
-  // Of the command that runs.
-  Database database() const { return db_; }
-  uint64_t running_client() const { return running_client_; }
   // While it lives, replication and keyspace events are about this database.
   class InDatabase {
    public:
-    InDatabase(Executor& executor, Database db) : executor_(executor), before_(std::exchange(executor.db_, db)) {}
-    ~InDatabase() { executor_.db_ = before_; }
+    InDatabase(Executor& executor, Database db)
+        : running_(executor.worker_.running()), before_(std::exchange(running_.db, db)) {}
+    ~InDatabase() { running_.db = before_; }
     InDatabase(const InDatabase&) = delete;
     InDatabase& operator=(const InDatabase&) = delete;
 
    private:
-    Executor& executor_;
+    RunningCommand& running_;
     const Database before_;
   };
 
@@ -58,7 +80,7 @@ class Executor final : public commands::EffectSink {
                      const commands::CommandSpec& spec);
 
   // ---- EffectSink ----
-  void use_database(Database db) override { db_ = db; }
+  void use_database(Database db) override { worker_.running().db = db; }
   void replacing_databases(Database a, Database b) override;
   void replicate(std::span<const std::string_view> args) override;
   void key_changed(Slot slot, std::string_view key, uint32_t event_class, std::string_view event) override;
@@ -80,11 +102,13 @@ class Executor final : public commands::EffectSink {
   void count_slot_usage(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                         uint64_t nanos, size_t reply_bytes, size_t log_mark);
 
-  Worker& worker_;
-  NodeState& node_;
-  const commands::Host& commands_;
-  Database db_;
-  uint64_t running_client_ = 0;
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
+  const commands::Host& commands_ = node_.host.commands();
+  BlockHandler* blocking_ = nullptr;
+  ScriptHandler* scripts_ = nullptr;
+  bool blocked_now_ = false;  // the handler that runs has called block()
   // After reply_stored(): the output of this connection has a gap for these bytes, before its last line end.
   Connection* gap_in_ = nullptr;
   std::string_view gap_bytes_;

@@ -5,7 +5,6 @@
 
 #include "node/base/clock.h"
 #include "node/locks/record.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -38,7 +37,7 @@ void Parts::log(const std::string& record) {
 
 // A pause and a move wait for locks. So a lock must not wait for them while its transaction has others.
 std::string_view Parts::obstacle_to_lock(const locks::Lock& lock, bool writes) const {
-  if (node_.pauses.holds(worker_.now(), writes) || worker_.dispatcher().cannot_probe()) return commands::kLockPaused;
+  if (node_.pauses.holds(worker_.now(), writes) || worker_.cannot_probe()) return commands::kLockPaused;
   const bool holds = node_.slot_hold.holds(worker_.now(), writes);
   const auto is_moving = [&](Slot slot) {
     if (holds && node_.slot_hold.contains(slot)) return true;
@@ -54,7 +53,7 @@ std::string_view Parts::take_lock(const ExecJob& job, const commands::Caller& ca
   const bool writes = job.part.need != Part::Need::kRead;
   const locks::Lock lock{
       .coordinator = job.part.coordinator,
-      .slots = worker_.lock_gate().request_of(caller, job.queue, {}, job.part).slots,
+      .slots = uses_.lock_gate.request_of(caller, job.queue, {}, job.part).slots,
       .logged = writes || (node_.member_gate.is_active() && !node_.pauses.holds(worker_.now(), true)),
       .since = monotonic_now()};
   if (lock.slots.empty()) return "ERR A lock needs a key";

@@ -7,18 +7,20 @@
 
 #include "node/locks/lock.h"
 #include "node/runtime/worker/core/worker_message.h"
+#include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/lookup/lock_gate.h"
 
 namespace guccho::runtime {
-
-class NodeState;
-class Worker;
 
 class Parts {
  public:
   // Of a longer reply, the lock says only that the part ran.
   static constexpr size_t kLongestKeptReply = size_t{256} << 10;
 
-  Parts(Worker& worker, NodeState& node) : worker_(worker), node_(node) {}
+  struct Uses {
+    LockGate& lock_gate;
+  };
+  Parts(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   // The flags that the part adds to those of its commands.
   uint32_t flags_of(const commands::Part& part);
@@ -35,8 +37,9 @@ class Parts {
   std::string_view run_part(const ExecJob& job, resp::Buffer& out, const std::function<void()>& run_queue);
   void log(const std::string& record);
 
-  Worker& worker_;
-  NodeState& node_;
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
 };
 
 }  // namespace guccho::runtime

@@ -16,7 +16,6 @@
 #include "node/commands/permission.h"
 #include "node/runtime/worker/connection/rights.h"
 #include "node/runtime/worker/execution/script_run.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -24,7 +23,7 @@ using commands::CommandSpec;
 using commands::ScriptCall;
 using commands::Where;
 
-thread_local Worker* current_worker = nullptr;
+thread_local BusyServer* busy_server = nullptr;
 
 namespace {
 
@@ -43,86 +42,11 @@ void put_error(resp::Buffer& reply, resp::Version version, std::string_view text
   resp::ReplyWriter(reply, version).error(text);
 }
 
-// What a script of these flags is as a command, for the checks before it runs.
-uint32_t command_flags(uint32_t flags, uint32_t script) {
-  if ((script & scripting::kCompatible) != 0) return flags;
-  flags &= ~(commands::kStale | commands::kDenyOom | commands::kWrite | commands::kMayReplicate);
-  if ((script & (scripting::kAllowOom | scripting::kNoWrites)) == 0) flags |= commands::kDenyOom;
-  if ((script & scripting::kNoWrites) == 0) flags |= commands::kWrite;
-  if ((script & scripting::kAllowStale) != 0) flags |= commands::kStale;
-  return flags;
-}
-
-scripting::Origin origin_of(const commands::Caller& caller) {
-  return caller.from_primary ? scripting::Origin::kPrimary : scripting::Origin::kEval;
-}
-
-bool is_function(const CommandSpec& spec) {
-  return spec.role == commands::Role::kCallFunction;
-}
-
-bool is_by_sha(const CommandSpec& spec) {
-  return spec.role == commands::Role::kEvalSha;
-}
-
 }  // namespace
-
-// ---- before it runs ----
-
-uint32_t ScriptRunner::effective_flags(const CommandSpec& spec, std::span<const std::string_view> args) {
-  if (!spec.has(commands::kSkipMonitor) || !commands::is_script_call(spec)) return spec.flags;
-  if (is_function(spec)) {
-    const auto function = node_.functions.find(args[1]);
-    return function ? command_flags(spec.flags, function->info().flags) : spec.flags;
-  }
-  if (is_by_sha(spec)) {
-    const scripting::Evaluator::Compiled* script = evaluator().by_sha(args[1]);
-    return script == nullptr ? spec.flags : command_flags(spec.flags, script->script->head.flags);
-  }
-  if (!args[1].starts_with("#!")) return spec.flags;
-  const Result<scripting::ScriptHead> head = scripting::parse_script_head(args[1]);
-  return head ? command_flags(spec.flags, head->flags) : spec.flags;
-}
-
-bool ScriptRunner::may_write(const CommandSpec& spec, std::span<const std::string_view> args) {
-  return has_effect(effective_flags(spec, args));
-}
-
-bool ScriptRunner::reaches_far(const commands::Caller& caller, commands::Reach reach, const CommandSpec& spec,
-                               std::span<const std::string_view> args) {
-  if (node_.workers.size() == 1 || !commands::is_script_call(spec)) return false;
-  if (reach != commands::Reach::kSlot) return true;
-  const bool doubts_new = caller.any_keys && worker_.routes().has_one_primary;
-  if (!node_.has_far_scripts() && !doubts_new) return false;
-  const auto habits = habits_of(caller, spec, args);
-  return habits && (habits->uses_undeclared_slots() || (doubts_new && habits->is_new()));
-}
-
-bool ScriptRunner::may_use_undeclared_keys(const commands::Caller& caller, const CommandSpec& spec,
-                                           std::span<const std::string_view> args) {
-  const auto habits = commands::is_script_call(spec) ? habits_of(caller, spec, args) : nullptr;
-  return habits && (habits->uses_undeclared_slots() || (habits->is_new() && is_script_without_keys(spec, args)));
-}
-
-std::shared_ptr<const scripting::Habits> ScriptRunner::habits_of(const commands::Caller& caller, const CommandSpec& spec,
-                                                                 std::span<const std::string_view> args) {
-  if (is_function(spec)) {
-    const auto function = node_.functions.find(args[1]);
-    return function ? function->library->habits : nullptr;
-  }
-  const scripting::Evaluator::Compiled* script =
-      is_by_sha(spec) ? evaluator().by_sha(args[1]) : evaluator().by_body(args[1], origin_of(caller)).value_or(nullptr);
-  return script != nullptr ? script->script->habits : nullptr;
-}
-
-scripting::Evaluator& ScriptRunner::evaluator() {
-  if (!evaluator_) evaluator_ = std::make_unique<scripting::Evaluator>(node_.scripts);
-  return *evaluator_;
-}
 
 void ScriptRunner::run_script(commands::Context& c, const ScriptCall& call) {
   const auto run = [&](uint32_t flags, scripting::Habits& habits, const auto& start) {
-    ScriptRun script(worker_, c, call, flags, habits);
+    ScriptRun script(*this, c, call, flags, habits);
     if (const std::string_view error = script.refusal(); !error.empty()) return c.reply.error(error);
     script_reply_.clear();
     resp::ReplyWriter reply(script_reply_, c.reply.version());
@@ -145,30 +69,33 @@ void ScriptRunner::run_script(commands::Context& c, const ScriptCall& call) {
   }
   const scripting::Evaluator::Compiled* compiled = nullptr;
   if (call.kind == ScriptCall::Kind::kSha) {
-    compiled = evaluator().by_sha(call.what, limited);
+    compiled = uses_.script_inspector.evaluator().by_sha(call.what, limited);
     if (compiled == nullptr && node_.scripts.find(call.what)) return c.reply.error(scripting::kNoRoomForScript);
     if (compiled == nullptr) return c.reply.error("NOSCRIPT No matching script. Please use EVAL.");
   } else {
-    const Result<const scripting::Evaluator::Compiled*> found = evaluator().by_body(call.what, origin_of(c.caller));
+    const Result<const scripting::Evaluator::Compiled*> found =
+        uses_.script_inspector.evaluator().by_body(call.what, origin_of(c.caller));
     if (!found) return c.reply.error(scripting::error_reply(found.error()));
     compiled = *found;
   }
   run(compiled->script->head.flags, *compiled->script->habits, [&](ScriptRun& script, resp::ReplyWriter& reply) {
-    evaluator_->run(*compiled, call.keys, call.args, script, reply);
+    uses_.script_inspector.evaluator().run(*compiled, call.keys, call.args, script, reply);
   });
 }
 
 void ScriptRunner::count_memory() {
-  worker_.stats().eval_memory.set(evaluator_ ? evaluator_->memory() : 0);
+  worker_.stats().eval_memory.set(uses_.script_inspector.memory());
   worker_.stats().function_memory.set(functions_ ? functions_->memory() : 0);
 }
 
 // ---- a run ----
 
-ScriptRun::ScriptRun(Worker& worker, commands::Context& context, const ScriptCall& call, uint32_t flags,
+ScriptRun::ScriptRun(ScriptRunner& runner, commands::Context& context, const ScriptCall& call, uint32_t flags,
                      scripting::Habits& habits)
-    : worker_(worker),
-      node_(worker.node()),
+    : runner_(runner),
+      worker_(runner.worker_),
+      uses_(runner.uses_),
+      node_(worker_.node()),
       context_(context),
       call_(call),
       flags_(flags),
@@ -177,15 +104,15 @@ ScriptRun::ScriptRun(Worker& worker, commands::Context& context, const ScriptCal
       compatible_((flags & scripting::kCompatible) != 0),
       read_only_(call.read_only || (!compatible_ && (flags & scripting::kNoWrites) != 0)),
       from_primary_(context.caller.from_primary),
-      out_of_memory_(context.is_primary && worker.eviction().ensure_memory() == Eviction::Memory::kNone),
+      out_of_memory_(context.is_primary && uses_.eviction.ensure_memory() == Eviction::Memory::kNone),
       started_(nanos_now()),
-      command_start_(worker.clock().command_start),
-      now_(worker.clock().now),
-      call_room_(worker.log_batch().size()) {
+      command_start_(worker_.clock().command_start),
+      now_(worker_.clock().now),
+      call_room_(worker_.log_batch().size()) {
   habits_.note_run();
   worker_.log_batch().begin_unit(LogBatch::Wrap::kIfSeveral);
   if (!call.keys.empty()) slot_ = context.slot;
-  worker_.scripts().script_ = this;
+  worker_.running().in_script = true;
 }
 
 ScriptRun::~ScriptRun() {
@@ -228,7 +155,8 @@ void ScriptRun::finish() {
       node_.exclusive.resume();
     }
   }
-  worker_.scripts().script_ = nullptr;
+  worker_.running().in_script = false;
+  worker_.running().replicates = true;
   worker_.clock().now = now_;
   worker_.clock().command_start = command_start_;  // the script's time is that of what it called, too
   worker_.log_batch().end_unit();
@@ -287,7 +215,7 @@ std::string ScriptRun::why_not(const CommandSpec* spec, std::span<const std::str
   // A script that has written goes on, lest half of it be done. Only the memory limit stops it (CallRoom).
   if (spec->has(commands::kWrite) && !written_) {
     if (!context_.is_primary && !from_primary_) return std::string(kReadonlyError);
-    if (context_.is_primary && !worker_.dispatcher().disk_refusal().empty()) return worker_.dispatcher().disk_refusal();
+    if (context_.is_primary && !uses_.node_checks.disk_refusal().empty()) return uses_.node_checks.disk_refusal();
     if (context_.is_primary && node_.lacks_replicas(worker_.config())) {
       return "NOREPLICAS Not enough good replicas to write.";
     }
@@ -317,7 +245,7 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
   caller.db = db_;
   Slot slot;
   if (!spec->keys.empty()) {
-    const Target target = worker_.locator().find_target(caller, *spec, args);
+    const Target target = uses_.locator.find_target(caller, *spec, args);
     caller.reach = target.reach;
     note_undeclared(target);
     const bool far = target.several_workers || (target.slot && node_.workers.owner_of(*target.slot) != worker_.index());
@@ -326,7 +254,7 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
     if (holds_section_ && !alone.owns_lock()) alone.lock();
     const bool owner_may_know_more = far && node_.routes.version() != worker_.routes_version();
     if (!refusal && (target.route_at_owner || owner_may_know_more) && !from_primary_) {
-      refusal = worker_.locator().route_by_keys(caller, *spec, args);
+      refusal = uses_.locator.route_by_keys(caller, *spec, args);
     }
     if (refusal.kind == Refusal::Kind::kReadsOnly) {
       return put_error(reply, version,
@@ -338,7 +266,7 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
     if (refusal) {
       return put_error(reply, version, "ERR Script attempted to access a non local key in a cluster node");
     }
-    if (!from_primary_ && worker_.lock_gate().is_locked_against(caller, *spec, args)) {
+    if (!from_primary_ && uses_.lock_gate.is_locked_against(caller, *spec, args)) {
       habits_.note_undeclared_slot();  // from now on it waits for all locks
       return put_error(reply, version, written_ ? kUndeclaredLockedLate : kUndeclaredLocked);
     }
@@ -358,16 +286,16 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
     written_ = true;
   }
   if (node_.channels.has_monitors() && (spec->flags & (commands::kSkipMonitor | commands::kAdmin)) == 0)
-    worker_.executor().feed_monitors("lua", db_, args, *spec);
+    uses_.executor.feed_monitors("lua", db_, args, *spec);
   commands::Session* session = nullptr;
   if (spec->where != Where::kOwner) {
-    if (!worker_.scripts().script_session_) worker_.scripts().script_session_ = std::make_unique<commands::Session>();
-    session = worker_.scripts().script_session_.get();
+    if (!runner_.script_session_) runner_.script_session_ = std::make_unique<commands::Session>();
+    session = runner_.script_session_.get();
     session->worker = worker_.index();
     session->db = db_;
     caller.client_id = 0;
   }
-  if (!worker_.executor().execute(*spec, args, slot, caller, session, reply)) {
+  if (!uses_.executor.execute(*spec, args, slot, caller, session, reply)) {
     reply.clear();
     put_error(reply, version, "ERR This Redis command is not allowed from script");
   }
@@ -383,7 +311,7 @@ bool ScriptRun::reach() {
   habits_.note_undeclared_slot();
   node_.note_far_script();
   if (!node_.exclusive.seize()) return false;
-  worker_.section().note_seized();
+  uses_.section.note_seized();
   if (busy_ && !holds_section_) {
     // The others, parked now, must answer their clients.
     node_.exclusive.resume();

@@ -10,7 +10,7 @@
 
 #include "node/commands/context.h"
 #include "node/commands/scripts/scripting.h"
-#include "node/runtime/worker/worker.h"
+#include "node/runtime/worker/execution/script_runner.h"
 #include "node/scripting/call_room.h"
 #include "node/scripting/host.h"
 #include "node/scripting/running.h"
@@ -18,8 +18,14 @@
 
 namespace guccho::runtime {
 
-// The worker whose thread this is; null on other threads.
-extern thread_local Worker* current_worker;
+// Answers the clients of a thread's worker while a script takes too long (nested_turn.h).
+class BusyServer {
+ public:
+  virtual ~BusyServer() = default;
+  virtual void serve_while_busy(Millis timeout) = 0;
+};
+// Null on threads that are no worker's. In the exclusive section, the script may be another worker's.
+extern thread_local BusyServer* busy_server;
 
 // The rules of a script's commands that hold wherever it runs. `spec` is null for an unknown command. Empty: it may.
 std::string why_script_may_not(NodeState& node, const commands::Caller& caller, const commands::CommandSpec* spec,
@@ -30,7 +36,7 @@ void log_for_script(int level, std::string_view text);
 
 class ScriptRun final : public scripting::ScriptHost {
  public:
-  ScriptRun(Worker& worker, commands::Context& context, const commands::ScriptCall& call, uint32_t flags,
+  ScriptRun(ScriptRunner& runner, commands::Context& context, const commands::ScriptCall& call, uint32_t flags,
             scripting::Habits& habits);
   ~ScriptRun() override;
 
@@ -38,8 +44,6 @@ class ScriptRun final : public scripting::ScriptHost {
   std::string_view refusal() const;
   // Ends what a long run began, and closes the unit of what it replicated. Call before the reply is handed out.
   void finish();
-  // Whether the script wants its writes replicated now.
-  bool replicates() const { return (targets_ & scripting::kReplicateToReplicas) != 0; }
 
   // ---- ScriptHost ----
   void call(std::span<const std::string_view> args, resp::Version version, resp::Buffer& reply) override;
@@ -47,7 +51,9 @@ class ScriptRun final : public scripting::ScriptHost {
     return permission_to_call(context_.caller.user.get(), args);
   }
   void log(int level, std::string_view text) override { log_for_script(level, text); }
-  void set_replication(unsigned targets) override { targets_ = targets; }
+  void set_replication(unsigned targets) override {
+    worker_.running().replicates = (targets & scripting::kReplicateToReplicas) != 0;
+  }
   std::string_view interrupt() override;
   bool limits_memory() const override { return !from_primary_; }
 
@@ -63,7 +69,9 @@ class ScriptRun final : public scripting::ScriptHost {
   std::string_view another_reaches() const;
   void enter_busy();
 
-  Worker& worker_;
+  ScriptRunner& runner_;
+  WorkerState& worker_;
+  const ScriptRunner::Uses& uses_;
   NodeState& node_;
   commands::Context& context_;
   const commands::ScriptCall& call_;
@@ -76,7 +84,6 @@ class ScriptRun final : public scripting::ScriptHost {
   const bool out_of_memory_;  // when it began
   std::optional<Slot> slot_;  // of its keys
   bool written_ = false;
-  unsigned targets_ = scripting::kReplicateToLog | scripting::kReplicateToReplicas;
   const uint64_t started_;  // nanoseconds
   const uint64_t command_start_;
   const UnixMillis now_;

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "node/commands/scripts/scripting.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -49,7 +48,7 @@ Target Locator::find_target(const commands::Caller& caller, const commands::Comm
     if (const auto key = std::ranges::find_if(passed, begins_with_hash_tag); key != passed.end()) survey.add_key(*key);
   }
   return survey.target(!survey.is_all_served() &&
-                       (worker_.scripts().effective_flags(spec, args) & commands::kWrite) != 0);
+                       (uses_.script_inspector.effective_flags(spec, args) & commands::kWrite) != 0);
 }
 
 Target Locator::find_target(const commands::Caller& caller, std::span<const commands::QueuedCommand> queue,
@@ -60,7 +59,7 @@ Target Locator::find_target(const commands::Caller& caller, std::span<const comm
   for (const commands::QueuedCommand& q : queue) {
     const std::vector<std::string_view> args = views_of(q);
     survey.add_command(*q.spec, args, key_scratch_);
-    writes |= (worker_.scripts().effective_flags(*q.spec, args) & commands::kWrite) != 0;
+    writes |= (uses_.script_inspector.effective_flags(*q.spec, args) & commands::kWrite) != 0;
     if (!caller.any_keys) continue;
     if (q.spec->scope == Scope::kAllShards || q.spec->scope == Scope::kOnePrimary) survey.add_all_slots();
     if (q.spec->scope == Scope::kAnyShard || commands::is_script_call(*q.spec)) survey.add_any_slot();
@@ -74,7 +73,7 @@ Target Locator::find_target(const commands::Caller& caller, std::span<const comm
 // The keys are of one slot.
 Refusal Locator::route_in_slot(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags) {
   const Slot slot = key_slot(keys.front());
-  Worker& owner = worker_.data_owner(slot);
+  WorkerState& owner = worker_.data_owner(slot);
   const RouteTable& routes = owner.routes_version() > worker_.routes_version() ? owner.routes() : worker_.routes();
   if (routes.served.contains(slot)) return {};
   const cluster::SlotTable::Moving* moving = routes.view->slots->migration_of(slot);
@@ -114,7 +113,7 @@ Refusal Locator::route_by_keys(const commands::Caller& caller, const commands::C
                                std::span<const std::string_view> args) {
   std::vector<std::string_view> keys;
   collect_keys(spec, args, keys);
-  return route_keys(caller, keys, worker_.scripts().effective_flags(spec, args));
+  return route_keys(caller, keys, uses_.script_inspector.effective_flags(spec, args));
 }
 
 Refusal Locator::recheck_route(const commands::CommandSpec& spec, std::span<const std::string_view> args,

@@ -9,15 +9,17 @@
 #include "node/runtime/worker/core/refusal.h"
 #include "node/runtime/worker/core/target.h"
 #include "node/runtime/worker/core/worker_message.h"
+#include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/lookup/script_inspector.h"
 
 namespace guccho::runtime {
 
-class NodeState;
-class Worker;
-
 class Locator {
  public:
-  Locator(Worker& worker, NodeState& node) : worker_(worker), node_(node) {}
+  struct Uses {
+    ScriptInspector& script_inspector;
+  };
+  Locator(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   Target find_target(const commands::Caller& caller, const commands::CommandSpec& spec,
                      std::span<const std::string_view> args, std::optional<Slot> first_slot = {});
@@ -39,8 +41,9 @@ class Locator {
   Refusal route_keys(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags);
   Refusal route_in_slot(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags);
 
-  Worker& worker_;
-  NodeState& node_;
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
   std::vector<commands::KeyPosition> key_scratch_;
 };
 

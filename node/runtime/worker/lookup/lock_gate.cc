@@ -6,7 +6,6 @@
 #include "node/base/clock.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/commands/text.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 namespace {
@@ -27,7 +26,7 @@ void sort_slots(locks::Request& request) {
 
 void LockGate::add_command(locks::Request& request, const commands::Caller& caller, const commands::CommandSpec& spec,
                            std::span<const std::string_view> args) {
-  request.all |= needs_all_slots(spec, args) || worker_.scripts().may_use_undeclared_keys(caller, spec, args);
+  request.all |= needs_all_slots(spec, args) || uses_.script_inspector.may_use_undeclared_keys(caller, spec, args);
   if (spec.keys.empty() || spec.where != commands::Where::kOwner || !commands::find_keys(spec, args, key_scratch_)) {
     return;
   }
@@ -71,20 +70,6 @@ Refusal LockGate::refusal_of(const locks::Request& request) {
     return {Refusal::Kind::kLocked, std::string(commands::kLockBusy)};
   }
   return {Refusal::Kind::kLocked, std::string(commands::kSlotLocked) + std::to_string(request.slots.front().value)};
-}
-
-void LockGate::hold(Connection& c) {
-  c.hold(Hold::kPaused);
-  c.paused_command_blocks = false;
-  held_clients_.insert(c.id);
-}
-
-void LockGate::wake(uint64_t client) {
-  worker_.held().retry_tasks();
-  worker_.blocking().retry_locked();
-  if (!worker_.serves_busy()) worker_.held().release_jobs();  // else its timer does
-  Connection* c = held_clients_.erase(client) != 0 ? worker_.find_connection(client) : nullptr;
-  if (c != nullptr && c->held() == Hold::kPaused) c->release();
 }
 
 bool LockGate::is_locked_against(const commands::Caller& caller, const commands::CommandSpec& spec,

@@ -6,25 +6,25 @@
 
 #include <span>
 #include <string_view>
-#include <unordered_set>
 #include <vector>
 
 #include "node/locks/lock_table.h"
-#include "node/runtime/worker/connection/connection.h"
 #include "node/runtime/worker/core/refusal.h"
 #include "node/runtime/worker/core/worker_message.h"
+#include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/lookup/script_inspector.h"
 
 namespace guccho::runtime {
-
-class NodeState;
-class Worker;
 
 class LockGate {
  public:
   // How often step() is due while the node has locks or waiters.
   static constexpr Millis kTick{5};
 
-  LockGate(Worker& worker, NodeState& node) : worker_(worker), node_(node) {}
+  struct Uses {
+    ScriptInspector& script_inspector;
+  };
+  LockGate(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   locks::Request request_of(const commands::Caller& caller, const commands::CommandSpec& spec,
                             std::span<const std::string_view> args);
@@ -32,10 +32,6 @@ class LockGate {
                             std::span<const commands::WatchedKey> watched, const commands::Part& part);
   locks::Verdict admit(const locks::Request& request);
   static Refusal refusal_of(const locks::Request& request);
-  // The connection's command is dispatched again at its turn.
-  void hold(Connection& c);
-  // The client's turn has come, wherever it waits on this worker.
-  void wake(uint64_t client);
 
   // For a script's command, which cannot wait.
   bool is_locked_against(const commands::Caller& caller, const commands::CommandSpec& spec,
@@ -47,9 +43,9 @@ class LockGate {
   void add_command(locks::Request& request, const commands::Caller& caller, const commands::CommandSpec& spec,
                    std::span<const std::string_view> args);
 
-  Worker& worker_;
-  NodeState& node_;
-  std::unordered_set<uint64_t> held_clients_;
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
   std::vector<commands::KeyPosition> key_scratch_;
   Instant next_tick_{};
 };

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "node/commands/scripts/scripting.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -37,15 +36,15 @@ void Tracker::leave(Connection& c) {
   state_.count();
   if (had->prefixes.empty()) return;
   for (uint16_t i = 0; i < node_.workers.size(); ++i) {
-    Worker& w = node_.workers.at(i);
-    w.post([&w, from = worker_.index(), prefixes = had->prefixes] {
+    Tracker& w = at_worker(i);
+    w.worker_.post([&w, from = worker_.index(), prefixes = had->prefixes] {
       for (const std::string& prefix : prefixes) {
-        const auto it = w.tracker().state_.prefixes.find(prefix);
+        const auto it = w.state_.prefixes.find(prefix);
         --it->second[from];
         const bool none = std::ranges::all_of(it->second, [](uint32_t n) { return n == 0; });
-        if (none) w.tracker().state_.prefixes.erase(it);
+        if (none) w.state_.prefixes.erase(it);
       }
-      w.tracker().state_.count();
+      w.state_.count();
     });
   }
 }
@@ -62,14 +61,14 @@ void Tracker::remember_keys(const CommandSpec& spec, std::span<const std::string
   const uint64_t limit = worker_.config().tracking_table_max_keys;
   const uint64_t share = (limit + node_.workers.size() - 1) / node_.workers.size();
   for (const commands::KeyPosition& k : key_scratch_) {
-    Worker& owner = worker_.data_owner(key_slot(args[k.index]));
-    TrackingTable& table = owner.tracker().state_.table;
+    WorkerState& owner = worker_.data_owner(key_slot(args[k.index]));
+    TrackingTable& table = owner.tracking().table;
     table.add(args[k.index], {caller.client_id, caller.worker});
-    while (limit != 0 && table.size() > share) owner.tracker().invalidate_readers(table.any_key(), 0);
+    while (limit != 0 && table.size() > share) at_worker(owner.index()).invalidate_readers(table.any_key(), 0);
     // Near the memory limit, the table stops growing.
     if (table.size() > kAlwaysTracked && memory_pressure() != Pressure::kNone)
-      owner.tracker().invalidate_readers(table.any_key(), 0);
-    owner.tracker().state_.count();
+      at_worker(owner.index()).invalidate_readers(table.any_key(), 0);
+    owner.tracking().count();
   }
 }
 
@@ -81,7 +80,7 @@ void Tracker::trim_table() {
   TrackingTable& table = state_.table;
   if (limit == 0 || table.size() <= share) return;
   uint64_t total = 0;
-  for (uint16_t i = 0; i < node_.workers.size(); ++i) total += node_.workers.at(i).tracker().state_.key_count.value();
+  for (uint16_t i = 0; i < node_.workers.size(); ++i) total += worker_.at_worker(i).tracking().key_count.value();
   const uint64_t excess = std::min<uint64_t>({total - std::min(total, limit), table.size() - share, kMostAtOnce});
   for (uint64_t i = 0; i < excess; ++i) invalidate_readers(table.any_key(), 0);
   state_.count();
@@ -125,7 +124,7 @@ void Tracker::deliver_own_invalidations() {
 }
 
 void Tracker::deliver_invalidation(const Invalidation& i) {
-  Connection* c = worker_.find_connection(i.client);
+  Connection* c = uses_.connections.find(i.client);
   if (c == nullptr || c->closing() || !c->tracking || c->tracking->broadcast) return;
   if (c->tracking->no_loop && i.origin == c->id) return;
   send_invalidation(*c, {i.key});
@@ -172,18 +171,17 @@ void Tracker::send_invalidation(Connection& c, const std::vector<std::string>& k
     return may_overtake ? c.push_message(out.view()) : c.push_behind_replies(out.view());
   }
   if (t.redirect_worker == worker_.index()) return deliver_redirected(t.redirect, c.id, worker_.index(), keys);
-  Worker& w = node_.workers.at(t.redirect_worker);
-  w.post([&w, to = t.redirect, of = c.id, from = worker_.index(), keys] {
-    w.tracker().deliver_redirected(to, of, from, keys);
-  });
+  Tracker& w = at_worker(t.redirect_worker);
+  w.worker_.post(
+      [&w, to = t.redirect, of = c.id, from = worker_.index(), keys] { w.deliver_redirected(to, of, from, keys); });
 }
 
 void Tracker::deliver_redirected(uint64_t to, uint64_t of, uint16_t of_worker, const std::vector<std::string>& keys) {
-  Connection* c = worker_.find_connection(to);
+  Connection* c = uses_.connections.find(to);
   if (c == nullptr || c->closing()) {
     if (of_worker == worker_.index()) return redirection_broke(of, to);
-    Worker& w = node_.workers.at(of_worker);
-    return w.post([&w, of, to] { w.tracker().redirection_broke(of, to); });
+    Tracker& w = at_worker(of_worker);
+    return w.worker_.post([&w, of, to] { w.redirection_broke(of, to); });
   }
   resp::Buffer out;
   if (c->resp == resp::Version::kResp3) {
@@ -199,7 +197,7 @@ void Tracker::deliver_redirected(uint64_t to, uint64_t of, uint16_t of_worker, c
 }
 
 void Tracker::redirection_broke(uint64_t client, uint64_t to) {
-  Connection* c = worker_.find_connection(client);
+  Connection* c = uses_.connections.find(client);
   if (c == nullptr || c->closing() || !c->tracking || c->tracking->redirect != to) return;
   c->tracking->broken = true;
   if (c->resp != resp::Version::kResp3) return;

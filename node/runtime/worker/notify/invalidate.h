@@ -7,18 +7,19 @@
 #include <vector>
 
 #include "node/runtime/worker/connection/connection.h"
+#include "node/runtime/worker/connection/connection_table.h"
 #include "node/runtime/worker/core/tracking.h"
+#include "node/runtime/worker/core/worker_state.h"
 
 namespace guccho::runtime {
 
-class NodeState;
-class Worker;
-
-class Tracker {
+class Tracker : public PerWorker<Tracker> {
  public:
-  Tracker(Worker& worker, NodeState& node) : worker_(worker), node_(node) {}
+  struct Uses {
+    ConnectionTable& connections;
+  };
+  Tracker(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
-  TrackingState& state() { return state_; }
   // The connection is gone or switched it off; other workers forget its prefixes in their next turn.
   void leave(Connection& c);
 
@@ -45,9 +46,10 @@ class Tracker {
   void deliver_redirected(uint64_t to, uint64_t of, uint16_t of_worker, const std::vector<std::string>& keys);
   void redirection_broke(uint64_t client, uint64_t to);
 
-  Worker& worker_;
-  NodeState& node_;
-  TrackingState state_;
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
+  TrackingState& state_ = worker_.tracking();
   std::vector<commands::KeyPosition> key_scratch_;
 };
 

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "node/base/glob.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -69,15 +68,12 @@ const NodeId& shard_of(const cluster::NodeView& n) {
 
 }  // namespace
 
-PubSub::PubSub(Worker& worker, NodeState& node)
-    : worker_(worker), node_(node), subscribers_(node.directory), relays_(node.relay_directory) {}
-
 // ---- subscribing ----
 
 void PubSub::subscribed(Connection& c, SubscriptionKind kind, std::string_view name) {
   if (c.kind == SessionKind::kNormal) c.kind = SessionKind::kPubsub;
   of_kind(subscriptions_, kind)[std::string(name)].insert(&c);
-  if (c.router) worker_.router().subscription_changed(kind, name, true);
+  if (c.router) uses_.router->subscription_changed(kind, name, true);
   SubscriptionDirectory& directory = c.of_router ? node_.relay_directory : node_.directory;
   if (kind == SubscriptionKind::kPattern) return directory.add_pattern(worker_.index(), name);
   directory.add(kind == SubscriptionKind::kShard, worker_.index(), name);
@@ -86,7 +82,7 @@ void PubSub::subscribed(Connection& c, SubscriptionKind kind, std::string_view n
 void PubSub::unsubscribed(Connection& c, SubscriptionKind kind, std::string_view name) {
   if (c.kind == SessionKind::kPubsub && c.subscriptions->empty()) c.kind = SessionKind::kNormal;
   remove_from(of_kind(subscriptions_, kind), name, c);
-  if (c.router) worker_.router().subscription_changed(kind, name, false);
+  if (c.router) uses_.router->subscription_changed(kind, name, false);
   SubscriptionDirectory& directory = c.of_router ? node_.relay_directory : node_.directory;
   if (kind == SubscriptionKind::kPattern) return directory.remove_pattern(worker_.index(), name);
   directory.remove(kind == SubscriptionKind::kShard, worker_.index(), name);
@@ -129,11 +125,11 @@ void PubSub::drop_foreign_shard_channels() {
 
 // The cluster has forgotten this node. A closed connection tells a subscriber to subscribe again, at another node.
 void PubSub::close_subscribers() {
-  for (const auto& [id, c] : worker_.clients().all()) {
+  for (const auto& [id, c] : uses_.connections.all()) {
     if (!c->subscriptions || c->of_router) continue;
     if (c->subscriptions->channels.empty() && c->subscriptions->patterns.empty()) continue;
     c->close_after_reply = true;
-    worker_.output().schedule(*c);
+    uses_.connections.schedule(*c);
   }
   worker_.wake();
 }
@@ -143,7 +139,7 @@ void PubSub::close_subscribers() {
 uint64_t PubSub::publish(bool sharded, std::string_view channel, std::string_view message) {
   const uint64_t receivers = publish_here(sharded ? Origin::kHere : Origin::kBroadcast, sharded, channel, message);
   publish_to_cluster(sharded, channel, message);
-  return receivers + (sharded ? 0 : worker_.router().receivers_elsewhere(worker_.executor().running_client(), channel));
+  return receivers + (sharded ? 0 : uses_.router->receivers_elsewhere(worker_.running().client, channel));
 }
 
 uint64_t PubSub::publish_here(Origin origin, bool sharded, std::string_view channel, std::string_view message) {
@@ -180,14 +176,11 @@ void PubSub::notify_key_event(uint32_t event_class, std::string_view event, std:
   const Origin origin = worker_.routes().is_primary ? Origin::kHere : Origin::kCopy;
   std::string channel;
   if ((wanted & config::kNotifyKeyspace) != 0) {
-    channel.assign("__keyspace@").append(std::to_string(worker_.executor().database().value)).append("__:").append(key);
+    channel.assign("__keyspace@").append(std::to_string(worker_.running().db.value)).append("__:").append(key);
     publish_here(origin, false, channel, event);
   }
   if ((wanted & config::kNotifyKeyevent) != 0) {
-    channel.assign("__keyevent@")
-        .append(std::to_string(worker_.executor().database().value))
-        .append("__:")
-        .append(event);
+    channel.assign("__keyevent@").append(std::to_string(worker_.running().db.value)).append("__:").append(event);
     publish_here(origin, false, channel, key);
   }
 }

@@ -7,17 +7,21 @@
 
 #include "node/commands/host.h"
 #include "node/runtime/worker/connection/connection.h"
+#include "node/runtime/worker/connection/connection_table.h"
+#include "node/runtime/worker/connection/forwarder.h"
 #include "node/runtime/worker/core/pubsub.h"
 #include "node/runtime/worker/core/worker_message.h"
+#include "node/runtime/worker/core/worker_state.h"
 
 namespace guccho::runtime {
 
-class NodeState;
-class Worker;
-
 class PubSub {
  public:
-  PubSub(Worker& worker, NodeState& node);
+  struct Uses {
+    ConnectionTable& connections;
+    const ForwarderPtr& router;
+  };
+  PubSub(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   // ---- subscribing ----
   // As in commands::MessagesHost.
@@ -49,12 +53,13 @@ class PubSub {
                         std::string_view message);
   void publish_to_cluster(bool sharded, std::string_view channel, std::string_view message);
 
-  Worker& worker_;
-  NodeState& node_;
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
   LocalSubscriptions subscriptions_;
   std::vector<std::shared_ptr<const PublishedMessage>> own_messages_;  // of the running unit, to our own subscribers
-  DirectoryReader subscribers_;
-  DirectoryReader relays_;
+  DirectoryReader subscribers_{node_.directory};
+  DirectoryReader relays_{node_.relay_directory};
   std::vector<uint16_t> receivers_;  // scratch
 };
 

@@ -7,7 +7,6 @@
 #include "node/base/clock.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/runtime/worker/connection/rights.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -22,25 +21,6 @@ size_t memory_of(const HeldTask& held) {
 }  // namespace
 
 // ---- pauses ----
-
-void HeldCommands::pause_client(Connection& c, bool command_blocks) {
-  c.hold(Hold::kPaused);
-  c.paused_command_blocks = command_blocks;
-  paused_clients_.push_back(c.id);
-  worker_.clients().count_blocked();
-}
-
-void HeldCommands::release_paused() {
-  for (const uint64_t id : std::exchange(paused_clients_, {})) {
-    if (Connection* c = worker_.find_connection(id); c != nullptr && c->held() == Hold::kPaused) c->release();
-  }
-  release_jobs();
-}
-
-void HeldCommands::release_jobs() {
-  if (paused_jobs_.empty() || node_.holds_writes(worker_.now())) return;
-  for (SectionJob& job : std::exchange(paused_jobs_, {})) worker_.section().request(std::move(job));
-}
 
 bool HeldCommands::may_pause_tasks() const {
   return !paused_tasks_.empty() || node_.holds_writes(worker_.now());
@@ -71,7 +51,7 @@ bool HeldCommands::waits_for_slots(const commands::Caller& caller, const command
 bool HeldCommands::must_wait(const Task& task, std::span<const std::string_view> args) {
   if (paused_task_clients_.contains(task.client_id)) return true;
   if (task.watch || (task.exec && task.exec->part.takes_lock())) return false;
-  const bool writes = task.exec ? task.exec->effect : worker_.scripts().may_write(*task.spec, args);
+  const bool writes = task.exec ? task.exec->effect : uses_.script_inspector.may_write(*task.spec, args);
   const auto queue = task.exec ? std::span(task.exec->queue) : std::span<commands::QueuedCommand>();
   return node_.pauses.holds(worker_.now(), writes) || waits_for_slots(task.caller, *task.spec, args, queue, writes);
 }
@@ -79,13 +59,13 @@ bool HeldCommands::must_wait(const Task& task, std::span<const std::string_view>
 locks::Verdict HeldCommands::ask_locks(uint16_t from, const Task& task, std::span<const std::string_view> args) {
   if (node_.locks.is_idle() || task.watch) return locks::Verdict::kGo;
   if (task.spec->plain && !node_.locks.is_marked(task.slot)) return locks::Verdict::kGo;
-  LockGate& gate = worker_.lock_gate();
+  LockGate& gate = uses_.lock_gate;
   const ExecJob* exec = task.exec.get();
   const locks::Request request = exec != nullptr ? gate.request_of(task.caller, exec->queue, exec->watched, exec->part)
                                                  : gate.request_of(task.caller, *task.spec, args);
   const locks::Verdict verdict = gate.admit(request);
   if (verdict == locks::Verdict::kRefuse) {
-    worker_.tasks().refuse(task, LockGate::refusal_of(request), worker_.mailbox().replies_to(from));
+    uses_.task_executor.refuse(task, LockGate::refusal_of(request), worker_.mailbox().replies_to(from));
   }
   return verdict;
 }
@@ -120,9 +100,9 @@ void HeldCommands::run_paused_tasks() {
     if (take_if_paused(held.from, task, args)) continue;
     const std::string denied = task.watch ? "" : late_denial(node_, task.caller, *task.spec, args, task.exec.get());
     if (denied.empty()) {
-      worker_.tasks().run_or_defer(held.from, task, args, true, replies);
+      run_or_defer(held.from, task, args, true, replies);
     } else {
-      worker_.tasks().refuse(task, Refusal::other(denied), replies);
+      uses_.task_executor.refuse(task, Refusal::other(denied), replies);
     }
   }
 }
@@ -141,7 +121,7 @@ void HeldCommands::forget_client(uint64_t client) {
 void HeldCommands::refuse_paused_tasks() {
   const Refusal refusal = Refusal::other("CLUSTERDOWN The node is stopping; the command was not executed");
   for (const HeldTask& held : std::exchange(paused_tasks_, {})) {
-    worker_.tasks().refuse(held.task, refusal, worker_.mailbox().replies_to(held.from));
+    uses_.task_executor.refuse(held.task, refusal, worker_.mailbox().replies_to(held.from));
   }
   paused_task_clients_.clear();
 }
@@ -162,13 +142,13 @@ bool HeldCommands::take(uint16_t from, Task& task, std::span<const std::string_v
   }
   if (task.admitted) return false;
   const MemoryGate::Verdict verdict =
-      worker_.memory_gate().judge_write(worker_.scripts().effective_flags(*task.spec, args));
+      uses_.memory_gate.judge_write(uses_.script_inspector.effective_flags(*task.spec, args));
   if (verdict == MemoryGate::Verdict::kGo) return false;
   if (verdict == MemoryGate::Verdict::kWait) {
     add(from, task, args);
     due_ = true;
   } else {
-    worker_.tasks().refuse(task, Refusal::no_memory(kNoRoomToWrite), replies);
+    uses_.task_executor.refuse(task, Refusal::no_memory(kNoRoomToWrite), replies);
   }
   return true;
 }
@@ -197,8 +177,7 @@ void HeldCommands::await_reader(Queue& queue) {
 }
 
 void HeldCommands::resume_at(uint16_t worker, uint64_t client) {
-  Worker& owner = node_.workers.at(worker);
-  owner.post([&deferred = owner.held(), client] {
+  worker_.at_worker(worker).post([&deferred = at_worker(worker), client] {
     const auto queue = deferred.queues_.find(client);
     if (queue == deferred.queues_.end()) return;
     queue->second.awaits_reader = false;
@@ -226,7 +205,7 @@ void HeldCommands::run_queues() {
 bool HeldCommands::waits_for_other_replies(const Queue& queue, const ReplyBatch& replies) const {
   if (is_too_much(replies.bytes.size())) return true;
   return memory_pressure() >= Pressure::kHold && !queue.tasks.front().task.admitted &&
-         worker_.memory_gate().judge_reply(0, queue.since) == MemoryGate::Verdict::kWait;
+         uses_.memory_gate.judge_reply(0, queue.since) == MemoryGate::Verdict::kWait;
 }
 
 void HeldCommands::drain(Queue& queue) {
@@ -249,24 +228,24 @@ bool HeldCommands::run_first(Queue& queue, ReplyBatch& replies) {
   const HeldTask& held = queue.tasks.front();
   const Task& task = held.task;
   const std::vector<std::string_view> args(held.args.begin(), held.args.end());
-  const MemoryGate& gate = worker_.memory_gate();
+  const MemoryGate& gate = uses_.memory_gate;
   const Verdict write =
-      task.admitted ? Verdict::kGo : gate.judge_write(worker_.scripts().effective_flags(*task.spec, args));
+      task.admitted ? Verdict::kGo : gate.judge_write(uses_.script_inspector.effective_flags(*task.spec, args));
   const Verdict reply = queue.reply_bytes != 0 ? gate.judge_reply(queue.reply_bytes, queue.since) : Verdict::kGo;
   if (write == Verdict::kWait || reply == Verdict::kWait || must_wait(task, args)) return false;
   if (write == Verdict::kRefuse || reply == Verdict::kRefuse) {
-    worker_.tasks().refuse(task, Refusal::no_memory(write == Verdict::kRefuse ? kNoRoomToWrite : kNoRoomForReply),
-                           replies);
+    uses_.task_executor.refuse(task, Refusal::no_memory(write == Verdict::kRefuse ? kNoRoomToWrite : kNoRoomForReply),
+                               replies);
     return true;
   }
   if (const std::string denied = late_denial(node_, task.caller, *task.spec, args, nullptr); !denied.empty()) {
-    worker_.tasks().refuse(task, Refusal::other(denied), replies);
+    uses_.task_executor.refuse(task, Refusal::other(denied), replies);
     return true;
   }
   if (const locks::Verdict verdict = ask_locks(held.from, task, args); verdict != locks::Verdict::kGo) {
     return verdict == locks::Verdict::kRefuse;
   }
-  const uint64_t missing = worker_.tasks().run_task(held.from, task, args, true, replies);
+  const uint64_t missing = uses_.task_executor.run_task(held.from, task, args, true, replies);
   if (missing == 0) return true;
   if (std::exchange(queue.reply_bytes, missing) == 0) queue.since = nanos_now();
   return false;

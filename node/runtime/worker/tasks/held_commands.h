@@ -1,8 +1,8 @@
-// The one place where a worker holds commands back, for a pause, a move of slots, a lock, or memory. A client's
+// Holds back the tasks that other workers have sent, for a pause, a move of slots, a lock, or memory. A client's
 // commands keep their order.
 //
-// A pause holds three things: a connection whose next command it forbids, a task that was on its way from another
-// worker when the pause began, and a job that was waiting for the exclusive section.
+// A pause holds a task that was on its way when the pause began. WaitingClients holds connections, and SectionJobs
+// holds the jobs that were waiting for the exclusive section.
 //
 // Memory holds tasks. A client's worker hands over thousands of commands before it sees the size of the first reply. So
 // the slot's worker stops when its replies have grown large, tells the client's worker, and goes on once the client has
@@ -20,26 +20,26 @@
 #include "node/acl/users.h"
 #include "node/base/memory_limit.h"
 #include "node/runtime/worker/connection/connection.h"
+#include "node/runtime/worker/connection/memory_gate.h"
 #include "node/runtime/worker/core/worker_message.h"
-#include "node/runtime/worker/execution/section.h"
+#include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/lookup/lock_gate.h"
+#include "node/runtime/worker/lookup/script_inspector.h"
+#include "node/runtime/worker/tasks/task_executor.h"
 
 namespace guccho::runtime {
 
-class NodeState;
-class Worker;
-
-class HeldCommands {
+class HeldCommands : public PerWorker<HeldCommands> {
  public:
-  HeldCommands(Worker& worker, NodeState& node) : worker_(worker), node_(node) {}
+  struct Uses {
+    ScriptInspector& script_inspector;
+    LockGate& lock_gate;
+    MemoryGate& memory_gate;
+    TaskExecutor& task_executor;
+  };
+  HeldCommands(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   // ---- pauses ----
-  // The connection's next command is dispatched again after release_paused().
-  void pause_client(Connection& c, bool command_blocks);
-  void pause_job(SectionJob job) { paused_jobs_.push_back(std::move(job)); }
-  size_t paused_clients() const { return paused_clients_.size(); }
-  // Connections and jobs try again.
-  void release_paused();
-  void release_jobs();
   void retry_tasks() { tasks_due_ = true; }
   // Whether a command, or the transaction `queue` of an EXEC, waits for the switch of a move (state/slot_hold.h).
   bool waits_for_slots(const commands::Caller& caller, const commands::CommandSpec& spec,
@@ -61,8 +61,13 @@ class HeldCommands {
   }
   // True: the task waits here or was refused.
   bool take(uint16_t from, Task& task, std::span<const std::string_view> args, ReplyBatch& replies);
-  // The task ran, and its reply of `bytes` did not fit.
-  void wait_for_room(uint16_t from, Task& task, std::span<const std::string_view> args, uint64_t bytes);
+  // Runs the task. If its reply does not fit, it waits here.
+  void run_or_defer(uint16_t from, Task& task, std::span<const std::string_view> args, bool look_again,
+                    ReplyBatch& replies) {
+    const uint64_t missing = uses_.task_executor.run_task(from, task, args, look_again, replies);
+    if (missing != 0) [[unlikely]]
+      wait_for_room(from, task, args, missing);
+  }
 
   // On the client's worker: the client has read, or is gone.
   void resume_at(uint16_t worker, uint64_t client);
@@ -99,6 +104,8 @@ class HeldCommands {
   bool must_wait(const Task& task, std::span<const std::string_view> args);
   // A refused task is answered.
   locks::Verdict ask_locks(uint16_t from, const Task& task, std::span<const std::string_view> args);
+  // The task ran, and its reply of `bytes` did not fit.
+  void wait_for_room(uint16_t from, Task& task, std::span<const std::string_view> args, uint64_t bytes);
   void run_paused_tasks();
   void run_queues();
   Queue& add(uint16_t from, Task& task, std::span<const std::string_view> args);
@@ -107,10 +114,9 @@ class HeldCommands {
   void drain(Queue& queue);
   bool run_first(Queue& queue, ReplyBatch& replies);
 
-  Worker& worker_;
-  NodeState& node_;
-  std::vector<uint64_t> paused_clients_;
-  std::vector<SectionJob> paused_jobs_;
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
   std::vector<HeldTask> paused_tasks_;                // in the order in which they came
   std::unordered_set<uint64_t> paused_task_clients_;  // their later tasks wait too
   std::map<uint64_t, Queue> queues_;                  // by client; each is bounded by Connection::kMaxOutstanding

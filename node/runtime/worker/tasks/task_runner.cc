@@ -6,7 +6,6 @@
 
 #include "node/base/clock.h"
 #include "node/commands/command.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 namespace {
@@ -29,13 +28,13 @@ void TaskRunner::hand_over(uint16_t to, Connection& connection, Task task, std::
   connection.routes_version = worker_.routes_version();
   const size_t before = batch.arguments.size();
   batch.add_arguments(task, args);
-  worker_.eviction().count_sent(batch.arguments.size() - before);
+  uses_.eviction.count_sent(batch.arguments.size() - before);
   batch.tasks.push_back(std::move(task));
   worker_.stats().handover_commands.add();
 }
 
 void TaskRunner::run_due() {
-  worker_.held().run_due();
+  uses_.held.run_due();
   run_arrived();
   receive();
   run_arrived();
@@ -55,7 +54,7 @@ void TaskRunner::receive() {
       if (message.tasks) {
         arrived_.push_back({.from = from, .tasks = std::move(message.tasks), .gone = std::move(message.gone)});
       } else {
-        worker_.clients().forget_blocked(message.gone);
+        forget_blocked(message.gone);
         // The blocking command may be in an earlier message that has not run yet.
         if (arrived_run_ == arrived_.size()) continue;
         arrived_.back().gone.insert(arrived_.back().gone.end(), message.gone.begin(), message.gone.end());
@@ -73,16 +72,16 @@ void TaskRunner::run_at_sleepers() {
     if (!batch || !batch->all_short) continue;
     if (batch->tasks.size() > kMostTasksAtSleeper || batch->arguments.size() > kMostBytesAtSleeper) continue;
     if (mailbox.has_news() || node_.exclusive.requested() || memory_pressure() != Pressure::kNone) break;
-    Worker& owner = node_.workers.at(to);
-    const std::unique_lock borrowed = owner.sleep_lock().borrow();
-    if (!borrowed || !owner.tasks().run_for(worker_, *batch)) continue;
+    TaskRunner& owner = at_worker(to);
+    const std::unique_lock borrowed = owner.worker_.sleep_lock().borrow();
+    if (!borrowed || !owner.run_for(worker_, *batch)) continue;
     mailbox.recycle(std::move(batch));
     ran = true;
   }
   if (ran) run_due();
 }
 
-bool TaskRunner::run_for(Worker& sender, TaskBatch& batch) {
+bool TaskRunner::run_for(WorkerState& sender, TaskBatch& batch) {
   // Earlier messages come first. Serving a blocked client may need the exclusive section, which takes its own thread.
   if (worker_.mailbox().has_input() || !worker_.blocked().empty()) return false;
   if (worker_.routes_version() != node_.routes.version()) return false;
@@ -91,10 +90,10 @@ bool TaskRunner::run_for(Worker& sender, TaskBatch& batch) {
   worker_.databases().set_access_clock(worker_.now());
   run_tasks(sender.index(), batch);
   // Whether the sleeper has work now that its timeout does not know of.
-  const bool has_work = worker_.output().has_scheduled() || worker_.clients().has_closed() ||
-                        worker_.held().is_holding() || worker_.databases().sum(&store::Keyspace::pending_frees) > 0;
-  const bool broadcasts = !worker_.tracker().state().changed.empty();
-  if (broadcasts) worker_.tracker().send_broadcasts();
+  const bool has_work = !uses_.connections.scheduled().empty() || !uses_.connections.closed().empty() ||
+                        uses_.held.is_holding() || worker_.databases().sum(&store::Keyspace::pending_frees) > 0;
+  const bool broadcasts = !worker_.tracking().changed.empty();
+  if (broadcasts) uses_.tracker.send_broadcasts();
   worker_.append_finished_units();
   worker_.mailbox().flush(&sender.mailbox());
   if (has_work || broadcasts) worker_.wake();
@@ -107,7 +106,7 @@ void TaskRunner::run_arrived() {
     Arrived& a = arrived_[arrived_run_++];
     run_tasks(a.from, *a.tasks);
     worker_.mailbox().give_back(a.from, std::move(a.tasks));
-    worker_.clients().forget_blocked(a.gone);
+    forget_blocked(a.gone);
   }
   arrived_.clear();
   arrived_run_ = 0;
@@ -116,14 +115,14 @@ void TaskRunner::run_arrived() {
 void TaskRunner::run_tasks(uint16_t from, TaskBatch& batch) {
   ReplyBatch& replies = worker_.mailbox().replies_to(from);
   const bool look_again = batch.routes_version != worker_.routes_version();
-  HeldCommands& held = worker_.held();
+  HeldCommands& held = uses_.held;
   bool may_pause = held.may_pause_tasks();
   ArgumentReader reader(batch);
   ArgumentReader ahead(batch);
   size_t number = 0;
   for (Task& task : batch.tasks) {
     if (number++ % resp::CommandBatch::kMaxCommands == 0)
-      worker_.read_ahead().prefetch(ahead, std::span(batch.tasks).subspan(number - 1));
+      uses_.read_ahead.prefetch(ahead, std::span(batch.tasks).subspan(number - 1));
     const std::span<const std::string_view> args = reader.next(task);
     if (task.answered) continue;
     if (held.may_take(replies) && held.take(from, task, args, replies)) [[unlikely]]
@@ -133,81 +132,10 @@ void TaskRunner::run_tasks(uint16_t from, TaskBatch& batch) {
       continue;
     }
     tasks_behind_ = {.from = from, .tasks = std::span(batch.tasks).subspan(number), .client = task.client_id};
-    run_or_defer(from, task, args, look_again, replies);
+    held.run_or_defer(from, task, args, look_again, replies);
   }
   tasks_behind_ = {};
-  worker_.eviction().count_done(batch.arguments.size());
-}
-
-void TaskRunner::run_or_defer(uint16_t from, Task& task, std::span<const std::string_view> args, bool look_again,
-                              ReplyBatch& replies) {
-  if (const uint64_t missing = run_task(from, task, args, look_again, replies); missing != 0) [[unlikely]]
-    worker_.held().wait_for_room(from, task, args, missing);
-}
-
-uint64_t TaskRunner::run_task(uint16_t from, const Task& task, std::span<const std::string_view> args, bool look_again,
-                              ReplyBatch& replies) {
-  uint64_t missing_room = 0;
-  const size_t mark = replies.bytes.size();
-  bool answered = true;
-  Refusal refusal;
-  if (look_again || task.route_here) [[unlikely]]
-    refusal = recheck_task(task, args);
-  auto kind = ReplyBatch::Kind::kReply;
-  if (refusal) {
-    kind = redirect(task, args, refusal, replies);
-  } else if (task.exec) {
-    worker_.transactions().execute_exec(*task.exec, task.caller, nullptr, replies.bytes);
-  } else if (task.watch) {
-    worker_.transactions().execute_watch(*task.watch, task.caller.db, args);
-    resp::ReplyWriter(replies.bytes, task.caller.resp).ok();
-  } else if (task.spec->has(commands::kBlocking)) {
-    const ReplyPlace place{.worker = from, .client = task.client_id, .sequence = task.sequence};
-    answered = worker_.blocking().execute(*task.spec, args, task.slot, task.caller, nullptr, place, replies.bytes);
-  } else {
-    worker_.executor().execute(*task.spec, args, task.slot, task.caller, nullptr, replies.bytes, &missing_room);
-    answered = missing_room == 0;
-  }
-  if (answered) replies.headers.push_back({task.client_id, task.sequence, replies.bytes.size() - mark, kind});
-  worker_.finish_unit();
-  return missing_room;
-}
-
-void TaskRunner::refuse(const Task& task, const Refusal& refusal, ReplyBatch& replies) {
-  const size_t mark = replies.bytes.size();
-  resp::ReplyWriter(replies.bytes, task.caller.resp).error(refusal.text);
-  replies.headers.push_back({task.client_id, task.sequence, replies.bytes.size() - mark});
-  count_refusal(worker_.stats(), task.spec, refusal);
-}
-
-// A client of the router port does not learn of it: its command goes back, to be sent elsewhere.
-ReplyBatch::Kind TaskRunner::redirect(const Task& task, std::span<const std::string_view> args, const Refusal& refusal,
-                                      ReplyBatch& replies) {
-  resp::ReplyWriter reply(replies.bytes, task.caller.resp);
-  if (!task.caller.router) {
-    count_refusal(worker_.stats(), task.spec, refusal);
-    reply.error(refusal.text);
-    return ReplyBatch::Kind::kReply;
-  }
-  if (refusal.kind == Refusal::Kind::kMoved) worker_.stats().redirects_moved.add();
-  if (task.exec && task.exec->watch) {
-    reply.null_array();  // nobody watched where the keys are now
-    return ReplyBatch::Kind::kReply;
-  }
-  if (task.exec) {
-    replies.bytes.append(request_of(*task.exec));
-  } else {
-    resp::append_request(replies.bytes, args);
-  }
-  return ReplyBatch::Kind::kRequest;
-}
-
-// For a command that was sent by other routes than this worker's.
-Refusal TaskRunner::recheck_task(const Task& task, std::span<const std::string_view> args) {
-  if (task.watch) return {};  // its EXEC is routed by itself
-  Locator& locator = worker_.locator();
-  return task.exec ? locator.recheck_route(*task.exec, task.caller)
-                   : locator.recheck_route(*task.spec, args, task.caller);
+  uses_.eviction.count_done(batch.arguments.size());
 }
 
 // ---- replies ----
@@ -218,7 +146,7 @@ void TaskRunner::deliver_replies(ReplyBatch& batch) {
   Connection* c = nullptr;
   for (const ReplyBatch::Header& h : batch.headers) {
     const std::string_view reply = bytes.substr(0, h.bytes);
-    if (h.client_id != id) c = worker_.find_connection(id = h.client_id);
+    if (h.client_id != id) c = uses_.connections.find(id = h.client_id);
     deliver_reply(h, reply, c);
     bytes.remove_prefix(h.bytes);
   }
@@ -226,9 +154,9 @@ void TaskRunner::deliver_replies(ReplyBatch& batch) {
 
 void TaskRunner::deliver_reply(const ReplyBatch::Header& h, std::string_view reply, Connection* c) {
   using Kind = ReplyBatch::Kind;
-  if (h.kind == Kind::kRequest) return worker_.router().take_back(h.client_id, h.sequence, reply);
+  if (h.kind == Kind::kRequest) return uses_.router->take_back(h.client_id, h.sequence, reply);
   if (h.kind == Kind::kDeferred) [[unlikely]]
-    return c != nullptr ? c->note_deferred(h.worker, h.sequence) : worker_.held().resume_at(h.worker, h.client_id);
+    return c != nullptr ? c->note_deferred(h.worker, h.sequence) : uses_.held.resume_at(h.worker, h.client_id);
   if (c == nullptr) return;
   if (h.kind == Kind::kMessage) return c->push_message(reply);
   c->close_after_reply |= h.kind == Kind::kLastReply;
@@ -236,9 +164,9 @@ void TaskRunner::deliver_reply(const ReplyBatch::Header& h, std::string_view rep
 }
 
 void TaskRunner::deliver_news(const WorkerMessage& message) {
-  for (const auto& published : message.published) worker_.pubsub().deliver(*published);
-  for (const Invalidation& i : message.invalidations) worker_.tracker().deliver_invalidation(i);
-  for (const auto& b : message.broadcasts) worker_.tracker().deliver_broadcast(*b);
+  for (const auto& published : message.published) uses_.pubsub.deliver(*published);
+  for (const Invalidation& i : message.invalidations) uses_.tracker.deliver_invalidation(i);
+  for (const auto& b : message.broadcasts) uses_.tracker.deliver_broadcast(*b);
 }
 
 // This worker's own blocked clients get their replies. Their next commands may serve further clients.
@@ -246,19 +174,33 @@ void TaskRunner::deliver_own_replies() {
   while (worker_.mailbox().to(worker_.index()).replies) {
     const std::unique_ptr<ReplyBatch> batch = std::move(worker_.mailbox().to(worker_.index()).replies);
     deliver_replies(*batch);
-    worker_.finish_unit();
+    uses_.unit_end.finish();
   }
+}
+
+void TaskRunner::forget_blocked(std::span<const uint64_t> clients) {
+  for (const uint64_t client : clients) {
+    uses_.held.forget_client(client);
+    uses_.blocking.forget_client(client);
+  }
+}
+
+void TaskRunner::cancel_blocked(const Connection& c) {
+  if (c.blocked_at == Connection::kNowhere) return;
+  c.blocked_at == worker_.index() ? forget_blocked({&c.id, 1})
+                                  : worker_.mailbox().to(c.blocked_at).gone.push_back(c.id);
+  worker_.wake();
 }
 
 // ---- beside a script that takes long ----
 
 void TaskRunner::refuse_tasks(uint16_t from, std::span<Task> tasks, uint64_t but_of_client) {
   ReplyBatch& replies = worker_.mailbox().replies_to(from);
-  const std::string busy(worker_.scripts().serving_busy()->refusal());
+  const std::string busy(worker_.serving_busy()->refusal());
   for (Task& task : tasks) {
     if (task.answered || task.client_id == but_of_client) continue;
     task.answered = true;
-    refuse(task, Refusal::other(task.exec ? exec_abort(busy) : busy), replies);
+    uses_.task_executor.refuse(task, Refusal::other(task.exec ? exec_abort(busy) : busy), replies);
   }
 }
 
@@ -270,7 +212,7 @@ void TaskRunner::refuse_rest_of_batch() {
 void TaskRunner::refuse_all() {
   for (size_t i = arrived_run_; i < arrived_.size(); ++i) {
     refuse_tasks(arrived_[i].from, arrived_[i].tasks->tasks, 0);
-    worker_.clients().forget_blocked(arrived_[i].gone);
+    forget_blocked(arrived_[i].gone);
   }
   for (uint16_t from = 0; from < node_.workers.size(); ++from) {
     WorkerMessage message;
@@ -286,9 +228,9 @@ void TaskRunner::refuse_all() {
       deliver_news(message);
       if (message.tasks) {
         refuse_tasks(from, message.tasks->tasks, 0);
-        worker_.eviction().count_done(message.tasks->arguments.size());
+        uses_.eviction.count_done(message.tasks->arguments.size());
       }
-      worker_.clients().forget_blocked(message.gone);
+      forget_blocked(message.gone);
     }
   }
 }
@@ -302,8 +244,8 @@ void TaskRunner::defer_message(const Connection& c, std::string_view bytes) {
 // All but those for a connection in the middle of a command: that writes to its output.
 void TaskRunner::deliver_late_replies() {
   for (LateReply& r : std::exchange(late_replies_, {})) {
-    Connection* c = worker_.find_connection(r.header.client_id);
-    if (c != nullptr && c->processing() && worker_.scripts().running() != nullptr) {
+    Connection* c = uses_.connections.find(r.header.client_id);
+    if (c != nullptr && c->processing() && worker_.running().in_script) {
       late_replies_.push_back(std::move(r));
     } else {
       deliver_reply(r.header, r.bytes, c);

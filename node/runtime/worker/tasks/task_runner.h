@@ -13,17 +13,37 @@
 #include <vector>
 
 #include "node/runtime/worker/connection/connection.h"
+#include "node/runtime/worker/connection/connection_table.h"
+#include "node/runtime/worker/connection/forwarder.h"
+#include "node/runtime/worker/connection/read_ahead.h"
 #include "node/runtime/worker/core/refusal.h"
 #include "node/runtime/worker/core/worker_message.h"
+#include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/execution/blocking.h"
+#include "node/runtime/worker/execution/eviction.h"
+#include "node/runtime/worker/execution/unit_end.h"
+#include "node/runtime/worker/notify/invalidate.h"
+#include "node/runtime/worker/notify/publish.h"
+#include "node/runtime/worker/tasks/held_commands.h"
+#include "node/runtime/worker/tasks/task_executor.h"
 
 namespace guccho::runtime {
 
-class NodeState;
-class Worker;
-
-class TaskRunner {
+class TaskRunner : public PerWorker<TaskRunner> {
  public:
-  TaskRunner(Worker& worker, NodeState& node) : worker_(worker), node_(node) {}
+  struct Uses {
+    ConnectionTable& connections;
+    ReadAhead& read_ahead;
+    PubSub& pubsub;
+    Tracker& tracker;
+    Eviction& eviction;
+    Blocking& blocking;
+    UnitEnd& unit_end;
+    TaskExecutor& task_executor;
+    HeldCommands& held;
+    const ForwarderPtr& router;
+  };
+  TaskRunner(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   // Sends a command to the worker that owns its slot.
   void hand_over(uint16_t to, Connection& connection, Task task, std::span<const std::string_view> args);
@@ -32,14 +52,9 @@ class TaskRunner {
   void run_due();
   // Runs this turn's short tasks for sleeping workers on this thread, and delivers their replies.
   void run_at_sleepers();
-  void run_or_defer(uint16_t from, Task& task, std::span<const std::string_view> args, bool look_again,
-                    ReplyBatch& replies);
-  // Returns the size of a reply that did not fit the memory: the task has not run then. Else 0.
-  uint64_t run_task(uint16_t from, const Task& task, std::span<const std::string_view> args, bool look_again,
-                    ReplyBatch& replies);
-  // Answers the task with an error.
-  void refuse(const Task& task, const Refusal& refusal, ReplyBatch& replies);
   void deliver_own_replies();
+  // Ends the blocking command of the connection if it waits at a worker. The connection then ends without a reply.
+  void cancel_blocked(const Connection& c);
 
   // ---- turns within the turn of a script (nested_turn.h) ----
   // Answers BUSY to the tasks that came in one batch with the script.
@@ -55,13 +70,12 @@ class TaskRunner {
   }
 
  private:
+  // These clients are gone.
+  void forget_blocked(std::span<const uint64_t> clients);
   void run_arrived();
   // On the thread of `sender`, while this worker sleeps. False: the batch must be sent.
-  bool run_for(Worker& sender, TaskBatch& batch);
+  bool run_for(WorkerState& sender, TaskBatch& batch);
   void run_tasks(uint16_t from, TaskBatch& batch);
-  ReplyBatch::Kind redirect(const Task& task, std::span<const std::string_view> args, const Refusal& refusal,
-                            ReplyBatch& replies);
-  Refusal recheck_task(const Task& task, std::span<const std::string_view> args);
   void deliver_replies(ReplyBatch& batch);
   // To the client's connection, null when it is gone.
   void deliver_reply(const ReplyBatch::Header& header, std::string_view reply, Connection* c);
@@ -70,8 +84,9 @@ class TaskRunner {
   void refuse_tasks(uint16_t from, std::span<Task> tasks, uint64_t but_of_client);
   void deliver_late_replies();
 
-  Worker& worker_;
-  NodeState& node_;
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
   // The tasks that came in one batch with the running one, and after it.
   struct TasksBehind {
     uint16_t from = 0;

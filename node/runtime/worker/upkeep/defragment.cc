@@ -3,10 +3,10 @@
 //
 // Near the memory limit a worker compacts whatever the directives say, since holes would else cost keys or writes. The
 // holes that such a thorough walk leaves are settled: the account takes them for overhead.
-#include "node/store/defragment.h"
+#include "node/runtime/worker/upkeep/defragment.h"
 
 #include "node/base/clock.h"
-#include "node/runtime/worker/worker.h"
+#include "node/store/defragment.h"
 
 namespace guccho::runtime {
 namespace {
@@ -43,7 +43,7 @@ bool Defragmenter::watch_memory_limit() {
     all_loose += loose(i);
     if (loose(i) > loose(worst)) worst = i;
   }
-  worker_.memory_gate().set_settled_holes(all_settled);
+  settled_holes_.set(all_settled);
   if (thorough_ || !is_memory_tight() || all_loose <= memory_lines().band / 2 / workers_) return thorough_;
   thorough_ = true;
   thorough_index_ = worst;

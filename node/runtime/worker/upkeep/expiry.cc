@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "node/base/clock.h"
-#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
@@ -39,7 +38,7 @@ void Expiry::step() {
 
 // True: due keys are left.
 bool Expiry::expire_in(Database db, store::Keyspace& keyspace) {
-  Executor& effects = worker_.executor();
+  Executor& effects = uses_.executor;
   const Executor::InDatabase selected(effects, db);
   const std::string_view verb = worker_.config().lazyfree_lazy_expire ? "UNLINK" : "DEL";
   const auto on_key = [&](Slot slot, const store::Entry& entry) {

@@ -4,17 +4,19 @@
 
 #include <cstdint>
 
+#include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/execution/execute.h"
 #include "node/slots/slots.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::runtime {
 
-class NodeState;
-class Worker;
-
 class Expiry {
  public:
-  Expiry(Worker& worker, NodeState& node) : worker_(worker), node_(node) {}
+  struct Uses {
+    Executor& executor;
+  };
+  Expiry(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   // Due keys are left, so the next turn should take another step.
   bool has_more() const { return has_more_; }
@@ -24,8 +26,9 @@ class Expiry {
  private:
   bool expire_in(Database db, store::Keyspace& keyspace);
 
-  Worker& worker_;
-  NodeState& node_;
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
   bool has_more_ = false;
   uint64_t not_before_ = 0;  // by nanos_now()
 };

@@ -1,0 +1,53 @@
+// Holds and releases connections.
+#include "node/runtime/worker/connection/waiting_clients.h"
+
+namespace guccho::runtime {
+
+void WaitingClients::pause_client(Connection& c, bool command_blocks) {
+  c.hold(Hold::kPaused);
+  c.paused_command_blocks = command_blocks;
+  paused_.push_back(c.id);
+  count_blocked();
+}
+
+void WaitingClients::release(uint64_t client) {
+  if (Connection* c = uses_.connections.find(client); c != nullptr && c->held() == Hold::kPaused) c->release();
+}
+
+void WaitingClients::release_paused() {
+  for (const uint64_t id : std::exchange(paused_, {})) release(id);
+}
+
+void WaitingClients::hold_for_lock(Connection& c) {
+  c.hold(Hold::kPaused);
+  c.paused_command_blocks = false;
+  at_locks_.insert(c.id);
+}
+
+void WaitingClients::release_for_lock(uint64_t client) {
+  if (at_locks_.erase(client) != 0) release(client);
+}
+
+void WaitingClients::forward_later(uint64_t client_id, std::string request) {
+  worker_.post([this, client_id, request = std::move(request)] {
+    Connection* waiting = uses_.connections.find(client_id);
+    if (waiting == nullptr) return;
+    waiting->hold(Hold::kDrain);
+    uses_.router->take_back(client_id, waiting->reserve_reply(), request);
+  });
+}
+
+void WaitingClients::count_blocked() {
+  // As in redis-server, a client that waits for the end of a pause counts too.
+  worker_.stats().blocked_clients.set(deferred_ + paused_clients() + worker_.blocked().size() +
+                                      uses_.router->blocked_count());
+  worker_.stats().blocking_keys.set(worker_.blocked().keys());
+  worker_.stats().blocking_keys_when_gone.set(worker_.blocked().keys_when_gone());
+}
+
+void WaitingClients::set_deferred(size_t count) {
+  deferred_ = count;
+  count_blocked();
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,49 @@
+// Appends a worker's batch to the replication log.
+#include "node/runtime/worker/core/worker_state.h"
+
+#include <sys/epoll.h>
+
+#include "node/base/clock.h"
+
+namespace guccho::runtime {
+
+WorkerState::WorkerState(NodeState& node, uint16_t index, uint16_t count, size_t events_per_turn)
+    : node_(node),
+      index_(index),
+      count_(count),
+      clock_{.now = wall_now()},
+      poller_(events_per_turn),
+      stats_(commands::command_id_count()),
+      databases_(index, count, node.config()->database_count()) {
+  poller_.add(mailbox_.fd(), EPOLLIN | EPOLLET, mailbox_.handler());
+}
+
+void WorkerState::note_if_slow(std::string_view event, uint64_t nanos) {
+  const auto micros = Micros(static_cast<int64_t>(nanos / 1000));
+  if (config_->latency_monitor_threshold.count() != 0 && micros >= config_->latency_monitor_threshold) {
+    node_.latency.note(event, clock_.now, micros);
+  }
+}
+
+int64_t WorkerState::append_log_batch() {
+  std::string_view record;
+  if (!log_batch_.outcomes().empty()) {
+    const uint64_t lineage = node_.outcomes.with([this](auto& state) {
+      state.kept.add(log_batch_.outcomes().bytes());
+      return state.kept.lineage();
+    });
+    if (node_.log.active()) record = log_batch_.record_of_outcomes(lineage);
+  }
+  const int64_t end = record.empty() ? node_.log.append(index_, log_batch_.finished())
+                                     : node_.log.append(index_, record, log_batch_.finished());
+  log_batch_.consume_finished();
+  return end;
+}
+
+void WorkerState::append_finished_units() {
+  if (log_batch_.finished().empty() && log_batch_.outcomes().empty()) return;
+  append_log_batch();
+  node_.host.log_grew();
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,376 @@
+// One list of checks, in redis-server's order. Both the full admission and the fast path's condition come from it.
+//
+// A *simple* command is a CommandSpec::plain on a connection that is_plain(). Each check says with applies() whether it
+// has anything to judge in such a command. If no check applies, the command takes the fast path. Otherwise only the
+// checks that apply run, so the two paths cannot disagree. All checks run for any other command.
+#include "node/runtime/worker/dispatch/admission.h"
+
+#include "node/base/log.h"
+#include "node/commands/permission.h"
+#include "node/commands/scripts/scripting.h"
+#include "node/commands/text.h"
+#include "node/runtime/worker/connection/callers.h"
+#include "node/runtime/worker/core/proxy_exec.h"
+
+namespace guccho::runtime {
+namespace {
+namespace checks {
+
+using commands::CommandSpec;
+using commands::Role;
+using commands::Where;
+
+bool is_pausable(const Connection& c) {
+  return c.kind == commands::SessionKind::kNormal || c.kind == commands::SessionKind::kPubsub;
+}
+
+bool is_closed_to(const Connection& c, const CommandSpec& spec) {
+  return c.kind == commands::SessionKind::kPubsub && c.resp == resp::Version::kResp2 &&
+         !spec.has(commands::kForSubscribers);
+}
+
+// The first word of an HTTP request or header: a browser was made to attack us, and its body may hold commands.
+bool is_http(std::string_view word) {
+  return commands::equals_ignore_case("post", word) || commands::equals_ignore_case("host:", word);
+}
+
+bool is_about_data(const CommandSpec& spec) {
+  return spec.where != Where::kHome || spec.role == Role::kExec;
+}
+
+Admitted refused(Connection& c, const CommandSpec* spec, std::string_view error) {
+  reject(c, spec, Refusal::other(error));
+  return Admitted::kRefused;
+}
+
+struct Check {
+  // Later checks need what it writes into the Dispatch, so only the fast path leaves it out.
+  static constexpr bool kFillsIn = false;
+
+  WorkerState& worker_;
+  NodeState& node_;
+  const Admission::Uses& uses_;
+};
+
+struct Login : Check {
+  bool applies(const Connection& c, const CommandSpec& /*spec*/, Slot /*slot*/) const { return !c.authenticated; }
+  Admitted run(Connection& c, const Dispatch& d) const {
+    if (c.authenticated || d.spec.has(commands::kNoAuth)) return Admitted::kPassed;
+    if (node_.users.password_required()) return refused(c, &d.spec, "NOAUTH Authentication required.");
+    c.authenticated = true;
+    return Admitted::kPassed;
+  }
+};
+
+struct Rights : Check {
+  bool applies(const Connection& c, const CommandSpec& /*spec*/, Slot /*slot*/) const {
+    return !c.user->unrestricted();
+  }
+  Admitted run(Connection& c, const Dispatch& d) const {
+    if (c.transaction.active && d.spec.has(commands::kNoMulti))
+      return refused(c, &d.spec, "ERR Command not allowed inside a transaction");
+    const bool may = c.user->unrestricted() || is_import(c, d.spec) || is_permitted(c, d.spec, d.args);
+    return may ? Admitted::kPassed : Admitted::kRefused;
+  }
+};
+
+// It follows the rights, since it may compile a script.
+struct Flags : Check {
+  static constexpr bool kFillsIn = true;
+  bool applies(const Connection& /*c*/, const CommandSpec& /*spec*/, Slot /*slot*/) const { return false; }
+  Admitted run(Connection& c, Dispatch& d) const {
+    d.runs_queue = d.spec.role == Role::kExec && c.transaction.active;
+    d.flags = d.runs_queue ? Transactions::exec_flags(d.spec, c.transaction)
+                           : uses_.script_inspector.effective_flags(d.spec, d.args);
+    d.about_transaction = d.spec.is_about_transaction();
+    d.queueing = c.transaction.active && !d.about_transaction && !d.spec.has(commands::kNeverQueued);
+    return Admitted::kPassed;
+  }
+};
+
+// At the write line, a connection has one command under way whose memory no worker can judge.
+struct WriteLine : Check {
+  bool applies(const Connection& /*c*/, const CommandSpec& /*spec*/, Slot /*slot*/) const {
+    return memory_pressure() >= Pressure::kHold;
+  }
+  Admitted run(Connection& c, const Dispatch& d) const {
+    if (memory_pressure() < Pressure::kHold || !c.has_outstanding() || !(c.router || has_effect(d.flags)))
+      return Admitted::kPassed;
+    c.hold(Hold::kDrain);
+    return Admitted::kWaits;
+  }
+};
+
+struct Pause : Check {
+  bool applies(const Connection& /*c*/, const CommandSpec& spec, Slot slot) const {
+    return node_.pauses.holds(worker_.now(), has_effect(spec.flags)) ||
+           (has_effect(spec.flags) && uses_.node_checks.is_aof_congested()) || worker_.cannot_probe() ||
+           node_.fence.is_up() || (node_.slot_hold.is_on() && node_.slot_hold.contains(slot));
+  }
+  Admitted run(Connection& c, const Dispatch& d) const {
+    const CommandSpec& spec = d.spec;
+    const bool effect = has_effect(d.flags);
+    const auto queue = d.runs_queue ? std::span(c.transaction.queue) : std::span<commands::QueuedCommand>();
+    const bool waits =
+        node_.pauses.holds(worker_.now(), effect) || (uses_.node_checks.is_aof_congested() && effect) ||
+        uses_.node_checks.waits_for_bus(d.flags | spec.flags) || (worker_.cannot_probe() && uses_data(d)) ||
+        (node_.slot_hold.is_on() && uses_.held.waits_for_slots(caller_of(c), spec, d.args, queue, effect));
+    if ((is_pausable(c) && waits && !c.transaction.part.takes_lock()) || (is_about_data(spec) && node_.fence.is_up())) {
+      uses_.waiting.pause_client(c, spec.has(commands::kBlocking));
+      if (node_.fence.is_up()) uses_.output.note_fenced();  // to be released as soon as it falls
+      return Admitted::kWaits;
+    }
+    return Admitted::kPassed;
+  }
+};
+
+struct BusyScript : Check {
+  bool applies(const Connection& /*c*/, const CommandSpec& /*spec*/, Slot /*slot*/) const {
+    return worker_.serves_busy();
+  }
+  Admitted run(Connection& c, const Dispatch& d) const {
+    if (!worker_.serves_busy() || d.spec.has(commands::kAllowBusy)) return Admitted::kPassed;
+    return refused(c, &d.spec, worker_.serving_busy()->refusal());
+  }
+};
+
+// Older members have only database 0.
+struct OlderMembers : Check {
+  bool applies(const Connection& c, const CommandSpec& /*spec*/, Slot /*slot*/) const {
+    return worker_.routes().has_older && c.db != Database();
+  }
+  Admitted run(Connection& c, const Dispatch& d) const {
+    if (!applies(c, d.spec, Slot()) || !has_effect(d.flags) || !is_about_data(d.spec)) return Admitted::kPassed;
+    return refused(c, &d.spec, cluster::databases_refusal(worker_.view()));
+  }
+};
+
+// While a restore or an import fills the shard, only that program writes.
+struct Intake : Check {
+  bool applies(const Connection& /*c*/, const CommandSpec& /*spec*/, Slot /*slot*/) const {
+    return node_.intake.is_marked() || worker_.config().await_data;
+  }
+  Admitted run(Connection& c, const Dispatch& d) const {
+    if (c.intake_run != 0) {
+      const bool may_write = node_.intake.is_written_by(c.intake_run);
+      return may_write ? Admitted::kPassed : refused(c, &d.spec, "OTHERMARK The shard has another mark");
+    }
+    const std::string_view error = c.importing ? "" : node_.intake.refusal(d.flags, worker_.config().await_data);
+    return error.empty() ? Admitted::kPassed : refused(c, &d.spec, error);
+  }
+};
+
+// Fills in the plan: here, at which workers, or by the router.
+struct Way : Check {
+  static constexpr bool kFillsIn = true;
+  bool applies(const Connection& c, const CommandSpec& /*spec*/, Slot slot) const {
+    return c.router ? worker_.config().router_read_from != config::ReadFrom::kPrimary || c.readonly
+                    : !worker_.routes().served.contains(slot);
+  }
+  Admitted run(Connection& c, Dispatch& d) const {
+    const CommandSpec& spec = d.spec;
+    const auto wait_for_outstanding = [&c] {
+      c.hold(Hold::kDrain);
+      return Admitted::kWaits;
+    };
+    const bool barrier = spec.where != Where::kOwner || (spec.flags & (commands::kBlocking | commands::kPubsub)) != 0;
+    if (c.has_outstanding() && (d.about_transaction || (barrier && !d.queueing))) return wait_for_outstanding();
+
+    Target& target = d.plan.target;
+    if (d.runs_queue) {
+      d.plan = uses_.transactions.plan_exec(c);
+    } else if (!spec.keys.empty() && !(d.about_transaction && c.transaction.active)) {
+      commands::Caller caller = caller_of(c);
+      caller.in_exec = d.queueing;
+      target = uses_.locator.find_target(caller, spec, d.args, d.first_slot);
+      if (!d.queueing && !target.refusal)
+        target.several_workers |= uses_.script_inspector.reaches_far(caller, target.reach, spec, d.args);
+    }
+    const bool needs_others = target.several_workers || is_script_without_keys(spec, d.args);
+    if (c.has_outstanding() && needs_others && !d.queueing) return wait_for_outstanding();
+
+    if (c.router && is_closed_to(c, spec)) return Admitted::kPassed;
+    if (c.router) {
+      const Forwarder::Way way = uses_.router->choose(c, spec, d.args, target, d.queueing);
+      if (way == Forwarder::Way::kLater) return wait_for_outstanding();
+      d.plan.forward = way == Forwarder::Way::kAway;
+    }
+    if (d.plan.forward || !target.refusal) return Admitted::kPassed;
+    if (c.router) worker_.stats().router_commands.add();
+    if (target.nowhere_whole && !c.of_router) worker_.stats().commands[spec.id].cross_slot.add();
+    refuse(c, &spec, target.refusal);
+    return Admitted::kRefused;
+  }
+};
+
+// Whether the state of this node lets the command run here.
+struct OwnState : Check {
+  bool applies(const Connection& /*c*/, const CommandSpec& spec, Slot /*slot*/) const {
+    return uses_.node_checks.may_refuse(spec.flags) || memory_pressure() >= Pressure::kHold;
+  }
+  Admitted run(Connection& c, const Dispatch& d) const {
+    const CommandSpec& spec = d.spec;
+    // The state of this node does not matter to a forwarded command. A client of the router port sees one server, so it
+    // does not matter to a command about that client's connection either.
+    const bool about_connection = spec.where == Where::kHome && (spec.categories & commands::kCatConnection) != 0;
+    if (d.plan.forward || (c.router && (about_connection || is_closed_to(c, spec)))) return Admitted::kPassed;
+    // No part may be refused after another one has run.
+    const commands::Part& part = c.transaction.part;
+    if (part && !node_.loading() && (d.queueing || part.need < commands::Part::Need::kWrite)) return Admitted::kPassed;
+    // A queued command takes memory, whatever it does later. A router sends each script as a transaction of its own.
+    const bool wrapped = c.transaction.queue.empty() && commands::checks_rights_itself(spec, d.args) &&
+                         (c.of_router || (!has_effect(spec.flags) && commands::is_script_call(spec)));
+    const uint32_t refused_for = d.queueing && !wrapped ? d.flags | commands::kDenyOom : d.flags;
+    if (const std::string_view error = uses_.node_checks.node_refusal(refused_for); !error.empty()) {
+      return refused(c, &spec, error);
+    }
+    // Of those with keys, their routing says where the primary is.
+    if ((d.flags & commands::kWrite) != 0 && spec.where != Where::kOwner && spec.keys.empty() &&
+        !worker_.routes().is_primary) {
+      refuse(c, &spec, Refusal::other(kReadonlyError));
+      return Admitted::kRefused;
+    }
+    if (c.of_router && spec.scope == commands::Scope::kAllShards && spec.has(commands::kWrite) &&
+        !worker_.view().cluster_ok) {
+      return refused(c, &spec, "CLUSTERDOWN The cluster is down");
+    }
+    return check_memory(c, d, refused_for);
+  }
+
+  Admitted check_memory(Connection& c, const Dispatch& d, uint32_t refused_for) const {
+    const CommandSpec& spec = d.spec;
+    const commands::Part& part = c.transaction.part;
+    // Subscriptions and watches take memory that nothing else bounds.
+    const bool registers = spec.role == Role::kWatch || spec.subscribes;
+    const auto verdict =
+        c.was_admitted(c.commands + 1) ? MemoryGate::Verdict::kGo : uses_.memory_gate.judge_write(refused_for);
+    if (verdict == MemoryGate::Verdict::kRefuse || (registers && is_memory_full())) {
+      reject(c, &spec, Refusal::no_memory(kNoRoomToWrite));
+      return Admitted::kRefused;
+    }
+    if (verdict == MemoryGate::Verdict::kWait && is_pausable(c)) {
+      uses_.memory_gate.hold_writer(c, refused_for);
+      return Admitted::kWaits;
+    }
+    if (d.runs_queue && part && !uses_.memory_gate.has_room_for_writes(part.bytes)) {
+      reject(c, &spec, Refusal::no_memory(kNoRoomForRequest));
+      return Admitted::kRefused;
+    }
+    if (!uses_.node_checks.waits_for_eviction() && d.runs_queue && (d.flags & commands::kDenyOom) != 0) {
+      const MemoryGate::Verdict room = c.admit_transaction(spec);
+      if (room == MemoryGate::Verdict::kRefuse) reject(c, &spec, Refusal::no_memory(kNoRoomForRequest));
+      if (room != MemoryGate::Verdict::kGo)
+        return room == MemoryGate::Verdict::kRefuse ? Admitted::kRefused : Admitted::kWaits;
+    }
+    if (!uses_.node_checks.waits_for_eviction()) return Admitted::kPassed;
+    c.hold(Hold::kPaused);
+    c.paused_command_blocks = spec.has(commands::kBlocking);
+    uses_.eviction.add_waiter(c.id);
+    return Admitted::kWaits;
+  }
+};
+
+// The kind of the connection, and the exclusive section.
+struct KindAndSection : Check {
+  bool applies(const Connection& c, const CommandSpec& /*spec*/, Slot /*slot*/) const {
+    return c.kind != commands::SessionKind::kNormal;
+  }
+  Admitted run(Connection& c, const Dispatch& d) const {
+    const CommandSpec& spec = d.spec;
+    if (is_closed_to(c, spec)) {
+      return refused(c, &spec,
+                     "ERR Can't execute '" + std::string(spec.full_name) +
+                         "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+    }
+    // No pause holds a monitor back, which to redis-server is a kind of replica. So it may not touch the data.
+    if (!is_pausable(c) && (d.flags & (commands::kWrite | commands::kReadonly | commands::kMayReplicate)) != 0) {
+      return refused(c, &spec, "ERR Replica can't interact with the keyspace");
+    }
+    const bool asks_for_section = d.plan.exclusive || spec.where == Where::kExclusive;
+    if (d.queueing || d.plan.forward || !(asks_for_section || d.plan.target.several_workers)) return Admitted::kPassed;
+    // Nobody gets the section while a script takes too long.
+    if (const scripting::BusyScriptPtr busy = node_.busy_scripts.any() ? node_.busy_scripts.one() : nullptr) {
+      return refused(c, &spec, busy->refusal());
+    }
+    return asks_for_section || uses_.section_jobs.take_for(c) ? Admitted::kPassed : Admitted::kWaits;
+  }
+};
+
+// For a command that runs at once. Others ask where they run.
+struct Locks : Check {
+  bool applies(const Connection& /*c*/, const CommandSpec& /*spec*/, Slot slot) const {
+    return !node_.locks.is_idle() && node_.locks.is_marked(slot);
+  }
+  Admitted run(Connection& c, const Dispatch& d) const {
+    if (node_.locks.is_idle()) return Admitted::kPassed;
+    const Target& target = d.plan.target;
+    const bool by_keys = d.spec.where == Where::kOwner && !d.about_transaction;
+    if (d.queueing || d.plan.forward || d.plan.exclusive || !(by_keys || d.runs_queue)) return Admitted::kPassed;
+    const uint16_t owner =
+        target.slot && !target.several_workers ? node_.workers.owner_of(*target.slot) : worker_.index();
+    if ((d.runs_queue ? d.plan.worker : owner) != worker_.index()) return Admitted::kPassed;
+    LockGate& gate = uses_.lock_gate;
+    const commands::Transaction& t = c.transaction;
+    const locks::Request request = d.runs_queue ? gate.request_of(caller_of(c), t.queue, t.watched_keys, t.part)
+                                                : gate.request_of(caller_of(c), d.spec, d.args);
+    const locks::Verdict verdict = gate.admit(request);
+    if (verdict == locks::Verdict::kGo) return Admitted::kPassed;
+    if (verdict == locks::Verdict::kWait) {
+      uses_.waiting.hold_for_lock(c);
+      return Admitted::kWaits;
+    }
+    refuse(c, &d.spec, LockGate::refusal_of(request));
+    return Admitted::kRefused;
+  }
+};
+
+template <class... Each>
+struct List {
+  static bool any_applies(const Check& with, const Connection& c, const CommandSpec& spec, Slot slot) {
+    return (Each{with}.applies(c, spec, slot) || ...);
+  }
+
+  static Admitted run(const Check& with, Connection& c, Dispatch& d) {
+    const bool is_simple = d.first_slot && d.spec.plain && c.is_plain();
+    Admitted result = Admitted::kPassed;
+    const auto passes = [&]<class One>(const One& check) {
+      if (!is_simple || One::kFillsIn || check.applies(c, d.spec, *d.first_slot)) result = check.run(c, d);
+      return result == Admitted::kPassed;
+    };
+    return (passes(Each{with}) && ...) ? Admitted::kPassed : result;
+  }
+};
+
+using All = List<Login, Rights, Flags, WriteLine, Pause, BusyScript, OlderMembers, Intake, Way, OwnState,
+                 KindAndSection, Locks>;
+
+}  // namespace checks
+}  // namespace
+
+[[gnu::flatten]] bool Admission::is_plain(const Connection& c, const Ahead::Command& known, size_t argc) const {
+  const commands::CommandSpec* spec = known.spec;
+  if (!known.key || spec == nullptr || !spec->plain || !commands::arity_fits(*spec, argc) || !c.is_plain())
+    return false;
+  return !checks::All::any_applies({worker_, node_, uses_}, c, *spec, known.key->slot);
+}
+
+Admitted Admission::admit(Connection& c, Dispatch& d) const {
+  return checks::All::run({worker_, node_, uses_}, c, d);
+}
+
+Admitted Admission::check_form(Connection& c, const commands::CommandSpec* spec,
+                               std::span<const std::string_view> args) {
+  if (spec == nullptr && checks::is_http(args[0])) {
+    log::warning("Possible SECURITY ATTACK: {} sent an HTTP request. The connection is closed", c.address);
+    c.close_soon();
+    return Admitted::kWaits;
+  }
+  const bool by_proxy = role_of(spec) == commands::Role::kExec && !c.router && is_proxy_exec(args);
+  const bool is_part = role_of(spec) == commands::Role::kMulti && c.trusted_router && commands::parse_part(args);
+  if (spec == nullptr || (!commands::arity_fits(*spec, args.size()) && !by_proxy && !is_part)) {
+    return checks::refused(c, spec, commands::arity_error(spec, args));
+  }
+  return Admitted::kPassed;
+}
+
+}  // namespace guccho::runtime

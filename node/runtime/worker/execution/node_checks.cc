@@ -1,0 +1,71 @@
+// The node's refusals, in redis-server's order.
+#include "node/runtime/worker/execution/node_checks.h"
+
+#include "node/runtime/worker/connection/memory_gate.h"
+
+namespace guccho::runtime {
+
+bool NodeChecks::waits_for_bus(uint32_t flags) {
+  if ((flags & commands::kMayReplicate) == 0) return false;
+  const bool waits = (flags & commands::kPubsub) != 0 ? node_.bus_outbox.is_full() : node_.bus_outbox.is_overfull();
+  has_waiting_publishers_ |= waits;
+  return waits;
+}
+
+bool NodeChecks::look_at_bus() {
+  if (!has_waiting_publishers_ || node_.bus_outbox.is_full()) return false;
+  has_waiting_publishers_ = false;
+  return true;
+}
+
+bool NodeChecks::look_at_files() {
+  const WorkerHost::FileTrouble trouble = node_.host.file_trouble(worker_.config());
+  // A stalled shard takes so many bytes of writes, and then lets writers wait.
+  constexpr int64_t kMostUnacknowledged = int64_t{32} << 20;
+  bool members_lag = false;
+  roster_refusal_.clear();
+  if (node_.member_gate.is_active()) [[unlikely]] {
+    const int64_t released = node_.member_gate.released();
+    members_lag = node_.log.head() - kMostUnacknowledged > released;
+    if (released < 0 && !worker_.routes().keeps_outcomes) {
+      roster_refusal_ = "NOREPLICAS No write can be acknowledged: " + cluster::obstacle_to_rosters(worker_.view());
+    }
+  }
+  if (!trouble.refuses_writes) {
+    disk_refusal_.clear();
+  } else if (disk_refusal_.empty()) {
+    disk_refusal_ = node_.host.file_refusal();
+  }
+  const bool congested = (trouble.congested || members_lag) && worker_.routes().is_primary;
+  return std::exchange(aof_congested_, congested) && !congested;
+}
+
+std::string_view NodeChecks::node_refusal(uint32_t flags) {
+  memory_wait_ = false;
+  if ((flags & commands::kDenyOom) != 0 && worker_.routes().is_primary && !node_.loading()) {
+    const Eviction::Memory memory = uses_.eviction.ensure_memory();
+    if (memory == Eviction::Memory::kNone) {
+      if (worker_.config().maxmemory != 0 && node_.workers.data_memory() > worker_.config().maxmemory) {
+        return "OOM command not allowed when used memory > 'maxmemory'.";
+      }
+      worker_.stats().memory_refusals.add();
+      return kNoRoomToWrite;
+    }
+    memory_wait_ = memory == Eviction::Memory::kWait;
+  }
+  if ((flags & commands::kWrite) != 0 && worker_.routes().is_primary && !disk_refusal_.empty()) return disk_refusal_;
+  if ((flags & commands::kWrite) != 0 && !roster_refusal_.empty()) return roster_refusal_;
+  if ((flags & commands::kWrite) != 0 && worker_.routes().is_primary && node_.lacks_replicas(worker_.config())) {
+    return "NOREPLICAS Not enough good replicas to write.";
+  }
+  if (node_.loading() && (flags & (commands::kLoading | commands::kViewOnly)) == 0) {
+    return "LOADING Redis is loading the dataset in memory";
+  }
+  if (!worker_.routes().is_primary && !worker_.config().replica_serve_stale_data && !node_.host.link_to_primary_up() &&
+      (flags & commands::kStale) == 0) {
+    return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
+  }
+  return {};
+}
+
+}  // namespace guccho::runtime

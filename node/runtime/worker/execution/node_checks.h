@@ -1,0 +1,53 @@
+// Whether the node as a whole takes a command now: by its memory, its files, its replicas and its cluster bus.
+#pragma once
+
+#include <string>
+
+#include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/execution/eviction.h"
+
+namespace guccho::runtime {
+
+class NodeChecks {
+ public:
+  struct Uses {
+    Eviction& eviction;
+  };
+  NodeChecks(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
+
+  // Whether the node as a whole takes a command with these flags now; the error text otherwise.
+  std::string_view node_refusal(uint32_t flags);
+  // After node_refusal(): the command must wait until keys are evicted.
+  bool waits_for_eviction() const { return memory_wait_; }
+  // False if node_refusal() certainly takes such a command at once.
+  bool may_refuse(uint32_t flags) const {
+    const config::Config& config = worker_.config();
+    const bool needs_memory = (flags & commands::kDenyOom) != 0 && (config.maxmemory != 0 || memory_limit() != 0);
+    if (needs_memory && !uses_.eviction.has_room()) return true;
+    if ((flags & commands::kWrite) != 0 &&
+        (config.min_replicas_to_write != 0 || !disk_refusal_.empty() || !roster_refusal_.empty()))
+      return true;
+    return node_.loading() || (!config.replica_serve_stale_data && !worker_.routes().is_primary);
+  }
+  // The error for writes while the files fail; else empty.
+  const std::string& disk_refusal() const { return disk_refusal_; }
+  // The AOF, or a member of the shard, is so far behind that writes wait.
+  bool is_aof_congested() const { return aof_congested_; }
+  bool waits_for_bus(uint32_t flags);
+
+  // The worker calls these in each turn. They return whether paused clients may go on.
+  bool look_at_files();
+  bool look_at_bus();
+
+ private:
+  WorkerState& worker_;
+  NodeState& node_ = worker_.node();
+  const Uses uses_;
+  std::string disk_refusal_;
+  std::string roster_refusal_;
+  bool has_waiting_publishers_ = false;
+  bool aof_congested_ = false;
+  bool memory_wait_ = false;
+};
+
+}  // namespace guccho::runtime

@@ -1,0 +1,54 @@
+// Queues jobs, and retries the commands that were refused the section.
+#include "node/runtime/worker/execution/section_jobs.h"
+
+#include "node/base/clock.h"
+
+namespace guccho::runtime {
+
+// The command has left its connection's buffer, so the job repeats the dispatcher's checks when its turn comes.
+void SectionJobs::request(SectionJob job) {
+  job.slots.kind = locks::Request::Kind::kCommand;  // it cannot be refused any more
+  node_.exclusive.request([this, job = std::move(job)] {
+    Connection* connection = uses_.connections.find(job.client_id);
+    if (connection == nullptr || connection->closing()) return;
+    worker_.clock().now = wall_now();
+    const bool paused = job.writes ? node_.holds_writes(worker_.now()) : node_.pauses.holds(worker_.now(), false);
+    if (paused || uses_.lock_gate.admit(job.slots) != locks::Verdict::kGo) {
+      paused_.push_back(job);
+    } else {
+      worker_.clock().command_start = nanos_now();
+      job.run(*connection);
+      uses_.unit_end.finish_everywhere();
+      worker_.append_finished_units();
+    }
+  });
+}
+
+void SectionJobs::release_paused() {
+  if (paused_.empty() || node_.holds_writes(worker_.now())) return;
+  for (SectionJob& job : std::exchange(paused_, {})) request(std::move(job));
+}
+
+bool SectionJobs::take_for(Connection& c) {
+  if (uses_.section.take()) return true;
+  c.hold(Hold::kExclusive);
+  section_waiters_.push_back(c.id);
+  return false;
+}
+
+bool SectionJobs::is_wanted() const {
+  return uses_.section.was_refused() || !section_waiters_.empty() ||
+         (uses_.blocking.has_deferred() && !node_.holds_writes(worker_.now()));
+}
+
+void SectionJobs::retry() {
+  // Beside a busy script the commands are dispatched again to be refused.
+  if (!uses_.section.take() && !node_.busy_scripts.any()) return;
+  if (!node_.holds_writes(worker_.now())) uses_.blocking.retry_deferred();
+  uses_.unit_end.finish();
+  for (const uint64_t id : std::exchange(section_waiters_, {})) {
+    if (Connection* c = uses_.connections.find(id)) c->release();
+  }
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,90 @@
+// A transaction is one unit of the log.
+#include "node/runtime/worker/execution/transaction_runner.h"
+
+#include "node/base/clock.h"
+#include "node/runtime/worker/connection/rights.h"
+#include "node/runtime/worker/core/refusal.h"
+
+namespace guccho::runtime {
+
+using commands::QueuedCommand;
+
+void TransactionRunner::execute_watch(const WatchJob& job, Database db, std::span<const std::string_view> keys) {
+  for (const std::string_view key : keys) {
+    const Slot slot = key_slot(key);
+    WorkerState& owner = worker_.data_owner(slot);
+    const store::Entry* entry = owner.databases()[db].find({slot, key});
+    const auto expiry = entry == nullptr ? std::nullopt : entry->expiry();
+    const bool stale = expiry && worker_.now() > *expiry;
+    if (expiry && !stale) job.watch->note_expiry(*expiry);
+    owner.watches().add(key, job.watch, stale, db);
+  }
+}
+
+void TransactionRunner::execute_exec(const ExecJob& job, commands::Caller caller, commands::Session* session,
+                                     resp::Buffer& out) {
+  resp::ReplyWriter reply(out, caller.resp);
+  // To monitors EXEC comes last, as in redis-server, which shows a command after it ran.
+  const auto show_exec = [&] {
+    if (!job.shown) return;
+    const std::string_view request[] = {job.shown->word};
+    uses_.executor.feed_monitors(job.shown->client, caller.db, request, commands::exec_command());
+  };
+  if (job.watch && job.watch->is_broken(worker_.now())) {
+    show_exec();
+    return reply.null_array();
+  }
+  const size_t mark = out.size();
+  caller.in_exec = true;
+  caller.may_block = false;
+  worker_.log_batch().begin_unit(job.part ? LogBatch::Wrap::kIfSeveral : LogBatch::Wrap::kAlways);
+  if (job.part) {
+    uses_.parts.execute(job, caller, out, [&] { run_queue(job, caller, session, out); });
+  } else {
+    run_queue(job, caller, session, out);
+  }
+  show_exec();
+  worker_.log_batch().end_unit();
+  if (caller.kept_number != 0) uses_.executor.keep_outcome(caller, out.view().substr(mark));
+  worker_.clock().now = wall_now();  // time stood still for the transaction
+}
+
+void TransactionRunner::run_queue(const ExecJob& job, commands::Caller& caller, commands::Session* session,
+                                  resp::Buffer& out) {
+  resp::ReplyWriter reply(out, caller.resp);
+  reply.array(job.queue.size());
+  // An import's transaction ends with a checkpoint, which must not vouch for a write that has failed.
+  const bool stops_at_error = session != nullptr && session->intake_run != 0;
+  size_t last_reply = out.size();
+  for (size_t i = 0; i < job.queue.size(); ++i) {
+    if (stops_at_error && out.view().substr(last_reply).starts_with('-')) {
+      reply.error("ERR An earlier command of the import has failed");
+      continue;
+    }
+    last_reply = out.size();
+    const QueuedCommand& q = job.queue[i];
+    const std::vector<std::string_view> args = views_of(q);
+    // Beside its connection the user is asked now: the transaction itself may have changed it (AUTH).
+    std::string denial = job.denials.empty() ? "" : job.denials[i];
+    if (session != nullptr && !session->user->unrestricted()) {
+      denial = exec_denial(*session, *session->user, *q.spec, args);
+    }
+    if (caller.router && q.spec->scope == commands::Scope::kRefused) denial = commands::kNoClusterSupport;
+    if (!denial.empty()) {
+      count_refusal(worker_.stats(), q.spec, Refusal::other(denial));
+      reply.error(denial);
+      continue;
+    }
+    Slot slot;
+    if (!q.spec->keys.empty() && commands::find_keys(*q.spec, args, key_scratch_) && !key_scratch_.empty()) {
+      slot = key_slot(args[key_scratch_.front().index]);
+    }
+    if (session != nullptr) caller.user = session->user->unrestricted() ? nullptr : session->user;
+    if (job.on_behalf_of) caller.user = job.on_behalf_of;
+    if (job.shown) uses_.executor.feed_monitors(job.shown->client, caller.db, args, *q.spec);
+    uses_.executor.execute(*q.spec, args, slot, caller, session, out);
+    if (session != nullptr) caller.db = session->db;
+  }
+}
+
+}  // namespace guccho::runtime

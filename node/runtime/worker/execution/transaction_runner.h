@@ -1,0 +1,34 @@
+// Runs a transaction, or registers a watch, on the worker of its keys.
+#pragma once
+
+#include <vector>
+
+#include "node/runtime/worker/core/worker_message.h"
+#include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/execution/execute.h"
+#include "node/runtime/worker/execution/parts.h"
+
+namespace guccho::runtime {
+
+class TransactionRunner {
+ public:
+  struct Uses {
+    Executor& executor;
+    Parts& parts;
+  };
+  TransactionRunner(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
+
+  // Runs a whole transaction here.
+  void execute_exec(const ExecJob& job, commands::Caller caller, commands::Session* session, resp::Buffer& out);
+  // Registers a client's watch on keys of this worker, or of any while the section is held.
+  void execute_watch(const WatchJob& job, Database db, std::span<const std::string_view> keys);
+
+ private:
+  void run_queue(const ExecJob& job, commands::Caller& caller, commands::Session* session, resp::Buffer& out);
+
+  WorkerState& worker_;
+  const Uses uses_;
+  std::vector<commands::KeyPosition> key_scratch_;
+};
+
+}  // namespace guccho::runtime
