@@ -13,7 +13,7 @@ class EventHandler {
  public:
   virtual ~EventHandler() = default;
   // `events` is a set of EPOLLIN, EPOLLOUT, EPOLLHUP, EPOLLERR. May destroy the handler itself, never another one:
-  // events of one wait() are delivered without looking whether their handlers still live (see Clients::close_later).
+  // events of one wait() are delivered without looking whether their handlers still live (see Clients::reap).
   virtual void on_events(uint32_t events) = 0;
   // Whether its events are also taken by Poller::wait_for_clients().
   virtual bool serves_clients() const { return false; }

@@ -65,7 +65,7 @@ class Host {
   // Outside of the exclusive section for their counters only.
   virtual std::vector<store::Keyspace*> keyspaces() const = 0;
   virtual uint32_t database_count() const = 0;
-  // The primary's stream says that a blocked command took an element (runtime/worker/receipts.h).
+  // The primary's stream says that a blocked command took an element (runtime/worker/core/receipts.h).
   virtual void note_receipt(std::string_view text) = 0;
   virtual uint64_t key_count() const = 0;
   virtual IntakeMark intake_mark() const = 0;

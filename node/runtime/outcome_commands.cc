@@ -52,7 +52,7 @@ void ReplicaCommands::tell_outcomes(commands::Context& context) {
     return context.reply.error("TRYAGAIN The link has not ended yet");
   }
   // The answer acknowledges these writes.
-  asker.note_use_of_data();
+  asker.replies.note_use_of_data();
   asker.wrote = asker.durability.wrote = true;
   context.reply.array(1 + 2 * findings.found.size());
   context.reply.integer(static_cast<int64_t>(findings.unknown_up_to));

@@ -72,7 +72,7 @@ void Lanes::take(Connection& c, uint64_t sequence, const commands::CommandSpec& 
   resp::append_request(scratch_, args);
   f.message.request = scratch_.view();
   scratch_.clear();
-  scratch_.shrink(Connection::kBigArgument);
+  scratch_.shrink(RequestReader::kBigArgument);
   f.message.describe(worker_, spec, args);
   f.message.kept = f.message.writes;
   if (!f.message.writes && !f.at_replica) note_read(c, f);
@@ -87,7 +87,7 @@ void Lanes::take(Connection& c, uint64_t sequence, const commands::CommandSpec& 
 bool Lanes::may_follow_reads(Connection& c, Slot slot) const {
   if (!hold(c, slot)) return true;
   const std::vector<uint16_t>& all = c.routed.read_slots;
-  const auto recent = std::span(all).last(std::min(all.size(), c.outstanding()));
+  const auto recent = std::span(all).last(std::min(all.size(), c.replies.outstanding().size()));
   const bool waits = std::ranges::count(recent, slot.value) != 0;
   if (waits || std::ranges::count(recent, slot.value | kKeptRead) != 0) c.routed.reads_to_keep = kReadsToKeep;
   return !waits;

@@ -154,7 +154,7 @@ bool waits_for_ever(const commands::CommandSpec& spec, std::span<const std::stri
   return timeout.find_first_not_of("0.") == std::string_view::npos;
 }
 
-// After the connection of a blocking write broke: asks the primary's successor for the receipt (worker/receipts.h).
+// After the connection of a blocking write broke: asks the primary's successor for the receipt (receipts.h).
 // Without one the call becomes kNotDone.
 Steps look_for_receipt(Job& job, Call& call, const std::string& receipt, Instant sent) {
   job.renew_deadline();
@@ -236,7 +236,7 @@ Steps blocking(Job& job) {
   co_await pin_stream_positions(job, failed);
   if (failed) co_return;
   job.router.jobs().count_as_blocked(job);
-  if (job.client->client_closed()) job.worker.connections().schedule(*job.client);  // which ends the wait
+  if (job.client->socket.client_closed()) job.worker.connections().schedule(*job.client);  // which ends the wait
   job.endless = waits_for_ever(*job.spec, job.args);
   Call call = job.call_of_command(job.slot);
   call.alone = true;

@@ -136,7 +136,7 @@ Steps blocking_across(Job& job) {
     const Peeks::Wait wait(job, peeks_for(span, command, moves ? 1 : command.keys.size(), ids));
     job.router.jobs().count_as_blocked(job);
     job.rights_changed();
-    if (job.client->client_closed()) job.client_closed();
+    if (job.client->socket.client_closed()) job.client_closed();
     while (!wait.is_over() && job.interruption.empty() && !is_late()) co_await job.sleep();
     if (!job.interruption.empty()) co_return job.answer(job.interruption);
     if (!wait.is_over()) co_return job.answer(span.caller.resp == resp::Version::kResp3 ? "_\r\n" : "*-1\r\n");

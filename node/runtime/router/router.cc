@@ -198,7 +198,7 @@ Procedure Router::preparation(const Connection& c, const CommandSpec& spec, std:
 
 Forwarder::Way Router::prepare(Connection& c, Procedure procedure, const CommandSpec& spec,
                                std::span<const std::string_view> args, Slot slot) {
-  if (!c.has_outstanding()) start(procedure, c, c.reserve_reply(), spec, args, slot);
+  if (!c.has_outstanding()) start(procedure, c, c.replies.reserve(), spec, args, slot);
   return Way::kLater;
 }
 
@@ -282,13 +282,13 @@ Forwarder::Way Router::take_plain(Connection& c, const CommandSpec& spec, std::s
                                   Slot slot) {
   if (worker_.routes().served.contains(slot) && !lanes_.hold(c, slot)) return Way::kHere;
   const Way way = enter_lane(c, spec, slot);
-  if (way == Way::kAway) lanes_.take(c, c.reserve_reply(), spec, args, slot);
+  if (way == Way::kAway) lanes_.take(c, c.replies.reserve(), spec, args, slot);
   return way;
 }
 
 void Router::take(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                   const Target& target) {
-  forward(c, c.reserve_reply(), spec, args, target);
+  forward(c, c.replies.reserve(), spec, args, target);
 }
 
 void Router::forward(Connection& c, uint64_t sequence, const CommandSpec& spec, std::span<const std::string_view> args,
@@ -311,7 +311,7 @@ void Router::start(Procedure procedure, Connection& c, uint64_t sequence, const 
 }
 
 void Router::take_exec(Connection& c, std::unique_ptr<ExecJob> job, const Target& target, bool watches_elsewhere) {
-  start_exec(watches_elsewhere ? procedures::exec_watched : procedures::exec, c, c.reserve_reply(), std::move(job),
+  start_exec(watches_elsewhere ? procedures::exec_watched : procedures::exec, c, c.replies.reserve(), std::move(job),
              target);
 }
 

@@ -212,7 +212,7 @@ void Upstream::update_interest() {
 // that never fits is passed over. False: nothing is to be read now.
 bool Upstream::find_room() {
   const size_t wanted = framer_.wanted();
-  if (wanted <= std::max(admitted_, Connection::kBigArgument) || in_.empty() || skipping_ || listener_) return true;
+  if (wanted <= std::max(admitted_, RequestReader::kBigArgument) || in_.empty() || skipping_ || listener_) return true;
   const size_t size = wanted < in_.size() + kReadChunk ? wanted + wanted / 4 : wanted + kReadChunk;
   const uint64_t bytes = 2 * size - in_.size();
   const uint64_t since = waits_since_ != 0 ? waits_since_ : nanos_now();

@@ -13,7 +13,7 @@
 //   clients that left  are forgotten, so that nothing is taken for them: those of others here, and those of this worker
 //                      elsewhere. Their connections are closed by the turn outside
 //   replies held back  after an absence (output_gate.h) leave once our slots are confirmed, unless they have changed
-//   mail               runs; what would touch data asks Worker::serves_busy()
+//   mail               runs; what would touch data asks WorkerState::serves_busy()
 //   all else           waits: who is served by a changed key, the primary's stream, snapshots, expiry, timers
 //
 // What the turn outside has for other workers leaves with the first turn within it; its replies only as far as they are

@@ -39,7 +39,7 @@ class LongValuesTest : public Rig {
   bool leaves_at_once(const Client& client) {
     const std::string_view get[] = {"GET", "b"};
     Connection& c = *worker(0).find_connection(client.id);
-    worker(0).executor().execute(*commands::resolve(get), get, key_slot("b"), {}, &c, c.reply_target());
+    worker(0).executor().execute(*commands::resolve(get), get, key_slot("b"), {}, &c, c.replies.target());
     return !client.read_bytes().empty();
   }
 };

@@ -44,7 +44,7 @@ void refuse(Connection& c, const CommandSpec* spec, const Refusal& refusal) {
   // A transfer's pipeline would go on in the wrong database. No program has this run, since theirs are odd.
   constexpr uint64_t kLockedOut = 2;
   if (c.intake_run != 0 && role_of(spec) == Role::kSelect) c.intake_run = kLockedOut;
-  resp::ReplyWriter(c.reply_target(), c.resp).error(refusal.text);
+  resp::ReplyWriter(c.replies.target(), c.resp).error(refusal.text);
 }
 
 void reject(Connection& c, const CommandSpec* spec, Refusal refusal) {

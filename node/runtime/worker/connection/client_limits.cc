@@ -32,12 +32,12 @@ uint64_t client_memory_limit(const config::Config& config) {
 }
 
 bool ClientLimits::over_output_limit(Connection& c) const {
-  if (!c.authenticated && node_.users.password_required() && c.output_bytes() > kMostUnauthenticated) return true;
+  if (!c.authenticated && node_.users.password_required() && c.replies.bytes() > kMostUnauthenticated) return true;
   const bool subscriber = c.kind == commands::SessionKind::kPubsub;
   if (c.trusted_router && !subscriber) return false;
   const config::BufferLimit& limit =
       subscriber ? worker_.config().client_output_pubsub : worker_.config().client_output_normal;
-  return c.output_limit.exceeded(limit, c.output_bytes(), worker_.now());
+  return c.output_limit.exceeded(limit, c.replies.bytes(), worker_.now());
 }
 
 void ClientLimits::close_if_over_limit(Connection& c) {

@@ -4,7 +4,6 @@
 // Every complete command that arrived still runs. Replies leave while the socket takes them, and are discarded after
 // that. The connection ends when nothing is left to do. As in redis-server, it ends early at a command that waits for
 // other clients (BLPOP, WAIT, CLIENT PAUSE), and the commands behind that one do not run.
-#include <sys/socket.h>
 
 #include <algorithm>
 #include <utility>
@@ -21,42 +20,29 @@ constexpr Millis kLongestPause{30'000};
 
 }  // namespace
 
-void Connection::note_hang_up(uint32_t events) {
-  client_closed_ = true;
-  output_ended_ |= (events & (EPOLLHUP | EPOLLERR)) != 0;
-  stop_waiting();
-}
-
 void Connection::end_input() {
-  client_closed_ = input_ended_ = true;
-  process();
+  socket.end_input();
+  requests.process();
   stop_waiting();
 }
 
 void Connection::stop_reading() {
-  if (closing_ || processing_ || input_ended_) return;
-  if (reads()) read_input();
+  if (closing_ || requests.processing() || socket.input_ended()) return;
+  if (reads()) requests.read_input();
   end_input();
 }
 
 void Connection::abandon() {
   if (closing_) return;
   close_after_reply = true;
-  end_output();
-  if (processing_) return;
+  socket.end_output();
+  if (requests.processing()) return;
   stop_waiting();
   uses_.connections.schedule(*this);
 }
 
 bool Connection::owes_replies() const {
-  return !closing_ && (!pending_.empty() || !out_.empty() || hold_ == Hold::kExclusive);
-}
-
-void Connection::end_output() {
-  if (std::exchange(output_ended_, true)) return;
-  client_closed_ = true;
-  // After any failure, reads now come to an end behind the bytes that have arrived.
-  shutdown(stream_.fd(), SHUT_RDWR);
+  return !closing_ && (has_outstanding() || !replies.ready().empty() || hold_ == Hold::kExclusive);
 }
 
 void Connection::stop_waiting() {

@@ -96,7 +96,7 @@ MemoryGate::Verdict MemoryGate::admit_request(Connection& c, const commands::Com
   const bool evicts = !reads && size >= large_request() && may_evict_for(copies * size);
   if (evicts) worker_.node().memory_keeper.want(copies * size);
   if (promise.take(bytes, line_of(kind, bytes))) return Verdict::kGo;
-  const uint64_t since = c.waits_for_memory_since();
+  const uint64_t since = c.requests.room().waits_for_memory_since();
   const bool hopeless =
       !evicts && copies * size > room_at_rest(reads ? line_of(kind, bytes) : lines.stop - lines.band / 4);
   if (hopeless || has_waited_too_long(since)) return Verdict::kRefuse;
@@ -112,7 +112,7 @@ MemoryGate::Verdict MemoryGate::judge_reply(uint64_t bytes, uint64_t since) cons
 }
 
 bool MemoryGate::hold_for_reply(Connection& c, uint64_t bytes) {
-  const uint64_t since = c.waits_for_memory_since();
+  const uint64_t since = c.requests.room().waits_for_memory_since();
   if (judge_reply(bytes, since) == Verdict::kRefuse) return false;
   hold(c, {.kind = Waiter::Kind::kReply, .client = c.id, .bytes = bytes, .since = since});
   return true;
@@ -154,7 +154,7 @@ void MemoryGate::release_waiters() {
       continue;
     }
     staying.push_back(waiter);
-    if (waiter.evicts) worker_.node().memory_keeper.want(waiter.bytes + c->query_bytes());
+    if (waiter.evicts) worker_.node().memory_keeper.want(waiter.bytes + c->requests.query().size());
   }
   waiters_.insert(waiters_.begin(), staying.begin(), staying.end());
   uint64_t awaited = 0;

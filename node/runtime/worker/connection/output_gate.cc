@@ -19,12 +19,12 @@ void OutputGate::flush() {
   // A flush only writes, and schedules nothing.
   later_.clear();
   for (Connection* c : flush_list_) {
-    if (c->processing()) {  // its script runs, and this is a turn within its turn
+    if (c->requests.processing()) {  // its script runs, and this is a turn within its turn
       later_.push_back(c);
       continue;
     }
     const bool more_to_come = c->handed_over && c->has_outstanding();
-    if (more_to_come && c->wants_flush() && !c->flush_deferred && !c->closing()) {
+    if (more_to_come && !c->replies.ready().empty() && !c->flush_deferred && !c->closing()) {
       c->flush_deferred = true;
       later_.push_back(c);
       continue;
@@ -32,7 +32,7 @@ void OutputGate::flush() {
     c->in_flush_list = c->handed_over = c->flush_deferred = false;
     // The limit holds for a large reply even if the socket would take all of it. As in Redis, a small one always
     // leaves.
-    if (c->ready_bytes() > Connection::kReadChunk) [[unlikely]]
+    if (c->replies.ready().size() > RequestReader::kReadChunk) [[unlikely]]
       uses_.client_limits.close_if_over_limit(*c);
     if (c->closing()) continue;
     const bool all_logged = !c->has_outstanding() && c->held() == Hold::kNone && worker_.log_batch().empty();
@@ -89,7 +89,7 @@ void OutputGate::end_absence() {
   for (const uint64_t id : std::exchange(withheld_, {})) {
     Connection* c = uses_.connections.find(id);
     if (c == nullptr) continue;
-    if (lost && c->wants_flush()) {
+    if (lost && !c->replies.ready().empty()) {
       c->close_soon();
     } else {
       uses_.connections.schedule(*c);
@@ -122,7 +122,7 @@ void OutputGate::schedule_waiters() {
 void OutputGate::end_doubtful_connections() {
   losses_ = members_.losses();
   for (const auto& [id, c] : uses_.connections.all()) {
-    if (c->shows_data() || (c->durability.waiting != 0 && c->durability.waiting_shows_data)) c->close_soon();
+    if (c->replies.shows_data() || (c->durability.waiting != 0 && c->durability.waiting_shows_data)) c->close_soon();
   }
 }
 
@@ -139,11 +139,11 @@ persistence::ReplyGate::Verdict OutputGate::judge(const Connection::Durability& 
 bool OutputGate::pass_with_copies(Connection& c, bool all_logged, size_t most) {
   using Verdict = persistence::ReplyGate::Verdict;
   Connection::Durability& d = c.durability;
-  while (d.cleared < c.ready_bytes()) {
+  while (d.cleared < c.replies.ready().size()) {
     if (d.waiting == 0) {
-      d.waiting = c.ready_bytes() - d.cleared;
+      d.waiting = c.replies.ready().size() - d.cleared;
       d.waiting_wrote = std::exchange(d.wrote, d.wrote && !all_logged);
-      d.waiting_shows_data = c.shows_data();
+      d.waiting_shows_data = c.replies.shows_data();
       c.end_use_of_data();
       // A replica's reads do not wait for its AOF, since its primary has acknowledged those writes. Nor do the replies
       // of other nodes.

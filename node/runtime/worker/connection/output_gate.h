@@ -53,7 +53,7 @@ class OutputGate {
   void end_doubtful_connections();
   // Sends about `most` bytes. `all_logged`: the replication log has all writes of the connection. False: the connection
   // is to be closed.
-  bool pass(Connection& c, bool all_logged, size_t most = Connection::kMostWritten) {
+  bool pass(Connection& c, bool all_logged, size_t most = ClientSocket::kMostWritten) {
     if (waits_for_copies(c)) return pass_with_copies(c, all_logged, most);
     c.durability = {.wrote = c.durability.wrote && !all_logged};
     c.end_use_of_data();

@@ -94,7 +94,7 @@ bool ReadAhead::gather(Connection& connection) {
     gathering_ = true;
   }
   Gathered& g = gathered_[gathered_count_];
-  if (!connection.look_ahead(g.ahead)) return false;
+  if (!connection.requests.look_ahead(g.ahead)) return false;
   g.connection = &connection;
   expect(g.ahead, connection.db);
   ++gathered_count_;
@@ -112,7 +112,7 @@ void ReadAhead::run_gathered() {
 // Also within the turn of a script that takes long, whether it came with one of these or had to run while they were
 // gathered.
 void ReadAhead::run_rest_of_gathered() {
-  while (gathered_run_ < gathered_count_) gathered_[gathered_run_++].connection->process();
+  while (gathered_run_ < gathered_count_) gathered_[gathered_run_++].connection->requests.process();
 }
 
 }  // namespace guccho::runtime

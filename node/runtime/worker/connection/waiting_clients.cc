@@ -33,7 +33,7 @@ void WaitingClients::forward_later(uint64_t client_id, std::string request) {
     Connection* waiting = uses_.connections.find(client_id);
     if (waiting == nullptr) return;
     waiting->hold(Hold::kDrain);
-    uses_.router->take_back(client_id, waiting->reserve_reply(), request);
+    uses_.router->take_back(client_id, waiting->replies.reserve(), request);
   });
 }
 

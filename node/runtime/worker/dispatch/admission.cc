@@ -1,8 +1,8 @@
 // One list of checks, in redis-server's order. Both the full admission and the fast path's condition come from it.
 //
-// A *simple* command is a CommandSpec::plain on a connection that is_plain(). Each check says with applies() whether it
-// has anything to judge in such a command. If no check applies, the command takes the fast path. Otherwise only the
-// checks that apply run, so the two paths cannot disagree. All checks run for any other command.
+// A *simple* command is a CommandSpec::plain on a connection for which is_plain() holds. Each check says with applies()
+// whether it has anything to judge in such a command. If no check applies, the command takes the fast path. Otherwise
+// only the checks that apply run, so the two paths cannot disagree. All checks run for any other command.
 #include "node/runtime/worker/dispatch/admission.h"
 
 #include "node/base/log.h"
@@ -242,8 +242,8 @@ struct OwnState : Check {
     const commands::Part& part = c.transaction.part;
     // Subscriptions and watches take memory that nothing else bounds.
     const bool registers = spec.role == Role::kWatch || spec.subscribes;
-    const auto verdict =
-        c.was_admitted(c.commands + 1) ? MemoryGate::Verdict::kGo : uses_.memory_gate.judge_write(refused_for);
+    const auto verdict = c.requests.room().was_admitted(c.commands + 1) ? MemoryGate::Verdict::kGo
+                                                                        : uses_.memory_gate.judge_write(refused_for);
     if (verdict == MemoryGate::Verdict::kRefuse || (registers && is_memory_full())) {
       reject(c, &spec, Refusal::no_memory(kNoRoomToWrite));
       return Admitted::kRefused;
@@ -257,7 +257,7 @@ struct OwnState : Check {
       return Admitted::kRefused;
     }
     if (!uses_.node_checks.waits_for_eviction() && d.runs_queue && (d.flags & commands::kDenyOom) != 0) {
-      const MemoryGate::Verdict room = c.admit_transaction(spec);
+      const MemoryGate::Verdict room = c.requests.room().admit_transaction(spec);
       if (room == MemoryGate::Verdict::kRefuse) reject(c, &spec, Refusal::no_memory(kNoRoomForRequest));
       if (room != MemoryGate::Verdict::kGo)
         return room == MemoryGate::Verdict::kRefuse ? Admitted::kRefused : Admitted::kWaits;

@@ -84,10 +84,10 @@ void Clients::look_after(bool once_a_second) {
     if (!c->transaction.watched_keys.empty() && !c->internal) ++watching;
     // With the room that they grew to, as redis-server: they are mostly empty when one looks.
     input = std::max(input, c->query_buffer_used + c->query_buffer_free);
-    output = std::max(output, c->output_room());
-    buffers += c->query_buffer_used + c->query_buffer_free + c->output_bytes();
+    output = std::max(output, c->replies.capacity());
+    buffers += c->query_buffer_used + c->query_buffer_free + c->replies.bytes();
     if (away && worker_.now() - c->last_interaction >= kRest) c->at_rest() ? c->close_soon() : leaving.push_back(id);
-    if (c->client_closed()) c->stop_waiting();
+    if (c->socket.client_closed()) c->stop_waiting();
     if (!once_a_second) continue;
     c->shrink_buffers();
     uses_.client_limits.close_if_over_limit(*c);

@@ -73,7 +73,7 @@ class Clients {
   const Connection::Uses for_connections_{uses_.connections, uses_.memory_gate, uses_.read_ahead, uses_.dispatcher};
   size_t internal_connections_ = 0;
   size_t dead_told_ = 0;                // of the closed ones, those that other workers know of already
-  metrics::Counter connection_memory_;  // the same with those of routers
+  metrics::Counter connection_memory_;  // with routers' links
 };
 
 }  // namespace guccho::runtime

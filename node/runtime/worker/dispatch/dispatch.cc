@@ -27,7 +27,7 @@ uint64_t number_to_keep(const Connection& c, uint32_t flags) {
 // A reply waits until the members have the whole log. If the log has grown since the request arrived, their receipts
 // prove that none of them had replaced this primary by then. So any record of this batch serves as the probe.
 void Dispatcher::note_use_of_data(Connection& c) {
-  c.note_use_of_data();
+  c.replies.note_use_of_data();
   if (!worker_.config().linearizable_reads || !worker_.log_batch().empty()) [[likely]]
     return;
   if (!node_.member_gate.is_active() || !node_.log.active() || !worker_.routes().is_primary || worker_.cannot_probe())
@@ -70,7 +70,7 @@ Dispatched Dispatcher::dispatch_plain(Connection& c, std::span<const std::string
   if (has_effect(spec.flags)) c.wrote = c.durability.wrote = true;
   if (!known_before.here) {
     uses_.tasks.hand_over(node_.workers.owner_of(slot), c,
-                          {.sequence = c.reserve_reply(), .spec = &spec, .slot = slot, .caller = caller}, args);
+                          {.sequence = c.replies.reserve(), .spec = &spec, .slot = slot, .caller = caller}, args);
     return Dispatched::kTaken;
   }
   const Dispatched done = run_here(c, spec, args, slot, caller);
@@ -87,10 +87,10 @@ Dispatched Dispatcher::dispatch(Connection& c, std::span<const std::string_view>
     c.reply_mode = Mode::kSkipThis;
   const bool muted = c.muted();
   if (muted) [[unlikely]]
-    c.begin_muted();
+    c.replies.begin_muted();
   const Dispatched done = dispatch_once(c, args, known_before);
   if (muted) [[unlikely]]
-    c.end_muted();
+    c.replies.end_muted();
   // A command that is held has its reply still before it.
   const bool answered = c.held() != Hold::kDeferred && c.held() != Hold::kExclusive;
   if (c.reply_mode == Mode::kSkipThis && (done == Dispatched::kLater || answered)) [[unlikely]]
@@ -172,7 +172,7 @@ Dispatched Dispatcher::run_dispatched(Connection& c, const Dispatch& d) {
 Dispatched Dispatcher::run_here(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                                 Slot slot, const commands::Caller& caller) {
   uint64_t missing_room = 0;
-  if (uses_.executor.execute(spec, args, slot, caller, &c, c.reply_target(), &missing_room)) [[likely]]
+  if (uses_.executor.execute(spec, args, slot, caller, &c, c.replies.target(), &missing_room)) [[likely]]
     return Dispatched::kTaken;
   if (missing_room == 0) {
     c.hold(Hold::kDeferred);
@@ -186,7 +186,7 @@ Dispatched Dispatcher::run_here(Connection& c, const CommandSpec& spec, std::spa
 }
 
 void Dispatcher::run_at_home(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args) {
-  if (!uses_.executor.execute(spec, args, Slot(), caller_of(c), &c, c.reply_target())) c.hold(Hold::kDeferred);
+  if (!uses_.executor.execute(spec, args, Slot(), caller_of(c), &c, c.replies.target())) c.hold(Hold::kDeferred);
   if (c.trusted_router && !c.internal && !c.counted_as_router) {
     c.counted_as_router = node_.clients.count_as_router(worker_.config().maxclients, machine::most_open_files());
   }
@@ -204,9 +204,9 @@ Dispatched Dispatcher::run_on_owner(Connection& c, const CommandSpec& spec, std:
   const uint16_t owner =
       target.slot && !target.several_workers ? node_.workers.owner_of(*target.slot) : worker_.index();
   if (owner != worker_.index()) {
-    Task task{.sequence = c.reserve_reply(), .spec = &spec, .slot = *target.slot, .caller = caller};
+    Task task{.sequence = c.replies.reserve(), .spec = &spec, .slot = *target.slot, .caller = caller};
     task.route_here = target.route_at_owner;
-    task.admitted = c.was_admitted(c.commands);
+    task.admitted = c.requests.room().was_admitted(c.commands);
     uses_.tasks.hand_over(owner, c, std::move(task), args);
     if (spec.has(commands::kBlocking)) c.blocked_at = owner;
     // It may come back for the router, which takes such a command only alone.
@@ -240,7 +240,7 @@ void Dispatcher::run_exclusive(Connection& c, const CommandSpec& spec, std::span
     }
     if (const Refusal refusal = uses_.locator.recheck_route(spec, views, caller)) {
       refuse(connection, &spec, refusal);
-    } else if (!uses_.executor.execute(spec, views, Slot(), caller, &connection, connection.reply_target())) {
+    } else if (!uses_.executor.execute(spec, views, Slot(), caller, &connection, connection.replies.target())) {
       return connection.hold(Hold::kDeferred);
     }
     uses_.connections.release_later(connection.id);

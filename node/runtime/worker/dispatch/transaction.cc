@@ -25,14 +25,14 @@ namespace {
 bool execute_whole(TransactionRunner& runner, const ExecJob& job, const commands::Caller& caller, Connection& c,
                    bool may_ask_core) {
   if (!may_ask_core) {
-    runner.execute_exec(job, caller, &c, c.reply_target());
+    runner.execute_exec(job, caller, &c, c.replies.target());
     return false;
   }
   resp::Buffer reply;
   ExecRequests requests(reply);
   runner.execute_exec(job, caller, &c, reply);
   if (requests.empty()) {
-    c.reply_target().append(reply.view());
+    c.replies.target().append(reply.view());
     return false;
   }
   requests.submit(c.home().node(), {.worker = c.worker, .client_id = c.id});
@@ -43,7 +43,7 @@ bool execute_whole(TransactionRunner& runner, const ExecJob& job, const commands
 void fail_command(WorkerState& worker, Connection& c, const CommandSpec& spec, std::string_view error) {
   worker.stats().commands[spec.id].failed.add();
   worker.stats().errors.record(error);
-  resp::ReplyWriter(c.reply_target(), c.resp).error(error);
+  resp::ReplyWriter(c.replies.target(), c.resp).error(error);
 }
 
 void end_transaction(Connection& c) {
@@ -95,7 +95,7 @@ void Transactions::queue_command(Connection& c, const Dispatch& d) {
   const std::span<const std::string_view> args = d.args;
   const uint32_t flags = d.flags;
   if (c.transaction.poisoned) {  // it will not run: nothing is kept of it, and EXEC does not look at its slot
-    resp::ReplyWriter(c.reply_target(), c.resp).simple("QUEUED");
+    resp::ReplyWriter(c.replies.target(), c.resp).simple("QUEUED");
     return;
   }
   QueuedCommand queued{.spec = &spec, .args = {args.begin(), args.end()}};
@@ -106,13 +106,13 @@ void Transactions::queue_command(Connection& c, const Dispatch& d) {
   if (const Refusal refusal = c.router ? refusal_of_spanning(c, d.plan.target) : Refusal()) {
     return refuse(c, &spec, refusal);
   }
-  resp::ReplyWriter(c.reply_target(), c.resp).simple("QUEUED");
+  resp::ReplyWriter(c.replies.target(), c.resp).simple("QUEUED");
 }
 
 void Transactions::run_command(Connection& c, const Dispatch& d) {
   const CommandSpec& spec = d.spec;
   const std::span<const std::string_view> args = d.args;
-  resp::ReplyWriter reply(c.reply_target(), c.resp);
+  resp::ReplyWriter reply(c.replies.target(), c.resp);
   worker_.stats().commands_processed.add();
   worker_.stats().commands[spec.id].record(0);
   if (spec.role == commands::Role::kMulti) {
@@ -152,9 +152,9 @@ void Transactions::run_watch(Connection& c, const Dispatch& d) {
   for (const std::string_view key : fresh) job.watch->slots.push_back(key_slot(key));
   if (owner == worker_.index() || target.several_workers || fresh.empty()) {
     uses_.transaction_runner.execute_watch(job, c.db, fresh);
-    return resp::ReplyWriter(c.reply_target(), c.resp).ok();
+    return resp::ReplyWriter(c.replies.target(), c.resp).ok();
   }
-  Task task{.sequence = c.reserve_reply(), .spec = &d.spec, .slot = *target.slot, .caller = caller_of(c)};
+  Task task{.sequence = c.replies.reserve(), .spec = &d.spec, .slot = *target.slot, .caller = caller_of(c)};
   task.watch = std::make_unique<WatchJob>(std::move(job));
   uses_.tasks.hand_over(owner, c, std::move(task), fresh);
 }
@@ -189,7 +189,7 @@ uint32_t Transactions::exec_flags(const CommandSpec& exec, const commands::Trans
 
 void Transactions::run_exec(Connection& c, std::span<const std::string_view> args, const ExecPlan& plan) {
   const CommandSpec& spec = commands::exec_command();
-  resp::ReplyWriter reply(c.reply_target(), c.resp);
+  resp::ReplyWriter reply(c.replies.target(), c.resp);
   const Target& target = plan.target;
   // After the slots of the queued commands, as in Redis.
   if (c.transaction.poisoned) {
@@ -222,7 +222,7 @@ void Transactions::run_exec(Connection& c, std::span<const std::string_view> arg
     run_exec_in_section(c, std::move(job), caller, plan);
   } else if (plan.worker != worker_.index()) {
     job->denials = exec_denials(c, job->queue);
-    Task task{.sequence = c.reserve_reply(), .spec = &spec, .slot = target.slot.value_or(Slot()), .caller = caller};
+    Task task{.sequence = c.replies.reserve(), .spec = &spec, .slot = target.slot.value_or(Slot()), .caller = caller};
     task.route_here = target.route_at_owner;
     task.exec = std::move(job);
     uses_.tasks.hand_over(plan.worker, c, std::move(task), {});
@@ -245,7 +245,7 @@ void Transactions::run_exec_in_section(Connection& c, const std::shared_ptr<Exec
     } else if (!connection.router) {
       refuse(connection, &commands::exec_command(), refusal);
     } else if (job->watch) {
-      resp::ReplyWriter(connection.reply_target(), connection.resp).null_array();
+      resp::ReplyWriter(connection.replies.target(), connection.resp).null_array();
     } else {
       return uses_.waiting.forward_later(connection.id, request_of(*job));
     }

@@ -42,9 +42,9 @@ void count_call(metrics::WorkerStats& stats, const BlockedCommand& command) {
 void Blocking::run(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                    const commands::Caller& caller) {
   // Nothing is outstanding: a blocking command is a barrier.
-  const ReplyPlace place{.worker = worker_.index(), .client = c.id, .sequence = c.next_sequence()};
-  if (execute(spec, args, slot, caller, &c, place, c.reply_target())) return;
-  c.reserve_reply();
+  const ReplyPlace place{.worker = worker_.index(), .client = c.id, .sequence = c.replies.outstanding().next()};
+  if (execute(spec, args, slot, caller, &c, place, c.replies.target())) return;
+  c.replies.reserve();
   c.blocked_at = worker_.index();
   c.hold(Hold::kDrain);
 }

@@ -96,7 +96,8 @@ scripting::Evaluator& Executor::evaluator() {
 void Executor::reply_stored(commands::Context& context, std::string_view bytes) {
   auto* c = context.caller.in_exec ? nullptr : static_cast<Connection*>(context.session);
   resp::Buffer& out = context.reply.buffer();
-  if (c == nullptr || !c->is_output(out) || c->tls || context.caller.kept_number != 0) return context.reply.bulk(bytes);
+  if (c == nullptr || &out != &c->replies.ready() || c->tls || context.caller.kept_number != 0)
+    return context.reply.bulk(bytes);
   const std::string head = "$" + std::to_string(bytes.size()) + "\r\n";
   out.reserve(head.size() + bytes.size() + 2);
   out.append(head);

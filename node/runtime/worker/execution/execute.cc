@@ -133,7 +133,7 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
   }
   if (gap_in_ != nullptr) [[unlikely]] {
     Connection& c = *std::exchange(gap_in_, nullptr);
-    c.fill_gap(gap_bytes_, uses_.output.is_open_for(c));
+    c.socket.fill_gap(c.replies.ready(), gap_bytes_, uses_.output.is_open_for(c));
     worker_.clock().command_start = nanos_now();
   }
   return !context.deferred();

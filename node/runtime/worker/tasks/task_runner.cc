@@ -245,7 +245,7 @@ void TaskRunner::defer_message(const Connection& c, std::string_view bytes) {
 void TaskRunner::deliver_late_replies() {
   for (LateReply& r : std::exchange(late_replies_, {})) {
     Connection* c = uses_.connections.find(r.header.client_id);
-    if (c != nullptr && c->processing() && worker_.running().in_script) {
+    if (c != nullptr && c->requests.processing() && worker_.running().in_script) {
       late_replies_.push_back(std::move(r));
     } else {
       deliver_reply(r.header, r.bytes, c);

@@ -66,8 +66,8 @@ void MemoryUpkeep::close_hoarding_clients() {
   for (const auto& [id, c] : uses_.connections.all()) {
     const bool listens = c->kind == commands::SessionKind::kPubsub || c->kind == commands::SessionKind::kMonitor;
     if (c->no_evict || c->closing() || (c->of_router && !listens)) continue;
-    if (!c->is_stalled(kStalled) && !(listens && c->output_bytes() > much / node_.workers.size())) continue;
-    const size_t bytes = c->memory() + c->promised_bytes();
+    if (!c->is_stalled(kStalled) && !(listens && c->replies.bytes() > much / node_.workers.size())) continue;
+    const size_t bytes = c->memory() + c->requests.room().promised_bytes();
     hoarders.emplace_back(bytes, c.get());
     sum += bytes;
     largest = std::max(largest, bytes);

@@ -1,5 +1,5 @@
 // HyperLogLog: PFADD, PFCOUNT, PFMERGE and their tools. The values are strings; what is in them is
-// store/hyperloglog.h's.
+// ../hyperloglog.h's.
 #include "node/types/string/hyperloglog.h"
 
 #include <optional>

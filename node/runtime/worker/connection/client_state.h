@@ -1,0 +1,87 @@
+// What the worker's parts and the router note about one client, beside the Session that commands see.
+#pragma once
+
+#include <vector>
+
+#include "node/commands/session.h"
+#include "node/net/output_limit.h"
+#include "node/replication/replica_hello.h"
+
+namespace guccho::runtime {
+
+struct ClientState : commands::Session {
+  // Commands of one connection that may be under way on other workers; above it the connection is not read.
+  static constexpr size_t kMaxOutstanding = 4096;
+
+  // The reply of the command that runs is not sent (CLIENT REPLY).
+  bool muted() const { return reply_mode == commands::ReplyMode::kOff || reply_mode == commands::ReplyMode::kSkipThis; }
+  // Nothing that was said before matters for the next command.
+  bool is_plain() const {
+    return !transaction.active && reply_mode == commands::ReplyMode::kOn && !asking && !no_touch &&
+           tracking == nullptr && intake_run == 0;
+  }
+  // The command that Hold::kPaused keeps back is a blocking one.
+  bool paused_command_blocks = false;
+
+  // For WAIT: whether a command that may write came since note_logged(), and the end of the replication log then.
+  bool wrote = false;
+  int64_t written_until = 0;
+  // All that this connection wrote is before `head`.
+  void note_logged(int64_t head) {
+    if (wrote) written_until = head;
+    routed.wrote_here |= wrote;
+    wrote = false;
+  }
+
+  // For OutputGate. The output is `cleared` bytes that may leave, `waiting` bytes, and a rest that was not judged yet.
+  struct Durability {
+    size_t cleared = 0;
+    size_t waiting = 0;
+    int64_t position = 0;             // of the replication log, which the waiting bytes need
+    bool waiting_wrote = false;       // they may answer a write
+    bool wrote = false;               // the rest may
+    bool waiting_shows_data = false;  // of this node
+  };
+  Durability durability;
+
+  // Of a router's link whose replies to writes are kept (outcomes/outcomes.h).
+  struct Numbering {
+    uint64_t session = 0;     // 0: none
+    uint64_t next = 1;        // the request that is dispatched now
+    uint64_t kept = 0;        // for Caller::kept_number
+    bool keeps_read = false;  // an empty request came before it
+  };
+  Numbering numbering;
+
+  // Bookkeeping of the router.
+  struct Routed {
+    std::vector<uint32_t> wrote_at;    // for WAIT: Upstream::number() of the nodes
+    std::vector<uint16_t> read_slots;  // of its last reads in lanes (Lanes::may_follow_reads)
+    uint32_t in_lanes = 0;             // commands
+    uint32_t reads_to_keep = 0;
+    bool read_replica = false;  // since it last had nothing outstanding
+    bool wrote_here = false;
+    bool lost_writes = false;  // the last WAIT found one of those nodes replaced
+  };
+  Routed routed;
+  uint32_t window = kMaxOutstanding;  // how many commands may be under way
+  // The other end is this worker's own router. It is no client: nobody lists, counts or closes it.
+  bool internal = false;
+
+  // Bookkeeping of the worker.
+  bool counted_as_router = false;  // and not for maxclients
+  bool link_watched = false;       // net/link_watch.h
+  bool in_flush_list = false;
+  bool handed_over = false;  // commands to other workers since the last flush
+  // By which routes the last of these were sent, or the last command of the router port that had to leave.
+  uint64_t routes_version = 0;
+  bool flush_deferred = false;
+  net::OutputLimit<UnixMillis> output_limit;
+  size_t counted_memory = 0;  // of memory(), in the worker's sum
+  replication::ReplicaHello replica_hello;
+  // The worker where its last blocking command waits, or waited.
+  static constexpr uint16_t kNowhere = 0xffff;
+  uint16_t blocked_at = kNowhere;
+};
+
+}  // namespace guccho::runtime

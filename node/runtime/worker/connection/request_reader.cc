@@ -1,0 +1,161 @@
+// How much is read at once, and the loop over the commands.
+#include "node/runtime/worker/connection/request_reader.h"
+
+#include "node/base/growth.h"
+#include "node/runtime/worker/connection/connection_table.h"
+#include "node/runtime/worker/connection/read_ahead.h"
+
+namespace guccho::runtime {
+
+void RequestReader::read_input() {
+  ahead_ = nullptr;  // the buffer may move
+  if (sends_long_values_ && c_.held() == Hold::kNone && query_.size() <= kBigArgument && !c_.tls &&
+      !is_memory_tight() && !c_.uses().memory_gate.reads_little()) [[unlikely]] {
+    return read_long_requests();
+  }
+  for (bool more = !sends_little_ || !read_little(); more; more = c_.socket.stream().has_buffered_input()) {
+    const bool big = parser_.wanted() > query_.size() + kBigArgument && parser_.wanted() <= room_.admitted();
+    const bool little = c_.uses().memory_gate.reads_little() && room_.admitted() == 0 && !room_.is_skipping();
+    const size_t room = big ? parser_.wanted() - query_.size() : little ? kSmallRead : kReadChunk;
+    char* into = query_.reserve(room);
+    // The buffer of a big argument may have room for a great many commands behind it.
+    if (!read_once(into, big || little ? room : std::min(query_.spare(), kMostRead))) break;
+  }
+  if (c_.closing() || c_.socket.input_ended()) return;
+  if (!c_.uses().read_ahead.gather(c_)) process();
+}
+
+bool RequestReader::read_little() {
+  if (query_.empty()) {
+    if (!read_once(query_.reserve(kFirstRead), kFirstRead) || query_.size() < kFirstRead) return true;
+  }
+  sends_little_ = false;
+  return false;
+}
+
+// Long values are copied twice, from the kernel and into the store. With one buffer for all connections, the bytes stay
+// in the processor's cache in between.
+void RequestReader::read_long_requests() {
+  resp::Buffer& spare = c_.uses().connections.spare_input();
+  const auto exchange = [&] {
+    spare.clear();
+    spare.append(query_.view());
+    query_.swap(spare);
+  };
+  exchange();
+  if (read_once(query_.reserve(kLongRead), kLongRead)) process();
+  if (query_.size() <= kBigArgument) exchange();
+}
+
+void RequestReader::consume_request(size_t bytes, size_t arguments) {
+  query_.consume(bytes);
+  c_.numbering.keeps_read = arguments == 0;
+  c_.numbering.next += arguments != 0 ? 1 : 0;
+  sends_long_values_ = bytes >= kLongRequest && bytes <= kLongRead && bytes >= arguments * kLongArgument;
+}
+
+bool RequestReader::read_once(char* into, size_t most) {
+  const net::IoResult r = c_.socket.read(into, most);
+  if (r.status == net::IoStatus::kWouldBlock) return false;
+  if (r.status != net::IoStatus::kDone) {
+    c_.end_input();
+    return false;
+  }
+  c_.tls = c_.socket.stream().is_tls();  // on a shared port the first read decides that
+  query_.commit(r.bytes);
+  // Commands take about as much memory as their text, also where nobody counts it.
+  note_growth(r.bytes);
+  room_.note_read(r.bytes);
+  c_.last_interaction = c_.home().now();
+  if (!over_query_limit()) return true;
+  c_.home().stats().query_limit_disconnections.add();
+  c_.close_soon();
+  return false;
+}
+
+bool RequestReader::over_query_limit() const {
+  return query_.size() > c_.home().config().client_query_buffer_limit && !c_.is_trusted();
+}
+
+resp::ParserLimits RequestReader::limits() const {
+  resp::ParserLimits limits;
+  limits.max_bulk_length = c_.is_trusted() ? kMostRoutedBulk : c_.home().config().proto_max_bulk_len;
+  limits.authenticated = c_.authenticated;
+  return limits;
+}
+
+bool RequestReader::look_ahead(Ahead& ahead) {
+  if (c_.held() != Hold::kNone || c_.closing() || processing_ || parser_.inside_command()) return false;
+  ahead.next = 0;
+  ahead.commands.parse(query_.view(), limits());
+  if (ahead.commands.size() == 0) return false;
+  ahead_ = &ahead;
+  return true;
+}
+
+void RequestReader::process() {
+  if (processing_) return;
+  processing_ = true;
+  if (Ahead* const found_before = std::exchange(ahead_, nullptr); found_before != nullptr) {
+    dispatch_all(*found_before);
+  } else {
+    Ahead ahead;
+    dispatch_all(ahead);
+  }
+  processing_ = false;
+  room_.release_if_answered();
+  c_.uses().handler.commands_ended();
+  c_.uses().connections.schedule(c_);
+}
+
+void RequestReader::dispatch_all(Ahead& ahead) {
+  Connection& c = c_;
+  CommandHandler& handler = c.uses().handler;
+  resp::ParserLimits limits = this->limits();
+  const size_t allowance = std::min(reply_allowance(), c.router ? Connection::kMostRouted : SIZE_MAX);
+  while (c.held() == Hold::kNone && !c.closing() && !c.close_after_reply && c.socket.stream().is_open()) {
+    if (c.hold_for_replies(allowance)) break;
+    limits.authenticated = c.authenticated;
+    if (ahead.next == ahead.commands.size() && !parser_.inside_command()) {
+      ahead.next = 0;
+      ahead.commands.parse(query_.view(), limits);
+      c.uses().read_ahead.prefetch(ahead, c.db);
+    }
+    if (ahead.next < ahead.commands.size()) {
+      const size_t i = ahead.next++;
+      const size_t bytes = ahead.commands.bytes(i);
+      const size_t arguments = ahead.commands.args(i).size();
+      if (handler.dispatch(c, ahead.commands.args(i), ahead.known[i]) == Dispatched::kLater) break;
+      consume_request(bytes, arguments);
+      if (c.authenticated != limits.authenticated) ahead.commands.clear();
+      continue;
+    }
+    const bool skips = room_.is_skipping();
+    const resp::ParseStatus status = skips ? room_.skip_request(limits) : parser_.next(query_.view(), limits);
+    if (status == resp::ParseStatus::kNeedMore) {
+      // Near the limit, the shorter requests of thousands of clients add up too.
+      if (parser_.wanted() > kBigArgument || (parser_.wanted() > kSmallRead && is_memory_tight()))
+        room_.admit_request();
+      if (room_.is_skipping() && !skips) continue;
+      break;
+    }
+    if (status == resp::ParseStatus::kError) {
+      c.home().stats().protocol_errors.add();
+      c.home().stats().errors.record("ERR");
+      resp::ReplyWriter(c.replies.target(), c.resp).error("ERR " + parser_.error());
+      c.close_after_reply = true;
+      break;
+    }
+    if (skips) {
+      ++c.numbering.next;
+      continue;
+    }
+    room_.note_whole_request();
+    const size_t consumed = parser_.consumed();
+    const auto args = parser_.args();
+    if (!args.empty() && handler.dispatch(c, args, {.spec = commands::resolve(args)}) == Dispatched::kLater) break;
+    consume_request(consumed, args.size());
+  }
+}
+
+}  // namespace guccho::runtime
