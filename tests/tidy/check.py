@@ -4,7 +4,7 @@ import os
 import re
 import subprocess
 
-from tidy import markdown, rules
+from tidy import markdown, rules, structure
 
 
 class Tree:
@@ -85,7 +85,7 @@ class Links:
 
     def _read(self, folder, text):
         text = re.sub(r"#[^\n]*", "", text)
-        for call, body in re.findall(r"\b(guccho_library|guccho_executable|add_library|target_link_libraries)\s*\(([^)]*)\)",
+        for call, body in re.findall(r"\b(guccho_library|guccho_executable|guccho_program_objects|add_library|target_link_libraries)\s*\(([^)]*)\)",
                                      text):
             words = body.split()
             target = words.pop(0)
@@ -147,7 +147,8 @@ def sources_are_built(tree):
     built = {os.path.normpath(os.path.join(folder, source)) for folder, sources, _ in links.targets.values()
              for source in sources}
     for name in tree.cpp():
-        if name.endswith(".cc") and name not in built:
+        by_pattern = re.fullmatch(rf"{rules.TYPES}/(registry|\w+/(commands/)?\w+)\.cc", name)
+        if name.endswith(".cc") and name not in built and not by_pattern:
             bad.append(f"{name}:1: no CMakeLists.txt builds it")
     return bad
 
@@ -156,7 +157,7 @@ def pure_folders_are_pure(tree):
     bad = []
     for name in tree.cpp():
         folder = folder_of(name, rules.PURE)
-        if folder is None:
+        if folder is None or re.match(rules.NOT_VALUES, name):
             continue
         for number, header, quoted in includes(tree.text(name)):
             if header in rules.IMPURE_BASE_HEADERS:
@@ -248,6 +249,26 @@ def markdown_links_resolve(tree: Tree) -> list[str]:
     return list(markdown.broken_links(tree.files, tree.text))
 
 
+def _sources(tree: Tree) -> structure.Sources:
+    return {name: tree.text(name) for name in tree.cpp()}
+
+
+def only_types_tell_types_apart(tree: Tree) -> list[str]:
+    return list(structure.switches_over_types(_sources(tree)))
+
+
+def few_command_names_are_compared(tree: Tree) -> list[str]:
+    found = list(structure.comparisons_of_command_names(_sources(tree)))
+    if len(found) <= rules.MOST_NAME_COMPARISONS:
+        return []
+    return ["\n".join([*found, f"at most {rules.MOST_NAME_COMPARISONS} are allowed; let the command's record say it"])]
+
+
+def worker_layers_look_down(tree: Tree) -> list[str]:
+    return list(structure.includes_of_higher_layers(_sources(tree)))
+
+
 CHECKS = [includes_follow_the_rule, links_follow_the_rule, includes_are_linked, sources_are_built, pure_folders_are_pure,
           third_party_headers_stay_confined, runtime_types_do_not_leak, only_one_file_prefetches, bytes_are_copied_as_blocks,
-          files_say_what_they_are_for, nothing_is_marked_unfinished, no_path_of_one_machine, markdown_links_resolve]
+          files_say_what_they_are_for, nothing_is_marked_unfinished, no_path_of_one_machine, markdown_links_resolve,
+          only_types_tell_types_apart, few_command_names_are_compared, worker_layers_look_down]

@@ -18,6 +18,7 @@ ALLOWED = {
     "node/scripting": ["node/base", "node/resp", "node/config"],
     "node/commands": ["node/base", "node/slots", "node/resp", "node/store", "node/cluster", "node/routing", "node/config",
                       "node/acl", "node/metrics", "node/rdb", "node/scripting"],
+    "node/types": ["node/base", "node/slots", "node/resp", "node/store", "node/config", "node/rdb", "node/commands"],
     "node/net": ["node/base", "node/config", "node/resp"],
     "node/files": ["node/base"],
     "node/oplog": ["node/base", "node/config"],
@@ -30,7 +31,7 @@ ALLOWED = {
                          "node/outcomes", "node/locks"],
     # With node/files, since it keeps the record of its last order on disk.
     "node/migration": ["node/base", "node/net", "node/files", "node/config", "node/resp", "node/slots", "node/store",
-                       "node/rdb", "node/cluster", "node/commands", "node/dataset"],
+                       "node/rdb", "node/cluster", "node/commands", "node/types", "node/dataset"],
     "node/persistence": ["node/base", "node/dataset", "node/oplog", "node/files", "node/config", "node/resp", "node/slots",
                          "node/rdb", "node/metrics"],
     "node/runtime": ["node/base", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing",
@@ -51,10 +52,10 @@ ALLOWED = {
     "operator/backend/kubernetes/api": ["node/base", "operator/model", "operator/backend"],
     "operator/backend/kubernetes": ["node/base", "node/slots", "node/config", "operator/model", "operator/backend",
                                     "operator/settings", "operator/backend/kubernetes/api"],
-    "operator/transfer/client": ["node/base", "node/slots", "node/resp"],
+    "operator/transfer/client": ["node/base", "node/slots", "node/resp", "node/net"],
     "operator/transfer/store": ["node/base"],
     "operator/transfer": ["node/base", "node/slots", "node/resp", "node/store", "node/rdb", "node/commands",
-                          "operator/transfer/client", "operator/transfer/store"],
+                          "node/types", "node/net", "operator/transfer/client", "operator/transfer/store"],
     "operator/transfer/restore": ["node/base", "node/commands", "node/persistence", "node/scripting", "operator/transfer",
                                   "operator/transfer/client", "operator/transfer/store"],
     "operator/app": ["node/base", "node/slots", "node/metrics", "node/supervise", "operator"],
@@ -69,11 +70,25 @@ WALLS = {
     "node/runtime/node.h": ["node/runtime/router", "node/runtime/control"],
 }
 
+# The layers of node/runtime/worker, from the lowest. A layer includes no higher one, and not the class that owns them all.
+WORKER = "node/runtime/worker"
+WORKER_LAYERS = ["core", "lookup", "connection", "notify", "execution", "tasks", "dispatch", "upkeep"]
+ABOVE_ALL_LAYERS = ["worker.h", "nested_turn.h"]
+
+# Only this folder tells value types apart. CMake builds all sources of its subfolders.
+TYPES = "node/types"
+# These folders handle requests. They ask a command's record, and only their parsers compare a few names.
+USERS_OF_COMMANDS = ["node/dataset", "node/migration", "node/persistence", "node/replication", "node/routing", "node/runtime",
+                     "node/scripting", "node/net", "operator/transfer"]
+MOST_NAME_COMPARISONS = 15
+
 # Folders that compute only: time is passed in, effects are returned. They may link each other, and nothing else of ours
 # but node/base, whose log and random sources they may not include.
 PURE = ["node/outcomes", "node/locks",
         "node/memory", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing", "node/config",
-        "node/acl", "operator/model", "operator/plan"]
+        "node/acl", "node/types", "operator/model", "operator/plan"]
+# In node/types, the rule is for the values and their codecs only.
+NOT_VALUES = r"node/types/(\w+\.|\w+/type\.cc|\w+/commands/)"
 
 # Headers of node/base that are not for pure folders.
 IMPURE_BASE_HEADERS = ["node/base/clock.h", "node/base/descriptor.h", "node/base/directory_sync.h", "node/base/log.h",
@@ -112,7 +127,7 @@ CONFINED = {
     "curl/": ["operator/transfer/store"],
     "boost/": ["node/metrics", "operator/backend/kubernetes/api"],
     "openssl/": ["node/acl", "node/net", "node/scripting", "operator/settings", "operator/backend/kubernetes",
-                 "operator/transfer/client", "operator/transfer/store"],
+                 "operator/transfer/store"],
     "lua5.1/": ["node/scripting"],
     "yaml-cpp/": ["operator/model"],
 }

@@ -92,7 +92,7 @@ TIERS = [
                  "tests/compat/clients", "docs/kubernetes", "docs/tutorial.md",
                  "tests/integration/CMakeLists.txt", "tests/integration/tools"],
          # These tests send few kinds of commands. The smoke tier sends them too, and "system" moves slots and fails over.
-         left_to_others=["node/commands"]),
+         left_to_others=["node/commands", *(str(path.relative_to(ROOT)) for path in sorted(ROOT.glob("node/types/*/commands")))]),
     Tier("asan", [
         CTests(name="unit tests, asan and ubsan", needs=[ASAN_BUILD], folder="build/asan", environment=ASAN,
                without=f"{SWEEPS}|{NO_PAGES}"),

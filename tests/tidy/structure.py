@@ -1,0 +1,71 @@
+"""Checks that knowledge stays in its home: value types, command names, and the layers of a worker."""
+
+import re
+from collections.abc import Iterator
+from itertools import pairwise
+
+from tidy import rules
+
+Sources = dict[str, str]
+
+TYPE = r"(?<!\w)Type::k(String|List|Set|Zset|Hash|Stream)\b"
+# The ways to compare a text with literals.
+COMPARISONS = [r'[=!]=\s*("[^"\n]*")', r'("[^"\n]*")\s*[=!]=',
+               r'\b(?:equals\w*|same_word|is|is_\w+|\w+_is|find_command|find_by_full_name)\(((?:[^()]|\(\))*)\)']
+BY_PART_OF_NAME = r"\b(?:spec|command|last_command)(?:\.|->)(?:full_)?name\.(?:starts_with|ends_with|contains)\("
+
+
+def line_of(text: str, position: int) -> int:
+    return text.count("\n", 0, position) + 1
+
+
+def without_comments(text: str) -> str:
+    return re.sub(r"(?m)(^|\s)//.*", r"\1", text)
+
+
+def switches_over_types(sources: Sources) -> Iterator[str]:
+    """A case for a type, or comparisons with two different types within one function."""
+    for name, whole in sources.items():
+        if name.startswith(rules.TYPES + "/"):
+            continue
+        text = without_comments(whole)
+        found = list(re.finditer(rf"\bcase (?:\w+::)*{TYPE}|\bswitch \(\S*entry\w*(?:\.|->)type\(\)\)", text))
+        for first, second in pairwise(re.finditer(rf"[=!]=\s*(?:\w+::)*{TYPE}", text)):
+            ends_function = re.search(r"(?m)^}|; }$", text[first.end():second.start()])
+            if first[1] != second[1] and not ends_function:
+                found.append(second)
+        for match in found:
+            yield f"{name}:{line_of(text, match.start())}: tells value types apart; ask the type's Definition"
+
+
+def comparisons_of_command_names(sources: Sources) -> Iterator[str]:
+    """One line for each name that is compared. An option that is spelled like a command counts too."""
+    names: set[str] = set()
+    for name, text in sources.items():
+        if name.endswith("_records.cc"):
+            names.update(re.findall(r'\.name = "([^"]+)"', text.rpartition("Records[] = {")[2]))
+    for name, whole in sources.items():
+        if not name.startswith(tuple(rules.USERS_OF_COMMANDS)):
+            continue
+        text = without_comments(whole)
+        for match in re.finditer("|".join(COMPARISONS), text):
+            of_record = re.search(r"(spec|command)(\.|->)(full_)?name\s*$", text[max(0, match.start() - 40):match.start()])
+            for word in re.findall(r'"([^"]*)"', match[0]):
+                if of_record or word.lower().split("|")[0] in names:
+                    yield f"{name}:{line_of(text, match.start())}: compares a command's name with '{word}'"
+        for match in re.finditer(BY_PART_OF_NAME, text):
+            yield f"{name}:{line_of(text, match.start())}: compares a part of a command's name"
+
+
+def includes_of_higher_layers(sources: Sources) -> Iterator[str]:
+    for name, text in sources.items():
+        layer, slash, _ = name.removeprefix(rules.WORKER + "/").partition("/")
+        if not name.startswith(rules.WORKER + "/") or not slash:
+            continue
+        if layer not in rules.WORKER_LAYERS:
+            yield f"{name}:1: this folder is no layer in tests/tidy/rules.py"
+            continue
+        higher = rules.WORKER_LAYERS[rules.WORKER_LAYERS.index(layer) + 1:] + rules.ABOVE_ALL_LAYERS
+        for match in re.finditer(rf'#include "{rules.WORKER}/([^/"]+)', text):
+            if match[1] in higher:
+                yield f"{name}:{line_of(text, match.start())}: the layer {layer} may not include {match[1]}"
