@@ -25,9 +25,11 @@ def uri(server: Server) -> str:
 class Program:
     """One run of the guccho command with --json."""
 
+    executable = GUCCHO
+
     def __init__(self, *arguments: object, **environment: str) -> None:
         own = {name: value for name, value in os.environ.items() if not name.startswith("AWS_")}
-        self.process = subprocess.Popen([GUCCHO, *map(str, arguments), "--json"], stdin=subprocess.DEVNULL,
+        self.process = subprocess.Popen([self.executable, *map(str, arguments), "--json"], stdin=subprocess.DEVNULL,
                                         stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, env=own | environment,
                                         preexec_fn=die_with_parent)
         self.lines: list[dict[str, Any]] = []
