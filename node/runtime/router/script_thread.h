@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "node/acl/users.h"
+#include "node/base/time.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/scripting/evaluator.h"
 #include "node/scripting/function_engine.h"

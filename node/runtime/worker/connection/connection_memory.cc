@@ -3,6 +3,7 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
+#include "node/net/sockets.h"
 #include "node/runtime/worker/connection/connection.h"
 #include "node/runtime/worker/connection/connection_table.h"
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "node/commands/scripts/scripting.h"
+#include "node/runtime/worker/core/exec_plan.h"
 
 namespace guccho::runtime {
 

@@ -2,6 +2,7 @@
 #include "node/runtime/worker/lookup/script_inspector.h"
 
 #include "node/commands/scripts/scripting.h"
+#include "node/runtime/worker/core/exec_plan.h"
 #include "node/runtime/worker/core/target.h"
 #include "node/scripting/shebang.h"
 
