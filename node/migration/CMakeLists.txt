@@ -4,4 +4,3 @@ guccho_library(guccho_migration
           target_flavor.cc
   DEPS guccho_base guccho_cluster guccho_commands guccho_config guccho_dataset guccho_files guccho_net guccho_rdb
        guccho_resp guccho_slots guccho_store guccho_types)
-guccho_compile_apart(outflow.cc peer_link.cc slot_import.cc slot_move.cc slot_sender.cc)

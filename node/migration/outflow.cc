@@ -14,7 +14,7 @@ namespace {
 
 constexpr size_t kChunkBytes = size_t{512} << 10;
 constexpr uint64_t kWorkNanos = 700'000;
-constexpr size_t kKeysAtOnce = 16;
+constexpr size_t kKeysPerStep = 16;
 constexpr size_t kWalkStepBytes = size_t{32} << 10;
 // In the keyspace's log of changed keys.
 constexpr uint64_t kBytesPerName = 96;
@@ -96,7 +96,7 @@ void Outflow::send_changes(Requests& out, UnixMillis now, uint64_t until) {
   size_t sent = 0;
   databases_.for_each([&](Database db, store::Keyspace& keyspace) {
     do {
-      store::Keyspace::Changes changes = keyspace.take_changes(kKeysAtOnce);
+      store::Keyspace::Changes changes = keyspace.take_changes(kKeysPerStep);
       emptied_ |= changes.flushed;
       for (std::string& key : changes.keys) {
         const Slot slot = key_slot(key);
@@ -130,7 +130,7 @@ void Outflow::scan(Requests& out, size_t bytes, UnixMillis now, uint64_t until) 
     if (std::exchange(keyspace_, at->first.value) != at->first.value) position_ = 0;
     const auto visit = [&](const store::Entry& entry) { send_entry(values, at->first, entry, now); };
     const bool has_keys = at->second->slot_keys(slots_[next_]) > 0;
-    const auto next = has_keys ? at->second->scan_slot(slots_[next_], position_, kKeysAtOnce, visit) : std::nullopt;
+    const auto next = has_keys ? at->second->scan_slot(slots_[next_], position_, kKeysPerStep, visit) : std::nullopt;
     position_ = next.value_or(0);
     if (!next) ++keyspace_;
     if (has_keys && (nanos_now() >= until || bytes < kChunkBytes)) {

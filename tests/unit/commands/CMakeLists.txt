@@ -4,4 +4,3 @@ guccho_test(commands_test
           scripting_test.cc server_test.cc set_test.cc
           sort_test.cc stream_test.cc string_test.cc table_test.cc zset_test.cc
   DEPS guccho_commands guccho_builtin_types guccho_store guccho_resp)
-guccho_compile_apart(hash_test.cc list_test.cc set_test.cc string_test.cc zset_test.cc)

@@ -22,6 +22,8 @@
 
 namespace guccho::commands::testing {
 
+inline constexpr const char* kWrongType = "-WRONGTYPE Operation against a key holding the wrong kind of value|";
+
 // RESP bytes on one line: '|' stands for CR LF.
 std::string one_line(std::string_view resp);
 // The arguments joined by blanks.

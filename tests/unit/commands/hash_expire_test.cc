@@ -12,8 +12,6 @@
 namespace guccho::commands::testing {
 namespace {
 
-constexpr const char* kWrongType = "-WRONGTYPE Operation against a key holding the wrong kind of value|";
-
 void pass(Node& node, int64_t millis) {
   node.now += Millis(millis);
 }

@@ -9,8 +9,6 @@
 namespace guccho::commands::testing {
 namespace {
 
-constexpr const char* kWrongType = "-WRONGTYPE Operation against a key holding the wrong kind of value|";
-
 TEST(Hashes, FieldsAndValues) {
   Node node;
   const Step steps[] = {

@@ -4,8 +4,6 @@
 namespace guccho::commands::testing {
 namespace {
 
-constexpr const char* kWrongType = "-WRONGTYPE Operation against a key holding the wrong kind of value|";
-
 TEST(Lists, PushAndPop) {
   Node node;
   const Step steps[] = {

@@ -6,8 +6,6 @@
 namespace guccho::commands::testing {
 namespace {
 
-constexpr const char* kWrongType = "-WRONGTYPE Operation against a key holding the wrong kind of value|";
-
 TEST(Sets, Members) {
   Node node;
   const Step steps[] = {

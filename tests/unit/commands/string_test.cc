@@ -4,7 +4,6 @@
 namespace guccho::commands::testing {
 namespace {
 
-constexpr const char* kWrongType = "-WRONGTYPE Operation against a key holding the wrong kind of value|";
 constexpr const char* kNotInteger = "-ERR value is not an integer or out of range|";
 
 TEST(Strings, GetAndSet) {
