@@ -43,6 +43,7 @@ std::optional<Address> parse_ip(const std::string& ip, uint16_t port) {
     if (zone != std::string::npos) {
       v6->sin6_scope_id = if_nametoindex(&ip[zone + 1]);
       if (v6->sin6_scope_id == 0) std::from_chars(&ip[zone + 1], ip.data() + ip.size(), v6->sin6_scope_id);
+      if (v6->sin6_scope_id == 0 && !ip.ends_with("%0")) return std::nullopt;
     }
     v6->sin6_family = AF_INET6;
     v6->sin6_port = htons(port);

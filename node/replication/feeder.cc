@@ -187,7 +187,7 @@ void Feeder::forget_member(const ReplicaFeed& feed) {
   };
   if (std::ranges::any_of(feeds_, is_same)) return;
   node_.member_gate().forget(feed.hello.node, feed.boot);
-  thread_.report_to_core();
+  if (!thread_.stopping.load()) thread_.report_to_core();
 }
 
 }  // namespace guccho::replication

@@ -1,5 +1,5 @@
 // The replication thread: it runs the primary's end (feeder.h) and the replica's end (follower.h), answers WAIT, and
-// is the only part that other threads call.
+// takes the requests of other threads.
 #pragma once
 
 #include <array>
@@ -135,11 +135,9 @@ class Replication {
                                .poller = poller_,
                                .wakeup = wakeup_,
                                .history = history_,
+                               .stopping = stopping_,
                                .publish_status = [this] { publish_status(); },
-                               .report_to_core =
-                                   [this] {
-                                     if (!stopping_.load()) node_.tell_core(status_event());
-                                   }};
+                               .report_to_core = [this] { node_.tell_core(status_event()); }};
   Feeder feeder_{context_};
   Follower follower_{context_, feeder_};
   Instant last_second_{};

@@ -1,6 +1,7 @@
 // What both ends of replication share on their one thread.
 #pragma once
 
+#include <atomic>
 #include <functional>
 
 #include "node/base/wakeup.h"
@@ -14,6 +15,7 @@ struct ThreadContext {
   net::Poller& poller;
   Wakeup& wakeup;
   History& history;
+  const std::atomic<bool>& stopping;
   // Renews the copy of the state that other threads read.
   std::function<void()> publish_status;
   // Gives the member core that copy, with the present boot ID and progress of members.

@@ -63,6 +63,12 @@ TEST_F(ClientTest, AReplyAboveTheLimitIsRefused) {
   EXPECT_EQ(client.reply().error().text, "its answer is too long");
 }
 
+TEST_F(ClientTest, AnUnknownInterfaceInAnAddressIsRefused) {
+  config::Config config;
+  config.bind = {"::1%nosuch"};
+  EXPECT_FALSE(listen_tcp(config, 0));
+}
+
 TEST_F(ClientTest, AStopEndsTheWait) {
   Wakeup stop;
   Client client = connected({.patience = Millis::max(), .node_stops = &stop}, "");

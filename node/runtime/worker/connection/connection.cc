@@ -17,8 +17,8 @@ Connection::Connection(WorkerState& home, const Uses& uses, net::Stream stream)
 }
 
 void Connection::on_events(uint32_t events) {
-  if (closing_ || requests.processing())
-    return;  // the latter: a script of ours runs, and this is a turn within its turn
+  // A connection that is processing runs a script, and this is a turn within its turn.
+  if (closing_ || requests.processing()) return;
   if ((events & (EPOLLHUP | EPOLLERR | EPOLLRDHUP)) != 0) [[unlikely]] {
     socket.note_hang_up(events);
     stop_waiting();

@@ -6,8 +6,7 @@
 // - The AOF has not passed their position (persistence/reply_gate.h). Output leaves in stretches, each with its own
 //   position, so a client that never stops sending still gets its earlier replies.
 // - A member of the shard lacks their position (replication/member_gate.h), likewise. If this node loses slots
-// meanwhile,
-//   their connections end. Replies that tell nothing of this node's data do not wait.
+//   meanwhile, their connections end. Replies that tell nothing of this node's data do not wait.
 #pragma once
 
 #include <atomic>

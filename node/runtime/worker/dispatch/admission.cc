@@ -1,8 +1,9 @@
 // One list of checks, in redis-server's order. Both the full admission and the fast path's condition come from it.
 //
 // A *simple* command is a CommandSpec::plain on a connection for which is_plain() holds. Each check says with applies()
-// whether it has anything to judge in such a command. If no check applies, the command takes the fast path. Otherwise
-// only the checks that apply run, so the two paths cannot disagree. All checks run for any other command.
+// whether it has anything to judge in such a command. If no check applies, the command takes the fast path. The full
+// admission asks applies() too, so a condition that is too narrow shows on both paths. All checks run for any other
+// command.
 #include "node/runtime/worker/dispatch/admission.h"
 
 #include "node/base/log.h"
@@ -44,8 +45,8 @@ Admitted refused(Connection& c, const CommandSpec* spec, std::string_view error)
 }
 
 struct Check {
-  // Later checks need what it writes into the Dispatch, so only the fast path leaves it out.
-  static constexpr bool kFillsIn = false;
+  // Only the fast path leaves it out, which does the same work in its own way.
+  static constexpr bool kAlwaysRuns = false;
 
   WorkerState& worker_;
   NodeState& node_;
@@ -76,7 +77,7 @@ struct Rights : Check {
 
 // It follows the rights, since it may compile a script.
 struct Flags : Check {
-  static constexpr bool kFillsIn = true;
+  static constexpr bool kAlwaysRuns = true;
   bool applies(const Connection& /*c*/, const CommandSpec& /*spec*/, Slot /*slot*/) const { return false; }
   Admitted run(Connection& c, Dispatch& d) const {
     d.runs_queue = d.spec.role == Role::kExec && c.transaction.active;
@@ -102,25 +103,37 @@ struct WriteLine : Check {
 };
 
 struct Pause : Check {
-  bool applies(const Connection& /*c*/, const CommandSpec& spec, Slot slot) const {
+  bool applies(const Connection& /*c*/, const CommandSpec& spec, Slot /*slot*/) const {
     return node_.pauses.holds(worker_.now(), has_effect(spec.flags)) ||
            (has_effect(spec.flags) && uses_.node_checks.is_aof_congested()) || worker_.cannot_probe() ||
-           node_.fence.is_up() || (node_.slot_hold.is_on() && node_.slot_hold.contains(slot));
+           node_.fence.is_up();
   }
   Admitted run(Connection& c, const Dispatch& d) const {
     const CommandSpec& spec = d.spec;
     const bool effect = has_effect(d.flags);
-    const auto queue = d.runs_queue ? std::span(c.transaction.queue) : std::span<commands::QueuedCommand>();
-    const bool waits =
-        node_.pauses.holds(worker_.now(), effect) || (uses_.node_checks.is_aof_congested() && effect) ||
-        uses_.node_checks.waits_for_bus(d.flags | spec.flags) || (worker_.cannot_probe() && uses_data(d)) ||
-        (node_.slot_hold.is_on() && uses_.held.waits_for_slots(caller_of(c), spec, d.args, queue, effect));
+    const bool waits = node_.pauses.holds(worker_.now(), effect) || (uses_.node_checks.is_aof_congested() && effect) ||
+                       uses_.node_checks.waits_for_bus(d.flags | spec.flags) ||
+                       (worker_.cannot_probe() && uses_data(d));
     if ((is_pausable(c) && waits && !c.transaction.part.takes_lock()) || (is_about_data(spec) && node_.fence.is_up())) {
       uses_.waiting.pause_client(c, spec.has(commands::kBlocking));
       if (node_.fence.is_up()) uses_.output.note_fenced();  // to be released as soon as it falls
       return Admitted::kWaits;
     }
     return Admitted::kPassed;
+  }
+};
+
+// The switch of a slot move. Its slots are not served, so the fast path gives their commands only to the router, whose
+// lanes hold them without stopping the connection.
+struct HeldSlots : Check {
+  static constexpr bool kAlwaysRuns = true;
+  bool applies(const Connection& /*c*/, const CommandSpec& /*spec*/, Slot /*slot*/) const { return false; }
+  Admitted run(Connection& c, const Dispatch& d) const {
+    if (!node_.slot_hold.is_on() || !is_pausable(c) || c.transaction.part.takes_lock()) return Admitted::kPassed;
+    const auto queue = d.runs_queue ? std::span(c.transaction.queue) : std::span<commands::QueuedCommand>();
+    if (!uses_.held.waits_for_slots(caller_of(c), d.spec, d.args, queue, has_effect(d.flags))) return Admitted::kPassed;
+    uses_.waiting.pause_client(c, d.spec.has(commands::kBlocking));
+    return Admitted::kWaits;
   }
 };
 
@@ -162,7 +175,7 @@ struct Intake : Check {
 
 // Fills in the plan: here, at which workers, or by the router.
 struct Way : Check {
-  static constexpr bool kFillsIn = true;
+  static constexpr bool kAlwaysRuns = true;
   bool applies(const Connection& c, const CommandSpec& /*spec*/, Slot slot) const {
     return c.router ? worker_.config().router_read_from != config::ReadFrom::kPrimary || c.readonly
                     : !worker_.routes().served.contains(slot);
@@ -334,14 +347,14 @@ struct List {
     const bool is_simple = d.first_slot && d.spec.plain && c.is_plain();
     Admitted result = Admitted::kPassed;
     const auto passes = [&]<class One>(const One& check) {
-      if (!is_simple || One::kFillsIn || check.applies(c, d.spec, *d.first_slot)) result = check.run(c, d);
+      if (!is_simple || One::kAlwaysRuns || check.applies(c, d.spec, *d.first_slot)) result = check.run(c, d);
       return result == Admitted::kPassed;
     };
     return (passes(Each{with}) && ...) ? Admitted::kPassed : result;
   }
 };
 
-using All = List<Login, Rights, Flags, WriteLine, Pause, BusyScript, OlderMembers, Intake, Way, OwnState,
+using All = List<Login, Rights, Flags, WriteLine, Pause, HeldSlots, BusyScript, OlderMembers, Intake, Way, OwnState,
                  KindAndSection, Locks>;
 
 }  // namespace checks

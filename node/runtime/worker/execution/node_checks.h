@@ -27,7 +27,8 @@ class NodeChecks {
     if ((flags & commands::kWrite) != 0 &&
         (config.min_replicas_to_write != 0 || !disk_refusal_.empty() || !roster_refusal_.empty()))
       return true;
-    return node_.loading() || (!config.replica_serve_stale_data && !worker_.routes().is_primary);
+    return node_.loading() ||
+           (!config.replica_serve_stale_data && !worker_.routes().is_primary && !node_.host.link_to_primary_up());
   }
   // The error for writes while the files fail; else empty.
   const std::string& disk_refusal() const { return disk_refusal_; }

@@ -1,4 +1,4 @@
-// The slots that a command needs, and its wait.
+// The slots that a command needs, and whether they are locked.
 #include "node/runtime/worker/lookup/lock_gate.h"
 
 #include <algorithm>
