@@ -53,7 +53,8 @@ constexpr bool well_formed(const CommandSpec& spec, bool subcommand) {
   if (spec.where == Where::kOwner && spec.keys.empty()) return false;
   // The router must know what a command without keys is about, and how to split one with several keys.
   if (!subcommand && spec.keys.empty() && spec.scope == Scope::kUnset) return false;
-  if (spec.scope == Scope::kUnset && may_have_several_keys(spec) && spec.spanning == Spanning::kNever) return false;
+  const bool by_keys = spec.scope == Scope::kUnset || spec.scope == Scope::kKeys || spec.scope == Scope::kEachKey;
+  if (by_keys && may_have_several_keys(spec) && spec.spanning == Spanning::kNever) return false;
   for (const KeySpec& key : spec.keys) {
     if (!well_formed(key)) return false;
   }

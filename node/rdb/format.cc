@@ -2,6 +2,7 @@
 #include "node/rdb/format.h"
 
 #include <array>
+#include <stdexcept>
 
 #include "node/rdb/codec.h"
 
@@ -29,6 +30,7 @@ TypeTable make_type_table(bool of_valkey) {
   const auto add = [&](std::span<const TypeInfo> forms, const Codec* codec) {
     for (const TypeInfo& form : forms) {
       if (form.type >= kFirstDisputedType && form.of_valkey != of_valkey) continue;
+      if (table[form.type].codec != nullptr) throw std::logic_error("two value types have one RDB type number");
       table[form.type] = form;
       table[form.type].codec = codec;
     }

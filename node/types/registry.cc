@@ -1,7 +1,7 @@
 // The types of a program. CMake defines GUCCHO_TYPES as the list "string_type, list_type, ...". Each of these
 // functions stands in the type.cc of its folder.
 #include <array>
-#include <cstdlib>
+#include <stdexcept>
 
 #include "node/types/definition.h"
 
@@ -20,8 +20,8 @@ const Definition& definition_of(store::Type type) {
   static const auto by_id = [] {
     std::array<const Definition*, store::kMostTypes> table{};
     for (const Definition* each : all_definitions()) {
-      // Two types with one ID would read each other's values.
-      if (std::exchange(table.at(static_cast<size_t>(each->id())), each) != nullptr) std::abort();
+      if (std::exchange(table.at(static_cast<size_t>(each->id())), each) != nullptr)
+        throw std::logic_error("two value types have one ID");
     }
     return table;
   }();

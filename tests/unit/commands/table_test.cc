@@ -218,5 +218,17 @@ TEST(Command, ListAndKeys) {
   run_steps(node, steps);
 }
 
+// Addresses of functions are no constants under UBSan, so records.h cannot check these.
+TEST(Records, HaveTheFunctionsThatTheirFlagsNeed) {
+  for (size_t id = 0; id < command_id_count(); ++id) {
+    const CommandSpec& spec = command_by_id(static_cast<uint16_t>(id));
+    const bool moves_element = spec.spanning == Spanning::kElement || spec.spanning == Spanning::kMember;
+    EXPECT_EQ(moves_element, spec.split_move != nullptr) << spec.full_name;
+    for (const KeySpec& key : spec.keys) {
+      EXPECT_EQ((key.flags & kKeyVariableFlags) != 0, key.flags_for != nullptr) << spec.full_name;
+    }
+  }
+}
+
 }  // namespace
 }  // namespace guccho::commands::testing
