@@ -8,7 +8,6 @@
 #include "node/base/copy.h"
 #include "node/base/prefetch.h"
 #include "node/store/active_snapshot.h"
-#include "node/store/incoming_value.h"
 #include "node/store/integer.h"
 #include "node/store/stored_type.h"
 #include "node/store/structure.h"
@@ -104,9 +103,21 @@ size_t Keyspace::memory_usage(const Entry& entry) const {
 // ---- counters ----
 
 void Keyspace::count_key(Slot slot, size_t delta) {
-  counters(slot).keys.add(delta);
+  Relaxed<size_t>& keys = counters(slot).keys;
+  const bool was_empty = keys.get() == 0;
+  keys.add(delta);
+  if (was_empty != (keys.get() == 0)) {
+    Relaxed<uint8_t>& bits = non_empty_[slot.value / 8];
+    bits.set(static_cast<uint8_t>(bits.get() ^ (1U << (slot.value % 8))));
+  }
   total_.keys.add(delta);
   group_keys_[index_of(slot) / kSlotsPerGroup] += delta;
+}
+
+SlotSet Keyspace::non_empty_slots() const {
+  std::array<uint8_t, SlotSet::kBytes> bytes{};
+  std::ranges::transform(non_empty_, bytes.begin(), [](const Relaxed<uint8_t>& bits) { return bits.get(); });
+  return SlotSet::from_bytes(bytes);
 }
 
 void Keyspace::count_expiry(Slot slot, size_t delta) {
@@ -251,7 +262,8 @@ Entry* Keyspace::set_string(const KeyRef& key, std::string_view value, Ttl ttl) 
     if (expiry) note_expiry(key, *expiry);
     return old;
   }
-  void* const incoming = external ? IncomingValue::take(alloc_, value) : nullptr;
+  const bool is_incoming = external && value.data() == incoming_.data() && value.size() == incoming_.size();
+  void* const incoming = is_incoming ? std::exchange(incoming_, {}).data() : nullptr;
   if (incoming) counters(key.slot).bytes.add(SlabAllocator::footprint(value.size()));
   // A running snapshot may still read the old bytes.
   if (old && external && !incoming && !snapshot_ && old->is_external() && old->has_expiry() == expiry.has_value() &&

@@ -6,6 +6,7 @@
 // key stays until the caller erases it, since a replica must wait for its primary's DEL.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -263,6 +264,7 @@ class Keyspace {
   size_t slot_keys(Slot slot) const { return counters(slot).keys.get(); }
   size_t slot_expires(Slot slot) const { return counters(slot).expires.get(); }
   size_t slot_bytes(Slot slot) const { return counters(slot).bytes.get(); }
+  SlotSet non_empty_slots() const;
   size_t keys() const { return total_.keys.get(); }
   size_t keys_with_expiry() const { return total_.expires.get(); }
   // Hashes with fields that expire.
@@ -335,6 +337,7 @@ class Keyspace {
   Rng& rng() { return rng_; }
 
  private:
+  friend class IncomingValue;
   friend class Journal;
   friend class Snapshot;
   struct SavedValue;
@@ -416,6 +419,7 @@ class Keyspace {
   std::unique_ptr<Counters[]> counters_;
   Counters total_;
   std::vector<size_t> group_keys_;
+  std::span<char> incoming_;  // the block of an IncomingValue, until set_string() takes it
   AccessClock access_;
   Rng rng_;
   PackedLimits packed_limits_;
@@ -436,6 +440,8 @@ class Keyspace {
   size_t estimate_table_bytes_ = 0;
   size_t table_bytes_ = 0;
   Relaxed<int64_t> average_ttl_;
+
+  std::array<Relaxed<uint8_t>, SlotSet::kBytes> non_empty_;  // as for SlotSet::from_bytes()
 
   size_t freed_ = 0;
   std::vector<DetachedSlot> detached_slots_;

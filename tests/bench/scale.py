@@ -23,6 +23,7 @@ HEADER_BYTES = 52
 LARGEST_OF_VALKEY = 60  # more of its idle nodes would need more than two cores
 FORMING_TIMEOUT = 5000  # the heartbeats of Valkey would leave two cores little time to form it
 BATCH = 100
+KEYS = 1000  # a node without keys skips some periodic work
 SETTLE_SECONDS = 8  # until the last voters are chosen, and each replica has an offset
 
 
@@ -80,6 +81,8 @@ def formed(kind: Kind, nodes: int) -> Iterator[Cluster]:
             cluster.start().form()
         for server in cluster.servers:
             server.call("CONFIG", "SET", "cluster-node-timeout", 1000)
+            with server.connect() as connection:  # a primary stores its own keys, and redirects the others
+                connection.pipeline([("SET", number, "x") for number in range(KEYS)])
         time.sleep(SETTLE_SECONDS)
         yield cluster
     finally:

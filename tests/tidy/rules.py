@@ -118,8 +118,8 @@ IMPURE_WORDS = [
     r"\bf(?:open|write|read|close|sync)\s*\(", r"(?<!\w)::(?:open|read|write|close|unlink|rename)\s*\(", r"\bgetenv\s*\(",
     r"\brandom_device\b", r"\bs?rand\s*\(", r"\bspdlog\b",
 ]
-# The active journal and an incoming value are implicit arguments of one command. No two threads share them.
-PURE_EXCEPTIONS = {("node/store/journal.h", "thread_local"), ("node/store/incoming_value.h", "thread_local")}
+# The active journal is an implicit argument of one command, which may reach any keyspace. No two threads share it.
+PURE_EXCEPTIONS = {("node/store/journal.h", "thread_local")}
 
 # Third-party headers -> the only folders that may include them: each costs seconds to compile or ties us to a library.
 CONFINED = {

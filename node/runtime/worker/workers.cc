@@ -144,10 +144,7 @@ bool Workers::uses_other_databases() const {
 SlotSet Workers::non_empty_slots() const {
   SlotSet slots;
   for (const store::Keyspace* keyspace : keyspaces()) {
-    if (keyspace->keys() == 0) continue;
-    for (Slot slot(static_cast<uint16_t>(keyspace->worker())); slot.value < kSlotCount; slot.value += count_) {
-      if (keyspace->slot_keys(slot) != 0) slots.insert(slot);
-    }
+    if (keyspace->keys() != 0) slots |= keyspace->non_empty_slots();
   }
   return slots;
 }

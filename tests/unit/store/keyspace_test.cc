@@ -34,15 +34,30 @@ TEST(KeyspaceTest, TakesAnIncomingValueOverAndCountsItLikeACopy) {
   Keyspace other(0, 1);
   const KeyRef key(Slot(7), "k");
   for (const size_t size : {200'000, 200'000, 150'000}) {
-    const IncomingValue incoming(data.allocator(), size);
+    const IncomingValue incoming(data, size);
     std::ranges::fill(incoming.bytes(), 'x');
     const std::string_view value(incoming.bytes().data(), size);
     EXPECT_NE(other.set_string(key, value)->external().data, value.data());
     EXPECT_EQ(data.set_string(key, value)->external().data, value.data());
   }
-  { const IncomingValue unused(data.allocator(), 200'000); }
+  { const IncomingValue unused(data, 200'000); }
   EXPECT_EQ(data.slot_bytes(key.slot), other.slot_bytes(key.slot));
   EXPECT_EQ(data.used_bytes(), other.used_bytes());
+}
+
+TEST(KeyspaceTest, KnowsTheSlotsThatHaveKeys) {
+  Keyspace data(1, 2);
+  for (const int slot : {1, 3, 9, 16383}) {
+    for (const char* name : {"a", "b", "a"}) data.set_string(KeyRef(Slot(static_cast<uint16_t>(slot)), name), "v");
+  }
+  data.erase(KeyRef(Slot(3), "a"));
+  EXPECT_EQ(data.non_empty_slots().str(), "1 3 9 16383");
+  data.erase(KeyRef(Slot(3), "b"));
+  data.flush_slot(Slot(9));
+  data.flush_slot(Slot(11));
+  EXPECT_EQ(data.non_empty_slots().str(), "1 16383");
+  data.flush_all();
+  EXPECT_TRUE(data.non_empty_slots().empty());
 }
 
 TEST(KeyspaceTest, OwnsItsShareOfTheSlots) {

@@ -99,7 +99,7 @@ bool RequestReader::read_directly(bool has_waited) {
     return tries_direct_read_;
   }
 
-  const store::IncomingValue value(data->allocator(), head->value_size);
+  const store::IncomingValue value(*data, head->value_size);
   char* const gap = query_.reserve(missing + kFirstRead);
   char* const rest = std::copy_n(gap - present, present, value.bytes().data());
   const size_t arrived = read_received(c_.socket, rest, missing);
