@@ -76,7 +76,9 @@ void Membership::set_primary_of(Node& replica, Node* primary) {
 void Membership::make_primary(Node& node) {
   if (node.is_primary()) return;
   if (node.primary != nullptr) {
-    if (node.shard_id.is_null()) node.shard_id = node.primary->shard_id;  // it was not heard since our start
+    // One of the two may not have been heard since our start.
+    if (node.shard_id.is_null()) node.shard_id = node.primary->shard_id;
+    if (node.primary->shard_id.is_null()) node.primary->shard_id = node.shard_id;
     set_primary_of(node, nullptr);
     // It was a replica of somebody: when it loses its last replica, others may migrate to it.
     if (!node.has(bus::kFlagMyself)) node.set(bus::kFlagMigrateTo);

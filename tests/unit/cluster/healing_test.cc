@@ -114,6 +114,30 @@ TEST(LastRoster, AVoterThatWasCutOffStillVotes) {
   expect_failover_though_one_node_missed_the_switch(1);
 }
 
+// The restarted voters have never heard primary 0, so they do not know its shard when they vote.
+TEST(DeadCandidate, MakesNoPrimaryOfAnotherShardStandAgain) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 2));
+  for (const size_t primary : {0U, 1U, 2U}) f.kill(primary);
+  for (const size_t voter : {1U, 2U}) f.start(voter, DatasetLoaded::Outcome::kComplete);
+  const auto stands = [&f](size_t i) {
+    return std::ranges::count(f.peers[i].sent, bus::MessageType::kFailoverAuthRequest,
+                              [](const bus::Message& m) { return m.header.type; }) != 0;
+  };
+  for (int waited = 0; waited < 20'000 && !stands(3) && !stands(6); ++waited) f.run(Millis(1));
+  const size_t first = stands(3) ? 3 : 6;
+  const size_t second = stands(3) ? 6 : 3;
+  f.run(Millis(1));
+  const NodeId dead = f.id(first);
+  f.kill(first);
+  ASSERT_TRUE(f.run_until([&] { return f.owner(1, 0) == second; }));
+  f.run(Millis(10'000));
+  for (const size_t voter : {1U, 2U}) {
+    ASSERT_TRUE(f.logged(voter, "Failover auth granted to " + dead.str()));
+    EXPECT_FALSE(f.logged(voter, "This primary stands again"));
+  }
+}
+
 TEST(CoreInvariants, ASecondVoteInAnEpochEndsTheStep) {
   Rng rng(1);
   EpochClock clock;
