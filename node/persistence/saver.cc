@@ -60,9 +60,15 @@ void Saver::resume() {
   suspended_ = stopping_.load();
 }
 
+bool Saver::is_unused() const {
+  const auto config = node_.config();
+  const std::lock_guard lock(mutex_);
+  return config->save.empty() && !config->appendonly && !saves_.wanted && !rewrites_.wanted;
+}
+
 void Saver::run() {
   while (!stopping_.load()) {
-    wakeup_.wait(Millis(100));
+    wakeup_.wait(is_unused() ? Millis(1000) : Millis(100));
     const std::lock_guard job(job_mutex_);
     if (node_.loading()) continue;
     if (node_.config()->save.empty()) dump_lock_.reset();

@@ -61,6 +61,7 @@ class Saver {
   void measure(metrics::PersistencePart& into) const;
 
  private:
+  bool is_unused() const;
   void run();
   void order_what_is_due();
   void run_save();

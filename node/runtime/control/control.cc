@@ -315,6 +315,8 @@ struct Control::Performer {
   void operator()(const cluster::PromoteSelf& e) {
     log::notice("Becoming a primary: {}", e.reason);
     c.following_ = NodeId();
+    // The failover ends when the old primary follows, which takes a few round trips.
+    c.watch_until_ = std::min(c.watch_until_, monotonic_now() + kTickPeriod);
     c.promote([] {});
   }
   void operator()(const cluster::FlushData&) {

@@ -44,7 +44,7 @@ void Control::Publisher::close(cluster::LinkId link) {
 }
 
 bool Control::Publisher::receive(cluster::LinkId link, const bus::LightFrame& frame) {
-  has_news_ = true;
+  has_news_ = has_input_ = true;
   if (!link.inbound() && !exchange_.is_open(link.value)) return false;
   // A SUBSCRIBE that was answered without a wait must be in the first list.
   if (frame.type == bus::LightFrame::Type::kListen) {
@@ -52,6 +52,10 @@ bool Control::Publisher::receive(cluster::LinkId link, const bus::LightFrame& fr
     take_changes();
   }
   return exchange_.receive(link.value, frame);
+}
+
+void Control::Publisher::end_input(cluster::LinkId link) {
+  if (std::exchange(has_input_, false)) exchange_.send_receipt(link.value);
 }
 
 bool Control::Publisher::is_suspected(const Link& link) const {

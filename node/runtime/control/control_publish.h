@@ -31,7 +31,7 @@ class Control::Publisher final : private pubsub::Host {
   // Returns false if the peer breaks the protocol.
   [[nodiscard]] bool receive(cluster::LinkId link, const bus::LightFrame& frame);
   // After the frames of one read.
-  void end_input(cluster::LinkId link) { exchange_.send_receipt(link.value); }
+  void end_input(cluster::LinkId link);
   // A message for a member without light frames.
   void queue_whole(Link& link, const bus::Message& message);
 
@@ -56,6 +56,7 @@ class Control::Publisher final : private pubsub::Host {
   pubsub::Exchange exchange_{*this};
   std::vector<uint64_t> filled_;  // links that have got bytes in this turn
   size_t batch_bytes_ = 0;
+  bool has_input_ = false;   // a frame has come since end_input()
   bool has_news_ = false;    // for the workers
   bool is_at_rest_ = false;  // informed, with all receipts, and without news since
   Instant told_at_{};
