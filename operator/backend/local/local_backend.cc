@@ -100,16 +100,21 @@ World world_of(const StateDir& state, const std::vector<PlaceFacts>& all, const 
   return world;
 }
 
-Result<std::vector<PlaceFacts>> read_all(const StateDir& state) {
+Result<std::vector<PlaceFacts>> read_places(const StateDir& state, const auto& is_wanted) {
   const auto places = state.places();
   if (!places) return std::unexpected(places.error());
   std::vector<PlaceFacts> out;
   for (const InstanceId id : *places) {
+    if (!is_wanted(id)) continue;
     auto facts = state.facts(id);
     if (!facts) return std::unexpected(facts.error());
     out.push_back(std::move(*facts));
   }
   return out;
+}
+
+Result<std::vector<PlaceFacts>> read_all(const StateDir& state) {
+  return read_places(state, [](InstanceId) { return true; });
 }
 
 bool exists(const PlaceFacts& facts) {
@@ -286,7 +291,9 @@ Status LocalBackend::start(const PlaceFacts& facts, const LocalSpec& local) {
     return {};  // has not written its first record
   Desired desired = facts.desired.value_or(Desired{});
   desired.goal = Desired::Goal::kRun;
-  const auto all = read_all(state_);  // another place may have taken ports in this round
+  // Another place may have taken ports in this round.
+  const bool may_need_ports = is_down(facts) || facts.place.first_metrics_port != local.first_metrics_port;
+  const auto all = may_need_ports ? read_all(state_) : AllFacts();
   if (!all) return std::unexpected(all.error());
   const auto addresses = choose_addresses(local, facts, *all, !is_down(facts));
   if (!addresses) return std::unexpected(addresses.error());
@@ -326,8 +333,12 @@ Answer LocalBackend::ensure_shard(const RedisCluster& cluster, int shard, int si
   for (int ordinal = 0; ordinal < size; ++ordinal) {
     const Answer answer = ensure_place(cluster, {shard, ordinal}, revision, sibling, *all);
     if (!answer.ok()) return answer;
-    all = read_all(state_);  // the next one must not take the same ports
-    if (!all) return Answer::unanswered(all.error().text);
+    const auto ensured = read_places(state_, [&](InstanceId id) { return id == InstanceId{shard, ordinal}; });
+    if (!ensured) return Answer::unanswered(ensured.error().text);
+    for (const PlaceFacts& facts : *ensured) {
+      std::erase_if(*all, [&](const PlaceFacts& old) { return old.id == facts.id; });
+      all->insert(std::ranges::lower_bound(*all, facts.id, {}, &PlaceFacts::id), facts);
+    }
   }
   return Answer::accepted();
 }
@@ -372,10 +383,10 @@ void LocalBackend::end_supervisor(const PlaceFacts& facts, const CallContext& ca
 }
 
 Answer LocalBackend::restart(const ObjectKey&, InstanceId id, const Incarnation& incarnation, const CallContext&) {
-  const auto all = read_all(state_);
-  if (!all) return Answer::unanswered(all.error().text);
-  const auto facts = std::ranges::find(*all, id, &PlaceFacts::id);
-  if (facts == all->end() || !exists(*facts) || !facts->desired) {
+  const auto found = read_places(state_, [&](InstanceId place) { return place == id; });
+  if (!found) return Answer::unanswered(found.error().text);
+  const auto facts = found->begin();
+  if (found->empty() || !exists(*facts) || !facts->desired) {
     return Answer::conflict(fmt::format("there is no {}", id.str()));
   }
   if (incarnation_of(*facts) != incarnation) {
