@@ -34,7 +34,7 @@ std::string runs_of(std::string_view bytes, std::string_view reference) {
     size_t end = begin;
     size_t next = begin;
     while (next < bytes.size() && next - end <= sizeof(RunHead)) {
-      end = next + 1;
+      end = next < reference.size() ? next + 1 : bytes.size();
       next = skip_equal(bytes, reference, end);
     }
     RunHead head{};

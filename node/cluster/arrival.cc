@@ -40,7 +40,7 @@ bus::Claim query_of(const Core& c) {
 
 void ask_for_outcome(Core& c) {
   if (c.now >= c.moves.arrival.query_at) {
-    c.moves.arrival.query_at = c.now + kQueryPeriod;
+    c.moves.arrival.query_at = c.now + repeat_period(c, kQueryPeriod);
     if (c.moves.arrival.query == 0) c.moves.arrival.query = c.rng.next() | 1U;
     const bus::Claim query = query_of(c);
     for (Node* n : c.nodes) {
@@ -81,7 +81,7 @@ Answer handle(Core& c, const request::OfferClaim& r) {
   uint64_t newest = c.epochs.current().value;
   for (const Node* n : c.nodes) newest = std::max(newest, n->config_epoch.value);
   c.epochs.observe(CurrentEpoch(newest + 1));
-  c.moves.arrival = {.offered = true, .query = 0, .query_at = c.now + kQueryPeriod};
+  c.moves.arrival = {.offered = true, .query = 0, .query_at = c.now + repeat_period(c, kQueryPeriod)};
   c.changes.note_topology();
   c.changed(Urgency::kNow);
   const auto kept = c.slots.of(*c.self);

@@ -102,17 +102,24 @@ bool is_of_shards(const Node& node, const bus::Claim& claim) {
   return node.primary != nullptr && (node.primary->id == claim.from || node.primary->id == claim.to);
 }
 
+// If all voters asked each other whenever the source is slow, their messages would make it slower still.
+Millis patience_with_source(Core& c, const bus::Claim& claim) {
+  const Node* source = c.find(claim.from);
+  return c.flat.is_on && source != nullptr && source != c.self && reachable(c, *source) ? peer_timeout(c) : Millis(0);
+}
+
 // Replicas of the two nodes are asked too, so that a candidate among them gives way.
 void ask_voters(Core& c, ClaimRound& round) {
-  if (c.now >= round.ask_at) {
-    round.ask_at = c.now + kAskAgain;
+  const Millis patience = patience_with_source(c, round.claim);
+  if (c.now >= round.ask_at + patience) {
+    round.ask_at = c.now + repeat_period(c, kAskAgain);
     for (Node* n : c.nodes) {
       if (n != c.self && (is_voter(c, *n) || is_of_shards(*n, round.claim))) {
         send_claim_message(c, *n, Step::kAsk, round.claim);
       }
     }
   }
-  c.wake_at(round.ask_at);
+  c.wake_at(round.ask_at + patience);
 }
 
 void pursue(Core& c, const bus::Claim& claim) {

@@ -93,13 +93,13 @@ void send_request(Core& c, Node& voter) {
 // a repeated request for what it is; Redis ones would log a refusal each time.
 void ask_again(Core& c) {
   Candidacy& e = c.election;
-  const Instant due = e.asked_at() + kAskAgain;
+  const Instant due = e.asked_at() + repeat_period(c, kAskAgain);
   if (c.now < due) {
     c.wake_at(due);
     return;
   }
   e.note_asked(c.now);
-  c.wake_at(c.now + kAskAgain);
+  c.wake_at(c.now + repeat_period(c, kAskAgain));
   for (Node* n : c.nodes) {
     const bool answered = e.votes().contains(n->id) || e.refusals().contains(n->id);
     if (n != c.self && n->is_guccho() && is_voter(c, *n) && !answered) send_request(c, *n);
@@ -119,7 +119,7 @@ void ask_for_votes(Core& c) {
     c.epochs.vote_for(c.self->id);
     e.add_vote(c.self->id);
   }
-  c.wake_at(c.now + kAskAgain);
+  c.wake_at(c.now + repeat_period(c, kAskAgain));
   for (Node* n : c.nodes) {
     if (n != c.self && (!c.flat.is_on || is_voter(c, *n) || are_of_one_shard(*c.self, *n))) send_request(c, *n);
   }
@@ -214,7 +214,6 @@ void take_over(Core& c, const std::string& reason) {
   if (own_standing(c) != bus::Standing()) void_rosters_of(c, c.self->id, c.self->config_epoch);
   c.nodes.make_primary(*c.self);
   if (old != nullptr) {
-    if (old->shard_id.is_null()) old->shard_id = c.self->shard_id;  // it was not heard since our start
     if (const auto slots = c.slots.claimed_by(*old)) {
       slots->for_each([&c](Slot s) { c.slots.assign(s, *c.self); });
     }

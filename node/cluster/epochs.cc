@@ -54,7 +54,7 @@ void ask_for_epoch(Core& c) {
                          .kept_epoch = c.self->config_epoch,
                          .kept = c.slots.of(*c.self)->ranges()};
   if (!obstacle_to_claim(c, claim).empty()) return;
-  c.epoch_round = ClaimRound{.claim = claim, .ask_at = c.now + kEpochRound};
+  c.epoch_round = ClaimRound{.claim = claim, .ask_at = c.now + repeat_period(c, kEpochRound)};
   for (Node* n : c.nodes) {
     if (n != c.self && is_voter(c, *n)) send_claim_message(c, *n, bus::ClaimBody::Step::kAskEpoch, claim);
   }

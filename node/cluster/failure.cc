@@ -58,7 +58,11 @@ void on_evidence_of_death(Core& c, Node& node, const char* evidence) {
 void detect_failure(Core& c, Node& n) {
   if (n.in_handshake() || !n.ping_sent) return;
   const Micros silence = c.now - std::max(*n.ping_sent, n.heard);
-  if (silence > silence_timeout(c, n)) suspect(c, n, "no answer within the node timeout");
+  if (silence > peer_timeout(c)) return suspect(c, n, "no answer within the node timeout");
+  if (silence <= silence_timeout(c, n) || n.pfail() || n.failed()) return;
+  // This primary must stop serving in time. But overloaded voters must not depose each other.
+  c.failures.suspect_privately(n);
+  c.changed(Urgency::kTick);
 }
 
 void add_failure_report(Core& c, Node& about, const NodeId& reporter) {

@@ -6,14 +6,19 @@
 namespace guccho::cluster {
 
 void FailureDetector::set_suspected(Node& node, bool suspected) {
-  node.suspicion_old_ = false;
+  node.suspicion_private_ = false;
   if (node.pfail() == suspected) return;
   suspected ? ++suspects_ : --suspects_;
   suspected ? node.set(bus::kFlagPfail) : node.clear(bus::kFlagPfail);
 }
 
+void FailureDetector::suspect_privately(Node& node) {
+  set_suspected(node, true);
+  node.suspicion_private_ = true;
+}
+
 void FailureDetector::outdate_suspicions() {
-  for (Node* node : nodes_) node->suspicion_old_ = node->pfail();
+  for (Node* node : nodes_) node->suspicion_private_ = node->pfail();
 }
 
 void FailureDetector::mark_failed(Node& node) {

@@ -15,6 +15,8 @@ class FailureDetector {
   // The number of nodes in PFAIL.
   size_t suspects() const { return suspects_; }
   void set_suspected(Node& node, bool suspected);
+  // The node counts as unreachable here, but neither in gossip nor towards FAIL.
+  void suspect_privately(Node& node);
   // This process stood still. Its suspicions count for nobody until it observes them again.
   void outdate_suspicions();
 

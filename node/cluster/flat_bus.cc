@@ -20,6 +20,7 @@ constexpr Millis kTimePerDial{10};
 constexpr Millis kTimePerSweptNode{20};
 constexpr Millis kLongestTimeout{15'000};  // the default node timeout of Redis
 constexpr int kRoundTripsAwaited = 16;
+constexpr int kRoundTripsPerRepeat = 8;
 constexpr Millis kLongestForming{120'000};  // from the first slots on
 
 // FNV-1a.
@@ -125,6 +126,12 @@ Millis peer_timeout(const Core& c) {
   if (!is_very_large(c) || timeout >= kLongestTimeout) return timeout;
   if (c.flat.forming_until) return kLongestTimeout;
   return std::clamp(std::chrono::ceil<Millis>(kRoundTripsAwaited * c.round_trip), timeout, kLongestTimeout);
+}
+
+// Each request and each answer may carry a ledger. Repeats that overtake the answers would keep the voters overloaded.
+Micros repeat_period(const Core& c, Millis shortest) {
+  if (!c.flat.is_on) return shortest;
+  return std::max<Micros>(shortest, std::min<Micros>(kRoundTripsPerRepeat * c.round_trip, peer_timeout(c)));
 }
 
 // A primary that is cut off must stop serving by the time at which the voters may replace it.

@@ -112,7 +112,7 @@ struct Node {
   bool is_replica() const { return has(bus::kFlagReplica); }
   bool in_handshake() const { return has(bus::kFlagHandshake); }
   bool pfail() const { return has(bus::kFlagPfail); }
-  bool pfail_now() const { return pfail() && !suspicion_old_; }
+  bool pfail_now() const { return pfail() && !suspicion_private_; }
   bool is_reported() const { return !reports_.empty(); }
   bool failed() const { return has(bus::kFlagFail); }
   bool owns_slots() const { return slot_count > 0; }
@@ -123,7 +123,7 @@ struct Node {
 
  private:
   friend class FailureDetector;
-  bool suspicion_old_ = false;
+  bool suspicion_private_ = false;
   bool failed_as_owner_ = false;
   Instant failed_at_{};
   std::vector<FailureReport> reports_;

@@ -98,7 +98,7 @@ void run_reelection(Core& c) {
   if (!round) begin_reelection(c);
   if (is_majority(c, *round, round->accepted, true)) return win_reelection(c);
   if (c.now < round->ask_at) return;
-  round->ask_at = c.now + kAskForReelectionAgain;
+  round->ask_at = c.now + repeat_period(c, kAskForReelectionAgain);
   for (Node* n : c.nodes) {
     if (is_voter(c, *n) && n->version.knows_healing()) {
       send_claim_message(c, *n, bus::ClaimBody::Step::kAskReelection, round->claim);

@@ -135,7 +135,7 @@ void pursue_roster(Core& c) {
   m.confirmed = m.confirmed || is_majority(c, m.round, m.round.accepted, may_confirm(c, *c.self, *roster));
   if (!m.confirmed && c.self->owns_slots()) c.wake_at(std::max(m.round.ask_at, c.now + Millis(10)));
   if (c.now < m.round.ask_at) return;
-  m.round.ask_at = c.now + kAskForRosterAgain;
+  m.round.ask_at = c.now + repeat_period(c, kAskForRosterAgain);
   for (Node* n : c.nodes) {
     if (n == c.self || !n->version.knows_rosters() || (!is_voter(c, *n) && n->primary != c.self)) continue;
     // A voter that has answered may have news that make its answer count.

@@ -56,6 +56,7 @@ Instant ping_due_after(Core& c, const Node& n, Instant answered);
 Micros reconnect_pause(Core& c, const Node& n);
 // With each view.
 void update_digests(Core& c);
+Micros repeat_period(const Core& c, Millis shortest);  // of a request that has no answer yet
 void flat_bus_tick(Core& c);
 void note_announced(Core& c);
 // After the heartbeat's other parts were taken in.

@@ -76,6 +76,25 @@ TEST(Claims, TheTargetOffersNoneWithoutEachReplica) {
   EXPECT_EQ(f.peers[1].refused, Refusal::Kind::kUndecided);
 }
 
+TEST(Claims, SlowAnswersCauseNoRepeatedRequestsInALargeCluster) {
+  Fabric f;
+  ASSERT_TRUE(f.form(9, 1));
+  f.congestion = Millis(200);
+  f.run(Millis(5000));
+  ASSERT_EQ(f.request(0, request::LeaveSlots{kClaimed, f.id(1)}), kConfirmedSwitch);
+  ASSERT_EQ(f.request(1, request::ExpectSlots{kClaimed, f.id(0)}), "OK");
+  const auto claim = parse_claim(f.request(1, request::OfferClaim{{f.id(10)}}));
+  f.step(0, ClientRequest{RequestId(1000), request::HandOver{claim.value_or(bus::Claim())}});
+  ASSERT_TRUE(f.run_until([&] { return f.owner(8, 5) == 1U; }));
+  const auto asks = [](const bus::Message& m) {
+    const auto* body = std::get_if<bus::ClaimBody>(&m.body);
+    return body != nullptr && body->step == bus::ClaimBody::Step::kAsk;
+  };
+  ptrdiff_t requests = 0;
+  for (const Fabric::Peer& peer : f.peers) requests += std::ranges::count_if(peer.sent, asks);
+  EXPECT_EQ(requests, 10) << "to eight voters, and to the replicas of the two shards";
+}
+
 TEST(Claims, BothSidesRememberAnOpenOneAcrossARestart) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));

@@ -83,6 +83,18 @@ TEST(Overload, SlowAnswersCauseNoSuspicionButACutOffPrimaryStopsInTime) {
   EXPECT_TRUE(f.run_until([&] { return !f.view(0).cluster_ok; }, Millis(2000)));
 }
 
+TEST(Overload, VotersDoNotDeposeEachOtherAfterTheNodeTimeout) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 10, {.allow_replica_migration = false}));
+  f.congestion = Millis(200);
+  f.run(Millis(3000));
+  const NodeId slow = f.id(1);
+  const auto has_failed = [&] { return f.view(0).find(slow)->has(bus::kFlagFail); };
+  f.peers[1].frozen = true;
+  EXPECT_FALSE(f.run_until(has_failed, Millis(4000)));
+  EXPECT_TRUE(f.run_until(has_failed, Millis(8000)));
+}
+
 // Forty nodes that have met, and have no slots yet.
 class NewClusterTest : public ::testing::Test {
  protected:
