@@ -6,6 +6,7 @@ import signal
 
 from integration.lib import resp
 from integration.lib.local import running
+from integration.lib.marks import slow
 from integration.lib.wait import until
 from integration.test_operator import OperatorCase
 from integration.test_operator_recovery import stopped
@@ -47,6 +48,22 @@ class FirstSync(DataCase):
         told = next(line for line in cluster.events() if " DataLost: " in line)
         self.assertRegex(told, rf"Shard 0 at 20\S+Z: 0-0 .* It had {KEYS} keys at the last look, and went on with 0\.")
         self.assertEqual((cluster.node("0-0").role, cluster.node("0-1").role), ("primary", "replica"))
+
+
+class DeletedDirectory(DataCase):
+    @slow
+    def test_the_operator_names_the_process_that_is_left(self):
+        cluster = self.local(3, 1).up().wait_settled()
+        old, (supervisor, _) = cluster.node("2-1"), cluster.supervisors()["2-1"]
+        try:
+            os.rename(os.path.join(cluster.state, "nodes", "2-1"), os.path.join(cluster.state, "deleted"))
+            until(lambda: any(f"`kill {supervisor}`" in line for line in cluster.events()), 30, "the cause is told")
+            self.assertTrue(running(old.pid))
+        finally:
+            os.kill(supervisor, signal.SIGTERM)
+        until(lambda: not running(old.pid), 30, "the old node has ended")
+        cluster.wait_settled(90)
+        self.assertNotEqual(cluster.node("2-1").id, old.id)
 
 
 class LowerMaxmemory(DataCase):

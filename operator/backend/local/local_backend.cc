@@ -287,8 +287,7 @@ Status LocalBackend::write_rendering(PlaceFacts& facts, const Rendering& renderi
 Status LocalBackend::start(const PlaceFacts& facts, const LocalSpec& local) {
   const std::string directory = state_.place_path(facts.id);
   if (facts.supervisor == Presence::kUnknown) return fail("whether its supervisor runs cannot be told");
-  if (spawner_.running(directory) && facts.supervisor == Presence::kGone)
-    return {};  // has not written its first record
+  if (spawner_.running(directory) && facts.supervisor == Presence::kGone) return spawner_.check_unrecorded(directory);
   Desired desired = facts.desired.value_or(Desired{});
   desired.goal = Desired::Goal::kRun;
   // Another place may have taken ports in this round.

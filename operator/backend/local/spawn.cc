@@ -57,16 +57,26 @@ Status SupervisorSpawner::start(const std::string& directory) {
   const int error =
       ::posix_spawn(&pid, program_.c_str(), &settings.actions, &settings.attributes, arguments.data(), environ);
   if (error != 0) return fail(fmt::format("{}: {}", program_, std::strerror(error)));
-  children_[directory] = pid;
+  children_[directory] = {pid, std::chrono::steady_clock::now()};
   return {};
 }
 
 bool SupervisorSpawner::running(const std::string& directory) {
   const auto found = children_.find(directory);
   if (found == children_.end()) return false;
-  if (::waitpid(found->second, nullptr, WNOHANG) == 0) return true;
+  if (::waitpid(found->second.pid, nullptr, WNOHANG) == 0) return true;
   children_.erase(found);
   return false;
+}
+
+// Its node may have the only copy of some keys, so a person decides on its end.
+Status SupervisorSpawner::check_unrecorded(const std::string& directory) const {
+  constexpr std::chrono::seconds kLongestStart{5};
+  const Child& child = children_.at(directory);
+  if (std::chrono::steady_clock::now() - child.started < kLongestStart) return {};
+  return fail(fmt::format("{0} lacks the record of its supervisor, which still runs. If the directory was deleted, "
+                          "`kill {1}` ends the old node, and a new one replaces it",
+                          directory, child.pid));
 }
 
 }  // namespace guccho::ops::local

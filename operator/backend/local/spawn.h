@@ -3,6 +3,7 @@
 
 #include <sys/types.h>
 
+#include <chrono>
 #include <map>
 #include <string>
 
@@ -23,10 +24,17 @@ class SupervisorSpawner {
   const std::string& program() const { return program_; }
   // True while the supervisor that we started for this directory runs.
   bool running(const std::string& directory);
+  // For a running supervisor without a record. Fails once it has had the time to write one.
+  Status check_unrecorded(const std::string& directory) const;
 
  private:
+  struct Child {
+    pid_t pid = 0;
+    std::chrono::steady_clock::time_point started;
+  };
+
   std::string program_;
-  std::map<std::string, pid_t> children_;
+  std::map<std::string, Child> children_;
 };
 
 }  // namespace guccho::ops::local
