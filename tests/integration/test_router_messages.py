@@ -145,6 +145,52 @@ class Counts(MessagesCase):
         until(lambda: received(self.servers[1]) >= before + 50, 10, "the node gets messages without a subscriber")
 
 
+class NoSilentLoss(MessagesCase):
+    def test_a_relay_asks_again_after_a_refusal(self):
+        self.start()
+        subscriber = self.subscriber(self.servers[0], "SSUBSCRIBE", A)
+        for server in self.servers[1:]:
+            server.call("ACL", "SETUSER", "default", "-ssubscribe")
+        subscriber.call("SSUBSCRIBE", B)
+        for server in self.servers[1:]:
+            server.call("ACL", "SETUSER", "default", "+ssubscribe")
+
+        def arrives():
+            self.client.call("SPUBLISH", B, "late")
+            return subscriber.call("PING")[0] == b"smessage"
+        until(arrives, 10, "a message arrives")
+
+    def test_a_shard_message_over_the_limit_closes_only_its_subscribers(self):
+        self.start()
+        self.client.call("CONFIG", "SET", "client-output-buffer-limit", "pubsub 1mb 0 0")
+        closed = self.subscriber(self.servers[0], "SSUBSCRIBE", B)
+        others = [self.subscriber(self.servers[0], "SSUBSCRIBE", f"{{{B}}}2") for _ in range(3)]
+        self.client.pipeline([("SPUBLISH", B, "x" * 2_000_000), ("SPUBLISH", f"{{{B}}}2", "next")])
+        self.assertEqual([other.read()[2] for other in others], [b"next"] * 3)
+        self.assertRaises(EOFError, closed.read)
+
+    def test_a_restarted_node_answers_subscribe_when_its_peers_send_to_it(self):
+        self.start(replicas=1, cluster_node_timeout=5000)
+        *others, restarted = self.servers
+        publishers = [self.raw(server) for server in others]
+        for _ in range(3):
+            restarted.kill()
+            restarted.start()
+            subscriber = self.subscriber(restarted, "SUBSCRIBE", "events")
+            for number, publisher in enumerate(publishers):
+                publisher.call("PUBLISH", "events", number)
+            self.assertCountEqual([int(subscriber.read()[2]) for _ in publishers], range(len(publishers)))
+
+    def test_a_message_arrives_though_its_sender_was_forgotten_a_moment_ago(self):
+        self.start(replicas=1, cluster_node_timeout=5000)
+        subscriber, leaving = self.subscriber(self.servers[0], "SUBSCRIBE", "events"), self.servers[5]
+        self.wait_informed(leaving)
+        time.sleep(2)  # only a node that was a member for a second has this grace
+        self.servers[0].call("CLUSTER", "FORGET", leaving.call("CLUSTER", "MYID"))
+        leaving.call("PUBLISH", "events", "last")
+        self.assertEqual(subscriber.read()[2], b"last")
+
+
 class Reach(MessagesCase):
     def test_a_dead_node_makes_a_relay_send_no_more_to_the_others(self):
         self.start(replicas=1)

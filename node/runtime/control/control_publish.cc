@@ -2,6 +2,7 @@
 #include "node/runtime/control/control_publish.h"
 
 #include <algorithm>
+#include <unordered_set>
 
 #include "node/base/clock.h"
 #include "node/runtime/control/control_link.h"
@@ -26,7 +27,9 @@ size_t room_for_subscriptions(size_t nodes) {
 
 }  // namespace
 
-Control::Publisher::Publisher(Control& control, NodeState& state) : control_(control), state_(state) {}
+Control::Publisher::Publisher(Control& control, NodeState& state) : control_(control), state_(state) {
+  outbox_.set_listeners(true);
+}
 
 // ---- links ----
 
@@ -77,6 +80,36 @@ bool Control::Publisher::has_whole_links() const {
   return std::ranges::any_of(control_.links_, [](const auto& entry) { return entry.second->publishes_whole(); });
 }
 
+// A link has a peer once a message has come on it.
+bool Control::Publisher::lacks_links() const {
+  std::unordered_set<NodeId> inbound;
+  std::unordered_set<NodeId> outbound;
+  for (const auto& [id, link] : control_.links_) (link->id().inbound() ? inbound : outbound).insert(link->peer());
+  return std::ranges::any_of(control_.member_.view()->nodes, [&](const cluster::NodeView& node) {
+    return !node.has(bus::kFlagMyself | bus::kFlagPfail | bus::kFlagFail) &&
+           !(inbound.contains(node.id) && outbound.contains(node.id));
+  });
+}
+
+bool Control::Publisher::is_member(const NodeId& peer) const {
+  const auto has_peer = [&peer](const auto& view) {
+    return view && view->find(peer) != nullptr && view->self().id != peer;
+  };
+  return control_.member_.knows(peer) || std::ranges::any_of(recent_views_, has_peer);
+}
+
+void Control::Publisher::review_members() {
+  const Instant now = exchange_.now();
+  const auto view = control_.member_.view();
+  if (now - view_noted_at_ >= pubsub::kPatience) {
+    view_noted_at_ = now;
+    recent_views_[1] = std::exchange(recent_views_[0], view);
+  }
+  if (!joined_at_ || view->nodes.size() == 1) joined_at_ = now;
+  const bool is_joining = now - *joined_at_ < pubsub::kPatience && lacks_links();
+  has_news_ |= std::exchange(is_joining_, is_joining) != is_joining;
+}
+
 void Control::Publisher::queue(Link& link, std::string_view bytes) {
   if (link.note_filled()) filled_.push_back(link.id().value);
   link.queue(bytes);
@@ -95,7 +128,7 @@ void Control::Publisher::transmit(pubsub::Link link, std::string_view bytes) {
 
 void Control::Publisher::deliver(pubsub::Link link, const pubsub::Message& message) {
   ++(message.sharded ? counts_.shard_received : counts_.received);
-  if (control_.member_.knows(control_.links_.at(link)->peer()))
+  if (is_member(control_.links_.at(link)->peer()))
     state_.channels.deliver_from_cluster(message.sharded, message.channel, message.text);
 }
 
@@ -109,7 +142,7 @@ void Control::Publisher::count(const pubsub::Topic& topic, int64_t by) {
 
 bool Control::Publisher::has_work() const {
   if (!filled_.empty()) return true;
-  return !outbox_.is_empty() &&
+  return !outbox_.is_empty() && !is_joining_ &&
          std::ranges::none_of(control_.links_, [this](const auto& entry) { return holds_up(*entry.second); });
 }
 
@@ -121,7 +154,7 @@ void Control::Publisher::take_changes() {
 }
 
 void Control::Publisher::publish_batch() {
-  if (outbox_.is_empty()) return;
+  if (outbox_.is_empty() || is_joining_) return;
   has_news_ = true;
   if (std::ranges::any_of(control_.links_, [this](const auto& entry) { return holds_up(*entry.second); })) return;
   const bool needs_core = has_whole_links();
@@ -153,9 +186,10 @@ void Control::Publisher::tell_workers() {
   const auto is_stuck = [this](const auto& entry) {
     return holds_up(*entry.second) && (!exchange_.is_open(entry.first) || exchange_.is_overdue(entry.first));
   };
-  const bool is_informed = exchange_.is_informed() && !has_whole_links();
+  const bool is_informed = !is_joining_ && exchange_.is_informed() && !has_whole_links();
   outbox_.set_informed_until(is_informed ? exchange_.now() + pubsub::Exchange::kLongestTurn : Instant());
-  outbox_.set_listeners(exchange_.has_listeners());
+  outbox_.set_listeners(is_joining_ || exchange_.has_listeners());
+  if (is_joining_) return;
   const bool gives_up = !outbox_.is_empty() && std::ranges::any_of(control_.links_, is_stuck);
   if (!outbox_.confirm(
           {gives_up ? outbox_.last_message() : exchange_.confirmed_message(), exchange_.confirmed_change()}))
@@ -166,6 +200,7 @@ void Control::Publisher::tell_workers() {
 // The turn may have waited for the disk.
 void Control::Publisher::end_turn() {
   exchange_.set_time(monotonic_now());
+  review_members();
   take_changes();
   publish_batch();
   flush();

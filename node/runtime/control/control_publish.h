@@ -1,6 +1,9 @@
 // Pub/sub on the control thread: connects pubsub::Exchange with the bus links, the outbox and the workers.
 #pragma once
 
+#include <array>
+#include <memory>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -44,6 +47,9 @@ class Control::Publisher final : private pubsub::Host {
   bool has_room(const Link& link) const;
   bool holds_up(const Link& link) const;
   bool has_whole_links() const;
+  bool lacks_links() const;
+  bool is_member(const NodeId& peer) const;
+  void review_members();
   void queue(Link& link, std::string_view bytes);
   void take_changes();
   void publish_batch();
@@ -60,6 +66,12 @@ class Control::Publisher final : private pubsub::Host {
   bool has_news_ = false;    // for the workers
   bool is_at_rest_ = false;  // informed, with all receipts, and without news since
   Instant told_at_{};
+  // A node that has just started or joined holds messages and subscriptions back until its links are up.
+  bool is_joining_ = true;
+  std::optional<Instant> joined_at_;
+  // The newer one first. Messages of a peer may be on their way when this node forgets the peer.
+  std::array<std::shared_ptr<const cluster::View>, 2> recent_views_;
+  Instant view_noted_at_{};
   cluster::LightMessages counts_;
 };
 

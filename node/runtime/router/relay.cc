@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "node/base/log.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
 #include "node/resp/reply_reader.h"
@@ -17,6 +18,7 @@ using commands::SubscriptionKind;
 
 // A PING so often shows a connection that has died in silence.
 constexpr Millis kCheckPeriod{2000};
+constexpr Millis kPauseAfterRefusal{500};
 
 bool is_event_channel(std::string_view channel) {
   return channel.starts_with("__keyspace@") || channel.starts_with("__keyevent@");
@@ -94,6 +96,9 @@ void Relay::update(const cluster::NodeView& node, Source& source, bool everythin
     if (!is_reachable(node) || !upstream.ready(node)) return;
     everything = true;
   }
+  const bool repeats = upstreams_.now() >= source.repeat_at;
+  if (repeats) source.repeat_at = Instant::max();
+  everything |= repeats;
   std::set<Topic> all;
   if (everything) {
     all = source.topics;
@@ -102,7 +107,7 @@ void Relay::update(const cluster::NodeView& node, Source& source, bool everythin
   }
   for (const Topic& topic : everything ? all : changed_) {
     const bool on = takes_from(node, topic);
-    if (on ? !source.topics.insert(topic).second : source.topics.erase(topic) == 0) continue;
+    if (on ? !source.topics.insert(topic).second && !repeats : source.topics.erase(topic) == 0) continue;
     upstream.tell(request_for(topic, on));
     if (on && !topic.kind) source.tracks_from_round = round_;
   }
@@ -158,14 +163,31 @@ void Relay::step() {
   }
   // A link may stay down for long, and that must cost the other nodes nothing.
   for (auto& [id, source] : sources_) {
-    const cluster::NodeView* node = source.lease->upstream().is_closed() ? worker_.view().find(id) : nullptr;
+    const bool is_due = source.lease->upstream().is_closed() || upstreams_.now() >= source.repeat_at;
+    const cluster::NodeView* node = is_due ? worker_.view().find(id) : nullptr;
     if (node == nullptr) continue;
     ++round_;
     update(*node, source, true);
   }
 }
 
+void Relay::close_shard_subscribers(const std::string& channel) {
+  for (const auto& [id, c] : worker_.connections().all()) {
+    if (!c->router || c->closing() || !c->subscriptions || !c->subscriptions->shard_channels.contains(channel))
+      continue;
+    log::warning("Client id={} addr={} closed for overcoming of output buffer limits.", id, c->address);
+    worker_.stats().output_limit_disconnections.add();
+    c->close_soon();
+  }
+}
+
 void Relay::receive(const NodeId& node, std::string_view frame) {
+  // An error such as OOM or BUSY does not name its request, so all topics are asked for again.
+  if (frame.starts_with('-')) {
+    Instant& repeat_at = sources_.at(node).repeat_at;
+    repeat_at = std::min<Instant>(repeat_at, upstreams_.now() + kPauseAfterRefusal);
+    return;
+  }
   if (frame.starts_with('$')) {
     Source& source = sources_.at(node);
     source.answered_round = commands::parse_cursor(resp::text_of(frame)).value_or(0);
@@ -181,6 +203,7 @@ void Relay::receive(const NodeId& node, std::string_view frame) {
                               .reader = static_cast<uint64_t>(resp::integer_of(parts.next())),
                               .here = node == worker_.view().self().id});
   }
+  if (what == "soverflow") return close_shard_subscribers(std::string(resp::text_of(parts.next())));
   if (!what.ends_with("message")) return;
   const std::string_view name = resp::text_of(parts.next());
   const std::string_view channel = what == "pmessage" ? resp::text_of(parts.next()) : name;

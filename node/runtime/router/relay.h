@@ -59,12 +59,14 @@ class Relay {
     std::set<Topic> topics;
     uint64_t answered_round = 0;
     uint64_t tracks_from_round = 0;
+    Instant repeat_at = Instant::max();  // after the node has refused a request
   };
 
   void count(const Topic& topic, bool added);
   bool takes_from(const cluster::NodeView& node, const Topic& topic) const;
   void update(const cluster::NodeView& node, Source& source, bool everything);
   void receive(const NodeId& node, std::string_view frame);
+  void close_shard_subscribers(const std::string& channel);
 
   Worker& worker_;
   Upstreams& upstreams_;

@@ -35,9 +35,24 @@ class Frames {
 
 using Origin = PublishedMessage::Origin;
 
+bool takes(const Connection& c, Origin origin) {
+  return c.of_router ? origin == Origin::kHere : !c.router || origin != Origin::kCopy;
+}
+
 void send(const LocalSubscriptions::Receivers& receivers, Origin origin, Frames frames) {
   for (Connection* c : receivers) {
-    if (c->of_router ? origin == Origin::kHere : !c->router || origin != Origin::kCopy) {
+    if (takes(*c, origin)) c->push_message(frames.as(c->resp));
+  }
+}
+
+// Many subscribers share a relay's link, and none would notice its end. So the relay closes those of this channel.
+void send_sharded(const LocalSubscriptions::Receivers& receivers, const PublishedMessage& m, Frames frames,
+                  uint64_t output_limit) {
+  for (Connection* c : receivers) {
+    if (!takes(*c, m.origin)) continue;
+    if (c->of_router && output_limit != 0 && c->replies.bytes() + frames.as(c->resp).size() >= output_limit) {
+      c->push_message(Frames({"soverflow", m.channel}).as(c->resp));
+    } else {
       c->push_message(frames.as(c->resp));
     }
   }
@@ -229,6 +244,7 @@ void PubSub::deliver(const PublishedMessage& m) {
       const size_t bytes = frames.as(resp::Version::kResp2).size() * it->second.size();
       worker_.stats().slots.add(key_slot(m.channel).value, {.nanos = 0, .bytes_in = 0, .bytes_out = bytes});
     }
+    if (m.sharded) return send_sharded(it->second, m, std::move(frames), worker_.config().client_output_pubsub.hard);
     send(it->second, m.origin, std::move(frames));
   }
   if (m.sharded) return;
