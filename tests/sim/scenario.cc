@@ -170,7 +170,9 @@ void Run::meet_other_cluster() {
   const int other = world_.shape().primaries - world_.shape().second;
   Process& by = world_.process(0);
   const Process& whom = world_.process(other);
-  if (by.view() != nullptr && by.view()->find(whom.id()) == nullptr) {
+  // If both nodes end during their handshake, only one may have saved the other.
+  const bool is_stranger = whom.view() != nullptr && whom.view()->find(by.id()) == nullptr;
+  if (by.view() != nullptr && (by.view()->find(whom.id()) == nullptr || is_stranger)) {
     by.request(request::Meet{whom.ip(), 6379, 16379}, nullptr);
   }
   world_.after(3s, [this] { meet_other_cluster(); });
