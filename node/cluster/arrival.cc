@@ -52,6 +52,15 @@ void ask_for_outcome(Core& c) {
   c.wake_at(c.moves.arrival.query_at);
 }
 
+// Returns the slot's owner if that node has got the slot since the move began. Otherwise null.
+Node* later_owner(const Core& c, Slot slot) {
+  Node* owner = c.slots.owner(slot);
+  if (owner == nullptr || owner->id == c.own.arrival.from) return nullptr;
+  // Once the source has given the slots up, the table may show a former owner again. That proves nothing.
+  const bool is_later = owner->config_epoch > c.own.arrival.from_epoch && !c.slots.is_unclaimed(slot);
+  return is_later || !c.moves.arrival.offered ? owner : nullptr;
+}
+
 }  // namespace
 
 Answer handle(Core& c, const request::ExpectSlots& r) {
@@ -134,19 +143,27 @@ void review_arrival(Core& c) {
   const Arrival& arrival = c.own.arrival;
   if (arrival.from.is_null()) return;
   const Node* source = c.find(arrival.from);
-  const Slot slot = arrival.slots.ranges().front().first;
-  Node* owner = c.slots.owner(slot);
+  const Slot first = arrival.slots.ranges().front().first;
   // A replica gets its primary's data. The copy of a forgotten source's slots may be the only one, and stays.
-  if (c.self->is_replica() || owner == c.self || source == nullptr) return end_arrival(c);
-  // Once the source has given the slots up, the table may show a former owner again. That proves nothing.
-  const bool is_later = owner != nullptr && owner->config_epoch > arrival.from_epoch && !c.slots.is_unclaimed(slot);
-  const bool elsewhere = owner != nullptr && owner != source && (is_later || !c.moves.arrival.offered);
-  if (elsewhere && owner->shard_id == c.self->shard_id && !c.self->owns_slots()) {
+  if (c.self->is_replica() || c.slots.owner(first) == c.self || source == nullptr) return end_arrival(c);
+  bool elsewhere = later_owner(c, first) != nullptr;
+  Node* successor = nullptr;
+  if (elsewhere) {
+    // A successor that this node has not heard of may have got all slots, and passed only some of them on.
+    arrival.slots.for_each([&](Slot slot) {
+      Node* owner = later_owner(c, slot);
+      if (owner == nullptr && c.moves.arrival.offered) elsewhere = false;
+      if (owner != nullptr && owner != c.self && owner->shard_id == c.self->shard_id) successor = owner;
+    });
+  }
+  if (successor != nullptr && !c.self->owns_slots()) {
     // Our replicas would delete the keys with us, and one of them may have to replace that owner.
-    follow(c, *owner, "it took our place, with the slots that were arriving");
+    follow(c, *successor, "it took our place, with the slots that were arriving");
     return end_arrival(c);
   }
-  if (elsewhere && c.loaded) return drop_copy(c);
+  // This node follows its successor once it knows where its own slots went.
+  const bool will_follow = successor != nullptr && c.moves.arrival.offered && source->shard_id != c.self->shard_id;
+  if (elsewhere && !will_follow && c.loaded) return drop_copy(c);
   if (c.moves.arrival.offered) ask_for_outcome(c);
 }
 

@@ -174,6 +174,8 @@ struct MoveState {
   std::vector<ClaimRound> rounds;
   std::optional<RequestId> hand_over;  // waits for the outcome of this node's own claim
   SlotSet remains;                     // given away as a whole, and not emptied yet
+  SlotSet spare;                       // lost to a node of this shard, and not emptied (ownership.cc)
+  Instant spare_until{};
   ShardMoves of_primary;               // as this replica's primary told them
   Instant told_at{};
   bool told_any = false;  // the last message to the replicas listed a move

@@ -72,7 +72,7 @@ bool has_unusual_work(Core& c) {
   // After each move, some nodes hear the old owner a moment before the new one.
   const bool misses_owner = std::ranges::any_of(
       c.slots.unclaimed(), [&c](const auto& slot) { return c.now - slot.second.since > peer_timeout(c); });
-  return moves_slots || doubts_voters || !c.loaded || c.awaiting.active || misses_owner;
+  return moves_slots || doubts_voters || !c.loaded || c.awaiting.active || misses_owner || !m.spare.empty();
 }
 
 bool is_near(Core& c, const Node& n) {

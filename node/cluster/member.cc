@@ -58,6 +58,7 @@ void on_event(Core& c, const Tick&) {
   awaiting_tick(c);
   electorate_tick(c);
   release_unclaimed(c);
+  review_spare_keys(c);
   shard_moves_tick(c);
   settle_awaited(c);
   drop_outdated_votes(c);

@@ -116,6 +116,10 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
     c.log(LogLevel::kWarning,
           fmt::format("Configuration change detected. Reconfiguring myself as a replica of {}", next->id.view()));
     follow(c, *next, "it took over our slots with a newer epoch");
+  } else if (!lost_slots.empty() && claimant.shard_id == c.self->shard_id) {
+    // A successor has probably given the other slots away. This node may have to replace it before the next sync.
+    c.moves.spare |= lost_slots;
+    c.moves.spare_until = c.now + kUnownedAfter;
   } else if (!lost_slots.empty()) {
     c.drop_keys(lost_slots);
   }
@@ -142,6 +146,13 @@ void correct_old_claims(Core& c, Node& sender, const bus::Header& h) {
 // Does it own just these? O(its slots), and no table of all slots is searched.
 bool has_exactly(const Core& c, const Node& n, const SlotSet& slots) {
   return n.slot_count == slots.size() && c.slots.owns_all(n, slots);
+}
+
+bool has_silent_primary(const Core& c) {
+  return std::ranges::any_of(c.nodes, [&c](const Node* n) {
+    return n != c.self && n->is_primary() && !n->in_handshake() &&
+           (!n->link_open || n->has(bus::kFlagPfail | bus::kFlagFail) || c.now - n->heard > c.config.node_timeout);
+  });
 }
 
 bool same_slots(const std::shared_ptr<const SlotSet>& a, const std::shared_ptr<const SlotSet>& b) {
@@ -265,15 +276,27 @@ void on_update(Core& c, const bus::UpdateBody& body) {
   note_unclaimed(c, *n, body.config_epoch, body.slots != nullptr ? *body.slots : SlotSet());
 }
 
+// If no primary claims this node's other slots, an administrator has divided the shard, and the keys are useless here.
+void review_spare_keys(Core& c) {
+  MoveState& m = c.moves;
+  if (m.spare.empty()) return;
+  if (c.self->is_replica()) return m.spare.clear();
+  if (has_silent_primary(c)) m.spare_until = c.now + kUnownedAfter;
+  if (c.now < m.spare_until + 2 * unclaimed_delay(c)) return;
+  const SlotSet useless = SlotSet::where([&](Slot s) {
+    const bool arrives =
+        m.importing.contains(s.value) || m.receiving.slots.contains(s) || c.own.arrival.slots.contains(s);
+    return m.spare.contains(s) && !arrives && c.slots.owner(s) != nullptr && c.slots.owner(s) != c.self;
+  });
+  m.spare.clear();
+  if (!useless.empty()) c.drop_keys(useless);
+}
+
 // A slot that nobody claims: the owner that we believe in would send clients on, perhaps in a circle.
 void release_unclaimed(Core& c) {
   if (c.slots.unclaimed().empty()) return;
   // From silence nothing is decided: whoever may claim it must be heard.
-  const auto silent = [&c](const Node* n) {
-    return n != c.self && n->is_primary() && !n->in_handshake() &&
-           (!n->link_open || n->has(bus::kFlagPfail | bus::kFlagFail) || c.now - n->heard > c.config.node_timeout);
-  };
-  if (std::any_of(c.nodes.begin(), c.nodes.end(), silent)) return;
+  if (has_silent_primary(c)) return;
   SlotSet released;
   const Micros limit = std::max<Micros>(kUnownedAfter, 2 * unclaimed_delay(c));
   for (const auto& [s, note] : c.slots.unclaimed()) {

@@ -241,6 +241,7 @@ void on_role_claim(Core& c, Node& sender, const bus::Header& h);
 void on_slot_claims(Core& c, Node& sender, const bus::Header& h);
 void on_update(Core& c, const bus::UpdateBody& body);
 void release_unclaimed(Core& c);
+void review_spare_keys(Core& c);
 void follow(Core& c, Node& primary, const std::string& reason);
 
 // replica_migration.cc

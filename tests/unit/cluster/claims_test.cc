@@ -153,6 +153,69 @@ TEST(Claims, AReplacedTargetFollowsItsSuccessorAndDeletesNothing) {
                                    [](const Effect& e) { return std::holds_alternative<DropKeysInSlots>(e); }));
 }
 
+SlotSet dropped_by(const Fabric& f, size_t node) {
+  SlotSet slots;
+  for (const Effect& effect : f.peers[node].effects) {
+    if (const auto* drop = std::get_if<DropKeysInSlots>(&effect)) slots |= drop->slots;
+  }
+  return slots;
+}
+
+// Node 1 hears from node 0 that `owner` has its own slots and `slots`.
+void hear_of_owner(Fabric& f, size_t owner, SlotSet slots, uint64_t epoch) {
+  slots |= SlotSet::where([&](Slot s) { return f.owner(1, s.value) == owner; });
+  hear(f, 1, f.peers[0].sent.back().header, bus::MessageType::kUpdate,
+       bus::UpdateBody{ConfigEpoch(epoch), f.id(owner), std::make_shared<const SlotSet>(slots)});
+}
+
+SlotSet slots_from(uint16_t first, uint16_t last) {
+  return SlotSet::of(std::vector<SlotRange>{{Slot(first), Slot(last)}});
+}
+
+// In these three, node 1 may have to replace its successor before it has synced with it.
+TEST(Claims, ATargetKeepsItsCopyUntilEachSlotIsElsewhere) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  offer(f);
+  hear_of_owner(f, 2, slots_from(5, 9), 100);
+  EXPECT_EQ(dropped_by(f, 1).str(), "");
+  hear_of_owner(f, 2, kClaimed, 101);
+  EXPECT_EQ(dropped_by(f, 1).str(), kClaimed.str());
+}
+
+TEST(Claims, ATargetKeepsTheCopyThatItsSuccessorOwns) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  offer(f);
+  hear_of_owner(f, 4, kClaimed, 100);
+  EXPECT_EQ(dropped_by(f, 1).str(), "");
+}
+
+TEST(Claims, AReplacedPrimaryKeepsItsKeysThoughItsSuccessorGaveSlotsAway) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  SlotSet kept = SlotSet::where([&](Slot s) { return f.owner(1, s.value) == 1U; });
+  kept -= slots_from(9000, 9001);
+  f.partition({1});
+  hear_of_owner(f, 4, kept, 100);
+  f.run(Millis(10'000));
+  hear_of_owner(f, 2, slots_from(9000, 9001), 101);
+  EXPECT_TRUE(follows(f, 1, 1, 4));
+  EXPECT_EQ(dropped_by(f, 1).str(), "");
+}
+
+TEST(Claims, APrimaryThatKeepsSlotsBesideItsFormerReplicaDropsTheOthersLater) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  f.partition({4});
+  ASSERT_EQ(f.request(4, request::Failover{request::Failover::Mode::kTakeover}), "OK");
+  ASSERT_EQ(f.request(4, request::SetSlotNode{Slot(9000), f.id(1)}), "OK");
+  f.run(Millis(200));
+  f.partition({});
+  ASSERT_TRUE(f.run_until([&] { return dropped_by(f, 1).contains(Slot(8999)); }));
+  EXPECT_EQ(f.owner(1, 9000), 1U);
+}
+
 TEST(Claims, AVoterWithAPossibleSuccessorElectsNobodyUntilTheOutcomeIsKnown) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));
