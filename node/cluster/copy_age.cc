@@ -34,8 +34,10 @@ std::optional<Instant> last_in_sync(const Core& c) {
 
 void note_serving(Core& c, Node& primary) {
   // A network that heals delivers old messages, even those of a dead sender. A primary that serves soon sends more.
-  if (primary.heard_serving && c.now - primary.heard > 2 * c.config.node_timeout)
+  if (primary.heard != Instant{} && c.now - primary.heard > 2 * c.config.node_timeout) {
     primary.late_until = c.now + kLateBurst;
+    if (!primary.heard_serving) primary.heard_serving = primary.heard;  // this is the news of its election
+  }
   if (c.now < primary.late_until) return;
   // Just after a stand-still, a message may have waited in its socket for all that time.
   primary.heard_serving = has_just_resumed(c) ? c.stand_still.from : c.now;

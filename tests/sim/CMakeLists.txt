@@ -44,6 +44,8 @@ if(NOT GUCCHO_SIM_ONLY)
     add_test(NAME sim_flat_liveness COMMAND sim --flat --liveness --seeds 1..200 --jobs 2)
     # A candidate dies with its votes, and the voters restart before its sibling wins.
     add_test(NAME sim_flat_second_winner COMMAND sim --flat --liveness --seed 6195)
+    # A winner dies at once, and its first heartbeat arrives 30 s later.
+    add_test(NAME sim_flat_late_winner COMMAND sim --flat --liveness --seed 17789)
     add_test(NAME sim_cost COMMAND sim --cost --primaries 60 --replicas 1)
     add_test(NAME sim_plots COMMAND sim --plots --seeds 1..70 --jobs 2)
     add_test(NAME sim_member_plots COMMAND sim --acknowledge --plots --seeds 1..20 --jobs 2)
