@@ -136,10 +136,12 @@ class FullClusters(TransferCase):
             run_all(client, [("SET", n, "v" * 1000) for n in range(2000)])
         Program("backup", "--from", uri(node), "--to", place).result()
         full = figure(node, "mem_account_data")
-        node.call("FLUSHALL")
-        node.call("CONFIG", "SET", "maxmemory", full - 100_000)
-        result = Program("restore", "--from", place, "--to", uri(node)).result()
-        self.assertEqual(node.call("DBSIZE"), 2000 - result["evicted"])
+        # With the second limit, only the store's own few kB are too much.
+        for limit in (full - 100_000, full + 3000):
+            node.call("FLUSHALL")
+            node.call("CONFIG", "SET", "maxmemory", limit)
+            result = Program("restore", "--from", place, "--to", uri(node)).result()
+            self.assertEqual(node.call("DBSIZE"), 2000 - result["evicted"])
 
     @slow
     def test_each_type_takes_the_room_that_it_had_and_that_a_dry_run_names(self):

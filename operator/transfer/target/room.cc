@@ -95,15 +95,19 @@ Result<uint64_t> wait_for_evictions(Connection& node, Attempt& attempt) {
     const Result<std::string_view> info = node.call({"INFO"});
     if (!info) return error_of(info);
     const uint64_t limit = info_count(*info, "mem_data_limit");
-    const uint64_t excess = limit == 0 ? 0 : minus_or_zero(info_count(*info, "mem_account_data"), limit);
+    const auto above_limit = [&](const char* field) {
+      return limit == 0 ? 0 : minus_or_zero(info_count(*info, field), limit);
+    };
+    // Evictions also count the few kB of each worker's empty store.
+    const uint64_t excess = above_limit("used_memory");
     if (excess < least) until = monotonic_now() + kLongestStandstill;
     least = std::min(least, excess);
     const bool may_evict = info_field(*info, "maxmemory_policy") != "noeviction" && monotonic_now() < until;
     // The node reads the count and the memory at different moments, so only a repeated count is final.
     const uint64_t before = std::exchange(evicted, info_count(*info, "evicted_keys"));
     if ((excess != 0 || evicted != before) && may_evict && pause_for(attempt.stop(), Millis(20))) continue;
-    if (excess != 0)
-      attempt.progress().say(fmt::format("{} is full: its data is {} bytes above its limit", node.name(), excess));
+    if (const uint64_t bytes = above_limit("mem_account_data"); bytes != 0)
+      attempt.progress().say(fmt::format("{} is full: its data is {} bytes above its limit", node.name(), bytes));
     return evicted;
   }
 }
