@@ -37,13 +37,20 @@ void on_event(Core& c, const DataDropped&) {
   if (c.manual.may_start) end_manual_failover(c);
 }
 
+// Replicas of a Redis 7.0 primary each have a shard ID of their own, which proves nothing.
+bool leaves_emptied_shard(Core& c, const Node& primary) {
+  const Node& former = c.shard_primary();
+  return !former.owns_slots() && former.shard_id == c.own.shard_id && !c.shard_made_up && !primary.shard_id.is_null() &&
+         primary.shard_id != c.own.shard_id;
+}
+
 // A node that joins a shard takes the shard's ID. Its former data would then count as the shard's, though it is none.
 void forget_empty_copy(Core& c, const Node& primary) {
   if (c.own.held.source == primary.id) return;
   if (!primary.shard_id.is_null() && primary.shard_id == c.own.shard_id) return;
   SlotSet kept = c.non_empty;
   kept -= c.moves.remains;
-  if (!kept.empty()) return;
+  if (!kept.empty() && !leaves_emptied_shard(c, primary)) return;
   c.own.held = {};
   c.held_partial = false;
   c.save_own = true;

@@ -175,7 +175,7 @@ void follow(Core& c, Node& primary, const std::string& reason) {
     c.moves.importing.clear();
     c.moves.leaving = c.moves.receiving = {};
     // What we held as a primary is ours until the sync replaces it.
-    if (c.awaiting.active && c.awaiting.bounded && !c.non_empty.empty()) {
+    if (c.awaiting.active && c.awaiting.bounded && !c.non_empty.empty() && !leaves_emptied_shard(c, primary)) {
       // Files that were too old to be served may be the shard's last copy, if the new primary loses its data too.
       c.own.held = {.source = c.self->id, .generation = DataGeneration()};
       c.held_partial = c.save_own = true;

@@ -262,6 +262,8 @@ Answer accept_loss(Core& c);
 void on_event(Core& c, const DataDropped& e);
 // Before this node follows `primary`.
 void forget_empty_copy(Core& c, const Node& primary);
+// Whether the slots of this shard have moved away, and `primary` is of another shard.
+bool leaves_emptied_shard(Core& c, const Node& primary);
 bool holds_nothing_of(const Core& c, const Node& primary);
 // The data that this node tells its peers of.
 HeldData offered_copy(const Core& c);

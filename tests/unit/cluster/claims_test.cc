@@ -153,6 +153,21 @@ TEST(Claims, AReplacedTargetFollowsItsSuccessorAndDeletesNothing) {
                                    [](const Effect& e) { return std::holds_alternative<DropKeysInSlots>(e); }));
 }
 
+TEST(Claims, AnEmptiedShardDoesNotReplaceTheTargetBeforeItHasSynced) {
+  Fabric f;
+  ASSERT_TRUE(f.form(4, 1, {.replica_validity_factor = 0}));
+  const SlotSet slots = SlotSet::where([&](Slot s) { return f.owner(0, s.value) == 0U; });
+  for (const size_t node : {0U, 4U}) f.step(node, DatasetStatus{slots});
+  ASSERT_EQ(f.request(0, request::LeaveSlots{slots, f.id(1)}), kConfirmedSwitch);
+  ASSERT_EQ(f.request(1, request::ExpectSlots{slots, f.id(0)}), "OK");
+  const auto claim = parse_claim(f.request(1, request::OfferClaim{{f.id(5)}}));
+  f.partition({1, 5});
+  f.step(0, ClientRequest{RequestId(1000), request::HandOver{claim.value_or(bus::Claim())}});
+  f.run(Millis(10'000));
+  EXPECT_EQ(f.owner(2, 0), 1U);
+  for (const size_t node : {0U, 4U}) EXPECT_TRUE(f.logged(node, "NoData")) << node;
+}
+
 SlotSet dropped_by(const Fabric& f, size_t node) {
   SlotSet slots;
   for (const Effect& effect : f.peers[node].effects) {
