@@ -37,11 +37,13 @@ void on_event(Core& c, const DataDropped&) {
   if (c.manual.may_start) end_manual_failover(c);
 }
 
-// Replicas of a Redis 7.0 primary each have a shard ID of their own, which proves nothing.
 bool leaves_emptied_shard(Core& c, const Node& primary) {
   const Node& former = c.shard_primary();
-  return !former.owns_slots() && former.shard_id == c.own.shard_id && !c.shard_made_up && !primary.shard_id.is_null() &&
-         primary.shard_id != c.own.shard_id;
+  if (former.owns_slots() || primary.shard_id == c.own.shard_id) return false;
+  // Replicas of a Redis 7.0 primary each have a shard ID of their own, which proves nothing.
+  if (former.shard_id == c.own.shard_id && !c.shard_made_up && !primary.shard_id.is_null()) return true;
+  const NodeId& ours = c.self->primary_at_start;
+  return !ours.is_null() && !primary.primary_at_start.is_null() && primary.primary_at_start != ours;
 }
 
 // A node that joins a shard takes the shard's ID. Its former data would then count as the shard's, though it is none.

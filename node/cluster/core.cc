@@ -25,6 +25,7 @@ Core::Core(Config c, const PersistedData& data, Rng r)
     n->bus_port = p.bus_port;
     n->hostname = p.hostname;
     n->shard_id = p.shard_id;
+    if (!p.slots.empty()) n->primary_at_start = p.id;
     n->config_epoch = n->slots_epoch = p.config_epoch;
     if (n->has(bus::kFlagMyself)) self = n;
   }

@@ -67,6 +67,7 @@ void Membership::set_primary_of(Node& replica, Node* primary) {
   replica.primary = primary;
   if (primary != nullptr) {
     insert_sorted(primary->replicas, &replica);
+    replica.primary_at_start = primary->primary_at_start;
     primary->set(bus::kFlagMigrateTo);
     primary->orphaned_since.reset();
   }

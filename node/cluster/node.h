@@ -45,6 +45,9 @@ struct Node {
   bus::Placement placement;
   bool ports_confirmed = false;  // see NodeView
   NodeId shard_id;
+  // The owner of slots that led its shard when this process started, or null. It tells shards apart until their IDs are
+  // heard, which nodes.conf does not keep.
+  NodeId primary_at_start;
 
   Node* primary = nullptr;      // of a replica; null: none or not known yet
   std::vector<Node*> replicas;  // of a primary, ascending by id

@@ -153,9 +153,8 @@ TEST(Claims, AReplacedTargetFollowsItsSuccessorAndDeletesNothing) {
                                    [](const Effect& e) { return std::holds_alternative<DropKeysInSlots>(e); }));
 }
 
-TEST(Claims, AnEmptiedShardDoesNotReplaceTheTargetBeforeItHasSynced) {
-  Fabric f;
-  ASSERT_TRUE(f.form(4, 1, {.replica_validity_factor = 0}));
+// Node 0 hands all its slots to node 1, whose shard is cut off at that moment. Node 4 is the replica of node 0.
+void empty_a_shard(Fabric& f, const std::vector<size_t>& restarted) {
   const SlotSet slots = SlotSet::where([&](Slot s) { return f.owner(0, s.value) == 0U; });
   for (const size_t node : {0U, 4U}) f.step(node, DatasetStatus{slots});
   ASSERT_EQ(f.request(0, request::LeaveSlots{slots, f.id(1)}), kConfirmedSwitch);
@@ -163,9 +162,26 @@ TEST(Claims, AnEmptiedShardDoesNotReplaceTheTargetBeforeItHasSynced) {
   const auto claim = parse_claim(f.request(1, request::OfferClaim{{f.id(5)}}));
   f.partition({1, 5});
   f.step(0, ClientRequest{RequestId(1000), request::HandOver{claim.value_or(bus::Claim())}});
+  for (const size_t node : restarted) {
+    f.kill(node);
+    f.peers[node].loaded_slots = slots;
+    f.start(node, DatasetLoaded::Outcome::kComplete);
+  }
   f.run(Millis(10'000));
-  EXPECT_EQ(f.owner(2, 0), 1U);
-  for (const size_t node : {0U, 4U}) EXPECT_TRUE(f.logged(node, "NoData")) << node;
+}
+
+// A restarted node does not know the target's shard ID.
+TEST(Claims, AnEmptiedShardDoesNotReplaceTheTargetBeforeItHasSynced) {
+  for (const std::vector<size_t>& restarted : {std::vector<size_t>(), {0}, {4}, {0, 4}}) {
+    for (const int factor : {0, 10}) {
+      SCOPED_TRACE(testing::Message() << "restarted " << testing::PrintToString(restarted) << ", factor " << factor);
+      Fabric f;
+      ASSERT_TRUE(f.form(4, 1, {.replica_validity_factor = factor}));
+      empty_a_shard(f, restarted);
+      EXPECT_EQ(f.owner(2, 0), 1U);
+      for (const size_t node : {0U, 4U}) EXPECT_TRUE(f.logged(node, "NoData")) << node;
+    }
+  }
 }
 
 SlotSet dropped_by(const Fabric& f, size_t node) {
