@@ -10,7 +10,7 @@ import time
 from integration.lib import resp
 from integration.lib.local import parse_identity, running
 from integration.lib.marks import slow
-from integration.lib.wait import until
+from integration.lib.wait import until, until_stopped
 from integration.test_operator import OperatorCase
 
 
@@ -33,6 +33,8 @@ def stopped(*pids):
     for pid in pids:
         os.kill(pid, signal.SIGSTOP)
     try:
+        for pid in pids:
+            until_stopped(pid)
         yield
     finally:
         for pid in pids:

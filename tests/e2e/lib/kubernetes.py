@@ -12,6 +12,7 @@ from pathlib import Path
 from e2e.kubernetes import network, processes
 from e2e.kubernetes.cluster import Cluster
 from e2e.kubernetes.instance import node_named
+from integration.lib.wait import until_stopped
 
 from .kubectl import Kubectl, Object, until
 
@@ -99,6 +100,8 @@ class Kubernetes:
         for pid in self.processes(pod, container):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, number)
+            if number == signal.SIGSTOP:
+                until_stopped(pid)
 
     # Nodes.
 

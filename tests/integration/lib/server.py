@@ -11,7 +11,7 @@ import subprocess
 import tempfile
 
 from . import ports, resp
-from .wait import until
+from .wait import until, until_stopped
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 BINARIES = os.environ.get("GUCCHO_TEST_BINARIES", os.path.join(ROOT, "build", "release", "bin"))
@@ -178,15 +178,7 @@ class Server:
         """Returns when no thread of the process runs any more, which is a moment after the signal."""
         self.process.send_signal(signal.SIGSTOP)
         self.frozen = True
-        until(self._stands_still, 10, f"{self} stands still")
-
-    def _stands_still(self):
-        tasks = f"/proc/{self.process.pid}/task"
-        for task in os.listdir(tasks):
-            with open(f"{tasks}/{task}/stat") as file:
-                if file.read().rpartition(")")[2].split()[0] != "T":
-                    return False
-        return True
+        until_stopped(self.process.pid)
 
     def thaw(self):
         self.process.send_signal(signal.SIGCONT)

@@ -1,6 +1,7 @@
 """Waiting by condition: every wait of a test names what it waits for and has a deadline."""
 
 import time
+from pathlib import Path
 
 from integration.lib.resp import ReplyError
 
@@ -32,6 +33,14 @@ def until(condition, seconds, what):
         if time.monotonic() > deadline:
             raise Timeout(f"after {seconds} s still not: {what} (last seen: {shown})")
         time.sleep(POLL_SECONDS)
+
+
+def until_stopped(pid: int) -> None:
+    """Threads go on for a moment after SIGSTOP. A process that has ended counts as stopped."""
+    def stands_still() -> bool:
+        return all(stat.read_text().rpartition(")")[2].split()[0] in "TZ" for stat in Path(f"/proc/{pid}/task").glob("*/stat"))
+
+    until(stands_still, 10, f"process {pid} stands still")
 
 
 def hold(condition, seconds, what):
