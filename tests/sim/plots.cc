@@ -188,12 +188,11 @@ void Plots::the_voters_restart_after_a_hidden_election() {
   };
   force_failover(replica_of(kSource));
   world_.run_for(Millis(300));
-  for (const int voter : {kVoter, kOtherVoter}) {
-    world_.process(voter).stop(false);
-    world_.run_for(Millis(20));
-    world_.process(voter).start(Process::Loaded::kComplete);
-    world_.run_for(Millis(1000));
-  }
+  // They stop together and in silence. Otherwise a replica would replace the first, and learn the vote from the second.
+  for (const int voter : {kVoter, kOtherVoter}) world_.process(voter).stop(true);
+  world_.run_for(Millis(20));
+  for (const int voter : {kVoter, kOtherVoter}) world_.process(voter).start(Process::Loaded::kComplete);
+  world_.run_for(Millis(2000));
   begin_move();
   wait_for_decision();
   world_.run_for(Millis(1000));
