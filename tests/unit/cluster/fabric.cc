@@ -128,6 +128,10 @@ void Fabric::step(size_t i, const Event& e) {
 void Fabric::carry_out(size_t i, Effects fx) {
   Peer& p = peers[i];
   for (Effect& e : fx.immediate) apply(i, e);
+  if (p.save_time > Millis(0) && !fx.persist.empty()) {
+    p.frozen = true;
+    after(p.save_time, [this, i] { peers[i].frozen = false; });
+  }
   auto receipt = fx.persist.write([&](const PersistFile& f) -> Status {
     ++saves;
     (f.kind == PersistFile::Kind::kNodesConf ? p.conf : p.own) = f.text;

@@ -117,6 +117,20 @@ TEST(Failover, AProofOfDeathLeavesARunningElectionAlone) {
   EXPECT_FALSE(f.logged(3, "Forced failover"));
 }
 
+TEST(Failover, OnSlowDisksTheSecondReplicaWaitsForTheElectionOfTheFirst) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 2));
+  for (const size_t replica : {3U, 6U}) f.peers[replica].save_time = Millis(400);
+  for (int saves = 0; saves < 2; ++saves) {
+    for (const size_t replica : {3U, 6U}) f.request(replica, request::SaveConfig{});
+    f.run(Millis(2000));
+  }
+  f.kill(0);
+  f.run(Millis(8000));
+  EXPECT_NE(f.owner(1, 0), 0U);
+  EXPECT_NE(f.logged(3, "Starting a failover election"), f.logged(6, "Starting a failover election"));
+}
+
 TEST(Failover, AnEmptyReplicaDoesNotWinAgainstOneThatHoldsData) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 2));
