@@ -89,6 +89,18 @@ TEST(ProvisionalRoster, KeepsThePredecessorAndItsNewestMembersUntilTheFirstRealO
   EXPECT_EQ(store.members_of(winner.node), Members{});
 }
 
+TEST(FirstRoster, AWinnerGivesNoSlotsAwayBeforeAMajorityHasStoredIt) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1, {.acknowledge_replica = true}));
+  f.run(Millis(3000));
+  ASSERT_EQ(f.request(3, request::Failover{.mode = request::Failover::Mode::kForce, .accepts_loss = true}), "OK");
+  ASSERT_TRUE(f.run_until([&] { return f.view(3).self().is_primary(); }));
+  const request::LeaveSlots leave{SlotSet::where([](Slot s) { return s.value == 0; }), f.id(1)};
+  EXPECT_EQ(f.request(3, leave), "-TRYAGAIN A majority has not stored this primary's roster yet");
+  f.run(Millis(3000));
+  EXPECT_EQ(f.request(3, leave), "CONFIRMED");
+}
+
 // Primary 0 ends `acknowledge replica` and dies before one node hears of that. Its replica 3 was no member.
 void expect_failover_though_one_node_missed_the_switch(size_t node) {
   Fabric f;
