@@ -57,6 +57,6 @@ if(NOT GUCCHO_SIM_ONLY)
     set_tests_properties(sim_100 sim_500 sim_moves sim_acknowledge sim_plots sim_member_plots sim_old_switch sim_replay sim_mutants
                          sim_liveness sim_zones_liveness sim_zones_acknowledge sim_flat sim_flat_moves
                          sim_flat_acknowledge sim_flat_liveness PROPERTIES PROCESSORS 2 TIMEOUT 900)
-    set_tests_properties(sim_mutants PROPERTIES TIMEOUT 1800)
+    set_tests_properties(sim_mutants PROPERTIES TIMEOUT 5400)
   endif()
 endif()

@@ -7,10 +7,12 @@ A patch begins with lines that say what it is for:
     invariant: vote_once
     run: --seeds 1..40 --primaries 1 --replicas 2
 With the line "program: commit_sim", the simulator of commits runs. Such a patch may also change its model of the runtime.
+A change to the cluster core changes what each seed plays. So `sim` goes on beyond the last seed until the invariant breaks.
+The output has the seed: put it into the patch if the search took long.
 A patch that no longer applies, does not compile, or is not caught within the time is a failure that says so.
 """
 import pathlib
-import subprocess
+import re
 import sys
 import time
 
@@ -18,7 +20,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 import planted  # noqa: E402
 
 COPIED = ["cmake", "node/base", "node/slots", "node/bus", "node/cluster", "node/outcomes", "node/locks", "tests/sim"]
-RUN_SECONDS = 20  # limit for one mutant's seeds
+LAST_SEED = 10**9
+CPU_SECONDS = 240  # limit for one mutant's seeds, which a busy machine does not shorten
 
 TOP = """cmake_minimum_required(VERSION 3.25)
 project(guccho_mutants LANGUAGES CXX)
@@ -56,15 +59,14 @@ def find(tree, patch, jobs):
     header = planted.read_header(patch, {"what", "invariant", "run"})
     program = header.get("program", "sim")
     planted.build(tree, "build/dev", program, jobs, "the mutant does not compile")
-    threads = ["--jobs", str(jobs)] if program == "sim" else []
-    command = [tree / "build/dev/bin" / program, *threads, "--expect", header["invariant"], *header["run"].split()]
+    options = header["run"]
+    if program == "sim":
+        options = re.sub(r"(--seeds \d+\.\.)\d+", rf"\g<1>{LAST_SEED}", options) + f" --jobs {jobs}"
+    command = [tree / "build/dev/bin" / program, "--expect", header["invariant"], *options.split()]
     begin = time.monotonic()
-    try:
-        output = planted.run(command, "not caught", timeout=RUN_SECONDS)
-    except subprocess.TimeoutExpired as slow:
-        raise planted.Failure(f"not caught within {RUN_SECONDS} s by: {header['run']}") from slow
-    line = next((l for l in output.splitlines() if l.startswith("BROKEN " + header["invariant"])), "")
-    return f"{header['what']}\n    {time.monotonic() - begin:.1f} s  {line}"
+    output = planted.run(["prlimit", f"--cpu={CPU_SECONDS}", *command], f"not caught within {CPU_SECONDS} s of CPU by: {options}")
+    found = re.search(rf"^BROKEN {header['invariant']}.*(\n.*again with.*)?", output, re.MULTILINE)
+    return f"{header['what']}\n    {time.monotonic() - begin:.1f} s  {found[0] if found else ''}"
 
 
 if __name__ == "__main__":
