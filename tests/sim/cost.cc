@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "node/bus/delta.h"
@@ -75,7 +76,14 @@ bool check_idle_cost(World& world) {
 bool check_zone_loss(World& world) {
   if (world.shape().replicas == 0) return true;
   std::vector<uint64_t> messages(static_cast<size_t>(world.size()));
-  world.on_send = [&](int from, cluster::LinkId, const bus::Message&) { ++messages[static_cast<size_t>(from)]; };
+  std::set<std::pair<NodeId, uint64_t>> candidacies;
+  std::vector<Instant> asked;
+  world.on_send = [&](int from, cluster::LinkId, const bus::Message& message) {
+    ++messages[static_cast<size_t>(from)];
+    const bus::Header& header = message.header;
+    if (header.type != bus::MessageType::kFailoverAuthRequest) return;
+    if (candidacies.emplace(header.sender, header.current_epoch.value).second) asked.push_back(world.now());
+  };
   int lost = 0;
   for (int i = 0; i < world.size(); ++i) {
     if (world.shape().zone_of(i) != 0) continue;
@@ -89,6 +97,10 @@ bool check_zone_loss(World& world) {
   if (!world.ok()) return false;
   fmt::print("a zone with {} primaries falls silent: all slots serve after {} ms; the busiest node sends {} messages\n",
              lost, std::chrono::ceil<Millis>(world.now() - began).count(), std::ranges::max(messages));
+  if (asked.empty()) return true;
+  const auto after = [began](Instant at) { return std::chrono::ceil<Millis>(at - began).count(); };
+  fmt::print("of {} elections, the first begins after {} ms, the middle one after {} and the last after {}\n",
+             asked.size(), after(asked.front()), after(asked[asked.size() / 2]), after(asked.back()));
   return true;
 }
 
