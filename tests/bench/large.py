@@ -21,6 +21,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from integration.lib.background import Background
 from integration.lib.local import LocalCluster, Node
 from integration.lib.resp import Connection, ReplyError
+from integration.lib.wait import until
 
 MOST_NODES = 160
 POLL_SECONDS = 0.1
@@ -86,8 +87,12 @@ class LargeCluster(LocalCluster):
 
     def kill_some(self, role: str, count: int, spared: Node) -> None:
         """Kills at most one node of a shard. The supervisors start the nodes again."""
-        by_shard = {node.place.split("-")[0]: node for node in self.nodes() if node.role == role and node.place != spared.place}
-        victims = random.sample(list(by_shard.values()), count)
+        def choose() -> list[Node]:
+            by_shard = {node.place.split("-")[0]: node for node in self.nodes()
+                        if node.role == role and node.place != spared.place}
+            return random.sample(list(by_shard.values()), count) if len(by_shard) >= count else []
+
+        victims = until(choose, 30, f"the status lists {count} shards with a {role}")
 
         def kill() -> None:
             for node in victims:
