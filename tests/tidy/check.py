@@ -249,6 +249,10 @@ def markdown_links_resolve(tree: Tree) -> list[str]:
     return list(markdown.broken_links(tree.files, tree.text))
 
 
+def markdown_source_paths_exist(tree: Tree) -> list[str]:
+    return list(markdown.stale_paths(tree.files, tree.text))
+
+
 def _sources(tree: Tree) -> structure.Sources:
     return {name: tree.text(name) for name in tree.cpp()}
 
@@ -271,4 +275,4 @@ def worker_layers_look_down(tree: Tree) -> list[str]:
 CHECKS = [includes_follow_the_rule, links_follow_the_rule, includes_are_linked, sources_are_built, pure_folders_are_pure,
           third_party_headers_stay_confined, runtime_types_do_not_leak, only_one_file_prefetches, bytes_are_copied_as_blocks,
           files_say_what_they_are_for, nothing_is_marked_unfinished, no_path_of_one_machine, markdown_links_resolve,
-          only_types_tell_types_apart, few_command_names_are_compared, worker_layers_look_down]
+          markdown_source_paths_exist, only_types_tell_types_apart, few_command_names_are_compared, worker_layers_look_down]

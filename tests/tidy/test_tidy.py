@@ -51,6 +51,9 @@ class PlantedBugs(unittest.TestCase):
 CLEAN = {
     "docs/a.md": "# The `a.b` page\n## Twice\n## Twice\n[a](#the-ab-page) [b](a.md#twice-1) [c](../node) `[d](code)`\n"
                  "[e](https://example.com/e.md)\n```\n# Comment\n[f](code)\n```\n",
+    "docs/paths.md": "`node/base/a.h` `base/a.h` `s.cc` `slots/s` `node/store/` `../base` `node/NAME/a.h` `node/*/b.h`\n"
+                     "`dump.rdb` `store/dump.rdb` `guccho.io/cluster` `rdc/demo` `build/image.tar` `test_theirs.py`\n",
+    "CHANGELOG.md": "`node/base/gone.h`\n",
     "node/base/CMakeLists.txt": "guccho_library(guccho_base SOURCES a.cc)\n",
     "node/base/a.cc": "// A file of the base.\n",
     "node/base/a.h": "// A header of the base.\n",
@@ -117,6 +120,12 @@ PLANTED = [
     ("markdown_links_resolve", "README.md", "[a]: docs/b.md\n", "README.md:1: no such file"),
     ("markdown_links_resolve", "README.md", "[`a`](docs/a.md#comment)\n", "README.md:1: no such heading"),
     ("markdown_links_resolve", "README.md", "[a](#twice)\n", "README.md:1: no such heading"),
+    ("markdown_source_paths_exist", "README.md", "`a.h` and\n`node/store/a.h`\n", "README.md:2: no such source path"),
+    ("markdown_source_paths_exist", "README.md", "`ase/a.h`\n", "README.md:1: no such source path"),
+    ("markdown_source_paths_exist", "README.md", "`gone.cc`\n", "README.md:1: no such source path"),
+    ("markdown_source_paths_exist", "README.md", "`store/a`\n", "README.md:1: no such source path"),
+    ("markdown_source_paths_exist", "README.md", "`docs/gone.md`\n", "README.md:1: no such source path"),
+    ("markdown_source_paths_exist", "README.md", "`lib/gone.py`\n", "README.md:1: no such source path"),
 ]
 
 
