@@ -247,7 +247,11 @@ class Backups(TransferCase):
                 source = self.server(REDIS, cluster=False, directory=str(work))
                 source.call("SET", "k", "v")
                 source.call("SAVE")
-            done = subprocess.run(line, shell=True, cwd=work, env=environment, capture_output=True, text=True, check=False)
-            self.assertEqual(done.returncode, 0, line + done.stderr)
+            # The line with `age -d` must choose among several backups.
+            for _ in range(2 if "--encrypt-to" in line else 1):
+                done = subprocess.run(line, shell=True, cwd=work, env=environment, capture_output=True, text=True, check=False)
+                self.assertEqual(done.returncode, 0, line + done.stderr)
+        self.assertEqual(len(list(work.glob("sealed/*/manifest.json"))), 2)
+        self.assertEqual((work / "shard-0.rdb").read_bytes()[:5], b"REDIS")
         until(lambda: subprocess.run(["redis-cli", "-u", address, "get", "k"], capture_output=True,
                                      check=True).stdout == b"v\n", 5, "the key is back")
