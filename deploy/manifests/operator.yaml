@@ -1,5 +1,5 @@
 # The operator for `kubectl apply --server-side -f`, made from deploy/helm/guccho-operator by deploy/manifests/render.sh.
-# Put the image that your nodes can pull in place of guccho:0.3.0.
+# Put the image that your nodes can pull in place of guccho:0.4.0.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -13,7 +13,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -21,7 +21,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
   labels:
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
   name: redisclusters.guccho.io
 spec:
   group: guccho.io
@@ -1501,7 +1501,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
   labels:
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
   name: redisusers.guccho.io
 spec:
   group: guccho.io
@@ -1670,7 +1670,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
   labels:
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
   name: redisbackups.guccho.io
 spec:
   group: guccho.io
@@ -1833,7 +1833,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
   labels:
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
   name: redisbackupstores.guccho.io
 spec:
   group: guccho.io
@@ -1993,7 +1993,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 rules:
   - apiGroups: ['']
     resources: [nodes]
@@ -2006,7 +2006,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 rules:
   - apiGroups: [guccho.io]
     resources: [redisclusters, redisusers, redisbackupstores]
@@ -2058,7 +2058,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
 rules:
@@ -2077,7 +2077,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
 rules:
   - apiGroups: [guccho.io]
@@ -2092,7 +2092,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: guccho-system-guccho-operator-machines}
 subjects:
   - kind: ServiceAccount
@@ -2106,7 +2106,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: guccho-system-guccho-operator}
 subjects:
   - kind: ServiceAccount
@@ -2122,7 +2122,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -2137,7 +2137,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -2151,7 +2151,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: guccho-operator-lease}
 subjects:
   - kind: ServiceAccount
@@ -2166,7 +2166,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: guccho-system-guccho-operator-machines}
 subjects:
   - kind: ServiceAccount
@@ -2181,7 +2181,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   replicas: 1
   selector:
@@ -2200,12 +2200,12 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: operator
-          image: guccho:0.3.0
+          image: guccho:0.4.0
           imagePullPolicy: IfNotPresent
           command: [guccho-operator]
           args:
             - --backend=kubernetes
-            - --node-image=guccho:0.3.0
+            - --node-image=guccho:0.4.0
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
