@@ -124,7 +124,7 @@ spec:
                 properties:
                   archive:
                     description: Stores every write, so that a restore can go back
-                      to any second. Needs nodes of 0.3.0.
+                      to any second.
                     properties:
                       baseEvery:
                         default: 24h
@@ -267,8 +267,8 @@ spec:
                   x-kubernetes-int-or-string: true
                 default: {}
                 description: redis.conf directives for every node. Quote yes and no,
-                  since YAML reads them as booleans. With a version after 0.1.0, most
-                  of them change without a restart.
+                  since YAML reads them as booleans. Most of them change without a
+                  restart.
                 maxProperties: 200
                 type: object
                 x-kubernetes-validations:
@@ -314,8 +314,7 @@ spec:
                     type: string
                   linearizableReads:
                     description: 'true: a read is never stale, at the cost of a round
-                      trip to the replicas. It needs acknowledge replica, and nodes
-                      of 0.3.0.'
+                      trip to the replicas. It needs acknowledge replica.'
                     type: boolean
                 type: object
                 x-kubernetes-validations:
@@ -616,8 +615,8 @@ spec:
               nodeTLS:
                 description: 'The links between nodes that use mutual TLS by the cluster''s
                   own CA. All adds replication, forwarding and slot moves to the bus.
-                  Without it: All with tls, else Bus for a cluster that began on Kubernetes
-                  with a version after 0.1.0, else None.'
+                  Without it: All with tls, else Bus for a new cluster on Kubernetes,
+                  else None.'
                 enum:
                 - None
                 - Bus
@@ -1055,8 +1054,7 @@ spec:
                 format: date-time
                 type: string
               live:
-                description: The settings that every node was last seen with. Nodes
-                  of 0.1.0 have none.
+                description: The settings that every node was last seen with.
                 properties:
                   certificateEnd:
                     description: When that one ends.

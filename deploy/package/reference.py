@@ -31,9 +31,8 @@ those of redis.conf that have no meaning here, and warns when they differ from t
 | protected | It needs a restart, unless `enable-protected-configs` allows CONFIG SET. | |
 | refused | | The resource [does not accept it](kubernetes/resource.md#rules). |
 
-The operator restarts nodes of 0.1.0 for every change. It also overrides a few directives that the resource accepts. On
-Kubernetes these include `metrics-port`, `health-port`, `admin-port`, `admin-tls-*`, `live-settings-file`,
-`cluster-allow-replica-migration` and, before 0.3.0, `shutdown-linger`. Under `guccho up` they include
+The operator overrides a few directives that the resource accepts. On Kubernetes these include `metrics-port`, `health-port`,
+`admin-port`, `admin-tls-*`, `live-settings-file` and `cluster-allow-replica-migration`. Under `guccho up` they include
 `logfile` and `admin-socket`.
 
 ## All directives

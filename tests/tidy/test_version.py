@@ -32,9 +32,7 @@ class Version(unittest.TestCase):
 
     def test_a_new_number_replaces_every_copy(self):
         self.dev_version("71.82.93")
-        # "Nodes of 0.3.0" in a field's description names the release that brought the field, and must stay.
-        copies = re.compile(rf"(?<! of ){re.escape(VERSION)}")
-        self.assertEqual(texts(self.copy), [copies.sub("71.82.93", text) for text in texts(ROOT)])
+        self.assertEqual(texts(self.copy), [text.replace(VERSION, "71.82.93") for text in texts(ROOT)])
 
     def test_a_wrong_number_changes_nothing(self):
         for wrong in ("1.2", "v1.2.3", "1.2.3-rc1", "01.2.3", "1.2.3#"):

@@ -120,8 +120,8 @@ spec:
                   maxProperties: 200
                   default: {}
                   description: >-
-                    redis.conf directives for every node. Quote yes and no, since YAML reads them as booleans. With
-                    a version after 0.1.0, most of them change without a restart.
+                    redis.conf directives for every node. Quote yes and no, since YAML reads them as booleans. Most
+                    of them change without a restart.
                   additionalProperties:
                     x-kubernetes-int-or-string: true
                     maxLength: 4096
@@ -282,8 +282,8 @@ spec:
                   enum: [None, Bus, All]
                   description: >-
                     The links between nodes that use mutual TLS by the cluster's own CA. All adds replication,
-                    forwarding and slot moves to the bus. Without it: All with tls, else Bus for a cluster that began on
-                    Kubernetes with a version after 0.1.0, else None.
+                    forwarding and slot moves to the bus. Without it: All with tls, else Bus for a new cluster on
+                    Kubernetes, else None.
                 tls:
                   type: object
                   description: Clients use TLS on both ports. Without secretName the operator issues the certificate.
@@ -424,7 +424,7 @@ spec:
                     storeName: {type: string, minLength: 1, maxLength: 253, description: A RedisBackupStore of this namespace.}
                     archive:
                       type: object
-                      description: Stores every write, so that a restore can go back to any second. Needs nodes of 0.3.0.
+                      description: Stores every write, so that a restore can go back to any second.
                       properties:
                         keepFor:
                           type: string
@@ -624,7 +624,7 @@ spec:
                       type: boolean
                       description: >-
                         true: a read is never stale, at the cost of a round trip to the replicas. It needs acknowledge
-                        replica, and nodes of 0.3.0.
+                        replica.
                   x-kubernetes-validations:
                     - rule: "!has(self.linearizableReads) || !self.linearizableReads || self.acknowledge == 'replica'"
                       message: linearizableReads needs acknowledge replica
@@ -770,7 +770,7 @@ spec:
                 spread: {type: boolean, description: The value that applies while spec.placement.spread is absent.}
                 live:
                   type: object
-                  description: The settings that every node was last seen with. Nodes of 0.1.0 have none.
+                  description: The settings that every node was last seen with.
                   properties:
                     digest: {type: string, description: Names them in the nodes' logs.}
                     nodeTLS: {type: string, enum: [None, Bus, All], description: The links that use mutual TLS.}
