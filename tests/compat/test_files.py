@@ -1,19 +1,24 @@
 """Data directories go between redis-server 7.0 and us, and those of earlier releases open."""
 
 import hashlib
+import re
 from pathlib import Path
 
 from compat.differential.generator import campaign, servers
 from compat.differential.generator.player import Player, encode
 from compat.differential.generator.test_replicas import contents
 from compat.differential.generator.units import Generator
-from integration.lib.files import FilesCase, check_with_redis_tools, copy_released, finish_jobs, serve_all
+from integration.lib import zones
+from integration.lib.cluster import Cluster
+from integration.lib.files import ALWAYS, FilesCase, check_with_redis_tools, copy_released, finish_jobs, serve_all
 from integration.lib.marks import slow
 from integration.lib.server import GUCCHO, REDIS
+from integration.lib.spans import wait_decided
 from integration.lib.transfer import Program, everything, expect_same, uri
 from integration.lib.wait import until
 
 RELEASED = Path(__file__).parent / "released"
+IDENTITY = ("--identity", RELEASED / "15e9b1b/packed/identity")
 # Each type in its small and its large encodings.
 EVERY_TYPE = """
 for _, size in ipairs({3, tonumber(ARGV[1])}) do
@@ -37,6 +42,11 @@ LIBRARY = "#!lua name=kept\nredis.register_function('kept', function() return 7 
 def fill(server, size):
     server.call("EVAL", EVERY_TYPE, 0, size)
     server.call("FUNCTION", "LOAD", "REPLACE", LIBRARY)
+
+
+def values_of(servers):
+    """The value and the expiry of each key, by database and name."""
+    return {place: held[1:] for place, held in everything(servers).items() if place[0] != "library"}
 
 
 class BothWays(FilesCase):
@@ -116,7 +126,7 @@ class Released(FilesCase):
 
     def test_the_state_of_each_node_opens(self):
         files = list(RELEASED.rglob("nodes.conf"))
-        self.assertGreaterEqual(len(files), 21)
+        self.assertGreaterEqual(len(files), 40)
         for path in files:
             lines = [line.split() for line in path.read_text().splitlines() if not line.startswith("vars")]
             server = self.started_on(path.parent)
@@ -132,7 +142,7 @@ class Released(FilesCase):
         return wanted
 
     def test_the_payloads_are_restored(self):
-        for commit in ("324818f", "0838aff"):
+        for commit in ("324818f", "0838aff", "15e9b1b"):
             with self.subTest(commit):
                 self.restore_payloads(self.node(), RELEASED / commit / "payloads")
 
@@ -143,18 +153,67 @@ class Released(FilesCase):
         server.call("FUNCTION", "RESTORE", (payloads / "functions").read_bytes())
         self.assertEqual(contents(server), contents(self.holding_the_released_keys()))
 
-    def test_the_backup_fills_a_cluster_of_another_size(self):
+    def test_each_backup_fills_a_cluster_of_another_size(self):
         wanted, target = self.holding_the_released_keys(), self.cluster(2, 0)
         with wanted.connect() as connection:
             connection.call("SELECT", 3)
             connection.call("SET", "b", "b in 3")
-        Program("restore", "--from", RELEASED / "0838aff/backups", "--to", uri(target.servers[0])).result()
-        expect_same(everything(target.servers), everything([wanted]))
+        for place, *flags in (["0838aff/backups"], ["15e9b1b/backups"], ["15e9b1b/packed/backups", *IDENTITY]):
+            with self.subTest(place):
+                Program("restore", "--from", RELEASED / place, "--to", uri(target.servers[0]), *flags).result()
+                expect_same(everything(target.servers), everything([wanted]))
+            for server in target.servers:
+                server.call("FLUSHALL")
+                server.call("FUNCTION", "FLUSH")
+
+    def test_each_archive_is_restored_at_two_times(self):
+        target, untouched = self.node(), {("db3", b"b"): (b"b in 3", 9999999999999)}
+        earlier = {b"a": b"11", b"b": b"21", b"c": b"1", b"list": [b"x"]}
+        for place, before_the_flush, *flags in (["15e9b1b/archive", "2027-01-01T01:07:30.981Z"],
+                                                ["15e9b1b/packed/archive", "2027-01-01T01:07:36.516Z", *IDENTITY]):
+            for at, wanted in ((before_the_flush, earlier), ("latest", {b"c": b"2"})):
+                with self.subTest(place, at=at):
+                    Program("restore", "--from", RELEASED / place, "--to", uri(target), "--at", at, "--replace", *flags).result()
+                    self.assertEqual(values_of([target]),
+                                     untouched | {("db0", key): (value, -1) for key, value in wanted.items()})
+                    self.assertEqual(target.call("FCALL", "kept", 0), 7)
+
+    def unstarted_cluster(self, folder, replicas, **directives):
+        """Three shards on copies of these directories. Only the ports in nodes.conf change, to those of this test."""
+        cluster, ports = Cluster(3, replicas, io_threads=1, **ALWAYS, **directives), {}
+        self._started.append(cluster)
+        self.addCleanup(cluster.remove)
+        for index, server in enumerate(cluster.servers):
+            copy_released(folder / str(index), server.directory)
+            former = re.search(r"(:\d+@\d+)\S* myself", (folder / str(index) / "nodes.conf").read_text())[1]
+            ports[former] = f":{server.port}@{server.port + 10000}"
+        for path in (Path(server.directory, "nodes.conf") for server in cluster.servers):
+            path.write_text(re.sub(r":\d+@\d+", lambda found: ports[found[0]], path.read_text()))
+        return cluster
+
+    def test_transactions_in_doubt_end_as_their_decider_recorded(self):
+        cluster = self.unstarted_cluster(RELEASED / "15e9b1b/transactions", 0).start()
+        cluster.wait_healthy()
+        wait_decided(cluster.servers)
+        self.assertEqual({key: int(value) for (_, key), (value, _) in values_of(cluster.servers).items()},
+                         {b"b": 9, b"c": 11, b"a": 9, b"g": 11, b"f": 10, b"k": 10})
+
+    def test_chosen_voters_elect_in_sync_replicas_after_a_power_cut(self):
+        """The zone of all primaries stays down. An election then needs both the stored voters and the stored boot IDs."""
+        cluster = self.unstarted_cluster(RELEASED / "15e9b1b/zones", 1, acknowledge="replica", cluster_node_timeout=500)
+        replicas = [server.start() for server in zones.spread(cluster, crowded=True).servers[3:]]
+        for key, server in zip("bca", replicas, strict=True):
+            until(lambda key=key, server=server: server.ask("GET", key) == b"1", 30, f"{server} serves {key}")
+            self.assertEqual(server.call("INCR", key), 2)
+            self.assertEqual(server.info("guccho")["voters_rule"], "chosen")
+            self.assertNotIn("DataLost", server.log())
 
     def test_the_target_of_an_import_stays_read_only(self):
-        server = self.started_on(RELEASED / "0838aff/standby", appendonly="yes", cluster_enabled="no")
-        self.assertEqual(server.call("GET", "k"), b"copied")
-        self.assertIn("READONLY", str(server.ask("SET", "k", 1)))
+        for commit in ("0838aff", "15e9b1b"):
+            with self.subTest(commit):
+                server = self.started_on(RELEASED / commit / "standby", appendonly="yes", cluster_enabled="no")
+                self.assertEqual(server.call("GET", "k"), b"copied")
+                self.assertIn("READONLY", str(server.ask("SET", "k", 1)))
 
     def test_the_rosters_are_read_and_saved_again(self):
         def of_others(path):
@@ -172,7 +231,7 @@ class Released(FilesCase):
     def test_the_data_files_open(self):
         wanted = self.holding_the_released_keys()
         dumps = list(RELEASED.rglob("dump.rdb"))
-        self.assertGreaterEqual(len(dumps), 3)
+        self.assertGreaterEqual(len(dumps), 4)
         for dump in dumps:
             for appendonly, source in (("no", "disk"), ("yes", "append only file")):
                 server = serve_all(self.started_on(dump.parent, appendonly=appendonly))

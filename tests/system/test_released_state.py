@@ -1,12 +1,13 @@
-"""`guccho up` on the whole state directory of a release. Its ports are fixed, so it gets a network of its own."""
+"""The state directory and the import of a release go on. Their ports are fixed, so each test gets a network of its own."""
 
 import unittest
 from pathlib import Path
 
-from integration.lib.files import copy_released
+from integration.lib.files import FilesCase, copy_released
 from integration.lib.local import LocalCluster
 from integration.lib.resp import Connection
 from integration.lib.server import ROOT
+from integration.lib.transfer import Program, uri
 from integration.lib.wait import until
 from system.isolation import isolate
 
@@ -33,7 +34,18 @@ class ReleasedState(unittest.TestCase):
         self.expect_keys(self.client_of("324818f"))
 
     def test_live_settings_users_and_the_ca_stay(self):
-        client = self.client_of("0838aff")
+        self.expect_live_settings(self.client_of("0838aff"), "0838aff")
+
+    def test_transactions_linearizable_reads_usernames_and_the_last_backup_stay(self):
+        client, released = self.client_of("15e9b1b"), Path(ROOT, "tests/compat/released/15e9b1b/state/whole")
+        self.assertEqual([client.call("LRANGE", f"{{{key}}}paid", 0, -1) for key in "abc"], [[b"a"], [b"b"], [b"c"]])
+        self.assertEqual({node.call("CONFIG", "GET", "linearizable-reads")[1] for node in self.cluster.nodes()}, {b"yes"})
+        self.assertIn((released / "last-backup").read_text().split()[1], self.cluster.run("status", "--json").stdout)
+        self.expect_live_settings(client, "15e9b1b")
+        client.call("AUTH", "Till_1", (released / "logins/Till_1/password").read_text().strip())
+        self.assertEqual(client.call("GET", "b"), b"2")
+
+    def expect_live_settings(self, client, commit):
         self.expect_keys(client)
         for node in self.cluster.nodes():
             self.assertEqual([node.call("CONFIG", "GET", name)[1] for name in ("acknowledge", "slowlog-max-len")],
@@ -41,7 +53,7 @@ class ReleasedState(unittest.TestCase):
         until(lambda: sum(b"acknowledge_copies:2" in node.call("INFO", "guccho") for node in self.cluster.nodes() if node.slots)
               == 3, 30, "each primary has an in-sync replica")
         self.assertEqual(client.call("MSET", "a", 1, "b", 2, "c", 3), "OK")
-        login = Path(ROOT, "tests/compat/released/0838aff/state/whole/logins/cart")
+        login = Path(ROOT, f"tests/compat/released/{commit}/state/whole/logins/cart")
         client.call("AUTH", "cart", (login / "password").read_text().strip())
         self.assertEqual(client.call("GET", "a"), b"1")
         self.assertRegex(str(client.ask("GET", "b")), "^NOPERM")
@@ -52,3 +64,18 @@ class ReleasedState(unittest.TestCase):
             client.call("SELECT", database)
             self.assertEqual(client.call("MGET", *"abc"), [f"{key} in {database}".encode() for key in "abc"])
         self.assertEqual(client.call("FCALL", "kept", 0), 7)
+
+
+class ReleasedImport(FilesCase):
+    def started_on(self, name, **directives):
+        server = self.unstarted(cluster=False, **directives)
+        copy_released(Path(ROOT, "tests/compat/released/15e9b1b", name), server.directory)
+        return server.start()
+
+    def test_it_resumes_at_its_checkpoint(self):
+        isolate()
+        source, standby = self.started_on("source", port=7100, appendonly="yes"), self.started_on("standby", appendonly="yes")
+        self.assertEqual((source.call("INCR", "n"), standby.call("GET", "n")), (3, b"2"))
+        self.addCleanup(Program("import", "--from", uri(source), "--to", uri(standby)).kill)
+        until(lambda: standby.ask("GET", "n") == b"3", 20, "the import goes on")
+        self.assertEqual([source.info("stats")[name] for name in ("sync_full", "sync_partial_ok")], ["0", "1"])
