@@ -13,8 +13,8 @@ from pathlib import Path
 from tiers.stamps import cache
 
 ROOT = Path(__file__).resolve().parents[2]
-VERSION = "0.2.0"
-COMMIT = "0838affa8c3c28c54ca9e7edc51d02041cbc405c"
+VERSION = "0.3.0"
+COMMIT = "15e9b1bd2549e810d3185dca9bc05c88e7d6c95d"
 PROGRAMS = ("guccho", "guccho-node", "guccho-operator")
 BINARIES = "build/release/bin"
 # No test measures these programs, and without optimization they build in half the time. -w turns all warnings off, so

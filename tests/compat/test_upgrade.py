@@ -91,5 +91,5 @@ class Upgrade(OperatorCase):
     def test_new_nodes_of_a_small_cluster_start_on_the_old_files(self):
         self.roll(1, persistence={"mode": "log"})
 
-    def test_writes_that_wait_for_replicas_go_on(self):
-        self.roll(2, durability={"acknowledge": "replica"})
+    def test_writes_and_reads_that_wait_for_replicas_go_on(self):
+        self.roll(2, durability={"acknowledge": "replica", "linearizableReads": True})

@@ -35,13 +35,14 @@ class WayBack(ZoneCase):
     def test_transactions_stay_whole(self):
         def audit_and_rush():
             bank.wait_served()
+            before = self.commits()
+            bank.rush()
+            until(lambda: self.commits() > before + 10 or bank.problems, 60, "transactions commit by one record")
             bank.audit()
             bank.rush()
 
-        with Bank(self.nodes.servers, undeclared_keys=False) as bank:
+        with Bank(self.nodes.servers) as bank:
             self.roll(GUCCHO, audit_and_rush)
-            before = self.commits()
-            until(lambda: self.commits() > before + 50 or bank.problems, 60, "transactions commit by one record")
             self.roll(self.old, audit_and_rush)
             bank.wait_served()
         bank.audit()
@@ -50,14 +51,17 @@ class WayBack(ZoneCase):
         for primary in self.nodes.current_primaries():
             expect_same(everything(self.nodes.replicas_of(primary)), everything([primary]))
 
-    def test_the_voters_are_chosen_and_become_the_primaries_again(self):
+    def test_the_voters_stay_chosen(self):
+        def expect_chosen():
+            self.assertEqual({server.info("guccho")["voters_rule"] for server in self.nodes.servers}, {"chosen"})
+
+        zones.wait_chosen(self.nodes)
         with Counter([server.router_port for server in self.nodes.servers], "counted") as counter:
-            self.roll(GUCCHO)
-            zones.wait_chosen(self.nodes)
-            self.roll(self.old)
+            self.roll(GUCCHO, expect_chosen)
+            self.roll(self.old, expect_chosen)
             done = counter.done
             until(lambda: counter.done > done + 100 or counter.problems, 10, "the client goes on")
         self.assertEqual(counter.problems, [])
-        self.assertEqual({server.info("guccho")["electorate_size"] for server in self.nodes.servers}, {"3"})
-        self.nodes.owner_of(0).kill()
-        zones.wait_served(self.nodes.living(), self.keys)
+        zones.wait_chosen(self.nodes)
+        wait_members(self.nodes)
+        self.lose_the_first_zone()
