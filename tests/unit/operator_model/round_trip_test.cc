@@ -131,6 +131,7 @@ void expect_stored_resource_opens(const std::string& commit, const std::string& 
 TEST(Released, AResourceThatKubernetesStoredOpens) {
   expect_stored_resource_opens("324818f", "0.1.0");
   expect_stored_resource_opens("0838aff", "0.2.0");
+  expect_stored_resource_opens("15e9b1b", "0.3.0");
 }
 
 }  // namespace
