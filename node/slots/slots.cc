@@ -17,21 +17,24 @@ Slot key_slot(std::string_view key) {
   return Slot(static_cast<uint16_t>(crc16(key) % kSlotCount));
 }
 
-std::string_view name_in_slot(Slot slot) {
-  static const std::vector<std::string> names = [] {
-    constexpr std::string_view kLetters = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-    std::vector<std::string> found(kSlotCount);
-    for (size_t number = 1, missing = kSlotCount; missing > 0; ++number) {
-      std::string name;
-      for (size_t rest = number; rest-- > 0; rest /= kLetters.size())
-        name.insert(name.begin(), kLetters[rest % kLetters.size()]);
-      if (std::string& place = found[key_slot(name).value]; place.empty()) {
-        place = name;
-        --missing;
-      }
+// Not a lambda: that would be constexpr, and the compiler would spend seconds on trying to evaluate it.
+static std::vector<std::string> shortest_names() {
+  constexpr std::string_view kLetters = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+  std::vector<std::string> found(kSlotCount);
+  for (size_t number = 1, missing = kSlotCount; missing > 0; ++number) {
+    std::string name;
+    for (size_t rest = number; rest-- > 0; rest /= kLetters.size())
+      name.insert(name.begin(), kLetters[rest % kLetters.size()]);
+    if (std::string& place = found[key_slot(name).value]; place.empty()) {
+      place = name;
+      --missing;
     }
-    return found;
-  }();
+  }
+  return found;
+}
+
+std::string_view name_in_slot(Slot slot) {
+  static const std::vector<std::string> names = shortest_names();
   return names[slot.value];
 }
 
