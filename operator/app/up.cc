@@ -28,7 +28,7 @@ namespace {
 constexpr Millis kTick{200};  // signals and events are noticed at once or with the next tick
 constexpr int kTicksBetweenLooks = 5;
 constexpr int kNodesPerTick = 8;  // the table of a large cluster is renewed less often
-constexpr Millis kLookTimeout{500};
+constexpr Millis kScreenLookTimeout{500};
 constexpr size_t kMaxWaitingEvents = 1000;  // the oldest are dropped; events.log has them all
 
 // What the engine's thread has to say, for the thread that shows it.
@@ -110,7 +110,7 @@ std::string watch(const local::StateDir& state, const sigset_t& signals, News& n
       if (auto status = news.status()) (*cluster)->status = std::move(*status);
       const RedisClusterSpec& spec = (*cluster)->spec;
       ticks_between_looks = std::max(kTicksBetweenLooks, spec.primaries * spec.shard_size() / kNodesPerTick);
-      const auto observed = look(state, *nodes, kLookTimeout);
+      const auto observed = look(state, *nodes, kScreenLookTimeout);
       if (observed) screen.show(**cluster, rows_of(*observed, (*cluster)->status));
     }
     if (const int number = ::sigtimedwait(&signals, nullptr, &tick); number > 0) {

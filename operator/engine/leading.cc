@@ -7,7 +7,7 @@
 namespace guccho::ops {
 namespace {
 
-constexpr Millis kSoon{100};
+constexpr Millis kLeadershipRetry{100};
 // Each node that answered a moment ago and does not now costs a whole timeout. The rest is told in the next round.
 constexpr int kMaxSilent = 3;
 
@@ -53,7 +53,7 @@ Outcome Reconciler::outgrow(FencingTerm seen, std::stop_token stop) {
     return {.failed = true, .again = std::nullopt, .error = "fenced: " + term.error().text, .plan = std::nullopt};
   }
   return {.failed = false,
-          .again = kSoon,
+          .again = kLeadershipRetry,
           .error = fmt::format("fenced: term {} was seen, ours is {} now", seen.value, term->value),
           .plan = std::nullopt};
 }

@@ -15,34 +15,34 @@
 namespace guccho::ops {
 namespace {
 
-using json = nlohmann::ordered_json;
+using Ordered = nlohmann::ordered_json;
 
-void put(json& object, const char* field, const std::string& text) {
+void put(Ordered& object, const char* field, const std::string& text) {
   if (!text.empty()) object[field] = text;
 }
 
-json quantities_json(const Quantities& in) {
-  json out = json::object();
+Ordered quantities_json(const Quantities& in) {
+  Ordered out = Ordered::object();
   put(out, "cpu", in.cpu);
   put(out, "memory", in.memory);
   return out;
 }
 
-void put(json& object, const ExtraMetadata& metadata) {
+void put(Ordered& object, const ExtraMetadata& metadata) {
   if (!metadata.labels.empty()) object["labels"] = metadata.labels;
   if (!metadata.annotations.empty()) object["annotations"] = metadata.annotations;
 }
 
-json spec_json(const RedisClusterSpec& spec) {
-  json out = {{"primaries", spec.primaries}, {"replicasPerPrimary", spec.replicas_per_primary}};
+Ordered spec_json(const RedisClusterSpec& spec) {
+  Ordered out = {{"primaries", spec.primaries}, {"replicasPerPrimary", spec.replicas_per_primary}};
   put(out, "version", spec.version);
   put(out, "image", spec.image);
   out["imagePullPolicy"] = to_string(spec.image_pull_policy);
-  out["imagePullSecrets"] = json::array();
+  out["imagePullSecrets"] = Ordered::array();
   for (const std::string& secret : spec.image_pull_secrets) out["imagePullSecrets"].push_back({{"name", secret}});
-  out["config"] = json::object();
+  out["config"] = Ordered::object();
   for (const auto& [name, value] : spec.config) out["config"][name] = value;
-  json storage = json::object();
+  Ordered storage = Ordered::object();
   put(storage, "size", spec.persistence.storage.size);
   put(storage, "storageClassName", spec.persistence.storage.storage_class);
   put(storage, "reclaimPolicy", spec.persistence.storage.reclaim_policy);
@@ -50,7 +50,7 @@ json spec_json(const RedisClusterSpec& spec) {
   out["persistence"] = {{"mode", to_string(spec.persistence.mode)}, {"storage", storage}};
   out["resources"] = {{"requests", quantities_json(spec.resources.requests)},
                       {"limits", quantities_json(spec.resources.limits)}};
-  out["auth"] = json::object();
+  out["auth"] = Ordered::object();
   put(out["auth"], "secretName", spec.auth.secret_name);
   put(out["auth"], "passwordFile", spec.auth.password_file);
   out["placement"] = {{"topologyKey", spec.placement.topology_key}, {"required", spec.placement.required}};
@@ -66,11 +66,11 @@ json spec_json(const RedisClusterSpec& spec) {
   out["updateStrategy"] = {{"type", to_string(spec.update_strategy)}};
   if (spec.allow_pause) out["updateStrategy"]["allowPause"] = true;
   if (spec.max_parallel_restarts != 0) out["updateStrategy"]["maxParallel"] = spec.max_parallel_restarts;
-  if (!spec.pod_template.empty()) out["podTemplate"] = json::parse(spec.pod_template);
+  if (!spec.pod_template.empty()) out["podTemplate"] = Ordered::parse(spec.pod_template);
   out["paused"] = spec.paused;
   write_access(spec, out);
   write_transfers(spec.transfers, out);
-  out["local"] = json::object();
+  out["local"] = Ordered::object();
   put(out["local"], "host", spec.local.host);
   if (spec.local.first_port) out["local"]["firstPort"] = spec.local.first_port;
   if (spec.local.first_router_port) out["local"]["firstRouterPort"] = spec.local.first_router_port;
@@ -78,7 +78,7 @@ json spec_json(const RedisClusterSpec& spec) {
   return out;
 }
 
-json condition_json(const Condition& in) {
+Ordered condition_json(const Condition& in) {
   return {{"type", in.type},
           {"status", to_string(in.status)},
           {"reason", in.reason},
@@ -86,8 +86,8 @@ json condition_json(const Condition& in) {
           {"lastTransitionTime", time_text(in.last_transition)}};
 }
 
-json node_json(const NodeSummary& in) {
-  json out = {{"id", in.id.str()},
+Ordered node_json(const NodeSummary& in) {
+  Ordered out = {{"id", in.id.str()},
               {"shard", in.instance.shard},
               {"ordinal", in.instance.ordinal},
               {"role", to_string(in.role)}};
@@ -114,18 +114,18 @@ json node_json(const NodeSummary& in) {
   return out;
 }
 
-json pod_move_json(const PodMove& in) {
+Ordered pod_move_json(const PodMove& in) {
   return {{"shard", in.place.shard}, {"ordinal", in.place.ordinal}, {"run", in.run.value}, {"began", time_text(in.began)},
           {"machines", in.machines}, {"excess", in.excess},         {"over", in.over}};
 }
 
-json loss_json(const ShardLoss& in) {
+Ordered loss_json(const ShardLoss& in) {
   return {{"shard", in.shard},     {"time", time_text(in.time)},   {"noticed", time_text(in.noticed)}, {"reason", in.reason},
           {"message", in.message}, {"keysBefore", in.keys_before}, {"keysAfter", in.keys_after}};
 }
 
-json move_order_json(const MoveOrder& in) {
-  json out = {{"source", in.source.str()}, {"target", in.target.str()}};
+Ordered move_order_json(const MoveOrder& in) {
+  Ordered out = {{"source", in.source.str()}, {"target", in.target.str()}};
   put(out, "id", in.id);
   if (in.generation != 0) out["generation"] = in.generation;
   if (in.bytes_per_second != 0) out["bytesPerSecond"] = in.bytes_per_second;
@@ -136,16 +136,16 @@ json move_order_json(const MoveOrder& in) {
   return out;
 }
 
-json moves_json(const Moves& in) {
-  json out = {{"slotsLeft", in.slots_left}, {"slotsTotal", in.slots_total}, {"began", time_text(in.began)}};
+Ordered moves_json(const Moves& in) {
+  Ordered out = {{"slotsLeft", in.slots_left}, {"slotsTotal", in.slots_total}, {"began", time_text(in.began)}};
   if (in.expected_end) out["expectedEnd"] = time_text(*in.expected_end);
   for (const MoveOrder& order : in.orders) out["orders"].push_back(move_order_json(order));
   if (!in.receivers.empty()) out["receivers"] = in.receivers;
   return out;
 }
 
-json status_json(const RedisClusterStatus& status) {
-  json out = {{"phase", to_string(status.phase)}, {"observedGeneration", status.observed_generation},
+Ordered status_json(const RedisClusterStatus& status) {
+  Ordered out = {{"phase", to_string(status.phase)}, {"observedGeneration", status.observed_generation},
               {"shards", status.shards},          {"primaries", status.primaries},
               {"replicas", status.replicas},      {"readyInstances", status.ready_instances},
               {"selector", status.selector}};
@@ -167,8 +167,8 @@ json status_json(const RedisClusterStatus& status) {
   if (status.live) out["live"] = live_status_json(*status.live);
   write_transfers(status.transfers, out);
   for (const ShardLoss& loss : status.losses) out["losses"].push_back(loss_json(loss));
-  out["conditions"] = json::array();
-  out["nodes"] = json::array();
+  out["conditions"] = Ordered::array();
+  out["nodes"] = Ordered::array();
   for (const Condition& condition : status.conditions) out["conditions"].push_back(condition_json(condition));
   for (const NodeSummary& node : status.nodes) out["nodes"].push_back(node_json(node));
   return out;
@@ -241,7 +241,7 @@ std::string status_to_json(const RedisClusterStatus& status) {
 }
 
 std::string to_json(const RedisCluster& cluster) {
-  json metadata = {{"name", cluster.key.name}, {"namespace", cluster.key.namespace_name}};
+  Ordered metadata = {{"name", cluster.key.name}, {"namespace", cluster.key.namespace_name}};
   put(metadata, "uid", cluster.uid);
   put(metadata, "resourceVersion", cluster.version);
   metadata["generation"] = cluster.generation;
@@ -250,7 +250,7 @@ std::string to_json(const RedisCluster& cluster) {
   if (!cluster.rotate_password.empty()) metadata["annotations"][kRotatePasswordAnnotation] = cluster.rotate_password;
   if (!cluster.rotate_authority.empty()) metadata["annotations"][kRotateAuthorityAnnotation] = cluster.rotate_authority;
   if (!cluster.labels.empty()) metadata["labels"] = cluster.labels;
-  const json out = {{"apiVersion", kApiVersion},
+  const Ordered out = {{"apiVersion", kApiVersion},
                     {"kind", kKind},
                     {"metadata", metadata},
                     {"spec", spec_json(cluster.spec)},

@@ -24,7 +24,7 @@ using nlohmann::json;
 constexpr size_t kMaxBytes = 3 << 20;
 constexpr size_t kMaxValues = 100'000;
 constexpr size_t kMaxTextBytes = 4 * kMaxBytes;  // of all keys and values, aliases included
-constexpr size_t kMaxDepth = 64;
+constexpr size_t kMaxYamlDepth = 64;
 
 bool one_of(std::string_view text, std::initializer_list<std::string_view> names) {
   for (const std::string_view name : names) {
@@ -119,8 +119,8 @@ class Limits final : public YAML::EventHandler {
     add();
     open_.push_back({.is_map = is_map});
     // Up to twice the limit, the converter refuses the text, and names the field.
-    if (open_.size() <= 2 * kMaxDepth) return;
-    throw Exceeded{fmt::format("line {}: nested deeper than {}", mark.line + 1, kMaxDepth)};
+    if (open_.size() <= 2 * kMaxYamlDepth) return;
+    throw Exceeded{fmt::format("line {}: nested deeper than {}", mark.line + 1, kMaxYamlDepth)};
   }
 
   std::vector<Collection> open_;
@@ -167,7 +167,7 @@ class Converter {
   // `lines` has its key and line already.
   Result<json> convert(const YAML::Node& node, Lines& lines) {
     if (++values_ > kMaxValues) return fail(fmt::format("more than {} values", kMaxValues));
-    if (path_.size() > kMaxDepth) return fail_at(lines, fmt::format("nested deeper than {}", kMaxDepth));
+    if (path_.size() > kMaxYamlDepth) return fail_at(lines, fmt::format("nested deeper than {}", kMaxYamlDepth));
     switch (node.Type()) {
       case YAML::NodeType::Undefined:
       case YAML::NodeType::Null:

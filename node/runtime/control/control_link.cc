@@ -19,7 +19,7 @@ constexpr size_t kChunkBytes = 65536;
 constexpr size_t kMostSilent = 16;
 constexpr Millis kLeastPatience(1000);  // with those; cluster-node-timeout when that is longer
 // Fewer than kMostSilent, so that a member is read before those who came after it push it out.
-constexpr int kAcceptsPerTurn = 4;
+constexpr int kBusAcceptsPerTurn = 4;
 
 net::Stream accept_on_bus(int fd, const config::Config& config, std::shared_ptr<const net::TlsContexts> contexts) {
   if (config.tls_cluster) return net::Stream::tls_server(fd, *contexts, config::TlsAuthClients::kYes);
@@ -182,7 +182,7 @@ void Control::Link::lose(bool reset) {
   control_.lose(id_, cluster::LinkLost{.link = id_, .reset = reset});
 }
 
-Control::BusPort::BusPort(Control& control, int fd) : net::Acceptor(fd, kAcceptsPerTurn), control_(control) {}
+Control::BusPort::BusPort(Control& control, int fd) : net::Acceptor(fd, kBusAcceptsPerTurn), control_(control) {}
 
 void Control::BusPort::accepted(const net::Accepted& peer) {
   const auto config = control_.node_.state().config();

@@ -9,12 +9,6 @@
 namespace guccho::ops {
 namespace {
 
-SlotSet set_of(std::span<const SlotRange> ranges) {
-  SlotSet set;
-  for (const SlotRange& range : ranges) set.insert(range);
-  return set;
-}
-
 bool runs(const SimNode& node) {
   return node.migration && node.migration->state == Migration::State::kRunning;
 }
@@ -36,10 +30,10 @@ Answer SimNodes::migrate(SimNode& node, const MigrationOrder& order) {
   const auto view = node.state.peers.find(order.target);
   if (view == node.state.peers.end()) return Answer::conflict("the target is unknown");
   if (view->second.role != Role::kPrimary) return Answer::conflict("the target is a replica");
-  SlotSet leaving = set_of(order.slots);
-  leaving -= set_of(view->second.slots);
+  SlotSet leaving = SlotSet::of(order.slots);
+  leaving -= SlotSet::of(view->second.slots);
   SlotSet strange = leaving;
-  strange -= set_of(node.state.slots);
+  strange -= SlotSet::of(node.state.slots);
   if (!strange.empty()) return Answer::conflict(fmt::format("slots {} are not this node's", strange.str()));
   if (takes_part_in_migration(node.state.id) || takes_part_in_migration(order.target)) {
     return Answer::refused("one migration at a time");
@@ -47,7 +41,7 @@ Answer SimNodes::migrate(SimNode& node, const MigrationOrder& order) {
   SimNode* target = find_running(order.target);
   if (!target) return Answer::refused("the target cannot be reached");
   node.migration = Migration{
-      .id = order.id, .target = order.target, .slots_total = static_cast<uint32_t>(set_of(order.slots).size())};
+      .id = order.id, .target = order.target, .slots_total = static_cast<uint32_t>(SlotSet::of(order.slots).size())};
   node.leaving = leaving;
   node.migrating.clear();
   open_next(node, *target);
@@ -101,7 +95,7 @@ void SimNodes::move_slots(SimNode& source) {
 }
 
 void SimNodes::give(SimNode& source, SimNode& target, const SlotSet& slots) {
-  SlotSet owned = set_of(source.state.slots);
+  SlotSet owned = SlotSet::of(source.state.slots);
   SlotSet given = slots;
   given &= owned;
   if (given.empty()) return;
@@ -110,7 +104,7 @@ void SimNodes::give(SimNode& source, SimNode& target, const SlotSet& slots) {
   owned -= given;
   source.state.slots = owned.ranges();
   source.state.keys -= keys;
-  SlotSet theirs = set_of(target.state.slots);
+  SlotSet theirs = SlotSet::of(target.state.slots);
   theirs |= given;
   target.state.slots = theirs.ranges();
   target.state.keys += keys;

@@ -10,12 +10,6 @@
 namespace guccho::ops {
 namespace {
 
-SlotSet set_of(std::span<const SlotRange> ranges) {
-  SlotSet set;
-  for (const SlotRange& range : ranges) set.insert(range);
-  return set;
-}
-
 bool same_address(const PeerView& view, const Endpoints& real) {
   return view.host == real.host && view.port == real.port && view.bus_port == real.bus_port;
 }
@@ -159,11 +153,11 @@ void SimNodes::rebind_slots(SimNode& node) {
     if (!view.slots.empty()) claims.push_back(&view);
   }
   std::ranges::stable_sort(claims, std::greater(), &PeerView::config_epoch);
-  SlotSet mine = set_of(node.state.slots);
+  SlotSet mine = SlotSet::of(node.state.slots);
   SlotSet taken;
   const PeerView* winner = nullptr;
   for (PeerView* view : claims) {
-    SlotSet theirs = set_of(view->slots);
+    SlotSet theirs = SlotSet::of(view->slots);
     if (view->config_epoch > node.state.config_epoch && theirs.intersects(mine)) {
       mine -= theirs;
       winner = view;
@@ -234,7 +228,7 @@ void SimNodes::vote(SimNode& replica) {
   // Each epoch elects once: whoever was elected for these slots already, heard of here or not, has had the votes.
   for (const auto& [place, other] : nodes_) {
     const bool newer = other.state.config_epoch > view->second.config_epoch;
-    if (newer && set_of(other.state.slots).intersects(set_of(view->second.slots))) return;
+    if (newer && SlotSet::of(other.state.slots).intersects(SlotSet::of(view->second.slots))) return;
   }
   const SimNode* primary = running(replica.state.primary);
   const bool asked = primary && (primary->awaiting_data || primary->hand_over == replica.state.id);
@@ -298,12 +292,12 @@ std::optional<NodeStatus> SimNodes::status(InstanceId place) const {
   out.migrating = node.migrating.ranges();
   out.importing = node.importing.ranges();
   out.migration = node.migration;
-  SlotSet served = set_of(node.state.slots);
+  SlotSet served = SlotSet::of(node.state.slots);
   std::vector<PeerView> peers;
   for (const auto& [id, view] : node.state.peers) {
     peers.push_back(view);
     if (view.failed) continue;
-    served |= set_of(view.slots);
+    served |= SlotSet::of(view.slots);
   }
   out.peers = PeerTable(std::move(peers));
   out.slots_served = static_cast<uint32_t>(served.size());
@@ -318,10 +312,10 @@ Answer SimNodes::meet(SimNode& node, const Endpoints& peer) {
 
 Answer SimNodes::assign(SimNode& node, std::span<const SlotRange> slots, ConfigEpoch epoch) {
   if (node.state.role != Role::kPrimary) return Answer::refused("a replica owns no slots");
-  SlotSet mine = set_of(node.state.slots);
-  const SlotSet wanted = set_of(slots);
+  SlotSet mine = SlotSet::of(node.state.slots);
+  const SlotSet wanted = SlotSet::of(slots);
   for (const auto& [id, view] : node.state.peers) {
-    if (set_of(view.slots).intersects(wanted)) return Answer::conflict("a slot has another owner");
+    if (SlotSet::of(view.slots).intersects(wanted)) return Answer::conflict("a slot has another owner");
   }
   mine |= wanted;
   node.state.slots = mine.ranges();

@@ -5,7 +5,7 @@
 
 #include "tests/unit/cluster/fabric.h"
 
-namespace guccho::cluster {
+namespace guccho::cluster::generation_test {
 namespace {
 
 NodeId node(uint64_t n) {
@@ -249,4 +249,4 @@ TEST(Generation, AnOlderCopyIsServedAfterABoundedWait) {
 }
 
 }  // namespace
-}  // namespace guccho::cluster
+}  // namespace guccho::cluster::generation_test

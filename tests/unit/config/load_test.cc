@@ -8,7 +8,7 @@
 
 #include "node/base/glob.h"
 
-namespace guccho::config {
+namespace guccho::config::load_test {
 namespace {
 
 using testing::ElementsAre;
@@ -430,4 +430,4 @@ TEST(Load, AWrongAddressForClientsIsNamedAndStopsNoStart) {
 }
 
 }  // namespace
-}  // namespace guccho::config
+}  // namespace guccho::config::load_test

@@ -7,7 +7,7 @@
 
 #include "tests/unit/operator_engine/driver.h"
 
-namespace guccho::ops {
+namespace guccho::ops::convergence_test {
 namespace {
 
 constexpr uint64_t kKeys = 60;
@@ -200,4 +200,4 @@ TEST(ConvergenceOfOneSeed, ARolloutGoesOnAfterTheTargetOfAMoveHasDied) {
 INSTANTIATE_TEST_SUITE_P(Seeds, Convergence, testing::Range<uint64_t>(0, kParts));
 
 }  // namespace
-}  // namespace guccho::ops
+}  // namespace guccho::ops::convergence_test

@@ -11,7 +11,7 @@
 #include "operator/engine/log_lines.h"
 #include "tests/unit/operator_engine/driver.h"
 
-namespace guccho::ops {
+namespace guccho::ops::patience_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -353,4 +353,4 @@ TEST(OperatorLog, WritesNoControlCharacter) {
 }
 
 }  // namespace
-}  // namespace guccho::ops
+}  // namespace guccho::ops::patience_test

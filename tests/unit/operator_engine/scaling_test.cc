@@ -8,7 +8,7 @@
 
 #include "tests/unit/operator_engine/driver.h"
 
-namespace guccho::ops {
+namespace guccho::ops::scaling_test {
 namespace {
 
 using testing::HasSubstr;
@@ -284,4 +284,4 @@ TEST(Primaries, AnotherOperatorFinishesAfterEachAct) {
 }
 
 }  // namespace
-}  // namespace guccho::ops
+}  // namespace guccho::ops::scaling_test

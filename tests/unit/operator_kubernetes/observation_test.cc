@@ -5,7 +5,7 @@
 
 #include "operator/backend/kubernetes/naming.h"
 
-namespace guccho::ops::kubernetes {
+namespace guccho::ops::kubernetes::observation_test {
 namespace {
 
 using std::chrono::minutes;
@@ -334,4 +334,4 @@ TEST(Observation, ObjectsOfOtherNamesAreNotOurs) {
 }
 
 }  // namespace
-}  // namespace guccho::ops::kubernetes
+}  // namespace guccho::ops::kubernetes::observation_test

@@ -5,7 +5,7 @@
 
 #include "tests/unit/operator_kubernetes_api/stub_api.h"
 
-namespace guccho::ops::kube {
+namespace guccho::ops::kube::lease_test {
 namespace {
 
 using nlohmann::json;
@@ -104,4 +104,4 @@ TEST(KubernetesLeadership, SaysWhichRightIsMissing) {
 }
 
 }  // namespace
-}  // namespace guccho::ops::kube
+}  // namespace guccho::ops::kube::lease_test

@@ -6,7 +6,7 @@
 #include "operator/backend/kubernetes/api/watch_stream.h"
 #include "tests/unit/operator_kubernetes_api/stub_api.h"
 
-namespace guccho::ops::kube {
+namespace guccho::ops::kube::reflector_test {
 namespace {
 
 using nlohmann::json;
@@ -207,4 +207,4 @@ TEST(Backoff, GrowsToALimitAndLeavesSomeToChance) {
 }
 
 }  // namespace
-}  // namespace guccho::ops::kube
+}  // namespace guccho::ops::kube::reflector_test

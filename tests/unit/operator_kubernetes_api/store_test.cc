@@ -5,7 +5,7 @@
 
 #include "tests/unit/operator_kubernetes_api/stub_api.h"
 
-namespace guccho::ops::kube {
+namespace guccho::ops::kube::store_test {
 namespace {
 
 using nlohmann::json;
@@ -159,4 +159,4 @@ TEST(KubernetesStore, TellsOfEachResourceAtOnceAndOfChanges) {
 }
 
 }  // namespace
-}  // namespace guccho::ops::kube
+}  // namespace guccho::ops::kube::store_test

@@ -12,7 +12,7 @@
 #include "operator/model/print.h"
 #include "tests/unit/operator_model/files.h"
 
-namespace guccho::ops {
+namespace guccho::ops::parse_test {
 namespace {
 
 using testing::HasSubstr;
@@ -249,4 +249,4 @@ TEST(Crd, IsTheFileItself) {
 }
 
 }  // namespace
-}  // namespace guccho::ops
+}  // namespace guccho::ops::parse_test

@@ -10,7 +10,7 @@
 #include "operator/model/crd.h"
 #include "operator/model/yaml.h"
 
-namespace guccho::ops {
+namespace guccho::ops::schema_test {
 namespace {
 
 using nlohmann::json;
@@ -118,4 +118,4 @@ TEST(Yaml, ScalarTypes) {
 }
 
 }  // namespace
-}  // namespace guccho::ops
+}  // namespace guccho::ops::schema_test

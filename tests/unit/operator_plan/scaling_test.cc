@@ -6,7 +6,7 @@
 
 #include "tests/unit/operator_plan/scene.h"
 
-namespace guccho::ops {
+namespace guccho::ops::scaling_test {
 namespace {
 
 using testing::ElementsAre;
@@ -170,4 +170,4 @@ TEST(ScaleIn, StorageIsKeptWhileAnyoneKnowsItsNode) {
 }
 
 }  // namespace
-}  // namespace guccho::ops
+}  // namespace guccho::ops::scaling_test

@@ -6,7 +6,7 @@
 
 #include "tests/unit/operator_plan/scene.h"
 
-namespace guccho::ops {
+namespace guccho::ops::status_test {
 namespace {
 
 using testing::HasSubstr;
@@ -251,4 +251,4 @@ TEST(Status, ReadySaysThatAStandbyTakesNoWrites) {
 }
 
 }  // namespace
-}  // namespace guccho::ops
+}  // namespace guccho::ops::status_test

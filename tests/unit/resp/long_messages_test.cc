@@ -7,7 +7,7 @@
 #include "node/resp/parser.h"
 #include "node/resp/reply_framer.h"
 
-namespace guccho::resp {
+namespace guccho::resp::long_messages_test {
 namespace {
 
 // With line ends and type bytes inside, so that a reader that loses its place would take them for RESP.
@@ -75,4 +75,4 @@ TEST(LongBuffer, PouringHarmsNoByteBesideTheSource) {
 }
 
 }  // namespace
-}  // namespace guccho::resp
+}  // namespace guccho::resp::long_messages_test

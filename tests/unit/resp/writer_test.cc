@@ -8,7 +8,7 @@
 #include <limits>
 #include <string>
 
-namespace guccho::resp {
+namespace guccho::resp::writer_test {
 namespace {
 
 struct Case {
@@ -103,4 +103,4 @@ TEST(Buffer, GrowsConsumesAndGivesMemoryBack) {
 }
 
 }  // namespace
-}  // namespace guccho::resp
+}  // namespace guccho::resp::writer_test

@@ -9,7 +9,7 @@
 
 #include "node/files/data_dir.h"
 
-namespace guccho::runtime {
+namespace guccho::runtime::machine_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -100,4 +100,4 @@ TEST_F(GroupsTest, VersionOne) {
 }
 
 }  // namespace
-}  // namespace guccho::runtime
+}  // namespace guccho::runtime::machine_test

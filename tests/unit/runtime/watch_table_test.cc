@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-namespace guccho::runtime {
+namespace guccho::runtime::watch_table_test {
 namespace {
 
 constexpr bool kStale = true;
@@ -104,4 +104,4 @@ TEST(WatchTable, DoesNotGrowWithTransactionsThatAreOver) {
   EXPECT_TRUE(alive->load());
 }
 
-}  // namespace guccho::runtime
+}  // namespace guccho::runtime::watch_table_test

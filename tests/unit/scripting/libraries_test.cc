@@ -3,7 +3,7 @@
 
 #include "tests/unit/scripting/fake_host.h"
 
-namespace guccho::scripting {
+namespace guccho::scripting::libraries_test {
 namespace {
 
 using testing::Scripts;
@@ -142,4 +142,4 @@ TEST(Libraries, JsonAndBits) {
 }
 
 }  // namespace
-}  // namespace guccho::scripting
+}  // namespace guccho::scripting::libraries_test

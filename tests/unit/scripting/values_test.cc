@@ -5,7 +5,7 @@
 
 #include "tests/unit/scripting/fake_host.h"
 
-namespace guccho::scripting {
+namespace guccho::scripting::values_test {
 namespace {
 
 using testing::Scripts;
@@ -95,4 +95,4 @@ TEST(Values, NumbersAsArguments) {
 }
 
 }  // namespace
-}  // namespace guccho::scripting
+}  // namespace guccho::scripting::values_test

@@ -17,7 +17,7 @@
 #include "node/types/zset/zset_value.h"
 #include "tests/unit/store/model.h"
 
-namespace guccho::store {
+namespace guccho::store::keyspace_test {
 namespace {
 
 UnixMillis at(int64_t millis) {
@@ -456,4 +456,4 @@ TEST_P(RandomCommands, KeyspaceEqualsModel) {
 INSTANTIATE_TEST_SUITE_P(Seeds, RandomCommands, testing::Range<uint64_t>(1, 6));
 
 }  // namespace
-}  // namespace guccho::store
+}  // namespace guccho::store::keyspace_test

@@ -12,7 +12,7 @@
 #include "node/store/listpack.h"
 #include "node/store/structure.h"
 
-namespace guccho::store {
+namespace guccho::store::list_value_test {
 namespace {
 
 using Model = std::deque<std::string>;
@@ -293,4 +293,4 @@ TEST(ListValueTest, LoadsBlocksOfAnySize) {
 }
 
 }  // namespace
-}  // namespace guccho::store
+}  // namespace guccho::store::list_value_test

@@ -14,7 +14,7 @@
 #include "node/types/set/intset.h"
 #include "node/types/set/set_table.h"
 
-namespace guccho::store {
+namespace guccho::store::set_value_test {
 namespace {
 
 using Model = std::set<std::string>;
@@ -283,4 +283,4 @@ TEST(SetValueTest, AdoptsBlocksWithinTheLimitsOnly) {
 }
 
 }  // namespace
-}  // namespace guccho::store
+}  // namespace guccho::store::set_value_test

@@ -11,7 +11,7 @@
 #include "node/base/random.h"
 #include "node/types/zset/zset_tree.h"
 
-namespace guccho::store {
+namespace guccho::store::zset_value_test {
 namespace {
 
 using Model = std::map<std::string, double>;
@@ -370,4 +370,4 @@ TEST(ZsetValueTest, MemoryOfAMember) {
 }
 
 }  // namespace
-}  // namespace guccho::store
+}  // namespace guccho::store::zset_value_test

@@ -8,12 +8,6 @@
 namespace guccho::ops::kube {
 namespace {
 
-std::string text_at(const nlohmann::json& object, const char* field) {
-  if (!object.is_object()) return {};
-  const auto it = object.find(field);
-  return it != object.end() && it->is_string() ? it->get<std::string>() : std::string();
-}
-
 Failure kind_of(bool write, int status, const std::string& reason) {
   switch (status) {
     case 401:
@@ -62,6 +56,12 @@ std::string_view to_string(Failure kind) {
       return "unanswered";
   }
   return "?";
+}
+
+std::string text_at(const nlohmann::json& object, const char* field) {
+  if (!object.is_object()) return {};
+  const auto it = object.find(field);
+  return it != object.end() && it->is_string() ? it->get<std::string>() : std::string();
 }
 
 ApiError error_of(bool write, int status, const nlohmann::json& body) {

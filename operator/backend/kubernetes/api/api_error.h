@@ -40,6 +40,9 @@ using guccho::fail;
   return std::unexpected(ApiError{{std::move(text)}, kind});
 }
 
+// Returns an empty string unless the object has this field, and the field is a string.
+std::string text_at(const nlohmann::json& object, const char* field);
+
 // What an answer other than 2xx means. `body` is the Status object that Kubernetes answers with; a proxy sends others.
 ApiError error_of(bool write, int status, const nlohmann::json& body);
 

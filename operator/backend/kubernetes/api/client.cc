@@ -31,11 +31,6 @@ ApiResult<json> body_of(ApiResult<Reply> reply) {
   return std::move(reply->body);
 }
 
-std::string text_at(const json& object, const char* field) {
-  const auto it = object.is_object() ? object.find(field) : object.end();
-  return it != object.end() && it->is_string() ? it->get<std::string>() : std::string();
-}
-
 const json& part(const json& object, const char* field) {
   static const json kEmpty = json::object();
   const auto it = object.is_object() ? object.find(field) : object.end();
