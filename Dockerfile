@@ -10,8 +10,7 @@ RUN ./dev deps build
 
 FROM tools AS build
 COPY . .
-RUN ./dev build release guccho-node guccho-operator guccho \
- && strip build/release/bin/guccho-node build/release/bin/guccho-operator build/release/bin/guccho
+RUN ./dev build release guccho-node guccho-operator guccho
 
 FROM ${BASE}
 ARG PACKAGES="libprometheus-cpp-core1.0 libcpprest2.10 libexpat1 liblzf1 liblua5.1-0 lua-bitop zlib1g libzstd1 age redis-tools ca-certificates"

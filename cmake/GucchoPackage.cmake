@@ -22,7 +22,7 @@ install(FILES LICENSE TYPE DOC RENAME copyright)
 set(CPACK_GENERATOR DEB)
 set(CPACK_SET_DESTDIR ON)  # or the units would name CPack's own folder
 set(CPACK_INSTALL_PREFIX /usr)
-set(CPACK_STRIP_FILES ON)
+set(CPACK_STRIP_FILES OFF)  # stack traces and profiles need the names of the functions
 set(CPACK_PACKAGE_CONTACT "The Guccho project")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "Redis-compatible in-memory cluster and its operator")
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION "The node, the operator, and the command that runs clusters on one machine.")

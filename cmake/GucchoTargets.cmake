@@ -9,8 +9,13 @@ target_compile_options(guccho_flags INTERFACE
 target_include_directories(guccho_flags INTERFACE ${CMAKE_SOURCE_DIR})
 # Without the checkout's path in __FILE__, ccache finds the objects of tests again from another clone.
 target_compile_options(guccho_flags INTERFACE -fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
+# By default g++ collects its garbage from 128 MiB on, which takes a tenth of its time here.
+target_compile_options(guccho_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=655360>)
 if(GUCCHO_SANITIZE)
+  target_compile_definitions(guccho_flags INTERFACE FMT_CONSTEVAL=)  # the release build checks the format strings
   target_compile_options(guccho_flags INTERFACE -fsanitize=${GUCCHO_SANITIZE} -fno-sanitize-recover=all)
+  # ASan's checks as calls compile in a fifth less time than inline ones.
+  target_compile_options(guccho_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=asan-instrumentation-with-call-threshold=0>)
   # For guccho_limit_pointer_checks. A target's own options would stand before -fsanitize and have no effect.
   target_compile_options(guccho_flags INTERFACE
     $<$<BOOL:$<TARGET_PROPERTY:GUCCHO_NO_POINTER_CHECKS>>:-fno-sanitize=null,alignment,vptr,pointer-overflow,object-size>)
@@ -24,46 +29,14 @@ elseif(GUCCHO_SANITIZE)
   target_compile_options(guccho_flags INTERFACE -Wno-maybe-uninitialized)
 endif()
 
-# Parsing the standard library takes three quarters of the time of an ordinary file, so it is parsed once. g++ 12 crashes on
-# a precompiled header that was made at another level of optimization, which the dev preset has for the simulator: there, a
-# file that includes less than it uses does not compile.
-set(GUCCHO_STANDARD_HEADERS
-  <algorithm> <array> <atomic> <bit> <charconv> <chrono> <compare> <concepts> <cstddef> <cstdint> <cstring> <deque> <expected>
-  <functional> <initializer_list> <limits> <map> <memory> <mutex> <optional> <set> <span> <string> <string_view> <tuple>
-  <type_traits> <unordered_map> <unordered_set> <utility> <variant> <vector>)
-if(NOT GUCCHO_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
-  function(guccho_precompile name header)
-  endfunction()
-else()
-  function(guccho_precompile name header)
-    # g++ 12 forgets that what it precompiled is the system's, and warns of operator+ of strings.
-    target_compile_options(${name} PRIVATE -Winvalid-pch $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds>)
-    if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND (GUCCHO_SANITIZE OR CMAKE_CXX_COMPILER_VERSION VERSION_GREATER 13))
-      target_compile_options(${name} PRIVATE -Wno-stringop-overflow)  # the same, in instrumented code and with g++ 14
-    endif()
-    target_precompile_headers(${name} REUSE_FROM ${header})
-  endfunction()
-  set(GUCCHO_EMPTY_SOURCE ${CMAKE_BINARY_DIR}/empty.cc)
-  file(CONFIGURE OUTPUT ${GUCCHO_EMPTY_SOURCE} CONTENT "")  # touched only when it is new
-  add_library(guccho_standard OBJECT ${GUCCHO_EMPTY_SOURCE})
-  target_link_libraries(guccho_standard PRIVATE guccho_flags)
-  target_precompile_headers(guccho_standard PRIVATE ${GUCCHO_STANDARD_HEADERS})
-endif()
-
-# Optimizing the macros of GoogleTest takes longer than running the tests. The libraries under test keep their level.
-add_library(guccho_test_flags INTERFACE)
-target_link_libraries(guccho_test_flags INTERFACE guccho_flags)
-target_compile_options(guccho_test_flags INTERFACE
+# Cold code serves no request of a client and copies no key: the operator, the admin and metrics ports, and the tests. -Og
+# compiles it in about half the time of -O2, and no slower than -O0. The libraries under test keep their level.
+add_library(guccho_cold_flags INTERFACE)
+target_link_libraries(guccho_cold_flags INTERFACE guccho_flags)
+target_compile_options(guccho_cold_flags INTERFACE
   "$<$<CONFIG:RelWithDebInfo>:-Og;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>>")  # at -Og, g++ 12 warns of std::stop_source
 
-# Once GTest is found.
-function(guccho_precompiled_gtest)
-  if(TARGET guccho_standard)
-    add_library(guccho_standard_and_gtest OBJECT ${GUCCHO_EMPTY_SOURCE})
-    target_link_libraries(guccho_standard_and_gtest PRIVATE guccho_test_flags GTest::gtest GTest::gmock)
-    target_precompile_headers(guccho_standard_and_gtest PRIVATE ${GUCCHO_STANDARD_HEADERS} <gtest/gtest.h> <gmock/gmock.h>)
-  endif()
-endfunction()
+include(GucchoPrecompiled)
 
 # The release and sanitizer presets compile a target's sources in groups (CMAKE_UNITY_BUILD), so that headers are parsed
 # and templates are instantiated once a group. This takes out the sources whose file-local names another source has too.
@@ -80,7 +53,19 @@ function(guccho_group_by_folder target)
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
   endforeach()
 endfunction()
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 24)
+# guccho_group_under(TARGET FOLDER...): one group of the sources below each of these folders, and one of the rest.
+function(guccho_group_under target)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+  get_target_property(sources ${target} SOURCES)
+  foreach(source ${sources})
+    string(REGEX REPLACE "/.*" "" folder ${source})
+    if(NOT folder IN_LIST ARGN)
+      set(folder rest)
+    endif()
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${folder})
+  endforeach()
+endfunction()
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 64)
 if(CMAKE_UNITY_BUILD)
   target_compile_options(guccho_flags INTERFACE -Wno-subobject-linkage)  # g++ takes the sources of a group for headers
 endif()
@@ -94,36 +79,48 @@ function(guccho_limit_pointer_checks name)
   endif()
 endfunction()
 
-# guccho_library(NAME SOURCES a.cc ... [DEPS lib ...])
+# Sets the level of optimization and the precompiled header of a target.
+function(guccho_set_options name is_cold)
+  if(is_cold)
+    target_link_libraries(${name} PRIVATE guccho_cold_flags)
+    guccho_precompile(${name} guccho_cold_headers)
+  else()
+    guccho_precompile(${name} guccho_hot_headers)
+  endif()
+  guccho_limit_pointer_checks(${name})
+endfunction()
+
+# guccho_library(NAME [COLD] SOURCES a.cc ... [DEPS lib ...])
 function(guccho_library name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "COLD" "" "SOURCES;DEPS" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
   target_link_libraries(${name} PUBLIC guccho_flags ${ARG_DEPS})
-  guccho_precompile(${name} guccho_standard)
-  guccho_limit_pointer_checks(${name})
+  guccho_set_options(${name} ${ARG_COLD})
+  if(NOT ARG_COLD)
+    set_property(GLOBAL APPEND PROPERTY GUCCHO_HOT_LIBRARIES ${name})
+  endif()
 endfunction()
 
-# guccho_executable(NAME SOURCES a.cc ... [DEPS lib ...])
+# guccho_executable(NAME [COLD] SOURCES a.cc ... [DEPS lib ...])
 function(guccho_executable name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "COLD" "" "SOURCES;DEPS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
   target_link_libraries(${name} PRIVATE guccho_flags ${ARG_DEPS})
-  guccho_precompile(${name} guccho_standard)
-  guccho_limit_pointer_checks(${name})
+  guccho_set_options(${name} ${ARG_COLD})
 endfunction()
 
-# guccho_program_objects(NAME SOURCES main.cc ... [DEPS lib ...]): a program without its registry of value types.
+# guccho_program_objects(NAME [COLD] SOURCES main.cc ... [DEPS lib ...]): a program without its registry of value types.
 function(guccho_program_objects name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "COLD" "" "SOURCES;DEPS" ${ARGN})
   add_library(${name} OBJECT ${ARG_SOURCES})
   target_link_libraries(${name} PUBLIC guccho_flags ${ARG_DEPS})
-  guccho_precompile(${name} guccho_standard)
-  guccho_limit_pointer_checks(${name})
+  guccho_set_options(${name} ${ARG_COLD})
 endfunction()
 
+# guccho_program(NAME OBJECTS REGISTRY [lib ...]): the linker reads those libraries before the ones that OBJECTS needs.
 function(guccho_program name objects registry)
   add_executable(${name})
-  target_link_libraries(${name} PRIVATE ${objects} ${registry})
+  target_link_libraries(${name} PRIVATE ${ARGN} ${objects} ${registry})
 endfunction()
 
 # guccho_test(NAME SOURCES a_test.cc ... [DEPS lib ...] [PROPERTIES name value ...]): a GoogleTest binary. Each case is a ctest
@@ -131,8 +128,8 @@ endfunction()
 function(guccho_test name)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS;PROPERTIES" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
-  target_link_libraries(${name} PRIVATE guccho_test_flags ${ARG_DEPS} GTest::gtest GTest::gmock GTest::gtest_main)
-  guccho_precompile(${name} guccho_standard_and_gtest)
+  target_link_libraries(${name} PRIVATE guccho_cold_flags ${ARG_DEPS} GTest::gtest GTest::gmock GTest::gtest_main)
+  guccho_precompile(${name} guccho_test_headers)
   guccho_limit_pointer_checks(${name})
   target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow>)  # see guccho_precompile
   gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60 NO_PRETTY_TYPES NO_PRETTY_VALUES

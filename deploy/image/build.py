@@ -81,15 +81,9 @@ def build(out: Path, name: str, preset: str, tree: Path) -> None:
     base = packages_layer(image, suite, architecture)
     out.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="image.", dir=out.parent) as work:
-        stripped = {}
-        for inside, source in image.files.items():
-            is_program = source.startswith("build/")
-            stripped[inside] = Path(work) / Path(source).name if is_program else tree / source
-            if is_program:
-                subprocess.run(["aarch64-linux-gnu-strip" if is_cross else "strip", "-o", stripped[inside],
-                                tree / source.replace("build/release/", f"build/{preset}/")], check=True)
         programs = Path(work) / "programs.tar"
-        archive.layer(programs, stripped)
+        archive.layer(programs, {inside: tree / source.replace("build/release/", f"build/{preset}/")
+                                 for inside, source in image.files.items()})
         archive.write(out, name, architecture, image.config,
                       [(base, known_digest(base)), (programs, archive.digest(programs))])
 

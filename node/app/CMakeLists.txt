@@ -7,4 +7,8 @@ if(GUCCHO_WITH_GRPC)
 else()
   guccho_program_objects(guccho_node_main SOURCES daemon.cc main.cc DEPS guccho_runtime guccho_supervise)
 endif()
-guccho_program(guccho-node guccho_node_main guccho_builtin_types)
+# The linker keeps the first copy of each template and inline function. The hot libraries come first, from the highest to the
+# lowest, so that none of them calls a copy from cold code.
+get_property(hot GLOBAL PROPERTY GUCCHO_HOT_LIBRARIES)
+list(REVERSE hot)
+guccho_program(guccho-node guccho_node_main guccho_builtin_types ${hot})

@@ -7,7 +7,7 @@ guccho_library(guccho_metrics
 if(GUCCHO_WITH_GRPC)
   find_package(prometheus-cpp CONFIG REQUIRED)
   find_package(Boost REQUIRED)
-  guccho_library(guccho_prometheus
+  guccho_library(guccho_prometheus COLD
     SOURCES health.cc http_pages.cc prometheus.cc
     DEPS guccho_metrics prometheus-cpp::core Boost::headers)
 endif()

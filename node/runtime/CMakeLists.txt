@@ -37,3 +37,4 @@ guccho_library(guccho_runtime
        guccho_locks guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
        guccho_persistence guccho_pubsub guccho_rdb
        guccho_replication guccho_resp guccho_routing guccho_scripting guccho_slots guccho_store)
+guccho_group_under(guccho_runtime worker router)

@@ -10,7 +10,7 @@ function(guccho_type_registry name)
   add_library(${name} OBJECT ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/registry.cc)
   target_compile_definitions(${name} PRIVATE GUCCHO_TYPES=${getters})
   target_link_libraries(${name} PUBLIC ${ARG_DEPS} guccho_types)
-  guccho_precompile(${name} guccho_standard)
+  guccho_precompile(${name} guccho_hot_headers)
 endfunction()
 
 foreach(type ${GUCCHO_TYPES})

@@ -4,15 +4,19 @@ if(NOT GUCCHO_WITH_GRPC)
 endif()
 find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
-guccho_library(guccho_operator_app
+guccho_library(guccho_operator_app COLD
   SOURCES
-    commands.cc down.cc in_cluster.cc look.cc last_backup.cc operator_metrics.cc options.cc run.cc screen.cc state_path.cc
+    commands.cc down.cc look.cc last_backup.cc options.cc run.cc screen.cc state_path.cc
     status_json.cc table.cc up.cc
-    kubectl.cc live_table.cc metrics_table.cc plugin.cc resource_file.cc terminal.cc transfer_options.cc
+    kubectl.cc live_table.cc plugin.cc resource_file.cc terminal.cc transfer_options.cc
     plugin_backups.cc plugin_job.cc
-  DEPS guccho_operator_engine guccho_operator_plan guccho_operator_local guccho_operator_kubernetes guccho_operator_nodes
-       guccho_prometheus CLI11::CLI11 nlohmann_json::nlohmann_json)
-guccho_program_objects(guccho_command_main
+  DEPS guccho_operator_engine guccho_operator_plan guccho_operator_local guccho_kubernetes_objects guccho_operator_nodes
+       CLI11::CLI11 nlohmann_json::nlohmann_json)
+# The guccho command does not link this part, so a cluster on one machine needs no client of the Kubernetes API.
+guccho_library(guccho_operator_in_cluster COLD
+  SOURCES in_cluster.cc metrics_table.cc operator_metrics.cc
+  DEPS guccho_operator_app guccho_operator_kubernetes guccho_prometheus)
+guccho_program_objects(guccho_command_main COLD
   SOURCES guccho.cc transfer_commands.cc transfer_screen.cc transfer_servers.cc
           backup_commands.cc import_commands.cc restore_command.cc
   DEPS guccho_operator_app guccho_transfer guccho_transfer_archive guccho_transfer_merge guccho_transfer_restore)
@@ -20,5 +24,4 @@ guccho_program(guccho guccho_command_main guccho_builtin_types)
 # kubectl finds its plugins by their names.
 add_custom_command(TARGET guccho POST_BUILD
   COMMAND ${CMAKE_COMMAND} -E create_symlink guccho $<TARGET_FILE_DIR:guccho>/kubectl-guccho)
-guccho_executable(guccho-operator SOURCES guccho_operator.cc DEPS guccho_operator_app)
-guccho_compile_apart(up.cc)
+guccho_executable(guccho-operator COLD SOURCES guccho_operator.cc DEPS guccho_operator_in_cluster)

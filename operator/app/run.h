@@ -25,6 +25,7 @@ int run(const Print& command);
 
 // As `up`, with a log instead of a table.
 int run(const OperatorOptions& options);
+// Only guccho-operator links this one.
 int run(const InCluster& options);
 
 // "guccho: TEXT" on standard error; returns `exit_status`.

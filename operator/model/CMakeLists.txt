@@ -10,9 +10,8 @@ file(READ ${crd} GUCCHO_CRD_YAML)
 file(READ ${user_crd} GUCCHO_USER_CRD_YAML)
 configure_file(crd.cc.in ${CMAKE_CURRENT_BINARY_DIR}/crd.cc @ONLY)
 
-guccho_library(guccho_operator_model
+guccho_library(guccho_operator_model COLD
   SOURCES access_json.cc cron.cc fields.cc names.cc parse.cc print.cc releases.cc render.cc rules.cc schema.cc
     peer_table.cc transfers_json.cc yaml.cc
     ${CMAKE_CURRENT_BINARY_DIR}/crd.cc
   DEPS guccho_base guccho_config guccho_slots nlohmann_json::nlohmann_json yaml-cpp PkgConfig::RE2)
-guccho_compile_apart(print.cc yaml.cc)

@@ -1,4 +1,4 @@
-guccho_library(guccho_operator_plan
+guccho_library(guccho_operator_plan COLD
   SOURCES
     balance.cc capacity.cc death.cc division.cc empty_shards.cc formation.cc handover.cc layout.cc losses.cc majority.cc
     move_orders.cc moves.cc news.cc
@@ -6,4 +6,3 @@ guccho_library(guccho_operator_plan
     sights.cc spread.cc status.cc status_change.cc status_moves.cc status_nodes.cc status_ready.cc step.cc
     takeover.cc transfers.cc standby.cc status_down.cc status_tolerance.cc voters.cc wording.cc archive.cc
   DEPS guccho_operator_model guccho_config)
-guccho_compile_apart(picture.cc)

@@ -19,7 +19,9 @@ PROGRAMS = ("guccho", "guccho-node", "guccho-operator")
 BINARIES = "build/release/bin"
 # No test measures these programs, and without optimization they build in half the time. -w turns all warnings off, so
 # the release's -Werror cannot stop a compiler that is newer than the release.
-OPTIONS = ["-DGUCCHO_BUILD_TESTS=OFF", "-DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-O0 -w"]
+# Its format strings were checked at its release. Without symbols, its image is small.
+OPTIONS = ["-DGUCCHO_BUILD_TESTS=OFF", "-DCMAKE_EXE_LINKER_FLAGS=-s",
+           "-DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-O0 -w -DFMT_CONSTEVAL= --param=ggc-min-heapsize=655360"]
 
 
 def _folder() -> Path:

@@ -1,9 +1,9 @@
 # Programs that the Python tests need.
 if(GUCCHO_WITH_GRPC)
-  guccho_executable(node_admin SOURCES tools/node_admin.cc DEPS guccho_admin_proto)
-  guccho_executable(metrics_table SOURCES tools/metrics_table.cc DEPS guccho_metrics)
-  guccho_executable(operator_tables SOURCES tools/operator_tables.cc DEPS guccho_operator_app)
-  guccho_executable(scope_table SOURCES tools/scope_table.cc DEPS guccho_commands guccho_builtin_types)
+  guccho_executable(node_admin COLD SOURCES tools/node_admin.cc DEPS guccho_admin_proto)
+  guccho_executable(metrics_table COLD SOURCES tools/metrics_table.cc DEPS guccho_metrics)
+  guccho_executable(operator_tables COLD SOURCES tools/operator_tables.cc DEPS guccho_operator_in_cluster)
+  guccho_executable(scope_table COLD SOURCES tools/scope_table.cc DEPS guccho_commands guccho_builtin_types)
   add_library(disk_faults MODULE tools/disk_faults.cc)
   target_link_libraries(disk_faults PRIVATE guccho_flags)
   set_target_properties(disk_faults PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})

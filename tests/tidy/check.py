@@ -92,7 +92,7 @@ class Links:
             folder_, sources, links = self.targets.get(target, (folder, [], []))
             if call.startswith("guccho_"):
                 at = words.index("DEPS") if "DEPS" in words else len(words)
-                sources = sources + [word for word in words[:at] if word != "SOURCES"]
+                sources = sources + [word for word in words[:at] if word not in ("COLD", "SOURCES")]
                 links = links + words[at + 1:]
             elif call == "target_link_libraries":
                 links = links + [word for word in words if word not in ("PUBLIC", "PRIVATE", "INTERFACE")]

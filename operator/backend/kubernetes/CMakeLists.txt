@@ -1,12 +1,12 @@
 # The pure part builds everywhere; what speaks to an API server needs cpprestsdk.
 find_package(nlohmann_json REQUIRED)
-guccho_library(guccho_kubernetes_objects
+guccho_library(guccho_kubernetes_objects COLD
   SOURCES access_objects.cc encoding.cc merge.cc naming.cc observation.cc pods.cc rendering.cc resizing.cc steering.cc volumes.cc
     metadata.cc transfers/backup_rules.cc transfers/job_outcome.cc transfers/job_pod.cc transfers/jobs.cc
     transfers/archive_rules.cc
   DEPS guccho_operator_model guccho_operator_settings nlohmann_json::nlohmann_json)
 if(GUCCHO_WITH_GRPC)
-  guccho_library(guccho_operator_kubernetes
+  guccho_library(guccho_operator_kubernetes COLD
     SOURCES
       cluster_objects.cc config_check.cc copies.cc kubernetes_backend.cc platform.cc resizer.cc template_check.cc
       settings_sources.cc trimming.cc user_secrets.cc

@@ -4,4 +4,3 @@ guccho_test(cluster_test
           formation_test.cc generation_test.cc healing_test.cc meet_test.cc ownership_test.cc peer_version_test.cc publish_test.cc refusal_test.cc
           chosen_voters_test.cc flat_bus_test.cc
   DEPS guccho_cluster guccho_bus)
-guccho_compile_apart(generation_test.cc)

@@ -1,4 +1,3 @@
 guccho_test(config_test
   SOURCES directives_test.cc edit_test.cc limits_test.cc live_settings_test.cc load_test.cc rewrite_test.cc
   DEPS guccho_config)
-guccho_compile_apart(load_test.cc)

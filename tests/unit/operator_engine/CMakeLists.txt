@@ -4,4 +4,3 @@ guccho_test(operator_engine_test
     queue_test.cc reconcile_test.cc release_test.cc restart_test.cc rollout_test.cc rotation_test.cc scaling_test.cc
     client_tls_test.cc settings_test.cc
   DEPS guccho_operator_engine guccho_operator_fake)
-guccho_compile_apart(convergence_test.cc patience_test.cc scaling_test.cc)

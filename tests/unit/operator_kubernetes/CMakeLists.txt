@@ -14,4 +14,3 @@ if(GUCCHO_WITH_GRPC)
     SOURCES copies_test.cc
     DEPS guccho_operator_kubernetes)
 endif()
-guccho_compile_apart(observation_test.cc)

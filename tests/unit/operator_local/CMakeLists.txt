@@ -1,4 +1,4 @@
-guccho_executable(stand_in_node SOURCES stand_in_node.cc DEPS guccho_supervise)
+guccho_executable(stand_in_node COLD SOURCES stand_in_node.cc DEPS guccho_supervise)
 guccho_test(operator_local_test
   SOURCES
     admission_test.cc local_backend_test.cc local_contract_test.cc local_store_test.cc node_config_test.cc

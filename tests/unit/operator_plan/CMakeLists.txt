@@ -3,4 +3,3 @@ guccho_test(operator_plan_test
           rollout_memory_test.cc rollout_names_test.cc rollout_resize_test.cc rollout_test.cc scaling_test.cc spread_test.cc
           size_test.cc status_test.cc transfers_test.cc outage_test.cc parallel_test.cc archive_test.cc
   DEPS guccho_operator_plan)
-guccho_compile_apart(scaling_test.cc status_test.cc)

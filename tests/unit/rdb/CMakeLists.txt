@@ -1,6 +1,6 @@
 guccho_test(rdb_test SOURCES big_values_test.cc parts_test.cc newer_streams_test.cc rdb_test.cc support.cc DEPS guccho_rdb guccho_builtin_types)
 
 # redis-server's dump through our code and back into redis-server.
-guccho_executable(rdb_roundtrip SOURCES ${CMAKE_SOURCE_DIR}/tests/compat/rdb_roundtrip.cc DEPS guccho_rdb guccho_builtin_types)
+guccho_executable(rdb_roundtrip COLD SOURCES ${CMAKE_SOURCE_DIR}/tests/compat/rdb_roundtrip.cc DEPS guccho_rdb guccho_builtin_types)
 add_test(NAME rdb_compat
   COMMAND /usr/bin/python3 ${CMAKE_SOURCE_DIR}/tests/compat/rdb_compat.py $<TARGET_FILE:rdb_roundtrip>)

@@ -3,7 +3,6 @@ guccho_test(runtime_test
           mailbox_test.cc pubsub_test.cc reply_order_test.cc single_job_test.cc spsc_queue_test.cc state_test.cc
           tracking_test.cc watch_table_test.cc
   DEPS guccho_runtime guccho_builtin_types)
-guccho_compile_apart(machine_test.cc watch_table_test.cc)
 
 guccho_test(worker_test
   SOURCES ../commands/harness.cc dispatch_test.cc held_commands_test.cc long_values_test.cc messages_test.cc node_test.cc

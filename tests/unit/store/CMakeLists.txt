@@ -3,4 +3,3 @@ guccho_test(store_test
           rank_tree_test.cc set_value_test.cc slab_test.cc snapshot_test.cc stream_test.cc table_test.cc
           zset_value_test.cc
   DEPS guccho_store guccho_builtin_types)
-guccho_compile_apart(keyspace_test.cc list_value_test.cc set_value_test.cc zset_value_test.cc)
