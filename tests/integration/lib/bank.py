@@ -122,17 +122,17 @@ class Deed(Lists):
 class Bank(Background):
     """Fills an empty cluster. Each client sends one kind of request, and the first problem stops them all."""
 
-    def __init__(self, servers: Sequence[Server], seed: int = 1, undeclared_keys: bool = True) -> None:
+    def __init__(self, servers: Sequence[Server], seed: int = 1) -> None:
         self.ledger, self._lists = Ledger(), [Coins(10), Coins(2 * BIG), Deed(3), Deed(BIG)]
         self.keys = [*ACCOUNTS, *(key for lists in self._lists for key in lists.keys)]
         self.done, self.outcomes, self.errors = collections.Counter(), collections.Counter(), collections.Counter()
         self._ports, self._counting = [server.router_port for server in servers], threading.Condition()
         self._rush_ports, self._rush_end = self._ports, 0.0
-        ways = [Payment.by_multi, Payment.by_watch, Payment.by_script, *[Payment.by_undeclared_keys] * undeclared_keys]
+        ways = [Payment.by_multi, Payment.by_watch, Payment.by_script, Payment.by_undeclared_keys]
         self._jobs = [*((f"pay_{way.__name__}", functools.partial(self._pay, way), WRITER_PAUSE) for way in ways * 2),
                       *((f"{type(each).__name__.lower()}_{each.size}", each.step, WRITER_PAUSE) for each in self._lists),
                       ("sum_by_multi", self._sum_by_multi, READER_PAUSE), ("sum_by_script", self._sum_by_script, READER_PAUSE)]
-        self._declared = [ACCOUNTS, ACCOUNTS[:1]] if undeclared_keys else [ACCOUNTS]
+        self._declared = [ACCOUNTS, ACCOUNTS[:1]]
         self._dice = [random.Random(f"{seed}:{client}") for client in range(len(self._jobs))]
         with Connection(self._ports[0], timeout=PATIENCE) as client:
             run_all(client, [*Ledger.OPENING, *(command for lists in self._lists for command in lists.opening)])
