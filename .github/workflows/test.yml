@@ -1,4 +1,4 @@
-# The tiers of .ci/run, on Debian 12, and the quick tier on Debian 13. CONTRIBUTING.md says what each one runs.
+# Each tier of .ci/run as a job on Debian 12, and the quick tier on Debian 13 too. CONTRIBUTING.md says what each one runs.
 name: test
 
 on:
@@ -16,12 +16,22 @@ concurrency:
 
 jobs:
   test:
+    name: ${{ matrix.tier }}, Debian ${{ matrix.debian }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 80 # above the limit of the tests' step, so that the steps after it still run
     strategy:
       fail-fast: false
       matrix:
-        debian: [12, 13]
+        debian: [12]
+        tier: [quick, asan, kubernetes-smoke, tsan, sim, kubernetes, system]
+        include:
+          - {debian: 13, tier: quick}
+    env:
+      CACHED: |
+        ~/.cache/ccache
+        ~/.cache/guccho/stamps
+        ~/.cache/guccho/kubernetes-*
+        ~/.cache/guccho/release-*
     defaults:
       run:
         shell: bash # with pipefail, so that tee hides no failure
@@ -42,25 +52,28 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2 # fetches Redis 8, rclone and Kubernetes
         with:
           init-shell: none
-      - uses: actions/cache@v4
+      - id: cache
+        uses: actions/cache/restore@v4
         with:
-          path: |
-            ~/.cache/ccache
-            ~/.cache/guccho/stamps
-            ~/.cache/guccho/kubernetes-*
-            ~/.cache/guccho/release-*
-          key: guccho-${{ matrix.debian }}-${{ github.sha }}
-          restore-keys: guccho-${{ matrix.debian }}-
-      - run: mkdir -p build && ./dev test 2>&1 | tee build/quick.log
-      - if: ${{ !cancelled() && matrix.debian == 12 }}
-        run: ./dev test --changed asan kubernetes-smoke tsan sim kubernetes system 2>&1 | tee build/deeper.log
+          path: ${{ env.CACHED }}
+          key: guccho-${{ matrix.debian }}-${{ matrix.tier }}@${{ github.sha }}-${{ github.run_attempt }}
+          restore-keys: guccho-${{ matrix.debian }}-${{ matrix.tier }}@
+      - name: Run the tier
+        timeout-minutes: 65
+        run: mkdir -p build && ./dev test --changed ${{ matrix.tier }} 2>&1 | tee build/tier.log
+      - if: ${{ always() && steps.cache.outcome == 'success' }}
+        uses: actions/cache/save@v4
+        with:
+          path: ${{ env.CACHED }}
+          key: ${{ steps.cache.outputs.cache-primary-key }}
       - name: Collect the logs
-        if: ${{ failure() }}
+        if: ${{ failure() || cancelled() }}
         run: |
           shopt -s nullglob
-          find build /tmp/guccho-* -xdev -type f -name '*.log' -print0 | tar --null -T - -czf logs.tar.gz
-      - if: ${{ failure() }}
+          # After a timeout, nodes may still write their logs. tar then exits with 1.
+          find build /tmp/guccho-* -xdev -type f -name '*.log' -print0 | tar --null -T - -czf logs.tar.gz || test -s logs.tar.gz
+      - if: ${{ failure() || cancelled() }}
         uses: actions/upload-artifact@v4
         with:
-          name: logs-debian-${{ matrix.debian }}
+          name: logs-${{ matrix.tier }}-debian-${{ matrix.debian }}
           path: logs.tar.gz
