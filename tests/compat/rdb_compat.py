@@ -152,31 +152,31 @@ def check(condition, what):
 def main():
     tool = sys.argv[1]
     rng = random.Random(20)
-    for options in (["--rdbcompression", "yes"], ["--rdbcompression", "no", "--rdbchecksum", "no"]):
+    # Our reader and our writer meet only in the keyspace, so each needs each of its modes once.
+    for options, flags in ((["--rdbcompression", "yes"], ["--no-compress"]), (["--rdbcompression", "no", "--rdbchecksum", "no"], [])):
         source = Server(*options)
         fill(source.client, rng)
         dump = source.save()
         digest = source.client.execute_command("DEBUG", "DIGEST")
         expected, expected_groups = expiries(source.client), groups(source.client)
         source.stop()
-        for flags in ([], ["--no-compress"]):
-            label = " ".join(options + flags)
-            ours = subprocess.run([tool, *flags], input=dump, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-            check(ours.returncode == 0, f"{label}: our reader takes redis-server's dump {ours.stderr[-200:]}")
-            with tempfile.NamedTemporaryFile() as f:
-                f.write(ours.stdout)
-                f.flush()
-                verdict = subprocess.run(["redis-check-rdb", f.name], stdout=subprocess.PIPE)
-                check(verdict.returncode == 0, f"{label}: redis-check-rdb accepts ours")
-            target = Server(dump=ours.stdout)
-            check("Done loading RDB, keys loaded: %d" % len(expected) in open(target.log).read(),
-                  f"{label}: redis-server starts from ours")
-            check(target.client.execute_command("DEBUG", "DIGEST") == digest, f"{label}: same digest")
-            check(expiries(target.client) == expected, f"{label}: same expiries and encodings")
-            check(groups(target.client) == expected_groups, f"{label}: same streams, groups and pending entries")
-            check(target.client.execute_command("DEBUG", "RELOAD") in (b"OK", True), f"{label}: DEBUG RELOAD")
-            check(target.client.execute_command("DEBUG", "DIGEST") == digest, f"{label}: same digest after it")
-            target.stop()
+        label = " ".join(options + flags)
+        ours = subprocess.run([tool, *flags], input=dump, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        check(ours.returncode == 0, f"{label}: our reader takes redis-server's dump {ours.stderr[-200:]}")
+        with tempfile.NamedTemporaryFile() as f:
+            f.write(ours.stdout)
+            f.flush()
+            verdict = subprocess.run(["redis-check-rdb", f.name], stdout=subprocess.PIPE)
+            check(verdict.returncode == 0, f"{label}: redis-check-rdb accepts ours")
+        target = Server(dump=ours.stdout)
+        check("Done loading RDB, keys loaded: %d" % len(expected) in open(target.log).read(),
+              f"{label}: redis-server starts from ours")
+        check(target.client.execute_command("DEBUG", "DIGEST") == digest, f"{label}: same digest")
+        check(expiries(target.client) == expected, f"{label}: same expiries and encodings")
+        check(groups(target.client) == expected_groups, f"{label}: same streams, groups and pending entries")
+        check(target.client.execute_command("DEBUG", "RELOAD") in (b"OK", True), f"{label}: DEBUG RELOAD")
+        check(target.client.execute_command("DEBUG", "DIGEST") == digest, f"{label}: same digest after it")
+        target.stop()
 
 
 if __name__ == "__main__":

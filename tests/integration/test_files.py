@@ -26,7 +26,7 @@ class SnapshotFile(FilesCase):
     def test_save_and_bgsave(self):
         server = self.node()
         started = server.call("LASTSAVE")
-        time.sleep(1)
+        until(lambda: int(server.call("TIME")[0]) > started, 5, "the next second begins")
         for command in (("SAVE",), ("BGSAVE",), ("BGSAVE", "SCHEDULE")):
             value = server.call("INCR", "k")
             self.assertEqual(figure(server, "rdb_changes_since_last_save"), "1")

@@ -32,7 +32,7 @@ if(NOT GUCCHO_SIM_ONLY)
   # A sanitized build plays only the few seeds of sim_test.
   if(NOT GUCCHO_SANITIZE)
     add_test(NAME sim_100 COMMAND sim --seeds 1..100 --jobs 2)
-    add_test(NAME sim_500 COMMAND sim --seeds 1..500 --jobs 2)
+    add_test(NAME sim_500 COMMAND sim --seeds 101..500 --jobs 2)  # the quick tier has the first 100
     add_test(NAME sim_moves COMMAND sim --moves --seeds 1..1000 --jobs 2)
     add_test(NAME sim_acknowledge COMMAND sim --acknowledge --seeds 1..1000 --jobs 2)
     add_test(NAME sim_liveness COMMAND sim --liveness --seeds 1..1000 --jobs 2)
