@@ -10,7 +10,7 @@ import signal
 from collections.abc import Sequence
 from pathlib import Path
 
-from . import causes, stamps
+from . import budgets, causes, stamps
 from .failures import Failures
 from .report import Report
 from .runner import Runner, Work, stamp_of
@@ -93,5 +93,6 @@ def main(tiers: Sequence[Tier], searched: Sequence[Stage], words: Sequence[str])
     if arguments.filters and report.passed() + report.failed() == 0:
         hint = "" if arguments.tiers else f"; to look in a tier, name it first: {', '.join(tier.name for tier in tiers)}"
         report.broken(" ".join(arguments.filters), f"no test matches{hint}")
-    report.print()
+    # The budgets are for whole stages at the length of CI.
+    report.print(budgets.Budgets(budgets.FILE) if whole and not arguments.full_length else None)
     return status if report.failed() else 0

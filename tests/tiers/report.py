@@ -5,8 +5,10 @@ import contextlib
 import os
 import time
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 
 from . import causes
+from .budgets import Budgets
 from .outcomes import Outcome
 
 SLOWEST = 20
@@ -21,23 +23,42 @@ def _cpu_seconds() -> float:
     return times.children_user + times.children_system
 
 
+@dataclass
+class Times:
+    """The seconds of a step or a stage. `cpu` leaves out processes that outlive their parents, such as pods."""
+
+    name: str
+    wall: float = 0
+    cpu: float = 0
+
+
 class Report:
     def __init__(self) -> None:
         self._begin = time.monotonic()
-        self._times: list[tuple[str, float, float]] = []  # name, wall and CPU seconds
+        self._times: list[Times] = []
+        self._background_cpu = 0.0
         self._outcomes: list[tuple[str, Outcome]] = []  # with the stage
         self._broken: list[str] = []
         self._remarks: list[str] = []
 
     @contextlib.contextmanager
-    def timed(self, name: str) -> Iterator[None]:
+    def timed(self, name: str) -> Iterator[Times]:
         print(f"\n== {name}", flush=True)
-        begin, cpu = time.monotonic(), _cpu_seconds()
+        times, begin, cpu = Times(name), time.monotonic(), self._foreground_cpu()
         try:
-            yield
+            yield times
         finally:
-            self._times.append((name, time.monotonic() - begin, _cpu_seconds() - cpu))
-            print(f"-- {name}: {self._times[-1][1]:.1f} s", flush=True)
+            times.wall = time.monotonic() - begin
+            times.cpu += max(0, self._foreground_cpu() - cpu)
+            self._times.append(times)
+            print(f"-- {name}: {times.wall:.1f} s", flush=True)
+
+    def _foreground_cpu(self) -> float:
+        return _cpu_seconds() - self._background_cpu
+
+    def ended_in_background(self, cpu_seconds: float) -> None:
+        """Keeps these seconds out of the stage that runs meanwhile."""
+        self._background_cpu += cpu_seconds
 
     def add(self, stage: str, outcomes: Sequence[Outcome]) -> None:
         self._outcomes += [(stage, outcome) for outcome in outcomes]
@@ -55,10 +76,23 @@ class Report:
     def failed(self) -> int:
         return len(self._outcomes) - self.passed() + len(self._broken)
 
-    def print(self) -> None:
-        lines = ["", "== time", "  wall    CPU"]
-        lines += [f"{_minutes(wall)} {_minutes(cpu)}  {name}" for name, wall, cpu in self._times]
-        lines.append(f"{_minutes(time.monotonic() - self._begin)} {_minutes(_cpu_seconds())}  in all")
+    def print_verdict(self, next_stage: str) -> None:
+        print(f"\n== verdict: {self.passed()} tests passed and {self.failed()} failed. Only {next_stage} follows.", flush=True)
+
+    def _table_of_times(self, budgets: Budgets | None) -> list[str]:
+        lines = ["  wall    CPU budget"]
+        for each in self._times:
+            budget = budgets.of(each.name) if budgets else None
+            warning = "  <- over its budget" if budget is not None and each.cpu > budget else ""
+            lines.append(f"{_minutes(each.wall)} {_minutes(each.cpu)} {'' if budget is None else _minutes(budget):6}"
+                         f"  {each.name}{warning}")
+        lines.append(f"{_minutes(time.monotonic() - self._begin)} {_minutes(_cpu_seconds())} {'':6}  in all")
+        if budgets:
+            lines.append(f"The budgets are CPU time, multiplied by {budgets.scale:.2f} for the speed of this machine.")
+        return lines
+
+    def print(self, budgets: Budgets | None) -> None:
+        lines = ["", "== time", *self._table_of_times(budgets)]
         slowest = sorted(self._outcomes, key=lambda each: -each[1].seconds)[:SLOWEST]
         if slowest:
             lines += ["", "== slowest tests", *(f"{each.seconds:6.1f} s  {stage}: {each.name}" for stage, each in slowest)]

@@ -62,6 +62,8 @@ class Runner:
             for tier in tiers:
                 failed = self._report.failed()
                 for stage in tier.stages:
+                    if stage.after_verdict and stage is stages[-1]:
+                        self._report.print_verdict(stage.name)
                     self._run(Work(stage, full_length))
                 if stamp := before.get(tier.name):
                     self._settle(tier, stamp, passed=self._report.failed() == failed)

@@ -8,13 +8,14 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from xml.etree import ElementTree
 
 from . import causes, outcomes, stamps
 from .outcomes import Outcome
+from .progress import Progress
 
 ROOT = Path(__file__).resolve().parents[2]
 JOBS = os.environ.get("JOBS") or str(len(os.sched_getaffinity(0)))
@@ -22,10 +23,16 @@ CASE_SECONDS = 600  # a unit test that takes longer hangs
 END_SECONDS = 60  # for a command to clean up after an interruption
 
 
-def succeeds(command: Sequence[str], environment: Mapping[str, str] | None = None) -> bool:
-    """After an interruption, the command gets the time to end the servers that it started."""
-    with subprocess.Popen(command, stdin=subprocess.DEVNULL, env={**os.environ, **(environment or {})}) as process:
+def succeeds(command: Sequence[str], environment: Mapping[str, str] | None = None,
+             on_line: Callable[[str], None] | None = None) -> bool:
+    """`on_line` takes the command's output in place of the terminal.
+    After an interruption, the command gets the time to end the servers that it started."""
+    with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE if on_line else None, text=True,
+                          errors="replace", env={**os.environ, **(environment or {})}) as process:
         try:
+            if on_line and process.stdout:
+                for line in process.stdout:
+                    on_line(line)
             return process.wait() == 0
         except KeyboardInterrupt:
             process.terminate()
@@ -54,6 +61,7 @@ class Stage:
     # It waits for the steps in the background. A fully busy machine stalls a process now and then, which the tests with
     # short timeouts take for a failed node.
     needs_quiet: bool = True
+    after_verdict: bool = False  # it tests no behaviour, so the run first prints the result of the stages before it
     lists_before_needs = True  # it can name its tests while nothing is built
 
     def tests(self) -> list[str]:
@@ -98,10 +106,17 @@ class CTests(Stage):
     def run(self, names: Sequence[str]) -> list[Outcome]:
         numbers = self._numbers()
         print(f"{len(names)} tests of {self.folder}; only failures are shown", flush=True)
+        progress = Progress()
+
+        def show_progress(line: str) -> None:
+            if ended := re.match(r" *(\d+)/\d+ Test ", line):
+                progress.show(f"{ended.group(1)} of {len(names)} tests")
+
         with tempfile.NamedTemporaryFile(prefix="guccho-junit-") as report:
-            succeeds(["ctest", "--test-dir", self.folder, "--quiet", "--parallel", JOBS, "--timeout", str(CASE_SECONDS),
+            succeeds(["ctest", "--test-dir", self.folder, "--parallel", JOBS, "--timeout", str(CASE_SECONDS),
                       "--output-junit", report.name, "--test-output-truncation", "head",
-                      "--tests-information", ",".join(["0,0,0", *(str(numbers[name]) for name in names)])], self.environment)
+                      "--tests-information", ",".join(["0,0,0", *(str(numbers[name]) for name in names)])],
+                     self.environment, show_progress)
             cases = ElementTree.parse(report.name).findall("testcase")
         found = []
         for case in cases:

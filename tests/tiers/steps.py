@@ -6,9 +6,12 @@ import signal
 import subprocess
 import threading
 import time
+from collections import deque
 from collections.abc import Sequence
-from concurrent.futures import Future, ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor, wait
+from dataclasses import dataclass
 
+from .progress import Progress
 from .report import Report
 from .stages import Step, steps_of, succeeds
 
@@ -17,32 +20,54 @@ SHOWN_LINES = 50  # of a step that failed in the background
 AT_LOWEST_PRIORITY = ["sh", "-c", '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec chrt --idle 0 "$@"', "sh"]
 
 
+@dataclass(frozen=True)
+class Ended:
+    passed: bool
+    text: str = ""  # to show
+    cpu_seconds: float = 0
+
+
 class Background:
     """Runs commands one after the other, at the lowest priority."""
 
-    def __init__(self) -> None:
+    def __init__(self, report: Report) -> None:
+        self._report = report
         self._thread = ThreadPoolExecutor(1)
         self._lock = threading.Lock()
         self._process: subprocess.Popen[str] | None = None
         self._stopped = False
+        self._last_line = ""
 
-    def add(self, command: Sequence[str]) -> Future[tuple[bool, str]]:
-        """The result: whether the command ended well, and the text to show."""
+    def add(self, command: Sequence[str]) -> Future[Ended]:
         return self._thread.submit(self._run, command)
 
-    def _run(self, command: Sequence[str]) -> tuple[bool, str]:
+    def wait_for(self, future: Future[Ended]) -> Ended:
+        progress = Progress()
+        while not wait([future], timeout=1).done:
+            progress.show(self._last_line)
+        return future.result()
+
+    def _run(self, command: Sequence[str]) -> Ended:
         begin = time.monotonic()
         with self._lock:
             if self._stopped:
-                return False, ""
+                return Ended(passed=False)
             # A session of its own has its own priority, and can be ended as a whole.
             self._process = process = subprocess.Popen(
                 [*AT_LOWEST_PRIORITY, *command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                 text=True, errors="replace", start_new_session=True)
-        output, _ = process.communicate()
-        if process.returncode != 0:
-            return False, "\n".join(output.splitlines()[-SHOWN_LINES:])
-        return True, f"it took {time.monotonic() - begin:.0f} s in the background"
+        lines: deque[str] = deque(maxlen=SHOWN_LINES)
+        with process:
+            for line in process.stdout or ():
+                self._last_line = line.rstrip()
+                lines.append(self._last_line)
+            _, status, usage = os.wait4(process.pid, 0)
+            process.returncode = os.waitstatus_to_exitcode(status)
+        cpu_seconds = usage.ru_utime + usage.ru_stime
+        self._report.ended_in_background(cpu_seconds)
+        passed = process.returncode == 0
+        text = f"it took {time.monotonic() - begin:.0f} s in the background" if passed else "\n".join(lines)
+        return Ended(passed, text, cpu_seconds)
 
     def stop(self) -> None:
         with self._lock, contextlib.suppress(ProcessLookupError):
@@ -56,8 +81,8 @@ class Steps:
     def __init__(self, report: Report) -> None:
         self._report = report
         self._ended: dict[Step, bool] = {}  # whether it ended well
-        self._background = Background()
-        self._beside: dict[Step, Future[tuple[bool, str]]] = {}
+        self._background = Background(report)
+        self._beside: dict[Step, Future[Ended]] = {}
 
     def begin_beside(self, needs: Sequence[Step]) -> None:
         """Runs the needs of the steps that go into the background, and then starts those steps in their order."""
@@ -75,10 +100,11 @@ class Steps:
     def _ends_well(self, step: Step) -> bool:
         if step not in self._ended:
             self._ended[step] = False  # an interrupted step is undone too
-            with self._report.timed(step.name):
+            with self._report.timed(step.name) as times:
                 if step in self._beside:
-                    self._ended[step], text = self._beside[step].result()
-                    print(text, flush=True)
+                    ended = self._background.wait_for(self._beside[step])
+                    self._ended[step], times.cpu = ended.passed, ended.cpu_seconds
+                    print(ended.text, flush=True)
                 else:
                     self._ended[step] = succeeds(step.command)
             if not self._ended[step]:

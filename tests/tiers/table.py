@@ -81,7 +81,8 @@ PYTHON_HARNESS = ["tests/run.py", "tests/integration/__init__.py", "tests/integr
 PRODUCT = ["node", "operator", "proto", "deploy", "Dockerfile"]
 
 TIERS = [
-    Tier("quick", [TIDY, Command(name="lint", needs=[PACKAGES], command=dev("lint")), UNIT, SEEDS, INTEGRATION]),
+    Tier("quick", [TIDY, UNIT, SEEDS, INTEGRATION,
+                   Command(name="lint", needs=[PACKAGES], command=dev("lint"), after_verdict=True)]),
     # The Kubernetes tiers come early, since they leave processors to the builds in the background.
     Tier("kubernetes-smoke", [
         PythonTests(name="Kubernetes' API", needs=[API_TEST_BUILD, KUBERNETES], folders=["e2e/api"], needs_quiet=False),

@@ -4,15 +4,12 @@ import ast
 import contextlib
 import functools
 import os
-import shutil
 import subprocess
-import tempfile
+import tomllib
 import unittest
 from pathlib import Path
-from unittest import mock
 
-from tiers import stamps, table
-from tiers.runner import stamp_of
+from tiers import budgets, stamps, table
 from tiers.stages import ROOT, CTests, PythonTests, steps_of
 
 BUILD = ROOT / "build/release"  # it has every target of the sanitizer builds too
@@ -89,35 +86,14 @@ class Inputs(unittest.TestCase):
                 self.assertIn("tests/integration/lib/resp.py", files)
                 self.expect_covered(tier, files)
 
-    def test_a_change_to_each_input_makes_its_tier_run(self):
-        copy = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="guccho-inputs-")))
-        for name in FILES:
-            (copy / name).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(ROOT / name, copy / name, follow_symlinks=False)
-        self.enterContext(contextlib.chdir(copy))
-        self.enterContext(mock.patch.dict(os.environ, XDG_CACHE_HOME=str(copy / ".cache")))
-        subprocess.run(["git", "init", "--quiet"], check=True)
+    def test_each_input_counts_unless_it_is_left_to_others(self):
+        """test_runner.py shows that a change to one of a tier's files makes the tier run."""
+        def below(parts):
+            return {name for name in FILES if any(name == part or name.startswith(f"{part}/") for part in parts)}
+
         for tier in STAMPED:
-            stamp_of(tier).leave()
-
-        def due():
-            command = ["./dev", "test", "--changed", "--list", *(tier.name for tier in STAMPED)]
-            listed = subprocess.check_output(command, text=True)
-            return {tier.name for tier in STAMPED if tier.stages[0].name in listed.splitlines()}
-
-        def has(parts, name):
-            return any(Path(name).is_relative_to(part) for part in parts)
-
-        self.assertEqual(due(), set())
-        for part in sorted({part for tier in STAMPED for part in [*tier.inputs, *tier.left_to_others]}):
-            with self.subTest(part):
-                name = stamps.files_in(copy, [part])[-1]
-                with open(name, "ab") as file:
-                    file.write(b"\n")
-                wanted = {tier.name for tier in STAMPED if has(tier.inputs, name) and not has(tier.left_to_others, name)}
-                found = due()
-                shutil.copy(ROOT / name, name)
-                self.assertEqual(found, wanted)
+            self.assertEqual([part for part in [*tier.inputs, *tier.left_to_others] if not below([part])], [])
+            self.assertEqual(set(tier.files(ROOT)), below(tier.inputs) - below(tier.left_to_others), tier.name)
 
     def test_every_test_is_in_a_tier(self):
         folders = [path.name for path in (ROOT / "tests").iterdir() if path.is_dir()]
@@ -126,6 +102,11 @@ class Inputs(unittest.TestCase):
         for everything in (PythonTests(name="", folders=folders), CTests(name="", folder=str(BUILD))):
             in_tiers = [name for stage in unsanitized if type(stage) is type(everything) for name in stage.tests()]
             self.assertEqual(sorted(in_tiers), sorted(everything.tests()))
+
+    def test_each_step_and_stage_of_ci_has_a_budget(self):
+        stages = [stage for tier in table.TIERS if tier.name != "by-hand" for stage in tier.stages]
+        names = {each.name for stage in stages for each in [stage, *steps_of(stage.needs)]}
+        self.assertEqual(set(tomllib.loads(budgets.FILE.read_text())["cpu_seconds"]), names)
 
     def test_stages_have_names_of_their_own(self):
         """./dev test --failed finds them by name."""

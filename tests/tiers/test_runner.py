@@ -1,6 +1,7 @@
 """The runner on a small project of its own, with the real tests/run.py and the real ctest."""
 
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -37,6 +38,22 @@ SLOW = PythonTests(name="slow", folders=["some"], marks=["slow"])
 SEARCHED = [UNIT, PYTHON, SLOW]
 TIERS = [Tier("quick", [UNIT, PYTHON]),
          Tier("deep", [Command(name="e2e", needs=[CLUSTER], command=["./probe", "e2e"]), SLOW], inputs=["source"])]
+"""
+# The step in the background ends while the stage "waiting" runs.
+TABLE_WITH_COSTS = """
+import sys
+from .stages import Command, Step, Tier
+
+SPIN = "import time\\nwhile time.process_time() < 1: pass\\n"
+BUILD = Step("build", [sys.executable, "-c", SPIN + "open('built', 'w')"], beside=True)
+SEARCHED = []
+TIERS = [Tier("quick", [
+    Command(name="waiting", command=["sh", "-c", "until [ -e built ]; do sleep .2; done; sleep .2"], needs_quiet=False),
+    Command(name="spinning", needs=[BUILD], command=[sys.executable, "-c", SPIN]),
+    Command(name="lint", command=["false"], after_verdict=True)])]
+"""
+BUDGETS = """calibration_seconds = 0.05
+cpu_seconds = {build = 6000, spinning = 0}
 """
 CMAKE = """cmake_minimum_required(VERSION 3.25)
 project(small NONE)
@@ -119,7 +136,7 @@ class Runner(unittest.TestCase):
         # Other tests write into __pycache__ meanwhile.
         shutil.copytree(ROOT / "tests/tiers", self.project / "tests/tiers", ignore=shutil.ignore_patterns("__pycache__"))
         files = {"probe": PROBE, "tests/tiers/table.py": TABLE, "CMakeLists.txt": CMAKE, "tests/some/test_some.py": TESTS,
-                 "source/a.cc": "one", **{name: (ROOT / name).read_text() for name in COPIED}}
+                 "source/a.cc": "one", ".ci/budgets.toml": BUDGETS, **{name: (ROOT / name).read_text() for name in COPIED}}
         for name, text in files.items():
             self.write(name, text)
         (self.project / "probe").chmod(0o755)
@@ -183,6 +200,17 @@ class Runner(unittest.TestCase):
         self.assertEqual(self.listed_failures(), ["unit: a.Case.One", "python: some.test_some.Some.test_first", "e2e: e2e"])
         self.assertTrue(self.output.endswith("\n4 passed, 3 failed\n"), self.output)
         self.assertRegex(self.output, r"(?s)== time.* unit\n.*== slowest tests.* s  unit: b.Case.Two\n")
+
+    def test_each_stage_has_its_own_cpu_time_beside_its_budget(self):
+        self.write("tests/tiers/table.py", TABLE_WITH_COSTS)
+        self.run_with(status=1)
+        self.assertRegex(self.output, r"(?s)== verdict: 2 tests passed and 0 failed.*== lint\n.*\n2 passed, 1 failed\n")
+        rows = {line[22:]: line[7:20].split() for line in self.output.partition("== time\n")[2].splitlines()}
+        self.assertEqual(rows["waiting"], ["0:00"])
+        self.assertEqual(rows["spinning  <- over its budget"], ["0:01", "0:00"])
+        scale = float(re.search(r"multiplied by (\S+)", self.output).group(1))
+        self.assertEqual(rows["build"][0], "0:01")
+        self.assertAlmostEqual(int(rows["build"][1].partition(":")[0]), 100 * scale, delta=1.5)
 
     def test_failed_runs_exactly_the_failures_until_they_pass(self):
         for name in ("a.Case.One", "first"):
