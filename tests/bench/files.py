@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The AOF, snapshots and loading beside redis-server, in one run. docs/performance.md says what each row measures."""
+"""The AOF, snapshots and loading beside redis-server, in one run. README.md says what each row measures."""
 
 import argparse
 import contextlib

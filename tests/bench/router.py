@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""What the router port costs beside the cluster port, in one run. docs/performance.md says what each row measures."""
+"""What the router port costs beside the cluster port, in one run. README.md says what each row measures."""
 
 import argparse
 import contextlib
