@@ -79,7 +79,7 @@ class Archiver {
     run_.progress.say("going on with the chain " + base->id());
     chain_ = {*base,
               std::make_unique<Recorder>(cluster_, *base->manifest, head->moments.back(), order_.hold, lasting_)};
-    chain_.recorder->write_to(std::move(writer));
+    chain_.recorder->write_to(std::move(writer), head->coverage.newest);
     stored_ = head->coverage.newest;
     return {};
   }
@@ -97,7 +97,9 @@ class Archiver {
     if (!base) return error_of(base);
     if (!next.recorder) return fail("another archiver has just made the base " + base->id());
     next.base = std::move(*base);
-    next.recorder->write_to(std::make_unique<ChainWriter>(store_, next.base, "", head_of_base(*next.base.manifest)));
+    // While the old chain records, its checkpoints are newer than this base.
+    next.recorder->write_to(std::make_unique<ChainWriter>(store_, next.base, "", head_of_base(*next.base.manifest)),
+                            chain_.recorder ? std::nullopt : std::optional(next.base.time));
     run_.progress.say(
         fmt::format("a chain begins with the base {}, of {} keys", next.base.id(), next.base.manifest->keys()));
     run_.progress.set_checkpoint(std::max(stored_, next.base.time));

@@ -23,9 +23,15 @@ Recorder::Recorder(Cluster& cluster, const Manifest& base, const Moment& last, M
       timeline_(last, head_of_base(base).moments.front()),
       thread_(&Recorder::run, this) {}
 
-void Recorder::write_to(std::unique_ptr<ChainWriter> writer) {
+void Recorder::write_to(std::unique_ptr<ChainWriter> writer, std::optional<UnixMillis> stored) {
   const std::lock_guard lock(mutex_);
   writer_ = std::move(writer);
+  stored_before_ = stored;
+}
+
+std::optional<UnixMillis> Recorder::last_stored() const {
+  const std::lock_guard lock(mutex_);
+  return standing_.stored ? standing_.stored : stored_before_;
 }
 
 ChainWriter* Recorder::writer() const {
@@ -79,7 +85,7 @@ Status Recorder::record() {
 // A failed try may have held writes too, so the pause after it grows.
 Status Recorder::try_checkpoint() {
   const Instant began = monotonic_now();
-  const Status surveyed = checkpointer_.survey(standing().stored);
+  const Status surveyed = checkpointer_.survey(last_stored());
   const Result<HeldShards> held = surveyed ? checkpointer_.take() : error_of(surveyed);
   if (Status added = held ? timeline_.add(*held) : Status(); !added) return added;
   const Status linked = timeline_.relink(cluster_, checkpointer_);

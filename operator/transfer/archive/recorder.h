@@ -23,7 +23,8 @@ class Recorder {
   // Drops all that is not stored yet.
   ~Recorder() { attempt_.cancel(); }
 
-  void write_to(std::unique_ptr<ChainWriter> writer);
+  // Until the first segment is stored, the nodes are told of the checkpoint `stored`.
+  void write_to(std::unique_ptr<ChainWriter> writer, std::optional<UnixMillis> stored);
   // It then takes a last checkpoint, and stores all.
   void request_end(End end) { end_ = end; }
   Standing standing() const;
@@ -35,6 +36,7 @@ class Recorder {
   void store_if_due(bool is_ending);
   Status insist(const std::function<Status()>& step);
   ChainWriter* writer() const;
+  std::optional<UnixMillis> last_stored() const;
 
   Cluster& cluster_;
   Attempt attempt_;
@@ -47,8 +49,9 @@ class Recorder {
   Instant drafted_at_{};
   std::atomic<End> end_{End::kNone};
 
-  mutable std::mutex mutex_;  // guards the next two
+  mutable std::mutex mutex_;  // guards the next three
   std::unique_ptr<ChainWriter> writer_;
+  std::optional<UnixMillis> stored_before_;
   Standing standing_;
 
   std::future<Status> upload_;
