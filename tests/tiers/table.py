@@ -44,14 +44,16 @@ CLUSTER = Step("Kubernetes of three nodes", [*_IN_OWN_CLUSTER, *dev("e2e again")
 
 # Stages that a filter looks in. They need no root and no sanitizer.
 
-SIMULATIONS = r"^sim_(\d+|moves|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|cost|old_switch|replay|mutants)$"
+SIMULATIONS = (r"^sim_(\d+|moves|copies|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|cost|old_switch|replay|"
+               r"mutants)$")
 TIDY = PythonTests(name="tidy", needs=[PACKAGES], folders=["tidy"])
 UNIT = CTests(name="unit tests", needs=[RELEASE_BUILD], folder="build/release", without=SIMULATIONS)
 SEEDS = CTests(name="simulator, 100 seeds", needs=[RELEASE_BUILD], folder="build/release", only="^sim_100$")
 INTEGRATION = PythonTests(name="comparison and integration", needs=[RELEASE_BUILD, VALKEY],
                           folders=["compat", "integration", "tiers"], marks=["plain"], jobs=6)
 MORE_SEEDS = CTests(name="simulator, more seeds, moves and replay", needs=[SIMULATOR_BUILD], folder="build/release",
-                    only="^sim_(500|moves|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|cost|old_switch|replay)$")
+                    only="^sim_(500|moves|copies|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|cost|"
+                         "old_switch|replay)$")
 SLOW = PythonTests(name="slow integration", needs=[PROGRAMS_BUILD, VALKEY, CLIENTS, LAST_RELEASE],
                    folders=["compat", "integration"], marks=["slow"], jobs=5)
 MUTANTS = CTests(name="the simulator's mutants", needs=[SIMULATOR_BUILD], folder="build/release", only="^sim_mutants$")
@@ -112,7 +114,8 @@ TIERS = [
                *(f"tests/unit/{name.removesuffix('_test')}" for name in THREADED_TESTS)]),
     Tier("sim", [MORE_SEEDS],
          inputs=[*EVERY_TIER, "tests/sim",
-                 *(f"node/{name}" for name in ("CMakeLists.txt", "base", "slots", "bus", "cluster", "outcomes", "locks"))]),
+                 *(f"node/{name}"
+                   for name in ("CMakeLists.txt", "base", "slots", "timelines", "bus", "cluster", "outcomes", "locks"))]),
     Tier("system", [
         SLOW,
         PythonTests(name="package, file system and soaks", needs=[SYSTEM_PACKAGES, HISTORY_CHECKER, DEBIAN_PACKAGE],

@@ -1,0 +1,1 @@
+guccho_test(timelines_test SOURCES comparison_test.cc history_text_test.cc DEPS guccho_timelines guccho_base)
