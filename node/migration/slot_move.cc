@@ -59,6 +59,15 @@ std::string_view phase_of(const cluster::MoveStep& step, const StepResult& resul
   return step.kind == Kind::kSend && !result.scanned ? "copying" : "catching-up";
 }
 
+bool serves_any(const cluster::View& view, const SlotSet& slots) {
+  bool serves = false;
+  slots.for_each([&](Slot s) {
+    const cluster::SlotTable::Moving* moving = view.slots->migration_of(s);
+    serves = serves || (view.owns(s) && (moving == nullptr || !moving->in_doubt));
+  });
+  return serves;
+}
+
 }  // namespace
 
 SlotMove::SlotMove(Host& node, Migrations& migrations, const SlotOrder& order, Control control)
@@ -314,7 +323,10 @@ SlotMove::Progress SlotMove::hand_over(const Step& step) {
   while (outcome_.wait_for(Millis(20)) != std::future_status::ready) {
     if (!pause_for(control_.stop, Micros(0)))
       return fail("this node stops, and the voters may still decide for the move");
-    if (monotonic_now() >= step.until) return waiting("a majority of the voters has not confirmed the claim");
+    // The hold ends with this step, so the view must stop the clients by then.
+    if (monotonic_now() >= step.until && !serves_any(*node_.view(), whole_)) {
+      return waiting("a majority of the voters has not confirmed the claim");
+    }
   }
   const cluster::Answer answer = outcome_.get();
   if (!answer) return fail(plain_error(answer.error().text));

@@ -52,9 +52,21 @@ void Mover::schedule() {
   world_.after(delay, [self = shared_from_this()] { self->perform(); });
   if (protocol_.step().kind > StepKind::kHandOver) return;
   const Instant limit = std::max(protocol_.step().until, world_.now() + delay + kMoverLooks);
-  world_.at(limit, [self = shared_from_this(), step] {
-    if (self->step_ == step) self->report(Outcome::kMore);
-  });
+  world_.at(limit, [self = shared_from_this(), step] { self->time_out(step); });
+}
+
+// As in migration/slot_move.cc, the hold lasts until the source's core has taken the claim.
+void Mover::time_out(uint64_t step) {
+  if (step_ != step) return;
+  if (protocol_.step().kind == StepKind::kHandOver && !order_.old_switch && source_runs()) {
+    const Slot slot = world_.slot_of_cell(order_.cells.front());
+    const auto* moving = source().view()->slots->migration_of(slot);
+    if (source().view()->owns(slot) && (moving == nullptr || !moving->in_doubt)) {
+      world_.after(kMoverLooks, [self = shared_from_this(), step] { self->time_out(step); });
+      return perform();
+    }
+  }
+  report(Outcome::kMore);
 }
 
 void Mover::report(Outcome outcome, std::string reason) {

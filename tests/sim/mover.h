@@ -46,6 +46,7 @@ class Mover : public std::enable_shared_from_this<Mover> {
   bool has_target();
 
   void schedule();
+  void time_out(uint64_t step);
   void perform();
   void report(Outcome outcome, std::string reason = {});
   void ask_source(cluster::Request request, Then then);
