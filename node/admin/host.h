@@ -17,6 +17,7 @@
 #include "node/cluster/events.h"
 #include "node/cluster/refusal.h"
 #include "node/cluster/view.h"
+#include "node/metrics/snapshot.h"
 
 namespace guccho::admin {
 
@@ -65,6 +66,8 @@ struct StatusFacts {
   std::vector<NodeId> in_sync_replicas;  // of a primary
   bool draining = false;
   std::string persistence_error;
+  std::vector<metrics::SetAsideFile> set_aside;
+  timelines::TimelineHistory history;
   std::string sync_error;
   std::string live_settings;  // their digest; empty: none
   std::string_view intake;    // as NodeStatus.intake

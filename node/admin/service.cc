@@ -54,6 +54,8 @@ void keep_facts(v1::NodeStatus& s) {
   s.clear_expiring_keys();
   s.clear_used_memory();
   s.clear_foreign_keys();
+  s.clear_timeline_history();
+  for (v1::SetAsideFile& file : *s.mutable_set_aside()) file.clear_age_seconds();
   s.mutable_memory()->clear_slot_bytes();
   s.clear_replication_offset();
   if (s.has_migration()) {

@@ -5,6 +5,7 @@
 #include <fmt/core.h>
 
 #include "node/base/encoding.h"
+#include "node/timelines/history_text.h"
 
 namespace guccho::admin {
 namespace {
@@ -173,6 +174,16 @@ void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* o
   memory->set_evicts_any_key(facts.evicts_any_key);
   memory->mutable_slot_bytes()->Add(facts.slot_bytes.begin(), facts.slot_bytes.end());
   out->set_foreign_keys(facts.foreign_keys);
+  out->set_timeline_history(timelines::print_history(facts.history));
+  const timelines::TimelineName root = facts.view ? facts.view->root : timelines::TimelineName();
+  out->set_has_foreign_copy(root.value != 0 && facts.history.root.value != 0 && facts.history.root != root);
+  for (const metrics::SetAsideFile& file : facts.set_aside) {
+    v1::SetAsideFile* told = out->add_set_aside();
+    told->set_path(file.path);
+    told->set_is_tail(file.is_tail);
+    told->set_bytes(file.bytes);
+    told->set_age_seconds(file.age_seconds);
+  }
   out->set_live_settings(facts.live_settings);
   out->set_intake(std::string(facts.intake));
   if (facts.follow_lag) out->mutable_copy()->set_lag_ms(static_cast<uint64_t>(facts.follow_lag->count()));

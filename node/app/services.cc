@@ -76,7 +76,10 @@ class AdminBridge final : public admin::AdminHost {
     facts.in_sync = replication.is_primary || (facts.link == admin::ReplicationLink::kUp && !facts.view->is_non_member());
     if (replication.is_primary) facts.in_sync_replicas = node_.hand_over().synced_replicas();
     facts.migration = facts_of(node_.slot_moves().log().last_export());
-    facts.persistence_error = node_.persistence().measure().error;
+    metrics::PersistencePart files = node_.persistence().measure();
+    facts.persistence_error = std::move(files.error);
+    facts.set_aside = std::move(files.set_aside);
+    facts.history = node_.host().timeline_history();
     facts.sync_error = replication.sync_error;
     facts.cross_slot_commands = cross_slot_commands(node_);
     if (const auto live = node_.state().config()->live) facts.live_settings = config::digest_of(*live);

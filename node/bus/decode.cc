@@ -125,6 +125,39 @@ GenerationInfo decode_generation(Reader& in) {
           .files_fail = (w.flags & 64) != 0};
 }
 
+// A history whose offsets are out of order counts as unknown.
+timelines::TimelineHistory decode_history(Reader& in) {
+  const auto offset = [](const wire::Be64& number) { return ReplOffset(static_cast<int64_t>(number.get())); };
+  const auto head = in.pod<wire::History>(Reject::kBadExtension);
+  timelines::TimelineHistory history{.root = timelines::TimelineName(head.root.get()),
+                                     .epoch = ConfigEpoch(head.epoch.get()),
+                                     .last_write = offset(head.last_write),
+                                     .end = offset(head.end)};
+  for (size_t left = head.timelines; left > 0; --left) {
+    const auto w = in.pod<wire::Timeline>(Reject::kBadExtension);
+    history.timelines.push_back({timelines::TimelineName(w.name.get()), offset(w.start)});
+  }
+  return history.is_known() && timelines::is_well_formed(history) ? history : timelines::TimelineHistory();
+}
+
+HistoryInfo decode_history_info(Reader& in) {
+  using timelines::TimelineName;
+  const auto w = in.pod<wire::HistoryInfo>(Reject::kBadExtension);
+  return {.copy = decode_history(in),
+          .is_loading = (w.flags & 1) != 0,
+          .has_complete_files = (w.flags & 2) != 0,
+          .root = {TimelineName(w.root.get()), w.root_version.get()},
+          .move_target = w.move_target.get(),
+          .receivers_primary = w.receivers_primary.get(),
+          .receivers_root = {TimelineName(w.receivers_root.get()), w.receivers_root_version.get()}};
+}
+
+Witness decode_witness(Reader& in) {
+  constexpr uint64_t kOldest = uint64_t{1} << 40;  // keeps sums of times in range
+  const Millis age(static_cast<int64_t>(std::min(in.pod<wire::Be64>(Reject::kBadLength).get(), kOldest)));
+  return {.primary = decode_history(in), .age = age};
+}
+
 VoterList decode_voters(Reader& in) {
   const auto w = in.pod<wire::Voters>(Reject::kBadVoters);
   VoterList list{.version = w.version.get(), .founder = get_optional_name(w.founder), .primaries = w.primaries != 0};
@@ -184,6 +217,9 @@ void decode_extension(uint16_t type, std::string_view data, Extensions& out) {
       out.digests = Digests{.members = w.members.get(), .state = w.state.get()};
       break;
     }
+    case wire::kExtHistory:
+      out.history = decode_history_info(in);
+      break;
     default:  // of a newer Redis: skipped, as Redis skips what it does not know
       break;
   }
@@ -320,6 +356,7 @@ ClaimBody decode_claim_body(Reader& in) {
     body.ledger.votes.push_back({get_name(w.candidate), get_name(w.primary), CurrentEpoch(w.epoch.get())});
   }
   if (in.left() != 0) decode_rosters(in, body);
+  if (in.left() != 0) body.witness = decode_witness(in);
   return body;
 }
 
@@ -351,7 +388,11 @@ Header decode_header(const wire::Header& w, MessageType type) {
                       .has_data = (w.own_flags & 32) != 0,
                       .has_databases = (w.own_flags & 64) != 0,
                       .stands = (w.own_flags & 128) != 0,
-                      .needed_silence_s = w.own_needed_silence.get()};
+                      .needed_silence_s = w.own_needed_silence.get(),
+                      .incarnation = w.own_incarnation.get(),
+                      .rejects_incarnation = (w.own_admission & 1) != 0,
+                      .knows_all_owners = (w.own_admission & 2) != 0,
+                      .disputes_slots = (w.own_admission & 4) != 0};
   }
   return h;
 }

@@ -95,6 +95,36 @@ std::string encode_generation(const GenerationInfo& info) {
   return out;
 }
 
+void append_history(std::string& out, const timelines::TimelineHistory& history) {
+  wire::History head{};
+  head.root.set(history.root.value);
+  head.epoch.set(history.epoch.value);
+  head.last_write.set(static_cast<uint64_t>(history.last_write.value));
+  head.end.set(static_cast<uint64_t>(history.end.value));
+  head.timelines = static_cast<uint8_t>(history.timelines.size());
+  append(out, head);
+  for (const timelines::Timeline& timeline : history.timelines) {
+    wire::Timeline w{};
+    w.name.set(timeline.name.value);
+    w.start.set(static_cast<uint64_t>(timeline.start.value));
+    append(out, w);
+  }
+}
+
+std::string encode_history_info(const HistoryInfo& info) {
+  wire::HistoryInfo w{};
+  w.root.set(info.root.name.value);
+  w.root_version.set(info.root.version);
+  w.move_target.set(info.move_target);
+  w.receivers_primary.set(info.receivers_primary);
+  w.receivers_root.set(info.receivers_root.name.value);
+  w.receivers_root_version.set(info.receivers_root.version);
+  w.flags = static_cast<uint8_t>((info.is_loading ? 1 : 0) | (info.has_complete_files ? 2 : 0));
+  std::string out(bytes_of(w));
+  append_history(out, info.copy);
+  return out;
+}
+
 wire::ClientAddress encode_client(const ClientAddress& a) {
   wire::ClientAddress w{};
   put_text(w.ipv4, a.ipv4);
@@ -140,6 +170,7 @@ uint16_t append_extensions(std::string& out, const Extensions& e) {
     w.state.set(e.digests->state);
     writer.add(wire::kExtDigests, bytes_of(w));
   }
+  if (e.history) writer.add(wire::kExtHistory, encode_history_info(*e.history));
   return writer.count();
 }
 
@@ -183,6 +214,9 @@ wire::Header encode_header(const Header& h) {
     w.own_electorate_tag.set(h.own->electorate_tag);
     w.own_electorate_digest.set(h.own->electorate_digest);
     w.own_needed_silence.set(h.own->needed_silence_s);
+    w.own_incarnation.set(h.own->incarnation);
+    w.own_admission = static_cast<uint8_t>((h.own->rejects_incarnation ? 1 : 0) | (h.own->knows_all_owners ? 2 : 0) |
+                                           (h.own->disputes_slots ? 4 : 0));
     w.own_flags = static_cast<uint8_t>(
         (h.own->list_accepted ? 1 : 0) | (h.own->by_list ? 2 : 0) | (h.own->meant ? 4 : 0) | (h.own->unsure ? 8 : 0) |
         (h.own->in_handshake ? 16 : 0) | (h.own->has_data ? 32 : 0) | (h.own->has_databases ? 64 : 0) |
@@ -313,7 +347,14 @@ struct BodyWriter {
     append(out, w);
     append_claim(out, body.claim);
     append_ledger(out, body.ledger);
-    if (!body.ledger.rosters.empty() || body.standing != Standing()) append_rosters(out, body.ledger.rosters, body.standing);
+    if (!body.ledger.rosters.empty() || body.standing != Standing() || body.witness) {
+      append_rosters(out, body.ledger.rosters, body.standing);
+    }
+    if (!body.witness) return;
+    wire::Be64 age{};
+    age.set(static_cast<uint64_t>(body.witness->age.count()));
+    append(out, age);
+    append_history(out, body.witness->primary);
   }
 };
 

@@ -11,6 +11,7 @@
 #include "node/base/time.h"
 #include "node/base/types.h"
 #include "node/slots/slots.h"
+#include "node/timelines/history.h"
 
 namespace guccho::bus {
 
@@ -79,8 +80,10 @@ struct OwnHeader {
   static constexpr uint8_t kCommitVersion = 6;
   // From this version on a node knows light frames and Digests.
   static constexpr uint8_t kLightVersion = 7;
+  // From this version on a node knows HistoryInfo, Witness, incarnations and disputes about slots.
+  static constexpr uint8_t kHistoryVersion = 8;
 
-  uint8_t version = kLightVersion;  // of our dialect; a greater one is read as this one
+  uint8_t version = kHistoryVersion;  // of our dialect; a greater one is read as this one
   Release release = {};
   uint64_t electorate_tag = 0;     // names the voter list that the sender knows (cluster/electorate.h); 0: none
   uint32_t electorate_digest = 0;  // of what that list says; 0: none, or the sender's version does not tell it
@@ -96,6 +99,11 @@ struct OwnHeader {
   bool stands = false;         // it has asked for votes, and may still win by them
   // In a request for a vote: the copy is too old if the voter has heard the primary serve within so many seconds.
   uint32_t needed_silence_s = 0;
+  // For cluster/incarnation.cc and cluster/admission.cc. Strangers get these too.
+  uint32_t incarnation = 0;          // a random number for one start of the sender; 0: its version does not tell
+  bool rejects_incarnation = false;  // another process answers under the receiver's name
+  bool knows_all_owners = false;     // each slot has an owner in the sender's view
+  bool disputes_slots = false;       // in a MEET: the sender knows other owners of the receiver's slots
   friend bool operator==(const OwnHeader&, const OwnHeader&) = default;
 };
 
@@ -157,6 +165,33 @@ struct GenerationInfo {
   friend bool operator==(const GenerationInfo&, const GenerationInfo&) = default;
 };
 
+// The root that the data of a shard should have (cluster/roots.cc).
+struct ShardRoot {
+  timelines::TimelineName name = {};  // zero: unknown
+  uint64_t version = 0;               // grows with each change of the name
+  friend bool operator==(const ShardRoot&, const ShardRoot&) = default;
+};
+
+// Where the sender's data comes from. Nodes are named by the first 64 bits of their IDs, and zero means none.
+struct HistoryInfo {
+  timelines::TimelineHistory copy = {};
+  bool is_loading = false;          // `copy` is from the marks of its files, and may end sooner than it says
+  bool has_complete_files = false;  // a primary that asks for a takeover: its files said that they lack nothing
+  ShardRoot root = {};              // of a serving primary
+  uint64_t move_target = 0;         // of a primary that gives slots away
+  // The receiver's shard, as the sender knows it.
+  uint64_t receivers_primary = 0;
+  ShardRoot receivers_root = {};
+  friend bool operator==(const HistoryInfo&, const HistoryInfo&) = default;
+};
+
+// What a voter last heard of the data of the candidate's primary.
+struct Witness {
+  timelines::TimelineHistory primary;
+  Millis age{0};
+  friend bool operator==(const Witness&, const Witness&) = default;
+};
+
 // A voter list (see cluster/electorate.h).
 struct VoterList {
   uint64_t version = 0;    // 0: no list yet
@@ -207,9 +242,10 @@ struct Extensions {
   std::optional<VoterList> voters;
   std::optional<Placement> placement;
   std::optional<Digests> digests;
+  std::optional<HistoryInfo> history;
   bool empty() const {
     return !hostname && !human_name && forgotten.empty() && !shard_id && !generation && !client_address && !voters &&
-           !valkey_client_address && !zone && !placement && !digests;
+           !valkey_client_address && !zone && !placement && !digests && !history;
   }
 };
 
@@ -322,6 +358,7 @@ struct ClaimBody {
   Claim claim = {};
   Ledger ledger = {};
   Standing standing = {};
+  std::optional<Witness> witness = {};  // in a vote
 };
 
 using Body =

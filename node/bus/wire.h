@@ -69,7 +69,9 @@ struct Header {
   Be32 own_electorate_digest;
   uint8_t own_release[3];  // major, minor, patch
   Be32 own_needed_silence;  // seconds
-  uint8_t zero[5];          // here it ends
+  Be32 own_incarnation;
+  // Bit 0: rejects the receiver's incarnation, 1: knows all owners, 2: disputes slots. Here `notused1` ends.
+  uint8_t own_admission;
   Be16 plain_port;
   Be16 bus_port;
   Be16 flags;
@@ -171,6 +173,7 @@ enum ExtensionType : uint16_t {
   kExtVoters = 0x4703,
   kExtPlacement = 0x4704,  // a byte whose bit 0 asks for classic voters, then the machine's name and a zero
   kExtDigests = 0x4705,
+  kExtHistory = 0x4706,
 };
 
 struct Extension {
@@ -198,6 +201,31 @@ struct Generation {
   uint8_t zero[7];
 };
 static_assert(sizeof(Generation) == 112);  // a Be64 with the boot may follow
+
+// Followed by the Timelines.
+struct History {
+  Be64 root;
+  Be64 epoch;
+  Be64 last_write;
+  Be64 end;
+  uint8_t timelines;
+};
+
+struct Timeline {
+  Be64 name;
+  Be64 start;
+};
+
+// Followed by a History.
+struct HistoryInfo {
+  Be64 root;
+  Be64 root_version;
+  Be64 move_target;
+  Be64 receivers_primary;
+  Be64 receivers_root;
+  Be64 receivers_root_version;
+  uint8_t flags;  // bit 0: loading, 1: complete files
+};
 
 struct Digests {
   Be32 members;
@@ -272,7 +300,8 @@ struct OpenVote {
   Be64 epoch;
 };
 
-// May end a CLAIM between nodes that know rosters. Followed by the Rosters.
+// May end a CLAIM between nodes that know rosters. Followed by the Rosters. Between nodes that know histories, a vote
+// may then have a witness: a Be64 with its age in milliseconds, and a History.
 struct RosterHead {
   Be64 boot;
   uint8_t accepts_loss;

@@ -3,6 +3,8 @@
 // Without `cluster-enabled yes`, a node that was never in a cluster is *lone*: it serves all slots and owns none. So an
 // empty one yields to whoever gives it slots. One with keys takes all slots before its first handshake, and refuses a
 // node that has data too: the greater epoch would make the other one drop its keys.
+//
+// For the same reason, two clusters refuse each other if both know an owner of one slot and no node in common.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -80,7 +82,37 @@ void before_handshake(Core& c) {
 }
 
 bool may_refuse(const Core& c) {
-  return has_keys_alone(c) || uses_databases(c) || c.config.acknowledge_replica;
+  return has_keys_alone(c) || uses_databases(c) || c.config.acknowledge_replica || c.slots.assigned() != 0;
+}
+
+bool disputes_slots(const Core& c, const bus::Header& h) {
+  if (h.own && (h.own->disputes_slots || (h.own->knows_all_owners && c.slots.assigned() != 0))) return true;
+  bool has_owner = false;
+  if (h.slots != nullptr) h.slots->for_each([&](Slot s) { has_owner |= c.slots.owner(s) != nullptr; });
+  return has_owner;
+}
+
+bool has_node_in_common(const Core& c, const bus::Message& m) {
+  const bus::Header& h = m.header;
+  const auto is_known = [&c](const NodeId& id) { return c.find(id) != nullptr; };
+  const bool lists_this_node = h.own && h.own->meant && !h.own->in_handshake;
+  return lists_this_node || (h.primary && is_known(*h.primary)) ||
+         std::ranges::any_of(std::get<bus::PingBody>(m.body).gossip, is_known, &bus::Gossip::id);
+}
+
+bool is_from_rival_cluster(Core& c, const bus::Message& m) {
+  if (c.find(m.header.sender) != nullptr || !disputes_slots(c, m.header) || has_node_in_common(c, m)) return false;
+  if (std::exchange(c.last_refused, m.header.sender) != m.header.sender)
+    report_rival_cluster(c, m.header.sender.view());
+  return true;
+}
+
+void report_rival_cluster(Core& c, std::string_view node) {
+  c.log(
+      LogLevel::kWarning,
+      fmt::format("Handshake with node {} refused. AnotherCluster: both nodes know an owner of the same slots, and no "
+                  "node in common. To merge two clusters, import the keys of one, and reset its nodes.",
+                  node));
 }
 
 bool admits(Core& c, const bus::Header& h) {

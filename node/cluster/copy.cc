@@ -1,34 +1,15 @@
-// How good a replica's copy is: whole, behind, or none at all. An empty or partial copy must not pass for a whole one,
-// and a node that serves such a copy records the loss.
-#include <fmt/core.h>
-
-#include <algorithm>
-
+// How good a replica's copy is: whole, behind, or none at all. An empty or partial copy must not pass for a whole one.
+//
+// The timeline histories decide. The data generations and shard IDs below them are for copies of an unknown root.
 #include "node/cluster/rules.h"
+#include "node/timelines/comparison.h"
 
 namespace guccho::cluster {
-
-namespace {
-
-// A heartbeat that arrives sooner after the replication link broke may have left before that.
-constexpr Millis kHeartbeatInFlight{500};
-
-// The greatest offset that a member of the shard is known to have reached. A sibling that kept running is left out: its
-// announced offset may only be newer than the one that our runtime reported last.
-ReplOffset furthest_offset(const Core& c, const Node& primary) {
-  ReplOffset furthest = c.primary_reached;
-  for (const Node* sibling : primary.replicas) {
-    const bool stopped = sibling->has(bus::kFlagPfail | bus::kFlagFail) || sibling->generation.held_partial;
-    if (sibling != c.self && stopped && is_ahead(*sibling, primary.id, furthest)) furthest = sibling->offset;
-  }
-  return furthest;
-}
-
-}  // namespace
 
 void on_event(Core& c, const DataDropped&) {
   if (c.self->is_primary()) return;
   c.own.held = {};
+  c.history = {};
   c.held_partial = false;
   c.save_own = true;
   c.changed(Urgency::kNow);
@@ -61,6 +42,9 @@ void forget_empty_copy(Core& c, const Node& primary) {
 // This node's data as an empty primary, and the data of another shard, are nothing here. Where shards have no
 // names (Redis 7.0 primaries) any replica's data may be the shard's.
 bool holds_nothing_of(const Core& c, const Node& primary) {
+  const Origin origin = origin_of(c.history, primary);
+  if (origin == Origin::kForeign || (origin == Origin::kShard && !c.non_empty.empty()))
+    return origin == Origin::kForeign;
   const NodeId& source = c.own.held.source;
   if (source.is_null()) return true;
   if (source == primary.id) return false;
@@ -71,14 +55,24 @@ bool holds_nothing_of(const Core& c, const Node& primary) {
   return !shard.is_null() && !primary.shard_id.is_null() && shard != primary.shard_id;
 }
 
-// A former primary without keys has nothing to offer until it has synced.
+// A former primary without keys has nothing to offer until it has synced. Neither has a node with another root.
 HeldData offered_copy(const Core& c) {
   const bool nothing = c.self->is_replica() && c.own.held.source == c.self->id && c.non_empty.empty();
-  return nothing ? HeldData() : c.own.held;
+  const Origin origin = c.self->primary != nullptr ? origin_of(c.history, *c.self->primary) : Origin::kUnknown;
+  if (nothing || origin == Origin::kForeign) return {};
+  const bool is_unnamed = origin == Origin::kShard && !c.non_empty.empty() && c.own.held.source.is_null();
+  return is_unnamed ? HeldData{.source = c.self->primary->id, .generation = DataGeneration()} : c.own.held;
 }
 
-bool is_ahead(const Node& replica, const NodeId& primary, ReplOffset offset) {
-  return replica.generation_heard && replica.generation.held_source == primary && replica.offset > offset;
+std::partial_ordering rank_copies(const Core& c, const Node& first, const Node& second) {
+  const auto history = [&c](const Node& n) -> const TimelineHistory& { return &n == c.self ? c.history : n.told.copy; };
+  const auto offset = [&c](const Node& n) { return &n == c.self ? c.replication.offset : n.offset; };
+  const std::partial_ordering order = timelines::rank(history(first), history(second));
+  return order != std::partial_ordering::unordered ? order : offset(first) <=> offset(second);
+}
+
+bool is_ahead(const Core& c, const Node& replica, const NodeId& primary, const Node& other) {
+  return replica.generation_heard && replica.generation.held_source == primary && rank_copies(c, replica, other) > 0;
 }
 
 // The runtime may report that the link is up before SyncedFrom arrives.
@@ -87,39 +81,12 @@ bool receives_copy(const Core& c) {
   return !c.loaded || c.replication.full_sync || (c.replication.link_up && c.own.held.source.is_null());
 }
 
-void note_primary_offset(Core& c, const Node& sender) {
-  if (&sender != c.self->primary || c.replication.link_up || sender.generation.awaiting_takeover) return;
-  if (c.replication.down_since && c.now - *c.replication.down_since < kHeartbeatInFlight) return;
-  c.primary_reached = std::max(c.primary_reached, sender.offset);
-}
-
 // FAIL outlasts a primary's return by twice the node timeout. Meanwhile the primary feeds us or asks us to take over.
 bool primary_is_back_with_more(const Core& c) {
   const Node& primary = *c.self->primary;
   const bool answers = primary.link_open && primary.answered_here && c.now - primary.heard < c.config.node_timeout;
   if (!answers || c.replication.link_up) return false;
-  return c.held_partial || (!primary.generation.awaiting_takeover && primary.offset > c.replication.offset);
-}
-
-void record_loss(Core& c, DataLoss::Kind kind, uint64_t missed_bytes) {
-  c.own.loss = {.kind = kind, .at = c.wall, .missed_bytes = missed_bytes};
-  c.save_own = true;
-}
-
-void record_loss_by_promotion(Core& c, const Node& primary) {
-  if (is_member(c) && !c.replication.diverged) return;
-  // A former primary without keys may follow a shard that has none either.
-  if (c.own.held.source != c.self->id && holds_nothing_of(c, primary) && !c.replication.link_up) {
-    c.log(LogLevel::kWarning, "DataLost: this replica takes over without a copy of its primary's data.");
-    return record_loss(c, DataLoss::Kind::kPromotedEmpty);
-  }
-  const int64_t missed = std::max<int64_t>(furthest_offset(c, primary).value - c.replication.offset.value, 0);
-  const bool never_followed = c.own.held.source == c.self->id && primary.failed();
-  if (missed == 0 && !never_followed && !c.held_partial && !c.replication.diverged && !is_non_member(c)) return;
-  c.log(LogLevel::kWarning, fmt::format("DataLost: this replica was not in sync and takes over: it {}.",
-                                        missed == 0 ? "may lack the last writes"
-                                                    : fmt::format("lacks at least {} bytes of writes", missed)));
-  record_loss(c, DataLoss::Kind::kPromotedOutOfSync, static_cast<uint64_t>(missed));
+  return c.held_partial || (!primary.generation.awaiting_takeover && rank_copies(c, primary, *c.self) > 0);
 }
 
 }  // namespace guccho::cluster

@@ -40,6 +40,9 @@ Core::Core(Config c, const PersistedData& data, Rng r)
   for (const auto& [id, shard] : own.shards) {
     if (Node* n = find(id)) n->shard_id = shard;
   }
+  for (const auto& [id, root] : own.roots) {
+    if (Node* n = find(id)) n->root = root;
+  }
   self->shard_id = own.shard_id;
   for (const NodeId& id : own.shard_members) {
     if (Node* n = find(id); n != nullptr && n->primary == nullptr) n->shard_id = own.shard_id;
@@ -79,9 +82,9 @@ void Core::close_link(Node& node) {
   nodes.detach_link(node);
 }
 
-void Core::drop_keys(const SlotSet& foreign) {
+void Core::drop_keys(const SlotSet& foreign, bool may_be_last_copy) {
   foreign.for_each([this](Slot s) { require(slots.owner(s) != self, "a node deletes no keys of its own slots"); });
-  emit(DropKeysInSlots{.slots = foreign});
+  emit(DropKeysInSlots{.slots = foreign, .may_be_last_copy = may_be_last_copy});
 }
 
 }  // namespace guccho::cluster

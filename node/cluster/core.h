@@ -40,11 +40,34 @@ struct AwaitingTakeover {
   bool bounded = false;  // we hold an older copy: serve it after a while, as Redis would
   bool outdated = false;  // of that copy, see DatasetLoaded
   ReplOffset offset;      // of that copy; keys that expire move our own on
+  TimelineHistory files = {};  // of that copy
   Instant since{};
   NodeId candidate;
   Instant asked_at{};
   std::optional<Instant> first_holder_heard;
   bool no_member_left = false;
+  bool has_complete_files = false;  // by their marks, but a replica has more (restart_check.cc)
+};
+
+// Restarted from complete files (restart_check.cc).
+struct RestartCheck {
+  TimelineHistory files = {};  // unknown: no check runs
+  Instant since{};
+  bool waits = false;  // for the answers of replicas
+};
+
+// Whether peers know another process under this node's ID (incarnation.cc).
+struct TwinState {
+  bool has_rejections = false;
+  bool is_duplicate = false;
+  Instant since{};
+  bool was_logged = false;
+};
+
+// What a voter last heard of this replica's primary, and when (lost_writes.cc).
+struct PrimarySighting {
+  TimelineHistory history;
+  Instant at{};
 };
 
 // Back after not running for a while (absence.cc).
@@ -154,6 +177,7 @@ struct ShardMoves {
   std::map<uint16_t, NodeId> migrating;
   std::map<uint16_t, NodeId> importing;
   SlotSet useless;  // what is here of them is a copy or a remainder
+  SlotSet taken;    // another shard has claimed them, and no move is known
   std::map<std::string, SlotSet> imports;  // of a Valkey primary, by name: what is here of them is a copy
 };
 
@@ -218,6 +242,7 @@ struct Core {
 
   Config config;
   Rng rng;
+  const uint32_t incarnation = static_cast<uint32_t>(rng.next()) | 1U;
   Instant now{};
   UnixMillis wall{};
   std::optional<Instant> started;   // the first step
@@ -261,10 +286,16 @@ struct Core {
   Fitness fitness;
   std::optional<Instant> relief_due;    // when this replica asks its failing primary for the role
   std::optional<Instant> served_until;  // the last time that this process served slots
-  ReplOffset primary_reached;  // the greatest offset that our primary announced while our link was down
+  TimelineHistory history;              // of this node's data
+  // For lost_writes.cc.
+  ReplOffset primary_reached;  // the greatest offset that a primary without a history announced while our link was down
+  std::optional<Instant> linked_until;  // when the last byte came over the replication link
+  std::vector<PrimarySighting> sightings;  // from the votes of this election
 
   ManualFailover manual;
   AwaitingTakeover awaiting;
+  RestartCheck restart;
+  TwinState twin;
   MemberState members;
   Absence absence;
   std::optional<Instant> last_step;  // of any event (notice_stand_still)
@@ -348,7 +379,7 @@ struct Core {
   void rename_node(Node& node, const NodeId& id);
   void close_link(Node& node);
   // Deletes keys. The slots must belong to other nodes.
-  void drop_keys(const SlotSet& foreign);
+  void drop_keys(const SlotSet& foreign, bool may_be_last_copy = false);
 
   Node* find(const NodeId& id) const { return nodes.find(id); }
   // The primary whose slots we speak for: ourselves, or our primary.

@@ -60,6 +60,7 @@ struct FlushData {};
 // Keys in slots that another node now owns.
 struct DropKeysInSlots {
   SlotSet slots;
+  bool may_be_last_copy = false;  // no move took the keys to the new owner, so they are set aside first
 };
 // Manual failover, primary side: refuse (hold back) writes until the instant or ResumeWrites; report ReplicationStatus
 // once no write is under way any more.

@@ -31,13 +31,14 @@ bool sibling_holds_more(const Core& c) {
     const bool synced = r.generation_heard && r.generation.held_source == primary && !r.generation.held_partial;
     // A restarted one does not stand by itself. The primary asks it on its return, or an order promotes it.
     const bool loads = r.generation.receiving && r.generation.held_source == primary;
-    found |= (synced || loads || is_ahead(r, primary, c.replication.offset)) && !r.has(bus::kFlagPfail | bus::kFlagFail);
+    found |= (synced || loads || is_ahead(c, r, primary, *c.self)) && !r.has(bus::kFlagPfail | bus::kFlagFail);
   }
   return found;
 }
 
 // Why this replica does not stand. Null: it may.
 const char* reason_not_to_stand(Core& c) {
+  if (c.twin.is_duplicate) return "";  // incarnation.cc reports it
   if (c.voters.unsure()) return "VotesForgotten: what we did as a voter is not known";
   if (accepted_small_list(c)) return "SmallVoterList: a list of fewer than three voters is being agreed on";
   if (!c.can_save()) return "StateNotSaved: the epoch of an election could not be written to disk";
@@ -111,6 +112,7 @@ void ask_for_votes(Core& c) {
   // The shards that go first may have taken the next epochs, and not told so yet.
   e.ask(c.now,
         {c.epochs.advance(e.shards_ahead()), c.self->primary->config_epoch, own_standing(c), primary_as_member(c)});
+  c.sightings.clear();
   c.save_now();
   c.notice(fmt::format("Starting a failover election for epoch {}.", e.epoch().value));
   c.count("guccho_cluster_elections_started_total");
@@ -176,6 +178,9 @@ void on_auth_ack(Core& c, Node& sender, const bus::Message& m) {
   if (c.now - e.start() > election_deadline(c))
     return;  // of an election that has expired, perhaps while we were frozen
   if (votes_by_list(c) && (!h.own || !names_our_list(c, *h.own))) return;
+  if (const auto* body = std::get_if<bus::ClaimBody>(&m.body); body != nullptr && body->witness) {
+    if (!e.votes().contains(sender.id)) c.sightings.push_back({body->witness->primary, c.now - body->witness->age});
+  }
   e.add_vote(sender.id);
   count_votes(c);
 }
@@ -213,7 +218,9 @@ void take_over(Core& c, const std::string& reason) {
   if (old != nullptr && old->owns_slots()) record_loss_by_promotion(c, *old);
   if (own_standing(c) != bus::Standing()) void_rosters_of(c, c.self->id, c.self->config_epoch);
   c.nodes.make_primary(*c.self);
+  c.own.released_root = TimelineName();
   if (old != nullptr) {
+    c.self->root = old->root;
     if (const auto slots = c.slots.claimed_by(*old)) {
       slots->for_each([&c](Slot s) { c.slots.assign(s, *c.self); });
     }

@@ -41,9 +41,9 @@ bool is_suspected(const Node& n) {
   return n.has(bus::kFlagPfail | bus::kFlagFail);
 }
 
-// Of Guccho siblings with equal offsets the smaller ID goes first. A Redis sibling would not wait for this node.
+// Of Guccho siblings with equal copies the smaller ID goes first. A Redis sibling would not wait for this node.
 bool goes_first(const Core& c, const Node& sibling) {
-  if (sibling.offset != c.replication.offset) return sibling.offset > c.replication.offset;
+  if (const std::partial_ordering order = rank_copies(c, sibling, *c.self); order != 0) return order > 0;
   return sibling.is_guccho() && sibling.id < c.self->id && !is_suspected(sibling);
 }
 
@@ -194,7 +194,8 @@ Millis jitter(Core& c, Millis most) {
 std::vector<Node*> electable_siblings(const Core& c) {
   std::vector<Node*> siblings = c.self->primary->replicas;
   std::erase_if(siblings, [&c](const Node* r) {
-    return r == c.self || r->has(bus::kFlagNoFailover) || !may_be_elected(c, *r, {.boot = r->generation.boot});
+    return r == c.self || r->has(bus::kFlagNoFailover) || origin_of(r->told.copy, *r->primary) == Origin::kForeign ||
+           !may_be_elected(c, *r, {.boot = r->generation.boot});
   });
   return siblings;
 }

@@ -16,6 +16,9 @@
 
 namespace guccho::cluster {
 
+using timelines::TimelineHistory;
+using timelines::TimelineName;
+
 // A bus connection. Outbound links are named by the core (OpenLink); inbound ones by the runtime, with the top bit set.
 struct LinkId : Strong<struct LinkIdTag, uint64_t> {
   using Strong::Strong;
@@ -215,6 +218,11 @@ struct DiskStatus {
 
 // --- data and replication ---
 
+// Before a load, what the marks of the files say. The copy may end sooner than this history does.
+struct FilesFound {
+  TimelineHistory history;
+};
+
 // Once per start, when loading ended; until then the node serves nothing and takes part in gossip only.
 struct DatasetLoaded {
   enum class Outcome {
@@ -227,6 +235,7 @@ struct DatasetLoaded {
   SlotSet non_empty;  // slots that hold keys
   // Not written under our last generation: the offset may be of another history than that of our replicas.
   bool outdated = false;
+  TimelineHistory history = {};
 };
 
 // The node takes writes that its files will not have, though these may call themselves complete.
@@ -274,6 +283,7 @@ struct ReplicationStatus {
   // Primary: the MemberRule::version that was in force before `offset` was read.
   uint64_t rule_version = 0;
   std::vector<ReplicaProgress> replicas = {};
+  TimelineHistory history = {};  // of all that was produced or received
 };
 
 // The replica drops its data to load a full sync. It holds no copy until SyncedFrom.
@@ -282,6 +292,7 @@ struct DataDropped {};
 // A full or partial sync from the primary has completed: from now on our data is that primary's.
 struct SyncedFrom {
   NodeId primary;
+  TimelineHistory history = {};
 };
 
 // What a Valkey primary said on the replication link. Ours say such things on the bus (shard_moves.cc).
@@ -329,6 +340,7 @@ struct LightMessages {
 
 using Event = std::variant<Tick, LinkEstablished, LinkFailed, LinkLost, LinkAccepted, MessageReceived, ClientRequest,
                            ConfigChanged, DatasetLoaded, FilesEnded, DatasetStatus, ReplicationStatus, SyncedFrom,
-                           WasAbsent, PublishToCluster, LightMessages, DiskStatus, PrimaryOrder, DataDropped, Fitness>;
+                           WasAbsent, PublishToCluster, LightMessages, DiskStatus, PrimaryOrder, DataDropped, Fitness,
+                           FilesFound>;
 
 }  // namespace guccho::cluster

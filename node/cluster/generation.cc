@@ -2,6 +2,8 @@
 // and serves nothing meanwhile. The exchange: each heartbeat between Guccho nodes says which data the sender holds; the
 // returned primary hears its replicas, names the one with the most data in its heartbeats; that one stands for election
 // with FORCEACK, so that voters (Redis' too) vote although the primary is up.
+//
+// The timeline histories say which copy is the best. Generations and offsets decide only where a history is unknown.
 #include "node/cluster/generation.h"
 
 #include <fmt/core.h>
@@ -10,6 +12,7 @@
 #include <tuple>
 
 #include "node/cluster/rules.h"
+#include "node/timelines/comparison.h"
 
 namespace guccho::cluster {
 
@@ -47,17 +50,21 @@ bool is_our_shards(const Core& c, const NodeId& source) {
 // A replica that synced before it heard our generation says 0: unknown, so it may. A former primary that offers its own
 // data may not have our shard's ID yet.
 bool holds_our_data(const Core& c, const Node& r) {
+  if (const Origin origin = origin_of(r.told.copy, *c.self); origin != Origin::kUnknown) {
+    return origin == Origin::kShard && !r.told.is_loading && !r.generation.held_source.is_null();
+  }
   return r.generation_heard && (r.generation.held_source == r.id || is_our_shards(c, r.generation.held_source));
 }
 
 // Data that was never out of memory comes first; data that came from us is newer than what an earlier primary left.
 bool better(const Core& c, const Node& a, const Node* b) {
   if (b == nullptr) return true;
+  if (const std::partial_ordering order = timelines::rank(a.told.copy, b->told.copy); order > 0 || order < 0) return order > 0;
   // A copy from files is no worse for that where it reaches further in our stream.
   const auto extends = [&c](const Node& one, const Node& other) {
     const bool comparable = other.generation.held_source != c.self->id ||
                             other.generation.held_generation == one.generation.held_generation;
-    return comparable && is_ahead(one, c.self->id, other.offset);
+    return comparable && is_ahead(c, one, c.self->id, other);
   };
   if (extends(a, *b) || extends(*b, a)) return extends(a, *b);
   const auto rank = [&c](const Node& n) {
@@ -69,7 +76,14 @@ bool better(const Core& c, const Node& a, const Node* b) {
 
 // With an older copy of the data of our own, only a replica that is ahead of it is worth asking.
 bool holds_more(const Core& c, const Node& r) {
-  return !c.awaiting.bounded || r.offset > c.awaiting.offset || (c.awaiting.outdated && !r.generation.held_partial);
+  const AwaitingTakeover& a = c.awaiting;
+  if (!a.bounded) return true;
+  if (origin_of(a.files, *c.self) == Origin::kForeign && r.told.copy.last_write > ReplOffset()) return true;
+  // An equal copy that never left memory spares the shard the report of a possible loss.
+  if (const std::partial_ordering order = timelines::rank(r.told.copy, a.files); order != std::partial_ordering::unordered) {
+    return order > 0 || (order == 0 && a.outdated && !r.generation.held_partial);
+  }
+  return r.offset > a.offset || (a.outdated && !r.generation.held_partial);
 }
 
 struct Holders {
@@ -78,6 +92,7 @@ struct Holders {
   bool unreachable = false;  // a replica holds it but cannot be asked now
   bool expected = false;     // a known replica has not spoken yet, and is not suspected
   bool must_wait = false;    // one of those is known as our Guccho replica: its silence decides nothing
+  bool foreign = false;      // a replica has data of another root
 };
 
 // Looks at every known node, not only at those that we know as replicas: one that began to follow us just before we
@@ -99,7 +114,15 @@ Holders look_for_holders(Core& c) {
       h.must_wait |= !askable;
     }
     // It may have all that we lost, and still load it.
-    if (n->primary == c.self && n->generation.receiving) h.unreachable = h.must_wait = true;
+    if (n->primary == c.self && (n->generation.receiving || n->told.is_loading)) h.unreachable = h.must_wait = true;
+    if (n->primary != c.self) continue;
+    const Origin origin = origin_of(n->told.copy, *c.self);
+    h.foreign |= origin == Origin::kForeign;
+    // A replica that could not store the shard's last root offers nothing until it has heard that root again.
+    const TimelineName its_root = n->told.receivers_root.name;
+    if (origin == Origin::kShard && its_root != TimelineName() && its_root != c.self->root.name) {
+      h.unreachable = h.must_wait = true;
+    }
   }
   return h;
 }
@@ -147,7 +170,8 @@ bool turn_to_members(Core& c) {
     Node* n = c.find(member.node);
     if (n == nullptr || (n->generation_heard && n->generation.boot != member.boot)) continue;
     pending = true;
-    if (n->generation_heard && n->primary == c.self && n->link_open && !n->failed() && better(c, *n, best)) best = n;
+    const bool is_ready = n->generation_heard && !n->told.is_loading && n->primary == c.self;
+    if (is_ready && n->link_open && !n->failed() && better(c, *n, best)) best = n;
   }
   a.no_member_left = !pending && (c.members.confirmed || !c.self->owns_slots());
   if (best != nullptr && (a.candidate.is_null() || c.now - a.asked_at >= kAskAgain)) name_candidate(c, *best);
@@ -168,6 +192,7 @@ void load_as_primary(Core& c, const DatasetLoaded& e) {
   c.must_save_own();
   if (!lost) {
     c.own.held = {.source = c.self->id, .generation = c.own.generation};
+    begin_restart_check(c);
     return;
   }
   c.own.base = c.own.generation;
@@ -179,7 +204,7 @@ void load_as_primary(Core& c, const DatasetLoaded& e) {
   }
   c.own.held = {};
   c.awaiting = AwaitingTakeover{
-      .active = true, .bounded = older_copy, .outdated = e.outdated, .offset = e.offset, .since = c.now};
+      .active = true, .bounded = older_copy, .outdated = e.outdated, .offset = e.offset, .files = e.history, .since = c.now};
   c.log(LogLevel::kWarning, fmt::format("This primary was restarted {}. It serves nothing until its replicas have said "
                                         "what they hold.",
                                         !known       ? "and does not know which data it held"
@@ -199,6 +224,7 @@ SyncDecision decide_full_sync(const HeldData& mine, const NodeId& primary, const
 
 void on_event(Core& c, const DatasetLoaded& e) {
   c.loaded = true;
+  c.history = e.history;
   c.non_empty = e.non_empty;
   c.replication.offset = e.offset;
   c.changed(Urgency::kNow);
@@ -221,6 +247,7 @@ void on_event(Core& c, const DatasetLoaded& e) {
   c.held_partial = e.outcome != DatasetLoaded::Outcome::kNothing;
   if (c.self->primary != nullptr) {
     c.emit(SetReplicaOf{.primary = c.self->primary->id, .reason = "as before the restart"});
+    if (c.self->primary->version.knows_histories()) send_ping(c, *c.self->primary);
   }
 }
 
@@ -233,11 +260,14 @@ void on_event(Core& c, const FilesEnded&) {
 }
 
 void on_event(Core& c, const SyncedFrom& e) {
-  const Node* primary = c.find(e.primary);
+  Node* primary = c.find(e.primary);
   // A node that was promoted while it loaded holds its own data by now.
   if (primary == nullptr || c.self->is_primary()) return;
   c.held_partial = false;
   c.primary_reached = ReplOffset();
+  c.sightings.clear();
+  c.history = e.history;
+  if (primary == c.self->primary) note_root_of_sync(c, *primary);
   // A primary that awaits a takeover feeds nobody, so the data is of one of its earlier starts.
   const bool known = primary->generation_heard && !primary->generation.awaiting_takeover;
   const HeldData held{.source = e.primary, .generation = known ? primary->generation.generation : DataGeneration()};
@@ -275,9 +305,23 @@ bus::GenerationInfo own_generation_info(const Core& c) {
           .files_fail = c.fitness.files_fail};
 }
 
+void await_better_copy(Core& c, const Node& replica) {
+  c.own.base = c.own.generation;
+  c.own.held = {};
+  c.must_save_own();
+  c.changed(Urgency::kNow);
+  c.awaiting = {
+      .active = true, .bounded = true, .offset = c.history.end, .files = c.history, .since = c.now, .has_complete_files = true};
+  c.log(LogLevel::kWarning, fmt::format("FilesOutdated: replica {} has writes that the files of this primary lack. This "
+                                        "primary serves nothing, and hands its role over.",
+                                        replica.id.view()));
+  awaiting_tick(c);
+}
+
 void awaiting_tick(Core& c) {
   AwaitingTakeover& a = c.awaiting;
-  if (!a.active || turn_to_members(c)) return;
+  if (c.twin.is_duplicate) a.since = c.now;  // the replicas answer another process
+  if (!a.active || c.twin.is_duplicate || turn_to_members(c)) return;
   const Holders holders = look_for_holders(c);
   if (holders.best != nullptr) {
     if (!a.first_holder_heard) a.first_holder_heard = c.now;
@@ -295,7 +339,7 @@ void awaiting_tick(Core& c) {
     serve_what_we_have(c,
                        a.bounded ? "No replica holds more than the files of this primary: it serves them."
                                  : "No replica holds the data that this primary lost: it serves what it has.",
-                       a.bounded);
+                       a.bounded || holders.foreign);
   } else if (time_is_up && (a.bounded || !holders.must_wait)) {
     serve_what_we_have(c, "No replica took over in time: this primary serves the data that it has.", true);
   }
@@ -317,7 +361,10 @@ void on_generation(Core& c, Node& sender) {
     return;
   }
   if (!c.loaded) return;  // until then `held` is what the last run held
-  if (held.source != sender.id && !is_our_shards(c, offered_copy(c).source) && !is_member(c)) return;
+  const Origin origin = origin_of(c.history, sender);
+  const NodeId source = offered_copy(c).source;
+  const bool has_its_data = origin == Origin::kUnknown ? held.source == sender.id || is_our_shards(c, source) : !source.is_null();
+  if (!has_its_data && !is_member(c)) return;
   if (c.manual.until && c.manual.accepts_loss == g.names_non_member) {
     // The primary serves nothing meanwhile, so the election may take as long as slow disks need.
     if (c.manual.may_start) c.manual.until = c.now + std::max(c.config.manual_failover_timeout, election_deadline(c));

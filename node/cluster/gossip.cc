@@ -112,6 +112,7 @@ void on_extensions(Core& c, Node& sender, const bus::Extensions& x) {
     sender.zone = zone;
     c.changed(Urgency::kTick);
   }
+  if (x.history) on_history_info(c, sender, *x.history);
   if (x.generation) {
     sender.placement = x.placement.value_or(bus::Placement());
     compare_rosters(c, sender, *x.generation);

@@ -78,6 +78,13 @@ std::vector<bus::Gossip> choose_gossip(Core& c, const Node* to) {
 }
 
 // The answer is a judge's report of the failure, or the address at which this node reaches the other one.
+void add_slot_owners(Core& c, std::vector<bus::Gossip>& gossip) {
+  const size_t most = gossip.size() + kMinGossip;
+  for (Node* n : c.nodes) {
+    if (gossip.size() < most && n->owns_slots() && worth_gossip(c, *n)) add_entry(c, *n, gossip);
+  }
+}
+
 void add_answers(Core& c, const bus::PingBody& ping, std::vector<bus::Gossip>& gossip) {
   if (!c.flat.is_on) return;
   for (const bus::Gossip& entry : ping.gossip) {

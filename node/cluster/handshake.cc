@@ -148,6 +148,12 @@ bool on_handshake_pong(Core& c, Node& node, const MessageReceived& e) {
   }
   before_handshake(c);  // its files may have been loading when it began
   if (node.asks_first && node.has(bus::kFlagMeet) && !std::exchange(node.recognised, true)) {
+    // A peer that knows disputes judges the MEET itself, and has the MEET's gossip for that.
+    if (!sender_version(h).knows_histories() && is_from_rival_cluster(c, *e.message)) {
+      c.remove_node(node);
+      return false;
+    }
+    node.disputed = known == nullptr && disputes_slots(c, h) && !has_node_in_common(c, *e.message);
     send_heartbeat(c, node.link, bus::MessageType::kMeet, &node);
     return false;
   }

@@ -45,6 +45,7 @@ bus::Extensions extensions_for(Core& c, const Node* to) {
   if (c.voters.list().version != 0 && can_read(*to, c.voters.list())) x.voters = c.voters.list();
   if (c.self->placement != bus::Placement()) x.placement = c.self->placement;
   if (to->version.knows_light_frames()) x.digests = c.flat.digests;
+  if (to->version.knows_histories()) x.history = history_info_for(c, *to);
   return x;
 }
 
@@ -69,6 +70,9 @@ bus::Header make_header(Core& c, MessageType type, const Node* to) {
   if (c.self->is_replica() && c.self->primary != nullptr) h.primary = c.self->primary->id;
   h.own->in_handshake = to != nullptr && to->in_handshake();
   h.own->has_data = c.slots.assigned() != 0 || !c.non_empty.empty();
+  h.own->incarnation = c.incarnation;
+  h.own->knows_all_owners = c.slots.assigned() == kSlotCount;
+  h.own->disputes_slots = to != nullptr && to->in_handshake() && to->disputed;
   h.own->has_databases = c.other_databases;
   h.own->stands = awaits_votes(c) || c.reelection.round;
   // Release 0.1.0 does not read `stands`. If it reads this heartbeat after the news of the win, only an epoch from
@@ -122,7 +126,9 @@ void send_heartbeat(Core& c, LinkId link, MessageType type, Node* to, bus::PingB
 }  // namespace
 
 void send_heartbeat(Core& c, LinkId link, MessageType type, Node* to) {
-  send_heartbeat(c, link, type, to, {.gossip = choose_gossip(c, to), .extensions = extensions_for(c, to)});
+  std::vector<bus::Gossip> gossip = choose_gossip(c, to);
+  if (type == MessageType::kMeet) add_slot_owners(c, gossip);
+  send_heartbeat(c, link, type, to, {.gossip = std::move(gossip), .extensions = extensions_for(c, to)});
 }
 
 void send_pong(Core& c, LinkId link, Node* to, const bus::PingBody& ping) {

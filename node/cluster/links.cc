@@ -58,6 +58,7 @@ void on_event(Core& c, const LinkEstablished& e) {
   n->ping_sent = pending;
   n->link_open = true;
   n->link_since = c.now;
+  n->answered_on_link.reset();
   on_new_link(*n);
   c.nodes.touch(*n);
   c.changed(Urgency::kRefresh);

@@ -29,7 +29,7 @@ void start(Core& c) {
 
 // As the primary. Writes are held back for twice the time, so that a winner's announcement finds none accepted.
 void on_manual_start(Core& c, Node& sender) {
-  if (!c.self->is_primary() || sender.primary != c.self || c.awaiting.active) return;
+  if (!c.self->is_primary() || sender.primary != c.self || c.awaiting.active || c.restart.waits) return;
   start(c);
   c.manual.replica = sender.id;
   c.emit(PauseWrites{.until = c.now + c.config.manual_failover_timeout * 2});

@@ -78,6 +78,10 @@ void on_event(Core& c, const Tick&) {
 
 void on_event(Core&, const LinkAccepted&) {}
 
+void on_event(Core& c, const FilesFound& e) {
+  if (!c.loaded) c.history = e.history;
+}
+
 void on_event(Core& c, const Fitness& e) {
   c.fitness = e;
 }
@@ -96,6 +100,8 @@ void on_event(Core& c, const DatasetStatus& e) {
 
 void on_event(Core& c, const ReplicationStatus& e) {
   c.changed(e.boot != c.replication.boot ? Urgency::kTick : Urgency::kRefresh);
+  if (e.link_up || c.replication.link_up) c.linked_until = e.last_interaction;
+  if (c.loaded) c.history = e.history;
   c.replication = e;
   if (c.manual.until && c.self->is_primary() && e.writes_stopped) c.manual.writes_stopped = true;
   manual_failover_tick(c);
@@ -188,12 +194,15 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   notice_stand_still(c);
   c.disk_delay.note_step(c.now);
   std::visit([&c](const auto& e) { on_event(c, e); }, event);
+  review_rejections(c);
+  review_restart_check(c);
   review_loneness(c);
   review_claims(c);
   review_arrival(c);
   run_election(c);
   run_reelection(c);
   check_presence(c);
+  review_root(c);
   review_members(c);
   send_news(c);
   const bool tick = std::holds_alternative<Tick>(event);

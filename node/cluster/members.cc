@@ -145,7 +145,7 @@ void set_rule(Core& c, bool active) {
 
 void review_members(Core& c) {
   MemberState& m = c.members;
-  const bool serves = c.self->is_primary() && c.loaded && !c.awaiting.active;
+  const bool serves = c.self->is_primary() && c.loaded && !c.awaiting.active && !c.restart.waits;
   const bool active = serves && c.config.acknowledge_replica && !is_lone(c);
   if (!active && !m.rule.active && c.rosters.all().empty()) return;
   if (active != m.rule.active) m = {.rule = m.rule, .serves_since = c.now, .reviewed_at = c.now};

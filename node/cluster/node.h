@@ -84,6 +84,7 @@ struct Node {
   // Of a handshake: who must answer, null: whoever does; and whether it did, on the present link.
   NodeId expected;
   bool recognised = false;
+  bool disputed = false;          // this node knows other owners of its slots (admission.cc)
   Instant known_since{};          // when the handshake began or the node was added
   std::optional<Instant> met_at;  // when a handshake with it was completed
   Instant met_again{};            // when it was last asked again to meet us
@@ -99,6 +100,13 @@ struct Node {
   PeerVersion version;
   bus::GenerationInfo generation;
   bool generation_heard = false;   // since this process started
+  bus::HistoryInfo told;           // by its last heartbeat
+  Instant told_at{};
+  bus::ShardRoot root;             // of a primary (roots.cc)
+  // For incarnation.cc.
+  uint32_t incarnation = 0;
+  std::optional<Instant> answered_on_link;  // when that incarnation last answered on the present link
+  std::optional<Instant> rejected_us_at;
   bus::OwnHeader own;              // as last heard and meant: by which list it votes
   uint64_t promises_of_list = 0;   // the tag of the list that it held when it last sent its promises
   Instant promises_at{};           // ... and when that came

@@ -18,6 +18,8 @@
 //   optional-arrival <source id> <slots>
 //   optional-arrival-epoch <config epoch of the source>
 //   optional-roster <primary id> <epoch> <number> <binds: 0 or 1> [<member id> <boot>]...   (one line for each)
+//   optional-root <primary id> <root as a decimal number> <version>  (one line for each)
+//   optional-released-root <root>
 //   optional-<name> <values>                                         (for later versions; skipped when not known)
 #include <fmt/core.h>
 
@@ -182,6 +184,10 @@ bool parse_line(std::string_view name, Values& v, OwnState& own) {
     own.arrival.from_epoch = ConfigEpoch(v.number());
   } else if (name == "optional-roster") {
     own.rosters.push_back(v.roster());
+  } else if (name == "optional-root") {
+    own.roots.emplace_back(std::pair{v.id(), bus::ShardRoot{TimelineName(v.number()), v.number()}});
+  } else if (name == "optional-released-root") {
+    own.released_root = TimelineName(v.number());
   } else {
     return false;
   }
@@ -244,6 +250,10 @@ std::string print_own_file(const OwnState& own) {
     for (const bus::Roster::Member& member : r.members) out += fmt::format(" {} {}", member.node.view(), member.boot);
     out += '\n';
   }
+  for (const auto& [primary, root] : own.roots) {
+    out += fmt::format("optional-root {} {} {}\n", primary.view(), root.name.value, root.version);
+  }
+  if (own.released_root != TimelineName()) out += fmt::format("optional-released-root {}\n", own.released_root.value);
   return out;
 }
 

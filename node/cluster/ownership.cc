@@ -51,15 +51,6 @@ void note_lost_slots(Core& c) {
   c.changed(Urgency::kNow);
 }
 
-// The node that took the place of a primary. It may have gained or given away slots since.
-Node* successor_of(const Core& c, const Node& primary) {
-  const auto found = std::ranges::find_if(c.nodes, [&](const Node* n) {
-    return n->owns_slots() && !n->shard_id.is_null() && n->shard_id == primary.shard_id &&
-           n->config_epoch > primary.config_epoch;
-  });
-  return found != c.nodes.end() ? *found : nullptr;
-}
-
 // A slot is rebound only to a greater config epoch; an unowned one, and one that its owner has given up, to anybody.
 void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) {
   Node* mine = &c.shard_primary();
@@ -107,7 +98,13 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
     return;
   }
   // The primary may end before it has deleted these keys, or told of them.
-  if (mine != c.self && mine->owns_slots() && mine->version.knows_claims()) c.moves.of_primary.useless |= lost_by_shard;
+  if (mine != c.self && mine->owns_slots() && mine->version.knows_claims()) {
+    ShardMoves& told = c.moves.of_primary;
+    lost_by_shard.for_each([&](Slot s) {
+      const bool was_moved = has_announced_move(*mine, claimant) || told.migrating.contains(s.value);
+      (was_moved ? told.useless : told.taken).insert(s);
+    });
+  }
   // Left without slots by a failover (or by the migration of the last slot): serve as a replica of the new owner.
   const bool all_from_us = lost == claimed.size();
   Node* next = successor_of(c, *mine);
@@ -121,7 +118,10 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
     c.moves.spare |= lost_slots;
     c.moves.spare_until = c.now + kUnownedAfter;
   } else if (!lost_slots.empty()) {
-    c.drop_keys(lost_slots);
+    // After a restart, only the open claim tells that these slots were moving.
+    const bus::Claim* claim = claim_about(c, c.self->id);
+    const bool were_moved = claim != nullptr && claim->to == claimant.id && SlotSet::of(claim->moved) == lost_slots;
+    c.drop_keys(lost_slots, !were_moved);
   }
 }
 
@@ -161,11 +161,23 @@ bool same_slots(const std::shared_ptr<const SlotSet>& a, const std::shared_ptr<c
 
 }  // namespace
 
+Node* successor_of(const Core& c, const Node& primary) {
+  const auto found = std::ranges::find_if(c.nodes, [&](const Node* n) {
+    return n->owns_slots() && !n->shard_id.is_null() && n->shard_id == primary.shard_id &&
+           n->config_epoch > primary.config_epoch;
+  });
+  return found != c.nodes.end() ? *found : nullptr;
+}
+
 void follow(Core& c, Node& primary, const std::string& reason) {
   if (c.self == &primary) return;
   c.started_as_primary = false;
+  release_moved_copy(c, primary);
   forget_empty_copy(c, primary);
-  if (c.self->primary != &primary) c.primary_reached = ReplOffset();
+  if (c.self->primary != &primary) {
+    c.primary_reached = ReplOffset();
+    c.sightings.clear();
+  }
   if (c.self->is_primary()) {
     note_lost_slots(c);
     c.slots.unassign_all(*c.self);
@@ -182,6 +194,7 @@ void follow(Core& c, Node& primary, const std::string& reason) {
     }
     c.awaiting = AwaitingTakeover();
     c.shard_made_up = false;
+    c.self->root = {};
   }
   if (c.self->primary != &primary && c.replication.link_up) {
     // What the runtime said last was about the link to another.
@@ -192,8 +205,8 @@ void follow(Core& c, Node& primary, const std::string& reason) {
   if (!primary.shard_id.is_null()) {
     c.self->shard_id = primary.shard_id;
     c.own.shard_id = primary.shard_id;
-    c.save_own = true;
   }
+  c.save_own = true;
   c.election.cancel();
   end_manual_failover(c);
   c.save_now();
@@ -214,6 +227,7 @@ void on_role_claim(Core& c, Node& sender, const bus::Header& h) {
     c.slots.unassign_all(sender);
     sender.clear(bus::kFlagPrimary | bus::kFlagMigrateTo);
     sender.set(bus::kFlagReplica);
+    sender.root = {};
     for (Node* r : std::vector<Node*>(sender.replicas)) {
       // Its replicas follow when they hear of it; until then we do not know whom they follow. Ours is kept: the rule
       // about a primary that became a replica needs it.
@@ -289,7 +303,7 @@ void review_spare_keys(Core& c) {
     return m.spare.contains(s) && !arrives && c.slots.owner(s) != nullptr && c.slots.owner(s) != c.self;
   });
   m.spare.clear();
-  if (!useless.empty()) c.drop_keys(useless);
+  if (!useless.empty()) c.drop_keys(useless, true);
 }
 
 // A slot that nobody claims: the owner that we believe in would send clients on, perhaps in a circle.

@@ -107,7 +107,7 @@ void on_heartbeat(Core& c, const MessageReceived& e) {
   const bus::Header& h = m.header;
   const auto& body = std::get<bus::PingBody>(m.body);
   // Without an answer the sender's handshake ends too.
-  if (h.type == MessageType::kMeet && !admits(c, h)) return;
+  if (h.type == MessageType::kMeet && (!admits(c, h) || is_from_rival_cluster(c, m))) return;
   if (h.type != MessageType::kPong) {
     learn_own_address(c, e);
     if (h.type == MessageType::kMeet) on_meet(c, e);
@@ -115,6 +115,7 @@ void on_heartbeat(Core& c, const MessageReceived& e) {
   if (!on_link_answer(c, e)) return;
   Node* sender = c.find(h.sender);
   if (sender != nullptr && (sender->in_handshake() || sender == c.self)) sender = nullptr;
+  const bool is_first_answer = sender != nullptr && !sender->answered_here && h.type == MessageType::kPong;
   if (sender != nullptr) {
     const bool outdated = is_from_before_its_election(*sender, h);
     if (!outdated) learn_successor(c, *sender, h);
@@ -143,6 +144,10 @@ void on_heartbeat(Core& c, const MessageReceived& e) {
   if (sender = c.find(h.sender); sender != nullptr && (sender->in_handshake() || sender == c.self)) sender = nullptr;
   if (sender != nullptr || h.type == MessageType::kMeet) on_gossip(c, sender, body);
   if (sender != nullptr) on_flat_heartbeat(c, *sender, m);
+  // The first PING had no history. A restarted primary must hear that before this replica syncs.
+  if (is_first_answer && sender != nullptr && sender == c.self->primary && sender->version.knows_histories()) {
+    send_ping(c, *sender);
+  }
   // Answered last, so that the answer says what we have just learnt.
   if (h.type == MessageType::kPong) return;
   // A stranger's PING only asks who is here.
@@ -164,12 +169,14 @@ void on_event(Core& c, const MessageReceived& e) {
   const auto type = static_cast<size_t>(h.type);
   if (type < c.stats.received.size()) ++c.stats.received[type];
   c.changed(Urgency::kRefresh);
+  Node* sender = c.find(h.sender);
+  const bool is_member = sender != nullptr && sender != c.self && !sender->in_handshake();
+  if (is_member && !admits_process(c, *sender, e)) return;
   if (is_heartbeat(h.type)) {
     on_heartbeat(c, e);
     return;
   }
-  Node* sender = c.find(h.sender);
-  if (sender == nullptr || sender == c.self || sender->in_handshake()) {
+  if (!is_member) {
     c.count("guccho_cluster_bus_unknown_sender_total");
     return;
   }

@@ -30,6 +30,7 @@ struct PeerVersion {
   bool knows_rosters() const { return dialect >= bus::OwnHeader::kRosterVersion; }
   bool knows_healing() const { return dialect >= bus::OwnHeader::kHealingVersion; }
   bool knows_light_frames() const { return dialect >= bus::OwnHeader::kLightVersion; }
+  bool knows_histories() const { return dialect >= bus::OwnHeader::kHistoryVersion; }
   bool lacks_commits() const { return is_known() && dialect < bus::OwnHeader::kCommitVersion; }
   bool lacks_rosters() const { return is_known() && !knows_rosters(); }
   // A silent member does not count: its silence must not switch the confirmation of claims off.

@@ -1,6 +1,8 @@
 // What a tick does for each peer: its link, its heartbeat, its failure. A tick comes ten times a second and nearly
 // always finds nothing due, so each node has an instant before which nothing of it can be: in a cluster of a thousand a
 // tick reads one short array.
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -64,7 +66,10 @@ void peers_tick(Core& c) {
     ping_if_due(c, n);
     return next_look(c, n);
   });
-  for (Node* n : expired) c.remove_node(*n);
+  for (Node* n : expired) {
+    if (n->disputed) report_rival_cluster(c, fmt::format("{}:{}", n->ip, n->port));
+    c.remove_node(*n);
+  }
 }
 
 }  // namespace guccho::cluster

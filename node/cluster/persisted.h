@@ -100,6 +100,8 @@ struct OwnRecords {
   ConfigEpoch refused_up_to;       // this node accepts no further claim up to this epoch
   std::vector<bus::OpenVote> votes;
   Arrival arrival;
+  std::vector<std::pair<NodeId, bus::ShardRoot>> roots;  // by primary (roots.cc)
+  TimelineName released_root;  // a full sync may replace the copy with this root without setting it aside
 };
 
 // Our own file: what Redis' format has no place for.

@@ -56,6 +56,7 @@ void migrate_to_orphan(Core& c) {
   }
   if (mover != c.self) return;
   c.notice(fmt::format("Migrating to orphaned master {}", target->id.view()));
+  release_redundant_copy(c);
   follow(c, *target, "it has no working replica");
 }
 

@@ -201,6 +201,7 @@ Answer handle(Core& c, const request::Replicate& r) {
   if (c.self->is_primary() && (c.self->owns_slots() || !c.non_empty.empty() || c.moves.arrival.offered)) {
     return refuse(Kind::kNotEmpty, "ERR To set a master the node must be empty and without assigned slots.");
   }
+  if (c.self->primary != n) release_redundant_copy(c);
   follow(c, *n, "CLUSTER REPLICATE");
   return ok(c);
 }
@@ -249,6 +250,7 @@ Answer handle(Core& c, const request::Reset& r) {
     c.emit(PromoteSelf{.reason = "CLUSTER RESET"});
   }
   c.awaiting = AwaitingTakeover();
+  c.restart = RestartCheck();
   c.proposal = ElectorateProposal();
   // The cluster and its voter list are left; the generation goes on counting, as long as the name is kept. Who meets
   // the cluster again under that name has forgotten what it did there as a voter.
@@ -340,7 +342,7 @@ Answer handle(Core& c, const request::TakeoverOnProof& r) {
   if (c.self->primary->link_open)
     return refuse(Kind::kPeerAlive, "ERR The primary's bus link is up: it does not look dead from here");
   if (!c.loaded) return refuse(Kind::kLoading, "LOADING Redis is loading the dataset in memory");
-  if (c.own.held.source != r.node && !r.data_gone)
+  if ((c.own.held.source != r.node || origin_of(c.history, *c.self->primary) == Origin::kForeign) && !r.data_gone)
     return refuse(Kind::kNoCopy, "ERR This replica never held its primary's data");
   c.log(LogLevel::kWarning, fmt::format("Taking over from {}: a supervisor has proof of its death.", r.node.view()));
   bump_epoch_without_consensus(c);

@@ -1,6 +1,8 @@
 // The rules of membership, one file each; this is their index. Internal to node/cluster.
 #pragma once
 
+#include <compare>
+
 #include "node/cluster/core.h"
 #include "node/cluster/tally.h"
 
@@ -41,6 +43,8 @@ std::vector<bus::Gossip> choose_gossip(Core& c, const Node* to);
 // reach another one.
 void add_answers(Core& c, const bus::PingBody& ping, std::vector<bus::Gossip>& gossip);
 void add_questions(Core& c, std::vector<bus::Gossip>& gossip);
+// Adds entries by which the receiver of a MEET can tell that the sender is of its own cluster.
+void add_slot_owners(Core& c, std::vector<bus::Gossip>& gossip);
 
 // flat_bus.cc: in a large cluster, regular heartbeats pass only within a shard and with the voters.
 bool are_of_one_shard(const Node& a, const Node& b);
@@ -101,6 +105,18 @@ void before_handshake(Core& c);
 bool may_refuse(const Core& c);
 // Whether the sender may become a member. The log names a refusal.
 bool admits(Core& c, const bus::Header& h);
+// Whether the sender knows another owner of a slot than this node does. The sender must be a stranger.
+bool disputes_slots(const Core& c, const bus::Header& h);
+bool has_node_in_common(const Core& c, const bus::Message& heartbeat);
+// Whether the message comes from another cluster that has slots of this one. The log names the refusal.
+bool is_from_rival_cluster(Core& c, const bus::Message& m);
+void report_rival_cluster(Core& c, std::string_view node);
+
+// incarnation.cc: one node ID, one process.
+// Returns false if the message must be ignored. The sender is a known node.
+bool admits_process(Core& c, Node& sender, const MessageReceived& e);
+// After each event.
+void review_rejections(Core& c);
 
 // gossip.cc: gossip entries and extensions on their way in.
 void on_gossip(Core& c, Node* sender, const bus::PingBody& body);
@@ -239,6 +255,8 @@ bool bump_epoch_without_consensus(Core& c);
 // ownership.cc: slots claimed by others, and what follows from losing ours.
 void on_role_claim(Core& c, Node& sender, const bus::Header& h);
 void on_slot_claims(Core& c, Node& sender, const bus::Header& h);
+// The node that took the place of a primary. It may have gained or given away slots since.
+Node* successor_of(const Core& c, const Node& primary);
 void on_update(Core& c, const bus::UpdateBody& body);
 void release_unclaimed(Core& c);
 void review_spare_keys(Core& c);
@@ -252,11 +270,33 @@ void migrate_to_orphan(Core& c);
 void on_event(Core& c, const DatasetLoaded& e);
 void on_event(Core& c, const FilesEnded& e);
 void on_event(Core& c, const SyncedFrom& e);
+// The files of this primary looked complete, but the replica has writes that they lack.
+void await_better_copy(Core& c, const Node& replica);
 void awaiting_tick(Core& c);
 void on_generation(Core& c, Node& sender);
 bus::GenerationInfo own_generation_info(const Core& c);
 void begin_generation_as_primary(Core& c);
 Answer accept_loss(Core& c);
+
+// roots.cc: which data a shard should hold.
+enum class Origin : uint8_t { kShard, kForeign, kUnknown };
+Origin origin_of(const TimelineHistory& copy, const Node& primary);
+bool has_announced_move(const Node& source, const Node& target);
+bus::HistoryInfo history_info_for(Core& c, const Node& receiver);
+void on_history_info(Core& c, Node& sender, const bus::HistoryInfo& info);
+// After each event.
+void review_root(Core& c);
+// This replica has just synced with the primary.
+void note_root_of_sync(Core& c, Node& primary);
+// Before this node follows another shard. If the keys are safe elsewhere, these let the sync replace the copy.
+void release_redundant_copy(Core& c);
+void release_moved_copy(Core& c, const Node& target);
+std::vector<std::pair<NodeId, bus::ShardRoot>> roots_to_store(Core& c);
+
+// restart_check.cc: a primary with complete files asks its replicas.
+void begin_restart_check(Core& c);
+// After each event.
+void review_restart_check(Core& c);
 
 // copy.cc: how good a replica's copy is.
 void on_event(Core& c, const DataDropped& e);
@@ -267,12 +307,19 @@ bool leaves_emptied_shard(Core& c, const Node& primary);
 bool holds_nothing_of(const Core& c, const Node& primary);
 // The data that this node tells its peers of.
 HeldData offered_copy(const Core& c);
-// Whether `replica` has synced with `primary` and holds more of its stream than a copy at `offset`.
-bool is_ahead(const Node& replica, const NodeId& primary, ReplOffset offset);
+// Greater means that the first node has the better copy. Either node may be this one. Without histories that compare,
+// the offsets decide, as in Redis.
+std::partial_ordering rank_copies(const Core& c, const Node& first, const Node& second);
+// Whether `replica` has synced with `primary` and has a better copy than `other`.
+bool is_ahead(const Core& c, const Node& replica, const NodeId& primary, const Node& other);
 bool receives_copy(const Core& c);
-void note_primary_offset(Core& c, const Node& sender);
 // The primary answers on the bus, and may hold writes that this replica lacks.
 bool primary_is_back_with_more(const Core& c);
+
+// lost_writes.cc: whether a node serves less than its shard held.
+void note_primary_offset(Core& c, const Node& sender);
+// What this voter tells a candidate of its primary.
+std::optional<bus::Witness> witness_for(const Core& c, const Node& candidate);
 void record_loss(Core& c, DataLoss::Kind kind, uint64_t missed_bytes = 0);
 // Before this replica takes the slots of `primary`.
 void record_loss_by_promotion(Core& c, const Node& primary);

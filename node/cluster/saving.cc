@@ -89,6 +89,7 @@ void save_if_due(Core& c) {
     if (!c.save_own) return;
     c.own.shard_members = shard_members(c);
     c.own.shards = shards_to_remember(c);
+    c.own.roots = roots_to_store(c);
     const OwnState state{c.own, c.voters.state(), c.rosters.all()};
     c.fx.persist.add({.kind = PersistFile::Kind::kOwn, .text = print_own_file(state)});
   };

@@ -136,10 +136,15 @@ void inherit_moves(Core& c) {
     useless.erase(Slot(slot));
   }
   // Slots that look empty are dropped too: their keys may have come since the last report.
+  const auto is_foreign = [&c](Slot s) { return c.slots.owner(s) != c.self && c.slots.owner(s) != nullptr; };
+  const SlotSet taken = SlotSet::where([&](Slot s) {
+    return moves.taken.contains(s) && !useless.contains(s) && !moves.importing.contains(s.value) && is_foreign(s);
+  });
   useless.for_each([&](Slot s) {
-    if (c.slots.owner(s) == c.self || c.slots.owner(s) == nullptr) useless.erase(s);
+    if (!is_foreign(s)) useless.erase(s);
   });
   if (!useless.empty()) c.drop_keys(useless);
+  if (!taken.empty()) c.drop_keys(taken, true);
   c.changes.note_topology();
 }
 

@@ -35,6 +35,7 @@ std::string_view wait_of_replica(Core& c) {
 void review_shard_wait(Core& c) {
   ShardWait& wait = c.shard_wait;
   std::string_view reason = slot_primary(*c.self) ? wait_of_primary(c) : wait_of_replica(c);
+  if (c.twin.is_duplicate) reason = "DuplicateNodeId";
   wait.since = reason.empty() ? std::nullopt : std::optional(wait.since.value_or(c.now));
   if (wait.since && c.now - *wait.since < std::max(2 * c.config.node_timeout, kLeastShownWait)) reason = {};
   if (std::exchange(wait.shown, reason) != reason) c.changed(Urgency::kRefresh);

@@ -127,6 +127,8 @@ void publish_view(Core& c) {
   v.placement = c.self->placement;
   v.shard_waits = c.shard_wait.shown;
   v.held = c.own.held;
+  v.root = c.shard_primary().root.name;
+  v.released_root = c.own.released_root;
   v.loss = c.own.loss;
   if (!c.own.arrival.from.is_null()) {
     for (const Node* peer : shard_peers(c, *c.self)) v.shard_peers.push_back(peer->id);

@@ -54,7 +54,9 @@ DownReason judge(Core& c) {
   // While nobody owned slots there was nothing to be replaced in: a cluster that is just formed serves at once.
   if (minority && c.census.has_voters) c.minority_since = c.now;
   if (!c.loaded) return DownReason::kLoading;
+  if (c.twin.is_duplicate) return DownReason::kDuplicate;
   if (c.awaiting.active) return DownReason::kAwaitingTakeover;
+  if (c.restart.waits) return DownReason::kAskingReplicas;
   if (c.config.require_full_coverage && (c.slots.assigned() < kSlotCount || c.census.slots_fail > 0))
     return DownReason::kUncovered;
   return minority ? DownReason::kMinority : DownReason::kNone;

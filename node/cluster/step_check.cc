@@ -15,7 +15,9 @@ void check_step(const Core& c, const Commitments& before) {
   const bool commits = c.epochs.last_vote() > before.last_vote || c.self->config_epoch > before.config_epoch ||
                        (c.self->is_primary() && !before.is_primary);
   require(!commits || saves, "a vote, an epoch and a promotion are saved in their own step");
-  require(!c.view->cluster_ok || (c.loaded && !c.awaiting.active), "a node without its data serves nothing");
+  require(!c.view->cluster_ok || (c.loaded && !c.awaiting.active && !c.restart.waits),
+          "a node without its data serves nothing");
+  require(!c.view->cluster_ok || !c.twin.is_duplicate, "a second process with a node's ID serves nothing");
   const MemberRule& rule = c.view->member_rule;
   require(!rule.active || rule.closed || c.members.opened || !c.self->owns_slots(),
           "a primary acknowledges nothing before a majority has its roster");

@@ -82,6 +82,8 @@ enum class DownReason : uint8_t {
   kNone,
   kLoading,           // DatasetLoaded has not come yet
   kAwaitingTakeover,  // we lost the data that a replica may still hold
+  kAskingReplicas,    // restarted from complete files: a replica may hold more all the same
+  kDuplicate,         // another process runs under this node's ID
   kRejoining,         // back from a partition or just started: waiting before writes are served
   kMinority,          // no majority of the slot-owning primaries can be reached
   kUncovered          // a slot has no owner or its owner failed, and full coverage is required
@@ -120,6 +122,8 @@ struct View {
   bus::Placement placement;      // of this node
   std::string_view shard_waits;  // static text (shard_wait.cc)
   HeldData held;               // whose data we hold, for decide_full_sync()
+  timelines::TimelineName root;           // that the data of this shard should have
+  timelines::TimelineName released_root;  // for timelines::remainder_of()
   DataLoss loss;
   std::vector<NodeId> shard_peers;  // while slots arrive: the other nodes that must have their keys
   MemberRule member_rule;
@@ -140,6 +144,11 @@ struct View {
   UnixMillis made_at{};
 
   const NodeView& self() const { return nodes.front(); }
+  // The data may not be the shard's, so nobody may read, change or copy it.
+  bool lacks_valid_data() const {
+    return down_reason == DownReason::kLoading || down_reason == DownReason::kAwaitingTakeover ||
+           down_reason == DownReason::kAskingReplicas || down_reason == DownReason::kDuplicate;
+  }
   // Of a replica: its primary's replies wait for its acknowledgements.
   bool primary_keeps_roster() const { return self().primary != kNoNode && nodes[self().primary].generation.keeps_roster; }
   // Of a replica: its shard has members, and it is none of them.

@@ -81,7 +81,8 @@ void on_auth_request(Core& c, Node& sender, const bus::Message& request) {
   const auto vote = [&c, &sender] {
     bus::Message m{.header = make_header(c, bus::MessageType::kFailoverAuthAck, &sender), .body = bus::EmptyBody{}};
     m.header.current_epoch = c.epochs.last_vote();
-    if (sender.version.knows_claims()) m.body = bus::ClaimBody{.ledger = make_ledger(c)};
+    if (sender.version.knows_claims())
+      m.body = bus::ClaimBody{.ledger = make_ledger(c), .witness = witness_for(c, sender)};
     send_to(c, sender, std::move(m));
   };
   if (c.epochs.has_voted_for(sender.id, h.current_epoch) && c.can_save()) {

@@ -117,6 +117,8 @@ Answer handle(Core& c, const request::LeaveSlots& r) {
   if (!obstacle.empty()) return refuse(Kind::kUndecided, "TRYAGAIN " + obstacle);
   c.moves.leaving = {.slots = r.slots, .peer = r.to};
   (void)shown(c);
+  // The replicas must hear of the move before they hear that the slots are gone, or they would set the keys aside.
+  for (Node* replica : c.self->replicas) send_ping(c, *replica);
   return std::string(confirmed ? kConfirmedSwitch : "OK");
 }
 

@@ -202,6 +202,8 @@ struct Config {
   uint64_t auto_aof_rewrite_min_size = uint64_t{64} << 20;
   bool aof_load_truncated = true;
   bool aof_timestamp_enabled = false;
+  uint32_t set_aside_copies = 3;  // 0: nothing is set aside
+  Seconds set_aside_max_age{604800};
 
   // Cluster.
   std::string cluster_config_file{kDefaultClusterConfigFile};

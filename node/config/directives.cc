@@ -473,6 +473,11 @@ constexpr Directive kDirectives[] = {
     unused("aof-load-corrupt-tail-max-size", Kind::kInteger, "0", "a damaged AOF is never cut at the start"),
     unused("aof-use-rdb-preamble", Kind::kBool, "yes", "the base is always written as an RDB"),
     yes_no<&Config::aof_timestamp_enabled>("aof-timestamp-enabled", kPlain, "write the time into the AOF"),
+    number<&Config::set_aside_copies>("set-aside-copies", kPlain, 0, 1000,
+                                      "whole copies that a node keeps in `set-aside` before a full sync replaces "
+                                      "them; 0 also keeps no tails"),
+    number<&Config::set_aside_max_age>("set-aside-max-age", kPlain, 1, kInt,
+                                       "seconds after which a node removes a file from `set-aside`"),
     unused("aof-rewrite-incremental-fsync", Kind::kBool, "yes", kAlwaysInSteps),
     unused("aof-disable-auto-gc", Kind::kBool, "no", "a rewrite always removes the files that it replaces", "",
            kHidden),

@@ -13,6 +13,7 @@
 #include "node/commands/session.h"
 #include "node/dataset/databases.h"
 #include "node/store/keyspace.h"
+#include "node/timelines/history.h"
 
 namespace guccho::dataset {
 
@@ -72,6 +73,8 @@ class Host {
   virtual uint64_t key_count() const = 0;
   virtual IntakeMark intake_mark() const = 0;
   virtual std::string checkpoints() const = 0;
+  // Of the data up to the head of the replication log.
+  virtual timelines::TimelineHistory timeline_history() const = 0;
   // The function libraries as RDB records.
   virtual std::string function_records() = 0;
   virtual SnapshotQueue& snapshots() = 0;

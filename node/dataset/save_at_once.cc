@@ -52,4 +52,18 @@ void write_keys_at_once(Host& node, rdb::StreamWriter& writer, const rdb::WriteO
   writer.finish();
 }
 
+void write_slots_at_once(Host& node, const SlotSet& slots, rdb::StreamWriter& writer,
+                         const rdb::WriteOptions& options) {
+  slots.for_each([&](Slot slot) {
+    node.worker(node.owner_of(slot)).databases().for_each([&](Database db, store::Keyspace& keyspace) {
+      if (keyspace.slot_keys(slot) == 0) return;
+      writer.entries(rdb::select_record(db));
+      DirectWriter sink(writer, options);
+      keyspace.for_each_in_slot(slot, [&](const store::Entry& entry) { sink.entry(slot, entry); });
+      sink.flush();
+    });
+  });
+  writer.finish();
+}
+
 }  // namespace guccho::dataset

@@ -10,4 +10,7 @@ namespace guccho::dataset {
 // snapshots, and its snapshot is given up.
 void write_keys_at_once(Host& node, rdb::StreamWriter& writer, const rdb::WriteOptions& options);
 
+// Inside the exclusive section: writes the keys of these slots and the end of the stream. Snapshots go on undisturbed.
+void write_slots_at_once(Host& node, const SlotSet& slots, rdb::StreamWriter& writer, const rdb::WriteOptions& options);
+
 }  // namespace guccho::dataset

@@ -8,6 +8,7 @@
 #include "node/base/growth.h"
 #include "node/base/version.h"
 #include "node/locks/commit_record.h"
+#include "node/timelines/history_text.h"
 
 namespace guccho::dataset {
 namespace {
@@ -24,8 +25,10 @@ size_t Snapshot::pause_bytes() {
 }
 
 Summary Summary::of(Host& node) {
-  Summary summary{
-      .functions = node.function_records(), .intake = node.intake_mark(), .checkpoints = node.checkpoints()};
+  Summary summary{.functions = node.function_records(),
+                  .intake = node.intake_mark(),
+                  .checkpoints = node.checkpoints(),
+                  .history = node.timeline_history()};
   for (const store::Keyspace* keyspace : node.keyspaces()) {
     summary.keys += keyspace->keys();
     summary.expiring_keys += keyspace->keys_with_expiry();
@@ -42,6 +45,7 @@ void Summary::write(rdb::StreamWriter& writer, const rdb::AuxFields& more) const
                            {"used-mem", std::to_string(used_memory)}};
   if (intake.is_set()) fields.emplace_back(kIntakeField, intake.str());
   if (!checkpoints.empty()) fields.emplace_back(kCheckpointsField, checkpoints);
+  if (history.is_known()) fields.emplace_back(timelines::kHistoryField, timelines::print_history(history));
   fields.insert(fields.end(), more.begin(), more.end());
   // These may be long, and read_aux_fields() reads only the head of a file.
   for (const std::string& record : transactions) fields.emplace_back(locks::kCommitField, record);

@@ -31,6 +31,7 @@ struct Summary {
   IntakeMark intake = {};
   std::string checkpoints = {};
   std::vector<std::string> transactions = {};
+  timelines::TimelineHistory history = {};
 };
 
 // The fields by which a server that loads the RDB can continue replication.

@@ -4,6 +4,12 @@
 namespace guccho::metrics {
 namespace {
 
+uint64_t count_set_aside(const Snapshot& s, bool tails) {
+  uint64_t count = 0;
+  for (const SetAsideFile& file : s.persistence.set_aside) count += file.is_tail == tails ? 1 : 0;
+  return count;
+}
+
 std::vector<Sample> aborts_by_cause(const Snapshot& s) {
   const auto sample = [](const char* cause, uint64_t count) {
     return Sample{{{"cause", cause}}, static_cast<double>(count)};
@@ -192,6 +198,12 @@ constexpr Metric kTable[] = {
     info_only(kGuccho, "shard_waits", GUCCHO_READ(s.cluster.shard_waits)),
     gauge(kGuccho, "data_generation", "guccho_data_generation", "Which data this node holds; 0: none was ever held",
           GUCCHO_READ(s.cluster.data_generation)),
+    gauge(kGuccho, "set_aside_copies", "guccho_set_aside_copies",
+          "Snapshots in `set-aside`, of keys that no primary had when this node gave them up",
+          GUCCHO_READ(count_set_aside(s, false))),
+    gauge(kGuccho, "set_aside_tails", "guccho_set_aside_tails",
+          "Files in `set-aside` with the last writes of a copy, which a failover has undone",
+          GUCCHO_READ(count_set_aside(s, true))),
     gauge(kGuccho, "store_bytes", "guccho_store_bytes", "Memory of tables and entries",
           GUCCHO_READ(s.workers.store_bytes)),
     gauge(kGuccho, "store_payload_bytes", "guccho_store_payload_bytes", "Of it, all but the tables' buckets",

@@ -102,6 +102,14 @@ struct FileJob {
   std::string error;      // of the last one
 };
 
+// Data that a full sync or a loss of slots would have destroyed.
+struct SetAsideFile {
+  std::string path;
+  bool is_tail = false;  // commands after a fork; otherwise a snapshot
+  uint64_t bytes = 0;
+  uint64_t age_seconds = 0;
+};
+
 struct PersistencePart {
   bool loading = false;
   uint64_t load_began_millis = 0;  // since 1970
@@ -122,6 +130,7 @@ struct PersistencePart {
   uint64_t aof_unwritten = 0;
   uint64_t aof_delayed_syncs = 0;
   std::string error;  // why files that the configuration asks for are not written
+  std::vector<SetAsideFile> set_aside;
 };
 
 struct ReplicaLine {

@@ -1,3 +1,3 @@
 guccho_library(guccho_oplog
-  SOURCES replication_log.cc
-  DEPS guccho_base guccho_config)
+  SOURCES log_history.cc replication_log.cc
+  DEPS guccho_base guccho_config guccho_timelines)

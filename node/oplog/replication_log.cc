@@ -33,9 +33,16 @@ void ReplicationLog::free_segment(Segment* segment) {
 
 void ReplicationLog::restart(int64_t offset) {
   drop_segments();
+  for (InFlight& f : in_flight_) f.last_write.store(0, std::memory_order_relaxed);
   head_.store(offset);
   first_.store(offset);
   active_.store(true, std::memory_order_release);
+}
+
+int64_t ReplicationLog::last_write() const {
+  int64_t last = 0;
+  for (const InFlight& f : in_flight_) last = std::max(last, f.last_write.load(std::memory_order_relaxed));
+  return last;
 }
 
 ReplicationLog::Segment* ReplicationLog::segment_for_writing(int64_t number) {

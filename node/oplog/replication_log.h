@@ -50,6 +50,11 @@ class ReplicationLog {
   // Nothing comes between `bytes` and `more`.
   int64_t append(size_t writer, std::string_view bytes, std::string_view more = {});
 
+  // That writer's thread: what it has appended up to `end` changes data. PINGs and other records do not.
+  void note_write(size_t writer, int64_t end) { in_flight_[writer].last_write.store(end, std::memory_order_relaxed); }
+  // Any thread: the greatest such position since restart(), or 0.
+  int64_t last_write() const;
+
   // Any thread: everything below is complete. A later call may answer less; what was once complete stays so.
   int64_t committed() const;
   // Where the next reservation will start.
@@ -73,6 +78,7 @@ class ReplicationLog {
   struct alignas(64) InFlight {
     // A position up to which nothing is missing in the range that this writer is copying; kIdle when it copies none.
     std::atomic<int64_t> from;
+    std::atomic<int64_t> last_write{0};
   };
   static constexpr int64_t kIdle = INT64_MAX;
 

@@ -6,8 +6,10 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 #include <vector>
 
+#include "node/commands/log_notes.h"
 #include "node/resp/buffer.h"
 
 namespace guccho::persistence {
@@ -93,6 +95,8 @@ class Replay {
     result_.whole_size = begin;
   }
 
+  void skip(int64_t command_bytes) { skipped_ = command_bytes; }
+
   Result<Replayed> run() {
     while (position_ + input_.size() < end_) {
       Status s = read_more();
@@ -150,9 +154,12 @@ class Replay {
     if (!options.empty() && !keeps_expiry && !expires) return {};
 
     const std::string_view empty[] = {"SET", args_[1], "", "KEEPTTL"};
-    target_.command(position_, std::span(empty).first(keeps_expiry ? 4 : 3));
-    if (Status s = write_value_in_pieces(args_[1]); !s) return s;
-    if (expires) target_.command(position_, std::array{std::string_view("PEXPIREAT"), args_[1], options[1]});
+    if (command_bytes_ >= skipped_) {
+      target_.command(position_, std::span(empty).first(keeps_expiry ? 4 : 3));
+      if (Status s = write_value_in_pieces(args_[1]); !s) return s;
+      if (expires) target_.command(position_, std::array{std::string_view("PEXPIREAT"), args_[1], options[1]});
+    }
+    has_write_ = true;
     const uint64_t size = value_end + tail.size() - rest.size() - position_;
     const uint64_t unread = size - input_.size();
     input_.clear();
@@ -186,6 +193,7 @@ class Replay {
     if (in_transaction_) return;
     result_.whole_size = position_;
     result_.command_bytes = command_bytes_;
+    if (std::exchange(has_write_, false)) result_.bytes_to_last_write = command_bytes_;
   }
 
   Status take_all() {
@@ -231,7 +239,12 @@ class Replay {
     }
     if (is_word(args_[0], "multi") && std::exchange(in_transaction_, true)) return bad("MULTI inside MULTI");
     if (is_word(args_[0], "exec") && !std::exchange(in_transaction_, false)) return bad("EXEC without MULTI");
-    target_.command(position_, args_);
+    if (!commands::is_log_note(args_)) {
+      has_write_ = true;
+    } else if (const auto record = timelines::parse_epoch_record(args_.back())) {
+      result_.last_epoch_record = record;
+    }
+    if (command_bytes_ >= skipped_) target_.command(position_, args_);
     return {};
   }
 
@@ -258,9 +271,22 @@ class Replay {
   uint64_t open_at_ = 0;  // where its bytes begin in the file
   bool in_transaction_ = false;
   bool in_database_0_ = true;
+  bool has_write_ = false;  // in the command or transaction that is being read
+  int64_t skipped_ = 0;
   int64_t command_bytes_ = 0;
   Replayed result_;
 };
+
+Result<Replayed> replay_file(const files::Readable& file, uint64_t begin, int64_t skipped, dataset::LoadTarget& target,
+                             const dataset::OnProgress& progress) {
+  const Result<uint64_t> end = size_without_zeros(file, begin);
+  if (!end) return fail(end.error().text);
+  Replay replay(file.descriptor.get(), begin, *end, target, progress);
+  replay.skip(skipped);
+  Result<Replayed> replayed = replay.run();
+  if (Status applied = target.finish_file(); !applied) return fail(applied.error().text);
+  return replayed;
+}
 
 }  // namespace
 
@@ -272,13 +298,24 @@ std::optional<Mark> read_mark_line(const files::Readable& file) {
   return parse_mark(std::string_view(head).substr(0, end));
 }
 
+int64_t estimate_end(const files::Readable& file, const Mark& mark) {
+  std::string end(std::min<uint64_t>(file.size, 64), '\0');
+  end.resize(files::read_at(file.descriptor.get(), file.size - end.size(), end.data(), end.size()).value_or(0));
+  if (const size_t line = end.rfind(kEndLine); line != std::string::npos && end.ends_with("\r\n")) {
+    const std::string_view number = std::string_view(end).substr(line + kEndLine.size());
+    if (const std::optional<int64_t> offset = parse_count(number.substr(0, number.size() - 2))) return *offset;
+  }
+  const uint64_t mark_line = kMarkLine.size() + print_mark(mark).size() + 2;
+  return mark.offset + static_cast<int64_t>(file.size - std::min(file.size, mark_line));
+}
+
 Result<Replayed> replay(const files::Readable& file, uint64_t begin, dataset::LoadTarget& target,
                         const dataset::OnProgress& progress) {
-  const Result<uint64_t> end = size_without_zeros(file, begin);
-  if (!end) return fail(end.error().text);
-  Result<Replayed> replayed = Replay(file.descriptor.get(), begin, *end, target, progress).run();
-  if (Status applied = target.finish_file(); !applied) return fail(applied.error().text);
-  return replayed;
+  return replay_file(file, begin, 0, target, progress);
+}
+
+Result<Replayed> replay_from(const files::Readable& file, int64_t skipped, dataset::LoadTarget& target) {
+  return replay_file(file, 0, skipped, target, [](size_t) { return Status(); });
 }
 
 Result<int64_t> count_command_bytes(const files::Readable& file) {

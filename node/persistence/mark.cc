@@ -7,13 +7,15 @@
 #include <map>
 
 #include "node/base/words.h"
+#include "node/timelines/history_text.h"
 
 namespace guccho::persistence {
 
 std::string print_mark(const Mark& mark) {
-  return fmt::format("node={} generation={} era={} repl-id={} offset={} complete={:d}{}", mark.origin.node.view(),
+  return fmt::format("node={} generation={} era={} repl-id={} offset={} complete={:d}{}{}", mark.origin.node.view(),
                      mark.origin.generation, mark.era, mark.replication_id, mark.offset, mark.complete,
-                     mark.in_aof ? " in-aof=1" : "");
+                     mark.in_aof ? " in-aof=1" : "",
+                     mark.lineage.is_known() ? " history=" + timelines::print_history(mark.lineage) : "");
 }
 
 std::optional<Mark> parse_mark(std::string_view text) {
@@ -32,7 +34,8 @@ std::optional<Mark> parse_mark(std::string_view text) {
               .replication_id = values["repl-id"],
               .offset = *offset,
               .complete = values["complete"] == "1",
-              .in_aof = values["in-aof"] == "1"};
+              .in_aof = values["in-aof"] == "1",
+              .lineage = timelines::parse_history(values["history"])};
 }
 
 std::optional<int64_t> parse_count(std::string_view text) {

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "node/base/types.h"
+#include "node/timelines/history.h"
 
 namespace guccho::persistence {
 
@@ -33,6 +34,8 @@ struct Mark {
   bool complete = false;
   // Of a snapshot file: the AOF had all of its data on disk before the file got its name.
   bool in_aof = false;
+  // Of an incremental file: the root and the timelines. The base and the commands give the rest of the history.
+  timelines::TimelineHistory lineage = {};
   friend bool operator==(const Mark&, const Mark&) = default;
 };
 

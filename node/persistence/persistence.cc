@@ -10,7 +10,9 @@ namespace guccho::persistence {
 Persistence::Persistence(Host& node)
     : node_(node),
       aof_(files::system_disk(), AofNames(*node.config()), node.replication_log(), [&node] { node.aof_advanced(); }),
-      saver_(node, files::system_disk(), aof_),
+      set_aside_(files::system_disk(), node.config()->dir),
+      saver_(node, files::system_disk(), aof_, set_aside_),
+      last_copies_(node, files::system_disk(), set_aside_, aof_, saver_),
       kept_boot_(files::system_disk(), AofNames(*node.config())) {}
 
 Result<uint64_t> Persistence::open() {
@@ -31,6 +33,7 @@ Result<uint64_t> Persistence::open() {
   sources_ = std::move(*sources);
   if (Status s = sources_.is_aof() ? aof_.open() : Status(); !s) return fail(s.error().text);
   aof_.change_mark([this](Mark& mark) { mark.era = sources_.last_era + 1; });
+  set_aside_.remove_leftovers();
   saver_.start();
   load_began_.store(wall_now().time_since_epoch().count());
   bytes_to_load_.store(sources_.bytes());
@@ -166,6 +169,7 @@ metrics::PersistencePart Persistence::measure() const {
   part.aof_base_size = aof.base_size;
   part.aof_unwritten = static_cast<uint64_t>(node_.replication_log().pinned_bytes());
   part.aof_delayed_syncs = aof.delayed_syncs;
+  part.set_aside = set_aside_.files();
   part.error = aof.error;
   if (part.error.empty() && config->appendonly) part.error = part.rewrite.error;
   if (part.error.empty() && !config->save.empty()) part.error = part.save.error;

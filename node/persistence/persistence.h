@@ -8,6 +8,7 @@
 
 #include "node/persistence/aof_writer.h"
 #include "node/persistence/kept_boot.h"
+#include "node/persistence/last_copies.h"
 #include "node/persistence/restore.h"
 #include "node/persistence/saver.h"
 
@@ -21,6 +22,7 @@ class Persistence {
 
   // Locks the files and chooses which to load. Returns their size.
   Result<uint64_t> open();
+  timelines::TimelineHistory estimate_history() const { return sources_.estimate_history(); }
   // Needs the workers.
   Result<Restored> load();
   // The replication log goes on behind what was loaded, and the AOF follows it.
@@ -40,6 +42,7 @@ class Persistence {
   AofWriter& aof() { return aof_; }
   const AofWriter& aof() const { return aof_; }
   Saver& saver() { return saver_; }
+  LastCopies& last_copies() { return last_copies_; }
   void reconfigure(const config::Config& old, const config::Config& fresh);
   void watch();
 
@@ -58,7 +61,9 @@ class Persistence {
  private:
   Host& node_;
   AofWriter aof_;
+  SetAsideFolder set_aside_;
   Saver saver_;
+  LastCopies last_copies_;
   KeptBoot kept_boot_;
   Sources sources_;
   Wakeup loader_wakeup_;

@@ -5,7 +5,9 @@ namespace guccho::persistence {
 
 rdb::StreamWriter& RdbFile::begin(const dataset::Summary& summary, const Mark& mark) {
   rdb::AuxFields fields = dataset::replication_fields(mark.replication_id, mark.offset);
-  fields.emplace_back(kMarkField, print_mark(mark));
+  Mark own = mark;
+  own.lineage = {};  // the summary has the whole history
+  fields.emplace_back(kMarkField, print_mark(own));
   summary.write(writer_, fields);
   return writer_;
 }

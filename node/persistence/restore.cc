@@ -13,6 +13,8 @@
 namespace guccho::persistence {
 namespace {
 
+using timelines::TimelineHistory;
+
 std::unexpected<Error> bad_file(const files::Readable& file, std::string_view why) {
   return fail(fmt::format("'{}': {}", file.path, why));
 }
@@ -24,6 +26,29 @@ std::map<std::string, std::string> fields_of(const files::Readable& rdb) {
 
 std::optional<Mark> mark_of(const files::Readable& rdb) {
   return parse_mark(fields_of(rdb)[std::string(kMarkField)]);
+}
+
+// A file of release 0.3.0 has a mark and no history.
+TimelineHistory history_of(const files::Readable& rdb) {
+  auto fields = fields_of(rdb);
+  TimelineHistory history = timelines::parse_history(fields[std::string(timelines::kHistoryField)]);
+  if (history.is_known() && history.end.value == parse_count(fields["repl-offset"])) return history;
+  const std::optional<Mark> mark = parse_mark(fields[std::string(kMarkField)]);
+  if (!mark) return {};
+  return TimelineHistory::with_unknown_root(timelines::name_of(mark->replication_id), ReplOffset(mark->offset));
+}
+
+// The history after an incremental file of ours, which replicas know by `id`.
+TimelineHistory continue_history(const TimelineHistory& before, const Mark& mark, const Replayed& replayed,
+                                 std::string_view id) {
+  const ReplOffset end(mark.offset + replayed.command_bytes);
+  TimelineHistory after = mark.lineage;
+  if (!after.is_known()) after = TimelineHistory::with_unknown_root(timelines::name_of(id), end);
+  if (mark.lineage.is_known()) timelines::EpochRecord{before.epoch, before.root}.apply_to(after);
+  if (replayed.last_epoch_record) replayed.last_epoch_record->apply_to(after);
+  const bool keeps_last_write = replayed.bytes_to_last_write == 0 && before.is_known();
+  after.last_write = keeps_last_write ? before.last_write : ReplOffset(mark.offset + replayed.bytes_to_last_write);
+  return after.ending_at(end);
 }
 
 Result<Sources> open_aof(const AofNames& names) {
@@ -102,7 +127,9 @@ class Restorer {
     if (!begin) return fail(begin.error().text);
     const Result<Replayed> replayed = load_commands(file, *begin, "only the last incremental file may");
     if (!replayed) return fail(replayed.error().text);
-    if (replayed->command_bytes != 0) restored.replication_id.clear();
+    if (replayed->command_bytes == 0) return {};
+    restored.replication_id.clear();
+    restored.history = {};
     return {};
   }
 
@@ -124,6 +151,8 @@ class Restorer {
     // More replicas know the older ID, which holds as long as nothing was written under the newer one.
     const bool keeps_id = unedited && !restored.replication_id.empty() && end == restored.offset;
     if (!keeps_id) restored.replication_id = unedited ? mark->replication_id : "";
+    restored.history =
+        unedited ? continue_history(restored.history, *mark, *replayed, restored.replication_id) : TimelineHistory();
     restored.offset = end;
     restored.origin = ours ? mark->origin : Origin();
     restored.complete = ours && (mark->complete || replayed->end_mark);
@@ -141,6 +170,7 @@ class Restorer {
     if (const auto offset = parse_count(fields["repl-offset"]); offset && NodeId::parse(fields["repl-id"])) {
       restored.replication_id = fields["repl-id"];
       restored.offset = *offset;
+      restored.history = history_of(file);
     }
     return end;
   }
@@ -167,6 +197,18 @@ uint64_t Sources::bytes() const {
   uint64_t sum = (dump ? dump->size : 0) + (base ? base->size : 0);
   for (const files::Readable& part : parts) sum += part.size;
   return sum;
+}
+
+TimelineHistory Sources::estimate_history() const {
+  if (parts.empty()) return dump ? history_of(*dump) : TimelineHistory();
+  const std::optional<Mark> mark = read_mark_line(parts.back());
+  if (!mark) return {};
+  const ReplOffset end(estimate_end(parts.back(), *mark));
+  if (!mark->lineage.is_known())
+    return TimelineHistory::with_unknown_root(timelines::name_of(mark->replication_id), end);
+  TimelineHistory history = mark->lineage;
+  history.last_write = end;
+  return history.ending_at(end);
 }
 
 Result<Sources> choose_sources(const config::Config& config, bool with_dump) {

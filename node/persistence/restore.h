@@ -23,6 +23,8 @@ struct Sources {
 
   bool is_aof() const { return base || !parts.empty(); }
   uint64_t bytes() const;
+  // By the marks alone. The data may end sooner than this history does.
+  timelines::TimelineHistory estimate_history() const;
 };
 
 // Where there are both, the one with the newer mark wins. `appendonly` decides, as in Redis, when the marks do
@@ -38,6 +40,7 @@ struct Restored {
   int64_t offset = 0;
   uint64_t last_part_size = 0;  // without a torn end
   uint64_t boot = 0;            // see kept_boot.h; 0: none
+  timelines::TimelineHistory history;
 };
 
 // The error names file, offset and reason.

@@ -5,8 +5,8 @@
 
 namespace guccho::persistence {
 
-Saver::Saver(Host& node, files::Disk& disk, AofWriter& aof)
-    : node_(node), disk_(disk), aof_(aof), last_save_(wall_now()) {
+Saver::Saver(Host& node, files::Disk& disk, AofWriter& aof, SetAsideFolder& set_aside)
+    : node_(node), disk_(disk), aof_(aof), set_aside_(set_aside), last_save_(wall_now()) {
   saves_.last_success = monotonic_now();
 }
 
@@ -75,6 +75,8 @@ void Saver::run() {
     order_what_is_due();
     run_save();
     run_rewrite();
+    run_set_aside();
+    set_aside_.review(*node_.config());
   }
 }
 
@@ -158,6 +160,28 @@ void Saver::run_rewrite() {
   if (rewritten) log::notice("Background AOF rewrite finished successfully");
   if (!rewritten && rewritten.error().text != earlier_error)
     log::warning("AofNotRewritten: {}", rewritten.error().text);
+}
+
+// A copy that is interrupted stays ordered.
+void Saver::run_set_aside() {
+  const std::string name = set_aside_.ordered_copy();
+  std::unique_lock lock(mutex_);
+  if (name.empty() || suspended_ || reason_ == Reason::kExit) return;
+  interrupted_.store(false);
+  lock.unlock();
+
+  const Status written = set_aside_.add(name, [&] { return write_copy(name); });
+
+  lock.lock();
+  last_sign_.reset();
+  lock.unlock();
+  wakeup_.notify();  // the job may have taken the wake-up of another order
+  if (!written && interrupted_.load()) return;
+  if (written) {
+    log::warning("CopySetAside: the primary lacks data of this node. The whole copy is in '{}/{}'.", set_aside_.path(),
+                 name);
+  }
+  set_aside_.end_copy(written);
 }
 
 void Saver::watch() {

@@ -1,4 +1,5 @@
-// The thread that writes snapshots to disk, one at a time: the snapshot file, and bases of the AOF.
+// The thread that writes snapshots to disk, one at a time: the snapshot file, bases of the AOF, and copies that
+// are set aside.
 #pragma once
 
 #include <atomic>
@@ -14,6 +15,7 @@
 #include "node/persistence/known_dumps.h"
 #include "node/persistence/rdb_file.h"
 #include "node/persistence/schedule.h"
+#include "node/persistence/set_aside.h"
 
 namespace guccho::persistence {
 
@@ -30,7 +32,7 @@ class Saver {
   // A snapshot that waits so long for one call of the disk gives up its turn.
   static constexpr Millis kHungAfter{30'000};
 
-  Saver(Host& node, files::Disk& disk, AofWriter& aof);
+  Saver(Host& node, files::Disk& disk, AofWriter& aof, SetAsideFolder& set_aside);
   ~Saver() { stop(); }
   void start();
   void stop();
@@ -41,6 +43,8 @@ class Saver {
   bool cancel_save();
   // False: one is under way.
   bool rewrite();
+  // After SetAsideFolder::order_copy().
+  void wake() { wakeup_.notify(); }
 
   // From suspend() to resume() no snapshot is written. One that is under way begins again afterwards.
   void suspend();
@@ -66,6 +70,8 @@ class Saver {
   void order_what_is_due();
   void run_save();
   void run_rewrite();
+  void run_set_aside();
+  Status write_copy(const std::string& name);
   Status write_dump(const std::function<Status(RdbFile&)>& fill);
   // `fill` writes the data of a cut that it makes, and gets the mark by calling its second argument at that cut.
   Status write_marked_dump(bool complete, const std::function<Status(RdbFile&, const std::function<Mark()>&)>& fill);
@@ -79,6 +85,7 @@ class Saver {
   Host& node_;
   files::Disk& disk_;
   AofWriter& aof_;
+  SetAsideFolder& set_aside_;
   Wakeup wakeup_;
   std::thread thread_;
   std::atomic<bool> stopping_{false};

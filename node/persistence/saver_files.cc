@@ -89,6 +89,12 @@ Status Saver::write_base(const std::function<Status(RdbFile&)>& fill) {
   return installed;
 }
 
+Status Saver::write_copy(const std::string& name) {
+  RdbFile file(disk_, set_aside_.path(), "temp-copy", node_.config()->rdbchecksum);
+  const Status filled = file.status() ? write_snapshot(file, [this] { return aof_.mark(); }) : file.status();
+  return filled ? file.commit(name) : filled;
+}
+
 Status Saver::wait_for_cut(const std::shared_ptr<dataset::Snapshot>& snapshot) {
   node_.snapshots().add(snapshot);
   while (!snapshot->is_cut() && !interrupted_.load()) {

@@ -6,6 +6,7 @@
 
 #include "node/base/log.h"
 #include "node/replication/full_sync.h"
+#include "node/replication/history_suffix.h"
 #include "node/replication/host.h"
 #include "node/replication/replica_feed.h"
 
@@ -29,8 +30,8 @@ void Feeder::adopt(std::unique_ptr<ReplicaFeed> feed, std::string_view unsent) {
 bool Feeder::can_continue(const SyncRequest& request) const {
   if (request.old_sync || !node_.replication_log().active()) return false;
   const int64_t position = request.offset - 1;
-  return thread_.history.includes(request.replication_id, request.offset) &&
-         position >= node_.replication_log().first() && position <= node_.replication_log().committed();
+  return thread_.ids.includes(request.replication_id, request.offset) && position >= node_.replication_log().first() &&
+         position <= node_.replication_log().committed();
 }
 
 void Feeder::serve(ReplicaFeed& feed, const SyncRequest& request) {
@@ -45,15 +46,15 @@ void Feeder::serve(ReplicaFeed& feed, const SyncRequest& request) {
     ++counters_.partial_ok;
     log::notice("Partial resynchronization request from {}:{} accepted, from offset {}", feed.ip,
                 feed.hello.listening_port, request.offset);
-    feed.send(feed.hello.can_psync2 ? "+CONTINUE " + thread_.history.id() + "\r\n" : "+CONTINUE\r\n");
+    const std::string id = feed.hello.can_psync2 ? " " + thread_.ids.id() : "";
+    feed.send("+CONTINUE" + id + history_suffix(feed.hello, node_.timeline_history()) + "\r\n");
     node_.outcomes().with([](auto& state) { state.kept.want_summary(); });
     return feed.go_online(request.offset - 1);
   }
   if (request.offset > 0) ++counters_.partial_refused;
   // An empty primary must not overwrite what a replica may still hold. Redis replicas try again
   // after this answer, and so do ours.
-  const cluster::DownReason down = node_.view()->down_reason;
-  if (down == cluster::DownReason::kLoading || down == cluster::DownReason::kAwaitingTakeover) {
+  if (node_.view()->lacks_valid_data()) {
     feed.send("-LOADING This node does not know yet whether it still has the data of its slots\r\n");
     return feed.fail("its full sync must wait: we do not know yet whether we have our data");
   }
@@ -89,7 +90,7 @@ void Feeder::begin_transfer() {
       waiting.push_back(f.get());
     }
   }
-  full_sync_->begin(std::move(waiting), thread_.history.id());
+  full_sync_->begin(std::move(waiting), thread_.ids.id());
   node_.outcomes().with([](auto& state) { state.kept.want_summary(); });
 }
 

@@ -19,7 +19,7 @@ Follower::Follower(const ThreadContext& thread, Feeder& feeder) : thread_(thread
 Follower::~Follower() = default;
 
 void Follower::begin_link(const NodeId& primary) {
-  if (thread_.history.return_to_files(node_.replication_log().head()))
+  if (thread_.ids.return_to_files(node_.replication_log().head()))
     feeder_.drop_feeds("it must learn the new replication ID");
   link_ = std::make_unique<PrimaryLink>(thread_, *this, feeder_, primary);
   link_up_.store(false);
@@ -30,7 +30,7 @@ void Follower::promote() {
   link_->finish();
   if (!node_.erase_kept_boot()) renew_boot();
   // Replicas of the old primary may go on from where they are.
-  thread_.history.branch(random_node_id().str(), diverged_.exchange(false) ? -1 : node_.replication_log().head() + 1);
+  thread_.ids.branch(diverged_.exchange(false) ? -1 : node_.replication_log().head() + 1);
   feeder_.drop_feeds("it must learn the new replication ID");
   link_.reset();
   link_up_.store(false);

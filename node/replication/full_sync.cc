@@ -7,6 +7,7 @@
 #include "node/base/log.h"
 #include "node/base/random.h"
 #include "node/base/version.h"
+#include "node/replication/history_suffix.h"
 #include "node/replication/host.h"
 #include "node/replication/replica_feed.h"
 
@@ -67,7 +68,8 @@ void FullSync::begin(std::vector<ReplicaFeed*> feeds, const std::string& replica
   for (ReplicaFeed* f : feeds_) {
     f->state = ReplicaFeed::State::kTransfer;
     f->position = offset();
-    if (!f->request.old_sync) f->send("+FULLRESYNC " + replication_id + " " + offset_text + "\r\n");
+    const std::string history = history_suffix(f->hello, snapshot_->summary().history);
+    if (!f->request.old_sync) f->send("+FULLRESYNC " + replication_id + " " + offset_text + history + "\r\n");
     if (!f->needs_length()) f->send("$EOF:" + mark_ + "\r\n");
   }
   if (std::ranges::any_of(feeds_, &ReplicaFeed::needs_length)) {

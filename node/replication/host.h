@@ -12,10 +12,12 @@
 #include "node/dataset/host.h"
 #include "node/files/data_dir.h"
 #include "node/net/tls.h"
+#include "node/oplog/log_history.h"
 #include "node/oplog/replication_log.h"
 #include "node/replication/dialect.h"
 #include "node/replication/member_gate.h"
 #include "node/replication/shared_outcomes.h"
+#include "node/timelines/comparison.h"
 
 namespace guccho::replication {
 
@@ -26,6 +28,7 @@ class Host : public virtual dataset::Host {
   virtual files::DataDir& data_dir() = 0;
 
   virtual oplog::ReplicationLog& replication_log() = 0;
+  virtual oplog::LogHistory& log_history() = 0;
   // The writer index of the replication thread.
   virtual size_t replication_writer() const = 0;
   virtual LogDialect& log_dialect() = 0;
@@ -49,8 +52,8 @@ class Host : public virtual dataset::Host {
 
   // ---- the data files ----
 
-  // Before the first byte under this ID is appended.
-  virtual void replication_id_changed(const std::string& id) = 0;
+  // Before the first byte under this ID is appended. The marks of the files also take the log's history.
+  virtual void timeline_changed(const std::string& id) = 0;
   // The replication thread has appended.
   virtual void wake_aof() = 0;
   // The primary's stream must wait: the AOF is far behind, or memory is short.
@@ -58,6 +61,10 @@ class Host : public virtual dataset::Host {
   // See persistence/kept_boot.h.
   virtual void keep_boot(uint64_t boot) = 0;
   virtual bool erase_kept_boot() = 0;
+  // Sets aside what a full sync would destroy. See persistence/last_copies.h.
+  virtual Result<bool> prepare_full_sync(const timelines::Remainder& remainder,
+                                         const std::function<void()>& between) = 0;
+  virtual bool is_setting_copy_aside() const = 0;
   // Around the load of a full sync. `fd` is its payload, or -1 when the load failed. The second call waits for the
   // disk.
   virtual void before_full_sync() = 0;

@@ -8,6 +8,7 @@
 #include "node/base/memory_limit.h"
 #include "node/cluster/generation.h"
 #include "node/commands/dialects.h"
+#include "node/commands/log_notes.h"
 #include "node/config/live_settings.h"
 #include "node/dataset/load.h"
 #include "node/dataset/room.h"
@@ -18,6 +19,7 @@
 #include "node/replication/feeder.h"
 #include "node/replication/follower.h"
 #include "node/replication/full_sync.h"
+#include "node/replication/history_suffix.h"
 #include "node/replication/host.h"
 #include "node/replication/primary_orders.h"
 #include "node/resp/writer.h"
@@ -107,7 +109,7 @@ std::string_view PrimaryLink::role_state() const {
 void PrimaryLink::connect() {
   const auto config = thread_.node.config();
   next_attempt_ = monotonic_now() + kRetryPeriod;
-  if (ip_.empty() || port_ == 0) return;
+  if (ip_.empty() || port_ == 0 || thread_.node.is_setting_copy_aside()) return;
   Result<int> fd = net::connect_tcp(ip_, port_, config->bind_source_addr);
   if (!fd) return;
   net::set_no_delay(*fd);
@@ -258,7 +260,9 @@ void PrimaryLink::send_handshake() {
     request({"REPLCONF", "ip-address", config->replica_announce_ip});
     answers_.push_back(Answer::kOther);
   }
-  resp::append_request(b, net::kCapabilitiesRequest);
+  std::vector<std::string_view> capabilities(net::kCapabilitiesRequest.begin(), net::kCapabilitiesRequest.end());
+  capabilities.insert(capabilities.end(), {"capa", timelines::kHistoryCapability});
+  resp::append_request(b, capabilities);
   answers_.push_back(Answer::kOther);
   const auto view = thread_.node.view();
   if (const cluster::NodeView* n = view->find(primary_); n != nullptr && !n->is_guccho()) {
@@ -285,7 +289,7 @@ void PrimaryLink::send_psync() {
   // What we have may be continued when the primary knows our history; our own id counts after a demotion.
   const bool may_continue = thread_.node.replication_log().active() && !follower_.has_diverged();
   asked_from_ =
-      may_continue ? net::StreamPosition{thread_.history.id(), applier_.read_offset()} : net::StreamPosition();
+      may_continue ? net::StreamPosition{thread_.ids.id(), applier_.read_offset()} : net::StreamPosition();
   send(net::psync_request(asked_from_));
 }
 
@@ -400,40 +404,56 @@ bool PrimaryLink::take_answer(const std::string& line) {
   return true;
 }
 
+void PrimaryLink::continue_stream(const std::string& replication_id, const timelines::TimelineHistory& history) {
+  if (thread_.ids.continue_copy(replication_id, history)) feeder_.drop_feeds("it must learn the new replication ID");
+  log::notice("Successful partial resynchronization with the primary {}", net::join_address(ip_, port_));
+  state_ = State::kOnline;
+  if (client_id_ == 0) begin_client();
+  down_since_.reset();
+  sync_error_.clear();
+  follower_.set_link_up(true);
+  thread_.node.tell_core(cluster::SyncedFrom{primary_, thread_.node.timeline_history()});
+  thread_.publish_status();
+}
+
+bool PrimaryLink::may_replace_data() {
+  Host& node = thread_.node;
+  const auto view = node.view();
+  const cluster::NodeView* n = view->find(primary_);
+  if (n != nullptr && cluster::decide_full_sync(view->held, primary_, n->generation) != cluster::SyncDecision::kAccept) {
+    disconnect("refused: the primary restarted without the data that we hold of it");
+    return false;
+  }
+  const timelines::Remainder remainder = timelines::remainder_of(node.timeline_history(), new_history_, view->released_root);
+  if (remainder != timelines::Remainder()) dealer_.wait_until_applied();
+  const Result<bool> is_ready = node.prepare_full_sync(remainder, [this] { say_alive(); });
+  if (!is_ready) back_off(is_ready.error().text);
+  if (is_ready == false) {
+    // A lack of room stays the reason while the node tries again.
+    const std::string earlier = sync_error_;
+    disconnect("this node first sets its copy aside");
+    if (earlier.starts_with("CopyNotSetAside")) sync_error_ = earlier;
+  }
+  return is_ready == true;
+}
+
 void PrimaryLink::take_psync_reply(std::string_view line) {
+  timelines::TimelineHistory history = take_history_suffix(line);
   const Result<net::SyncAnswer> reply = net::parse_sync_answer(line, asked_from_);
   if (!reply) return disconnect(reply.error().text);
-  if (!reply->is_full) {
-    if (reply->position.history != thread_.history.id()) {
-      thread_.history.branch(reply->position.history, applier_.read_offset() + 1);
-      feeder_.drop_feeds("it must learn the new replication ID");
-    }
-    log::notice("Successful partial resynchronization with the primary {}", net::join_address(ip_, port_));
-    state_ = State::kOnline;
-    if (client_id_ == 0) begin_client();
-    down_since_.reset();
-    sync_error_.clear();
-    follower_.set_link_up(true);
-    thread_.node.tell_core(cluster::SyncedFrom{primary_});
-    thread_.publish_status();
-    return;
-  }
+  if (!reply->is_full) return continue_stream(reply->position.history, history);
   new_replid_ = reply->position.history;
   new_offset_ = reply->position.offset;
-  // Data is given up only for data that contains it.
-  const auto view = thread_.node.view();
-  const cluster::NodeView* n = view->find(primary_);
-  if (n != nullptr) {
-    const cluster::SyncDecision d = cluster::decide_full_sync(view->held, primary_, n->generation);
-    if (d != cluster::SyncDecision::kAccept) {
-      return disconnect("refused: the primary restarted without the data that we hold of it");
-    }
-  }
+  const ReplOffset end(new_offset_);
+  const bool is_told = history.is_known() && history.end == end;
+  new_history_ =
+      is_told ? std::move(history) : timelines::TimelineHistory::with_unknown_root(timelines::name_of(new_replid_), end);
+  transfer_read_ = 0;
+  state_ = State::kTransfer;  // the primary expects signs of life from here on
+  if (!may_replace_data()) return;
   Result<int> fd = thread_.node.data_dir().temporary();
   if (!fd) return back_off(fd.error().text);
   transfer_ = std::make_unique<Transfer>(*fd);
-  transfer_read_ = 0;
-  state_ = State::kTransfer;
   log::notice("Full resync from the primary {}: {}:{}", net::join_address(ip_, port_), new_replid_, new_offset_);
 }
 
@@ -463,6 +483,7 @@ void PrimaryLink::finish_transfer() {
   (void)node.erase_kept_boot();  // if it stays, it fits only the old files
   node.outcomes().with([](auto& state) { state.kept.forget(); });
   node.forget_locks();
+  node.log_history().set({});
   thread_.report_to_core();
   node.before_full_sync();
   Status loaded;
@@ -491,12 +512,13 @@ void PrimaryLink::finish_transfer() {
       node.replication_log().deactivate();
     });
     follower_.set_diverged(true);
+    thread_.ids.begin_root();
     node.after_full_sync(-1, between);
     return back_off("cannot load the transfer: " + loaded.error().text);
   }
   node.set_loading(false);
   follower_.set_diverged(false);
-  thread_.history.begin(new_replid_);
+  thread_.ids.begin_copy(new_replid_, new_history_);
   node.after_full_sync(payload->fd(), between);
   acknowledged_ = -1;
   state_ = State::kOnline;
@@ -505,7 +527,7 @@ void PrimaryLink::finish_transfer() {
   down_since_.reset();
   sync_error_.clear();
   follower_.set_link_up(true);
-  node.tell_core(cluster::SyncedFrom{primary_});
+  node.tell_core(cluster::SyncedFrom{primary_, node.timeline_history()});
   for (cluster::PrimaryOrder& order : orders_in_snapshot(dataset::read_aux_fields(payload->fd())))
     node.tell_core(std::move(order));
   thread_.publish_status();
@@ -565,11 +587,14 @@ void PrimaryLink::take_stream() {
   resp::ParserLimits limits;
   limits.max_bulk_length = UINT32_MAX;  // what a batch's lengths can say
   size_t boundary = 0;
+  size_t last_write = 0;
+  std::optional<timelines::EpochRecord> epoch_record;
   resp::ParseStatus status;
   while ((status = parser_.next(in_.view().substr(scanned_), limits)) == resp::ParseStatus::kCommand) {
     if (const auto args = parser_.args(); args.size() == 2 && args[0] == "PING") {
       if (!take_outcomes(args[1], in_.size() - scanned_ - parser_.consumed())) break;
       if (args[1].starts_with(locks::kRecordPrefix)) lock_records_.emplace_back(args[1]);
+      if (const auto record = timelines::parse_epoch_record(args[1])) epoch_record = record;
     }
     if (!parser_.args().empty() && !follower_.has_diverged()) {
       thread_.node.log_dialect().note(parser_.args());
@@ -581,11 +606,15 @@ void PrimaryLink::take_stream() {
     scanned_ += parser_.consumed();
     if (applier_.in_transaction()) continue;
     boundary = scanned_;
+    if (!commands::is_log_note(parser_.args())) last_write = boundary;
     for (const std::string& record : lock_records_) thread_.node.take_lock_record(record);
     lock_records_.clear();
   }
   if (boundary != 0) {
+    oplog::ReplicationLog& log = thread_.node.replication_log();
+    if (last_write != 0) log.note_write(thread_.node.replication_writer(), log.head() + static_cast<int64_t>(last_write));
     follower_.append_received(in_.view().substr(0, boundary));
+    if (epoch_record) thread_.node.log_history().apply(*epoch_record);
     in_.consume(boundary);
     scanned_ -= boundary;
     if (in_.capacity() > 4 * kKeptInput && in_.size() <= kKeptInput) {
@@ -666,7 +695,10 @@ void PrimaryLink::turn(Instant now) {
   }
   const bool links_tls = config::live_of(*thread_.node.config()).links_tls;
   if (state_ == State::kOnline && links_tls != (transport_ == net::Transport::kNodeTls)) refresh_address();
-  if (state_ == State::kIdle && now >= next_attempt_) {
+  // The primary must not take the receipts of a second process for those of its member.
+  const bool is_duplicate = thread_.node.view()->down_reason == cluster::DownReason::kDuplicate;
+  if (is_duplicate && state_ != State::kIdle) disconnect("another process runs under this node's ID");
+  if (state_ == State::kIdle && now >= next_attempt_ && !is_duplicate) {
     refresh_address();
     connect();
   }

@@ -9,7 +9,7 @@
 // there has said that it is the primary.
 //
 // A transfer is spooled to a file and checked whole before our own data is given up for it: a primary that dies in the
-// middle leaves us what we had.
+// middle leaves us what we had. What the primary lacks of our data is set aside before the transfer begins.
 #pragma once
 
 #include <cstdint>
@@ -30,6 +30,7 @@
 #include "node/replication/transfer.h"
 #include "node/resp/buffer.h"
 #include "node/resp/parser.h"
+#include "node/timelines/history.h"
 
 namespace guccho::replication {
 
@@ -92,6 +93,9 @@ class PrimaryLink final : public EventHandler {
   bool is_our_primary(std::string_view name) const;
   bool take_answer(const std::string& line);
   void take_psync_reply(std::string_view line);
+  void continue_stream(const std::string& replication_id, const timelines::TimelineHistory& history);
+  // False: the link has ended, since the data must stay for now.
+  bool may_replace_data();
   void take_transfer();
   void finish_transfer();
   void begin_client();
@@ -135,6 +139,7 @@ class PrimaryLink final : public EventHandler {
   // Transfer.
   std::string new_replid_;
   int64_t new_offset_ = 0;
+  timelines::TimelineHistory new_history_;
   std::unique_ptr<Transfer> transfer_;
   uint64_t transfer_read_ = 0;  // of the last one, or of that which runs
 

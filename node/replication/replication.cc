@@ -35,15 +35,19 @@ Replication::~Replication() {
 }
 
 void Replication::start() {
-  node_.replication_id_changed(history_.id());
+  ids_.begin_root();
   thread_ = std::thread([this] { run(); });
 }
 
-void Replication::begin(const std::string& id, uint64_t kept_boot) {
+void Replication::continue_files(const std::string& id, int64_t end, const timelines::TimelineHistory& history) {
+  const std::lock_guard turn(turn_);
+  ids_.continue_files(id, end, history);
+}
+
+void Replication::begin(uint64_t kept_boot) {
   const std::lock_guard turn(turn_);
   if (kept_boot != 0) follower_.set_boot(kept_boot);
   feeder_.restart_at(node_.replication_log().head());
-  if (!id.empty()) history_.continue_files(id, feeder_.fed());
   publish_status();
   begun_.store(true);
   wakeup_.notify();
@@ -139,7 +143,8 @@ void Replication::end_session(uint64_t client_id) {
 
 bool Replication::may_append() const {
   if (!node_.replication_log().active() || link() || !node_.view()->self().is_primary()) return false;
-  return !node_.paused_for_failover(wall_now());  // the offset that the replica waits for is final
+  if (node_.view()->lacks_valid_data()) return false;  // a record would make an older copy diverge
+  return !node_.paused_for_failover(wall_now());       // the offset that the replica waits for is final
 }
 
 void Replication::append_own(std::string_view request) {
@@ -223,6 +228,15 @@ void Replication::promote(std::function<void()> done) {
   }
 }
 
+void Replication::begin_root() {
+  post([this] {
+    if (link()) return;
+    ids_.begin_root();
+    feeder_.drop_feeds("it must learn the new replication ID");
+    publish_status();
+  });
+}
+
 void Replication::request_cut(std::function<void()> work) {
   post([this, work = std::move(work)] { cut(work); });
 }
@@ -230,8 +244,7 @@ void Replication::request_cut(std::function<void()> work) {
 void Replication::cut(const std::function<void()>& work) {
   if (node_.stopping()) return;
   if (!node_.replication_log().active() && !link()) {
-    // A new history begins, as in Redis when the backlog is made.
-    history_.begin(random_node_id().str());
+    ids_.begin_log();  // as in Redis when the backlog is made
     publish_status();  // nobody may see the old ID after the snapshot has named the new one
   }
   const auto in_section = [&log = node_.replication_log(), work] {

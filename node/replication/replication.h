@@ -35,9 +35,11 @@ class Replication {
 
   // The thread does nothing until begin().
   void start();
-  // The files are loaded, and the log is at their end. Up to there it has the history `id`; empty: none that is known.
-  // `kept_boot` is the boot ID that the files have kept, or 0.
-  void begin(const std::string& id, uint64_t kept_boot);
+  // The files are loaded, and end at this offset. Replicas know their log by `id`, or cannot continue it if that is
+  // empty. Call it before the AOF goes on, since its next mark has the history.
+  void continue_files(const std::string& id, int64_t end, const timelines::TimelineHistory& history);
+  // The log is at the end of the files. `kept_boot` is the boot ID that they have kept, or 0.
+  void begin(uint64_t kept_boot);
   // Last of all: what the workers wrote goes to the replicas that take it at once.
   void stop();
 
@@ -53,6 +55,8 @@ class Replication {
   // The control thread: calls `done` when all that was received is applied and the link is gone, so that the node may
   // write: at once when it follows nobody, otherwise on the replication thread. A new replication id begins.
   void promote(std::function<void()> done);
+  // The node has erased its data and left its shard. Its next data has another root.
+  void begin_root();
   // WAIT, WAITAOF: completes when `replicas` acknowledged the log up to `position`, or at the timeout (0:
   // never).
   void wait(commands::Acknowledged what, int64_t position, int64_t replicas, Millis timeout,
@@ -131,11 +135,11 @@ class Replication {
   // Held by the thread while it is awake, and by others while they feed replicas: all that follows belongs to who holds
   // it. Others only try, so nobody waits for the thread, which may wait for workers.
   std::mutex turn_;
-  History history_{node_};
+  ReplicationIds ids_{node_};
   const ThreadContext context_{.node = node_,
                                .poller = poller_,
                                .wakeup = wakeup_,
-                               .history = history_,
+                               .ids = ids_,
                                .stopping = stopping_,
                                .publish_status = [this] { publish_status(); },
                                .report_to_core = [this] { node_.tell_core(status_event()); }};

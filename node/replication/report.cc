@@ -20,9 +20,9 @@ void Replication::publish_status() {
   const bool is_replica = link() != nullptr;
   const int64_t head = node_.replication_log().head();
   p.status.is_primary = !is_replica;
-  p.status.replication_id = history_.id();
-  p.status.replication_id2 = history_.former_id();
-  p.status.second_offset = ReplOffset(history_.former_end());
+  p.status.replication_id = ids_.id();
+  p.status.replication_id2 = ids_.former_id();
+  p.status.second_offset = ReplOffset(ids_.former_end());
   p.status.offset = ReplOffset(is_replica ? link()->applied_offset() : head);
   uint64_t good = 0;
   uint64_t buffers = 0;
@@ -63,10 +63,10 @@ void Replication::publish_status() {
   p.part.announced = config->replica_announced;
   p.part.min_replicas_to_write = config->counts_good_replicas() ? config->min_replicas_to_write : 0;
   p.part.good_replicas = good;
-  p.part.replid = history_.id();
-  p.part.replid2 = history_.former_id();
+  p.part.replid = ids_.id();
+  p.part.replid2 = ids_.former_id();
   p.part.offset = p.status.offset.value;
-  p.part.second_offset = history_.former_end();
+  p.part.second_offset = ids_.former_end();
   p.part.backlog_active = node_.replication_log().active();
   p.part.backlog_size = config->repl_backlog_size;
   p.part.backlog_first_offset = node_.replication_log().active() ? node_.replication_log().first() + 1 : 0;
@@ -129,6 +129,7 @@ cluster::ReplicationStatus Replication::status_event() const {
   cluster::ReplicationStatus e = published_.event;
   e.diverged = follower_.has_diverged();
   e.boot = follower_.boot();
+  e.history = node_.timeline_history();
   node_.member_gate().report(e);
   e.offset = ReplOffset(published_.status.is_primary ? node_.replication_log().head() : offset());
   return e;

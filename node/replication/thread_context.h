@@ -6,7 +6,7 @@
 
 #include "node/base/wakeup.h"
 #include "node/net/poller.h"
-#include "node/replication/history.h"
+#include "node/replication/replication_ids.h"
 
 namespace guccho::replication {
 
@@ -14,7 +14,7 @@ struct ThreadContext {
   Host& node;
   net::Poller& poller;
   Wakeup& wakeup;
-  History& history;
+  ReplicationIds& ids;
   const std::atomic<bool>& stopping;
   // Renews the copy of the state that other threads read.
   std::function<void()> publish_status;

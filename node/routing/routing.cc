@@ -10,19 +10,13 @@ using cluster::View;
 
 namespace {
 
-// Nothing may be read here, whatever the settings: the data is not there (yet).
-bool holds_no_valid_data(const View& view) {
-  return view.down_reason == cluster::DownReason::kLoading ||
-         view.down_reason == cluster::DownReason::kAwaitingTakeover;
-}
-
 std::optional<Down> down(const View& view, const Query& query) {
   if (view.cluster_ok) return std::nullopt;
   // Messages need no data.
   if (query.shard_channel) {
     return view.allow_pubsubshard_when_down ? std::nullopt : std::optional(Down{DownReason::kState});
   }
-  if (holds_no_valid_data(view) || !view.allow_reads_when_down) return Down{DownReason::kState};
+  if (view.lacks_valid_data() || !view.allow_reads_when_down) return Down{DownReason::kState};
   if (query.writes) return Down{DownReason::kReadOnly};
   return std::nullopt;
 }

@@ -36,5 +36,5 @@ guccho_library(guccho_runtime
   DEPS guccho_acl guccho_base guccho_bus guccho_cluster guccho_commands guccho_config guccho_dataset guccho_files
        guccho_locks guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
        guccho_persistence guccho_pubsub guccho_rdb
-       guccho_replication guccho_resp guccho_routing guccho_scripting guccho_slots guccho_store)
+       guccho_replication guccho_resp guccho_routing guccho_scripting guccho_slots guccho_store guccho_timelines)
 guccho_group_under(guccho_runtime worker router)

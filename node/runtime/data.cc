@@ -12,6 +12,8 @@ Status DataFiles::restore() {
   if (!is_restoring()) return {};
   const Result<persistence::Restored> restored = node_.persistence().load();
   if (!restored) return state_.shutdown.is_requested() ? Status() : Status(fail(restored.error().text));
+  if (restored->found)
+    node_.replication().continue_files(restored->replication_id, restored->offset, restored->history);
   if (Status s = node_.persistence().begin(*restored); !s) return fail("appendonly: " + s.error().text);
 
   // A restored backup is complete too, but of an earlier generation.
@@ -23,13 +25,14 @@ Status DataFiles::restore() {
   // Files that never had data must not pass for a copy of a primary's.
   const bool empty = !restored->found || (!current && restored->offset == 0 && state_.workers.key_count() == 0);
   node_.run_exclusively([&] {
-    node_.replication().begin(restored->replication_id, state_.view()->self().is_replica() ? restored->boot : 0);
+    node_.replication().begin(state_.view()->self().is_replica() ? restored->boot : 0);
     // A primary that hears another boot ID first would stop waiting for this replica.
     state_.host.tell_core(node_.replication().status_event());
     state_.host.tell_core(cluster::DatasetLoaded{.outcome = empty ? Outcome::kNothing : found,
                                                  .offset = ReplOffset(restored->offset),
                                                  .non_empty = state_.workers.non_empty_slots(),
-                                                 .outdated = !current});
+                                                 .outdated = !current,
+                                                 .history = state_.log_history.current()});
     restoring_.store(false);
     state_.set_loading(false);
     settle_foreign_keys(*restored);
@@ -84,13 +87,25 @@ void DataFiles::flush_and_log() {
   state_.forget_transactions();
   state_.workers.all()[0]->executor().removing_all_keys();
   state_.workers.flush_all();
-  state_.log.append(0, "*1\r\n$8\r\nFLUSHALL\r\n");
+  state_.log.note_write(0, state_.log.append(0, "*1\r\n$8\r\nFLUSHALL\r\n"));
   state_.host.log_grew();
 }
 
 void DataFiles::drop_keys(const SlotSet& slots) {
   // While the files load, more of these keys may come: settle_foreign_keys() follows.
   if (!is_restoring()) state_.workers.drop_keys(slots);
+}
+
+// Keys that cannot be set aside stay. No client reaches them, and the operator reports them as ForeignKeys.
+void DataFiles::set_keys_aside(const SlotSet& slots) {
+  if (is_restoring()) return;
+  if (state_.locked_slots().intersects(slots)) state_.undo_all_tentative();
+  const SlotSet with_keys =
+      SlotSet::where([&](Slot s) { return slots.contains(s) && state_.workers.keys_in_slot(s) > 0; });
+  const Status kept = with_keys.empty() ? Status() : node_.persistence().last_copies().keep_slots(with_keys);
+  if (kept) return drop_keys(slots);
+  log::warning("CopyNotSetAside: {}. This node keeps the keys of {} slots that it has lost, and does not serve them.",
+               kept.error().text, with_keys.size());
 }
 
 // ---- commands ----

@@ -28,6 +28,8 @@ class DataFiles final : public commands::FilesHost {
   void flush_and_log();
   // Erases the keys of slots that another node owns now.
   void drop_keys(const SlotSet& slots);
+  // The same for keys that the new owner may lack. They are written to a file first.
+  void set_keys_aside(const SlotSet& slots);
 
   void save(bool reload, commands::Deferred reply_to) override;
   commands::FileOrder save_in_background() override;

@@ -137,8 +137,11 @@ void Host::update_checkpoints(std::string_view notes) {
   state_.intake.update_checkpoints(notes);
 }
 
-void Host::replication_id_changed(const std::string& id) {
-  node_.persistence().aof().change_mark([&](persistence::Mark& mark) { mark.replication_id = id; });
+void Host::timeline_changed(const std::string& id) {
+  node_.persistence().aof().change_mark([&](persistence::Mark& mark) {
+    mark.replication_id = id;
+    mark.lineage = state_.log_history.lineage();
+  });
 }
 
 void Host::aof_advanced() {
@@ -164,6 +167,14 @@ void Host::keep_boot(uint64_t boot) {
 
 bool Host::erase_kept_boot() {
   return node_.persistence().erase_kept_boot();
+}
+
+Result<bool> Host::prepare_full_sync(const timelines::Remainder& remainder, const std::function<void()>& between) {
+  return node_.persistence().last_copies().prepare_full_sync(remainder, between);
+}
+
+bool Host::is_setting_copy_aside() const {
+  return node_.persistence().last_copies().is_writing();
 }
 
 void Host::before_full_sync() {

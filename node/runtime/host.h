@@ -42,6 +42,8 @@ class Host final : public migration::Host, public replication::Host, public pers
   bool stopping() const override { return state_.shutdown.is_stopping(); }
   bool stop_requested() const override { return state_.shutdown.is_requested(); }
   oplog::ReplicationLog& replication_log() override { return state_.log; }
+  oplog::LogHistory& log_history() override { return state_.log_history; }
+  timelines::TimelineHistory timeline_history() const override { return state_.log_history.current(); }
   replication::LogDialect& log_dialect() override { return state_.log_dialect; }
   size_t replication_writer() const override { return state_.workers.size(); }
   void log_grew() override { state_.host.log_grew(); }
@@ -84,11 +86,13 @@ class Host final : public migration::Host, public replication::Host, public pers
   void set_intake_mark(const IntakeMark& mark) override;
   std::string checkpoints() const override;
   void update_checkpoints(std::string_view notes) override;
-  void replication_id_changed(const std::string& id) override;
+  void timeline_changed(const std::string& id) override;
   void aof_advanced() override;
   bool must_pause_stream() const override;
   void keep_boot(uint64_t boot) override;
   bool erase_kept_boot() override;
+  Result<bool> prepare_full_sync(const timelines::Remainder& remainder, const std::function<void()>& between) override;
+  bool is_setting_copy_aside() const override;
   void before_full_sync() override;
   replication::SharedOutcomes& outcomes() override { return state_.outcomes; }
   void take_lock_record(std::string_view record) override;

@@ -47,6 +47,7 @@ Status Node::start() {
   const Result<uint64_t> file_bytes = persistence_.open();
   if (!file_bytes) return fail(file_bytes.error().text);
   if (Status s = control_->begin(); !s) return s;
+  tell_core(cluster::FilesFound{persistence_.estimate_history()});
   for (auto& w : state_.workers.all()) w->refresh_routes();
   state_.huge_pages.start();
   state_.memory_keeper.start();
@@ -139,7 +140,7 @@ Node::ViewChange Node::change_view(std::shared_ptr<const cluster::View> view) {
     return a.slot == b.slot && a.peer == b.peer;
   };
   const bool exclusively =
-      old && (old->is_primary != fresh->is_primary || old->served != fresh->served ||
+      old && (old->is_primary != fresh->is_primary || old->served != fresh->served || state_.is_epoch_record_due(*view) ||
               !std::ranges::equal(old->view->slots->importing, fresh->view->slots->importing, same));
   if (!exclusively) {
     return {.apply = [this, swap, wakes = !old || old->view->forgotten != view->forgotten] {
@@ -148,10 +149,11 @@ Node::ViewChange Node::change_view(std::shared_ptr<const cluster::View> view) {
     }};
   }
   return {.apply =
-              [this, swap, fresh] {
+              [this, swap, view, fresh] {
                 if (!(state_.locked_slots() -= fresh->owned).empty()) state_.undo_all_tentative();
                 swap();
                 for (auto& w : state_.workers.all()) w->refresh_routes();
+                state_.log_epoch(*view);
                 state_.log_summary(state_.workers.at(0));
               },
           .exclusively = true,

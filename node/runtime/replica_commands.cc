@@ -40,6 +40,7 @@ bool read_hello(const commands::Context& c, replication::ReplicaHello& hello) {
     } else if (equals(option, "capa")) {
       hello.can_eof |= equals(value, "eof");
       hello.can_psync2 |= equals(value, "psync2");
+      hello.wants_history |= equals(value, timelines::kHistoryCapability);
       // Redis 8 is known by the second.
       hello.can_field_expiry |= equals(value, net::kFieldExpiryCapability) || equals(value, "rdb-channel-repl");
     } else if (equals(option, "version")) {

@@ -1,5 +1,8 @@
 """A cluster over three zones rolls from the last release to this build and back, without an operator and under load."""
 
+import itertools
+from pathlib import Path
+
 from compat import last_release
 from integration.lib import zones
 from integration.lib.bank import Bank
@@ -7,7 +10,7 @@ from integration.lib.marks import slow
 from integration.lib.members import wait_members
 from integration.lib.router import routed_cluster
 from integration.lib.server import GUCCHO, Kind
-from integration.lib.transfer import everything, expect_same
+from integration.lib.transfer import everything, expect_same, fill
 from integration.lib.wait import until
 from integration.test_rollout import Counter
 from integration.test_zones import ZoneCase
@@ -50,6 +53,24 @@ class WayBack(ZoneCase):
         self.nodes.wait_replicated()
         for primary in self.nodes.current_primaries():
             expect_same(everything(self.nodes.replicas_of(primary)), everything([primary]))
+
+    def test_kills_while_the_versions_are_mixed_lose_nothing_and_set_no_copy_aside(self):
+        def kill_a_primary():
+            primary = next(victims)
+            primary = primary if primary.role() == "master" else self.nodes.current_primaries()[0]
+            primary.kill()
+            primary.start()
+            self.nodes.wait_healthy()
+            wait_members(self.nodes)
+
+        victims = itertools.cycle(self.nodes.servers)
+        fill(self.nodes.servers[0].router_port, scale=30, databases=[0])
+        wanted = everything(self.nodes.current_primaries())
+        self.roll(GUCCHO, kill_a_primary)
+        self.roll(self.old, kill_a_primary)
+        self.roll(GUCCHO)
+        expect_same(everything(self.nodes.current_primaries()), wanted)
+        self.assertEqual([file for server in self.nodes.servers for file in Path(server.directory).glob("set-aside/*.rdb")], [])
 
     def test_the_voters_stay_chosen(self):
         def expect_chosen():

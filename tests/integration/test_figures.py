@@ -26,7 +26,9 @@ ROW_OF_LINE = re.compile(r"(listener|slave)\d+|(cmdstat|errorstat|latency_percen
                          r"|(mem_account_)(?!total).+")
 # What this test cannot bring about.
 NOT_DRIVEN = {"uptime_in_days": "takes a day", "mem_kernel": "needs a control group",
-              "shard_waits": "needs a lasting outage, which test_zones.py brings about"}
+              "shard_waits": "needs a lasting outage, which test_zones.py brings about",
+              "set_aside_copies": "needs a lost copy, as in test_copies.py",
+              "set_aside_tails": "needs a lost tail, as in test_copies.py"}
 
 
 class Figures(Case):

@@ -104,17 +104,21 @@ class Restarts(FilesCase):
     def test_a_replica_that_is_ahead_does_not_continue_on_another_history(self):
         cluster = self.shard(**ALWAYS)
         primary, ahead, other = cluster.servers
+        other.terminate()  # or it would take over with the write
         primary.call("SET", "unacknowledged", 1)
-        cluster.wait_replicated()
+        until(lambda: ahead.call("DBSIZE") == 2, 10, "the replica has the write")
         ahead.freeze()
         primary.kill()
         last = aof_files(primary)[-1]
         os.truncate(last, last.read_bytes().index(encode("SET", "unacknowledged", 1)))
         primary.restart()
+        other.restart()
         until(lambda: primary.ask("SET", "k", "x" * 500) == "OK", 20, "it serves")
         ahead.thaw()
         self.expect_everywhere(cluster, b"x" * 500)
         self.assertEqual([ahead.call("DBSIZE"), other.call("DBSIZE")], [1, 1])
+        (tail,) = Path(ahead.directory, "set-aside").iterdir()
+        self.assertEqual(tail.read_bytes(), encode("SET", "unacknowledged", 1))
 
     def test_only_what_a_move_left_in_foreign_slots_is_deleted(self):
         target, source, _ = self.cluster(3, 0, **ALWAYS).servers

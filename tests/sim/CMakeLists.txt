@@ -3,16 +3,16 @@
 if(NOT GUCCHO_SANITIZE)
   set(GUCCHO_SIM_OPTIONS -O2)
 endif()
-foreach(library guccho_base guccho_slots guccho_bus guccho_cluster guccho_outcomes guccho_locks)
+foreach(library guccho_base guccho_slots guccho_timelines guccho_bus guccho_cluster guccho_outcomes guccho_locks)
   target_compile_options(${library} PRIVATE ${GUCCHO_SIM_OPTIONS})
 endforeach()
 
 guccho_library(guccho_sim
   SOURCES check_data.cc check_electorate.cc check_slots.cc check_votes.cc checker.cc clients.cc convergence.cc cost.cc dataset.cc
-          disasters.cc liveness.cc
+          copies.cc disasters.cc liveness.cc
           gate_model.cc loss.cc member_faults.cc move_faults.cc mover.cc moves.cc nemesis.cc network.cc options.cc plots.cc
           process.cc replication_model.cc routers.cc scenario.cc shape.cc trace.cc transport.cc world.cc
-  DEPS guccho_cluster guccho_outcomes guccho_bus guccho_slots guccho_base fmt::fmt)
+  DEPS guccho_cluster guccho_outcomes guccho_bus guccho_slots guccho_timelines guccho_base fmt::fmt)
 target_compile_options(guccho_sim PRIVATE ${GUCCHO_SIM_OPTIONS})
 
 guccho_executable(sim SOURCES main.cc DEPS guccho_sim Threads::Threads)
@@ -36,6 +36,7 @@ if(NOT GUCCHO_SIM_ONLY)
     add_test(NAME sim_moves COMMAND sim --moves --seeds 1..1000 --jobs 2)
     add_test(NAME sim_acknowledge COMMAND sim --acknowledge --seeds 1..1000 --jobs 2)
     add_test(NAME sim_liveness COMMAND sim --liveness --seeds 1..1000 --jobs 2)
+    add_test(NAME sim_copies COMMAND sim --copies --seeds 1..280 --jobs 2)
     add_test(NAME sim_zones_liveness COMMAND sim --zones --liveness --seeds 1..400 --jobs 2)
     add_test(NAME sim_zones_acknowledge COMMAND sim --zones --acknowledge --seeds 1..120 --jobs 2)
     add_test(NAME sim_flat COMMAND sim --flat --seeds 1..60 --jobs 2)
@@ -55,7 +56,7 @@ if(NOT GUCCHO_SIM_ONLY)
     add_test(NAME sim_commits COMMAND commit_sim --seeds 1..1000)
     add_test(NAME sim_mutants COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py)
     set_tests_properties(sim_100 sim_500 sim_moves sim_acknowledge sim_plots sim_member_plots sim_old_switch sim_replay sim_mutants
-                         sim_liveness sim_zones_liveness sim_zones_acknowledge sim_flat sim_flat_moves
+                         sim_copies sim_liveness sim_zones_liveness sim_zones_acknowledge sim_flat sim_flat_moves
                          sim_flat_acknowledge sim_flat_liveness PROPERTIES PROCESSORS 2 TIMEOUT 900)
     set_tests_properties(sim_mutants PROPERTIES TIMEOUT 5400)
   endif()

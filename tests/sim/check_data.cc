@@ -1,4 +1,9 @@
 // Invariants about data: what a whole shard held is lost by no decision of the cluster.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "node/timelines/history_text.h"
 #include "tests/sim/checker.h"
 #include "tests/sim/process.h"
 #include "tests/sim/world.h"
@@ -74,6 +79,32 @@ void Checker::on_data_replaced(int node, const Position& before, const char* why
   if (safe.empty() || !world_.histories.contains(before, safe) || somebody_holds(safe, -1)) return;
   broken("data_not_wiped",
          name(node) + " lost the last copy of what shard " + std::to_string(shard) + " held, by " + why);
+}
+
+// A history may be unknown only after files of an older release, or when it has outgrown its bound.
+void Checker::on_full_sync(int node, int primary, const timelines::Remainder& set_aside) {
+  using Kind = timelines::Remainder::Kind;
+  const Process& p = world_.process(node);
+  const ReplicationModel& source = world_.process(primary).data;
+  const Position& copy = p.data.position();
+  if (world_.histories.contains(source.position(), copy)) return;
+  const int64_t common = world_.histories.common(copy, source.position()).offset;
+  if (set_aside.kind == Kind::kWholeCopy || (set_aside.kind == Kind::kTail && set_aside.fork.value <= common)) {
+    return set_aside_.push_back(copy);
+  }
+  const bool is_bounded = source.history().timelines.size() == cluster::TimelineHistory::kMostTimelines;
+  const int shard = world_.histories.shard(copy);  // negative: the copy has only what moves have left
+  const bool was_released = p.view()->released_root == p.data.history().root &&
+                            (shard < 0 || shard != world_.shard_owned_by(*world_.process(primary).view()));
+  if (set_aside.kind == Kind::kNothing && (world_.has_old_files() || is_bounded || was_released)) return;
+  broken("copy_set_aside", fmt::format("{} ({}) destroys writes after offset {} that {} ({}) lacks", name(node),
+                                       timelines::print_history(p.data.history()), common, name(primary),
+                                       timelines::print_history(source.history())));
+}
+
+bool Checker::is_kept(const Position& data) const {
+  return somebody_holds(data, -1) ||
+         std::ranges::any_of(set_aside_, [&](const Position& kept) { return world_.histories.contains(kept, data); });
 }
 
 // Somebody who could have been chosen in place of `node`: it holds the data, follows the same primary, has run for a

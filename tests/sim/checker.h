@@ -13,11 +13,12 @@
 //   electorate_one_at_a_time     consecutive voter lists differ by one voter, and any two majorities of them meet
 //   lost_data_is_not_served      a primary that lost its data serves nothing while another node still has it
 //   data_not_wiped               no sync or flush destroys the last copy of what a whole shard held
+//   copy_set_aside               a full sync sets each write aside that the primary lacks
 //   stale_replica_not_promoted   who becomes a primary holds what the whole shard held
 //   no_copy_no_promotion         a replica that has not finished a sync is promoted by an order only
 // Checked elsewhere: one_reply, state_readable, does_not_spin (process.cc), codec_round_trip (transport.cc),
 // gossip_discovers, cluster_forms, failover_happens, converges, replicated_data_kept (scenario.cc), and those of
-// moves (clients.h, moves.h).
+// moves (clients.h, moves.h) and of copies (copies.h).
 #pragma once
 
 #include <cstdint>
@@ -32,6 +33,7 @@
 
 #include "node/bus/message.h"
 #include "node/cluster/view.h"
+#include "node/timelines/comparison.h"
 #include "tests/sim/dataset.h"
 
 namespace guccho::sim {
@@ -62,6 +64,11 @@ class Checker {
   // Data: a fault destroyed something; a decision replaced something; a primary stands ready to serve a shard.
   void on_data_lost_by_fault(int node);
   void on_data_replaced(int node, const Position& before, const char* why);
+  // The node is about to replace its data by its primary's, and sets this part aside.
+  void on_full_sync(int node, int primary, const timelines::Remainder& set_aside);
+  void on_volume_rolled_back(int shard) { safe_[static_cast<size_t>(shard)] = Position(); }
+  // Whether some node holds this data, or has set it aside.
+  bool is_kept(const Position& data) const;
   void on_serve(int node, int shard);
   // What every member of a shard holds now is from here on to be kept.
   void note_safe_data();
@@ -119,6 +126,7 @@ class Checker {
   std::vector<Books> books_;
   std::map<uint64_t, std::map<int, SlotSet>> claims_;            // config epoch -> claimant -> what it claimed in it
   std::map<std::pair<NodeId, uint64_t>, bus::VoterList> lists_;  // (founder, version)
+  std::vector<Position> set_aside_;
   std::map<int, int> winners_;  // by shard: the node that was promoted last
   std::vector<Position> safe_;                                   // by shard: what all its members held at one time
 };

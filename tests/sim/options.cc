@@ -25,6 +25,8 @@ const char* const kUsage =
   --plots             moves in written executions, one for each rule that chance hardly reaches
   --acknowledge       as --moves with acknowledge replica; routers send writes again, and faults aim at the members
   --liveness          nodes die for good, and each shard that may serve must come back; both modes of acknowledge
+  --copies            older and foreign copies meet the good one; both modes of acknowledge
+  --net-only          with --copies: a worse copy may win if the better one is set aside
   --zones             nodes announce three zones, and an administrator switches between chosen and classic voters
   --flat              small clusters use the flat bus too, as those of more than 16 nodes always do
   --cost              holds the traffic of an idle cluster over three zones to a budget, and times the loss of a zone
@@ -97,6 +99,8 @@ bool set_flag(std::string_view name, Options& o) {
   if (name == "--plots") return o.moves = o.plots = true;
   if (name == "--acknowledge") return o.moves = o.acknowledge = true;
   if (name == "--liveness") return o.moves = o.liveness = true;
+  if (name == "--copies") return o.copies = true;
+  if (name == "--net-only") return o.net_only = true;
   if (name == "--zones") return o.zones = true;
   if (name == "--flat") return o.flat = true;
   if (name == "--cost") return o.zones = o.cost = true;

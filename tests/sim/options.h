@@ -24,6 +24,8 @@ struct Options {
   bool moves = false;       // the scenario of moves.h
   bool plots = false;       // with the written executions of plots.h
   bool liveness = false;    // the scenario of liveness.h
+  bool copies = false;      // the scenario of copies.h
+  bool net_only = false;    // there, a worse copy may win if the better one is set aside
   bool zones = false;       // nodes announce zones, and the voters change between chosen and classic ones
   bool flat = false;        // small clusters use the flat bus too
   bool cost = false;        // the scenario of cost.h

@@ -55,9 +55,10 @@ void Process::start(Loaded outcome) {
   world_.checker.on_start(index_);
   data.load(outcome);
   post(cluster::Tick{});
+  post(cluster::FilesFound{data.history()});
   schedule_tick(world_.now() + kTickPeriod);
   const uint32_t incarnation = incarnation_;
-  world_.after(Micros(static_cast<int64_t>(1'000 + world_.rng.below(50'000))), [this, incarnation] {
+  world_.after(load_time + Micros(static_cast<int64_t>(1'000 + world_.rng.below(50'000))), [this, incarnation] {
     if (incarnation == incarnation_ && alive()) data.loaded();
   });
 }
@@ -304,7 +305,7 @@ void Process::note_candidacy(const bus::Message& sent) {
 
 void Process::publish(const std::shared_ptr<const cluster::View>& view) {
   const auto old = std::exchange(view_, view);
-  data.gate.take_view(*view_);
+  data.take_view(*view_);
   world_.checker.on_view(index_, old.get(), *view_);
   if (world_.on_view) world_.on_view(index_, old.get());
 }

@@ -82,6 +82,7 @@ class Process {
   void request(cluster::Request request, OnReply on_reply);
 
   ReplicationModel data;
+  Micros load_time{0};  // each start takes this much longer
 
  private:
   static constexpr size_t kMaxInbox = 200'000;  // beyond this a stopped process's peers would have been blocked

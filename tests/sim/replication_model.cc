@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "node/cluster/generation.h"
+#include "node/timelines/comparison.h"
+#include "node/timelines/history_text.h"
 #include "tests/sim/process.h"
 #include "tests/sim/world.h"
 
@@ -27,16 +29,43 @@ void ReplicationModel::load(Loaded outcome) {
     position_ = world_.histories.begin(-1);
     has_copy_ &= outcome == Loaded::kComplete && world_.acknowledges();  // of a shard without keys
   } else if (outcome_ == Loaded::kPartial) {
-    position_.offset -= static_cast<int64_t>(world_.rng.below(static_cast<uint64_t>(position_.offset) / 2 + 1));
+    const auto most_lost = static_cast<uint64_t>(world_.files_lose_tails ? position_.offset / 2 : 0);
+    position_.offset -= static_cast<int64_t>(world_.rng.below(most_lost + 1));
     // What is written from here on is another history than the one that was cut off.
     position_ = world_.histories.fork(position_);
+  }
+  if (outcome == Loaded::kNothing || !timelines_.is_known()) {
+    timelines_ = cluster::TimelineHistory::of_new_data(new_name());
+  } else {
+    timelines_ = history();
+    if (world_.has_old_files() && world_.rng.below(4) == 0) {
+      timelines_ = cluster::TimelineHistory::with_unknown_root(timelines_.timelines.back().name, timelines_.end);
+    }
+    timelines_.branch(new_name(), ReplOffset(position_.offset));
   }
   if (!before.empty()) world_.checker.on_data_lost_by_fault(self_.index());
 }
 
+void ReplicationModel::restore_files(const Files& snapshot) {
+  position_ = world_.histories.fork(snapshot.position);
+  timelines_ = snapshot.timelines;
+  world_.checker.on_volume_rolled_back(world_.histories.shard(position_));
+}
+
+// The model's log has no PINGs.
+cluster::TimelineHistory ReplicationModel::history() const {
+  cluster::TimelineHistory now = timelines_.ending_at(ReplOffset(position_.offset));
+  now.last_write = now.end;
+  return now;
+}
+
+cluster::TimelineName ReplicationModel::new_name() {
+  return cluster::TimelineName(world_.rng.next() | 1U);
+}
+
 void ReplicationModel::loaded() {
   loaded_ = true;
-  self_.post(cluster::DatasetLoaded{outcome_, ReplOffset(position_.offset), non_empty()});
+  self_.post(cluster::DatasetLoaded{outcome_, ReplOffset(position_.offset), non_empty(), false, history()});
   report();
 }
 
@@ -52,12 +81,19 @@ void ReplicationModel::process_ended() {
 void ReplicationModel::lose_for_good() {
   const bool held = !position_.empty();
   position_ = Position();
+  timelines_ = {};
   following_ = NodeId();
   emptied_ = false;
   if (held) world_.checker.on_data_lost_by_fault(self_.index());
 }
 
 // --- effects of the core ---
+
+void ReplicationModel::take_view(const cluster::View& view) {
+  gate.take_view(view);
+  if (!view.self().is_primary() || !view.cluster_ok || view.self().slot_count == 0) return;
+  timelines::EpochRecord{view.self().config_epoch, view.root}.apply_to(timelines_);
+}
 
 void ReplicationModel::follow(const NodeId& primary) {
   if (following_ == primary && state_ != State::kOff) return;
@@ -78,9 +114,11 @@ void ReplicationModel::promote() {
   ++attempt_;
   down_since_.reset();
   if (!position_.empty()) position_ = world_.histories.fork(position_);
+  timelines_.branch(new_name(), ReplOffset(position_.offset));
 }
 
 void ReplicationModel::drop(const char* why) {
+  timelines_ = cluster::TimelineHistory::of_new_data(new_name());
   replace(world_.histories.begin(-1), why);
 }
 
@@ -157,9 +195,13 @@ void ReplicationModel::write_some() {
   if (shard < 0 || paused_until_ || self_.view()->writes_paused) return;
   world_.checker.on_serve(self_.index(), shard);
   if (!world_.writes_on() || world_.is_idle(self_.index()) || world_.rng.below(4) != 0) return;
+  write(1 + static_cast<int64_t>(world_.rng.below(100)));
+}
+
+void ReplicationModel::write(int64_t bytes) {
   const bool was_empty = position_.empty();
-  if (was_empty) position_ = world_.histories.begin(shard);
-  position_.offset += 1 + static_cast<int64_t>(world_.rng.below(100));
+  if (was_empty) position_ = world_.histories.begin(world_.shard_owned_by(*self_.view()));
+  position_.offset += bytes;
   if (was_empty) self_.post(status());
 }
 
@@ -188,10 +230,15 @@ void ReplicationModel::pull() {
   if (!world_.histories.contains(from->data.position(), position_)) return link_down();
   const bool was_empty = position_.empty();
   const Cells before = cells();
-  gate.take_stream(position_.offset, from->data.position());
-  position_ = from->data.position();
+  take_data_of(*from);
   gate.send_receipt(*from);
   if ((was_empty && !position_.empty()) || cells() != before) self_.post(status());
+}
+
+void ReplicationModel::take_data_of(const Process& primary) {
+  gate.take_stream(position_.offset, primary.data.position());
+  position_ = primary.data.position();
+  timelines_ = primary.data.history();
 }
 
 void ReplicationModel::link_down() {
@@ -210,7 +257,7 @@ void ReplicationModel::connect() {
   const auto& histories = world_.histories;
   const bool prefix = !position_.empty() && histories.contains(from->data.position(), position_);
   if (prefix && from->data.position().offset - position_.offset <= world_.backlog()) return online(*from);
-  if (theirs.self().generation.awaiting_takeover) return;  // it feeds nobody
+  if (theirs.lacks_valid_data()) return;  // it feeds nobody
   begin_full_sync(*from);
 }
 
@@ -233,7 +280,7 @@ void ReplicationModel::finish_full_sync(int index, uint32_t incarnation, uint32_
   Process& from = world_.process(index);
   const bool usable = self_.running() && reachable(from) && from.incarnation() == incarnation &&
                       from.id() == following_ && from.data.following().is_null() && from.view() != nullptr &&
-                      !from.view()->self().generation.awaiting_takeover;
+                      !from.view()->lacks_valid_data();
   if (!usable) {
     state_ = State::kConnecting;
     next_connect_ = world_.now() + kConnectEvery;
@@ -242,6 +289,9 @@ void ReplicationModel::finish_full_sync(int index, uint32_t incarnation, uint32_
   // The payload is here. A load that has begun ends whatever becomes of the primary.
   gate.drop_data();
   from.data.gate.outcomes().want_summary();
+  const timelines::Remainder rest = timelines::remainder_of(history(), from.data.history(), self_.view()->released_root);
+  world_.checker.on_full_sync(self_.index(), from.index(), rest);
+  timelines_ = from.data.history();
   replace(from.data.position(), "full sync");
   state_ = State::kLoading;
   // The source may lose its first slots before any tick has seen it serve.
@@ -259,7 +309,7 @@ void ReplicationModel::finish_load(uint32_t attempt, const NodeId& source, uint3
   peer_incarnation_ = incarnation;
   last_interaction_ = world_.now();
   down_since_.reset();
-  self_.post(cluster::SyncedFrom{source});
+  self_.post(cluster::SyncedFrom{source, history()});
   report();
 }
 
@@ -274,10 +324,9 @@ void ReplicationModel::online(Process& from) {
   down_since_.reset();
   const Position before = position_;
   from.data.gate.outcomes().want_summary();
-  gate.take_stream(position_.offset, from.data.position());
-  position_ = from.data.position();
+  take_data_of(from);
   if (before.empty() != position_.empty()) self_.post(status());
-  self_.post(cluster::SyncedFrom{from.id()});
+  self_.post(cluster::SyncedFrom{from.id(), history()});
   report();
 }
 
@@ -285,6 +334,7 @@ void ReplicationModel::report() {
   cluster::ReplicationStatus status;
   status.offset = ReplOffset(position_.offset);
   status.link_up = state_ == State::kOnline;
+  if (state_ != State::kLoading) status.history = history();
   status.full_sync = in_full_sync();
   status.writes_stopped = paused_until_.has_value();
   const Instant local = self_.local_now();

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "node/cluster/events.h"
+#include "node/cluster/view.h"
 #include "tests/sim/dataset.h"
 #include "tests/sim/gate_model.h"
 
@@ -19,12 +20,20 @@ class ReplicationModel {
  public:
   using Loaded = cluster::DatasetLoaded::Outcome;
 
+  // What a snapshot of the node's volume holds.
+  struct Files {
+    Position position;
+    cluster::TimelineHistory timelines;
+  };
+
   ReplicationModel(World& world, Process& self) : gate(world, self), world_(world), self_(self) {}
 
   GateModel gate;
 
   // What the node holds; of a process that is down, what its disk holds.
   const Position& position() const { return position_; }
+  // What the node itself knows of the origin of that data.
+  cluster::TimelineHistory history() const;
   // Whom it follows, also while down; null: nobody.
   const NodeId& following() const { return following_; }
   bool in_sync() const { return state_ == State::kOnline; }
@@ -41,7 +50,8 @@ class ReplicationModel {
   bool serves() const;
 
   Cells cells() const;
-  // A write of a primary.
+  // Writes of a primary.
+  void write(int64_t bytes);
   void set_cell(size_t cell, Version version);
   // A primary's record that changes no cell. With `joined`, it is one unit with the write before it.
   bool may_append() const;
@@ -53,10 +63,14 @@ class ReplicationModel {
   void load(Loaded outcome);
   void loaded();
   void process_ended();
+  Files files() const { return {position_, timelines_}; }
+  // While the process is down, its volume returns from a snapshot.
+  void restore_files(const Files& snapshot);
   // Its disk is gone, and with it the node.
   void lose_for_good();
 
   // Effects of the core.
+  void take_view(const cluster::View& view);
   void follow(const NodeId& primary);
   void promote();
   void drop(const char* why);
@@ -82,12 +96,15 @@ class ReplicationModel {
   void online(Process& from);
   void link_down();
   void report();
+  void take_data_of(const Process& primary);
+  cluster::TimelineName new_name();
   void replace(const Position& with, const char* why);
   SlotSet non_empty() const;
 
   World& world_;
   Process& self_;
   Position position_;
+  cluster::TimelineHistory timelines_;
   NodeId following_;
   bool loaded_ = false;
   bool emptied_ = false;

@@ -10,6 +10,7 @@
 
 #include "node/cluster/invariant.h"
 #include "tests/sim/convergence.h"
+#include "tests/sim/copies.h"
 #include "tests/sim/cost.h"
 #include "tests/sim/liveness.h"
 #include "tests/sim/loss.h"
@@ -60,7 +61,7 @@ class Run {
   bool play();
   bool form();
   void meet_unknown();
-  bool assign();
+  bool assign(bool have_met);
   bool attach_replicas();
   bool form_lists();
   void meet_other_cluster();
@@ -88,6 +89,7 @@ class Run {
 
 bool Run::play() {
   if (options_.cost) return form() && check_idle_cost(world_) && check_zone_loss(world_);
+  if (options_.copies) return form() && Copies(world_, options_.net_only).play();
   if (!options_.liveness) return form() && (options_.moves ? move_slots() : rage() && fall_one_by_one());
   liveness_.emplace(world_, nemesis_);
   const bool finished = form() && liveness_->play();
@@ -115,7 +117,7 @@ bool Run::form() {
     }
   }
   const bool assign_first = world_.rng.below(2) == 0;
-  if (assign_first && !assign()) return false;
+  if (assign_first && !assign(false)) return false;
   Instant next_meet = world_.now();
   const bool met = demand("gossip_discovers", bound(20, 30s), [this, &next_meet] {
     if (world_.now() >= next_meet) {
@@ -124,7 +126,7 @@ bool Run::form() {
     }
     return undiscovered(world_);
   });
-  if (!met || (!assign_first && !assign()) || !attach_replicas()) return false;
+  if (!met || (!assign_first && !assign(true)) || !attach_replicas()) return false;
   world_.network.set_quality({});
   if (world_.shape().second > 0) {
     if (!form_lists()) return false;
@@ -189,7 +191,7 @@ void Run::meet_unknown() {
   }
 }
 
-bool Run::assign() {
+bool Run::assign(bool have_met) {
   const Shape& shape = world_.shape();
   for (int i = 0; i < shape.primaries; ++i) {
     SlotSet slots = world_.slots_of_shard(i);
@@ -202,8 +204,10 @@ bool Run::assign() {
       if (!r) world_.broken("cluster_forms", fmt::format("n{} refuses its slots: {}", i, r.error().text));
     });
   }
-  // Two administrators who gave one slot to two nodes: the epochs must settle it.
-  if (shape.primaries >= 2 && shape.second == 0 && !options_.moves && !options_.cost && world_.rng.below(4) == 0) {
+  // Two administrators who gave one slot to two nodes: the epochs must settle it. Before they meet, the nodes would
+  // refuse each other.
+  const bool may_dispute = have_met && shape.primaries >= 2 && shape.second == 0 && !options_.moves && !options_.cost;
+  if (may_dispute && world_.rng.below(2) == 0) {
     const auto primaries = static_cast<uint64_t>(world_.shape().primaries);
     const auto first = static_cast<int>(world_.rng.below(primaries));
     const auto second =
@@ -351,6 +355,7 @@ bool Run::fail_over(int node, int shard) {
 Outcome run_seed(const Options& options, uint64_t seed) {
   Options chosen = options;
   chosen.acknowledge |= options.liveness && seed % 4 >= 2;
+  chosen.acknowledge |= options.copies && seed / 7 % 2 == 1;
   return Run(chosen, seed).go();
 }
 

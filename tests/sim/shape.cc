@@ -50,6 +50,7 @@ Shape shape_for_liveness(const Options& o, uint64_t seed) {
 }  // namespace
 
 Shape choose_shape(const Options& o, uint64_t seed) {
+  if (o.copies) return {3 + static_cast<int>(seed / 28 % 2), 1 + static_cast<int>(seed / 14 % 2)};
   if (o.liveness) return shape_for_liveness(o, seed);
   if (o.moves) return shape_for_moves(o, seed);
   // 61 is coprime to 100: any hundred seeds in a row hold the whole mixture, spread evenly.

@@ -65,6 +65,8 @@ class World {
   Micros connect_timeout() const { return node_timeout_; }
   int64_t backlog() const { return backlog_; }
   bool has_zones() const { return options_.zones; }
+  // Some starts find files of release 0.3.0, whose histories have no root.
+  bool has_old_files() const { return !options_.copies && seed_ % 8 == 5; }
   bool acknowledges() const { return options_.acknowledge; }
   bool writes_on() const { return writes_on_; }
   void set_writes(bool on) { writes_on_ = on; }
@@ -94,6 +96,8 @@ class World {
   Checker checker;
   // Each write of a state file takes this much longer.
   Micros file_delay{0};
+  // Files that may lack the last writes do lack some.
+  bool files_lose_tails = true;
   // With idle phases, each node gets no requests during every other period of four seconds.
   bool has_idle_phases = false;
   bool is_idle(int node) const { return has_idle_phases && (now().time_since_epoch() / Millis(4000) + node) % 2 == 0; }

@@ -320,11 +320,14 @@ struct Control::Performer {
     c.promote([] {});
   }
   void operator()(const cluster::FlushData&) {
-    c.promote([this_ = &c] { this_->in_section([this_] { this_->node_.files().flush_and_log(); }, [] {}); });
+    c.promote([this_ = &c, &node = c.node_] {
+      this_->in_section([&node] { node.files().flush_and_log(); }, [&node] { node.replication().begin_root(); });
+    });
   }
   void operator()(const cluster::DropKeysInSlots& e) {
     Node& node = c.node_;
-    c.in_section([&node, slots = e.slots] { node.files().drop_keys(slots); }, [&node] { node.log_grew(); });
+    const auto drop = [&node, e] { e.may_be_last_copy ? node.files().set_keys_aside(e.slots) : node.files().drop_keys(e.slots); };
+    c.in_section(drop, [&node] { node.log_grew(); });
   }
   void operator()(const cluster::PauseWrites& e) {
     const auto pause = [&node = c.node_, until = e.until] {

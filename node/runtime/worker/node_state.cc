@@ -104,13 +104,29 @@ void NodeState::take_role(const cluster::View& view, const routing::RouteTable& 
 // one, they could take the slots for unchanged after these have left again.
 void NodeState::log_summary(WorkerState& worker) {
   // A starting node has no replication ID of its own yet, so a replica could take the record for one that it has.
-  if (!log.active() || loading() || pauses.is_for_failover(wall_now())) return;
+  if (!log.active() || loading() || worker.view().lacks_valid_data() || pauses.is_for_failover(wall_now())) return;
   const std::string summary =
       outcomes.with([](auto& state) { return state.kept.is_summary_due() ? state.kept.take_summary() : ""; });
   if (summary.empty()) return;
   const std::string_view request[] = {"PING", summary};
   worker.log_batch().add(Database(), request);
   worker.append_finished_units();
+}
+
+bool NodeState::is_epoch_record_due(const cluster::View& view) const {
+  const cluster::NodeView& self = view.self();
+  return self.is_primary() && self.slot_count != 0 && view.cluster_ok && !pauses.is_for_failover(wall_now()) &&
+         log_history.is_news({self.config_epoch, view.root});
+}
+
+void NodeState::log_epoch(const cluster::View& view) {
+  if (!is_epoch_record_due(view)) return;
+  const timelines::EpochRecord record{view.self().config_epoch, view.root};
+  resp::Buffer request;
+  resp::append_request(request, std::array<std::string_view, 2>{"PING", timelines::print_epoch_record(record)});
+  log.append(0, request.view());
+  log_history.apply(record);
+  host.log_grew();
 }
 
 void NodeState::notice_absence() {

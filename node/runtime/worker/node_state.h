@@ -11,6 +11,7 @@
 #include "node/commands/server/command_log.h"
 #include "node/config/config.h"
 #include "node/net/tls.h"
+#include "node/oplog/log_history.h"
 #include "node/oplog/replication_log.h"
 #include "node/replication/dialect.h"
 #include "node/replication/member_gate.h"
@@ -81,6 +82,9 @@ class NodeState {
   // On that worker's thread, or inside the exclusive section: after the slots have changed, or the first link was
   // numbered.
   void log_summary(WorkerState& worker);
+  // A primary's new config epoch enters its log before the next write. log_epoch() needs the exclusive section.
+  bool is_epoch_record_due(const cluster::View& view) const;
+  void log_epoch(const cluster::View& view);
   // How often this node has become a primary.
   uint64_t term() const { return term_.load(); }
   // Raises the fence if the control thread is so late that peers may suspect this node.
@@ -109,6 +113,7 @@ class NodeState {
   SubscriptionDirectory remote_directory{1};
   Channels channels{*this};
   oplog::ReplicationLog log;
+  oplog::LogHistory log_history{log};
   replication::LogDialect log_dialect;
   replication::MemberGate member_gate;
   replication::SharedOutcomes outcomes;

@@ -23,7 +23,7 @@ namespace {
 std::optional<int> fault(const std::string& call, const std::string& path) {
   static const char* const control = std::getenv("GUCCHO_DISK_FAULT");
   static std::atomic<int> count{0};
-  const bool is_data = path.contains("appendonly") || path.contains("dump.rdb");
+  const bool is_data = path.contains("appendonly") || path.contains("dump.rdb") || path.contains("set-aside");
   if (control == nullptr || !(is_data || path.contains("nodes.conf"))) return std::nullopt;
   std::string action;
   std::string calls;

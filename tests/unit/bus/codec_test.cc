@@ -53,6 +53,30 @@ VoterList voters() {
   return v;
 }
 
+timelines::TimelineHistory history() {
+  using timelines::TimelineName;
+  return {.root = TimelineName(1),
+          .timelines = {{TimelineName(1), ReplOffset(0)}, {TimelineName(UINT64_MAX), ReplOffset(700)}},
+          .epoch = ConfigEpoch(5),
+          .last_write = ReplOffset(800),
+          .end = ReplOffset(814)};
+}
+
+TEST(Codec, HistoriesTravelInHeartbeatsAndVotes) {
+  Message ping{.header = header(MessageType::kPing), .body = PingBody()};
+  ping.header.own = {.incarnation = 77, .rejects_incarnation = true, .disputes_slots = true};
+  std::optional<HistoryInfo>& info = std::get<PingBody>(ping.body).extensions.history;
+  info = {history(), true, false, {timelines::TimelineName(2), 3}, 4, 5, {timelines::TimelineName(6), 7}};
+  EXPECT_EQ(decode(encode(ping))->header.own, ping.header.own);
+  EXPECT_EQ(std::get<PingBody>(decode(encode(ping))->body).extensions.history, info);
+  info->copy.end = ReplOffset(-1);
+  EXPECT_FALSE(std::get<PingBody>(decode(encode(ping))->body).extensions.history->copy.is_known());
+
+  Message vote{.header = header(MessageType::kFailoverAuthAck), .body = ClaimBody{.witness = Witness{history(), Millis(9)}}};
+  vote.header.own = OwnHeader();
+  EXPECT_EQ(std::get<ClaimBody>(decode(encode(vote))->body).witness, (Witness{history(), Millis(9)}));
+}
+
 Message full_ping() {
   PingBody body;
   body.gossip = {gossip(3), gossip(4)};

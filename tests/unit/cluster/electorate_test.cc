@@ -267,15 +267,13 @@ void form_another(Fabric& f, size_t primaries, size_t replicas) {
 }
 
 // Two clusters that were formed apart: the first of `primaries` primaries with `replicas` each is at the indexes from
-// 0, the second after it. The first owns the lower half of the slots, the second the upper; or, with `conflict`, both
-// all.
-void form_two(Fabric& f, size_t primaries, size_t replicas, bool conflict) {
+// 0, the second after it. The first owns the lower half of the slots, the second the upper.
+void form_two(Fabric& f, size_t primaries, size_t replicas) {
   ASSERT_TRUE(f.form(primaries, replicas));
   const size_t n = f.peers.size();
   form_another(f, primaries, replicas);
   ASSERT_TRUE(f.run_until([&] { return voters(f, 0) == n && voters(f, n) == n && voters(f, 2 * n - 1) == n; }));
   ASSERT_NE(f.view(0).electorate.voters.founder, f.view(n).electorate.voters.founder);
-  if (conflict) return;
   for (size_t i = 0; i < 2 * primaries; ++i) {
     const size_t node = i < primaries ? i : n + i - primaries;
     SlotSet foreign;
@@ -286,6 +284,7 @@ void form_two(Fabric& f, size_t primaries, size_t replicas, bool conflict) {
     if (foreign.empty()) continue;
     ASSERT_EQ(f.request(node, request::DelSlots{.slots = foreign}), "OK");
   }
+  f.run(Millis{7000});  // until no node lists an owner of those slots, the clusters refuse each other
 }
 
 bool one_list(const Fabric& f, bool primaries, size_t count) {
@@ -300,35 +299,32 @@ bool one_list(const Fabric& f, bool primaries, size_t count) {
 
 // While the lists grow together nobody may count by a list of which another's majority does not know.
 TEST(Electorate, TwoClustersThatMeetAgreeOnOneList) {
-  for (const bool conflict : {false, true}) {
-    Fabric f;
-    form_two(f, 1, 2, conflict);
-    const NodeId first = f.view(0).electorate.voters.founder;
-    const NodeId second = f.view(3).electorate.voters.founder;
-    ASSERT_EQ(f.request(0, request::Meet{.ip = f.peers[3].ip, .port = 7000, .bus_port = 17000}), "OK");
-    ASSERT_TRUE(f.run_until([&] { return one_list(f, false, 6); }, Millis{60000})) << "conflict " << conflict;
-    EXPECT_EQ(f.view(5).electorate.voters.founder, std::min(first, second)) << "the smaller name stays";
-    const size_t loser = first < second ? 3 : 0;
-    EXPECT_TRUE(f.logged(loser, "TwoVoterLists") || f.logged(loser + 1, "TwoVoterLists") ||
-                f.logged(loser + 2, "TwoVoterLists"));
-    // And the one list decides.
-    ASSERT_TRUE(f.run_until([&] { return f.all_ok(); }));
-    f.run(Millis{5000});
-    const auto primary = f.owner(1, kSlotCount - 1);
-    ASSERT_TRUE(primary.has_value());
-    f.kill(*primary);
-    const size_t observer = *primary == 1 ? 2 : 1;
-    EXPECT_TRUE(f.run_until([&] {
-      const auto now = f.owner(observer, kSlotCount - 1);
-      return now.has_value() && *now != *primary && f.view(observer).cluster_ok;
-    })) << "conflict "
-        << conflict;
-  }
+  Fabric f;
+  form_two(f, 1, 2);
+  const NodeId first = f.view(0).electorate.voters.founder;
+  const NodeId second = f.view(3).electorate.voters.founder;
+  ASSERT_EQ(f.request(0, request::Meet{.ip = f.peers[3].ip, .port = 7000, .bus_port = 17000}), "OK");
+  ASSERT_TRUE(f.run_until([&] { return one_list(f, false, 6); }, Millis{60000}));
+  EXPECT_EQ(f.view(5).electorate.voters.founder, std::min(first, second)) << "the smaller name stays";
+  const size_t loser = first < second ? 3 : 0;
+  EXPECT_TRUE(f.logged(loser, "TwoVoterLists") || f.logged(loser + 1, "TwoVoterLists") ||
+              f.logged(loser + 2, "TwoVoterLists"));
+  // And the one list decides.
+  ASSERT_TRUE(f.run_until([&] { return f.all_ok(); }));
+  f.run(Millis{5000});
+  const auto primary = f.owner(1, kSlotCount - 1);
+  ASSERT_TRUE(primary.has_value());
+  f.kill(*primary);
+  const size_t observer = *primary == 1 ? 2 : 1;
+  EXPECT_TRUE(f.run_until([&] {
+    const auto now = f.owner(observer, kSlotCount - 1);
+    return now.has_value() && *now != *primary && f.view(observer).cluster_ok;
+  }));
 }
 
 TEST(Electorate, TwoClustersOfTwoPrimariesBecomeOneWhosePrimariesVote) {
   Fabric f;
-  form_two(f, 2, 1, false);
+  form_two(f, 2, 1);
   ASSERT_EQ(f.request(0, request::Meet{.ip = f.peers[4].ip, .port = 7000, .bus_port = 17000}), "OK");
   // Two of the four own the halves that were kept; four when each keeps a quarter.
   const auto owners = [&] {
@@ -367,12 +363,14 @@ TEST(Electorate, WhoAcceptedASmallListVotesNoMoreByTheOneBefore) {
   EXPECT_TRUE(f.view(1).electorate.no_automatic_failover);
 }
 
-// A node of an old cluster that is no more, with its list of three; it was not reset.
+// A node of an old cluster that is no more, with its list of three; it was not reset. It has only dropped the
+// owner of the slots, without which no other cluster would admit it.
 void leave_one_of_an_old_cluster(Fabric& f) {
   ASSERT_TRUE(f.form(1, 2));
   ASSERT_TRUE(f.run_until([&] { return voters(f, 0) == 3 && voters(f, 1) == 3 && voters(f, 2) == 3; }));
   f.kill(0);
   f.kill(1);
+  ASSERT_EQ(f.request(2, request::DelSlots{SlotSet::where([](Slot) { return true; })}), "OK");
 }
 
 TEST(Electorate, AClusterWithoutAListTakesNoDeadOneOver) {

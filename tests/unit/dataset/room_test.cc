@@ -43,6 +43,7 @@ class OneWorker final : public Host, public Worker {
   IntakeMark intake_mark() const override { return {}; }
   void set_intake_mark(const IntakeMark&) override {}
   std::string checkpoints() const override { return {}; }
+  timelines::TimelineHistory timeline_history() const override { return {}; }
   void update_checkpoints(std::string_view) override {}
   uint64_t key_count() const override { return keyspaces()[0]->keys(); }
   std::string function_records() override { return {}; }

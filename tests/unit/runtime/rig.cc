@@ -81,6 +81,7 @@ void Rig::publish_view() {
                  member('2', "10.0.0.2", bus::kFlagPrimary)};
   view->slots = std::make_shared<const cluster::SlotTable>(slots_);
   view->cluster_ok = true;
+  view->down_reason = cluster::DownReason::kNone;
   node.routes.publish(view, std::make_shared<const RouteTable>(routing::make_routes(view, nullptr)));
   for (const auto& each : node.workers.all()) each->refresh_routes();
 }

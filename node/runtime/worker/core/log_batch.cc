@@ -6,6 +6,7 @@
 
 #include "node/base/copy.h"
 #include "node/base/memory_limit.h"
+#include "node/commands/log_notes.h"
 #include "node/resp/writer.h"
 
 namespace guccho::runtime {
@@ -17,6 +18,7 @@ constexpr std::string_view kBackToDatabase0 = "*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n
 }  // namespace
 
 void LogBatch::add(Database db, std::span<const std::string_view> request) {
+  has_write_ = has_write_ || !commands::is_log_note(request);
   if (db != db_) [[unlikely]] {
     if (depth_ == 0) return add_alone(db, request);
     select(db);
@@ -89,6 +91,7 @@ void LogBatch::consume_finished() {
     if (record_.capacity() > outcomes::kLongestReply) std::string().swap(record_);
   }
   bytes_.consume(finished().size());
+  has_write_ = has_write_ && !bytes_.empty();
   bytes_.shrink(most_spare_bytes());
   unit_begin_ = 0;
   last_db_ = Database();

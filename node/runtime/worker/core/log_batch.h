@@ -35,6 +35,8 @@ class LogBatch {
   bool empty() const { return bytes_.empty() && outcomes_.empty(); }
   // All but the open unit.
   std::string_view finished() const { return bytes_.view().substr(0, depth_ == 0 ? size() : unit_begin_); }
+  // Whether the batch has more than PINGs, which carry records.
+  bool has_write() const { return has_write_; }
   void consume_finished();
   size_t memory() const { return bytes_.capacity(); }
   void free_spare_room() { bytes_.shrink(0); }
@@ -52,6 +54,7 @@ class LogBatch {
   size_t unit_begin_ = 0;
   size_t unit_requests_ = 0;
   Wrap wrap_ = Wrap::kAlways;
+  bool has_write_ = false;
   // The transaction that add_alone() made last: the next request of its database joins it, if nothing came between.
   Database last_db_;
   size_t last_end_ = 0;

@@ -36,6 +36,7 @@ int64_t WorkerState::append_log_batch() {
   }
   const int64_t end = record.empty() ? node_.log.append(index_, log_batch_.finished())
                                      : node_.log.append(index_, record, log_batch_.finished());
+  if (log_batch_.has_write() && !log_batch_.finished().empty()) node_.log.note_write(index_, end);
   log_batch_.consume_finished();
   return end;
 }

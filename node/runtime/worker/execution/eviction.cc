@@ -230,14 +230,14 @@ void Eviction::evict_when_asked() {
   asked_.store(false);
   const auto policy = eviction_policy(worker_.config().maxmemory_policy);
   if (!policy || limit() == kNoLimit || !worker_.routes().is_primary || !node_.may_drop_keys(worker_.now())) return;
-  evict_here(*policy);
+  if (!worker_.view().lacks_valid_data()) evict_here(*policy);
 }
 
 // The timer's part: evicts without a write, as after CONFIG SET maxmemory, and keeps the published score fresh when it
 // will be needed soon.
 void Eviction::watch_memory() {
   const auto policy = eviction_policy(worker_.config().maxmemory_policy);
-  if (!policy || limit() == kNoLimit || !worker_.routes().is_primary) return;
+  if (!policy || limit() == kNoLimit || !worker_.routes().is_primary || worker_.view().lacks_valid_data()) return;
   const uint64_t used = node_.workers.data_memory();
   if (used > limit()) {
     if (node_.may_drop_keys(worker_.now())) ask_to_evict();

@@ -19,7 +19,8 @@ void Expiry::step() {
   const uint64_t start = nanos_now();
   if (start < not_before_) return;
   // While writes are paused, the data set and the log stay as they are. A copy waits for its source's deletions.
-  if (!worker_.routes().is_primary || !node_.may_drop_keys(worker_.now())) {
+  // A primary that may hand its role over writes nothing that would make its copy diverge.
+  if (!worker_.routes().is_primary || worker_.view().lacks_valid_data() || !node_.may_drop_keys(worker_.now())) {
     has_more_ = false;
     return;
   }
