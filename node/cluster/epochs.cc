@@ -12,7 +12,7 @@ constexpr Millis kEpochRound{1000};
 
 // A new epoch would outweigh a replica that was elected without this node's knowledge, and the writes that it took.
 bool needs_votes(Core& c) {
-  const bool may_be_replaced = c.started_as_primary || !shard_peers(c, *c.self).empty();
+  const bool may_be_replaced = c.started_as_primary || !shard_peers(c, *c.self).empty() || successor_of(c, *c.self) != nullptr;
   return c.self->owns_slots() && may_be_replaced && can_confirm(c, *c.self, *c.self);
 }
 
