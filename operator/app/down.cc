@@ -12,6 +12,7 @@
 #include "operator/app/state_path.h"
 #include "operator/app/terminal.h"
 #include "operator/backend/local/local_backend.h"
+#include "operator/backend/local/twins.h"
 
 namespace guccho::ops::app {
 namespace {
@@ -91,6 +92,7 @@ Result<std::string> finish(const local::StateDir& state, bool purge) {
 int run(const Down& command) {
   const auto state = find_state(command.where);
   if (!state) return complain(state.error().text);
+  if (const Status own = local::check_records_are_own(*state); !own) return complain(own.error().text);
   if (const auto exit_status = not_meant(command, *state)) return *exit_status;
   // An operator that runs ends; then nobody starts anything any more.
   if (auto asked = state->ask_down(); !asked) return complain(asked.error().text);

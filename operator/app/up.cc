@@ -19,6 +19,7 @@
 #include "operator/backend/local/live_settings.h"
 #include "operator/backend/local/local_backend.h"
 #include "operator/backend/local/local_store.h"
+#include "operator/backend/local/twins.h"
 #include "operator/backend/nodes/grpc_node_admin.h"
 #include "operator/engine/engine.h"
 
@@ -131,6 +132,7 @@ int operate(const Up& command, Screen& screen) {
   }
   const auto state = from_file ? make_state(command.where, from_file->cluster.key.name) : find_state(command.where);
   if (!state) return complain(state.error().text);
+  if (const Status alone = local::check_no_twin_runs(*state); !alone) return complain(alone.error().text);
   auto leader = state->lead();
   if (!leader && !state->has_leader()) return complain(leader.error().text);
   if (!leader) {

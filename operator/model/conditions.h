@@ -68,6 +68,7 @@ inline constexpr ConditionKind kConditions[] = {
     {.type = "StorageUnchanged"},
     {.type = "ClaimDeleted"},
     {.type = "ForeignKeys"},
+    {.type = "CopySetAside", .stalls = Stalls::kNever, .while_down = WhileDown::kKept},
     {.type = "OneCopy"},
     {.type = "BackupFailing", .stalls = Stalls::kNever},
     {.type = "BackupHeld", .stalls = Stalls::kNever},

@@ -12,6 +12,7 @@
 #include "node/base/time.h"
 #include "node/base/types.h"
 #include "node/slots/slots.h"
+#include "node/timelines/history.h"
 #include "operator/model/instance.h"
 #include "operator/model/peer_table.h"
 
@@ -64,6 +65,15 @@ struct NodeLoss {
   uint64_t missed_bytes = 0;  // of the replication stream, at least; 0: not known
 };
 
+// Data that no primary had when a full sync or a loss of slots took it from a node.
+struct SetAsideFile {
+  std::string path;
+  bool is_tail = false;  // the commands after a fork; otherwise a snapshot
+  uint64_t bytes = 0;
+  bool is_recent = false;  // for less time than the engine drops a repeated event
+  friend bool operator==(const SetAsideFile&, const SetAsideFile&) = default;
+};
+
 struct NodeStatus {
   NodeId id;
   std::string version;
@@ -96,6 +106,8 @@ struct NodeStatus {
   std::optional<Millis> follow_lag;  // none: no import has reached this process, or the node is older than 0.3.0
   std::optional<Millis> checkpoint_age;  // none: no archiver has reported a checkpoint to this process
   ReplOffset offset;
+  timelines::TimelineHistory history;  // unknown for a node of 0.3.0 or older
+  bool has_foreign_copy = false;       // its data has another root than its shard
   ReplicationLink link = ReplicationLink::kNone;
   bool in_sync = false;  // true for a primary
   std::vector<NodeId> in_sync_replicas;
@@ -108,6 +120,7 @@ struct NodeStatus {
   PeerTable peers;  // without itself
   bool draining = false;
   std::string persistence_error;  // why it cannot write its data files
+  std::vector<SetAsideFile> set_aside;
   std::string sync_error;         // why this replica's last attempt to follow failed
   std::vector<std::string> cross_slot_commands;  // that needed keys of several slots at once
   uint64_t fencing_term = 0;

@@ -135,6 +135,9 @@ std::optional<std::string> not_formed(const Picture& picture);
 
 // The first node that cannot write its data files.
 std::optional<Hold> failing_files(const Picture& picture);
+// set_aside.cc. The member must answer.
+std::optional<Hold> copies_set_aside(const Picture& picture);
+void add_news_of_set_aside(const Member& member, std::vector<News>& news);
 
 // What clients send that only a cluster of one primary is sure to serve.
 std::optional<Hold> cross_slot_use(const Picture& picture);

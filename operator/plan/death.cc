@@ -52,7 +52,8 @@ bool was_in_sync(const Picture& picture, const Member& follower) {
   if (!before || before->role != Role::kReplica || !before->in_sync) return false;
   const bool restarted = follower.instance && before->run != follower.instance->incarnation;
   // A full sync that failed leaves a replica without data too.
-  const bool holds_data = follower.status->keys != 0 || follower.status->generation.value != 0;
+  const bool holds_data =
+      (follower.status->keys != 0 || follower.status->generation.value != 0) && !follower.status->has_foreign_copy;
   // Without files, whatever a restarted replica holds came from a sync since its start.
   return holds_data && (!restarted || picture.desired.spec.persistence.mode == PersistenceMode::kNone);
 }

@@ -68,8 +68,16 @@ std::optional<NodeLoss> inferred_loss(const Picture& picture, const Member& memb
                   .at = now};
 }
 
+// A node of an emptied shard follows another shard until it is removed, and may be promoted there. The shard that lost
+// the writes is then the one whose primary had these slots.
+int shard_served_by(const Picture& picture, const Member& teller) {
+  const std::string slots = SlotSet::of(teller.status->slots).str();
+  const auto former = std::ranges::find(picture.memory.nodes, slots, &NodeSummary::slots);
+  return slots.empty() || former == picture.memory.nodes.end() ? teller.place.shard : former->instance.shard;
+}
+
 uint64_t keys_now(const Picture& picture, const Member& teller) {
-  const Member* primary = picture.primary_of(teller.place.shard);
+  const Member* primary = teller.status->slots.empty() ? picture.primary_of(teller.place.shard) : nullptr;
   return (primary && primary->answers() ? *primary : teller).status->keys;
 }
 
@@ -97,7 +105,8 @@ std::vector<ShardLoss> losses_of(const Picture& picture, const Draft& draft, Uni
     if (!member.answers() || had_nothing_to_lose(picture, member.place.shard)) continue;
     std::optional<NodeLoss> loss = told_loss(picture, member, now);
     if (!loss) loss = inferred_loss(picture, member, now);
-    if (loss) add(member.place.shard, loss->at, words_of(picture, member, *loss), keys_now(picture, member));
+    if (loss)
+      add(shard_served_by(picture, member), loss->at, words_of(picture, member, *loss), keys_now(picture, member));
   }
   std::ranges::stable_sort(losses, std::greater(), &ShardLoss::time);
   return losses;

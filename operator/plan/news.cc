@@ -52,6 +52,7 @@ std::vector<News> news_of(const Picture& picture, const RedisClusterStatus& stat
            .reason = "NodeRestarted",
            .message = fmt::format("{} runs again after restart {}: {}", member->str(), node.last_end->restarts, why)});
     }
+    if (member->answers()) add_news_of_set_aside(*member, news);
     if (node.slots.empty() || before == nullptr || before->role != Role::kReplica) continue;
     if (const NodeSummary* former = former_owner(picture, node.instance.shard)) {
       news.push_back(failover_of(picture, *member, *former));

@@ -81,6 +81,7 @@ class StatusMaker {
     if (const auto failing = failing_files(picture_)) put("PersistenceFailing", true, *failing);
     if (const auto use = cross_slot_use(picture_)) put("CrossSlotCommands", true, *use);
     put_foreign_keys();
+    if (const auto kept = copies_set_aside(picture_)) put("CopySetAside", true, *kept);
     put_one_copy();
     if (!out_.shards_down.empty()) put("ShardDown", true, describe_down_shards(out_.shards_down));
     put_moves(picture_, draft_, now_, out_);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "node/timelines/comparison.h"
 #include "operator/plan/behaviours.h"
 #include "operator/plan/death.h"
 
@@ -27,9 +28,19 @@ bool has_unattached_copy(const Picture& picture, int shard) {
   });
 }
 
+// Without histories that compare, the offsets decide.
+std::partial_ordering rank_copies(const NodeStatus& one, const NodeStatus& other) {
+  const std::partial_ordering order = timelines::rank(one.history, other.history);
+  return order != std::partial_ordering::unordered ? order : one.offset <=> other.offset;
+}
+
+bool has_keys_of_its_shard(const NodeStatus& node) {
+  return node.keys > 0 && !node.has_foreign_copy;
+}
+
 // A replica without keys counts only when no better one can appear.
 bool is_worth_promoting(const Picture& picture, const Member& follower) {
-  if (follower.status->keys > 0) return true;
+  if (has_keys_of_its_shard(*follower.status)) return true;
   return !picture.by_id(follower.status->primary) && first_unheard(picture).empty() &&
          !has_unattached_copy(picture, follower.place.shard);
 }
@@ -51,12 +62,13 @@ bool needs_force(const Picture& picture, const Death& death, const Member& heir,
 }  // namespace
 
 bool has_better_copy(const Picture& picture, const Member& one, const Member& other) {
-  // The offset of a replica that is not in sync may be that of another stream.
-  const auto rank = [&](const Member& follower) {
+  const auto standing = [&](const Member& follower) {
     const bool in_sync = was_in_sync(picture, follower);
-    return std::tuple(in_sync, in_sync || follower.status->keys > 0, follower.status->offset);
+    const bool has_other_keys = follower.status->keys > 0 && follower.status->has_foreign_copy;
+    return std::tuple(in_sync, in_sync || has_keys_of_its_shard(*follower.status), !has_other_keys);
   };
-  return rank(one) > rank(other);
+  if (standing(one) != standing(other)) return standing(one) > standing(other);
+  return rank_copies(*one.status, *other.status) > 0;
 }
 
 // The follower with the most data, of those that were in sync when their primary was last heard. Once the primary's
@@ -68,7 +80,9 @@ const Member* heir_of(const Picture& picture, const Death& death) {
     if (!in_sync && !(death.data_gone && is_worth_promoting(picture, *follower))) continue;
     // The primary is back, with files that hold at least as much.
     const Member* back = picture.by_id(death.proof.node);
-    if (!in_sync && back && back->status->keys != 0 && back->status->offset >= follower->status->offset) continue;
+    if (!in_sync && back && has_keys_of_its_shard(*back->status) && rank_copies(*back->status, *follower->status) >= 0) {
+      continue;
+    }
     if (!follower->usable()) continue;
     if (!best || has_better_copy(picture, *follower, *best)) best = follower;
   }
@@ -81,7 +95,7 @@ void promote(const Picture& picture, const Death& death, const Member& heir, Fai
   const std::string primary = picture.words.node(death.proof.node);
   const std::string slots = picture.slots_of(death.proof.node).str();
   const Hold what =
-      heir.status->keys == 0
+      !has_keys_of_its_shard(*heir.status)
           ? Hold{"StorageLost",
                  fmt::format("{} is gone with its storage, and {} takes slots {} without data", primary, heir.str(), slots)}
           : Hold{"PromotedOutOfSync", fmt::format("{} has lost its data, and {} takes slots {}. It was not in sync, and may "

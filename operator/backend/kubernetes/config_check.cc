@@ -17,14 +17,17 @@ namespace guccho::ops::kubernetes {
 namespace {
 
 // Directives that nodes of an earlier release refuse, each with the release that added it.
-constexpr std::array<std::pair<const char*, const char*>, 8> kLaterDirectives = {{{"await-data", "0.2.0"},
-                                                                                  {"router-retry-writes", "0.2.0"},
-                                                                                  {"router-span-primaries", "0.2.0"},
-                                                                                  {"memory-limit", "0.2.0"},
-                                                                                  {"live-settings-file", "0.2.0"},
-                                                                                  {"cluster-announce-machine", "0.3.0"},
-                                                                                  {"cluster-voters", "0.3.0"},
-                                                                                  {"pipeline-order", "0.3.0"}}};
+constexpr std::array<std::pair<const char*, const char*>, 10> kLaterDirectives = {
+    {{"await-data", "0.2.0"},
+     {"router-retry-writes", "0.2.0"},
+     {"router-span-primaries", "0.2.0"},
+     {"memory-limit", "0.2.0"},
+     {"live-settings-file", "0.2.0"},
+     {"cluster-announce-machine", "0.3.0"},
+     {"cluster-voters", "0.3.0"},
+     {"pipeline-order", "0.3.0"},
+     {"set-aside-copies", "0.4.0"},
+     {"set-aside-max-age", "0.4.0"}}};
 
 // Nothing: the release of spec.image is not known.
 std::optional<VersionNumbers> release_of_nodes(const RedisCluster& cluster) {

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "node/timelines/history_text.h"
+
 namespace guccho::ops {
 namespace {
 
@@ -162,6 +164,10 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message, PeerGroups& known
   if (message.has_memory()) out.memory = memory_of(message.memory());
   if (message.has_last_loss()) out.last_loss = loss_of(message.last_loss());
   out.foreign_keys = message.foreign_keys();
+  for (const auto& file : message.set_aside()) {
+    constexpr uint64_t kRecentSeconds = 300;
+    out.set_aside.push_back({file.path(), file.is_tail(), file.bytes(), file.age_seconds() < kRecentSeconds});
+  }
   out.persistence = message.persistence();
   out.takes_ended_voters = std::ranges::count(message.capabilities(), "ended-voters") != 0;
   out.cancels_migrations = std::ranges::count(message.capabilities(), "cancel-migration") != 0;
@@ -177,6 +183,8 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message, PeerGroups& known
   out.probes_reads = std::ranges::count(message.capabilities(), "linearizable-reads") != 0;
   out.shard_waits = message.shard_waits();
   out.offset = ReplOffset(message.replication_offset());
+  out.history = timelines::parse_history(message.timeline_history());
+  out.has_foreign_copy = message.has_foreign_copy();
   out.link = link_of(message.link());
   out.in_sync = message.in_sync();
   for (const std::string& id : message.in_sync_replicas()) {

@@ -208,6 +208,18 @@ tests:
               description: See `kubectl -n web describe rdc shop`.
   - interval: 1m
     input_series:
+      - {series: 'guccho_cluster_condition{namespace="web", cluster="shop", condition="CopySetAside"}', values: '0 0 1x5'}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: GucchoCopySetAside}
+      - eval_time: 2m
+        alertname: GucchoCopySetAside
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: web, cluster: shop}
+            exp_annotations:
+              summary: 'web/shop: a node has set keys aside that no primary had'
+              description: See `kubectl -n web describe rdc shop`.
+  - interval: 1m
+    input_series:
       - {series: 'redis_memory_used_bytes{namespace="web", cluster="shop", pod="shop-0-0"}', values: '95x20'}
       - {series: 'redis_memory_max_bytes{namespace="web", cluster="shop", pod="shop-0-0"}', values: '100x20'}
       - {series: 'guccho_slots_owned{namespace="web", cluster="shop", pod="shop-0-0"}', values: '1x20'}

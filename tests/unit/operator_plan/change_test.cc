@@ -91,6 +91,22 @@ TEST(Change, NodesThatOnlyTheOperatorMissesAreUnknown) {
   EXPECT_EQ(condition(s.run(), "Ready").status, ConditionStatus::kFalse);
 }
 
+TEST(Change, AWholeCopyThatWasSetAsideIsAConditionAndATailOnlyNews) {
+  Scene s = on_pods();
+  s.node({1, 1}).set_aside = {{.path = "/data/set-aside/tail-1.aof", .is_tail = true, .bytes = 70, .is_recent = true}};
+  EXPECT_EQ(s.run().status.condition("CopySetAside"), nullptr);
+  ASSERT_EQ(s.run().news.size(), 1U);
+  EXPECT_EQ(s.run().news[0].reason, "TailSetAside");
+  EXPECT_FALSE(s.run().news[0].warning);
+  s.node({1, 1}).set_aside = {{.path = "/data/set-aside/copy-1.rdb"}};
+  EXPECT_TRUE(s.run().news.empty());
+  EXPECT_THAT(condition(s.run(), "CopySetAside").message,
+              HasSubstr("c-1-1 keeps keys that no primary had in /data/set-aside/copy-1"));
+  EXPECT_EQ(condition(s.run(), "Ready").status, ConditionStatus::kTrue);
+  s.node({2, 1}).sync_error = "CopyNotSetAside: No space left on device";
+  EXPECT_EQ(condition(s.run(), "CopySetAside").reason, "NoRoom");
+}
+
 TEST(Change, KeysInSlotsOfOthersAreToldOutsideOfMoves) {
   Scene s = on_pods();
   s.node({1, 0}).foreign_keys = 42;

@@ -2,6 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "node/timelines/history_text.h"
+#include "operator/plan/behaviours.h"
 #include "tests/unit/operator_plan/scene.h"
 
 namespace guccho::ops {
@@ -47,6 +49,38 @@ TEST(Losses, TheCountFromBeforeARestartOutlastsTheWaitForReplicas) {
   node.awaiting_data = false;
   node.last_loss = NodeLoss{.kind = NodeLoss::Kind::kRestartedEmpty, .at = s.now};
   EXPECT_THAT(condition(s.run(), "DataLost").message, HasSubstr("It had 10 keys"));
+}
+
+TEST(Losses, ANodeThatIsPromotedInAnotherShardNamesThatShard) {
+  Scene s(3, 1);
+  s.formed();
+  s.remember();
+  NodeStatus& stranger = s.node({2, 1});
+  stranger.role = Role::kPrimary;
+  stranger.slots = std::exchange(s.node({1, 0}).slots, {});
+  stranger.config_epoch = ConfigEpoch(100);
+  stranger.last_loss = NodeLoss{.kind = NodeLoss::Kind::kPromotedOutOfSync, .at = s.now};
+  EXPECT_THAT(condition(s.run(), "DataLost").message, HasSubstr("Shard 1 at"));
+}
+
+TEST(Losses, TheHeirIsChosenByItsHistoryAndNotByItsOffset) {
+  Scene s(1, 2);
+  s.formed();
+  s.remember();
+  const auto is_better = [&s](InstanceId one, InstanceId other) {
+    const Picture picture(s.observed, s.desired);
+    return has_better_copy(picture, *picture.at(one), *picture.at(other));
+  };
+  s.node({0, 1}).offset = ReplOffset(900);
+  s.node({0, 2}).offset = ReplOffset(120);
+  EXPECT_TRUE(is_better({0, 1}, {0, 2}));
+  s.node({0, 1}).history = timelines::parse_history("a:1:900:900:a@0");
+  s.node({0, 2}).history = timelines::parse_history("a:2:120:120:a@0,b@100");
+  EXPECT_TRUE(is_better({0, 2}, {0, 1}));
+  s.node({0, 1}).history = timelines::parse_history("c:9:900:900:c@0");
+  s.node({0, 1}).has_foreign_copy = true;
+  s.node({0, 1}).keys = s.node({0, 2}).keys = 10;
+  EXPECT_TRUE(is_better({0, 2}, {0, 1}));
 }
 
 TEST(Losses, AnEmptyShardThatWaitsForItsRestoreLosesNothing) {

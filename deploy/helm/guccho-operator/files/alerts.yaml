@@ -127,6 +127,12 @@ groups:
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a node holds keys that clients cannot reach'
           description: *describe
+      - alert: GucchoCopySetAside
+        expr: max by (namespace, cluster) (guccho_cluster_condition{condition="CopySetAside"}) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a node has set keys aside that no primary had'
+          description: *describe
       # A full node is healthy while it can evict. A node of an older release reports maxmemory alone.
       - alert: GucchoMemoryNearLimit
         expr: >-
