@@ -77,6 +77,7 @@ void Checker::on_data_replaced(int node, const Position& before, const char* why
   if (before.empty() || shard < 0) return;
   const Position& safe = safe_[static_cast<size_t>(shard)];
   if (safe.empty() || !world_.histories.contains(before, safe) || somebody_holds(safe, -1)) return;
+  if (world_.worse_copy_may_win && is_kept(safe)) return;
   broken("data_not_wiped",
          name(node) + " lost the last copy of what shard " + std::to_string(shard) + " held, by " + why);
 }
@@ -146,7 +147,7 @@ void Checker::on_promoted(int node) {
   const Process* primary = world_.process_of(p.data.following());
   const bool primary_has_it = primary != nullptr && world_.histories.contains(primary->data.position(), safe);
   const bool must_have_it = (primary_has_it && !books(node).takeover_allowed) || better_candidate(safe, node);
-  if (!world_.histories.contains(p.data.position(), safe) && must_have_it) {
+  if (!world_.histories.contains(p.data.position(), safe) && must_have_it && !world_.worse_copy_may_win) {
     broken("stale_replica_not_promoted",
            name(node) + " became the primary of shard " + std::to_string(shard) + " without what the shard held");
   }

@@ -27,6 +27,7 @@ bool Copies::play() {
                                                        &Copies::a_cut_off_replica_takes_over,
                                                        &Copies::a_linked_replica_takes_over};
   world_.files_lose_tails = false;
+  world_.worse_copy_may_win = net_only_;
   write_and_rest(kFirstPrimary);
   (this->*kExecutions[world_.seed() % std::size(kExecutions)])();
   return world_.ok();

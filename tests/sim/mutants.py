@@ -7,6 +7,7 @@ A patch begins with lines that say what it is for:
     invariant: vote_once
     run: --seeds 1..40 --primaries 1 --replicas 2
 With the line "program: commit_sim", the simulator of commits runs. Such a patch may also change its model of the runtime.
+With a line "holds: OPTIONS", that run of the mutant must also pass, which shows what another rule guards alone.
 A change to the cluster core changes what each seed plays. So `sim` goes on beyond the last seed until the invariant breaks.
 The output has the seed: put it into the patch if the search took long.
 A patch that no longer applies, does not compile, or is not caught within the time is a failure that says so.
@@ -19,7 +20,8 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 import planted  # noqa: E402
 
-COPIED = ["cmake", "node/base", "node/slots", "node/bus", "node/cluster", "node/outcomes", "node/locks", "tests/sim"]
+COPIED = ["cmake", "node/base", "node/slots", "node/timelines", "node/bus", "node/cluster", "node/outcomes", "node/locks",
+          "tests/sim"]
 LAST_SEED = 10**9
 CPU_SECONDS = 240  # limit for one mutant's seeds, which a busy machine does not shorten
 
@@ -36,6 +38,7 @@ find_package(fmt REQUIRED)
 find_package(spdlog REQUIRED)
 add_subdirectory(node/base)
 add_subdirectory(node/slots)
+add_subdirectory(node/timelines)
 add_subdirectory(node/bus)
 add_subdirectory(node/cluster)
 add_subdirectory(node/outcomes)
@@ -63,6 +66,8 @@ def find(tree, patch, jobs):
     if program == "sim":
         options = re.sub(r"(--seeds \d+\.\.)\d+", rf"\g<1>{LAST_SEED}", options) + f" --jobs {jobs}"
     command = [tree / "build/dev/bin" / program, "--expect", header["invariant"], *options.split()]
+    if "holds" in header:
+        planted.run([tree / "build/dev/bin" / program, *header["holds"].split(), "--jobs", str(jobs)], "an invariant broke")
     begin = time.monotonic()
     output = planted.run(["prlimit", f"--cpu={CPU_SECONDS}", *command], f"not caught within {CPU_SECONDS} s of CPU by: {options}")
     found = re.search(rf"^BROKEN {header['invariant']}.*(\n.*again with.*)?", output, re.MULTILINE)

@@ -98,6 +98,7 @@ class World {
   Micros file_delay{0};
   // Files that may lack the last writes do lack some.
   bool files_lose_tails = true;
+  bool worse_copy_may_win = false;  // if the better one is set aside
   // With idle phases, each node gets no requests during every other period of four seconds.
   bool has_idle_phases = false;
   bool is_idle(int node) const { return has_idle_phases && (now().time_since_epoch() / Millis(4000) + node) % 2 == 0; }
