@@ -35,7 +35,7 @@ ALLOWED = {
     "node/migration": ["node/base", "node/net", "node/files", "node/config", "node/resp", "node/slots", "node/store",
                        "node/rdb", "node/cluster", "node/commands", "node/types", "node/dataset"],
     "node/persistence": ["node/base", "node/dataset", "node/oplog", "node/files", "node/config", "node/resp", "node/slots",
-                         "node/rdb", "node/metrics", "node/timelines"],
+                         "node/rdb", "node/commands", "node/metrics", "node/timelines"],
     "node/runtime": ["node/base", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing",
                      "node/config", "node/acl", "node/metrics", "node/rdb", "node/scripting", "node/commands",
                      "node/machine", "node/net", "node/files", "node/oplog", "node/dataset", "node/replication",
