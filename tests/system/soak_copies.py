@@ -11,6 +11,7 @@ import os
 import random
 import shutil
 import signal
+import tempfile
 import threading
 import time
 from pathlib import Path
@@ -39,7 +40,8 @@ class Writer(threading.Thread):
     def run(self):
         number = 0
         while not self.is_done:
-            with contextlib.suppress(OSError, resp.ReplyError), resp.Connection(random.choice(self.ports), timeout=3) as client:
+            port = random.choice(self.ports)
+            with contextlib.suppress(OSError, EOFError, resp.ReplyError), resp.Connection(port, timeout=3) as client:
                 for _ in range(50):
                     number += 1
                     if client.call("SET", f"k{number}.", number) == "OK":
@@ -70,6 +72,11 @@ class Copies(Case):
                 self.one_round()
                 self.local.wait_settled(120)
                 self.check(list(writer.acknowledged))
+        except Exception as error:
+            kept = tempfile.mkdtemp(prefix="guccho-soak-")
+            shutil.copytree(self.local.directory, kept, ignore=shutil.ignore_patterns("*.sock"), dirs_exist_ok=True)
+            error.add_note(f"The logs and the data files are in {kept}.")
+            raise
         finally:
             writer.is_done = True
             writer.join()
