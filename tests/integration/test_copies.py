@@ -82,6 +82,9 @@ class Failovers(CopiesCase):
         self.form(appendonly="yes")
         self.lose_a_tail(self.primary.kill, value="x" * 30_000)
         self.assertRegex(self.replica.log(), "DataLost: .* lacks at least 30[0-9]{5} bytes")
+        with self.replica.connect() as client:
+            client.call("SET", TAG, 2)
+            self.assertEqual(client.call("WAITAOF", 1, 0, 30_000)[0], 1, "the successor's writes are in its AOF")
         self.replica.kill()
         for server in (self.primary, self.replica):
             server.start(wait=False)
@@ -241,8 +244,8 @@ class Strangers(TransferCase):
         one, other = self.owner_with_keys(), self.owner_with_keys()
         one.call("CLUSTER", "MEET", "127.0.0.1", other.port)
         until(lambda: all("AnotherCluster" in server.log() for server in (one, other)), 30, "both refuse")
-        for server in (one, other):
-            self.assertEqual((server.call("DBSIZE"), len(server.cluster_nodes())), (100, 1))
+        until(lambda: [len(server.cluster_nodes()) for server in (one, other)] == [1, 1], 30, "the handshake has ended")
+        self.assertEqual([one.call("DBSIZE"), other.call("DBSIZE")], [100, 100])
 
 
 @slow
