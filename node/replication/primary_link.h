@@ -9,7 +9,7 @@
 // there has said that it is the primary.
 //
 // A transfer is spooled to a file and checked whole before our own data is given up for it: a primary that dies in the
-// middle leaves us what we had. What the primary lacks of our data is set aside before the transfer begins.
+// middle leaves us what we had. Data that the primary lacks is set aside before the transfer begins.
 #pragma once
 
 #include <cstdint>
@@ -79,6 +79,9 @@ class PrimaryLink final : public EventHandler {
   bool has_undelivered() const { return !reading_ || dealer_.has_undelivered(); }
 
  private:
+  // The input keeps so much memory after a long command, and one read takes no more.
+  static constexpr size_t kKeptInput = size_t{1} << 20;
+
   void connect();
   void disconnect(const std::string& why);
   void back_off(const std::string& why);
@@ -94,7 +97,7 @@ class PrimaryLink final : public EventHandler {
   bool take_answer(const std::string& line);
   void take_psync_reply(std::string_view line);
   void continue_stream(const std::string& replication_id, const timelines::TimelineHistory& history);
-  // False: the link has ended, since the data must stay for now.
+  // Returns false, and ends the link, if the sync is refused or the copy is not set aside yet.
   bool may_replace_data();
   void take_transfer();
   void finish_transfer();
