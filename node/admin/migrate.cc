@@ -1,6 +1,4 @@
 // The calls about moving slots.
-#include <fmt/core.h>
-
 #include <algorithm>
 
 #include "node/admin/service.h"
@@ -16,24 +14,6 @@ bool is_name(const std::string& text) {
          std::ranges::all_of(text, [](char ch) { return ch > ' ' && ch <= '~'; });
 }
 
-// Why these slots cannot go from this node to that one, as this node sees it; OK otherwise.
-grpc::Status check_owners(const cluster::View& view, const SlotSet& slots, const NodeId& target) {
-  const cluster::NodeView* node = view.find(target);
-  const auto conflict = [](const std::string& text) { return grpc::Status(grpc::StatusCode::ABORTED, text); };
-  if (!view.self().is_primary()) return conflict("this node is a replica");
-  if (target == view.self().id) return conflict("the target is this node");
-  if (node == nullptr || node->has(bus::kFlagHandshake)) return conflict(fmt::format("{} is unknown", target.view()));
-  if (!node->is_primary()) return conflict(fmt::format("{} is a replica", target.view()));
-  grpc::Status found = grpc::Status::OK;
-  slots.for_each([&](Slot s) {
-    const cluster::NodeView* owner = view.owner_of(s);
-    if (!found.ok() || owner == &view.self() || owner == node) return;
-    found = conflict(owner == nullptr ? fmt::format("slot {} has no owner", s.value)
-                                      : fmt::format("slot {} belongs to {}", s.value, owner->id.view()));
-  });
-  return found;
-}
-
 }  // namespace
 
 grpc::Status AdminService::Migrate(grpc::ServerContext* context, const v1::MigrateRequest* r, v1::MutationResponse*) {
@@ -45,7 +25,7 @@ grpc::Status AdminService::Migrate(grpc::ServerContext* context, const v1::Migra
                        .bytes_per_second = r->bytes_per_second()};
   View view;
   if (const auto s = admit(fields, r->guard(), view); !s.ok()) return s;
-  if (const auto s = check_owners(*view, order.slots, order.target); !s.ok()) return s;
+  if (const auto s = carry_out(context, decide_move(*view, order.slots, order.target)); !s.ok()) return s;
   return answer(context, [&](AdminHost::Done done) { host_.migrate(std::move(order), std::move(done)); });
 }
 

@@ -12,7 +12,6 @@
 namespace guccho::admin {
 namespace {
 
-using cluster::NodeView;
 namespace request = cluster::request;
 
 constexpr Millis kWatchPeriod{100};
@@ -28,11 +27,6 @@ grpc::Status conflict(std::string text) {
 }
 grpc::Status malformed(std::string text) {
   return {grpc::StatusCode::INVALID_ARGUMENT, std::move(text)};
-}
-
-const NodeView* find_node(const cluster::View& view, const NodeId& id) {
-  const auto found = std::find_if(view.nodes.begin(), view.nodes.end(), [&](const NodeView& n) { return n.id == id; });
-  return found == view.nodes.end() ? nullptr : &*found;
 }
 
 // Its fields are all given; returns who is dead.
@@ -114,13 +108,19 @@ grpc::Status AdminService::answer(grpc::ServerContext* context, const std::funct
   return result ? grpc::Status::OK : refused(result.error().text);
 }
 
-grpc::Status AdminService::submit(grpc::ServerContext* context, cluster::Request r,
-                                  std::optional<cluster::Refusal::Kind> already_done) {
-  return answer(context, [&](AdminHost::Done done) {
-    host_.submit(std::move(r), [already_done, done = std::move(done)](const cluster::Answer& result) {
-      done(!result && result.error().kind == already_done ? cluster::Answer("OK") : result);
+grpc::Status AdminService::carry_out(grpc::ServerContext* context, Decision decision) {
+  if (decision.verdict == Decision::Verdict::kRefused) return refused(std::move(decision.reason));
+  if (decision.verdict == Decision::Verdict::kConflict) return conflict(std::move(decision.reason));
+  for (cluster::Request& request : decision.requests) {
+    const grpc::Status status = answer(context, [&](AdminHost::Done done) {
+      host_.submit(std::move(request),
+                   [already_done = decision.already_done, done = std::move(done)](const cluster::Answer& result) {
+                     done(!result && result.error().kind == already_done ? cluster::Answer("OK") : result);
+                   });
     });
-  });
+    if (!status.ok()) return status;
+  }
+  return grpc::Status::OK;
 }
 
 grpc::Status AdminService::Status(grpc::ServerContext*, const v1::StatusRequest* r, v1::NodeStatus* response) {
@@ -178,7 +178,7 @@ grpc::Status AdminService::Meet(grpc::ServerContext* context, const v1::MeetRequ
   if (!r->expected_id().empty()) meet.expected = fields.id(r->expected_id(), "expected_id");
   View view;
   if (const auto s = admit(fields, r->guard(), view); !s.ok()) return s;
-  return submit(context, meet);
+  return carry_out(context, {.requests = {meet}});
 }
 
 grpc::Status AdminService::AssignSlots(grpc::ServerContext* context, const v1::AssignSlotsRequest* r,
@@ -187,23 +187,7 @@ grpc::Status AdminService::AssignSlots(grpc::ServerContext* context, const v1::A
   const SlotSet wanted = fields.slots(r->slots(), "slots");
   View view;
   if (const auto s = admit(fields, r->guard(), view); !s.ok()) return s;
-  SlotSet missing;
-  for (uint16_t i = 0; i < kSlotCount; ++i) {
-    const Slot slot(i);
-    if (!wanted.contains(slot) || view->slots->owner[i] == 0) continue;
-    if (view->slots->owner[i] != cluster::kNoNode) {
-      return conflict(fmt::format("slot {} belongs to {}", i, view->nodes[view->slots->owner[i]].id.view()));
-    }
-    missing.insert(slot);
-  }
-  // An epoch can be chosen only by a node that knows no other; later the collision rule makes them different.
-  const bool may_choose = view->nodes.size() == 1 && view->self().config_epoch == ConfigEpoch();
-  if (r->config_epoch() != 0 && may_choose) {
-    const auto s = submit(context, request::SetConfigEpoch{ConfigEpoch(r->config_epoch())});
-    if (!s.ok()) return s;
-  }
-  if (missing.empty()) return grpc::Status::OK;
-  return submit(context, request::AddSlots{missing});
+  return carry_out(context, decide_assignment(*view, wanted, ConfigEpoch(r->config_epoch())));
 }
 
 grpc::Status AdminService::Replicate(grpc::ServerContext* context, const v1::ReplicateRequest* r,
@@ -212,8 +196,7 @@ grpc::Status AdminService::Replicate(grpc::ServerContext* context, const v1::Rep
   const NodeId primary = fields.id(r->primary_id(), "primary_id");
   View view;
   if (const auto s = admit(fields, r->guard(), view); !s.ok()) return s;
-  if (view->self().is_replica() && view->self().primary_id == primary) return grpc::Status::OK;
-  return submit(context, request::Replicate{primary});
+  return carry_out(context, decide_replication(*view, primary));
 }
 
 grpc::Status AdminService::Failover(grpc::ServerContext* context, const v1::FailoverRequest* r, v1::MutationResponse*) {
@@ -222,26 +205,20 @@ grpc::Status AdminService::Failover(grpc::ServerContext* context, const v1::Fail
   const bool takeover = r->mode() == v1::FAILOVER_MODE_TAKEOVER;
   const bool force = r->mode() == v1::FAILOVER_MODE_FORCE;
   fields.require(takeover || force || r->mode() == v1::FAILOVER_MODE_GRACEFUL, "mode", "not given or not known");
-  NodeId dead;
-  std::vector<NodeId> ended;
+  FailoverOrder order{.mode = takeover ? Mode::kTakeover : force ? Mode::kForce : Mode::kDefault};
   if (takeover) {
     fields.require(r->has_proof(), "proof", "demanded by a takeover");
-    if (r->has_proof()) dead = check_proof(fields, r->proof());
-    for (const std::string& id : r->proof().ended_voter_ids()) ended.push_back(fields.id(id, "proof.ended_voter_ids"));
+    if (r->has_proof()) order.dead = check_proof(fields, r->proof());
+    order.is_data_gone = proves_loss(r->proof());
+    for (const std::string& id : r->proof().ended_voter_ids()) {
+      order.ended_voters.push_back(fields.id(id, "proof.ended_voter_ids"));
+    }
   } else if (force && !r->proof().node_id().empty()) {
-    dead = fields.id(r->proof().node_id(), "proof.node_id");
+    order.dead = fields.id(r->proof().node_id(), "proof.node_id");
   }
   View view;
   if (const auto s = admit(fields, r->guard(), view); !s.ok()) return s;
-  if (!view->self().is_replica() && !ended.empty()) return submit(context, request::DropVoters{std::move(ended)});
-  if (!view->self().is_replica()) return conflict("this node is a primary");
-  if (!takeover && dead.is_null()) return submit(context, request::Failover{force ? Mode::kForce : Mode::kDefault});
-  if (dead != view->self().primary_id) {
-    return conflict(
-        fmt::format("the proof is about {}, the primary is {}", dead.view(), view->self().primary_id.view()));
-  }
-  if (force) return submit(context, request::ElectOnProof{dead});
-  return submit(context, request::TakeoverOnProof{.node = dead, .data_gone = proves_loss(r->proof()), .ended_voters = std::move(ended)});
+  return carry_out(context, decide_failover(*view, std::move(order)));
 }
 
 grpc::Status AdminService::Forget(grpc::ServerContext* context, const v1::ForgetRequest* r, v1::MutationResponse*) {
@@ -255,19 +232,7 @@ grpc::Status AdminService::Forget(grpc::ServerContext* context, const v1::Forget
   }
   View view;
   if (const auto s = admit(fields, r->guard(), view); !s.ok()) return s;
-  const NodeView* node = find_node(*view, id);
-  if (node == nullptr) return grpc::Status::OK;
-  if (node->id == view->self().id) return refused("a node does not forget itself");
-  if (view->self().primary_id == id) return refused("a replica does not forget its primary");
-  if (node->slot_count != 0 && !r->has_proof()) {
-    return refused(fmt::format("{} owns {} slots", id.view(), node->slot_count));
-  }
-  for (const NodeView& other : view->nodes) {
-    if (other.primary_id == id) return refused(fmt::format("{} is followed by {}", id.view(), other.id.view()));
-  }
-  if (node->slot_count != 0) return submit(context, request::ForgetOnProof{id});
-  // The node's view is a moment old: others may have told it to forget that one meanwhile.
-  return submit(context, request::Forget{id}, cluster::Refusal::Kind::kUnknownNode);
+  return carry_out(context, decide_forgetting(*view, id, r->has_proof()));
 }
 
 grpc::Status AdminService::GetConfig(grpc::ServerContext*, const v1::GetConfigRequest* r,

@@ -4,10 +4,10 @@
 
 #include <condition_variable>
 #include <mutex>
-#include <optional>
 
 #include "guccho/admin/v1/admin.grpc.pb.h"
 #include "node/admin/host.h"
+#include "node/admin/orders.h"
 #include "node/admin/term_file.h"
 #include "node/admin/translate.h"
 
@@ -51,9 +51,8 @@ class AdminService final : public v1::NodeAdmin::Service {
   grpc::Status admit(FieldReader& fields, const v1::Guard& guard, View& view);
   // Runs `act`, waits for its answer until the call's deadline (at most 30 s).
   grpc::Status answer(grpc::ServerContext* context, const std::function<void(AdminHost::Done)>& act);
-  // Likewise for a request to the core. A refusal of the kind `already_done` counts as success.
-  grpc::Status submit(grpc::ServerContext* context, cluster::Request request,
-                      std::optional<cluster::Refusal::Kind> already_done = std::nullopt);
+  // Submits the requests to the core, and waits for each answer in the same way.
+  grpc::Status carry_out(grpc::ServerContext* context, Decision decision);
 
   AdminHost& host_;
   Fence fence_;
