@@ -12,8 +12,10 @@
 
 #include <algorithm>
 #include <array>
+#include <deque>
 #include <memory>
 #include <string_view>
+#include <utility>
 
 namespace guccho::ops {
 namespace {
@@ -91,8 +93,19 @@ Certificate begin_certificate(EVP_PKEY* key, const std::string& name, int days, 
   return out;
 }
 
+// Each reconcile asks about the same few certificates, and OpenSSL 3.0 takes longer to parse them than the plan takes.
+// So a thread keeps the last ones, and callers must not change them.
 Certificate read_certificate(const std::string& pem) {
-  return Certificate(PEM_read_bio_X509(reader(pem).get(), nullptr, nullptr, nullptr));
+  constexpr size_t kMostKept = 8;
+  thread_local std::deque<std::pair<std::string, Certificate>> kept;
+  auto found = std::ranges::find(kept, pem, &std::pair<std::string, Certificate>::first);
+  if (found == kept.end()) {
+    Certificate parsed(PEM_read_bio_X509(reader(pem).get(), nullptr, nullptr, nullptr));
+    if (!parsed) return nullptr;
+    if (kept.size() == kMostKept) kept.pop_front();
+    found = kept.emplace(kept.end(), pem, std::move(parsed));
+  }
+  return Certificate(X509_up_ref(found->second.get()) == 1 ? found->second.get() : nullptr);
 }
 
 void free_certificates(STACK_OF(X509) * list) {
