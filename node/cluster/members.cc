@@ -127,7 +127,7 @@ void set_rule(Core& c, bool active) {
   // Nobody is elected for a primary without slots.
   rule.closed = active && !m.opened && c.self->owns_slots();
   for (const Awaited& a : m.awaited) {
-    rule.awaited.push_back(a.member.node);
+    rule.awaited.push_back(a.member);
     rule.members += a.is_whole() ? 1U : 0U;
   }
   const bool joins = std::ranges::any_of(m.awaited, [&](const Awaited& a) { return a.since_version > rule.version; });

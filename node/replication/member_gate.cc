@@ -10,7 +10,7 @@ bool MemberGate::set_rule(const cluster::MemberRule& rule, int64_t head) {
   const std::lock_guard lock(mutex_);
   if (rule == wait_.rule()) return false;
   if (!wait_.set(rule, head)) losses_.fetch_add(1);
-  for (const cluster::ReplicaProgress& p : replicas_) wait_.note_received(p.node, p.received.value);
+  for (const cluster::ReplicaProgress& p : replicas_) wait_.note_received({p.node, p.boot}, p.received.value);
   members_.store(rule.members);
   released_.store(wait_.released());
   active_.store(rule.active);
@@ -22,7 +22,7 @@ bool MemberGate::note(const cluster::ReplicaProgress& progress) {
   const auto known = std::ranges::find(replicas_, progress.node, &cluster::ReplicaProgress::node);
   const bool is_new = known == replicas_.end() || known->boot != progress.boot;
   (known == replicas_.end() ? replicas_.emplace_back() : *known) = progress;
-  wait_.note_received(progress.node, progress.received.value);
+  wait_.note_received({progress.node, progress.boot}, progress.received.value);
   released_.store(wait_.released());
   return is_new;
 }

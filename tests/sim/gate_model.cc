@@ -33,7 +33,8 @@ void GateModel::take_view(const cluster::View& view) {
     return outcomes_->follow();
   }
   kept_boot_ = 0;
-  for (const auto& [node, feed] : feeds_) wait_.note_received(feed.progress.node, feed.progress.received.value);
+  for (const auto& [node, feed] : feeds_)
+    wait_.note_received({feed.progress.node, feed.progress.boot}, feed.progress.received.value);
   uint64_t owned = 0;
   for (size_t cell = 0; cell < kCells; ++cell) {
     const Slot slot = world_.slot_of_cell(cell);
@@ -82,7 +83,7 @@ void GateModel::send_receipt(Process& primary) {
 
 void GateModel::take_receipt(int replica, const Feed& feed) {
   feeds_[replica] = feed;
-  wait_.note_received(feed.progress.node, feed.progress.received.value);
+  wait_.note_received({feed.progress.node, feed.progress.boot}, feed.progress.received.value);
 }
 
 }  // namespace guccho::sim

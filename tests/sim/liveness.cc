@@ -141,8 +141,8 @@ bool Liveness::answers(int shard) const {
   if (server < 0 || world_.process(server).view()->writes_paused) return false;
   if (!world_.acknowledges()) return true;
   const cluster::MemberRule& rule = world_.process(server).view()->member_rule;
-  const auto follows = [this](const NodeId& id) {
-    return world_.process_of(id)->running() && world_.process_of(id)->data.in_sync();
+  const auto follows = [this](const bus::Roster::Member& member) {
+    return world_.process_of(member.node)->running() && world_.process_of(member.node)->data.in_sync();
   };
   return rule.active && !rule.closed && std::ranges::all_of(rule.awaited, follows);
 }

@@ -8,8 +8,8 @@
 namespace guccho::cluster {
 namespace {
 
-NodeId replica(uint64_t number) {
-  return Rng(number).node_id();
+bus::Roster::Member replica(uint64_t number) {
+  return {Rng(number).node_id(), 1};
 }
 
 TEST(MemberWait, TheSlowestAwaitedReplicaDecides) {
@@ -24,6 +24,14 @@ TEST(MemberWait, TheSlowestAwaitedReplicaDecides) {
   EXPECT_EQ(wait.released(), 20);
   wait.set({.active = true, .awaited = {replica(1)}}, 40);
   EXPECT_EQ(wait.released(), 30);
+}
+
+TEST(MemberWait, AReceiptUnderAnotherBootIdReleasesNothing) {
+  MemberWait wait;
+  wait.set({.active = true, .awaited = {replica(1)}}, 10);
+  wait.note_received(replica(1), 10);
+  wait.note_received({replica(1).node, replica(1).boot + 2}, 30);
+  EXPECT_EQ(wait.released(), 10);
 }
 
 TEST(MemberWait, NothingLeavesBeforeTheFirstRoster) {
