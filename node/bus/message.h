@@ -185,7 +185,7 @@ struct HistoryInfo {
   friend bool operator==(const HistoryInfo&, const HistoryInfo&) = default;
 };
 
-// What a voter last heard of the data of the candidate's primary.
+// The history of the candidate's primary, as a voter last heard it.
 struct Witness {
   timelines::TimelineHistory primary;
   Millis age{0};

@@ -64,7 +64,7 @@ struct TwinState {
   bool was_logged = false;
 };
 
-// What a voter last heard of this replica's primary, and when (lost_writes.cc).
+// The history that a voter has last heard from this replica's primary, and its time (lost_writes.cc).
 struct PrimarySighting {
   TimelineHistory history;
   Instant at{};

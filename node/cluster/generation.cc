@@ -178,6 +178,8 @@ bool turn_to_members(Core& c) {
   return !a.no_member_left;
 }
 
+}  // namespace
+
 void load_as_primary(Core& c, const DatasetLoaded& e) {
   using Outcome = DatasetLoaded::Outcome;
   const bool known = c.own.generation.value != 0;
@@ -188,7 +190,8 @@ void load_as_primary(Core& c, const DatasetLoaded& e) {
   const bool lost = known ? e.outcome != Outcome::kComplete || !was_whole : c.self->owns_slots();
   const bool older_copy = e.outcome == Outcome::kPartial || (!known && e.outcome == Outcome::kComplete);
   c.own.generation = next_generation(c);
-  c.own.loss_accepted = false;
+  // An accepted loss stays accepted, since a replica may not have synced yet.
+  c.own.loss_accepted &= !lost;
   c.must_save_own();
   if (!lost) {
     c.own.held = {.source = c.self->id, .generation = c.own.generation};
@@ -211,8 +214,6 @@ void load_as_primary(Core& c, const DatasetLoaded& e) {
                                         : older_copy ? "from files that may lack its last writes"
                                                      : "without the data it held"));
 }
-
-}  // namespace
 
 SyncDecision decide_full_sync(const HeldData& mine, const NodeId& primary, const GenerationInfo& theirs) {
   if (theirs.awaiting_takeover) return SyncDecision::kRefuseAwaiting;
@@ -305,13 +306,12 @@ bus::GenerationInfo own_generation_info(const Core& c) {
           .files_fail = c.fitness.files_fail};
 }
 
-void await_better_copy(Core& c, const Node& replica) {
+void await_better_copy(Core& c, const Node& replica, const TimelineHistory& files) {
   c.own.base = c.own.generation;
   c.own.held = {};
   c.must_save_own();
   c.changed(Urgency::kNow);
-  c.awaiting = {
-      .active = true, .bounded = true, .offset = c.history.end, .files = c.history, .since = c.now, .has_complete_files = true};
+  c.awaiting = {.active = true, .bounded = true, .offset = files.end, .files = files, .since = c.now, .has_complete_files = true};
   c.log(LogLevel::kWarning, fmt::format("FilesOutdated: replica {} has writes that the files of this primary lack. This "
                                         "primary serves nothing, and hands its role over.",
                                         replica.id.view()));
@@ -346,6 +346,10 @@ void awaiting_tick(Core& c) {
 }
 
 void on_generation(Core& c, Node& sender) {
+  // A successor without slots takes none away, so no other rule would end the wait.
+  if (c.awaiting.active && c.awaiting.candidate == sender.id && sender.is_primary() && !c.self->owns_slots()) {
+    follow(c, sender, "it took over as we asked");
+  }
   if (c.awaiting.active && sender.primary == c.self) awaiting_tick(c);
   note_primary_offset(c, sender);
   const bus::GenerationInfo& g = sender.generation;

@@ -45,7 +45,7 @@ enum class SyncDecision {
 // May a replica that holds `mine` replace it by a full sync from `primary`, which announced `theirs`? A primary whose
 // generation is not known (a Redis node: all zero) is accepted, as Redis does. Another node's data is accepted: which
 // node is the primary was decided by epochs.
-// This keeps a replica from copying emptiness. Whatever else a full sync would destroy is set aside first.
+// A refusal keeps a replica from copying an empty data set. Other data that a full sync would destroy is set aside first.
 SyncDecision decide_full_sync(const HeldData& mine, const NodeId& primary, const GenerationInfo& theirs);
 
 }  // namespace guccho::cluster

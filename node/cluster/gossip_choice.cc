@@ -30,7 +30,9 @@ bus::Gossip gossip_about(const Core& c, const Node& n) {
 }
 
 bool worth_gossip(const Core& c, const Node& n) {
-  if (&n == c.self || n.has(bus::kFlagHandshake | bus::kFlagNoAddr)) return false;
+  if (&n == c.self || n.in_handshake()) return false;
+  // Another node has taken this one's address. A peer that has missed the FAIL message still needs the reports.
+  if (n.has(bus::kFlagNoAddr)) return n.failed() && n.owns_slots();
   return n.link.value != 0 || n.owns_slots();
 }
 

@@ -171,6 +171,8 @@ bool on_handshake_pong(Core& c, Node& node, const MessageReceived& e) {
   node.set(static_cast<uint16_t>(h.flags & (bus::kFlagPrimary | bus::kFlagReplica)));
   if (!node.is_primary() && !node.is_replica()) node.set(bus::kFlagPrimary);
   node.met_at = c.now;
+  node.incarnation = h.own ? h.own->incarnation : 0;
+  node.answered_on_link = c.now;
   c.nodes.touch(node);
   c.nodes.lift_ban(h.sender);
   c.save_later = true;

@@ -97,19 +97,20 @@ void rebind(Core& c, Node& claimant, ConfigEpoch epoch, const SlotSet& claimed) 
     }
     return;
   }
+  // Left without slots by a failover (or by the migration of the last slot): serve as a replica of the new owner.
+  const bool all_from_us = lost == claimed.size();
+  Node* next = successor_of(c, *mine);
+  if (next == nullptr && (c.config.allow_replica_migration || all_from_us)) next = &claimant;
+  const bool follows_next = mine->slot_count == 0 && next != nullptr;
   // The primary may end before it has deleted these keys, or told of them.
-  if (mine != c.self && mine->owns_slots() && mine->version.knows_claims()) {
+  if (mine != c.self && !follows_next && mine->version.knows_claims()) {
     ShardMoves& told = c.moves.of_primary;
     lost_by_shard.for_each([&](Slot s) {
       const bool was_moved = has_announced_move(*mine, claimant) || told.migrating.contains(s.value);
       (was_moved ? told.useless : told.taken).insert(s);
     });
   }
-  // Left without slots by a failover (or by the migration of the last slot): serve as a replica of the new owner.
-  const bool all_from_us = lost == claimed.size();
-  Node* next = successor_of(c, *mine);
-  if (next == nullptr && (c.config.allow_replica_migration || all_from_us)) next = &claimant;
-  if (mine->slot_count == 0 && next != nullptr) {
+  if (follows_next) {
     c.log(LogLevel::kWarning,
           fmt::format("Configuration change detected. Reconfiguring myself as a replica of {}", next->id.view()));
     follow(c, *next, "it took over our slots with a newer epoch");
@@ -136,10 +137,7 @@ void correct_old_claims(Core& c, Node& sender, const bus::Header& h) {
     told.push_back(owner);
     c.log(LogLevel::kVerbose, fmt::format("Node {} has old slots configuration, sending an UPDATE message about {}",
                                           sender.id.view(), owner->id.view()));
-    send_to(c, sender,
-            {.header = make_header(c, bus::MessageType::kUpdate, &sender),
-             .body = bus::UpdateBody{
-                 .config_epoch = owner->config_epoch, .node = owner->id, .slots = c.slots.claimed_by(*owner)}});
+    send_update(c, sender, *owner);
   });
 }
 
@@ -160,6 +158,12 @@ bool same_slots(const std::shared_ptr<const SlotSet>& a, const std::shared_ptr<c
 }
 
 }  // namespace
+
+void send_update(Core& c, Node& to, Node& owner) {
+  send_to(c, to,
+          {.header = make_header(c, bus::MessageType::kUpdate, &to),
+           .body = bus::UpdateBody{.config_epoch = owner.config_epoch, .node = owner.id, .slots = c.slots.claimed_by(owner)}});
+}
 
 Node* successor_of(const Core& c, const Node& primary) {
   const auto found = std::ranges::find_if(c.nodes, [&](const Node* n) {
@@ -282,7 +286,12 @@ void on_slot_claims(Core& c, Node& sender, const bus::Header& h) {
 
 void on_update(Core& c, const bus::UpdateBody& body) {
   Node* n = c.find(body.node);
-  if (n == nullptr || n == c.self || n->config_epoch >= body.config_epoch) return;
+  if (n == nullptr || n->config_epoch >= body.config_epoch) return;
+  if (n == c.self) {
+    if (n->is_replica()) return resume_forgotten_role(c, body);
+    // The source of a move may follow its target before the voters have told the target.
+    return c.own.arrival.from.is_null() ? resume_forgotten_slots(c, body) : on_own_slots(c, body);
+  }
   if (n->is_replica()) c.nodes.make_primary(*n);
   n->config_epoch = body.config_epoch;
   c.learned();

@@ -47,6 +47,20 @@ bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
   return h.current_epoch.value < sender.config_epoch.value + (stands ? 1 : 0);
 }
 
+// A slot owner whose volume has returned from a snapshot may call itself a replica of its predecessor. If we believed
+// that, its slots would lose their owner, and its shard would have no primary.
+bool has_forgotten_its_election(Core& c, Node& sender, const bus::Header& h) {
+  if (!h.primary || !sender.owns_slots() || h.config_epoch > sender.config_epoch) return false;
+  if (!sender_version(h).knows_histories()) return false;
+  const Node* named = c.find(*h.primary);
+  return (named != nullptr && named->primary == &sender) || (h.slots != nullptr && h.slots->intersects(*c.slots.of(sender)));
+}
+
+// The same volume may also be older than the primary's last slot move. A late heartbeat only causes a needless UPDATE.
+bool has_forgotten_its_epoch(const Node& sender, const bus::Header& h) {
+  return !h.primary && sender.owns_slots() && h.config_epoch < sender.config_epoch && sender_version(h).knows_histories();
+}
+
 // A primary that was replaced may be heard before its successor. Its header then has the successor's epoch and slots,
 // and counts as an UPDATE. Otherwise the slots would have no owner in between, and clients would get CLUSTERDOWN.
 void learn_successor(Core& c, const Node& sender, const bus::Header& h) {
@@ -85,6 +99,8 @@ void on_stranger_at_address(Core& c, Node& n, const NodeId& stranger) {
   c.close_link(n);
   c.save_later = true;
   c.changed(Urgency::kTick);
+  // Without the suspicion, peers would tell each other the old address again and again.
+  on_evidence_of_death(c, n, "another node answers at its address");
 }
 
 // Returns false when the message must not be looked at any further.
@@ -117,7 +133,9 @@ void on_heartbeat(Core& c, const MessageReceived& e) {
   if (sender != nullptr && (sender->in_handshake() || sender == c.self)) sender = nullptr;
   const bool is_first_answer = sender != nullptr && !sender->answered_here && h.type == MessageType::kPong;
   if (sender != nullptr) {
-    const bool outdated = is_from_before_its_election(*sender, h);
+    const bool is_rolled_back = has_forgotten_its_election(c, *sender, h);
+    if (is_rolled_back || has_forgotten_its_epoch(*sender, h)) send_update(c, *sender, *sender);
+    const bool outdated = is_rolled_back || is_from_before_its_election(*sender, h);
     if (!outdated) learn_successor(c, *sender, h);
     learn_from_header(c, *sender, h);
     if (h.type == MessageType::kPing) {

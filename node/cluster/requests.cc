@@ -321,6 +321,9 @@ bool majority_has_ended(Core& c, const std::vector<NodeId>& ended) {
   for (const Node* n : c.nodes) {
     if (n != c.self && !n->link_open && std::ranges::find(ended, n->id) != ended.end()) gone.add(*n);
   }
+  for (const NodeId& id : c.voters.list().voters) {
+    if (std::ranges::count(ended, id) != 0) gone.add_forgotten(id);
+  }
   return gone.prevents_majority();
 }
 

@@ -52,6 +52,12 @@ void report_late_answer(Core& c, const Node& replica) {
   c.changed(Urgency::kNow);
 }
 
+// The source of a move may have a greater epoch by now, but it does not claim the moved slots any more.
+bool has_newer_owner(const Core& c, Slot slot, ConfigEpoch epoch) {
+  const Node* owner = c.slots.owner(slot);
+  return owner != nullptr && owner->config_epoch >= epoch && !c.slots.is_unclaimed(slot);
+}
+
 void set_waiting(Core& c, bool waits) {
   if (std::exchange(c.restart.waits, waits) != waits) c.changed(Urgency::kNow);
 }
@@ -61,6 +67,50 @@ void set_waiting(Core& c, bool waits) {
 void begin_restart_check(Core& c) {
   if (!c.self->owns_slots() || c.nodes.size() == 1 || !c.history.is_known()) return;
   c.restart = {.files = c.history, .since = c.now, .waits = true};
+}
+
+// An epoch is on disk before any peer hears of it, so these files are older than the election. The node takes the role
+// again as a primary that lacks its last writes, and its best replica then takes over.
+void resume_forgotten_role(Core& c, const bus::UpdateBody& told) {
+  if (!c.self->is_replica() || !c.loaded || c.replication.full_sync || told.slots == nullptr || told.slots->empty())
+    return;
+  bool is_outdated = false;
+  told.slots->for_each([&](Slot s) { is_outdated |= has_newer_owner(c, s, told.config_epoch); });
+  if (is_outdated) return;
+  c.log(LogLevel::kWarning,
+        fmt::format("FilesOutdated: this node became a primary in epoch {}, and its files are older.",
+                    told.config_epoch.value));
+  if (c.self->primary != nullptr) c.self->root = c.self->primary->root;
+  c.nodes.make_primary(*c.self);
+  c.self->config_epoch = told.config_epoch;
+  c.epochs.observe(CurrentEpoch(told.config_epoch.value));
+  told.slots->for_each([&c](Slot s) { c.slots.assign(s, *c.self); });
+  c.election.cancel();
+  end_manual_failover(c);
+  c.must_save();
+  const bool has_copy = !c.own.held.source.is_null();
+  load_as_primary(c, {.outcome = has_copy ? DatasetLoaded::Outcome::kPartial : DatasetLoaded::Outcome::kNothing,
+                      .offset = c.replication.offset,
+                      .non_empty = c.non_empty,
+                      .outdated = true,
+                      .history = c.history});
+  c.held_partial = false;
+  c.emit(PromoteSelf{.reason = "its peers list it as a primary"});
+  broadcast_pong(c);
+}
+
+// The replica that takes over must find its primary with all of the shard's slots.
+void resume_forgotten_slots(Core& c, const bus::UpdateBody& told) {
+  if (!(c.awaiting.active || c.restart.waits) || told.slots == nullptr) return;
+  c.log(LogLevel::kWarning, fmt::format("FilesOutdated: this node has reached epoch {}, and its files are older.",
+                                        told.config_epoch.value));
+  told.slots->for_each([&](Slot s) {
+    if (!has_newer_owner(c, s, told.config_epoch)) c.slots.assign(s, *c.self);
+  });
+  c.self->config_epoch = told.config_epoch;
+  c.epochs.observe(CurrentEpoch(told.config_epoch.value));
+  c.must_save();
+  broadcast_pong(c);
 }
 
 // A replica that loads tells an upper bound of its copy, so the primary waits for the exact answer.
@@ -83,8 +133,8 @@ void review_restart_check(Core& c) {
       waits |= c.now - replica->heard < c.config.node_timeout;
     } else {
       set_waiting(c, false);
-      c.restart = {};
-      return await_better_copy(c, *replica);
+      // The node's own history may have grown meanwhile, by the deletion of keys whose slots it has lost.
+      return await_better_copy(c, *replica, std::exchange(c.restart, {}).files);
     }
   }
   set_waiting(c, waits);

@@ -18,10 +18,6 @@ uint64_t short_name(const NodeId& id) {
   return timelines::name_of(id.view()).value;
 }
 
-bool has_settled_data(const Core& c) {
-  return c.self->is_primary() && c.loaded && !c.awaiting.active && !c.restart.waits && !c.twin.is_duplicate;
-}
-
 bool must_store_root(Core& c, const Node& primary) {
   return &primary == &c.shard_primary() || (primary.owns_slots() && is_voter(c, *c.self));
 }
@@ -68,6 +64,10 @@ bool has_moved_its_slots_to(const Core& c, const Node& former, const Node& targe
 }
 
 }  // namespace
+
+bool has_settled_data(const Core& c) {
+  return c.self->is_primary() && c.loaded && !c.awaiting.active && !c.restart.waits && !c.twin.is_duplicate;
+}
 
 bool has_announced_move(const Node& source, const Node& target) {
   return source.told.move_target == short_name(target.id);

@@ -255,6 +255,7 @@ bool bump_epoch_without_consensus(Core& c);
 // ownership.cc: slots claimed by others, and what follows from losing ours.
 void on_role_claim(Core& c, Node& sender, const bus::Header& h);
 void on_slot_claims(Core& c, Node& sender, const bus::Header& h);
+void send_update(Core& c, Node& to, Node& owner);
 // The node that took the place of a primary. It may have gained or given away slots since.
 Node* successor_of(const Core& c, const Node& primary);
 void on_update(Core& c, const bus::UpdateBody& body);
@@ -271,7 +272,8 @@ void on_event(Core& c, const DatasetLoaded& e);
 void on_event(Core& c, const FilesEnded& e);
 void on_event(Core& c, const SyncedFrom& e);
 // The files of this primary looked complete, but the replica has writes that they lack.
-void await_better_copy(Core& c, const Node& replica);
+void await_better_copy(Core& c, const Node& replica, const TimelineHistory& files);
+void load_as_primary(Core& c, const DatasetLoaded& loaded);
 void awaiting_tick(Core& c);
 void on_generation(Core& c, Node& sender);
 bus::GenerationInfo own_generation_info(const Core& c);
@@ -281,6 +283,8 @@ Answer accept_loss(Core& c);
 // roots.cc: which data a shard should hold.
 enum class Origin : uint8_t { kShard, kForeign, kUnknown };
 Origin origin_of(const TimelineHistory& copy, const Node& primary);
+// This node is a primary, and knows that its copy is the one to serve.
+bool has_settled_data(const Core& c);
 bool has_announced_move(const Node& source, const Node& target);
 bus::HistoryInfo history_info_for(Core& c, const Node& receiver);
 void on_history_info(Core& c, Node& sender, const bus::HistoryInfo& info);
@@ -295,6 +299,10 @@ std::vector<std::pair<NodeId, bus::ShardRoot>> roots_to_store(Core& c);
 
 // restart_check.cc: a primary with complete files asks its replicas.
 void begin_restart_check(Core& c);
+// Peers list this replica as a slot owner, in an epoch that it does not remember.
+void resume_forgotten_role(Core& c, const bus::UpdateBody& told);
+// The same for a primary that has not served since its start.
+void resume_forgotten_slots(Core& c, const bus::UpdateBody& told);
 // After each event.
 void review_restart_check(Core& c);
 
@@ -318,7 +326,7 @@ bool primary_is_back_with_more(const Core& c);
 
 // lost_writes.cc: whether a node serves less than its shard held.
 void note_primary_offset(Core& c, const Node& sender);
-// What this voter tells a candidate of its primary.
+// The history that this voter has last heard from the candidate's primary.
 std::optional<bus::Witness> witness_for(const Core& c, const Node& candidate);
 void record_loss(Core& c, DataLoss::Kind kind, uint64_t missed_bytes = 0);
 // Before this replica takes the slots of `primary`.

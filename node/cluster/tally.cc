@@ -16,4 +16,8 @@ void Tally::add(const Node& node, bool may_have_successor) {
   if (slot_primary(node) && !may_have_successor) ++primaries_.counted;
 }
 
+void Tally::add_forgotten(const NodeId& id) {
+  if (is_on_list(core_.voters.list(), id) && !core_.nodes.contains(id)) ++listed_.counted;
+}
+
 }  // namespace guccho::cluster

@@ -4,6 +4,8 @@
 
 #include <cstddef>
 
+#include "node/base/types.h"
+
 namespace guccho::cluster {
 
 struct Core;
@@ -15,6 +17,8 @@ class Tally {
 
   // Ignores a node that is no voter. A primary that may have a successor still counts on a list.
   void add(const Node& node, bool may_have_successor = false);
+  // Adds a node that is on the list and has been forgotten here.
+  void add_forgotten(const NodeId& id);
   bool is_majority() const { return listed_.is_majority() && primaries_.is_majority(); }
   // The other voters are no majority. Half of an even number is enough for that.
   bool prevents_majority() const { return listed_.prevents_majority() || primaries_.prevents_majority(); }

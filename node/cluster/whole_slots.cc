@@ -25,6 +25,10 @@ OrRefusal<Node*> other_primary(Core& c, const NodeId& id) {
   return n;
 }
 
+// The source of a move would hand out an older copy, and the target would write into one.
+constexpr const char* kCopyInDoubt =
+    "TRYAGAIN This node does not know yet whether it holds the newest copy of its shard";
+
 // The first slot that is not the node's; nothing when all are.
 std::optional<Slot> first_not_of(const Core& c, const SlotSet& slots, const Node* node) {
   std::optional<Slot> found;
@@ -106,6 +110,7 @@ Answer handle(Core& c, const request::LeaveSlots& r) {
     return refuse(Kind::kSlotMoving, fmt::format("ERR Slot {} is on its way to {}, key by key", s->value,
                                                  c.moves.migrating[s->value].view()));
   }
+  if (!has_settled_data(c)) return refuse(Kind::kUndecided, kCopyInDoubt);
   if (claim_about(c, c.self->id) != nullptr || !c.own.arrival.from.is_null()) {
     return refuse(Kind::kUndecided, "TRYAGAIN An earlier move of slots is not decided yet");
   }
@@ -125,6 +130,7 @@ Answer handle(Core& c, const request::LeaveSlots& r) {
 OrRefusal<Node*> check_import(Core& c, const SlotSet& slots, const NodeId& from) {
   const auto source = other_primary(c, from);
   if (!source) return source;
+  if (!has_settled_data(c)) return refuse(Kind::kUndecided, kCopyInDoubt);
   if (c.moves.arrival.offered || claim_about(c, c.self->id) != nullptr) {
     return refuse(Kind::kUndecided, "TRYAGAIN An earlier move of slots is not decided yet");
   }

@@ -1,6 +1,8 @@
 // Restoring the data, and saving it on request.
 #include "node/runtime/data.h"
 
+#include <utility>
+
 #include "node/base/log.h"
 #include "node/migration/slot_moves.h"
 #include "node/replication/replication.h"
@@ -42,8 +44,9 @@ Status DataFiles::restore() {
   return {};
 }
 
-// They may be the only copy, so they stay. Only the keys that a move left go: the owner of those slots has the keys, as
-// the source that never gave them up, or as the target that synced its AOF before it took them.
+// Keys of other nodes' slots may be the only copy. Those that the last move left are deleted: the owner has them, as
+// the source that never gave them up, or as the target that synced its AOF before it took them. Those of slots that the
+// node lost during the load are set aside, as they would be a moment later. The others stay.
 void DataFiles::settle_foreign_keys(const persistence::Restored& restored) {
   const auto v = state_.view();
   if (!v->self().is_primary()) return;
@@ -55,9 +58,13 @@ void DataFiles::settle_foreign_keys(const persistence::Restored& restored) {
              node_.slot_moves().was_last_partner(v->owner_of(s)->id);
     });
     drop_keys(moved);
-    node_.persistence().aof().log_grew();
     foreign -= moved;
   }
+  SlotSet taken = std::exchange(lost_while_restoring_, {});
+  taken &= foreign;
+  foreign -= taken;
+  if (!taken.empty()) set_keys_aside(taken);
+  node_.persistence().aof().log_grew();
   if (foreign.empty()) return;
   log::warning("The files have keys of {} slots that this node does not own. They are kept, and not served.",
                foreign.size());
@@ -93,12 +100,13 @@ void DataFiles::flush_and_log() {
 
 void DataFiles::drop_keys(const SlotSet& slots) {
   // While the files load, more of these keys may come: settle_foreign_keys() follows.
+  if (is_restoring()) lost_while_restoring_ |= slots;
   if (!is_restoring()) state_.workers.drop_keys(slots);
 }
 
 // Keys that cannot be set aside stay. No client reaches them, and the operator reports them as ForeignKeys.
 void DataFiles::set_keys_aside(const SlotSet& slots) {
-  if (is_restoring()) return;
+  if (is_restoring()) return drop_keys(slots);
   if (state_.locked_slots().intersects(slots)) state_.undo_all_tentative();
   const SlotSet with_keys =
       SlotSet::where([&](Slot s) { return slots.contains(s) && state_.workers.keys_in_slot(s) > 0; });

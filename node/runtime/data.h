@@ -43,6 +43,7 @@ class DataFiles final : public commands::FilesHost {
   Node& node_;
   NodeState& state_;
   std::atomic<bool> restoring_{true};
+  SlotSet lost_while_restoring_;  // guarded by the exclusive section
 };
 
 }  // namespace guccho::runtime

@@ -138,17 +138,24 @@ class Failovers(CopiesCase):
 
 
 class Volumes(CopiesCase):
+    def copy_volume(self, server):
+        snapshot = self.folder() / "volume"
+        server.freeze()
+        shutil.copytree(server.directory, snapshot, ignore=shutil.ignore_patterns("*.sock"))
+        server.thaw()
+        return snapshot
+
+    def return_volume(self, server, snapshot):
+        kill_at_once(self.nodes.servers)
+        shutil.rmtree(server.directory)
+        shutil.move(snapshot, server.directory)
+
     def roll_primary_back(self):
         self.form(acknowledge="replica", **ALWAYS)
         wait_members(self.nodes)
-        snapshot = self.folder() / "volume"
-        self.primary.freeze()
-        shutil.copytree(self.primary.directory, snapshot, ignore=shutil.ignore_patterns("*.sock"))
-        self.primary.thaw()
+        snapshot = self.copy_volume(self.primary)
         write(self.primary, "later")
-        kill_at_once(self.nodes.servers)
-        shutil.rmtree(self.primary.directory)
-        shutil.move(snapshot, self.primary.directory)
+        self.return_volume(self.primary, snapshot)
 
     def test_the_replica_takes_over_from_a_primary_whose_volume_returned_from_a_snapshot(self):
         self.roll_primary_back()
@@ -157,6 +164,23 @@ class Volumes(CopiesCase):
         until(lambda: self.replica._answers() and self.replica.role() == "master", 60, "the replica takes over")
         self.nodes.wait_healthy()
         self.assertEqual(count_keys(self.replica, "later"), 100)
+        self.expect_no_alarm()
+
+    @slow
+    def test_a_primary_whose_snapshot_calls_it_a_replica_hands_its_slots_over(self):
+        self.form(acknowledge="replica", **ALWAYS)
+        wait_members(self.nodes)
+        snapshot = self.copy_volume(self.replica)
+        self.replica.call("CLUSTER", "FAILOVER")
+        until(lambda: self.replica.ask("SET", TAG, 1) == "OK" and self.primary.role() == "slave", 30, "the roles change")
+        wait_members(self.nodes)
+        write(self.replica, "later")
+        self.return_volume(self.replica, snapshot)
+        for server in self.nodes.servers:
+            server.start(wait=False)
+        until(lambda: self.primary._answers() and self.primary.role() == "master", 60, "the former primary takes over")
+        self.nodes.wait_healthy()
+        self.assertEqual(count_keys(self.primary, "later"), 100)
         self.expect_no_alarm()
 
     @slow
@@ -229,6 +253,17 @@ class Strangers(TransferCase):
         until(lambda: old.info("guccho")["set_aside_copies"] == "0", 30, "the file is removed by its age")
         self.assertFalse(copy.exists())
 
+    @slow
+    def test_so_does_a_node_that_loses_them_while_it_loads(self):
+        old = self.owner_with_keys(appendonly="yes")
+        old.call("EVAL", "for n = 1, 500000 do redis.call('SET', KEYS[1], n) end", 1, key_in(200, 300))
+        new = self.take_all_slots(old)
+        old.terminate()
+        self.steal(new, 0, 100)
+        old.start()
+        self.expect_in_file(old, "slots-*.rdb")
+        self.assertEqual(old.call("DBSIZE"), 1)
+
     def test_an_unrelated_copy_stays_until_it_can_be_set_aside(self):
         old = self.owner_with_keys()
         new = self.take_all_slots(old)
@@ -268,6 +303,7 @@ class StateDirectories(TransferCase):
             self.assertIn("are copies of one cluster", refused.stderr)
         expect_refusal("up")
         expect_refusal("down", "--yes", "--purge")
+        expect_refusal("kill", "0-1")
         cluster.down()
         cluster.up().wait_settled()
         expect_refusal("up")

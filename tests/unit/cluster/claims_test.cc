@@ -66,6 +66,22 @@ TEST(Claims, TextIsReadBackOrRefused) {
   for (const char* bad : {"", "5", "9-5", "5-9,9-10", "5-16384", "a-b"}) EXPECT_FALSE(parse_slot_list(bad)) << bad;
 }
 
+TEST(Claims, TheTargetLearnsTheOutcomeFromASourceThatFollowsIt) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  const SlotSet all = SlotSet::of(f.view(0).slots_of(0));
+  ASSERT_EQ(f.request(0, request::LeaveSlots{all, f.id(1)}), kConfirmedSwitch);
+  ASSERT_EQ(f.request(1, request::ExpectSlots{all, f.id(0)}), "OK");
+  const bus::Claim claim = parse_claim(f.request(1, request::OfferClaim{{f.id(4)}})).value();
+  f.peers[1].effects.clear();
+  f.step(0, ClientRequest{RequestId(100'000), request::HandOver{claim}});
+  ASSERT_TRUE(f.run_until([&] { return f.owner(1, 0) == 1U; }));
+  for (const Effect& effect : f.peers[1].effects) {
+    const auto* published = std::get_if<PublishView>(&effect);
+    EXPECT_TRUE(published == nullptr || published->view->cluster_ok) << "clients would get CLUSTERDOWN";
+  }
+}
+
 TEST(Claims, TheTargetOffersNoneWithoutEachReplica) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));

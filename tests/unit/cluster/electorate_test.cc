@@ -100,6 +100,21 @@ TEST(Electorate, ATakeoverWithoutAVoteNeedsTheEndOfTheMajority) {
   EXPECT_TRUE(f.run_until([&] { return f.view(2).cluster_ok; })) << "the other replica is elected";
 }
 
+TEST(Electorate, AForgottenVoterCountsAsEndedIfTheOrderNamesIt) {
+  Fabric f;
+  ASSERT_TRUE(f.form(1, 2));
+  ASSERT_TRUE(f.run_until([&] { return voters(f, 0) == 3 && voters(f, 1) == 3 && voters(f, 2) == 3; }));
+  const NodeId forgotten = f.id(1);
+  const NodeId ended = f.id(2);
+  ASSERT_EQ(f.request(0, request::Forget{forgotten}), "OK");
+  f.kill(2);
+  f.run(Millis{5000});
+  ASSERT_EQ(voters(f, 0), 3U);
+  EXPECT_TRUE(f.request(0, request::DropVoters{{ended}}).starts_with("-ERR A majority"));
+  EXPECT_EQ(f.request(0, request::DropVoters{{ended, forgotten}}), "OK");
+  EXPECT_TRUE(f.run_until([&] { return f.view(0).cluster_ok; }));
+}
+
 TEST(Electorate, TheLastOfThreeGoesOnByProofAndTakesTheOthersBack) {
   for (const size_t last : {size_t{0}, size_t{1}}) {
     Fabric f;

@@ -38,7 +38,7 @@ void Fabric::start(size_t i, DatasetLoaded::Outcome outcome) {
   p.down_since.reset();
   step(i, Tick{});
   if (p.loads_slowly) return;
-  step(i, DatasetLoaded{.outcome = outcome, .offset = p.offset, .non_empty = p.loaded_slots});
+  step(i, DatasetLoaded{.outcome = outcome, .offset = p.offset, .non_empty = p.loaded_slots, .history = p.history});
 }
 
 void Fabric::kill(size_t i) {
@@ -106,9 +106,10 @@ bool Fabric::run_until(const std::function<bool()>& condition, Millis limit) {
                                .link_up = up,
                                .last_interaction = now,
                                .down_since = p.down_since,
-                               .full_sync = p.full_sync});
+                               .full_sync = p.full_sync,
+                               .history = p.history});
       } else {
-        step(i, ReplicationStatus{.offset = p.offset, .writes_stopped = v.writes_paused});
+        step(i, ReplicationStatus{.offset = p.offset, .writes_stopped = v.writes_paused, .history = p.history});
       }
       step(i, Tick{});
     }

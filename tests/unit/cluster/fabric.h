@@ -34,6 +34,7 @@ class Fabric {
     std::vector<std::string> log;
     std::vector<Effect> effects;  // all but messages, links, logs and counts
     ReplOffset offset;
+    TimelineHistory history;
     SlotSet loaded_slots;         // those with keys in its files
     bool loads_slowly = false;    // the test sends DatasetLoaded
     bool full_sync = false;       // reported as under way

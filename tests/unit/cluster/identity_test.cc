@@ -34,6 +34,17 @@ TEST(Incarnation, ASecondProcessServesNothingAndSaysWhy) {
   EXPECT_TRUE(f.logged(copy, "DuplicateNodeId"));
 }
 
+TEST(Incarnation, AHandshakeCountsAsTheFirstAnswer) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  const size_t newcomer = f.add();
+  f.request(0, request::Meet{f.peers[newcomer].ip, 7000, 17000});
+  ASSERT_TRUE(f.run_until([&] { return f.view(0).find(f.id(newcomer)) != nullptr; }, Millis{1000}));
+  ASSERT_TRUE(f.run_until([&] { return f.peers[newcomer].conf.contains(f.id(0).view()); }, Millis{100}));
+  start_copy_of(f, newcomer);
+  EXPECT_FALSE(f.run_until([&] { return address_of(f, 0, newcomer) != f.peers[newcomer].ip; }, Millis{3000}));
+}
+
 TEST(Incarnation, APeerThatHasTakenTheSecondProcessReturnsToTheFirst) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));

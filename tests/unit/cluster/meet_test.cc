@@ -117,6 +117,34 @@ TEST(MeetNamesANode, WhoAnswersInPlaceOfTheSenderOfAMeetIsLeftAlone) {
 }
 
 // A primary's machine is gone, and a node of another cluster has its address.
+// Another node starts at the address before any peer has found the port closed.
+void replace_at_once(Fabric& f, size_t node) {
+  f.kill(node);
+  f.peers[node].conf = f.peers[node].own = "";
+  f.start(node);
+}
+
+TEST(TakenAddress, ItsOwnerIsReplacedWithoutATimeout) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  f.run(Millis{3000});
+  replace_at_once(f, 0);
+  EXPECT_TRUE(f.run_until([&] { return f.view(3).self().is_primary(); }, Millis{500}));
+}
+
+TEST(TakenAddress, AReplicaThatHasMissedTheFailureLearnsOfItByGossip) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  f.run(Millis{3000});
+  const NodeId lost = f.id(0);
+  f.partition({3});
+  replace_at_once(f, 0);
+  f.run(Millis{3000});
+  ASSERT_TRUE(f.view(1).find(lost)->has(bus::kFlagFail));
+  f.partition({});
+  EXPECT_TRUE(f.run_until([&] { return f.view(3).self().is_primary(); }));
+}
+
 TEST(TakenAddress, ItsOwnerIsFoundToHaveFailedAndTheStrangerStaysOne) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));
