@@ -7,6 +7,7 @@
 
 #include "operator/plan/behaviours.h"
 #include "operator/plan/death.h"
+#include "operator/plan/voters.h"
 
 namespace guccho::ops {
 namespace {
@@ -48,13 +49,25 @@ std::optional<Hold> still_needed(const Picture& picture, const Member& member) {
   return Hold{"NodeSilent", fmt::format("{} ended before it said that it holds no keys", member.str())};
 }
 
-// Those that can and shall forget this node: a replica cannot forget whom it follows.
-std::vector<const Member*> to_forget(const Picture& picture, const NodeId& id) {
-  std::vector<const Member*> out = picture.knowing(id);
+// The nodes that must forget this one. A replica cannot forget its primary. The nodes of the same shard go too, and
+// their old voter list may make them refuse.
+std::vector<const Member*> to_forget(const Picture& picture, const Member& leaving) {
+  std::vector<const Member*> out = picture.knowing(leaving.id);
   std::erase_if(out, [&](const Member* viewer) {
-    return viewer->status->role == Role::kReplica && viewer->status->primary == id;
+    const bool follows_it = viewer->status->role == Role::kReplica && viewer->status->primary == leaving.id;
+    return follows_it || viewer->place.shard == leaving.place.shard;
   });
   return out;
+}
+
+// Whether a node outside the shard follows this one, or knows of a node that does.
+bool is_followed(const Picture& picture, const Member& leaving) {
+  if (picture.seen_following(leaving.id) == nullptr) return false;
+  return std::ranges::any_of(picture.members, [&](const Member& viewer) {
+    if (!viewer.answers() || viewer.place.shard == leaving.place.shard) return false;
+    return viewer.status->primary == leaving.id ||
+           std::ranges::count(viewer.status->peers.entries(), leaving.id, &PeerView::primary) != 0;
+  });
 }
 
 // Returns a reason when the shard must stay for now.
@@ -71,10 +84,11 @@ std::optional<Hold> give_up(const Picture& picture, int shard, bool highest, Dra
   }
   bool known = false;
   for (const Member* member : leaving) {
-    const auto viewers = member->id.is_null() ? std::vector<const Member*>() : to_forget(picture, member->id);
+    const auto viewers = member->id.is_null() ? std::vector<const Member*>() : to_forget(picture, *member);
     known = known || !viewers.empty();
     // A replica of a forgotten node would never find another primary.
-    if (picture.seen_following(member->id) != nullptr) continue;
+    if (is_followed(picture, *member)) continue;
+    if (draft.majority_order_due || !may_forget_now(picture, *member, draft.steps)) continue;
     for (const Member* viewer : viewers) draft.add(Forget{viewer->at(), member->id, std::nullopt});
   }
   if (known) return std::nullopt;

@@ -16,18 +16,27 @@ struct Voters {
   size_t total = 0;
   bool by_list = false;  // all members vote, not only the primaries
   std::vector<Death> ended;
-  size_t forgotten = 0;
+  std::vector<NodeId> forgotten;  // by all other nodes, so they vote with none of them
 
   bool lack_majority_without(size_t gone) const { return (total - gone) * 2 <= total; }
 };
+
+// A list of one or two voters needs no order, unless it had not admitted this primary yet when its voters ended.
+bool is_orphaned(const Picture& picture, const Member& holder) {
+  const ElectorateView& view = holder.status->electorate;
+  return view.version != 0 && picture.owns_slots(holder.id) &&
+         std::ranges::none_of(view.voters, [&](const NodeId& id) { return picture.by_id(id) != nullptr; });
+}
 
 // By the newest list that a remembered node holds. A new node knows no voters yet.
 Voters voters_of(const Picture& picture) {
   const ElectorateView* newest = nullptr;
   for (const Member& member : picture.members) {
     if (!member.usable() || picture.remembered(member.id) == nullptr) continue;
+    if (!member.wanted && picture.knowing(member.id).empty()) continue;  // it hears of no newer list
     const ElectorateView& view = member.status->electorate;
-    if (view.can_decide && (newest == nullptr || view.version > newest->version)) newest = &view;
+    if (!view.can_decide && !is_orphaned(picture, member)) continue;
+    if (newest == nullptr || view.version > newest->version) newest = &view;
   }
   if (newest == nullptr) return {};
   Voters out;
@@ -37,10 +46,12 @@ Voters voters_of(const Picture& picture) {
     for (const auto& [owner, slots] : picture.owned()) ids.push_back(owner);
   }
   out.total = ids.size();
+  const auto answering = std::ranges::count_if(ids, [&](const NodeId& id) { return picture.by_id(id) != nullptr; });
   for (const NodeId& id : ids) {
-    if (picture.by_id(id) != nullptr) continue;
-    if (!picture.is_in_any_view(id)) {
-      ++out.forgotten;
+    if (picture.by_id(id) != nullptr) {
+      if (answering > 1 && picture.knowing(id).empty()) out.forgotten.push_back(id);
+    } else if (!picture.is_in_any_view(id)) {
+      out.forgotten.push_back(id);
     } else if (auto death = death_of(picture, id)) {
       out.ended.push_back(std::move(*death));
     }
@@ -80,7 +91,10 @@ std::string doubt_about(const Picture& picture, const Voters& voters, const Orde
     const auto death = death_of(picture, node.id);
     if (!death || death->presumed) return picture.words.node(node.id) + " does not answer, and may still run";
   }
-  return order.to->status->takes_ended_voters ? "" : order.to->str() + " is of an older release";
+  // Only a node that has timeline histories also counts forgotten voters as ended.
+  const NodeStatus& status = *order.to->status;
+  const bool counts_enough = status.history.is_known() || voters.lack_majority_without(voters.ended.size());
+  return status.takes_ended_voters && counts_enough ? "" : order.to->str() + " is of an older release";
 }
 
 // The cluster may have been down for long before this voter ended, so each voter gets its own time.
@@ -119,6 +133,7 @@ void ask_a_person(const Picture& picture, const Voters& voters, const Member& to
 }
 
 void give_order(const Picture& picture, const Voters& voters, Order order, Draft& draft) {
+  order.death.proof.ended_voters = voters.forgotten;
   for (const Death& death : voters.ended) order.death.proof.ended_voters.push_back(death.proof.node);
   if (picture.owns_slots(order.to->id)) {
     return draft.add(Failover{order.to->at(), FailoverMode::kTakeover, order.death.proof});
@@ -137,13 +152,14 @@ void give_order(const Picture& picture, const Voters& voters, Order order, Draft
 bool replace_lost_majority(const Picture& picture, Draft& draft, UnixMillis now) {
   const Voters voters = voters_of(picture);
   if (voters.total == 0) return false;
-  if (voters.lack_majority_without(voters.forgotten)) {
+  if (voters.lack_majority_without(voters.forgotten.size())) {
     const auto primary = std::ranges::find_if(
         picture.members, [&](const Member& member) { return member.usable() && picture.owns_slots(member.id); });
     if (primary != picture.members.end()) ask_a_person(picture, voters, *primary, "the others were forgotten", draft);
     return true;
   }
-  if (!voters.lack_majority_without(voters.ended.size())) return false;
+  // A scale-in forgets a voter a moment before the list drops it.
+  if (!voters.lack_majority_without(voters.ended.size() + voters.forgotten.size())) return false;
   const auto order = order_for(picture, voters);
   if (!order) return true;
   const std::string doubt = doubt_about(picture, voters, *order);

@@ -85,7 +85,9 @@ std::optional<std::string> unrest(const Picture& picture, const Rollout& rollout
     if (candidate && !renewed && may_be_of_one_batch(picture, *candidate, member)) continue;
     if (status.role == Role::kPrimary || !status.in_sync) return member.str() + " is not in sync";
   }
-  return candidate ? std::nullopt : not_formed(picture);
+  if (candidate) return std::nullopt;
+  if (const Member* newcomer = awaited_voter(picture)) return newcomer->str() + " is not a voter yet";
+  return not_formed(picture);
 }
 
 // A node that owns nothing and is not in sync serves nobody; perhaps its revision is the reason. Keys that it holds are

@@ -2,10 +2,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <utility>
 
 #include "operator/plan/behaviours.h"
 #include "operator/plan/death.h"
 #include "operator/plan/handover.h"
+#include "operator/plan/voters.h"
 
 namespace guccho::ops {
 namespace {
@@ -19,15 +22,27 @@ bool keeps_a_replica(const Picture& picture, int shard) {
   return primary && (picture.size == 1 || successor_in(picture, *primary));
 }
 
+// A pod that never started has no process either.
+bool has_no_process(const Picture& picture, const Member& member) {
+  const bool never_started =
+      std::holds_alternative<Pending>(member.instance->life) && (member.id.is_null() || death_of(picture, member.id));
+  return std::holds_alternative<Gone>(member.instance->life) || never_started;
+}
+
+// A running voter cannot leave while the majority needs it, so an ended one of a lower place must not wait for its turn.
+void forget_ended(const Picture& picture, const Member& leaving, Draft& draft) {
+  if (leaving.id.is_null() || !has_no_process(picture, leaving) || !first_unheard(picture).empty()) return;
+  if (picture.owns_slots(leaving.id) || !picture.followers(leaving.id).empty()) return;
+  if (!keeps_a_replica(picture, leaving.place.shard) || !may_forget_now(picture, leaving, draft.steps)) return;
+  for (const Member* viewer : picture.knowing(leaving.id)) draft.add(Forget{viewer->at(), leaving.id});
+}
+
 // One leaving place, the highest of its shard. Returns a reason when it must stay for now.
 std::optional<Hold> retire(const Picture& picture, const Member& leaving, Draft& draft) {
   const auto block = [&](const char* name, const std::string& why) {
     return Hold{name, fmt::format("{} stays: {}", leaving.str(), why)};
   };
-  // A pod that never started has no process either.
-  const bool never_started = std::holds_alternative<Pending>(leaving.instance->life) &&
-                             (leaving.id.is_null() || death_of(picture, leaving.id));
-  const bool dead = std::holds_alternative<Gone>(leaving.instance->life) || never_started;
+  const bool dead = has_no_process(picture, leaving);
   if (std::holds_alternative<Terminating>(leaving.instance->life)) return std::nullopt;  // on its way
   if (!leaving.answers() && !dead) {
     return block("NodeSilent", fmt::format("it does not answer ({})", describe(leaving.instance->life)));
@@ -52,6 +67,7 @@ std::optional<Hold> retire(const Picture& picture, const Member& leaving, Draft&
     return block("StillFollowed", followers[0]->str() + " follows it");
   }
   if (const auto viewers = picture.knowing(leaving.id); !viewers.empty() && !leaving.id.is_null()) {
+    if (!may_forget_now(picture, leaving, draft.steps)) return std::nullopt;
     for (const Member* viewer : viewers) draft.add(Forget{viewer->at(), leaving.id});
     return std::nullopt;  // removed once every node's view says that it is forgotten
   }
@@ -83,13 +99,15 @@ void release_left_storage(const Picture& picture, Draft& draft) {
 }  // namespace
 
 void shrink_replicas(const Picture& picture, Draft& draft) {
-  if (!picture.formed_before) return;
+  // The order that replaces a lost majority names the ended voters, so they must not be forgotten before it.
+  if (!picture.formed_before || draft.majority_order_due) return;
   if (!picture.observed.world.complete) return;  // its places cannot be told: nothing irreversible
   std::map<int, const Member*> highest;
   for (const Member& member : picture.members) {
     const int shard = member.place.shard;
     if (member.instance && !member.wanted && shard < picture.shards && !picture.to_be_remade(shard)) {
-      highest[shard] = &member;  // members ascend
+      // Members ascend.
+      if (const Member* lower = std::exchange(highest[shard], &member)) forget_ended(picture, *lower, draft);
     }
   }
   for (const auto& [shard, leaving] : highest) {

@@ -1,6 +1,8 @@
 // Reads the voters from the primaries' answers.
 #include "operator/plan/voters.h"
 
+#include <algorithm>
+
 namespace guccho::ops {
 
 VoterGroups voter_groups(const Picture& picture) {
@@ -20,6 +22,47 @@ VoterGroups voter_groups(const Picture& picture) {
   }
   if (primaries_vote) groups.insert(std::move(primaries));
   return groups;
+}
+
+const Member* awaited_voter(const Picture& picture) {
+  const ElectorateView* newest = nullptr;
+  for (const Member& member : picture.members) {
+    if (!member.answers() || member.status->electorate.version == 0) continue;
+    if (newest == nullptr || member.status->electorate.version > newest->version) newest = &member.status->electorate;
+  }
+  if (newest == nullptr || newest->can_decide) return nullptr;
+  const auto found = std::ranges::find_if(picture.members, [&](const Member& member) {
+    return member.wanted && member.usable() && std::ranges::count(newest->voters, member.id) == 0;
+  });
+  return found == picture.members.end() ? nullptr : &*found;
+}
+
+bool may_forget_now(const Picture& picture, const Member& leaving, std::span<const Step> planned) {
+  const Member* holder = nullptr;  // of the newest list
+  for (const auto& [owner, slots] : picture.owned()) {
+    const Member* primary = picture.by_id(owner);
+    if (primary == nullptr) continue;
+    if (holder == nullptr || primary->status->electorate.version > holder->status->electorate.version) holder = primary;
+  }
+  if (holder == nullptr || holder->status->electorate.version == 0) return true;
+  const ElectorateView& list = holder->status->electorate;
+  const auto is_forgotten = [&](const NodeId& id) {
+    return id != holder->id && picture.seen_by(*holder, id) == nullptr;
+  };
+  if (is_forgotten(leaving.id)) return true;
+  if (std::ranges::any_of(list.voters, is_forgotten)) return false;
+  if (!leaving.answers()) return true;
+  const bool is_voter = std::ranges::count(list.voters, leaving.id) != 0;
+  // The list may be admitting any node, so a plan that forgets a running voter forgets no other running node.
+  const bool is_its_turn = std::ranges::none_of(planned, [&](const Step& step) {
+    const auto* forget = std::get_if<Forget>(&step);
+    return forget != nullptr && (is_voter || std::ranges::count(list.voters, forget->node) != 0);
+  });
+  if (!is_its_turn || !is_voter) return is_its_turn;
+  if (!list.can_decide) return awaited_voter(picture) == nullptr;
+  const auto answering =
+      std::ranges::count_if(list.voters, [&](const NodeId& id) { return picture.by_id(id) != nullptr; });
+  return 2 * (answering - 1) > std::ssize(list.voters);
 }
 
 }  // namespace guccho::ops

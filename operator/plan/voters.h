@@ -2,9 +2,11 @@
 #pragma once
 
 #include <set>
+#include <span>
 #include <vector>
 
 #include "operator/plan/picture.h"
+#include "operator/plan/step.h"
 
 namespace guccho::ops {
 
@@ -13,5 +15,12 @@ using VoterGroups = std::set<std::vector<const Member*>>;
 
 // Returns several groups under a joint list, and while the primaries hold different lists.
 VoterGroups voter_groups(const Picture& picture);
+
+// Returns a node that a list of one or two voters is about to admit, or null. Until then the list cannot spare a voter.
+const Member* awaited_voter(const Picture& picture);
+
+// A forgotten voter stays on the list until a majority has dropped it. So voters are forgotten one at a time, and one
+// more fault leaves a majority. `planned` has the earlier steps of the same plan.
+bool may_forget_now(const Picture& picture, const Member& leaving, std::span<const Step> planned);
 
 }  // namespace guccho::ops

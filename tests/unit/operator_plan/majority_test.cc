@@ -95,6 +95,38 @@ TEST(Majority, AVoterThatWasBackGetsItsTimeAgain) {
   EXPECT_THAT(s.run().steps, IsEmpty());
 }
 
+TEST(Majority, AVoterThatAScaleInHasForgottenIsMissingToo) {
+  Scene s = without(1, 2, {{0, 0}});
+  const NodeId forgotten = s.id({0, 2});
+  s.forgotten({0, 2});
+  s.remove_place({0, 2});
+  s.desired.spec.replicas_per_primary = 1;
+  EXPECT_THAT(words(s.run()), testing::Contains("hold VotersLost")) << "release 0.3.0 would refuse the order";
+  s.node({0, 1}).history = timelines::TimelineHistory::of_new_data(timelines::TimelineName(1));
+  const Plan plan = s.run();
+  ASSERT_FALSE(plan.steps.empty());
+  EXPECT_THAT(std::get<Failover>(plan.steps[0]).proof.value_or(ProofOfDeath()).ended_voters,
+              ElementsAre(forgotten, s.id({0, 0})));
+}
+
+TEST(Majority, AForgottenVoterIsMissingWhileItsProcessStillRuns) {
+  Scene s = without(2, 1, {{0, 0}});
+  s.forgotten({1, 1});
+  s.node({0, 1}).history = timelines::TimelineHistory::of_new_data(timelines::TimelineName(1));
+  const Plan plan = s.run();
+  ASSERT_FALSE(plan.steps.empty());
+  EXPECT_THAT(std::get<Failover>(plan.steps[0]).proof.value_or(ProofOfDeath()).ended_voters,
+              ElementsAre(s.id({1, 1}), s.id({0, 0})));
+}
+
+TEST(Majority, APrimaryGetsANewListWhenTheOnlyVoterHasEnded) {
+  Scene s = without(1, 1, {{0, 1}});
+  s.node({0, 0}).electorate = {.version = 3, .voters = {s.id({0, 1})}};
+  const Plan plan = s.run();
+  ASSERT_FALSE(plan.steps.empty());
+  EXPECT_THAT(std::get<Failover>(plan.steps[0]).proof.value_or(ProofOfDeath()).ended_voters, ElementsAre(s.id({0, 1})));
+}
+
 TEST(Majority, APersonDecidesWithoutFullProof) {
   Scene deleted = without_two_primaries();
   deleted.observed.world.ended.push_back(

@@ -300,8 +300,10 @@ TEST(ScaleIn, ReplicasAreForgottenBeforeWhomTheyFollowAndPlacesGoLast) {
   divide(s);
   const auto forget = [&](InstanceId who) { return "forget " + s.id(who).str().substr(0, 8) + " at "; };
   EXPECT_THAT(words(s.run()), Each(StartsWith(forget({3, 1}))));
-  EXPECT_EQ(s.run().steps.size(), 7u) << "its primary too";
-  s.forgotten({3, 1});
+  EXPECT_EQ(s.run().steps.size(), 6u) << "not its primary, which goes too";
+  for (auto& [place, node] : s.observed.nodes) {
+    if (place.shard != 3) std::erase_if(peers_of(node), [&](const PeerView& p) { return p.id == s.id({3, 1}); });
+  }
   EXPECT_THAT(words(s.run()), Each(StartsWith(forget({3, 0}))));
   EXPECT_EQ(s.run().steps.size(), 6u) << "not the replica that follows it";
   for (auto& [place, node] : s.observed.nodes) {

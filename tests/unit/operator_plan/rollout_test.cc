@@ -40,6 +40,17 @@ std::string next(const Scene& s) {
   return text.substr(0, text.find(" with revision"));
 }
 
+TEST(Rollout, WaitsUntilASmallListHasAdmittedEachNode) {
+  Scene s = changed(1, 1);
+  const auto list_voters = [&s](const std::vector<NodeId>& voters) {
+    for (auto& [place, node] : s.observed.nodes) node.electorate = {.version = voters.size(), .voters = voters};
+  };
+  list_voters({s.id({0, 0})});
+  EXPECT_THAT(s.run().steps, IsEmpty());
+  list_voters({s.id({0, 0}), s.id({0, 1})});
+  EXPECT_THAT(next(s), HasSubstr("restart"));
+}
+
 // Values that the first release gave: another one would restart every node when the operator is upgraded.
 TEST(Revision, IsWhatTheFirstReleaseGave) {
   RedisClusterSpec plain;

@@ -144,6 +144,42 @@ TEST(ScaleIn, OneAtATimeInEachShard) {
   EXPECT_EQ(s.run().steps.size(), 14u);
 }
 
+TEST(ScaleIn, AnEndedNodeOfALowerPlaceIsForgottenFirst) {
+  Scene s(1, 2);
+  s.formed();
+  s.desired.spec.replicas_per_primary = 0;
+  s.kill({0, 1});
+  const Plan plan = s.run();
+  ASSERT_FALSE(plan.steps.empty());
+  EXPECT_EQ(std::get<Forget>(plan.steps[0]).node, s.id({0, 1}));
+}
+
+TEST(ScaleIn, OneVoterAtATime) {
+  Scene s(2, 2);
+  s.formed();
+  s.desired.spec.replicas_per_primary = 1;
+  const auto list_voters = [&s](uint64_t version) {
+    for (auto& [place, node] : s.observed.nodes) {
+      node.electorate = {.version = version, .can_decide = true};
+      for (const auto& [other, voter] : s.observed.nodes) node.electorate.voters.push_back(voter.id);
+    }
+  };
+  const auto forgotten_next = [&s] {
+    std::set<NodeId> nodes;
+    for (const Step& step : s.run().steps) {
+      if (const auto* forget = std::get_if<Forget>(&step)) nodes.insert(forget->node);
+    }
+    return nodes;
+  };
+  list_voters(1);
+  EXPECT_THAT(forgotten_next(), ElementsAre(s.id({0, 2})));
+  s.forgotten({0, 2});
+  EXPECT_THAT(forgotten_next(), IsEmpty()) << "the list still has the first voter";
+  s.remove_place({0, 2});
+  list_voters(2);
+  EXPECT_THAT(forgotten_next(), ElementsAre(s.id({1, 2})));
+}
+
 TEST(ScaleIn, StorageOfAPlaceThatIsWantedAgainIsKept) {
   Scene s(1, 1);
   s.formed();
