@@ -1280,6 +1280,10 @@ spec:
                       description: The time of the last loss that it told of.
                       format: date-time
                       type: string
+                    lastWrite:
+                      description: The timeline and offset of its last write when
+                        it last served slots.
+                      type: string
                     machine:
                       description: The Node on which that process ran.
                       type: string

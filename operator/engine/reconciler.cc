@@ -41,7 +41,10 @@ std::string_view word_of(Answer::Kind kind) {
 
 bool only_counts_differ(RedisClusterStatus one, RedisClusterStatus other) {
   for (RedisClusterStatus* status : {&one, &other}) {
-    for (NodeSummary& node : status->nodes) node.keys = 0;
+    for (NodeSummary& node : status->nodes) {
+      node.keys = 0;
+      node.last_write.clear();
+    }
   }
   return one == other;
 }

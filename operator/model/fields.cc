@@ -197,6 +197,7 @@ NodeSummary node_of(const json& in) {
                      .volume = text_at(in, "volume"),
                      .ended = evidence_at(in, "ended"),
                      .keys = in.value("keys", uint64_t{0}),
+                     .last_write = text_at(in, "lastWrite"),
                      .last_loss = optional_time_at(in, "lastLoss"),
                      .maxmemory_lowered = in.value("maxmemoryLowered", false),
                      .restart_due = in.value("restartDue", false),

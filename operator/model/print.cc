@@ -104,6 +104,7 @@ Ordered node_json(const NodeSummary& in) {
   if (in.ended) out["ended"] = field_text(*in.ended);
   if (in.end_noticed) out["endNoticed"] = time_text(*in.end_noticed);
   if (in.keys != 0) out["keys"] = in.keys;
+  put(out, "lastWrite", in.last_write);
   if (in.last_loss) out["lastLoss"] = time_text(*in.last_loss);
   if (in.maxmemory_lowered) out["maxmemoryLowered"] = true;
   if (in.restart_due) out["restartDue"] = true;

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <functional>
 
+#include "node/timelines/comparison.h"
+#include "node/timelines/history_text.h"
 #include "operator/model/print.h"
 #include "operator/plan/behaviours.h"
 
@@ -68,6 +70,21 @@ std::optional<NodeLoss> inferred_loss(const Picture& picture, const Member& memb
                   .at = now};
 }
 
+// If every volume of a shard has returned from a snapshot, only the operator knows of the later writes.
+std::optional<NodeLoss> loss_by_rollback(const Picture& picture, const Member& member, UnixMillis now) {
+  const NodeSummary* before = picture.remembered(member.id);
+  if (before == nullptr || !member.status->cluster_ok || !picture.owns_slots(member.id)) return std::nullopt;
+  const timelines::TimelineHistory& served = member.status->history;
+  const timelines::TimelineHistory seen = timelines::parse_history(before->last_write);
+  if (!seen.is_known() || !served.is_known() || seen.root != served.root) return std::nullopt;
+  // Only a full history may have dropped the timeline of that write.
+  const bool lacks_write = timelines::compare(seen, served).has_common_past()
+                               ? timelines::bytes_only_in(seen, served) > 0
+                               : served.timelines.size() < timelines::TimelineHistory::kMostTimelines;
+  if (!lacks_write) return std::nullopt;
+  return NodeLoss{.kind = NodeLoss::Kind::kRestartedFromFiles, .at = now};
+}
+
 // A node of an emptied shard follows another shard until it is removed, and may be promoted there. The shard that lost
 // the writes is then the one whose primary had these slots.
 int shard_served_by(const Picture& picture, const Member& teller) {
@@ -105,6 +122,7 @@ std::vector<ShardLoss> losses_of(const Picture& picture, const Draft& draft, Uni
     if (!member.answers() || had_nothing_to_lose(picture, member.place.shard)) continue;
     std::optional<NodeLoss> loss = told_loss(picture, member, now);
     if (!loss) loss = inferred_loss(picture, member, now);
+    if (!loss) loss = loss_by_rollback(picture, member, now);
     if (loss)
       add(shard_served_by(picture, member), loss->at, words_of(picture, member, *loss), keys_now(picture, member));
   }

@@ -15,7 +15,7 @@ std::optional<Hold> copies_set_aside(const Picture& picture) {
     }
     for (const SetAsideFile& file : member.status->set_aside) {
       if (!file.is_tail && ++count == 1)
-        first = fmt::format("{} keeps keys that no primary had in {}", member.str(), file.path);
+        first = fmt::format("{} keeps keys that the cluster may lack in {}", member.str(), file.path);
     }
   }
   if (count == 0) return std::nullopt;

@@ -124,10 +124,11 @@ Hold describe_down_shards(const std::vector<DownShard>& shards) {
   const DownShard& first = shards.front();
   const std::string others =
       shards.size() > 1 ? fmt::format(" (and {} more in status.shardsDown)", shards.size() - 1) : "";
-  return {first.reason,
-          fmt::format("shard {} is down{}: {}. Bring the missing nodes back. If they have stopped for good, and "
-                      "you accept the loss of their last writes: {}",
-                      first.shard, others, first.cause, first.command)};
+  const bool changes_cluster = first.command.contains("CLUSTER FAILOVER") || first.command.contains("CLUSTER FORGET");
+  const char* lead = changes_cluster ? "If they have stopped for good, and you accept the loss of their last writes"
+                                     : "This command shows more";
+  return {first.reason, fmt::format("shard {} is down{}: {}. Bring the missing nodes back. {}: {}", first.shard, others,
+                                    first.cause, lead, first.command)};
 }
 
 }  // namespace guccho::ops

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "node/timelines/history_text.h"
 #include "operator/plan/behaviours.h"
 #include "operator/plan/capacity.h"
 
@@ -25,6 +26,18 @@ uint64_t keys_of(const Picture& picture, const Member& member) {
   }
   const NodeSummary* before = picture.remembered(member.id);
   return before != nullptr ? before->keys : 0;
+}
+
+// The value stays while a restarted primary does not serve yet, since its files are compared with it.
+std::string last_write_of(const Picture& picture, const Member& member) {
+  const NodeStatus& status = *member.status;
+  if (!picture.owns_slots(member.id)) return "";
+  if (!status.cluster_ok) {
+    const NodeSummary* before = picture.remembered(member.id);
+    return before != nullptr ? before->last_write : "";
+  }
+  if (!status.history.is_known() || status.history.last_write == ReplOffset()) return "";
+  return timelines::print_history(status.history.ending_at(status.history.last_write).last_timelines(1));
 }
 
 bool maxmemory_lowered_at(const Picture& picture, const Draft& draft, const Member& member) {
@@ -87,6 +100,7 @@ NodeSummary summary_of(const Picture& picture, const Draft& draft, const Member&
   }
   out.generation = keep ? before->generation : member.status->generation;
   out.keys = keys_of(picture, member);
+  out.last_write = last_write_of(picture, member);
   if (member.status->last_loss) out.last_loss = member.status->last_loss->at;
   out.maxmemory_lowered = maxmemory_lowered_at(picture, draft, member);
   if (const Instance* instance = member.instance) {

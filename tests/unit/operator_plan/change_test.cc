@@ -101,7 +101,7 @@ TEST(Change, AWholeCopyThatWasSetAsideIsAConditionAndATailOnlyNews) {
   s.node({1, 1}).set_aside = {{.path = "/data/set-aside/copy-1.rdb"}};
   EXPECT_TRUE(s.run().news.empty());
   EXPECT_THAT(condition(s.run(), "CopySetAside").message,
-              HasSubstr("c-1-1 keeps keys that no primary had in /data/set-aside/copy-1"));
+              HasSubstr("c-1-1 keeps keys that the cluster may lack in /data/set-aside/copy-1"));
   EXPECT_EQ(condition(s.run(), "Ready").status, ConditionStatus::kTrue);
   s.node({2, 1}).sync_error = "CopyNotSetAside: No space left on device";
   EXPECT_EQ(condition(s.run(), "CopySetAside").reason, "NoRoom");

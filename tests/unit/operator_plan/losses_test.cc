@@ -95,6 +95,25 @@ TEST(Losses, AnEmptyShardThatWaitsForItsRestoreLosesNothing) {
   EXPECT_EQ(condition(s.run(), "DataLost").status, ConditionStatus::kFalse);
 }
 
+TEST(Losses, APrimaryThatLacksAWriteWhichTheOperatorHasSeenHasLostIt) {
+  const auto is_lost = [](const char* after_restart) {
+    Scene s(1, 0);
+    s.formed();
+    s.node({0, 0}).history = timelines::parse_history("a:1:900:950:a@0,b@500");
+    s.remember();
+    s.node({0, 0}).history = timelines::parse_history(after_restart);
+    s.node({0, 0}).cluster_ok = false;
+    EXPECT_THAT(s.run().status.losses, testing::IsEmpty()) << "a replica may still take over";
+    s.remember();
+    s.node({0, 0}).cluster_ok = true;
+    return condition(s.run(), "DataLost").status == ConditionStatus::kTrue;
+  };
+  EXPECT_FALSE(is_lost("a:1:900:900:a@0,b@500,c@900")) << "only PINGs are missing";
+  EXPECT_TRUE(is_lost("a:1:2000:2000:a@0,b@500,c@700"));
+  EXPECT_TRUE(is_lost("a:1:2000:2000:a@0,c@300"));
+  EXPECT_FALSE(is_lost("-"));
+}
+
 TEST(Losses, ALaterLossHidesNoOtherShardsAndIsShownForItsOwnDay) {
   Scene s(3, 1);
   s.formed();

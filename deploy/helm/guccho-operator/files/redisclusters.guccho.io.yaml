@@ -976,6 +976,7 @@ spec:
                         description: The proof that the process has ended.
                       endNoticed: {type: string, format: date-time, description: When the operator first knew of that end.}
                       keys: {type: integer, format: int64, minimum: 0, description: When it last served slots.}
+                      lastWrite: {type: string, description: The timeline and offset of its last write when it last served slots.}
                       lastLoss: {type: string, format: date-time, description: The time of the last loss that it told of.}
                       maxmemoryLowered: {type: boolean, description: The operator has shrunk this cache for a rollout.}
                       restartDue: {type: boolean, description: The annotation guccho.io/restart means this process.}
