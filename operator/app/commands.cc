@@ -18,6 +18,7 @@
 #include "operator/backend/local/admission.h"
 #include "operator/backend/local/local_backend.h"
 #include "operator/backend/local/local_store.h"
+#include "operator/backend/local/twins.h"
 #include "operator/backend/nodes/grpc_node_admin.h"
 #include "operator/engine/settings_keeper.h"
 #include "operator/model/parse.h"
@@ -43,6 +44,7 @@ struct Seen {
 Result<Seen> see(const Where& where) {
   auto state = find_state(where);
   if (!state) return std::unexpected(state.error());
+  if (const Status own = local::check_records_are_own(*state); !own) return std::unexpected(own.error());
   auto cluster = state->resource();
   if (!cluster) return std::unexpected(cluster.error());
   if (!*cluster) return fail(state->path() + ": the cluster was deleted");
