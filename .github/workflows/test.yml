@@ -23,7 +23,7 @@ jobs:
       fail-fast: false
       matrix:
         debian: [12]
-        tier: [quick, asan, kubernetes-smoke, tsan, sim, kubernetes, system]
+        tier: [quick, asan, kubernetes-smoke, tsan, sim, whole-sim, kubernetes, system]
         include:
           - {debian: 13, tier: quick}
     env:

@@ -35,12 +35,16 @@ def tree() -> Path:
     return _folder()
 
 
-def _build(work: Path) -> None:
+def archive(*paths: str) -> bytes:
+    """The release's files as a tar archive, or only those below the paths."""
     if subprocess.run(["git", "cat-file", "-e", COMMIT], cwd=ROOT, check=False).returncode != 0:
         sys.exit(f"this clone lacks commit {COMMIT[:7]}, release {VERSION}: git fetch --unshallow brings it")
+    return subprocess.check_output(["git", "archive", COMMIT, *paths], cwd=ROOT)
+
+
+def _build(work: Path) -> None:
     work.mkdir()
-    archive = subprocess.check_output(["git", "archive", COMMIT], cwd=ROOT)
-    subprocess.run(["tar", "-x"], input=archive, cwd=work, check=True)
+    subprocess.run(["tar", "-x"], input=archive(), cwd=work, check=True)
     subprocess.run(["cmake", "--preset", "release", *OPTIONS], cwd=work, stdout=subprocess.DEVNULL, check=True)
     jobs = os.environ.get("JOBS") or str(len(os.sched_getaffinity(0)))
     subprocess.run(["ninja", "-C", "build/release", "-j", jobs, *PROGRAMS], cwd=work, check=True)

@@ -11,8 +11,12 @@ guccho_library(guccho_sim
   SOURCES check_data.cc check_electorate.cc check_slots.cc check_votes.cc checker.cc clients.cc convergence.cc cost.cc dataset.cc
           copies.cc disasters.cc liveness.cc
           gate_model.cc loss.cc member_faults.cc move_faults.cc mover.cc moves.cc nemesis.cc network.cc options.cc plots.cc
+          cell_mover.cc core.cc core_process.cc simulation.cc
           process.cc replication_model.cc routers.cc scenario.cc shape.cc trace.cc transport.cc world.cc
+          keyed/data_copy.cc keyed/data_files.cc keyed/identities.cc keyed/key_mover.cc keyed/keyed_cluster.cc keyed/keyed_node.cc
+          keyed/orderly_stop.cc keyed/replica_link.cc keyed/reply_gate.cc
   DEPS guccho_cluster guccho_outcomes guccho_bus guccho_slots guccho_timelines guccho_base fmt::fmt)
+guccho_group_by_folder(guccho_sim)
 target_compile_options(guccho_sim PRIVATE ${GUCCHO_SIM_OPTIONS})
 
 guccho_executable(sim SOURCES main.cc DEPS guccho_sim Threads::Threads)
@@ -29,6 +33,7 @@ if(NOT GUCCHO_SIM_ONLY)
   guccho_test(sim_locks_test SOURCES commit_record_test.cc doubt_test.cc lock_world.cc locks_test.cc
               DEPS guccho_locks guccho_slots guccho_base fmt::fmt)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
+  add_subdirectory(whole)
   # A sanitized build plays only the few seeds of sim_test.
   if(NOT GUCCHO_SANITIZE)
     add_test(NAME sim_100 COMMAND sim --seeds 1..100 --jobs 2)
@@ -37,6 +42,7 @@ if(NOT GUCCHO_SIM_ONLY)
     add_test(NAME sim_acknowledge COMMAND sim --acknowledge --seeds 1..1000 --jobs 2)
     add_test(NAME sim_liveness COMMAND sim --liveness --seeds 1..1000 --jobs 2)
     add_test(NAME sim_copies COMMAND sim --copies --seeds 1..280 --jobs 2)
+    add_test(NAME sim_identities COMMAND sim --identities --seeds 1..150 --jobs 2)
     add_test(NAME sim_zones_liveness COMMAND sim --zones --liveness --seeds 1..400 --jobs 2)
     add_test(NAME sim_zones_acknowledge COMMAND sim --zones --acknowledge --seeds 1..120 --jobs 2)
     add_test(NAME sim_flat COMMAND sim --flat --seeds 1..60 --jobs 2)

@@ -13,7 +13,7 @@ Checker::Checker(World& world, int nodes, int shards)
     : world_(world), books_(static_cast<size_t>(nodes)), safe_(static_cast<size_t>(shards)) {}
 
 void Checker::broken(std::string invariant, std::string detail) {
-  if (!violation_) violation_ = Violation{std::move(invariant), std::move(detail)};
+  world_.broken(std::move(invariant), std::move(detail));
 }
 
 int Checker::index(const NodeId& id) const {

@@ -16,7 +16,7 @@
 //   copy_set_aside               a full sync sets each write aside that the primary lacks
 //   stale_replica_not_promoted   who becomes a primary holds what the whole shard held
 //   no_copy_no_promotion         a replica that has not finished a sync is promoted by an order only
-// Checked elsewhere: one_reply, state_readable, does_not_spin (process.cc), codec_round_trip (transport.cc),
+// Checked elsewhere: one_reply, state_readable, does_not_spin (core_process.cc), codec_round_trip (transport.cc),
 // gossip_discovers, cluster_forms, failover_happens, converges, replicated_data_kept (scenario.cc), and those of
 // moves (clients.h, moves.h) and of copies (copies.h).
 #pragma once
@@ -40,18 +40,9 @@ namespace guccho::sim {
 
 class World;
 
-struct Violation {
-  std::string invariant;
-  std::string detail;
-};
-
 class Checker {
  public:
   Checker(World& world, int nodes, int shards);
-
-  const std::optional<Violation>& violation() const { return violation_; }
-  // Only the first break is kept: what follows is its consequence.
-  void broken(std::string invariant, std::string detail);
 
   void on_start(int node);
   void on_receive(int node, const bus::Message& message);
@@ -98,6 +89,7 @@ class Checker {
     std::map<int, Claim> claims_heard;               // by sender: what it claimed as a primary when last heard
   };
 
+  void broken(std::string invariant, std::string detail);
   Books& books(int node) { return books_[static_cast<size_t>(node)]; }
   int index(const NodeId& id) const;
   std::string name(int node) const { return "n" + std::to_string(node); }
@@ -121,7 +113,6 @@ class Checker {
   bool somebody_holds(const Position& data, int except) const;
 
   World& world_;
-  std::optional<Violation> violation_;
   bool formed_ = false;
   std::vector<Books> books_;
   std::map<uint64_t, std::map<int, SlotSet>> claims_;            // config epoch -> claimant -> what it claimed in it

@@ -34,6 +34,7 @@ struct Totals {
 
 const char* scenario_flag(const Options& options) {
   if (options.copies) return " --copies";
+  if (options.identities) return " --identities";
   if (options.liveness) return options.acknowledge ? " --liveness --acknowledge" : " --liveness";
   if (options.acknowledge) return options.plots ? " --acknowledge --plots" : " --acknowledge";
   return options.plots ? " --plots" : options.moves ? " --moves" : "";
@@ -113,7 +114,7 @@ int run(const Options& options) {
   const double wall = std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
   fmt::print("{} seeds, {} broken, {} events, {:.2f} simulated hours in {:.1f} s\n", totals.seeds, totals.breaks.size(),
              totals.events, totals.simulated_seconds / 3600, wall);
-  if (options.cost || options.copies) return verdict(options, totals);
+  if (options.cost || options.copies || options.identities) return verdict(options, totals);
   if (options.liveness) {
     fmt::print("all shards came back while the dead stayed dead: {}\n", summary(totals.recoveries));
     return verdict(options, totals);

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "node/base/random.h"
+#include "tests/sim/cell_mover.h"
 #include "tests/sim/clients.h"
-#include "tests/sim/mover.h"
 #include "tests/sim/nemesis.h"
 #include "tests/sim/world.h"
 

@@ -16,26 +16,21 @@ constexpr Millis kMoverLooks{20};
 
 }  // namespace
 
-Mover::Mover(World& world, Clients& clients, MoveOrder order, std::function<void()> at_switch)
+Mover::Mover(Simulation& world, CoreProcess& source, CoreProcess& target, const SlotSet& slots, bool old_switch)
     : world_(world),
-      clients_(clients),
-      order_(std::move(order)),
-      at_switch_(std::move(at_switch)),
-      source_run_(source().incarnation()),
-      target_run_(target().incarnation()),
+      source_(source),
+      target_(target),
+      slots_(slots),
+      first_slot_(slots.ranges().front().first),
+      old_switch_(old_switch),
+      source_run_(source.incarnation()),
+      target_run_(target.incarnation()),
       protocol_(world.now()),
-      last_answer_(world.now()) {
-  for (const size_t cell : order_.cells) slots_.insert(world.slot_of_cell(cell));
-}
-
-bool Mover::reaches(const Process& from, const Process& to) const {
-  return to.running() && !world_.network.is_cut(from.index(), to.index()) &&
-         !world_.network.is_cut(to.index(), from.index());
-}
+      last_answer_(world.now()) {}
 
 bool Mover::has_target() {
-  const bool linked = reaches(source(), target());
-  if (linked && target().incarnation() == target_run_) {
+  const bool linked = world_.reaches(source_, target_);
+  if (linked && target_.incarnation() == target_run_) {
     last_answer_ = world_.now();
     return true;
   }
@@ -46,7 +41,7 @@ bool Mover::has_target() {
 // A step takes a moment, and now and then a long one. Its time limit runs from its beginning.
 void Mover::schedule() {
   const uint64_t step = ++step_;
-  clients_.hold(order_.source, slots_, protocol_.step().hold);
+  hold(protocol_.step().hold);
   const uint64_t longest = world_.rng.below(40) == 0 ? 400'000 : 1'500;
   const Micros delay(static_cast<int64_t>(50 + world_.rng.below(longest)));
   world_.after(delay, [self = shared_from_this()] { self->perform(); });
@@ -58,10 +53,9 @@ void Mover::schedule() {
 // As in migration/slot_move.cc, the hold lasts until the source's core has taken the claim.
 void Mover::time_out(uint64_t step) {
   if (step_ != step) return;
-  if (protocol_.step().kind == StepKind::kHandOver && !order_.old_switch && source_runs()) {
-    const Slot slot = world_.slot_of_cell(order_.cells.front());
-    const auto* moving = source().view()->slots->migration_of(slot);
-    if (source().view()->owns(slot) && (moving == nullptr || !moving->in_doubt)) {
+  if (protocol_.step().kind == StepKind::kHandOver && !old_switch_ && source_runs()) {
+    const auto* moving = source_.view()->slots->migration_of(first_slot_);
+    if (source_.view()->owns(first_slot_) && (moving == nullptr || !moving->in_doubt)) {
       world_.after(kMoverLooks, [self = shared_from_this(), step] { self->time_out(step); });
       return perform();
     }
@@ -72,35 +66,33 @@ void Mover::time_out(uint64_t step) {
 void Mover::report(Outcome outcome, std::string reason) {
   if (state_ != State::kRunning) return;
   if (!source_runs()) return end(State::kFailed, false);
-  if (source().frozen()) {
+  if (source_.frozen()) {
     return world_.after(kMoverLooks, [self = shared_from_this(), step = ++step_, outcome, reason] {
       if (self->step_ == step) self->report(outcome, reason);
     });
   }
   if (outcome == Outcome::kFailed) reason_ = std::move(reason);
-  protocol_.advance(world_.now(), {.kind = outcome, .scanned = true});
+  protocol_.advance(world_.now(), {.kind = outcome, .scanned = scanned_});
   schedule();
 }
 
 void Mover::ask_source(cluster::Request request, Then then) {
-  source().request(std::move(request),
-                   [self = shared_from_this(), step = step_, then = std::move(then)](const auto& r) {
-                     if (self->step_ == step) then(r);
-                   });
+  source_.request(std::move(request), [self = shared_from_this(), step = step_, then = std::move(then)](const auto& r) {
+    if (self->step_ == step) then(r);
+  });
 }
 
 void Mover::ask_target(cluster::Request request, Then then) {
-  target().request(std::move(request),
-                   [self = shared_from_this(), step = step_, then = std::move(then)](const auto& r) {
-                     if (self->step_ == step && self->reaches(self->source(), self->target())) then(r);
-                   });
+  target_.request(std::move(request), [self = shared_from_this(), step = step_, then = std::move(then)](const auto& r) {
+    if (self->step_ == step && self->world_.reaches(self->source_, self->target_)) then(r);
+  });
 }
 
 void Mover::perform() {
   if (state_ != State::kRunning) return;
   if (!source_runs()) return end(State::kFailed, false);
   const StepKind kind = protocol_.step().kind;
-  if (source().frozen()) {
+  if (source_.frozen()) {
     if (kind > StepKind::kHandOver) world_.after(kMoverLooks, [self = shared_from_this()] { self->perform(); });
     return;
   }
@@ -114,65 +106,68 @@ void Mover::perform() {
     case StepKind::kSave:
       return report(Outcome::kDone);
     case StepKind::kSync:
-      if (has_target() && find_copies(copies)) report(Outcome::kDone);
+      if (has_target() && find_copies(copies) && save(copies)) report(Outcome::kDone);
       return;
     case StepKind::kPrepare:
       return prepare();
     case StepKind::kHandOver:
-      return order_.old_switch ? hand_over_unconfirmed() : hand_over();
+      return old_switch_ ? hand_over_unconfirmed() : hand_over();
     case StepKind::kFinish:
     case StepKind::kLeave:
     case StepKind::kAbort:
     case StepKind::kEnd:
-      purge(source());
+      purge(source_);
       return end(kind == StepKind::kFinish ? State::kDone : State::kFailed, kind == StepKind::kAbort);
   }
 }
 
 void Mover::open() {
   if (!has_target()) return;
-  ask_source(asked::LeaveSlots{slots_, target().id()}, [this](const auto& left) {
-    if (!left) return report(Outcome::kFailed, left.error().text);
-    if (target().incarnation() != target_run_) return;
+  ask_source(asked::LeaveSlots{slots_, target_.id()}, [this](const auto& left) {
+    if (!left) return refused(left.error());
+    if (target_.incarnation() != target_run_) return;
     opened_ = true;
-    const NodeId& from = source().id();
-    const ConfigEpoch epoch = source().view()->self().config_epoch;
-    const auto request = order_.old_switch ? cluster::Request(asked::ReceiveSlots{slots_, from})
-                                           : cluster::Request(asked::ExpectSlots{slots_, from, epoch});
+    const NodeId& from = source_.id();
+    const ConfigEpoch epoch = source_.view()->self().config_epoch;
+    const auto request = old_switch_ ? cluster::Request(asked::ReceiveSlots{slots_, from})
+                                     : cluster::Request(asked::ExpectSlots{slots_, from, epoch});
     ask_target(request, [this](const auto& taken) {
       opened_ = taken.has_value();
-      if (!taken) return report(Outcome::kFailed, taken.error().text);
-      purge(target());
+      if (!taken) return refused(taken.error());
+      purge(target_);
+      on_open();
       report(Outcome::kDone);
     });
   });
 }
 
+// After a refusal that may pass, the step ends by its time limit.
+void Mover::refused(const cluster::Refusal& refusal) {
+  if (!retries(refusal)) return fail(refusal.text);
+  source_.request(asked::LeaveSlots{}, nullptr);
+}
+
 void Mover::send() {
   if (!has_target()) return;
-  for (const size_t cell : order_.cells) {
-    const Slot slot = world_.slot_of_cell(cell);
-    if (!source().view()->owns(slot)) return report(Outcome::kFailed, "the source lost the slots");
-    if (target().view()->slots->import_of(slot) == nullptr) return report(Outcome::kFailed, "the target takes no keys");
-    clients_.read(order_.source, cell);
-    target().data.set_cell(cell, source().data.cells()[cell]);
-  }
-  report(Outcome::kDone);
+  const cluster::View& view = *source_.view();
+  bool owns_all = true;
+  slots_.for_each([&](Slot slot) { owns_all &= view.owns(slot); });
+  if (!owns_all) return fail("the source lost the slots");
+  if (target_.view()->slots->import_of(first_slot_) == nullptr) return fail("the target takes no keys");
+  scanned_ = send_data();
+  if (scanned_) report(Outcome::kDone);
 }
 
 // False: a node that must have the keys does not confirm them.
 bool Mover::find_copies(std::vector<NodeId>& copies) {
-  const cluster::View& view = *target().view();
+  const cluster::View& view = *target_.view();
   std::vector<NodeId> wanted = view.shard_peers;
   for (const cluster::NodeView& n : view.nodes) {
-    const bool counts = n.primary_id == target().id() && !n.has(bus::kFlagPfail | bus::kFlagFail);
-    if (order_.old_switch && counts) wanted.push_back(n.id);
+    const bool counts = n.primary_id == target_.id() && !n.has(bus::kFlagPfail | bus::kFlagFail);
+    if (old_switch_ && counts) wanted.push_back(n.id);
   }
   for (const NodeId& id : wanted) {
-    Process& peer = *world_.process_of(id);
-    peer.data.catch_up();
-    if (!reaches(target(), peer) || !peer.data.in_sync() || peer.data.following() != target().id()) return false;
-    if (!world_.histories.contains(peer.data.position(), target().data.position())) return false;
+    if (!confirms(id)) return false;
     copies.push_back(id);
   }
   return true;
@@ -180,8 +175,8 @@ bool Mover::find_copies(std::vector<NodeId>& copies) {
 
 void Mover::prepare() {
   std::vector<NodeId> copies;
-  if (!has_target() || !find_copies(copies)) return;
-  if (order_.old_switch) return report(Outcome::kDone);
+  if (!has_target() || !find_copies(copies) || !save(copies)) return;
+  if (old_switch_) return report(Outcome::kDone);
   ask_target(asked::OfferClaim{copies}, [this](const auto& offer) {
     if (offer) claim_ = cluster::parse_claim(*offer).value();
     report(offer ? Outcome::kDone : Outcome::kMore);
@@ -191,51 +186,54 @@ void Mover::prepare() {
 // The answer may come in a later step of the same kind.
 void Mover::hand_over() {
   if (std::exchange(asked_voters_, true)) return;
-  at_switch_();
-  source().request(asked::HandOver{claim_}, [self = shared_from_this()](const auto& outcome) {
+  on_switch();
+  source_.request(asked::HandOver{claim_}, [self = shared_from_this()](const auto& outcome) {
     self->report(outcome ? Outcome::kDone : Outcome::kFailed, outcome ? "" : outcome.error().text);
   });
 }
 
 // The source keeps the slots when the target has failed.
 void Mover::hand_over_unconfirmed() {
-  if (!source().view()->owns(world_.slot_of_cell(order_.cells.front()))) return report(Outcome::kDone);
+  if (!source_.view()->owns(first_slot_)) return report(Outcome::kDone);
   if (std::exchange(asked_voters_, true)) {
     return ask_source(asked::KeepSlots{slots_}, [this](const auto&) { report(Outcome::kFailed, "no answer"); });
   }
-  at_switch_();
+  on_switch();
   if (!has_target()) return;
-  ask_target(asked::ClaimReceived{slots_, source().id()}, [this](const auto& claimed) {
+  ask_target(asked::ClaimReceived{slots_, source_.id()}, [this](const auto& claimed) {
     if (!claimed) return report(Outcome::kFailed, claimed.error().text);
-    ask_source(asked::GiveSlots{slots_, target().id()}, [this](const auto&) { report(Outcome::kDone); });
+    ask_source(asked::GiveSlots{slots_, target_.id()}, [this](const auto&) { report(Outcome::kDone); });
   });
 }
 
 // As migration/slot_purge.cc.
-void Mover::purge(Process& p) const {
-  for (const size_t cell : order_.cells) {
-    const Slot slot = world_.slot_of_cell(cell);
-    if (p.view() == nullptr || !p.view()->self().is_primary() || p.view()->owns(slot)) continue;
-    const cluster::SlotTable::Moving* arriving = p.view()->slots->import_of(slot);
-    if (arriving == nullptr || !arriving->in_doubt) p.data.set_cell(cell, 0);
-  }
+void Mover::purge(CoreProcess& node) {
+  const cluster::View* view = node.view();
+  if (view == nullptr || !view->self().is_primary()) return;
+  SlotSet foreign;
+  slots_.for_each([&](Slot slot) {
+    const cluster::SlotTable::Moving* arriving = view->slots->import_of(slot);
+    if (!view->owns(slot) && (arriving == nullptr || !arriving->in_doubt)) foreign.insert(slot);
+  });
+  purge_data(node, foreign);
 }
 
 void Mover::end(State state, bool given_up) {
   if (source_runs()) {
-    clients_.hold(order_.source, {}, cluster::MoveStep::Hold::kNone);
-    source().request(asked::LeaveSlots{}, nullptr);
+    hold(cluster::MoveStep::Hold::kNone);
+    source_.request(asked::LeaveSlots{}, nullptr);
   }
   ++step_;
   state_ = state;
-  if (opened_) close_at_target(given_up && reaches(source(), target()));
+  on_end();
+  if (opened_) close_at_target(given_up && world_.reaches(source_, target_));
 }
 
 // The target notices the end of the connection whenever it runs.
 void Mover::close_at_target(bool given_up) {
-  if (target().incarnation() != target_run_) return;
-  const auto request = order_.old_switch ? cluster::Request(asked::ReceiveSlots{}) : asked::EndArrival{given_up};
-  target().request(request, [self = shared_from_this()](const auto&) { self->purge(self->target()); });
+  if (target_.incarnation() != target_run_) return;
+  const auto request = old_switch_ ? cluster::Request(asked::ReceiveSlots{}) : asked::EndArrival{given_up};
+  target_.request(request, [self = shared_from_this()](const auto&) { self->purge(self->target_); });
 }
 
 }  // namespace guccho::sim

@@ -24,7 +24,7 @@ bool Moves::play() {
   if (!(options_.plots ? plots_.play() : rage())) return false;
   scaling_ = false;
   faults_.calm_down();
-  std::shared_ptr<Mover> move;
+  std::shared_ptr<CellMover> move;
   return demand("moves_settle", [this] { return unsettled(); }) &&
          demand("no_copy_stays", [this] { return leftover(); }) &&
          demand("move_ends", [&] { return last_move(move); }) &&
@@ -86,7 +86,7 @@ bool Moves::is_free(int node) const {
                               [node](const auto& m) { return m->order().source == node || m->order().target == node; });
 }
 
-std::shared_ptr<Mover> Moves::begin_move(bool with_faults) {
+std::shared_ptr<CellMover> Moves::begin_move(bool with_faults) {
   const auto any_leader = [this] {
     return clients_.leader_of(static_cast<int>(world_.rng.below(static_cast<uint64_t>(world_.shape().primaries))));
   };
@@ -113,7 +113,7 @@ std::shared_ptr<Mover> Moves::begin_move(bool with_faults) {
     counts_.struck += struck ? 1 : 0;
     if (struck) faults_.strike(order);
   };
-  const auto mover = movers_.emplace_back(std::make_shared<Mover>(world_, clients_, order, at_switch));
+  const auto mover = movers_.emplace_back(std::make_shared<CellMover>(world_, clients_, order, at_switch));
   mover->start();
   if (with_faults && world_.rng.below(8) == 0) faults_.strike(order);
   const uint64_t patience = scaling_ && world_.rng.below(8) == 0 ? 30'000 : 12'000'000;
@@ -147,7 +147,7 @@ std::string Moves::leftover() const {
   return {};
 }
 
-std::string Moves::last_move(std::shared_ptr<Mover>& move) {
+std::string Moves::last_move(std::shared_ptr<CellMover>& move) {
   if (move != nullptr && move->state() != Mover::State::kFailed)
     return move->state() == Mover::State::kDone ? "" : "it runs";
   const std::string reason = move != nullptr ? move->reason() : "no move began";

@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
+#include "tests/sim/cell_mover.h"
 #include "tests/sim/clients.h"
 #include "tests/sim/move_faults.h"
-#include "tests/sim/mover.h"
 #include "tests/sim/plots.h"
 #include "tests/sim/routers.h"
 #include "tests/sim/scenario.h"
@@ -37,11 +37,11 @@ class Moves {
   void attach_strays();
   void reap();
   bool is_free(int node) const;
-  std::shared_ptr<Mover> begin_move(bool with_faults);
+  std::shared_ptr<CellMover> begin_move(bool with_faults);
   bool writes_go_on();
   std::string unsettled() const;
   std::string leftover() const;
-  std::string last_move(std::shared_ptr<Mover>& move);
+  std::string last_move(std::shared_ptr<CellMover>& move);
   bool demand(const char* invariant, const std::function<std::string()>& why_not);
 
   World& world_;
@@ -50,7 +50,7 @@ class Moves {
   MoveFaults faults_;
   std::optional<Routers> routers_;
   Plots plots_{world_, clients_};
-  std::vector<std::shared_ptr<Mover>> movers_;
+  std::vector<std::shared_ptr<CellMover>> movers_;
   MoveCounts counts_;
   bool scaling_ = !options_.plots;
 };

@@ -27,6 +27,7 @@ const char* const kUsage =
   --liveness          nodes die for good, and each shard that may serve must come back; both modes of acknowledge
   --copies            older and foreign copies meet the good one; both modes of acknowledge
   --net-only          with --copies: a worse copy may win if the better one is set aside
+  --identities        a copied volume starts beside its original, and a MEET names another cluster
   --zones             nodes announce three zones, and an administrator switches between chosen and classic voters
   --flat              small clusters use the flat bus too, as those of more than 16 nodes always do
   --cost              holds the traffic of an idle cluster over three zones to a budget, and times the loss of a zone
@@ -100,6 +101,7 @@ bool set_flag(std::string_view name, Options& o) {
   if (name == "--acknowledge") return o.moves = o.acknowledge = true;
   if (name == "--liveness") return o.moves = o.liveness = true;
   if (name == "--copies") return o.copies = true;
+  if (name == "--identities") return o.identities = true;
   if (name == "--net-only") return o.net_only = true;
   if (name == "--zones") return o.zones = true;
   if (name == "--flat") return o.flat = true;

@@ -25,6 +25,7 @@ struct Options {
   bool plots = false;       // with the written executions of plots.h
   bool liveness = false;    // the scenario of liveness.h
   bool copies = false;      // the scenario of copies.h
+  bool identities = false;  // the scenario of keyed/identities.h
   bool net_only = false;    // there, a worse copy may win if the better one is set aside
   bool zones = false;       // nodes announce zones, and the voters change between chosen and classic ones
   bool flat = false;        // small clusters use the flat bus too

@@ -51,7 +51,7 @@ bool Plots::play() {
 }
 
 void Plots::begin_move(std::function<void()> at_switch) {
-  mover_ = std::make_shared<Mover>(world_, clients_, MoveOrder{kSource, kTarget, {kCell}}, std::move(at_switch));
+  mover_ = std::make_shared<CellMover>(world_, clients_, MoveOrder{kSource, kTarget, {kCell}}, std::move(at_switch));
   mover_->start();
 }
 

@@ -8,8 +8,8 @@
 #include <functional>
 #include <memory>
 
+#include "tests/sim/cell_mover.h"
 #include "tests/sim/clients.h"
-#include "tests/sim/mover.h"
 #include "tests/sim/world.h"
 
 namespace guccho::sim {
@@ -41,7 +41,7 @@ class Plots {
 
   World& world_;
   Clients& clients_;
-  std::shared_ptr<Mover> mover_;
+  std::shared_ptr<CellMover> mover_;
 };
 
 }  // namespace guccho::sim

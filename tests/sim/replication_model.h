@@ -20,7 +20,7 @@ class ReplicationModel {
  public:
   using Loaded = cluster::DatasetLoaded::Outcome;
 
-  // What a snapshot of the node's volume holds.
+  // The content of a snapshot of the node's volume.
   struct Files {
     Position position;
     cluster::TimelineHistory timelines;
@@ -32,7 +32,7 @@ class ReplicationModel {
 
   // What the node holds; of a process that is down, what its disk holds.
   const Position& position() const { return position_; }
-  // What the node itself knows of the origin of that data.
+  // The origin of that data, as the node itself knows it.
   cluster::TimelineHistory history() const;
   // Whom it follows, also while down; null: nobody.
   const NodeId& following() const { return following_; }

@@ -12,6 +12,7 @@
 #include "tests/sim/convergence.h"
 #include "tests/sim/copies.h"
 #include "tests/sim/cost.h"
+#include "tests/sim/keyed/identities.h"
 #include "tests/sim/liveness.h"
 #include "tests/sim/loss.h"
 #include "tests/sim/moves.h"
@@ -37,7 +38,7 @@ class Run {
     } catch (const cluster::BrokenInvariant& broken) {
       world_.broken("core_invariant", broken.what());
     }
-    out_.violation = world_.checker.violation();
+    out_.violation = world_.violation();
     out_.last_events = world_.trace.last();
     if (out_.violation && world_.size() <= 20) out_.state = describe(world_);
     out_.hash = world_.trace.hash();
@@ -350,9 +351,22 @@ bool Run::fail_over(int node, int shard) {
   return world_.run_for(1s);
 }
 
+Outcome run_identities(const Options& options, uint64_t seed) {
+  KeyedCluster cluster(seed, options.trace);
+  play_identities(cluster, seed);
+  return {.seed = seed,
+          .violation = cluster.violation(),
+          .last_events = cluster.trace.last(),
+          .state = cluster.describe(),
+          .hash = cluster.trace.hash(),
+          .events = cluster.trace.count(),
+          .simulated_seconds = std::chrono::duration<double>(cluster.now().time_since_epoch()).count()};
+}
+
 }  // namespace
 
 Outcome run_seed(const Options& options, uint64_t seed) {
+  if (options.identities) return run_identities(options, seed);
   Options chosen = options;
   chosen.acknowledge |= options.liveness && seed % 4 >= 2;
   chosen.acknowledge |= options.copies && seed / 7 % 2 == 1;

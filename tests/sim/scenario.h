@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "tests/sim/checker.h"
 #include "tests/sim/options.h"
 #include "tests/sim/shape.h"
+#include "tests/sim/simulation.h"
 
 namespace guccho::sim {
 

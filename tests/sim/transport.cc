@@ -4,14 +4,13 @@
 #include <utility>
 
 #include "node/bus/codec.h"
-#include "tests/sim/process.h"
-#include "tests/sim/world.h"
+#include "tests/sim/simulation.h"
 
 namespace guccho::sim {
 
 using cluster::LinkId;
 
-Transport::Transport(World& world, int nodes, bool codec, bool keep_swallowed)
+Transport::Transport(Simulation& world, int nodes, bool codec, bool keep_swallowed)
     : world_(world),
       codec_(codec),
       keep_swallowed_(keep_swallowed),
@@ -57,7 +56,7 @@ void Transport::resolve_connect(ConnectionId id, int to) {
   const bool silent = to < 0 || from == to || world_.network.is_cut(from, to) || world_.network.is_cut(to, from) ||
                       world_.process(to).host_silent();
   if (silent) {
-    world_.after(world_.connect_timeout(), [this, id] { connect_failed(id, false); });
+    world_.after(world_.node_timeout(), [this, id] { connect_failed(id, false); });
     return;
   }
   const size_t pair = static_cast<size_t>(from) * links_.size() + static_cast<size_t>(to);

@@ -13,11 +13,11 @@
 
 namespace guccho::sim {
 
-class World;
+class Simulation;
 
 class Transport {
  public:
-  Transport(World& world, int nodes, bool codec, bool keep_swallowed);
+  Transport(Simulation& world, int nodes, bool codec, bool keep_swallowed);
 
   // What a core asked for (effects OpenLink, SendMessage, CloseLink).
   void open(int from, cluster::LinkId link, const std::string& ip);
@@ -53,7 +53,7 @@ class Transport {
   void drop_end(ConnectionId id, int side);
   std::shared_ptr<const bus::Message> through_codec(const std::shared_ptr<const bus::Message>& message);
 
-  World& world_;
+  Simulation& world_;
   bool codec_;
   bool keep_swallowed_;
   ConnectionId next_ = 1;

@@ -1,4 +1,4 @@
-// The world's making, its clock and its directory of nodes.
+// The world's making, and its directory of nodes.
 #include "tests/sim/world.h"
 
 #include <fmt/format.h>
@@ -9,9 +9,7 @@
 namespace guccho::sim {
 namespace {
 
-constexpr size_t kTraceKept = 150;
 constexpr Micros kDataPeriod{100'000};
-constexpr Micros kLookEvery{200'000};
 
 // Node timeouts of small clusters vary with the seed; big ones use a longer one, as pings grow with the square.
 Millis choose_timeout(const Shape& shape, Rng& rng) {
@@ -34,16 +32,14 @@ bool choose_codec(const Options& options, const Shape& shape, uint64_t seed) {
 }  // namespace
 
 World::World(const Options& options, uint64_t seed)
-    : rng(seed * 0x9e3779b97f4a7c15ULL + 1),
-      trace(kTraceKept, options.trace),
-      network(choose_shape(options, seed).nodes(), rng.next()),
-      transport(*this, choose_shape(options, seed).nodes(), choose_codec(options, choose_shape(options, seed), seed),
-                rng.below(2) == 0),
+    : Simulation({.seed = seed,
+                  .most_nodes = choose_shape(options, seed).nodes(),
+                  .uses_codec = choose_codec(options, choose_shape(options, seed), seed),
+                  .prints_trace = options.trace}),
       checker(*this, choose_shape(options, seed).nodes(), choose_shape(options, seed).primaries),
       options_(options),
       seed_(seed),
       shape_(choose_shape(options, seed)),
-      queue_(rng.next()),
       node_timeout_(options.liveness || options.cost ? cluster::Config().node_timeout : choose_timeout(shape_, rng)),
       backlog_(choose_backlog(rng)),
       address_generation_(static_cast<size_t>(shape_.nodes())) {
@@ -64,31 +60,12 @@ void World::make_processes() {
     config.announce.bus_port = 16379;
     if (options_.zones) config.announce.zone = std::to_string(shape_.zone_of(i));
     if (announce) config.announce.ip = address(i, 0);
-    by_address_[address(i, 0)] = i;
     // 200 ppm is a bad quartz; a minute is a wall clock that nobody set.
     NodeClock clock(rng, 200, Millis(60'000));
     processes_.push_back(std::make_unique<Process>(*this, i, rng.node_id(), clock, config));
+    processes_.back()->change_address(address(i, 0));
     by_id_[processes_.back()->id()] = i;
   }
-}
-
-bool World::run_for(Micros duration) {
-  const Instant end = now() + duration;
-  bool reached = false;
-  at(end, [&reached] { reached = true; });
-  while (ok() && !reached) {
-    auto action = queue_.pop();
-    action();
-    graveyard_.clear();
-  }
-  return ok();
-}
-
-std::string World::wait(Micros bound, const std::function<std::string()>& why_not) {
-  const Instant end = now() + bound;
-  std::string reason = why_not();
-  while (!reason.empty() && now() < end && run_for(kLookEvery)) reason = why_not();
-  return reason;
 }
 
 void World::data_tick() {
@@ -106,16 +83,8 @@ std::string World::address(int node, int generation) {
   return fmt::format("10.{}.{}.{}", generation % 250, node / 250, node % 250 + 1);
 }
 
-int World::node_at(const std::string& ip) const {
-  const auto it = by_address_.find(ip);
-  return it == by_address_.end() ? -1 : it->second;
-}
-
 void World::move_address(int node) {
-  by_address_.erase(process(node).ip());
-  const auto ip = address(node, ++address_generation_[static_cast<size_t>(node)]);
-  by_address_[ip] = node;
-  process(node).change_address(ip);
+  process(node).change_address(address(node, ++address_generation_[static_cast<size_t>(node)]));
 }
 
 void World::replace(int node) {
@@ -154,18 +123,6 @@ Slot World::slot_of_cell(size_t cell) const {
   constexpr size_t kBehindKeySlots = 10;
   const auto owners = static_cast<size_t>(shape_.owners());
   return Slot(static_cast<uint16_t>(cell % owners * kSlotCount / owners + kBehindKeySlots + cell));
-}
-
-Micros World::write_time() {
-  const uint64_t longest = rng.below(50) == 0 ? 100'000 : 3'000;
-  return Micros(static_cast<int64_t>(50 + rng.below(longest)));
-}
-
-void World::crash_in_write(int node) {
-  process(node).stop(false);
-  after(Micros(static_cast<int64_t>(20'000 + rng.below(2'000'000))), [this, node] {
-    if (!process(node).alive()) process(node).start(Process::Loaded::kComplete);
-  });
 }
 
 }  // namespace guccho::sim

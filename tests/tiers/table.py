@@ -23,6 +23,7 @@ def build(name: str, preset: str, targets: list[str]) -> Step:
 RELEASE_BUILD = build("release", "release", ["all"])
 PROGRAMS_BUILD = build("the programs", "release", [*PROGRAMS, *TEST_TOOLS])
 SIMULATOR_BUILD = build("the simulator", "release", ["sim", "commit_sim"])
+WHOLE_BUILD = build("the simulator of the whole", "release", ["whole_sim"])
 API_TEST_BUILD = build("the API's test", "release", ["operator_kubernetes_live_test", "guccho-operator", "guccho-node"])
 ASAN_BUILD = build("asan", "asan", ["all"])
 TSAN_BUILD = build("tsan", "tsan", ["guccho-node", *THREADED_TESTS])
@@ -44,21 +45,22 @@ CLUSTER = Step("Kubernetes of three nodes", [*_IN_OWN_CLUSTER, *dev("e2e again")
 
 # Stages that a filter looks in. They need no root and no sanitizer.
 
-SIMULATIONS = (r"^sim_(\d+|moves|copies|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|cost|old_switch|replay|"
-               r"mutants)$")
+SIMULATIONS = (r"^whole_|^sim_(\d+|moves|copies|identities|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|cost|"
+               r"old_switch|replay|mutants)$")
 TIDY = PythonTests(name="tidy", needs=[PACKAGES], folders=["tidy"])
 UNIT = CTests(name="unit tests", needs=[RELEASE_BUILD], folder="build/release", without=SIMULATIONS)
 SEEDS = CTests(name="simulator, 100 seeds", needs=[RELEASE_BUILD], folder="build/release", only="^sim_100$")
 INTEGRATION = PythonTests(name="comparison and integration", needs=[RELEASE_BUILD, VALKEY],
                           folders=["compat", "integration", "tiers"], marks=["plain"], jobs=6)
 MORE_SEEDS = CTests(name="simulator, more seeds, moves and replay", needs=[SIMULATOR_BUILD], folder="build/release",
-                    only="^sim_(500|moves|copies|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|cost|"
-                         "old_switch|replay)$")
+                    only="^sim_(500|moves|copies|identities|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|"
+                         "cost|old_switch|replay)$")
+WHOLE = CTests(name="simulator of the whole", needs=[WHOLE_BUILD], folder="build/release", only="^whole_")
 SLOW = PythonTests(name="slow integration", needs=[PROGRAMS_BUILD, VALKEY, CLIENTS, LAST_RELEASE],
                    folders=["compat", "integration"], marks=["slow"], jobs=5)
 MUTANTS = CTests(name="the simulator's mutants", needs=[SIMULATOR_BUILD], folder="build/release", only="^sim_mutants$")
 
-SEARCHED: list[Stage] = [TIDY, UNIT, SEEDS, INTEGRATION, MORE_SEEDS, SLOW, MUTANTS]
+SEARCHED: list[Stage] = [TIDY, UNIT, SEEDS, INTEGRATION, MORE_SEEDS, WHOLE, SLOW, MUTANTS]
 
 # Environments of the sanitizers. A report ends the process, which fails its test.
 
@@ -116,6 +118,14 @@ TIERS = [
          inputs=[*EVERY_TIER, "tests/sim",
                  *(f"node/{name}"
                    for name in ("CMakeLists.txt", "base", "slots", "timelines", "bus", "cluster", "outcomes", "locks"))]),
+    Tier("whole-sim", [WHOLE],
+         inputs=[*EVERY_TIER, "tests/sim", "tests/compat/__init__.py", "tests/compat/last_release.py",
+                 "deploy/helm/guccho-operator/files", "operator/CMakeLists.txt",
+                 *(f"operator/{name}" for name in ("model", "settings", "plan", "engine")),
+                 *(f"operator/backend/{name}"
+                   for name in ("CMakeLists.txt", "answer.h", "backend.h", "node_admin.h", "resources.h")),
+                 *(f"node/{name}" for name in ("CMakeLists.txt", "base", "slots", "timelines", "bus", "cluster", "outcomes",
+                                               "config", "acl", "admin"))]),
     Tier("system", [
         SLOW,
         PythonTests(name="package, file system and soaks", needs=[SYSTEM_PACKAGES, HISTORY_CHECKER, DEBIAN_PACKAGE],

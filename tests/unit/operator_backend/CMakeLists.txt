@@ -1,1 +1,1 @@
-guccho_test(operator_backend_test SOURCES fake_contract_test.cc DEPS guccho_operator_fake)
+guccho_test(operator_backend_test SOURCES fake_contract_test.cc DEPS guccho_fake_world)

@@ -1,5 +1,5 @@
 // The contract of all worlds, over the fake one; and what the fake's own faults do.
-#include "operator/backend/fake/fake_world.h"
+#include "tests/sim/whole/fake_world.h"
 #include "tests/unit/operator_backend/contract.h"
 
 namespace guccho::ops {

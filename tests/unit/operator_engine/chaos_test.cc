@@ -45,13 +45,13 @@ class Chaos {
     uint64_t keys = 0;
     size_t slots = 0;
     for (SimNode* node : d_.world.nodes().all()) {
-      for (const auto& [id, peer] : node->state.peers) {
+      for (const auto& [id, peer] : node->peers()) {
         EXPECT_TRUE(d_.world.nodes().find_running(id) || reported(id)) << id.view() << "\n" << history_ << d_.story();
       }
-      EXPECT_TRUE(mode_.deadly || mode_.reshapes || node->state.keys == kKeys) << node->place.str() << "\n"
+      EXPECT_TRUE(mode_.deadly || mode_.reshapes || node->keys() == kKeys) << node->place.str() << "\n"
                                                                                << history_ << d_.story();
-      if (!node->state.slots.empty()) keys += node->state.keys;
-      for (const SlotRange& range : node->state.slots) slots += range.last.value - range.first.value + 1u;
+      if (!node->slots().empty()) keys += node->keys();
+      for (const SlotRange& range : node->slots()) slots += range.last.value - range.first.value + 1u;
     }
     EXPECT_EQ(slots, size_t{kSlotCount}) << history_ << d_.story();
     EXPECT_TRUE(mode_.deadly || keys == kKeys * static_cast<uint64_t>(primaries_)) << keys << "\n"
@@ -87,7 +87,7 @@ class Chaos {
         break;
       case 2:
         note("thaw");
-        for (SimNode* node : d_.world.nodes().all()) node->frozen = false;
+        for (SimNode* node : d_.world.nodes().all()) node->process.thaw();
         break;
       case 3:
         note("new operator");
@@ -138,7 +138,7 @@ class Chaos {
     note("calm");
     d_.world.faults = {};
     d_.new_operator();
-    for (SimNode* node : d_.world.nodes().all()) node->frozen = false;
+    for (SimNode* node : d_.world.nodes().all()) node->process.thaw();
   }
 
   void note(const std::string& what) { history_ += what + "; "; }

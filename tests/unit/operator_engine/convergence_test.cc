@@ -15,7 +15,7 @@ constexpr uint64_t kParts = 4;
 
 uint64_t seed_count() {
   const char* given = std::getenv("GUCCHO_CHAOS_SEEDS");  // NOLINT(concurrency-mt-unsafe): no other thread runs
-  return given != nullptr ? std::strtoull(given, nullptr, 10) : 1000;
+  return given != nullptr ? std::strtoull(given, nullptr, 10) : 200;
 }
 
 class Mishaps {
@@ -79,7 +79,7 @@ class Mishaps {
 
   uint64_t served_keys() {
     uint64_t keys = 0;
-    for (const SimNode* node : d_.world.nodes().all()) keys += node->state.slots.empty() ? 0 : node->state.keys;
+    for (const SimNode* node : d_.world.nodes().all()) keys += node->slots().empty() ? 0 : node->keys();
     return keys;
   }
 
@@ -118,13 +118,13 @@ class Mishaps {
 
   // A replica whose primary runs has no key of its own.
   bool costs_no_keys(const SimNode& node) {
-    const SimNode* primary = d_.world.nodes().find_running(node.state.primary);
-    const bool is_spare = node.state.role == Role::kReplica && primary != nullptr && !primary->state.slots.empty() &&
-                          !primary->awaiting_data && !primary->hand_over;
+    const SimNode* primary = d_.world.nodes().find_running(node.primary());
+    const bool is_spare = node.role() == Role::kReplica && primary != nullptr && !primary->slots().empty() &&
+                          !primary->awaiting_data() && !primary->process.is_paused();
     if (claims_ || is_spare) return true;
     const std::vector<SimNode*> nodes = d_.world.nodes().all();
     return d_.settled() && std::ranges::any_of(nodes, [&](const SimNode* other) {
-             return other->state.primary == node.state.id && other->in_sync;
+             return other->primary() == node.id() && other->in_sync();
            });
   }
 

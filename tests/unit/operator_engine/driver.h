@@ -4,21 +4,10 @@
 #include <memory>
 #include <string>
 
-#include "operator/backend/fake/fake_world.h"
 #include "operator/engine/reconciler.h"
+#include "tests/sim/whole/world_clock.h"
 
 namespace guccho::ops {
-
-// Time passes only with the world's steps.
-class WorldClock : public Clock {
- public:
-  explicit WorldClock(const FakeWorld& world) : world_(world) {}
-  Instant now() const override { return Instant(Micros(world_.now().time_since_epoch())); }
-  UnixMillis wall() const override { return world_.now(); }
-
- private:
-  const FakeWorld& world_;
-};
 
 inline RedisCluster cluster_of(int primaries, int replicas, PersistenceMode mode = PersistenceMode::kNone) {
   RedisCluster cluster;
@@ -48,6 +37,9 @@ class Driver {
     world.step();
     return outcome;
   }
+  void rounds(int count) {
+    for (int i = 0; i < count; ++i) last = round();
+  }
   // Rounds until `settled()` or the limit. True if it got there.
   bool settle(int limit = 300) {
     for (int i = 0; i < limit; ++i) {
@@ -63,7 +55,8 @@ class Driver {
   ConditionStatus condition(const std::string& type) const { return status().condition(type)->status; }
   // What it would take to understand a failure.
   std::string story() const {
-    std::string text = last.error + "\n";
+    const sim::KeyedCluster& nodes = world.nodes().cluster;
+    std::string text = nodes.describe() + (nodes.ok() ? "" : nodes.violation()->detail) + last.error + "\n";
     for (const std::string& act : world.journal()) text += act + "\n";
     if (!last.plan) return text;
     for (const NodeSummary& node : last.plan->status.nodes) {

@@ -35,18 +35,18 @@ class Rival {
 TEST(Leadership, ANewLeaderTellsEveryNodeBeforeItActs) {
   Driver d(cluster_of(3, 1));
   ASSERT_TRUE(d.settle());
-  for (const SimNode* node : d.world.nodes().all()) EXPECT_EQ(node->fencing_term, 1u);
+  for (const SimNode* node : d.world.nodes().all()) EXPECT_EQ(node->fencing_term(), 1u);
   Rival rival(d);
   rival.lead();
   const int acts = d.world.acts();
   rival.rounds(1);
   EXPECT_EQ(d.world.acts(), acts) << "nothing was to be done";
-  for (const SimNode* node : d.world.nodes().all()) EXPECT_EQ(node->fencing_term, 2u) << node->place.str();
+  for (const SimNode* node : d.world.nodes().all()) EXPECT_EQ(node->fencing_term(), 2u) << node->place.str();
 
   // A node that came since is told too.
   d.world.lose_storage({1, 1});
   rival.rounds(2);
-  EXPECT_EQ(d.world.nodes().find({1, 1})->fencing_term, 2u);
+  EXPECT_EQ(d.world.nodes().find({1, 1})->fencing_term(), 2u);
 }
 
 // The first operator is suspended right before each of the acts of a round in turn, and another one leads meanwhile.
@@ -91,7 +91,7 @@ TEST(Leadership, AThawedOperatorChangesNothing) {
 TEST(Leadership, ALeaderWhoseTermIsTooSmallOutgrowsWhatWasSeen) {
   Driver d(cluster_of(3, 1));
   for (int i = 0; i < 2; ++i) d.round();
-  for (SimNode* node : d.world.nodes().all()) node->fencing_term = 9;
+  for (SimNode* node : d.world.nodes().all()) node->fencing_term() = 9;
   const int acts = d.world.acts();
   d.last = d.round();
   EXPECT_FALSE(d.last.failed);

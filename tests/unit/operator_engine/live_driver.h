@@ -32,9 +32,6 @@ class LiveDriver : public Driver {
     world.sources.users->push_back(
         {.user = {.name = name, .rules = rules}, .password = {.kind = PasswordSource::Kind::kGenerated}});
   }
-  void rounds(int count) {
-    for (int i = 0; i < count; ++i) last = round();
-  }
   // Through as many grace times as the longest rotation has.
   [[nodiscard]] bool finish() {
     for (int i = 0; i < 3; ++i) {
@@ -48,7 +45,7 @@ class LiveDriver : public Driver {
   std::vector<config::LiveSettings> of_nodes() {
     std::vector<config::LiveSettings> out;
     for (const SimNode* node : world.nodes().all()) {
-      if (node->running && node->live) out.push_back(*node->live);
+      if (node->live) out.push_back(*node->live);
     }
     return out;
   }
@@ -113,8 +110,7 @@ class LiveDriver : public Driver {
   void check() {
     SCOPED_TRACE(world.journal().back());
     const std::vector<config::LiveSettings> nodes = of_nodes();
-    const bool has_old_nodes =
-        std::ranges::any_of(world.nodes().all(), [](const SimNode* n) { return n->running && !n->live; });
+    const bool has_old_nodes = std::ranges::any_of(world.nodes().all(), [](const SimNode* n) { return !n->live; });
     for (const config::LiveSettings& node : nodes) {
       for (const config::LiveSettings& other : nodes) check_link(node, other);
       if (world.shown) check_application(*world.shown, node);

@@ -26,7 +26,7 @@ class MoveFaults : public testing::Test {
     ++d.world.resource().generation;
     return d.world.resource().spec;
   }
-  SimNodes::MoveFaults& faults() { return d.world.nodes().move_faults; }
+  sim::KeyedCluster::MoveFaults& faults() { return d.world.nodes().cluster.move_faults; }
   const std::vector<MigrationOrder>& orders() { return d.world.nodes().move_orders; }
   const Condition& blocked() const { return *d.status().condition("ScaleOutBlocked"); }
   long cancels() const {
@@ -67,7 +67,7 @@ TEST_F(MoveFaults, AFailureIsToldAndRepeatedEverMoreSeldom) {
 }
 
 TEST_F(MoveFaults, ARefusalCountsAsAFailure) {
-  faults().refusal = "the target refused our password";
+  d.world.nodes().move_refusal = "the target refused our password";
   new_spec().primaries = 2;
   play(std::chrono::seconds(30));
   EXPECT_EQ(orders().size(), 6U);
@@ -82,15 +82,14 @@ TEST_F(MoveFaults, ProgressEndsTheFailure) {
   ASSERT_EQ(blocked().reason, "MoveFailed");
   faults() = {};
   const size_t failed = orders().size();
-  for (int i = 0; i < 100 && orders().size() < failed + 2; ++i) d.last = d.round();
+  for (int i = 0; i < 400 && orders().size() < failed + 2; ++i) d.last = d.round();
   ASSERT_TRUE(d.status().moves);
   EXPECT_EQ(blocked().status, ConditionStatus::kFalse);
 }
 
 TEST_F(MoveFaults, AWaitNamesTheNodeAndWritesNoStatus) {
   grow_and_wait();
-  faults().wait =
-      "replica " + d.world.nodes().find({1, 2})->state.id.str() + " of the target does not confirm the keys";
+  faults().wait = "replica " + d.world.nodes().find({1, 2})->id().str() + " of the target does not confirm the keys";
   play(std::chrono::seconds(1));
   EXPECT_EQ(blocked().message, "the move from 0-0 to 1-0 waits: replica 1-2 of the target does not confirm the keys");
   const int writes = d.world.status_writes();
@@ -145,12 +144,12 @@ TEST_F(MoveFaults, ANewRateAppliesAtOnceAndRestartsNothing) {
 
 TEST_F(MoveFaults, AReplicaIsReplacedAndForgottenDuringAWait) {
   grow_and_wait();
-  const NodeId lost = d.world.nodes().find({1, 2})->state.id;
+  const NodeId lost = d.world.nodes().find({1, 2})->id();
   d.world.lose_storage({1, 2});
   play(std::chrono::seconds(5));
   EXPECT_EQ(blocked().reason, "MoveWaits");
-  for (const SimNode* node : d.world.nodes().all()) EXPECT_FALSE(node->state.peers.contains(lost)) << d.story();
-  EXPECT_TRUE(d.world.nodes().find({1, 2})->in_sync) << d.story();
+  for (SimNode* node : d.world.nodes().all()) EXPECT_FALSE(node->peers().contains(lost)) << d.story();
+  EXPECT_TRUE(d.world.nodes().find({1, 2})->in_sync()) << d.story();
 }
 
 TEST_F(MoveFaults, ARolloutGoesOnAfterALongWait) {

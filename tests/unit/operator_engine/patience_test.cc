@@ -147,7 +147,7 @@ TEST(Webhook, ThatNeverAnswersDoesNotStopAFailover) {
   p.world.hold_down({0, 0}, true);
   p.world.kill({0, 0});
   p.rounds(5);
-  EXPECT_EQ(p.world.nodes().find({0, 1})->state.role, Role::kPrimary);
+  EXPECT_EQ(p.world.nodes().find({0, 1})->role(), Role::kPrimary);
 }
 
 // The rounds of the objects named "slow" wait until the round of another object has run.

@@ -41,9 +41,7 @@ class Pods : public testing::Test {
     for (; rounds > 0; --rounds) {
       d->last = d->reconciler->reconcile({"default", "c"}, {});
       for (int shard = 0; shard < spec().primaries; ++shard) {
-        const auto holds = [&](const SimNode* node) {
-          return node->place.shard == shard && node->state.keys == kKeysEach;
-        };
+        const auto holds = [&](const SimNode* node) { return node->place.shard == shard && node->keys() == kKeysEach; };
         fewest = std::min(fewest, static_cast<int>(std::ranges::count_if(d->world.nodes().all(), holds)));
       }
       d->world.step();
@@ -66,7 +64,7 @@ class Pods : public testing::Test {
   void expect_whole(uint64_t keys) const {
     ASSERT_TRUE(d->settle(1500)) << d->story();
     uint64_t served = 0;
-    for (const SimNode* node : d->world.nodes().all()) served += node->state.slots.empty() ? 0 : node->state.keys;
+    for (const SimNode* node : d->world.nodes().all()) served += node->slots().empty() ? 0 : node->keys();
     EXPECT_EQ(served, keys) << d->story();
     EXPECT_EQ(d->world.nodes().all().size(), static_cast<size_t>(spec().total())) << d->story();
   }
@@ -157,7 +155,7 @@ TEST_F(Pods, RetainedClaimsOfMoreNodesAllStart) {
   d->world.hold_down({1, 0}, true);
   d->world.kill({1, 0});
   play(10);
-  ASSERT_FALSE(d->world.nodes().find({1, 1})->state.slots.empty());
+  ASSERT_FALSE(d->world.nodes().find({1, 1})->slots().empty());
   for (int shard = 0; shard < 3; ++shard) d->world.scale_by_hand(shard, 0);
   d->world.step();
   RedisCluster again = cluster_of(1, 0, PersistenceMode::kLog);

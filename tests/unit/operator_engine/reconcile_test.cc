@@ -8,6 +8,9 @@
 namespace guccho::ops {
 namespace {
 
+// The nodes of a small cluster agree on their voters a few seconds after they have formed it.
+constexpr int kRoundsForVoterList = 30;
+
 struct Shape {
   int primaries;
   int replicas;
@@ -18,6 +21,7 @@ TEST(Formation, EveryShapeBecomesReady) {
        {Shape{3, 1}, Shape{1, 0}, Shape{1, 1}, Shape{1, 2}, Shape{2, 1}, Shape{5, 3}, Shape{20, 1}}) {
     Driver d(cluster_of(shape.primaries, shape.replicas));
     ASSERT_TRUE(d.settle()) << shape.primaries << "+" << shape.replicas << "\n" << d.story();
+    d.rounds(kRoundsForVoterList);
     EXPECT_EQ(d.status().primaries, shape.primaries);
     EXPECT_EQ(d.status().replicas, shape.primaries * shape.replicas);
     EXPECT_EQ(d.status().ready_instances, shape.primaries * (1 + shape.replicas));
@@ -72,6 +76,7 @@ TEST(Formation, AnInterruptedOneIsFinishedWithItsOwnCount) {
 TEST(Repair, AllKilledAtOnceComeBackOnOtherPorts) {
   for (const PersistenceMode mode : {PersistenceMode::kNone, PersistenceMode::kLog}) {
     Driver d(cluster_of(3, 1, mode));
+    d.world.resource().spec.config["appendfsync"] = "always";
     ASSERT_TRUE(d.settle());
     d.world.nodes().write(1000);
     for (int i = 0; i < 5; ++i) d.last = d.round();  // long enough for the status to be written
@@ -132,7 +137,7 @@ TEST(Repair, AReplicaWhoseStorageIsGoneIsReplaced) {
   ASSERT_TRUE(d.settle()) << d.story();
   EXPECT_NE(d.status().nodes[1].id, old);
   EXPECT_EQ(d.status().nodes.size(), 6u);
-  for (SimNode* node : d.world.nodes().all()) EXPECT_FALSE(node->state.peers.contains(old));
+  for (SimNode* node : d.world.nodes().all()) EXPECT_FALSE(node->peers().contains(old));
   EXPECT_EQ(d.condition("DataLost"), ConditionStatus::kFalse);
 }
 
@@ -145,7 +150,7 @@ TEST(Repair, APrimaryWhoseStorageIsGoneIsReplacedByItsReplica) {
   d.last = d.round();
   ASSERT_TRUE(d.settle()) << d.story();
   EXPECT_EQ(d.status().nodes[1].role, Role::kPrimary);
-  EXPECT_EQ(d.world.nodes().find({0, 1})->state.keys, 5u);
+  EXPECT_EQ(d.world.nodes().find({0, 1})->keys(), 5u);
   EXPECT_EQ(d.condition("DataLost"), ConditionStatus::kFalse);
 }
 
@@ -171,30 +176,7 @@ TEST(Repair, AShardAllOfWhoseStorageIsGoneIsReplacedAndTheLossIsSaid) {
   ASSERT_TRUE(d.settle()) << d.story();
   EXPECT_EQ(d.condition("DataLost"), ConditionStatus::kTrue);
   EXPECT_EQ(d.status().primaries, 3);
-  EXPECT_EQ(d.world.nodes().find({1, 0})->state.keys, 5u);
-}
-
-// What the nodes' admin service refuses, the simulated ones refuse too, or a plan that can never be carried out passes.
-TEST(SimulatedNodes, ForgetAsTheRealOnesDo) {
-  Driver d(cluster_of(3, 1));
-  ASSERT_TRUE(d.settle());
-  SimNodes& nodes = d.world.nodes();
-  SimNode& viewer = *nodes.find({0, 0});
-  const NodeId owner = nodes.find({1, 0})->state.id;
-  const NodeId replica = nodes.find({1, 1})->state.id;
-  ProofOfDeath proof{owner, {"run"}, Evidence::kStorageDeleted};
-  EXPECT_EQ(nodes.forget(viewer, owner, &proof).kind, Answer::Kind::kRefused) << "it is followed";
-  ASSERT_TRUE(nodes.forget(viewer, replica, nullptr).ok());
-  EXPECT_EQ(nodes.forget(viewer, owner, nullptr).kind, Answer::Kind::kRefused) << "it owns slots";
-  EXPECT_EQ(nodes.forget(viewer, owner, &proof).kind, Answer::Kind::kRefused) << "it has not failed";
-  viewer.state.peers.at(owner).failed = true;
-  proof.evidence = Evidence::kProcessReaped;
-  EXPECT_EQ(nodes.forget(viewer, owner, &proof).kind, Answer::Kind::kRefused) << "its data may come back";
-  proof = {replica, {"run"}, Evidence::kStorageDeleted};
-  EXPECT_EQ(nodes.forget(viewer, owner, &proof).kind, Answer::Kind::kRefused) << "a proof about another";
-  proof.node = owner;
-  EXPECT_EQ(nodes.forget(viewer, owner, &proof), Answer::accepted());
-  EXPECT_EQ(nodes.forget(viewer, owner, nullptr), Answer::accepted()) << "already so";
+  EXPECT_EQ(d.world.nodes().find({1, 0})->keys(), 5u);
 }
 
 TEST(TakeOver, OnePlusOneByProofOfDeath) {
@@ -207,11 +189,11 @@ TEST(TakeOver, OnePlusOneByProofOfDeath) {
   d.world.kill({0, 0});
   for (int i = 0; i < 5; ++i) d.last = d.round();
   EXPECT_EQ(d.condition("Ready"), ConditionStatus::kTrue) << d.story();
-  EXPECT_EQ(d.world.nodes().find({0, 1})->state.role, Role::kPrimary);
-  EXPECT_EQ(d.world.nodes().find({0, 1})->state.keys, 7u);
+  EXPECT_EQ(d.world.nodes().find({0, 1})->role(), Role::kPrimary);
+  EXPECT_EQ(d.world.nodes().find({0, 1})->keys(), 7u);
   d.world.hold_down({0, 0}, false);
   ASSERT_TRUE(d.settle()) << d.story();
-  EXPECT_EQ(d.world.nodes().find({0, 0})->state.role, Role::kReplica);
+  EXPECT_EQ(d.world.nodes().find({0, 0})->role(), Role::kReplica);
 }
 
 TEST(TakeOver, NeverFromSilence) {
@@ -234,8 +216,8 @@ TEST(TakeOver, RestartedEmptyAtOnceDoesNotLoseTheShard) {
   d.world.kill({0, 0});  // the next step starts it again, without its keys
   d.world.step();
   ASSERT_TRUE(d.settle()) << d.story();
-  EXPECT_EQ(d.world.nodes().find({0, 1})->state.role, Role::kPrimary);
-  EXPECT_EQ(d.world.nodes().find({0, 0})->state.keys, 7u);
+  EXPECT_EQ(d.world.nodes().find({0, 1})->role(), Role::kPrimary);
+  EXPECT_EQ(d.world.nodes().find({0, 0})->keys(), 7u);
 }
 
 TEST(Scaling, ReplicasUpAndDown) {
@@ -253,8 +235,8 @@ TEST(Scaling, ReplicasUpAndDown) {
   EXPECT_EQ(d.status().nodes.size(), 3u);
   for (const NodeSummary& node : d.status().nodes) EXPECT_EQ(node.instance.ordinal, 0);
   for (SimNode* node : d.world.nodes().all()) {
-    EXPECT_EQ(node->state.keys, 3u);
-    EXPECT_EQ(node->state.peers.size(), 2u);
+    EXPECT_EQ(node->keys(), 3u);
+    EXPECT_EQ(node->peers().size(), 2u);
   }
   const auto world = d.world.observe(d.world.resource(), {});
   EXPECT_TRUE(world->left_storage.empty());
@@ -342,7 +324,7 @@ TEST(Status, IsWrittenOnChangeOnlyAndNotTooOften) {
 TEST(Status, CountsOfKeysAloneAreWrittenOnceAMinute) {
   Driver d(cluster_of(1, 1));
   ASSERT_TRUE(d.settle());
-  for (int i = 0; i < 4; ++i) d.last = d.round();
+  d.rounds(kRoundsForVoterList);
   const int writes = d.world.status_writes();
   for (int i = 0; i < 650; ++i) {
     d.world.nodes().write(1);

@@ -34,7 +34,7 @@ std::vector<Job> jobs() {
        [] {
          auto d = ready(3, 2);
          make_primary(*d, {0, 2}, {0, 1});
-         EXPECT_EQ(d->world.nodes().find({0, 2})->state.role, Role::kPrimary) << d->story();
+         EXPECT_EQ(d->world.nodes().find({0, 2})->role(), Role::kPrimary) << d->story();
          d->world.resource().spec.replicas_per_primary = 1;
          return d;
        }},
@@ -53,7 +53,7 @@ std::vector<Job> jobs() {
       {"take-over by proof of death",
        [] {
          auto d = ready(1, 1);
-         d->world.kill({0, 0});
+         d->world.lose_storage({0, 0});
          return d;
        }},
       {"everyone on other ports",
@@ -72,7 +72,7 @@ std::vector<Job> jobs() {
 std::string outcome_of(Driver& d) {
   std::string text;
   for (SimNode* node : d.world.nodes().all()) {
-    text += node->place.str() + " knows " + std::to_string(node->state.peers.size()) + "; ";
+    text += node->place.str() + " knows " + std::to_string(node->peers().size()) + "; ";
   }
   return text;
 }

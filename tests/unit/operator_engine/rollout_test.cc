@@ -41,7 +41,7 @@ TEST(Rollout, ReachesEveryNodeOnceAndKeepsEveryKey) {
     d->world.resource().spec.config["hz"] = "20";
     ASSERT_NO_FATAL_FAILURE(roll(*d));
     EXPECT_EQ(restarts(d->world) - before, primaries * (1 + replicas)) << d->story();
-    for (const SimNode* node : d->world.nodes().all()) EXPECT_EQ(node->state.keys, 7u) << node->place.str();
+    for (const SimNode* node : d->world.nodes().all()) EXPECT_EQ(node->keys(), 7u) << node->place.str();
     EXPECT_EQ(d->condition("DataLost"), ConditionStatus::kFalse);
     const World world = *d->world.observe(d->world.resource(), {});
     for (const Instance& instance : world.instances) EXPECT_EQ(instance.revision, revision_of(d->world.resource()));
@@ -82,7 +82,7 @@ TEST(Rollout, ABadRevisionStopsAtTheFirstNodeAndTheNextOneHealsIt) {
     d->last = d->round();
   }
   EXPECT_EQ(d->condition("RolloutPending"), ConditionStatus::kFalse) << d->story();
-  for (const SimNode* node : d->world.nodes().all()) EXPECT_EQ(node->state.keys, 7u);
+  for (const SimNode* node : d->world.nodes().all()) EXPECT_EQ(node->keys(), 7u);
 }
 
 struct RolloutCourse {
@@ -98,9 +98,9 @@ RolloutCourse roll_in_batches(Driver& d, bool changes_operator = false) {
     std::map<int, int> copies;
     std::set<int> served;
     for (const SimNode* node : d.world.nodes().all()) {
-      if (node->state.keys != 7) continue;
+      if (node->keys() != 7) continue;
       ++copies[node->place.shard];
-      if (!node->state.slots.empty()) served.insert(node->place.shard);
+      if (!node->slots().empty()) served.insert(node->place.shard);
     }
     EXPECT_EQ(std::ssize(served), spec.primaries);
     int lacking = 0;
@@ -153,8 +153,8 @@ TEST(Evicted, HandsItsRoleOverFirst) {
   auto d = with_keys(cluster_of(3, 1));
   d->world.evict({1, 0}, true);
   for (int i = 0; i < 20; ++i) d->last = d->round();
-  EXPECT_EQ(d->world.nodes().find({1, 1})->state.role, Role::kPrimary) << d->story();
-  EXPECT_EQ(d->world.nodes().find({1, 0})->state.role, Role::kReplica);
+  EXPECT_EQ(d->world.nodes().find({1, 1})->role(), Role::kPrimary) << d->story();
+  EXPECT_EQ(d->world.nodes().find({1, 0})->role(), Role::kReplica);
 }
 
 TEST(ForcedDeletion, TheSlotsOfANodeThatMayServeOnAreNotGivenAway) {
@@ -165,7 +165,7 @@ TEST(ForcedDeletion, TheSlotsOfANodeThatMayServeOnAreNotGivenAway) {
     d->last = d->round();
     if (i == 50) d->new_operator();
   }
-  EXPECT_TRUE(d->world.nodes().find({0, 0})->state.slots.empty()) << d->story();
+  EXPECT_TRUE(d->world.nodes().find({0, 0})->slots().empty()) << d->story();
   EXPECT_EQ(d->condition("Ready"), ConditionStatus::kFalse);
   d->world.end_unseen({0, 0});
   ASSERT_TRUE(d->settle()) << d->story();

@@ -13,13 +13,14 @@ namespace {
 
 using testing::HasSubstr;
 
-constexpr uint64_t kKeys = 10'000;  // of each primary at the start
+constexpr uint64_t kKeys = 1000;  // of each primary at the start
 
 // A driver that looks after each round whether something was lost.
 class Scaler : public Driver {
  public:
   Scaler(int primaries, int replicas, bool drained_follow = true) : Driver(cluster_of(primaries, replicas)) {
     world.nodes().drained_primaries_follow = drained_follow;
+    world.nodes().cluster.bytes_per_key = 1000;
     EXPECT_TRUE(settle()) << story();
     world.nodes().write(kKeys);
     for (int i = 0; i < 5; ++i) last = round();
@@ -49,17 +50,23 @@ class Scaler : public Driver {
     return false;
   }
 
+  // The source of a move hears of the decision a moment before the target does.
   SlotSet owned() {
     SlotSet all;
     for (SimNode* node : world.nodes().all()) {
-      for (const SlotRange& range : node->state.slots) all.insert(range);
+      all |= SlotSet::of(node->slots());
+      for (const auto& [id, peer] : node->peers()) {
+        if (world.nodes().find_running(id) != nullptr) all |= SlotSet::of(peer.slots);
+      }
     }
     return all;
   }
   uint64_t keys() {
-    uint64_t sum = 0;
-    for (SimNode* node : world.nodes().all()) sum += node->state.slots.empty() ? 0 : node->state.keys;
-    return sum;
+    sim::KeySet all;
+    for (SimNode* node : world.nodes().all()) {
+      if (node->role() == Role::kPrimary) all |= node->process.data().keys();
+    }
+    return all.size();
   }
   // Everything is as asked for, and the slots are evenly divided.
   void expect_shape(int primaries, int replicas) {
@@ -67,7 +74,7 @@ class Scaler : public Driver {
     size_t least = kSlotCount, most = 0, owners = 0;
     for (SimNode* node : world.nodes().all()) {
       SlotSet slots;
-      for (const SlotRange& range : node->state.slots) slots.insert(range);
+      for (const SlotRange& range : node->slots()) slots.insert(range);
       if (slots.empty()) continue;
       ++owners;
       least = std::min(least, slots.size());
@@ -91,9 +98,8 @@ class Scaler : public Driver {
       if (!std::holds_alternative<Terminating>(instance.life)) continue;
       const SimNode* node = world.nodes().find(instance.id);
       if (!node) continue;
-      EXPECT_TRUE(node->state.slots.empty()) << instance.id.str() << " goes with slots\n" << story();
-      EXPECT_TRUE(node->state.role == Role::kReplica || node->state.keys == 0)
-          << instance.id.str() << " goes with keys";
+      EXPECT_TRUE(node->slots().empty()) << instance.id.str() << " goes with slots\n" << story();
+      EXPECT_TRUE(node->role() == Role::kReplica || node->keys() == 0) << instance.id.str() << " goes with keys";
     }
   }
 
@@ -228,7 +234,7 @@ TEST(Primaries, NothingIsRemovedWhileANodeIsSilent) {
 TEST(Primaries, FewerAreRefusedWithFiguresWhenTheyCannotHoldTheKeys) {
   Scaler d(4, 1);
   d.deaths = true;
-  d.world.resource().spec.config["maxmemory"] = "1100000";  // 10,000 keys take 1,000,000
+  d.world.resource().spec.config["maxmemory"] = "1200000";  // 1,000 keys take 1,000,000
   ASSERT_TRUE(d.watched_settle()) << "restarted with it\n" << d.story();
   d.deaths = false;
   d.ask(2);
@@ -244,7 +250,7 @@ TEST(Primaries, FewerAreRefusedWithFiguresWhenTheyCannotHoldTheKeys) {
 TEST(Rebalance, SpreadsOnceAndNotWithoutBeingAsked) {
   Scaler d(3, 1);
   SimNode& from = *d.world.nodes().find({0, 0});
-  const NodeId to = d.world.nodes().find({1, 0})->state.id;
+  const NodeId to = d.world.nodes().find({1, 0})->id();
   ASSERT_TRUE(d.world.nodes().migrate(from, {"by hand", {{Slot(0), Slot(2999)}}, to}).ok());
   for (int i = 0; i < 40; ++i) d.last = d.round();
   EXPECT_EQ(d.world.nodes().slots_moved(), 3000u) << "what an administrator did stays";

@@ -97,7 +97,7 @@ TEST(Settings, DurabilityNeverMeetsAnEarlierRelease) {
   LiveDriver d([](RedisClusterSpec& spec) { spec.version = "0.1.0"; });
   ASSERT_TRUE(d.settle());
   d.world.after_act = [&d] {
-    const auto is_old = [](const SimNode* node) { return node->running && !node->live; };
+    const auto is_old = [](const SimNode* node) { return !node->live; };
     EXPECT_FALSE(acknowledging(d) != 0 && std::ranges::any_of(d.world.nodes().all(), is_old));
   };
   for (const bool on : {true, false}) {
@@ -186,7 +186,7 @@ TEST(Settings, AFlawedCertificateIsNamedAndTheOldOneStays) {
   d.world.sources.tls = {good, authority.certificate, "Secret tls"};
   ASSERT_TRUE(d.settle());
   const std::vector<std::pair<KeyPair, std::string>> flaws = {
-      {issued(d.world.sources.names, 100), "Expired: spec.tls: Secret tls: the certificate ended at 2023-"},
+      {issued(d.world.sources.names, 100), "Expired: spec.tls: Secret tls: the certificate ended at 2027-"},
       {issued(d.world.sources.names, -1), "NotYetValid"},
       {issued({"other.example"}, 0), "has none of the names c.default.svc, *.c-nodes.default.svc"},
       {issued({"c.default.svc"}, 0), "lacks *.c-nodes.default.svc, which the present one has"},
@@ -269,11 +269,12 @@ TEST(Settings, AListenerNeedsAPasswordAndANewShardItsAddress) {
 TEST(Settings, ANodeGetsItsMachinesZoneAlsoAfterARestart) {
   LiveDriver d;
   ASSERT_TRUE(d.settle());
+  const long before = d.count("set config");
   d.world.set_zone({0, 1}, "east");
   d.world.kill({0, 1});
   d.rounds(10);
-  EXPECT_EQ(d.world.nodes().find({0, 1})->zone, "east");
-  EXPECT_EQ(d.count("set zone"), 1);
+  EXPECT_EQ(d.world.nodes().find({0, 1})->zone(), "east");
+  EXPECT_EQ(d.count("set config"), before + 1);
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "operator/backend/fake/fake_world.h"
+#include "tests/sim/whole/fake_world.h"
 
 namespace guccho::ops {
 
@@ -29,9 +29,13 @@ std::string FakeWorld::machine_for(InstanceId place) const {
 bool FakeWorld::schedule(Place& place) {
   Instance& instance = place.instance;
   if (instance.absent) {
-    if (pods->refused.contains(place.revision)) return false;
+    const uint64_t memory_limit = memory_limit_of(templates_.at(place.revision));
+    if (pods->refused.contains(place.revision) || !fits_quota(place, memory_limit)) return false;
+    place.memory_limit = memory_limit;
+    place.resize_began.reset();
+    place.resize_refusal.clear();
     instance.absent = instance.crash_loop = instance.restart_asked = false;
-    instance.revision = place.revision;
+    place.made_as = instance.revision = place.revision;
     instance.keeps_files = pods->claims;
     instance.incarnation = Incarnation{fmt::format("pending-{}/0", ++starts_)};
     instance.life = Pending{"Unschedulable"};
@@ -40,7 +44,7 @@ bool FakeWorld::schedule(Place& place) {
   }
   if (!instance.host_name.empty()) return true;
   const std::string machine = place.bound_to.empty() ? machine_for(instance.id) : place.bound_to;
-  if (pods->unschedulable.contains(instance.revision) || !pods->machines.contains(machine)) return false;
+  if (pods->unschedulable.contains(place.made_as) || !pods->machines.contains(machine)) return false;
   instance.host_name = machine;
   return true;
 }
@@ -50,20 +54,16 @@ void FakeWorld::end_pod(Place& place) {
   end(place, "deleted");
   if (never_ran) place.instance.life = Pending{"its pod is not there yet"};
   place.instance.absent = true;
-  if (pods->claims) return;
-  place.disk.reset();
-  for (auto& [incarnation, ended] : ended_) {
-    if (ended.place == place.instance.id) ended.evidence = Evidence::kStorageDeleted;
-  }
+  if (!pods->claims) forget_volume(place.instance.id);
 }
 
 void FakeWorld::delete_pod(InstanceId place) {
-  end_pod(places_.at(place));
+  terminate(places_.at(place), Ending::kRestart);
 }
 
 void FakeWorld::scale_by_hand(int shard, int size) {
   for (auto& [id, place] : places_) {
-    if (id.shard == shard && id.ordinal >= size) place.removing = true;
+    if (id.shard == shard && id.ordinal >= size) terminate(place, Ending::kRemoval);
   }
   const auto first = places_.find({shard, 0});
   if (first == places_.end() || size <= size_of(shard)) return;
@@ -81,6 +81,7 @@ void FakeWorld::lose_machine(const std::string& machine) {
   pods->machines.erase(machine);
   for (auto& [id, place] : places_) {
     if (place.instance.absent || place.instance.host_name != machine) continue;
+    if (SimNode* node = nodes_.find(id)) node->process.cut_power();
     end_pod(place);
     if (pods->claims) place.bound_to = machine;
   }

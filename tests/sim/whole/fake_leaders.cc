@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "operator/backend/fake/fake_world.h"
+#include "tests/sim/whole/fake_world.h"
 
 namespace guccho::ops {
 namespace {

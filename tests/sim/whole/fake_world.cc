@@ -1,10 +1,11 @@
 // The fake world: places and their processes, resources, and the faults.
-#include "operator/backend/fake/fake_world.h"
+#include "tests/sim/whole/fake_world.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <stdexcept>
+#include <utility>
 
 #include "operator/model/releases.h"
 
@@ -40,43 +41,58 @@ Answer FakeWorld::perform(std::string description, const std::function<Answer()>
 
 void FakeWorld::begin(Place& place) {
   Instance& instance = place.instance;
+  ++changes_;
   instance.incarnation = Incarnation{fmt::format("start-{}/0", ++starts_)};
   instance.life = Running{};
-  if (!pods) instance.revision = place.revision;
+  if (!pods) place.made_as = instance.revision = place.revision;
   instance.storage.state = StorageState::kPresent;
   place.age = 0;
-  if (bad_revisions.contains(instance.revision)) return end(place, "exited with 1");
-  nodes_.start(instance.id, instance.endpoints, instance.incarnation, place.disk ? &*place.disk : nullptr);
-  if (stored && live_revisions_.contains(instance.revision)) nodes_.find(instance.id)->live = stored->live;
+  if (bad_revisions.contains(place.made_as)) return end(place, "exited with 1");
+  const bool is_live = stored && live_revisions_.contains(place.made_as);
+  nodes_.start({.instance = instance,
+                .cluster = templates_.at(place.made_as),
+                .live = is_live ? std::optional(stored->live) : std::nullopt,
+                .memory_limit = place.memory_limit,
+                .is_pod = pods.has_value()});
 }
 
 void FakeWorld::end(Place& place, const std::string& detail) {
-  const bool persistent = resource_.spec.persistence.mode != PersistenceMode::kNone;
-  if (auto disk = nodes_.stop(place.instance.id, persistent)) place.disk = disk;
+  ++changes_;
+  if (SimNode* node = nodes_.find(place.instance.id)) node->process.stop(false);
   place.instance.life = Gone{Evidence::kProcessReaped, detail};
-  ended_[place.instance.incarnation.value] = {place.instance.id, Evidence::kProcessReaped};
+  ended_.try_emplace(place.instance.incarnation.value, place.instance.id, Evidence::kProcessReaped);
+}
+
+// The place stays Terminating until its node has stopped by itself.
+void FakeWorld::terminate(Place& place, Ending ending) {
+  ++changes_;
+  place.ending = std::max(place.ending, ending);
+  if (nodes_.find(place.instance.id) == nullptr && place.ending == Ending::kRestart) {
+    finish_ending(place);
+    return;
+  }
+  place.instance.life = Terminating{};
+  nodes_.stop_in_order(place.instance.id, pods ? pods->linger : Millis(0));
+}
+
+bool FakeWorld::finish_ending(Place& place) {
+  const bool is_removed = std::exchange(place.ending, Ending::kNone) == Ending::kRemoval;
+  pods ? end_pod(place) : end(place, is_removed ? "removed" : "restarted");
+  if (is_removed && (!pods || pods->claims)) left_.push_back(place.instance.storage);
+  return is_removed;
 }
 
 void FakeWorld::step() {
-  now_ += Millis(100);
-  nodes_.persistence = to_string(resource_.spec.persistence.mode);
   if (!faults.stale) before_ = look();
   for (auto it = places_.begin(); it != places_.end();) {
-    Place& place = it->second;
-    if (!place.removing) {
-      ++it;
-      continue;
-    }
-    pods ? end_pod(place) : end(place, "removed");
-    if (!pods || pods->claims) left_.push_back(place.instance.storage);
-    if (place.disk) left_disks_[place.instance.storage.id] = *place.disk;
-    it = places_.erase(it);
+    const bool has_ended = it->second.ending != Ending::kNone && nodes_.find(it->first) == nullptr;
+    it = has_ended && finish_ending(it->second) ? places_.erase(it) : std::next(it);
   }
   for (auto& [id, place] : places_) {
     const bool idle =
         std::holds_alternative<Gone>(place.instance.life) || std::holds_alternative<Pending>(place.instance.life);
     if (idle && !place.down && (!pods || schedule(place))) begin(place);
-    if (!idle && pods && pods->short_lived.contains(place.instance.revision) && ++place.age > 1) {
+    if (!idle && pods && pods->short_lived.contains(place.made_as) && ++place.age > 1) {
       end(place, "OOMKilled");
       place.instance.crash_loop = true;
     }
@@ -101,43 +117,57 @@ void FakeWorld::hold_down(InstanceId place, bool down) {
 }
 
 void FakeWorld::freeze(InstanceId place, bool frozen) {
-  if (SimNode* node = nodes_.find(place)) node->frozen = frozen;
+  if (SimNode* node = nodes_.find(place)) frozen ? node->process.freeze() : node->process.thaw();
+}
+
+void FakeWorld::cut_power(InstanceId place) {
+  if (SimNode* node = nodes_.find(place)) node->process.cut_power();
+  end(places_.at(place), "its machine lost power");
 }
 
 void FakeWorld::move_ports(InstanceId place) {
   Endpoints& endpoints = places_.at(place).instance.endpoints;
+  endpoints.host = nodes_.cluster.new_address();
+  if (nodes_.find(place) == nullptr) nodes_.set_address(place, endpoints.host);
   endpoints.port = next_port_++;
   endpoints.bus_port = static_cast<uint16_t>(endpoints.port + 10000);
 }
 
-void FakeWorld::lose_storage(InstanceId place) {
-  kill(place);
-  places_.at(place).disk.reset();
+void FakeWorld::forget_volume(InstanceId place) {
+  nodes_.mount(place, {});
   for (auto& [incarnation, end] : ended_) {
     if (end.place == place) end.evidence = Evidence::kStorageDeleted;
   }
 }
 
+void FakeWorld::lose_storage(InstanceId place) {
+  kill(place);
+  forget_volume(place);
+}
+
+void FakeWorld::restore_volume(InstanceId place, const sim::Volume& snapshot) {
+  cut_power(place);
+  nodes_.mount(place, snapshot);
+}
+
 void FakeWorld::replace_unseen(InstanceId id) {
   Place& place = places_.at(id);
-  const auto left = nodes_.stop(id, /*persistent=*/true);
-  nodes_.start(unseen(id), place.instance.endpoints, place.instance.incarnation, left ? &*left : nullptr);
-  place.disk.reset();
+  nodes_.rename(id, unseen(id));
   place.instance.incarnation = {};
   place.instance.life = Pending{"being started"};
   move_ports(id);
 }
 
 void FakeWorld::end_unseen(InstanceId place) {
-  const SimNode* node = nodes_.find(unseen(place));
+  SimNode* node = nodes_.find(unseen(place));
   ended_[node->incarnation.value] = {place, Evidence::kMachineDeleted};
-  nodes_.stop(unseen(place), /*persistent=*/false);
+  node->process.stop(true);
 }
 
 // ---- Backend ----
 
 World FakeWorld::look() const {
-  World world{.complete = true, .instances = {}, .left_storage = left_, .at = now_};
+  World world{.complete = true, .instances = {}, .left_storage = left_, .at = now()};
   for (const auto& [id, place] : places_) {
     world.instances.push_back(place.instance);
     world.revisions[id.shard] = place.revision;
@@ -169,8 +199,10 @@ Result<World> FakeWorld::observe(const RedisCluster& cluster, const CallContext&
   if (faults.observe_throws) throw std::runtime_error("a library threw: \xff");
   if (dead() || faults.observe_fails) return fail("the world does not answer");
   World world = faults.stale && before_ ? *before_ : look();
+  if (pods) world.memory_limit = memory_limit_of(cluster);
   for (Instance& instance : world.instances) {
-    if (faults.unknown.contains(instance.id)) instance.life = UnknownLife{now_};
+    if (pods && has_place(instance.id)) instance.resizing = resizing_of(places_.at(instance.id), cluster);
+    if (faults.unknown.contains(instance.id)) instance.life = UnknownLife{now()};
   }
   if (faults.incomplete) {
     world.complete = false;
@@ -206,6 +238,7 @@ Answer FakeWorld::ensure_shard(const RedisCluster& cluster, int shard, int size,
   }
   return perform(fmt::format("ensure_shard {} {}", shard, size), [&] {
     if (size < size_of(shard)) return Answer::refused(fmt::format("shard {} has {} places", shard, size_of(shard)));
+    templates_.try_emplace(revision, cluster);
     for (int ordinal = 0; ordinal < size; ++ordinal) {
       const InstanceId id{shard, ordinal};
       const auto [it, fresh] = places_.try_emplace(id);
@@ -217,10 +250,9 @@ Answer FakeWorld::ensure_shard(const RedisCluster& cluster, int shard, int size,
       place.instance.life = Pending{"its supervisor is starting"};
       place.instance.absent = pods.has_value();
       place.instance.storage = {.id = storage, .place = id, .state = StorageState::kPresent};
-      place.instance.endpoints = {.host = "127.0.0.1", .admin = "fake:" + id.str()};
+      place.instance.endpoints = {.admin = "fake:" + id.str()};
       move_ports(id);
       std::erase_if(left_, [&](const StorageInfo& left) { return left.id == storage; });
-      if (const auto disk = left_disks_.extract(storage)) place.disk = disk.mapped();
     }
     return Answer::accepted();
   });
@@ -239,7 +271,10 @@ Answer FakeWorld::restart(const ObjectKey&, InstanceId id, const Incarnation& in
     const auto it = places_.find(id);
     if (it == places_.end()) return Answer::conflict("no such place");
     if (it->second.instance.incarnation != incarnation) return Answer::conflict("another incarnation runs");
-    pods ? end_pod(it->second) : end(it->second, "restarted");
+    if (!fits_quota(it->second, memory_limit_of(templates_.at(it->second.revision)))) {
+      return Answer::refused("the quota has no room for the next pod");
+    }
+    terminate(it->second, Ending::kRestart);
     return Answer::accepted();
   });
 }
@@ -251,8 +286,7 @@ Answer FakeWorld::remove_highest(const ObjectKey&, InstanceId highest, const Inc
     if (it == places_.end()) return Answer::accepted();
     if (highest.ordinal != size_of(highest.shard) - 1) return Answer::refused("not the highest of its shard");
     if (it->second.instance.incarnation != incarnation) return Answer::conflict("another incarnation runs");
-    it->second.removing = true;
-    it->second.instance.life = Terminating{};
+    terminate(it->second, Ending::kRemoval);
     return Answer::accepted();
   });
 }
@@ -261,9 +295,7 @@ Answer FakeWorld::remove_shard(const ObjectKey&, int shard, const CallContext&) 
   return perform(fmt::format("remove_shard {}", shard), [&] {
     if (!places_.empty() && places_.rbegin()->first.shard > shard) return Answer::refused("not the highest shard");
     for (auto& [id, place] : places_) {
-      if (id.shard != shard) continue;
-      place.removing = true;
-      place.instance.life = Terminating{};
+      if (id.shard == shard) terminate(place, Ending::kRemoval);
     }
     return Answer::accepted();
   });
@@ -275,8 +307,10 @@ Answer FakeWorld::release_storage(const ObjectKey&, const std::string& storage_i
     const bool used =
         std::ranges::any_of(places_, [&](const auto& e) { return e.second.instance.storage.id == storage_id; });
     if (used) return Answer::refused("a place uses it");
-    std::erase_if(left_, [&](const StorageInfo& left) { return left.id == storage_id; });
-    left_disks_.erase(storage_id);
+    const auto left = std::ranges::find(left_, storage_id, &StorageInfo::id);
+    if (left == left_.end()) return Answer::accepted();
+    nodes_.mount(left->place, {});
+    left_.erase(left);
     return Answer::accepted();
   });
 }
@@ -306,12 +340,8 @@ std::vector<Result<NodeStatus>> FakeWorld::status(std::span<const NodeRef> nodes
   std::vector<Result<NodeStatus>> out;
   for (const NodeRef& node : nodes) {
     const InstanceId place = place_of(node.admin);
-    auto status = nodes_.status(place);
-    if (status) status->instance = status->process;  // here a process is a run
-    if (const SimNode* simulated = status ? nodes_.find(place) : nullptr; simulated != nullptr && simulated->live) {
-      status->live_settings = config::digest_of(*simulated->live);
-      status->zone = simulated->zone;
-    }
+    SimNode* found = nodes_.find(place);
+    auto status = found != nullptr ? found->status() : std::nullopt;
     const bool silent = dead() || call.stop.stop_requested() || faults.unknown.contains(place) || !status;
     out.push_back(silent ? silence() : Result<NodeStatus>(std::move(*status)));
   }
@@ -322,11 +352,11 @@ Answer FakeWorld::on_node(const NodeRef& ref, const std::string& description, co
   interrupt();
   const InstanceId place = place_of(ref.admin);
   SimNode* node = nodes_.find(place);
-  if (!node || !node->alive() || faults.unknown.contains(place)) return Answer::unanswered("no answer in time");
-  if (seat().sent.value < node->fencing_term) return Answer::fenced("an old term");
+  if (!node || !node->answers() || faults.unknown.contains(place)) return Answer::unanswered("no answer in time");
+  if (seat().sent.value < node->fencing_term()) return Answer::fenced("an old term");
   return perform(description + " at " + place.str(), [&] {
-    if (node->state.id != ref.id) return Answer::conflict("this is another node");
-    node->fencing_term = seat().sent.value;
+    if (node->id() != ref.id) return Answer::conflict("this is another node");
+    node->fencing_term() = seat().sent.value;
     return act(*node);
   });
 }
@@ -334,33 +364,33 @@ Answer FakeWorld::on_node(const NodeRef& ref, const std::string& description, co
 // Like publishing roles, it is not an act of a plan.
 Answer FakeWorld::accept_term(const NodeRef& ref, const CallContext&) {
   SimNode* node = nodes_.find(place_of(ref.admin));
-  if (dead() || !node || !node->alive()) return Answer::unanswered("no answer in time");
-  if (seat().sent.value < node->fencing_term) return Answer::fenced("an old term");
-  if (node->state.id != ref.id) return Answer::conflict("this is another node");
-  node->fencing_term = seat().sent.value;
+  if (dead() || !node || !node->answers()) return Answer::unanswered("no answer in time");
+  if (seat().sent.value < node->fencing_term()) return Answer::fenced("an old term");
+  if (node->id() != ref.id) return Answer::conflict("this is another node");
+  node->fencing_term() = seat().sent.value;
   return Answer::accepted();
 }
 
-Answer FakeWorld::meet(const NodeRef& node, const Endpoints& peer, const NodeId&, const CallContext&) {
-  return on_node(node, "meet " + peer.admin, [&](SimNode& n) { return nodes_.meet(n, peer); });
+Answer FakeWorld::meet(const NodeRef& node, const Endpoints& peer, const NodeId& expected, const CallContext&) {
+  return on_node(node, "meet " + peer.admin, [&](SimNode& n) { return n.meet(peer, expected); });
 }
 
 Answer FakeWorld::assign_slots(const NodeRef& node, std::span<const SlotRange> slots, ConfigEpoch epoch,
                                const CallContext&) {
-  return on_node(node, "assign_slots", [&](SimNode& n) { return nodes_.assign(n, slots, epoch); });
+  return on_node(node, "assign_slots", [&](SimNode& n) { return n.assign(slots, epoch); });
 }
 
 Answer FakeWorld::replicate(const NodeRef& node, const NodeId& primary, const CallContext&) {
-  return on_node(node, "replicate", [&](SimNode& n) { return nodes_.replicate(n, primary); });
+  return on_node(node, "replicate", [&](SimNode& n) { return n.replicate(primary); });
 }
 
 Answer FakeWorld::failover(const NodeRef& node, FailoverMode mode, const ProofOfDeath* proof, const CallContext&) {
   return on_node(node, fmt::format("failover {}", to_string(mode)),
-                 [&](SimNode& n) { return nodes_.failover(n, mode, proof); });
+                 [&](SimNode& n) { return n.failover(mode, proof); });
 }
 
 Answer FakeWorld::forget(const NodeRef& node, const NodeId& forgotten, const ProofOfDeath* proof, const CallContext&) {
-  return on_node(node, "forget", [&](SimNode& n) { return nodes_.forget(n, forgotten, proof); });
+  return on_node(node, "forget", [&](SimNode& n) { return n.forget(forgotten, proof); });
 }
 
 Result<std::vector<std::string>> FakeWorld::capabilities(const NodeRef&, const CallContext&) {
@@ -368,11 +398,7 @@ Result<std::vector<std::string>> FakeWorld::capabilities(const NodeRef&, const C
 }
 
 Answer FakeWorld::set_config(const NodeRef& node, const std::map<std::string, std::string>& values, const CallContext&) {
-  if (!values.contains("availability-zone")) return Answer::refused("simulated nodes have no configuration");
-  return on_node(node, "set zone", [&](SimNode& n) {
-    n.zone = values.at("availability-zone");
-    return Answer::accepted();
-  });
+  return on_node(node, "set config", [&](SimNode& n) { return n.set_config(values); });
 }
 
 Answer FakeWorld::migrate(const NodeRef& node, const MigrationOrder& order, const CallContext&) {
@@ -380,7 +406,7 @@ Answer FakeWorld::migrate(const NodeRef& node, const MigrationOrder& order, cons
 }
 
 Answer FakeWorld::cancel_migration(const NodeRef& node, const std::string& id, const CallContext&) {
-  return on_node(node, "cancel migration", [&](SimNode& n) { return nodes_.cancel_migration(n, id); });
+  return on_node(node, "cancel migration", [&](SimNode& n) { return n.cancel_migration(id); });
 }
 
 Answer FakeWorld::drain(const NodeRef&, const CallContext&) {
@@ -390,7 +416,7 @@ Answer FakeWorld::drain(const NodeRef&, const CallContext&) {
 Answer FakeWorld::shutdown(const NodeRef& node, bool, const CallContext&) {
   const InstanceId place = place_of(node.admin);
   return on_node(node, "shutdown", [&](SimNode&) {
-    end(places_.at(place), "exited with 0");
+    terminate(places_.at(place), Ending::kRestart);
     return Answer::accepted();
   });
 }

@@ -1,5 +1,5 @@
 // The fake world's live settings. To store a record, to show it and to give it to a node are acts, so faults hit each.
-#include "operator/backend/fake/fake_world.h"
+#include "tests/sim/whole/fake_world.h"
 
 namespace guccho::ops {
 namespace {
@@ -63,14 +63,14 @@ Answer FakeWorld::set_live_settings(const NodeRef& ref, const std::string& text,
     if (!loaded) return Answer::refused(loaded.error().text);
     const std::string refusal = settings_refusal ? settings_refusal(node.place, *settings) : "";
     if (!refusal.empty()) return Answer::refused(refusal);
-    if (!only_check) node.live = std::move(*settings);
+    if (!only_check) node.take_live_settings(std::move(*settings));
     return Answer::accepted();
   });
 }
 
 Result<std::string> FakeWorld::live_settings(const NodeRef& ref, const CallContext&) {
   const SimNode* node = nodes_.find(place_of(ref.admin));
-  if (dead() || node == nullptr || !node->alive() || !node->live) return fail("no answer in time");
+  if (dead() || node == nullptr || !node->answers() || !node->live) return fail("no answer in time");
   return config::print_live_settings(*node->live);
 }
 

@@ -1,5 +1,6 @@
-// A world in memory behind the three interfaces of the operator, with the faults that real ones show too rarely: parts
-// that cannot be observed, stale observations, acts whose answer is lost, an operator that dies after any act.
+// A world in memory behind the interfaces of the operator. Its nodes are real cluster cores with a model of their keys.
+// It has the faults that real worlds show too rarely: parts that cannot be observed, stale observations, acts whose
+// answer is lost, an operator that dies after any act.
 #pragma once
 
 #include <functional>
@@ -10,9 +11,9 @@
 #include <vector>
 
 #include "operator/backend/backend.h"
-#include "operator/backend/fake/sim_nodes.h"
 #include "operator/backend/node_admin.h"
 #include "operator/backend/resources.h"
+#include "tests/sim/whole/sim_nodes.h"
 
 namespace guccho::ops {
 
@@ -22,34 +23,41 @@ struct Faults {
   std::set<InstanceId> unknown;  // their life is Unknown and their nodes are silent
   bool stale = false;            // observe() answers with the world of before the last change
   bool observe_fails = false;
-    bool observe_throws = false;
+  bool observe_throws = false;
   int lose_every = 0;   // each n-th act happens but is not answered; 0: none
   int drop_every = 0;   // each n-th act does not happen and is not answered; 0: none
   int dies_after = -1;  // so many acts succeed, then nothing works any more; -1: never
 };
 
-// Everything happens in the calling thread; time passes only with step(). One operator calls at a time; act_as() says
+// Everything happens in the calling thread; time passes with step(), and while a node answers an order. One operator calls at a time; act_as() says
 // which.
 class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public Leadership {
  public:
-  explicit FakeWorld(uint64_t seed = 1) : nodes_(seed) {}
+  explicit FakeWorld(uint64_t seed = 1, bool prints_trace = false) : nodes_(seed, prints_trace) {}
 
   Faults faults;
   SimNodes& nodes() { return nodes_; }
-  // One round: processes start and end, nodes gossip.
+  const SimNodes& nodes() const { return nodes_; }
+  // Processes start and end, and 100 ms pass.
   void step();
-  UnixMillis now() const { return now_; }
-  void skip(Millis time) { now_ += time; }  // nothing happens meanwhile
+  UnixMillis now() const { return nodes_.wall_clock() + skipped_; }
+  void skip(Millis time) { skipped_ += time; }  // only the operator's clock goes on
+  // Grows when a place changes, which wakes a real operator.
+  uint64_t changes() const { return changes_; }
 
   void put_resource(const RedisCluster& cluster);
   RedisCluster& resource() { return resource_; }
+  const RedisCluster& resource() const { return resource_; }
 
   // What a person or a machine does to it.
   void kill(InstanceId place);                  // the process dies; its supervisor starts another with the next step
   void hold_down(InstanceId place, bool down);  // its supervisor does not start it any more (a crash loop)
   void freeze(InstanceId place, bool frozen);
-  void move_ports(InstanceId place);    // it gets other ports at its next start
+  void cut_power(InstanceId place);     // as kill(), and its files lose some of the writes that were not synced
+  void move_ports(InstanceId place);    // it gets another address at its next start
   void lose_storage(InstanceId place);  // kills it too: comes back as another node
+  // As cut_power(), and the next process finds this volume.
+  void restore_volume(InstanceId place, const sim::Volume& snapshot);
   bool has_place(InstanceId place) const { return places_.contains(place); }
   // The place is deleted by force while nobody reaches its machine: another node begins there, and the old process runs
   // on, found under unseen(place). Nothing proves its end before end_unseen().
@@ -66,6 +74,8 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
     std::set<std::string> unschedulable;  // revisions whose pods stay Pending
     std::set<std::string> refused;      // revisions whose pods are not made, as under a quota
     std::set<std::string> short_lived;  // revisions whose nodes answer and are then killed, again and again
+    uint64_t memory_quota = 0;          // for the sum of the pods' limits; 0: none
+    Millis linger{0};                   // a terminating node serves on for so long
   };
   std::optional<Pods> pods;
   void delete_pod(InstanceId place);
@@ -76,6 +86,11 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   void lose_machine(const std::string& machine);
   const Instance& instance(InstanceId place) const { return places_.at(place).instance; }
   Answer steer(const ObjectKey& cluster, int shard, const std::string& machine, const CallContext& call) override;
+
+  // fake_resize.cc: a pod's memory limit grows in place.
+  Answer resize(const RedisCluster& cluster, InstanceId id, const Incarnation& incarnation, const CallContext& call) override;
+  Answer confirm_resize(const ObjectKey& cluster, InstanceId id, const Incarnation& incarnation, const std::string& revision,
+                        const CallContext& call) override;
 
   // fake_settings.cc: the live settings.
   SettingsSources sources{.password = {.kind = PasswordSource::Kind::kGenerated},
@@ -175,14 +190,19 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
     InstanceId place;
     Evidence evidence = Evidence::kProcessReaped;
   };
+  // Why a process stops in order.
+  enum class Ending { kNone, kRestart, kRemoval };
   struct Place {
     Instance instance;
-    std::optional<SimDisk> disk;
     std::string revision;  // to be started with
     bool down = false;
-    bool removing = false;
-    int age = 0;            // steps since its process started
-    std::string bound_to;  // the machine that has its claim, after that was lost
+    Ending ending = Ending::kNone;
+    int age = 0;                // steps since its process started
+    std::string bound_to;       // the machine that has its claim, after that was lost
+    std::string made_as;        // the revision with which its pod was made
+    uint64_t memory_limit = 0;  // of its pod
+    std::optional<UnixMillis> resize_began;
+    std::string resize_refusal;
   };
 
   // Runs `act` unless a fault is due, and decides what the caller hears of it.
@@ -195,11 +215,17 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   std::vector<EndedRun> ended_runs(const World& world, const RedisClusterStatus& status) const;
   void begin(Place& place);
   void end(Place& place, const std::string& detail);
+  void terminate(Place& place, Ending ending);
+  // Returns true if the place is gone.
+  bool finish_ending(Place& place);
+  void forget_volume(InstanceId place);
   World look() const;
   // False: no process can start there now.
   bool schedule(Place& place);
   std::string machine_for(InstanceId place) const;
   void end_pod(Place& place);
+  bool fits_quota(const Place& place, uint64_t memory_limit) const;
+  Resizing resizing_of(const Place& place, const RedisCluster& cluster) const;
   InstanceId place_of(const std::string& admin) const;
   int size_of(int shard) const;
 
@@ -208,13 +234,14 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
   std::vector<StorageInfo> left_;
   std::map<int, std::string> steered_;
   std::set<std::string> live_revisions_;  // their nodes read the stored settings at their start
-  std::map<std::string, SimDisk> left_disks_;
+  std::map<std::string, RedisCluster> templates_;  // by revision
   std::optional<World> before_;  // what a stale observation shows
   RedisCluster resource_;
   bool has_resource_ = false;
   std::vector<std::string> journal_;
   std::vector<Event> events_;
-  UnixMillis now_{Millis(1'700'000'000'000)};
+  Millis skipped_{0};
+  uint64_t changes_ = 0;
   std::map<int, Seat> seats_{{0, {.own = {1}, .sent = {}, .leads = true}}};
   int acting_ = 0;
   FencingTerm lease_{1};                  // of who leads

@@ -1,0 +1,47 @@
+# The operator over simulated nodes: the fake world, which the operator's unit tests use too, and the program whole_sim.
+guccho_library(guccho_fake_world COLD
+  SOURCES fake_leaders.cc fake_pods.cc fake_resize.cc fake_settings.cc fake_world.cc sim_node.cc sim_nodes.cc status_reader.cc
+  DEPS guccho_operator_backend guccho_admin_orders guccho_sim)
+if(GUCCHO_SANITIZE)
+  return()
+endif()
+
+# Only the tier whole-sim builds the targets below, since they take the core of the last release from git.
+set(released ${CMAKE_CURRENT_BINARY_DIR}/released)
+set(units)
+foreach(number RANGE 7)
+  list(APPEND units ${released}/unit_${number}.cc)
+endforeach()
+add_custom_command(OUTPUT ${released}/extracted BYPRODUCTS ${units}
+  COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/released/extract.py ${released}
+  COMMAND ${CMAKE_COMMAND} -E touch ${released}/extracted
+  DEPENDS released/extract.py ${CMAKE_SOURCE_DIR}/tests/compat/last_release.py)
+add_custom_target(released_sources DEPENDS ${released}/extracted)
+
+guccho_library(guccho_released_core SOURCES released/released_core.cc ${units} DEPS guccho_sim)
+add_dependencies(guccho_released_core released_sources)
+target_include_directories(guccho_released_core SYSTEM PRIVATE ${released})
+set_source_files_properties(${units} PROPERTIES COMPILE_OPTIONS -w)
+set_target_properties(guccho_released_core PROPERTIES UNITY_BUILD OFF EXCLUDE_FROM_ALL ON)
+
+guccho_executable(whole_sim COLD
+  SOURCES changes.cc key_checker.cc main.cc mishaps.cc operated_cluster.cc run.cc
+  DEPS guccho_fake_world guccho_operator_engine guccho_released_core Threads::Threads)
+set_target_properties(whole_sim PROPERTIES EXCLUDE_FROM_ALL ON)
+
+add_test(NAME whole_seeds COMMAND whole_sim --seeds 1..1000 --jobs 2)
+# Each of the four seeds has another mode of persistence, and plays a quarter of the faults after each step.
+add_test(NAME whole_sweeps COMMAND whole_sim --sweep --seeds 1..4 --share 4 --jobs 2)
+set_tests_properties(whole_seeds whole_sweeps PROPERTIES PROCESSORS 2 TIMEOUT 900)
+
+# whole_loss(NAME INVARIANT OPTIONS...): the simulator must find a known loss.
+function(whole_loss name invariant)
+  add_test(NAME whole_finds_${name} COMMAND whole_sim ${ARGN} --expect ${invariant})
+endfunction()
+# These are losses of the last release.
+whole_loss(released_scale_in acknowledged_write_served --released --change scale-in --fault power-cut --seed 2)
+whole_loss(released_old_volume acknowledged_write_served --released --change resize --fault old-volume --seed 1)
+whole_loss(released_copied_volume acknowledged_write_served --released --change resize --fault copied-volume --seeds 1..8)
+# These are losses of the present operator.
+whole_loss(scale_in_taken_back acknowledged_write_served --change scale-in --fault taken-back --seed 4)
+whole_loss(half_a_resize acknowledged_write_served --change resize --fault quota --seed 4)

@@ -1,0 +1,112 @@
+// The table of changes.
+#include "tests/sim/whole/changes.h"
+
+#include <fmt/core.h>
+
+#include "node/base/version.h"
+
+namespace guccho::ops {
+namespace {
+
+constexpr uint64_t kFirstMemoryLimit = uint64_t{128} << 20;
+
+void scale_out(OperatedCluster& cluster) {
+  cluster.edit([](RedisClusterSpec& spec) { ++spec.primaries; });
+}
+
+void scale_in(OperatedCluster& cluster) {
+  cluster.edit([](RedisClusterSpec& spec) { spec.primaries = std::max(spec.primaries - 1, 1); });
+}
+
+void change_replicas(OperatedCluster& cluster) {
+  cluster.edit([](RedisClusterSpec& spec) { spec.replicas_per_primary = spec.replicas_per_primary == 1 ? 2 : 1; });
+}
+
+void drop_replicas(OperatedCluster& cluster) {
+  cluster.edit([](RedisClusterSpec& spec) { spec.replicas_per_primary = 0; });
+}
+
+// A running node cannot take this directive.
+void roll_out(OperatedCluster& cluster) {
+  cluster.edit([](RedisClusterSpec& spec) { spec.config["tcp-backlog"] += "1"; });
+}
+
+void resize(OperatedCluster& cluster) {
+  const uint64_t limit = 2 * memory_limit_of(cluster.world.resource());
+  cluster.edit([limit](RedisClusterSpec& spec) { spec.resources.limits.memory = std::to_string(limit); });
+}
+
+void lose_primary(OperatedCluster& cluster) {
+  for (const SimNode* node : cluster.world.nodes().all()) {
+    if (node->slots().empty()) continue;
+    return cluster.nodes().as_fault([&] { cluster.world.lose_storage(node->place); });
+  }
+}
+
+void switch_release(OperatedCluster& cluster) {
+  cluster.edit([](RedisClusterSpec& spec) {
+    spec.version = spec.version == SimNodes::kLastRelease ? release_version() : SimNodes::kLastRelease;
+  });
+}
+
+constexpr Change kChanges[] = {
+    {.name = "scale-out", .apply = scale_out, .prepare = [](Setup& setup) { --setup.primaries; }},
+    {.name = "scale-in", .apply = scale_in, .removes_shard = true},
+    {.name = "replicas",
+     .apply = change_replicas,
+     .prepare = [](Setup& setup) { setup.primaries = setup.replicas = 2; }},
+    {.name = "no-replicas",
+     .apply = drop_replicas,
+     .prepare =
+         [](Setup& setup) {
+           setup.primaries = 1;
+           setup.replicas = 2;
+         },
+     .leaves_one_node = true},
+    {.name = "rollout", .apply = roll_out, .prepare = [](Setup& setup) { --setup.primaries; }},
+    {.name = "resize", .apply = resize, .prepare = [](Setup& setup) { setup.has_pods = true; }},
+    {.name = "lost-node", .apply = lose_primary},
+    {.name = "upgrade",
+     .apply = switch_release,
+     .prepare = [](Setup& setup) { setup.is_released = true; },
+     .mixes_releases = true},
+    {.name = "way-back", .apply = switch_release, .mixes_releases = true},
+};
+
+}  // namespace
+
+std::span<const Change> all_changes() {
+  return kChanges;
+}
+
+std::string Setup::str() const {
+  constexpr const char* kModes[] = {"no files", "snapshots", "everysec", "always"};
+  return fmt::format("{}x{} {}, {}, acknowledge {}{}", primaries, 1 + replicas, has_pods ? "pods" : "processes",
+                     kModes[static_cast<size_t>(persistence)], acknowledges_replica ? "replica" : "primary",
+                     is_released ? ", last release" : "");
+}
+
+void create_cluster(OperatedCluster& cluster, const Setup& setup) {
+  using sim::Persistence;
+  RedisCluster resource{.key = {"default", "c"}, .uid = "uid-1"};
+  RedisClusterSpec& spec = resource.spec;
+  spec.primaries = setup.primaries;
+  spec.replicas_per_primary = setup.replicas;
+  spec.version = setup.is_released ? SimNodes::kLastRelease : release_version();
+  spec.acknowledge_replica = setup.acknowledges_replica;
+  spec.persistence.mode = setup.persistence == Persistence::kNone       ? PersistenceMode::kNone
+                          : setup.persistence == Persistence::kSnapshot ? PersistenceMode::kSnapshot
+                                                                        : PersistenceMode::kLog;
+  if (setup.persistence == Persistence::kAlways) spec.config["appendfsync"] = "always";
+  spec.resources.limits.memory = std::to_string(kFirstMemoryLimit);
+  cluster.world.put_resource(resource);
+  cluster.world.sources.users.emplace();
+  if (setup.has_pods) {
+    cluster.world.pods = {
+        .claims = setup.persistence != Persistence::kNone, .machines = {"a", "b", "c"}, .linger = Millis(1000)};
+  }
+  cluster.nodes().bytes_per_key = 32 << 10;
+  cluster.nodes().slots_per_second = 10'000;
+}
+
+}  // namespace guccho::ops

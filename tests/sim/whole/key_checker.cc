@@ -1,0 +1,68 @@
+// Compares the served keys with the ledger.
+#include "tests/sim/whole/key_checker.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+namespace guccho::ops {
+namespace {
+
+// A replica may lag behind by so many keys of the client.
+constexpr uint32_t kKeysInFlight = 10;
+// A primary that is cut off takes writes until it notices, and a stopping one until it has ended.
+constexpr int kTimeoutsAfterFault = 3;
+
+}  // namespace
+
+void KeyChecker::note_fault() {
+  ++faults_;
+  const uint32_t last = nodes_.last_key();
+  near_faults_.emplace_back(last - std::min(last, kKeysInFlight), UINT32_MAX);
+  nodes_.after(kTimeoutsAfterFault * nodes_.node_timeout(),
+               [this, index = near_faults_.size() - 1] { near_faults_[index].second = nodes_.last_key(); });
+}
+
+void KeyChecker::expect_none(const char* invariant, const sim::KeySet& keys, const char* what) {
+  if (keys.empty()) return;
+  const auto [first, last] = std::ranges::minmax(keys, {}, &sim::Key::number);
+  nodes_.broken(invariant, fmt::format("{} keys {}, from {} (slot {}) to {} (slot {})", keys.size(), what, first.name(),
+                                       first.slot.value, last.name(), last.slot.value));
+}
+
+void KeyChecker::check_waiting() {
+  const sim::KeyLedger& ledger = nodes_.ledger;
+  sim::KeySet lost = ledger.written() - ledger.destroyed() - ledger.set_aside() - ledger.dropped_by_release();
+  const sim::KeyLedger::Holdings held = nodes_.holdings();
+  for (const auto& [shard, keys] : held.anywhere) lost -= keys;
+  expect_none("key_kept", lost, "are in no copy");
+}
+
+void KeyChecker::check_settled() {
+  const sim::KeyLedger& ledger = nodes_.ledger;
+  const sim::KeySet lost = ledger.written() - nodes_.served_keys();
+  const sim::KeySet acknowledged = lost & ledger.acknowledged();
+  if (faults_ == 0) {
+    expect_none("acknowledged_write_served", acknowledged, "are lost without a fault");
+    for (const char* alarm : {"DataLost", "CopySetAside"}) {
+      if (cluster_.has_shown(alarm)) nodes_.broken("no_false_alarm", fmt::format("{} was set", alarm));
+    }
+  }
+  // With several faults, docs/guarantees.md promises nothing for a rolled-back volume or for files that may lag.
+  const sim::KeySet unpromised =
+      faults_ > 1 ? ledger.destroyed() | rolled_back_ | ledger.left_to_files() : ledger.destroyed();
+  expect_none("acknowledged_write_served", (lost & ledger.replicated()) - unpromised, "are lost in spite of a copy");
+  expect_none("key_kept", lost - ledger.destroyed() - ledger.set_aside() - ledger.dropped_by_release(),
+              "are in no copy");
+  if (cluster_.has_shown("DataLost")) return;
+  const sim::KeySet near_fault = acknowledged.where([this](const sim::Key& key) {
+    return std::ranges::any_of(
+        near_faults_, [&](const auto& range) { return range.first <= key.number && key.number <= range.second; });
+  });
+  // No node can know of writes that only a rolled-back volume had.
+  const sim::KeySet unknowable = rolled_back_ & ledger.destroyed();
+  expect_none("loss_is_reported", acknowledged - (near_fault - ledger.replicated()) - unknowable,
+              "are lost without DataLost");
+}
+
+}  // namespace guccho::ops

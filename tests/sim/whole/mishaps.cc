@@ -1,0 +1,181 @@
+// One function for each kind of fault.
+#include "tests/sim/whole/mishaps.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace guccho::ops {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Millis kLongestFault = 4s;
+
+}  // namespace
+
+std::span<const Mishaps::Kind> Mishaps::all_kinds() {
+  static constexpr Kind kKinds[] = {
+      {.name = "kill", .strike = &Mishaps::kill},
+      {.name = "machine", .strike = &Mishaps::fail_machine},
+      {.name = "power-cut", .strike = &Mishaps::cut_all_power},
+      {.name = "freeze", .strike = &Mishaps::freeze},
+      {.name = "partition", .strike = &Mishaps::isolate},
+      {.name = "lost-volume", .strike = &Mishaps::lose_volume},
+      {.name = "old-volume", .strike = &Mishaps::return_old_volume, .needs_files = true, .needs_histories = true},
+      {.name = "copied-volume", .strike = &Mishaps::start_copied_volume, .is_harmless = true, .needs_histories = true},
+      {.name = "deleted-pod", .strike = &Mishaps::delete_pod},
+      {.name = "operator", .strike = &Mishaps::kill_operator, .is_harmless = true},
+      {.name = "taken-back", .strike = &Mishaps::take_change_back, .is_harmless = true},
+      {.name = "quota", .strike = &Mishaps::limit_quota, .is_harmless = true, .is_only_by_name = true},
+  };
+  return kKinds;
+}
+
+void Mishaps::take_snapshots() {
+  for (const SimNode* node : cluster_.world.nodes().all()) snapshots_[node->place] = node->process.snapshot_of_volume();
+}
+
+void Mishaps::strike(const Kind& kind, InstanceId victim) {
+  nodes_.trace_event("FAULT", -1, -1, 0, 0, std::string(kind.name) + " at " + victim.str());
+  harmless_strikes_ += kind.is_harmless ? 1 : 0;
+  if (kind.is_harmless) return (this->*kind.strike)(victim);
+  checker_.note_fault();
+  nodes_.as_fault([&] { (this->*kind.strike)(victim); });
+}
+
+Millis Mishaps::time_left() const {
+  return std::max(std::chrono::ceil<Millis>(end_ - nodes_.now()), 0ms);
+}
+
+void Mishaps::end_after(Micros time, std::function<void()> action) {
+  end_ = std::max(end_, nodes_.now() + time);
+  nodes_.after(time, std::move(action));
+}
+
+std::vector<InstanceId> Mishaps::places() const {
+  std::vector<InstanceId> places;
+  for (const SimNode* node : cluster_.world.nodes().all()) places.push_back(node->place);
+  return places;
+}
+
+void Mishaps::keep_down(InstanceId place, Millis time) {
+  FakeWorld& world = cluster_.world;
+  world.hold_down(place, true);
+  world.faults.unknown.insert(place);
+  end_after(time, [&world, place] {
+    world.faults.unknown.erase(place);
+    if (world.has_place(place)) world.hold_down(place, false);
+  });
+}
+
+void Mishaps::kill(InstanceId victim) {
+  if (cluster_.world.nodes().find(victim) != nullptr) cluster_.world.kill(victim);
+}
+
+void Mishaps::fail_machine(InstanceId victim) {
+  if (cluster_.world.nodes().find(victim) == nullptr) return;
+  cluster_.world.cut_power(victim);
+  keep_down(victim, std::chrono::ceil<Millis>(nodes_.up_to(kLongestFault)));
+}
+
+// The machines return within half a node timeout of each other.
+void Mishaps::cut_all_power(InstanceId /*victim*/) {
+  for (const InstanceId place : places()) {
+    cluster_.world.cut_power(place);
+    keep_down(place, std::chrono::ceil<Millis>(nodes_.up_to(nodes_.node_timeout() / 2)));
+  }
+  cluster_.kill_operator(std::chrono::ceil<Millis>(nodes_.up_to(kLongestFault)));
+}
+
+void Mishaps::freeze(InstanceId victim) {
+  SimNode* node = cluster_.world.nodes().find(victim);
+  if (node == nullptr) return;
+  node->process.freeze();
+  end_after(nodes_.up_to(kLongestFault), [node] { node->process.thaw(); });
+}
+
+void Mishaps::isolate(InstanceId victim) {
+  const SimNode* node = cluster_.world.nodes().find(victim);
+  if (node == nullptr) return;
+  const auto cut = [this, index = node->process.index()](bool is_cut) {
+    for (int other = 0; other < sim::KeyedCluster::kMostNodes; ++other) {
+      nodes_.network.cut(index, other, is_cut);
+      nodes_.network.cut(other, index, is_cut);
+    }
+  };
+  cut(true);
+  end_after(nodes_.up_to(kLongestFault), [this, cut] {
+    cut(false);
+    nodes_.transport.heal();
+  });
+}
+
+void Mishaps::lose_volume(InstanceId victim) {
+  if (cluster_.world.nodes().find(victim) != nullptr) cluster_.world.lose_storage(victim);
+}
+
+// The person follows the manual, and removes the in-sync file.
+void Mishaps::return_old_volume(InstanceId victim) {
+  const SimNode* node = cluster_.world.nodes().find(victim);
+  if (node == nullptr || !snapshots_.contains(victim)) return;
+  sim::Volume snapshot = snapshots_.at(victim);
+  if (!snapshot.state.nodes_conf.contains(node->id().view())) return;
+  snapshot.kept_boot = 0;
+  checker_.note_rollback(node->process.data().keys() - (snapshot.data ? snapshot.data->copy.keys() : sim::KeySet()));
+  if (nodes_.rng.below(2) == 0) cut_all_power(victim);
+  cluster_.world.restore_volume(victim, snapshot);
+}
+
+void Mishaps::start_copied_volume(InstanceId victim) {
+  const SimNode* node = cluster_.world.nodes().find(victim);
+  if (node == nullptr) return;
+  sim::KeyedNode& copy = nodes_.add_node();
+  copy.change_address(nodes_.new_address());
+  copy.mount(node->process.snapshot_of_volume());
+  sim::NodeSettings settings = node->process.settings();
+  settings.cluster.announce.ip = copy.ip();
+  copy.start(settings);
+  end_after(nodes_.up_to(kLongestFault), [this, &copy, began = nodes_.now()] {
+    // The peers may have taken the copy while the original had a fault.
+    nodes_.as_stop(began, [&copy] {
+      copy.stop(false);
+      copy.mount({});
+    });
+  });
+}
+
+void Mishaps::delete_pod(InstanceId victim) {
+  if (cluster_.world.nodes().find(victim) != nullptr) cluster_.world.delete_pod(victim);
+}
+
+void Mishaps::kill_operator(InstanceId /*victim*/) {
+  const auto pause = std::chrono::ceil<Millis>(nodes_.up_to(kLongestFault));
+  cluster_.kill_operator(pause);
+  end_after(pause, [] {});
+}
+
+void Mishaps::take_change_back(InstanceId /*victim*/) {
+  cluster_.edit([this](RedisClusterSpec& spec) { spec = former_spec_; });
+}
+
+// The quota has room for one larger pod. Clients fill the memory, and then a person deletes each primary's pod.
+void Mishaps::limit_quota(InstanceId /*victim*/) {
+  FakeWorld& world = cluster_.world;
+  if (!world.pods) return;
+  uint64_t used = 0;
+  for (const SimNode* node : world.nodes().all()) used += node->process.settings().memory_limit;
+  world.pods->memory_quota = used + memory_limit_of(world.resource()) / 2;
+  end_after(10s, [this] {
+    for (uint64_t keys = 0; keys * nodes_.bytes_per_key < memory_limit_of(cluster_.world.resource()); keys += 50) {
+      nodes_.write_at_each_primary(50);
+    }
+  });
+  end_after(15s, [this] {
+    for (const SimNode* node : cluster_.world.nodes().all()) {
+      if (!node->slots().empty()) cluster_.world.delete_pod(node->place);
+    }
+  });
+  end_after(35s, [&world] { world.pods->memory_quota = 0; });
+}
+
+}  // namespace guccho::ops

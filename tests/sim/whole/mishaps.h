@@ -1,0 +1,64 @@
+// The faults of a run. Each one ends by itself after a few seconds.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <span>
+#include <string_view>
+
+#include "tests/sim/whole/key_checker.h"
+#include "tests/sim/whole/operated_cluster.h"
+
+namespace guccho::ops {
+
+class Mishaps {
+ public:
+  struct Kind {
+    std::string_view name;
+    void (Mishaps::*strike)(InstanceId);
+    bool is_harmless = false;      // it may cost no acknowledged write, and raise no alarm
+    bool needs_files = false;      // it is about volumes with data
+    bool needs_histories = false;  // release 0.3.0 loses keys by it
+    bool is_only_by_name = false;  // today's operator loses keys by it, so no run chooses it by itself
+  };
+  static std::span<const Kind> all_kinds();
+
+  Mishaps(OperatedCluster& cluster, KeyChecker& checker)
+      : cluster_(cluster), checker_(checker), nodes_(cluster.nodes()) {}
+
+  // Some faults bring these states back.
+  void take_snapshots();
+  void remember_spec() { former_spec_ = cluster_.spec(); }
+  void strike(const Kind& kind, InstanceId victim);
+  // The time until the last fault has ended.
+  Millis time_left() const;
+  int harmless_strikes() const { return harmless_strikes_; }
+
+ private:
+  void kill(InstanceId victim);
+  void fail_machine(InstanceId victim);
+  void cut_all_power(InstanceId victim);
+  void freeze(InstanceId victim);
+  void isolate(InstanceId victim);
+  void lose_volume(InstanceId victim);
+  void return_old_volume(InstanceId victim);
+  void start_copied_volume(InstanceId victim);
+  void delete_pod(InstanceId victim);
+  void kill_operator(InstanceId victim);
+  void take_change_back(InstanceId victim);
+  void limit_quota(InstanceId victim);
+
+  std::vector<InstanceId> places() const;
+  void keep_down(InstanceId place, Millis time);
+  void end_after(Micros time, std::function<void()> action);
+
+  OperatedCluster& cluster_;
+  KeyChecker& checker_;
+  sim::KeyedCluster& nodes_;
+  std::map<InstanceId, sim::Volume> snapshots_;
+  RedisClusterSpec former_spec_;
+  Instant end_{};
+  int harmless_strikes_ = 0;
+};
+
+}  // namespace guccho::ops

@@ -1,0 +1,92 @@
+// Alternates between the operator and the world.
+#include "tests/sim/whole/operated_cluster.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace guccho::ops {
+namespace {
+
+constexpr Millis kBackOff{500};
+
+}  // namespace
+
+OperatedCluster::OperatedCluster(uint64_t seed, bool prints_trace) : world(seed, prints_trace) {
+  world.after_act = [this] {
+    nodes().trace_event("operator", -1, -1, 0, 0, world.journal().back());
+    if (on_act) on_act(world.journal().back());
+  };
+}
+
+void OperatedCluster::edit(const std::function<void(RedisClusterSpec&)>& change) {
+  RedisCluster cluster = world.resource();
+  change(cluster.spec);
+  ++cluster.generation;
+  world.put_resource(cluster);
+  due_ = {};
+}
+
+void OperatedCluster::kill_operator(Millis pause) {
+  world.faults.dies_after = world.acts();
+  away_until_ = clock_.now() + pause;
+}
+
+void OperatedCluster::reconcile() {
+  Outcome outcome = reconciler_->reconcile(world.resource().key, {});
+  const Millis again = outcome.again.value_or(kBackOff);
+  due_ = clock_.now() + (outcome.failed ? std::min(again, kBackOff) : again);
+  if (outcome.error != error_ && !outcome.error.empty())
+    nodes().trace_event("operator fails", -1, -1, 0, 0, outcome.error);
+  error_ = std::move(outcome.error);
+  plan_ = std::move(outcome.plan);
+  for (const Condition& condition : world.resource().status.conditions) {
+    if (condition.status == ConditionStatus::kTrue) shown_.insert(condition.type);
+  }
+}
+
+void OperatedCluster::step() {
+  const bool is_dead = reconciler_ == nullptr || world.faults.dies_after >= 0;
+  if (is_dead && clock_.now() >= away_until_) {
+    world.faults.dies_after = -1;
+    reconciler_ = std::make_unique<Reconciler>(Parts{world, world, world, world, clock_}, EngineOptions());
+    due_ = {};
+  }
+  const bool has_news = std::exchange(changes_seen_, world.changes()) != world.changes();
+  if (world.faults.dies_after < 0 && (has_news || clock_.now() >= due_)) reconcile();
+  world.step();
+}
+
+bool OperatedCluster::run_for(Millis time) {
+  for (const Instant end = clock_.now() + time; clock_.now() < end && nodes().ok();) step();
+  return nodes().ok();
+}
+
+bool OperatedCluster::is_settled() const {
+  return plan_ && error_.empty() && plan_->steps.empty() && plan_->status.phase == Phase::kReady &&
+         world.resource().status.phase == Phase::kReady &&
+         world.resource().status.observed_generation == world.resource().generation;
+}
+
+bool OperatedCluster::settle(Millis time) {
+  plan_.reset();
+  due_ = {};
+  for (const Instant end = clock_.now() + time; clock_.now() < end && nodes().ok() && !is_settled();) step();
+  return nodes().ok() && is_settled();
+}
+
+std::string OperatedCluster::describe() {
+  std::string text = nodes().describe();
+  for (const SimNode* node : world.nodes().all())
+    text += fmt::format("{}=n{} ", node->place.str(), node->process.index());
+  text += "\n" + error_ + "\n";
+  if (!plan_) return text;
+  for (const Hold& hold : plan_->holds) text += fmt::format("{}: {}\n", hold.name, hold.message);
+  for (const Condition& condition : plan_->status.conditions) {
+    if (condition.status == ConditionStatus::kTrue) text += fmt::format("{}: {}\n", condition.type, condition.message);
+  }
+  return text;
+}
+
+}  // namespace guccho::ops

@@ -1,0 +1,254 @@
+// Converts events and effects between the two cores. Messages cross as their bytes, so both codecs take part.
+#include "tests/sim/whole/released/released_core.h"
+
+#include <optional>
+#include <stdexcept>
+#include <variant>
+
+#include "node/bus/codec.h"
+#include "node/cluster/claim_text.h"
+#include "released/bus/codec.h"
+#include "released/cluster/claim_text.h"
+#include "released/cluster/member.h"
+#include "tests/sim/overloaded.h"
+
+namespace guccho::sim {
+namespace {
+
+namespace old = released::cluster;
+
+template <class Decoded>
+auto shared_message(Decoded decoded) {
+  if (!decoded) throw std::logic_error("one release cannot decode a message of the other one");
+  return std::make_shared<const typename Decoded::value_type>(std::move(*decoded));
+}
+
+// --- from the simulator to the old core ---
+
+old::Config to_old(const cluster::Config& config) {
+  const cluster::Announce& announce = config.announce;
+  return {.node_timeout = config.node_timeout,
+          .allow_replica_migration = config.allow_replica_migration,
+          .require_full_coverage = config.require_full_coverage,
+          .acknowledge_replica = config.acknowledge_replica,
+          .classic_voters = config.classic_voters,
+          .announce = {.ip = announce.ip,
+                       .tcp_port = announce.tcp_port,
+                       .bus_port = announce.bus_port,
+                       .zone = announce.zone,
+                       .machine = announce.machine}};
+}
+
+old::Request to_old(const cluster::Request& request) {
+  using namespace cluster::request;
+  namespace to = old::request;
+  using R = old::Request;
+  return std::visit(
+      Overloaded{
+          [](const Meet& r) -> R { return to::Meet{r.ip, r.port, r.bus_port, r.expected}; },
+          [](const Forget& r) -> R { return to::Forget{r.node}; },
+          [](const ForgetOnProof& r) -> R { return to::ForgetOnProof{r.node}; },
+          [](const AddSlots& r) -> R { return to::AddSlots{r.slots}; },
+          [](const SetConfigEpoch& r) -> R { return to::SetConfigEpoch{r.epoch}; },
+          [](const Replicate& r) -> R { return to::Replicate{r.primary}; },
+          [](const Failover& r) -> R { return to::Failover{static_cast<to::Failover::Mode>(r.mode), r.accepts_loss}; },
+          [](const TakeoverOnProof& r) -> R { return to::TakeoverOnProof{r.node, r.data_gone, r.ended_voters}; },
+          [](const DropVoters& r) -> R { return to::DropVoters{r.ended}; },
+          [](const ElectOnProof& r) -> R { return to::ElectOnProof{r.node}; },
+          [](const AcceptLoss&) -> R { return to::AcceptLoss{}; },
+          [](const LeaveSlots& r) -> R { return to::LeaveSlots{r.slots, r.to}; },
+          [](const ExpectSlots& r) -> R { return to::ExpectSlots{r.slots, r.from, r.from_epoch}; },
+          [](const OfferClaim& r) -> R { return to::OfferClaim{r.copies}; },
+          [](const EndArrival& r) -> R { return to::EndArrival{r.given_up}; },
+          [](const HandOver& r) -> R { return to::HandOver{old::parse_claim(cluster::print_claim(r.claim)).value()}; },
+          [](const auto&) -> R { throw std::logic_error("the released core has no conversion of this request"); },
+      },
+      request);
+}
+
+old::ReplicationStatus to_old(const cluster::ReplicationStatus& status) {
+  old::ReplicationStatus out{status.offset,     status.link_up,        status.last_interaction,
+                             status.down_since, status.writes_stopped, status.diverged,
+                             status.full_sync,  status.boot,           status.rule_version};
+  for (const auto& replica : status.replicas) out.replicas.push_back({replica.node, replica.boot, replica.received});
+  return out;
+}
+
+// Returns nullopt for an event that the release does not have.
+std::optional<old::Event> to_old(const cluster::Event& event) {
+  using namespace cluster;
+  using E = std::optional<old::Event>;
+  return std::visit(
+      Overloaded{
+          [](const Tick&) -> E { return old::Tick{}; },
+          [](const LinkEstablished& e) -> E { return old::LinkEstablished{old::LinkId(e.link.value)}; },
+          [](const LinkFailed& e) -> E { return old::LinkFailed{old::LinkId(e.link.value), e.refused}; },
+          [](const LinkLost& e) -> E { return old::LinkLost{old::LinkId(e.link.value), e.reset}; },
+          [](const LinkAccepted& e) -> E { return old::LinkAccepted{old::LinkId(e.link.value), e.remote_ip}; },
+          [](const MessageReceived& e) -> E {
+            return old::MessageReceived{old::LinkId(e.link.value),
+                                        shared_message(released::bus::decode(bus::encode(*e.message))), e.remote_ip,
+                                        e.local_ip};
+          },
+          [](const ClientRequest& e) -> E { return old::ClientRequest{old::RequestId(e.id.value), to_old(e.request)}; },
+          [](const ConfigChanged& e) -> E { return old::ConfigChanged{to_old(e.config)}; },
+          [](const DatasetLoaded& e) -> E {
+            return old::DatasetLoaded{static_cast<old::DatasetLoaded::Outcome>(e.outcome), e.offset, e.non_empty,
+                                      e.outdated};
+          },
+          [](const DatasetStatus& e) -> E { return old::DatasetStatus{e.non_empty, e.other_databases}; },
+          [](const ReplicationStatus& e) -> E { return to_old(e); },
+          [](const SyncedFrom& e) -> E { return old::SyncedFrom{e.primary}; },
+          [](const DataDropped&) -> E { return old::DataDropped{}; },
+          [](const WasAbsent& e) -> E { return old::WasAbsent{e.number, e.duration}; },
+          [](const DiskStatus& e) -> E { return old::DiskStatus{e.error}; },
+          [](const Fitness& e) -> E { return old::Fitness{e.files_fail, e.stopping}; },
+          [](const FilesFound&) -> E { return std::nullopt; },
+          [](const auto&) -> E { throw std::logic_error("the released core has no conversion of this event"); },
+      },
+      event);
+}
+
+// --- from the old core to the simulator, as far as the simulator reads it ---
+
+cluster::NodeView to_new(const old::NodeView& node) {
+  const released::bus::GenerationInfo& told = node.generation;
+  return {.id = node.id,
+          .ip = node.ip,
+          .tcp_port = node.tcp_port,
+          .bus_port = node.bus_port,
+          .zone = node.zone,
+          .flags = node.flags,
+          .primary = node.primary,
+          .primary_id = node.primary_id,
+          .config_epoch = node.config_epoch,
+          .link_up = node.link_up,
+          .offset = node.offset,
+          .shard_id = node.shard_id,
+          .version = {static_cast<cluster::PeerVersion::Server>(node.version.server), node.version.dialect},
+          .generation = {.generation = told.generation,
+                         .base = told.base,
+                         .awaiting_takeover = told.awaiting_takeover,
+                         .loss_accepted = told.loss_accepted,
+                         .keeps_roster = told.keeps_roster},
+          .slot_count = node.slot_count};
+}
+
+std::shared_ptr<const cluster::SlotTable> to_new(const old::SlotTable& table) {
+  auto out = std::make_shared<cluster::SlotTable>();
+  out->owner = table.owner;
+  out->assigned = table.assigned;
+  for (const auto& m : table.migrating) out->migrating.push_back({m.slot, m.peer, m.whole, m.in_doubt});
+  for (const auto& m : table.importing) out->importing.push_back({m.slot, m.peer, m.whole, m.in_doubt});
+  return out;
+}
+
+cluster::DownReason to_new(old::DownReason reason) {
+  using To = cluster::DownReason;
+  constexpr To kByOldValue[] = {To::kNone,      To::kLoading,  To::kAwaitingTakeover,
+                                To::kRejoining, To::kMinority, To::kUncovered};
+  return kByOldValue[static_cast<size_t>(reason)];
+}
+
+class ReleasedCore final : public Core {
+ public:
+  explicit ReleasedCore(old::Member member) : member_(std::move(member)) {}
+
+  cluster::Effects step(Instant now, UnixMillis wall, const cluster::Event& event) override {
+    const std::optional<old::Event> converted = to_old(event);
+    if (!converted) return {};
+    old::Effects effects = member_.step(now, wall, *converted);
+    cluster::Effects out{.immediate = convert(effects.immediate), .wake_at = effects.wake_at};
+    if (!effects.after_persist.without_disk()) out.after_persist.mark_claim();
+    const auto receipt = effects.persist.write([&](const old::PersistFile& file) {
+      out.persist.add({static_cast<cluster::PersistFile::Kind>(file.kind), file.text});
+      return Status();
+    });
+    for (cluster::Effect& effect : convert(std::move(effects.after_persist).redeem(*receipt))) {
+      out.after_persist.add(std::move(effect));
+    }
+    return out;
+  }
+
+  std::vector<cluster::Effect> signs_of_life(Micros waited) const override {
+    return convert(member_.signs_of_life(waited));
+  }
+
+ private:
+  std::vector<cluster::Effect> convert(const std::vector<old::Effect>& effects) const;
+  std::shared_ptr<const cluster::View> convert(const old::View& view) const;
+
+  old::Member member_;
+  // Views share their table of slots while it does not change.
+  mutable std::shared_ptr<const old::SlotTable> old_table_;
+  mutable std::shared_ptr<const cluster::SlotTable> table_;
+};
+
+std::shared_ptr<const cluster::View> ReleasedCore::convert(const old::View& view) const {
+  if (std::exchange(old_table_, view.slots) != view.slots) table_ = to_new(*view.slots);
+  const released::bus::VoterList& list = view.electorate.voters;
+  const old::MemberRule& rule = view.member_rule;
+  auto out = std::make_shared<cluster::View>(cluster::View{
+      .slots = table_,
+      .current_epoch = view.current_epoch,
+      .cluster_ok = view.cluster_ok,
+      .down_reason = to_new(view.down_reason),
+      .slots_fail = view.slots_fail,
+      .electorate = {view.electorate.primaries,
+                     {list.version, list.founder, list.primaries, list.voters, list.chosen, list.joint},
+                     view.electorate.no_automatic_failover,
+                     view.electorate.is_voter},
+      .placement = {view.placement.machine, view.placement.wants_classic},
+      .shard_waits = view.shard_waits,
+      .held = {view.held.source, view.held.generation},
+      .loss = {static_cast<cluster::DataLoss::Kind>(view.loss.kind), view.loss.at, view.loss.missed_bytes},
+      .shard_peers = view.shard_peers,
+      .member_rule = {rule.version, rule.active, rule.closed, {}, rule.members, rule.losses},
+      .members = view.members,
+      .writes_paused = view.writes_paused});
+  for (const NodeId& id : rule.awaited) out->member_rule.awaited.push_back({.node = id});
+  for (const old::NodeView& node : view.nodes) out->nodes.push_back(to_new(node));
+  return out;
+}
+
+std::vector<cluster::Effect> ReleasedCore::convert(const std::vector<old::Effect>& effects) const {
+  using namespace cluster;
+  std::vector<Effect> out;
+  const auto add = [&out](Effect effect) { out.push_back(std::move(effect)); };
+  const Overloaded visitor{
+      [&](const old::SendMessage& e) {
+        add(SendMessage{LinkId(e.link.value), shared_message(bus::decode(released::bus::encode(*e.message)))});
+      },
+      [&](const old::OpenLink& e) { add(OpenLink{LinkId(e.link.value), e.ip, e.bus_port, e.hostname}); },
+      [&](const old::CloseLink& e) { add(CloseLink{LinkId(e.link.value)}); },
+      [&](const old::Reply& e) {
+        add(Reply{RequestId(e.request.value),
+                  e.result ? Answer(*e.result)
+                           : refuse(static_cast<Refusal::Kind>(e.result.error().kind), e.result.error().text)});
+      },
+      [&](const old::PublishView& e) { add(PublishView{convert(*e.view)}); },
+      [&](const old::SetReplicaOf& e) { add(SetReplicaOf{e.primary, e.reason}); },
+      [&](const old::PromoteSelf& e) { add(PromoteSelf{e.reason}); },
+      [&](const old::DropKeysInSlots& e) { add(DropKeysInSlots{e.slots}); },
+      [&](const old::PauseWrites& e) { add(PauseWrites{e.until}); },
+      [&](const old::ResumeWrites&) { add(ResumeWrites{}); },
+      [&](const old::PresenceConfirmed& e) { add(PresenceConfirmed{e.number}); },
+      [&](const old::LogLine& e) { add(LogLine{static_cast<LogLevel>(e.level), e.text}); },
+      [](const auto&) {},
+  };
+  for (const old::Effect& effect : effects) std::visit(visitor, effect);
+  return out;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Core>> make_released_core(const cluster::Config& config, const Disk& disk,
+                                                 const NodeId& fresh_id, Rng rng) {
+  using old::PersistedState;
+  const Result<PersistedState> state =
+      disk.nodes_conf.empty() ? PersistedState::fresh(fresh_id) : PersistedState::parse(disk.nodes_conf, disk.own);
+  if (!state) return std::unexpected(state.error());
+  return std::make_unique<ReleasedCore>(old::Member(to_old(config), *state, rng));
+}
+
+}  // namespace guccho::sim

@@ -1,0 +1,197 @@
+// The course of a sweep's run, and that of a random one.
+#include "tests/sim/whole/run.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <exception>
+#include <sstream>
+
+namespace guccho::ops {
+namespace {
+
+using namespace std::chrono_literals;
+using sim::Persistence;
+
+constexpr Millis kTimeToSettle = 60s;
+constexpr Millis kWritePeriod = 50ms;
+constexpr size_t kFirstKeys = 40;  // of each primary
+// The shard that a scale-in removes has the longest log, so a choice by offsets would be wrong.
+constexpr int kOverwrites = 4;
+
+template <class T>
+const T& any_of(std::span<const T> choices, Rng& rng) {
+  return choices[rng.below(choices.size())];
+}
+
+Setup random_setup(const RunOrder& order) {
+  Rng rng(order.seed);
+  Setup setup;
+  setup.primaries = static_cast<int>(1 + rng.below(4));
+  setup.replicas = setup.primaries == 1 || rng.below(4) == 0 ? 2 : 1;
+  setup.persistence = static_cast<Persistence>(rng.below(4));
+  setup.acknowledges_replica = rng.below(2) == 0;
+  setup.has_pods = rng.below(4) != 0;
+  setup.is_released = rng.below(8) == 0 || order.is_released;
+  return setup;
+}
+
+// The place that an act of the operator names, as in "replicate at 1-0".
+std::optional<InstanceId> place_in(const std::string& act) {
+  InstanceId place;
+  char dash = 0;
+  std::istringstream last_word(act.substr(act.rfind(' ') + 1));
+  last_word >> place.shard >> dash >> place.ordinal;
+  return last_word && last_word.eof() && dash == '-' ? std::optional(place) : std::nullopt;
+}
+
+class Run {
+ public:
+  Run(const RunOrder& order, sim::CoreFactory released_core)
+      : order_(order), setup_(order.change != nullptr ? setup_of_sweep(order) : random_setup(order)) {
+    cluster_.world.nodes().released_core = released_core;
+  }
+
+  RunResult play() {
+    try {
+      if (form()) order_.change != nullptr ? play_step_of_sweep() : play_at_random();
+      finish();
+      if (is_waiting_) checker_.check_waiting();
+    } catch (const std::exception& thrown) {
+      nodes_.broken("core_invariant", thrown.what());
+    }
+    return {.setup = setup_,
+            .violation = nodes_.violation(),
+            .is_waiting = is_waiting_,
+            .story = nodes_.ok() && !is_waiting_ ? "" : nodes_.trace.last() + cluster_.describe(),
+            .steps = steps_,
+            .hash = nodes_.trace.hash(),
+            .simulated = nodes_.now().time_since_epoch()};
+  }
+
+ private:
+  bool demand_settled(const char* invariant) {
+    if (!is_waiting_ && cluster_.settle(kTimeToSettle)) return true;
+    // The last release has waits after a single fault too, which this one has mended.
+    is_waiting_ = checker_.faults() > (mishaps_.harmless_strikes() > 0 || setup_.is_released ? 0 : 1);
+    if (!is_waiting_) nodes_.broken(invariant, "the cluster is not as its spec says");
+    return false;
+  }
+
+  bool form() {
+    create_cluster(cluster_, setup_);
+    if (!demand_settled("cluster_forms")) return false;
+    // The voters of a small cluster take a moment to agree on their list.
+    const auto can_decide = [](const sim::KeyedNode* node) {
+      return node->view()->cluster_ok && !node->view()->electorate.no_automatic_failover;
+    };
+    for (int i = 0; i < 100 && !std::ranges::all_of(nodes_.nodes(), can_decide); ++i) cluster_.run_for(100ms);
+    if (!demand_settled("cluster_forms")) return false;
+    nodes_.write_at_each_primary(kFirstKeys, kOverwrites);
+    cluster_.run_for(100ms);
+    mishaps_.take_snapshots();
+    nodes_.write_every(kWritePeriod);
+    return cluster_.run_for(1s);
+  }
+
+  InstanceId any_place() {
+    const std::vector<SimNode*> alive = cluster_.world.nodes().all();
+    return alive.empty() ? InstanceId() : alive[nodes_.rng.below(alive.size())]->place;
+  }
+
+  void apply(const Change& change) {
+    nodes_.trace_event("CHANGE", -1, -1, 0, 0, std::string(change.name));
+    const std::optional<Instant> before = nodes_.last_fault();
+    mishaps_.remember_spec();
+    change.apply(cluster_);
+    if (nodes_.last_fault() != before) checker_.note_fault();
+  }
+
+  // A node's step may be in the middle of an event, so its fault is an event of its own.
+  void play_step_of_sweep() {
+    const auto is_due = [this] { return ++steps_ == order_.step && order_.fault != nullptr; };
+    cluster_.on_act = [&](const std::string& act) {
+      if (is_due()) mishaps_.strike(*order_.fault, place_in(act) ? *place_in(act) : any_place());
+    };
+    nodes_.on_step = [&](const sim::KeyedNode& node, const char*) {
+      if (!is_due()) return;
+      nodes_.after(0us,
+                   [this, place = cluster_.world.nodes().place_of(node)] { mishaps_.strike(*order_.fault, place); });
+    };
+    apply(*order_.change);
+    demand_settled("settles");
+    cluster_.on_act = nullptr;
+    nodes_.on_step = nullptr;
+  }
+
+  void play_at_random() {
+    const Change* change = nullptr;
+    bool needs_histories = false;  // an earlier fault does
+    for (uint64_t events = 2 + nodes_.rng.below(5); events > 0 && nodes_.ok(); --events) {
+      if (change == nullptr || nodes_.rng.below(4) == 0) {
+        // The next change may take this one back.
+        if (change != nullptr && change->removes_shard && !demand_settled("settles")) return;
+        do {
+          change = &any_of(all_changes(), nodes_.rng);
+        } while (change->leaves_one_node || (change->mixes_releases && needs_histories));
+        if (nodes_.rng.below(2) == 0) mishaps_.take_snapshots();
+        apply(*change);
+        setup_.is_released |= change->mixes_releases;
+      } else if (const Mishaps::Kind& fault = any_of(Mishaps::all_kinds(), nodes_.rng);
+                 is_promised(setup_, *change, fault)) {
+        needs_histories |= fault.needs_histories;
+        nodes_.after(nodes_.up_to(100ms), [this, &fault] { mishaps_.strike(fault, any_place()); });
+      }
+      cluster_.run_for(100ms + std::chrono::ceil<Millis>(nodes_.up_to(nodes_.rng.below(2) == 0 ? 500ms : 4s)));
+    }
+  }
+
+  void finish() {
+    if (!cluster_.run_for(mishaps_.time_left()) || !demand_settled("settles")) return;
+    nodes_.write_every(0ms);
+    const auto is_up = [](const SimNode* node) { return node->answers() && node->process.view()->cluster_ok; };
+    for (int i = 0; i < 100 && !std::ranges::all_of(cluster_.world.nodes().all(), is_up); ++i) cluster_.run_for(100ms);
+    if (cluster_.run_for(1s) && demand_settled("settles")) checker_.check_settled();
+  }
+
+  const RunOrder& order_;
+  Setup setup_;
+  OperatedCluster cluster_{order_.seed, order_.prints_trace};
+  sim::KeyedCluster& nodes_ = cluster_.nodes();
+  KeyChecker checker_{cluster_};
+  Mishaps mishaps_{cluster_, checker_};
+  int steps_ = 0;
+  bool is_waiting_ = false;
+};
+
+}  // namespace
+
+std::string RunOrder::str() const {
+  std::string text = fmt::format("--seed {}{}", seed, is_released ? " --released" : "");
+  if (change != nullptr) text += fmt::format(" --change {}", change->name);
+  if (fault != nullptr) text += fmt::format(" --fault {} --step {}", fault->name, step);
+  return text;
+}
+
+Setup setup_of_sweep(const RunOrder& order) {
+  constexpr Persistence kModes[] = {Persistence::kNone, Persistence::kAlways, Persistence::kEverySecond,
+                                    Persistence::kSnapshot};
+  Setup setup{.persistence = kModes[order.seed % 4],
+              .acknowledges_replica = (order.seed % 4 == 1 || order.seed % 4 == 2) == (order.seed / 4 % 2 == 0),
+              .has_pods = order.seed % 3 != 2,
+              .is_released = order.is_released};
+  if (order.change->prepare != nullptr) order.change->prepare(setup);
+  return setup;
+}
+
+bool is_promised(const Setup& setup, const Change& change, const Mishaps::Kind& fault) {
+  if (fault.is_only_by_name || (fault.needs_files && setup.persistence == Persistence::kNone)) return false;
+  if (fault.needs_histories && (setup.is_released || change.mixes_releases || change.leaves_one_node)) return false;
+  return !((change.removes_shard || change.leaves_one_node) && fault.name == "taken-back");
+}
+
+RunResult run_whole(const RunOrder& order, sim::CoreFactory released_core) {
+  return Run(order, released_core).play();
+}
+
+}  // namespace guccho::ops
