@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "operator/plan/behaviours.h"
+#include "operator/plan/voters.h"
 
 namespace guccho::ops {
 namespace {
@@ -33,7 +34,7 @@ Voters voters_of(const Picture& picture) {
   const ElectorateView* newest = nullptr;
   for (const Member& member : picture.members) {
     if (!member.usable() || picture.remembered(member.id) == nullptr) continue;
-    if (!member.wanted && picture.knowing(member.id).empty()) continue;  // it hears of no newer list
+    if (is_left_behind(picture, member)) continue;
     const ElectorateView& view = member.status->electorate;
     if (!view.can_decide && !is_orphaned(picture, member)) continue;
     if (newest == nullptr || view.version > newest->version) newest = &view;
@@ -48,8 +49,8 @@ Voters voters_of(const Picture& picture) {
   out.total = ids.size();
   const auto answering = std::ranges::count_if(ids, [&](const NodeId& id) { return picture.by_id(id) != nullptr; });
   for (const NodeId& id : ids) {
-    if (picture.by_id(id) != nullptr) {
-      if (answering > 1 && picture.knowing(id).empty()) out.forgotten.push_back(id);
+    if (const Member* voter = picture.by_id(id)) {
+      if (answering > 1 && is_left_behind(picture, *voter)) out.forgotten.push_back(id);
     } else if (!picture.is_in_any_view(id)) {
       out.forgotten.push_back(id);
     } else if (auto death = death_of(picture, id)) {

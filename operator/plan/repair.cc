@@ -78,7 +78,8 @@ bool shall_move(const Picture& picture, const Member& member, const Member& prim
 // again, with the storage that is left of it, its node is introduced again.)
 bool replaced_or_removed(const Picture& picture, const NodeSummary& old) {
   const Member* place = picture.at(old.instance);
-  return !place || (place->instance && place->usable());
+  // A shard that is made again gets no process until its former nodes are forgotten.
+  return !place || (place->instance ? place->usable() : picture.to_be_remade(old.instance.shard));
 }
 
 // Members that someone sees as failed, that are not ours as far as we remember: nodes that came and went while no

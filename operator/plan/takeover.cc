@@ -8,6 +8,7 @@
 #include "node/timelines/comparison.h"
 #include "operator/plan/behaviours.h"
 #include "operator/plan/death.h"
+#include "operator/plan/voters.h"
 
 namespace guccho::ops {
 namespace {
@@ -16,8 +17,9 @@ namespace {
 constexpr Millis kElectionTime{5000};
 
 bool votes_decide(const Picture& picture, const NodeId& owner) {
-  return std::ranges::any_of(picture.followers(owner),
-                             [](const Member* follower) { return follower->status->electorate.can_decide; });
+  return std::ranges::any_of(picture.followers(owner), [&](const Member* follower) {
+    return follower->status->electorate.can_decide && !is_left_behind(picture, *follower);
+  });
 }
 
 // Whether a node of this shard holds keys and follows no owner yet, such as a former primary that has just restarted.

@@ -24,6 +24,14 @@ VoterGroups voter_groups(const Picture& picture) {
   return groups;
 }
 
+// The nodes of a shard that leaves do not forget each other.
+bool is_left_behind(const Picture& picture, const Member& member) {
+  const bool shard_leaves = member.place.shard >= picture.shards;
+  return !member.wanted && std::ranges::all_of(picture.knowing(member.id), [&](const Member* viewer) {
+    return shard_leaves && viewer->place.shard == member.place.shard;
+  });
+}
+
 const Member* awaited_voter(const Picture& picture) {
   const ElectorateView* newest = nullptr;
   for (const Member& member : picture.members) {

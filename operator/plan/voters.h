@@ -16,6 +16,10 @@ using VoterGroups = std::set<std::vector<const Member*>>;
 // Returns several groups under a joint list, and while the primaries hold different lists.
 VoterGroups voter_groups(const Picture& picture);
 
+// Whether a scale-in has made the cluster forget this running node. It hears of no newer list, and its vote reaches
+// nobody.
+bool is_left_behind(const Picture& picture, const Member& member);
+
 // Returns a node that a list of one or two voters is about to admit, or null. Until then the list cannot spare a voter.
 const Member* awaited_voter(const Picture& picture);
 

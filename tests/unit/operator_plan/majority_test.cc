@@ -112,6 +112,7 @@ TEST(Majority, AVoterThatAScaleInHasForgottenIsMissingToo) {
 TEST(Majority, AForgottenVoterIsMissingWhileItsProcessStillRuns) {
   Scene s = without(2, 1, {{0, 0}});
   s.forgotten({1, 1});
+  s.desired.spec.replicas_per_primary = 0;
   s.node({0, 1}).history = timelines::TimelineHistory::of_new_data(timelines::TimelineName(1));
   const Plan plan = s.run();
   ASSERT_FALSE(plan.steps.empty());

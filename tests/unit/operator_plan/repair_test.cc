@@ -259,6 +259,22 @@ TEST(ForgetGone, ANodeOfARemovedPlaceThatSomebodyStillKnows) {
   EXPECT_THAT(words(s.run()), IsEmpty()) << "its place may be there, unseen";
 }
 
+TEST(ForgetGone, ANodeWhoseStorageKeepsItsShardFromBeingMadeAgain) {
+  Scene s(3, 0);
+  s.formed();
+  s.node({1, 0}).slots.push_back(std::exchange(s.node({2, 0}).slots, {}).front());
+  s.refresh_views();
+  const NodeId removed = s.id({2, 0});
+  s.kill({2, 0});
+  s.remember();
+  s.remove_place({2, 0});
+  s.desired.status.shards = 2;
+  s.observed.world.left_storage = {{.id = "disk-2-0", .place = {2, 0}, .state = StorageState::kPresent}};
+  const Plan plan = s.run();
+  ASSERT_FALSE(plan.steps.empty());
+  EXPECT_EQ(std::get<Forget>(plan.steps[0]).node, removed);
+}
+
 TEST(ForgetGone, AFailedStrangerOnlyWhereAnotherAnswersFromItsAddress) {
   Scene s(1, 1);
   s.formed();
