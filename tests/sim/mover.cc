@@ -232,6 +232,11 @@ void Mover::end(State state, bool given_up) {
 // The target notices the end of the connection whenever it runs.
 void Mover::close_at_target(bool given_up) {
   if (target_.incarnation() != target_run_) return;
+  // The target has ended this import itself, and begun another one.
+  const cluster::View* view = target_.view();
+  if (view != nullptr && !view->slots->importing.empty() && view->slots->import_of(first_slot_) == nullptr) {
+    return purge(target_);
+  }
   const auto request = old_switch_ ? cluster::Request(asked::ReceiveSlots{}) : asked::EndArrival{given_up};
   target_.request(request, [self = shared_from_this()](const auto&) { self->purge(self->target_); });
 }

@@ -100,6 +100,9 @@ KeyLedger::Holdings KeyedCluster::holdings() const {
 void KeyedCluster::as_fault(const std::function<void()>& action) {
   const KeyLedger::Holdings before = holdings();
   last_fault_ = now();
+  has_hit_report_ |= std::ranges::any_of(nodes_, [](const KeyedNode* node) {
+    return node->view() != nullptr && node->view()->loss.kind != cluster::DataLoss::Kind::kNone;
+  });
   action();
   ledger.note_fault(before, holdings());
 }

@@ -42,6 +42,8 @@ class KeyedCluster final : public Simulation {
   // Runs the action, and exempts the keys whose last copy it destroys.
   void as_fault(const std::function<void()>& action);
   const std::optional<Instant>& last_fault() const { return last_fault_; }
+  // Whether a fault came while a node reported a loss. The fault may have destroyed that report.
+  bool has_hit_report() const { return has_hit_report_; }
   // An orderly stop counts as a fault if another fault came too late for the decision to stop.
   void as_stop(Instant decided, const std::function<void()>& action);
   // The removal of the node was ordered, so its copy does not count. After a fault it may be the last one with a key.
@@ -74,6 +76,7 @@ class KeyedCluster final : public Simulation {
   std::vector<KeyedNode*> nodes_;
   std::set<NodeId> forgotten_;
   std::optional<Instant> last_fault_;
+  bool has_hit_report_ = false;
   uint32_t last_key_ = 0;
   uint64_t last_writer_ = 0;
   int last_address_ = 0;

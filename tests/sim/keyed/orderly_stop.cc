@@ -61,7 +61,8 @@ class OrderlyStop : public std::enable_shared_from_this<OrderlyStop> {
     };
     wait(std::max(deadline_, cluster_.now() + kLeastWait), have_all, [this] {
       if (node_.link.state() != ReplicaLink::State::kLoading) node_.files.save(true);
-      cluster_.as_stop(began_, [this] { node_.stop(false); });
+      // Without files, the stop also ends what an earlier fault has left to be set aside.
+      cluster_.as_stop(node_.files.mode() == Persistence::kNone ? Instant() : began_, [this] { node_.stop(false); });
       cluster_.note_step(node_, "a process ends");
     });
   }

@@ -18,6 +18,8 @@ class KeyChecker {
   void note_fault();
   // A volume returns from a snapshot that lacks these keys.
   void note_rollback(const sim::KeySet& keys) { rolled_back_ |= keys; }
+  // A second process runs from a copy of a volume.
+  void note_twin() { has_twin_ = true; }
   int faults() const { return faults_; }
   void check_settled();
   // In a cluster that waits for a person, a key may lie in a copy that nobody serves.
@@ -29,6 +31,7 @@ class KeyChecker {
   OperatedCluster& cluster_;
   sim::KeyedCluster& nodes_;
   int faults_ = 0;
+  bool has_twin_ = false;
   sim::KeySet rolled_back_;
   std::vector<std::pair<uint32_t, uint32_t>> near_faults_;  // ranges of key numbers
 };

@@ -129,6 +129,7 @@ void Mishaps::return_old_volume(InstanceId victim) {
 void Mishaps::start_copied_volume(InstanceId victim) {
   const SimNode* node = cluster_.world.nodes().find(victim);
   if (node == nullptr) return;
+  checker_.note_twin();
   sim::KeyedNode& copy = nodes_.add_node();
   copy.change_address(nodes_.new_address());
   copy.mount(node->process.snapshot_of_volume());
