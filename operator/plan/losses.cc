@@ -77,10 +77,10 @@ std::optional<NodeLoss> loss_by_rollback(const Picture& picture, const Member& m
   const timelines::TimelineHistory& served = member.status->history;
   const timelines::TimelineHistory seen = timelines::parse_history(before->last_write);
   if (!seen.is_known() || !served.is_known() || seen.root != served.root) return std::nullopt;
-  // Only a full history may have dropped the timeline of that write.
+  // A history that begins after that write has dropped its older timelines, and proves nothing.
   const bool lacks_write = timelines::compare(seen, served).has_common_past()
                                ? timelines::bytes_only_in(seen, served) > 0
-                               : served.timelines.size() < timelines::TimelineHistory::kMostTimelines;
+                               : served.timelines.front().start < seen.last_write;
   if (!lacks_write) return std::nullopt;
   return NodeLoss{.kind = NodeLoss::Kind::kRestartedFromFiles, .at = now};
 }

@@ -36,8 +36,12 @@ std::string last_write_of(const Picture& picture, const Member& member) {
     const NodeSummary* before = picture.remembered(member.id);
     return before != nullptr ? before->last_write : "";
   }
-  if (!status.history.is_known() || status.history.last_write == ReplOffset()) return "";
-  return timelines::print_history(status.history.ending_at(status.history.last_write).last_timelines(1));
+  const ReplOffset write = status.history.last_write;
+  if (write == ReplOffset()) return "";
+  // A timeline that begins after the write is left out, since the next restart may replace it.
+  timelines::TimelineHistory history = status.history.ending_at(ReplOffset(write.value - 1)).last_timelines(1);
+  history.end = history.last_write = write;
+  return history.is_known() ? timelines::print_history(history) : "";
 }
 
 bool maxmemory_lowered_at(const Picture& picture, const Draft& draft, const Member& member) {

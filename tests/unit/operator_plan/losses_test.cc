@@ -114,6 +114,16 @@ TEST(Losses, APrimaryThatLacksAWriteWhichTheOperatorHasSeenHasLostIt) {
   EXPECT_FALSE(is_lost("-"));
 }
 
+TEST(Losses, RestartsWithoutAWriteBetweenThemLoseNothing) {
+  Scene s(1, 0);
+  s.formed();
+  for (const char* history : {"a:1:900:900:a@0", "a:1:900:900:a@0,b@900", "a:1:900:900:a@0,c@900", "a:1:900:950:d@910"}) {
+    s.node({0, 0}).history = timelines::parse_history(history);
+    EXPECT_THAT(s.run().status.losses, testing::IsEmpty()) << history;
+    s.remember();
+  }
+}
+
 TEST(Losses, ALaterLossHidesNoOtherShardsAndIsShownForItsOwnDay) {
   Scene s(3, 1);
   s.formed();
