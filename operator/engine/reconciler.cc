@@ -92,6 +92,14 @@ bool needs_no_new_place(const Step& step) {
   return is_world_step(step) && !makes_places(step);
 }
 
+bool introduces_unlisted_node(const Plan& plan, const RedisClusterStatus& written) {
+  const auto is_listed = [&](const NodeId& id) { return std::ranges::count(written.nodes, id, &NodeSummary::id) != 0; };
+  return std::ranges::any_of(plan.steps, [&](const Step& step) {
+    const auto* meet = std::get_if<Meet>(&step);
+    return meet != nullptr && !(is_listed(meet->at.node) && is_listed(meet->peer.node));
+  });
+}
+
 bool lacks_revision(const World& world, const Restart& restart) {
   const auto given = world.revisions.find(restart.at.place.shard);
   return given == world.revisions.end() || given->second != restart.revision;
@@ -316,6 +324,11 @@ Answer Reconciler::carry_out(const Plan& plan, const Observed& observed, const R
     if (!written.ok()) {
       return {written.kind, "the status, which slots are assigned and moved by, cannot be written: " + written.reason};
     }
+  }
+  // A node that joins and then ends can only be forgotten if the status has its ID. A refused write stops no repair.
+  if (!state.write_failed && introduces_unlisted_node(plan, *state.written)) {
+    const Answer written = write_status(state, write_call(stop));
+    if (written.kind == Answer::Kind::kConflict) return written;
   }
   Answer ordered = act(plan, observed, cluster, state, term, is_node_order, stop);
   if (ordered.kind == Answer::Kind::kFenced) return ordered;

@@ -321,6 +321,18 @@ TEST(Status, IsWrittenOnChangeOnlyAndNotTooOften) {
   EXPECT_EQ(d.world.status_writes(), writes);
 }
 
+TEST(Status, ListsEachNodeBeforeItIsIntroduced) {
+  Driver d(cluster_of(3, 1));
+  int meets = 0;
+  d.world.after_act = [&] {
+    if (!d.world.journal().back().starts_with("meet")) return;
+    ++meets;
+    EXPECT_EQ(d.world.resource().status.nodes.size(), 6U);
+  };
+  for (int i = 0; !d.settled() && i < 300; ++i) d.last = d.round();
+  EXPECT_GE(meets, 5);
+}
+
 TEST(Status, CountsOfKeysAloneAreWrittenOnceAMinute) {
   Driver d(cluster_of(1, 1));
   ASSERT_TRUE(d.settle());
