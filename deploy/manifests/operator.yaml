@@ -1045,6 +1045,13 @@ spec:
                     - TakenOver
                     type: string
                 type: object
+              forgottenNodes:
+                description: The IDs of the last 100 removed nodes, which a restored
+                  volume may still know.
+                items:
+                  description: A node ID.
+                  type: string
+                type: array
               image:
                 description: The image that applies while spec.image is absent.
                 type: string

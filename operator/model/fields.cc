@@ -283,6 +283,9 @@ Result<RedisClusterStatus> status_of(const json& in) {
     out.conditions.push_back(std::move(*condition));
   }
   for (const json& part : in.value("nodes", json::array())) out.nodes.push_back(node_of(part));
+  for (const json& id : in.value("forgottenNodes", json::array())) {
+    if (const auto parsed = NodeId::parse(id.get_ref<const std::string&>())) out.forgotten_nodes.push_back(*parsed);
+  }
   return out;
 }
 

@@ -172,6 +172,7 @@ Ordered status_json(const RedisClusterStatus& status) {
   out["nodes"] = Ordered::array();
   for (const Condition& condition : status.conditions) out["conditions"].push_back(condition_json(condition));
   for (const NodeSummary& node : status.nodes) out["nodes"].push_back(node_json(node));
+  for (const NodeId& id : status.forgotten_nodes) out["forgottenNodes"].push_back(id.view());
   return out;
 }
 

@@ -291,6 +291,8 @@ struct RedisClusterStatus {
   std::vector<Condition> conditions;
   // Also of nodes that are silent, and of removed places until they are forgotten everywhere and their storage is gone.
   std::vector<NodeSummary> nodes;
+  // A volume that returns from a snapshot tells its peers of these nodes again.
+  std::vector<NodeId> forgotten_nodes;
 
   const Condition* condition(std::string_view type) const;
   friend bool operator==(const RedisClusterStatus&, const RedisClusterStatus&) = default;

@@ -111,6 +111,8 @@ inline constexpr Millis kDataLostShown = std::chrono::hours(24);
 RedisClusterStatus make_status(const Picture& picture, const Draft& draft, UnixMillis now);
 // status_nodes.cc
 std::vector<NodeSummary> nodes_of(const Picture& picture, const Draft& draft, UnixMillis now);
+// The IDs that have left `nodes`, the newest first.
+std::vector<NodeId> forgotten_nodes_of(const Picture& picture, const std::vector<NodeSummary>& nodes);
 // status_ready.cc: the conditions Ready and SlotsAssigned, without their times.
 Condition readiness(const Picture& picture);
 Condition slot_assignment(const Picture& picture);

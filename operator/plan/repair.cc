@@ -105,6 +105,11 @@ bool another_answers_at(const Picture& picture, const PeerView& peer) {
   });
 }
 
+// A volume that has returned from a snapshot has made the node known again.
+bool was_forgotten_before(const Picture& picture, const NodeId& id) {
+  return !picture.owns_slots(id) && std::ranges::count(picture.memory.forgotten_nodes, id) != 0;
+}
+
 // Someone who follows this node, or did when last heard, in words; empty when no view has one. Also one that is silent
 // or not of ours: it may be the last that has the node's data.
 std::string follower_in_any_view(const Picture& picture, const NodeId& id) {
@@ -235,7 +240,7 @@ void forget_gone(const Picture& picture, Draft& draft) {
     }
   }
   for (const PeerView* stranger : failed_strangers(picture)) {
-    if (another_answers_at(picture, *stranger)) {
+    if (another_answers_at(picture, *stranger) || was_forgotten_before(picture, stranger->id)) {
       forget_everywhere(picture, stranger->id, /*death=*/std::nullopt, silence, draft);
     } else if (!picture.owns_slots(stranger->id)) {
       draft.hold("UnknownMember",

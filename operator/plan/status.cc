@@ -45,6 +45,7 @@ class StatusMaker {
     out_.transfers = memory_.transfers;
     out_.transfers.archive = archive_of(picture_.desired, picture_.observed, now_);
     out_.nodes = nodes_of(picture_, draft_, now_);
+    out_.forgotten_nodes = forgotten_nodes_of(picture_, out_.nodes);
     Condition ready = readiness(picture_);
     count(ready.status == ConditionStatus::kUnknown);
     const Reason unready = ready.status == ConditionStatus::kTrue ? Reason() : make(ready.reason, ready.message);

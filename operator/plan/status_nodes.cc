@@ -169,4 +169,17 @@ std::vector<NodeSummary> nodes_of(const Picture& picture, const Draft& draft, Un
   return nodes;
 }
 
+std::vector<NodeId> forgotten_nodes_of(const Picture& picture, const std::vector<NodeSummary>& nodes) {
+  constexpr size_t kMostForgotten = 100;
+  if (picture.desired.spec.persistence.mode == PersistenceMode::kNone) return {};
+  std::vector<NodeId> forgotten;
+  for (const NodeSummary& old : picture.memory.nodes) forgotten.push_back(old.id);
+  forgotten.insert(forgotten.end(), picture.memory.forgotten_nodes.begin(), picture.memory.forgotten_nodes.end());
+  std::set<NodeId> listed;
+  for (const NodeSummary& node : nodes) listed.insert(node.id);
+  std::erase_if(forgotten, [&](const NodeId& id) { return listed.contains(id); });
+  forgotten.resize(std::min(forgotten.size(), kMostForgotten));
+  return forgotten;
+}
+
 }  // namespace guccho::ops

@@ -154,6 +154,7 @@ status:
       message: 2-0 was restarted
       keysBefore: 200
       keysAfter: 1
+  forgottenNodes: [ffffffffffffffffffffffffffffffffffffffff]
   conditions:
     - type: Ready
       status: 'False'

@@ -293,6 +293,24 @@ TEST(ForgetGone, AFailedStrangerOnlyWhereAnotherAnswersFromItsAddress) {
   EXPECT_THAT(words(s.run()), ElementsAre("hold UnknownOwner")) << "it owns a slot";
 }
 
+TEST(ForgetGone, ARemovedNodeThatARestoredVolumeHasMadeKnownAgain) {
+  Scene s(1, 1);
+  s.desired.spec.persistence.mode = PersistenceMode::kLog;
+  s.formed();
+  s.remember();
+  const auto forgets = [&s] {
+    return std::ranges::count_if(s.run().steps, [](const Step& step) { return std::holds_alternative<Forget>(step); });
+  };
+  const NodeId removed = node_id(15);
+  s.desired.status.nodes.push_back({.id = removed, .instance = {0, 2}, .ended = Evidence::kProcessReaped});
+  s.remember();
+  EXPECT_THAT(s.desired.status.forgotten_nodes, ElementsAre(removed));
+  peers_of(s.node({0, 0})).push_back({.id = removed, .host = "10.1.1.1", .port = 1, .bus_port = 2});
+  EXPECT_EQ(forgets(), 0) << "it may run";
+  peers_of(s.node({0, 0})).back().failed = true;
+  EXPECT_EQ(forgets(), 1);
+}
+
 // ---- take-over by proof of death ----
 
 Scene one_plus_one() {

@@ -928,6 +928,10 @@ spec:
                       message: {type: string, description: The same in words.}
                       keysBefore: {type: integer, format: int64, minimum: 0, description: At the operator's last look.}
                       keysAfter: {type: integer, format: int64, minimum: 0, description: At its first look afterwards.}
+                forgottenNodes:
+                  type: array
+                  description: The IDs of the last 100 removed nodes, which a restored volume may still know.
+                  items: {type: string, description: A node ID.}
                 conditions:
                   description: The troubleshooting page of the manual has an entry for each type.
                   type: array
