@@ -15,6 +15,7 @@ using sim::Persistence;
 
 constexpr Millis kTimeToSettle = 60s;
 constexpr Millis kWritePeriod = 50ms;
+constexpr uint64_t kSeedsPerIdleRun = 10;
 constexpr size_t kFirstKeys = 40;  // of each primary
 // The shard that a scale-in removes has the longest log, so a choice by offsets would be wrong.
 constexpr int kOverwrites = 4;
@@ -70,10 +71,18 @@ class Run {
   }
 
  private:
+  // Files that lag may lack the deletion of moved keys. Their shard then stays, since it may have the only copy.
+  bool keeps_moved_keys() const {
+    const bool may_lag = setup_.persistence == Persistence::kEverySecond || setup_.persistence == Persistence::kSnapshot;
+    const std::optional<Plan>& plan = cluster_.last_plan();
+    return may_lag && plan && cluster_.has_shown("DataLost") && std::ranges::count(plan->holds, "HoldsKeys", &Hold::name) != 0;
+  }
+
   bool demand_settled(const char* invariant) {
     if (!is_waiting_ && cluster_.settle(kTimeToSettle)) return true;
     // The last release has waits after a single fault too, which this one has mended.
     is_waiting_ = checker_.faults() > (mishaps_.harmless_strikes() > 0 || setup_.is_released ? 0 : 1);
+    is_waiting_ |= checker_.faults() > 0 && keeps_moved_keys();
     if (!is_waiting_) nodes_.broken(invariant, "the cluster is not as its spec says");
     return false;
   }
@@ -90,7 +99,9 @@ class Run {
     nodes_.write_at_each_primary(kFirstKeys, kOverwrites);
     cluster_.run_for(100ms);
     mishaps_.take_snapshots();
-    nodes_.write_every(kWritePeriod);
+    // Without writes, several timelines begin at one offset.
+    const bool is_idle = order_.change == nullptr && order_.seed % kSeedsPerIdleRun == 0;
+    if (!is_idle) nodes_.write_every(kWritePeriod);
     return cluster_.run_for(1s);
   }
 
