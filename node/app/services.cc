@@ -73,7 +73,8 @@ class AdminBridge final : public admin::AdminHost {
     const commands::ReplicationStatus replication = node_.replica_commands().replication_status();
     facts.offset = replication.offset;
     facts.link = link_of(replication);
-    facts.in_sync = replication.is_primary || (facts.link == admin::ReplicationLink::kUp && !facts.view->is_non_member());
+    const bool applies = facts.link == admin::ReplicationLink::kUp && !node_.replication().is_stalled();
+    facts.in_sync = replication.is_primary || (applies && !facts.view->is_non_member());
     if (replication.is_primary) facts.in_sync_replicas = node_.hand_over().synced_replicas();
     facts.migration = facts_of(node_.slot_moves().log().last_export());
     metrics::PersistencePart files = node_.persistence().measure();

@@ -3,7 +3,7 @@ guccho_library(guccho_cluster
           election.cc electorate.cc epochs.cc failure.cc forgotten_votes.cc generation.cc gossip.cc handshake.cc heartbeat.cc
           links.cc manual_failover.cc member.cc member_wait.cc members.cc
           nodes_conf.cc own_file.cc ownership.cc packet.cc peer_version.cc peers.cc
-          replica_migration.cc requests.cc roster.cc
+          fitness.cc replica_migration.cc requests.cc roster.cc
           saving.cc shard_moves.cc snapshot.cc state.cc view.cc voters.cc whole_slots.cc
           failure_detector.cc membership.cc roster_store.cc slot_owners.cc step_check.cc
           copy_age.cc election_timing.cc reelection.cc voting.cc

@@ -245,6 +245,7 @@ struct FilesEnded {};
 struct Fitness {
   bool files_fail = false;  // as a primary, this node refuses writes, since it cannot write its data files
   bool stopping = false;
+  bool is_stalled = false;  // as a replica, this node has applied no write for the node timeout
   friend bool operator==(const Fitness&, const Fitness&) = default;
 };
 

@@ -123,7 +123,7 @@ void on_heartbeat(Core& c, const MessageReceived& e) {
   const bus::Header& h = m.header;
   const auto& body = std::get<bus::PingBody>(m.body);
   // Without an answer the sender's handshake ends too.
-  if (h.type == MessageType::kMeet && (!admits(c, h) || is_from_rival_cluster(c, m))) return;
+  if (h.type == MessageType::kMeet && (refuses_meets(c) || !admits(c, h) || is_from_rival_cluster(c, m))) return;
   if (h.type != MessageType::kPong) {
     learn_own_address(c, e);
     if (h.type == MessageType::kMeet) on_meet(c, e);

@@ -402,6 +402,9 @@ void on_event(Core& c, const ClientRequest& e) {
         Reply{.request = e.id,
               .result = refuse(Kind::kStateNotSaved, "ERR StateNotSaved: nothing was changed: " + c.disk_error)});
   }
+  if (const auto fit = check_fitness(c, e.request); !fit) {
+    return c.emit(Reply{.request = e.id, .result = std::unexpected(fit.error())});
+  }
   std::optional<Answer> known = std::visit([&](const auto& r) { return answer_to(c, e.id, r); }, e.request);
   if (!known) return;
   Answer& answer = *known;

@@ -232,6 +232,10 @@ void end_manual_failover(Core& c);
 void relieve_failing_primary(Core& c);
 Answer request_failover(Core& c, const request::Failover& order);
 
+// fitness.cc
+OrRefusal<void> check_fitness(const Core& c, const Request& request);
+bool refuses_meets(const Core& c);
+
 // absence.cc: back after not running for a while.
 void on_event(Core& c, const WasAbsent& e);
 void on_new_link(Node& node);

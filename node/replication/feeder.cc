@@ -182,12 +182,10 @@ void Feeder::note_member(const cluster::ReplicaProgress& progress) {
 }
 
 // The replica may have a newer link already.
-void Feeder::forget_member(const ReplicaFeed& feed) {
-  const auto is_same = [&](const auto& f) {
-    return !f->dead && f->hello.node == feed.hello.node && f->boot == feed.boot;
-  };
+void Feeder::forget_member(const NodeId& replica, uint64_t boot) {
+  const auto is_same = [&](const auto& f) { return !f->dead && f->hello.node == replica && f->boot == boot; };
   if (std::ranges::any_of(feeds_, is_same)) return;
-  node_.member_gate().forget(feed.hello.node, feed.boot);
+  node_.member_gate().forget(replica, boot);
   if (!thread_.stopping.load()) thread_.report_to_core();
 }
 

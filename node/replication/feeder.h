@@ -57,7 +57,7 @@ class Feeder {
 
   // ---- the progress of replicas ----
   void note_member(const cluster::ReplicaProgress& progress);
-  void forget_member(const ReplicaFeed& feed);
+  void forget_member(const NodeId& replica, uint64_t boot);
   // Clients that wait for replicas must be looked at.
   void note_progress() { has_progress_ = true; }
   bool take_progress() { return std::exchange(has_progress_, false); }

@@ -33,6 +33,9 @@ class Follower {
   // ---- any thread ----
   bool is_link_up() const { return link_up_.load(std::memory_order_relaxed); }
   void set_link_up(bool up) { link_up_.store(up); }
+  // Why this replica has applied no write for the node timeout, as a literal. Null: it is not stalled.
+  const char* stall_cause() const { return stall_cause_.load(); }
+  void set_stall_cause(const char* cause) { stall_cause_.store(cause); }
   // See cluster::ReplicationStatus.
   uint64_t boot() const { return boot_.load(); }
   void set_boot(uint64_t boot) { boot_.store(boot); }
@@ -57,6 +60,7 @@ class Follower {
   Feeder& feeder_;
   uint64_t bytes_received_ = 0;
   std::atomic<bool> link_up_{false};
+  std::atomic<const char*> stall_cause_{nullptr};
   std::atomic<uint64_t> boot_{0};
   std::atomic<int64_t> in_file_{-1};
   std::atomic<bool> diverged_{false};

@@ -50,6 +50,7 @@ PrimaryLink::PrimaryLink(const ThreadContext& thread, Follower& follower, Feeder
 }
 
 PrimaryLink::~PrimaryLink() {
+  follower_.set_stall_cause(nullptr);
   if (stream_.is_open()) thread_.poller.remove(stream_.fd());
 }
 
@@ -215,6 +216,7 @@ void PrimaryLink::watch() {
 // While this thread waits for workers, or loads: the primary must not take that for a dead replica.
 void PrimaryLink::say_alive() {
   const Instant now = monotonic_now();
+  review_stall(now);
   if ((state_ != State::kTransfer && state_ != State::kOnline) || now - last_sign_ < kSignPeriod) return;
   last_sign_ = now;
   out_.append("\n");
@@ -334,6 +336,7 @@ void PrimaryLink::turn(Instant now) {
     refresh_address();
     connect();
   }
+  review_stall(now);
   if (state_ == State::kOnline) acknowledge(now);
   if (state_ == State::kOnline) send_receipt();
   const Millis node_timeout = thread_.node.config()->cluster_node_timeout;

@@ -27,6 +27,7 @@
 #include "node/net/poller.h"
 #include "node/net/psync.h"
 #include "node/net/stream.h"
+#include "node/replication/stall_watch.h"
 #include "node/replication/transfer.h"
 #include "node/resp/buffer.h"
 #include "node/resp/parser.h"
@@ -114,6 +115,7 @@ class PrimaryLink final : public EventHandler {
   bool write_out();
   void watch();
   void say_alive();
+  void review_stall(Instant now);
 
   const ThreadContext& thread_;
   Follower& follower_;
@@ -158,6 +160,7 @@ class PrimaryLink final : public EventHandler {
   int64_t acknowledged_in_file_ = -1;
   int64_t requested_at_ = -1;  // the offset of the last request for an acknowledgement
   Instant last_ack_{};
+  StallWatch stall_watch_;
 
   // For CLIENT LIST; as in Redis a partial resynchronisation goes on as the same client.
   uint64_t client_id_ = 0;

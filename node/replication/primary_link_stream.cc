@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/base/log.h"
 #include "node/commands/dialects.h"
 #include "node/commands/log_notes.h"
 #include "node/locks/record.h"
@@ -111,9 +112,32 @@ void PrimaryLink::acknowledge(Instant now) {
   send(b.view());
 }
 
+// The link stays, since the primary's buffer spares a full sync after the stall.
+void PrimaryLink::review_stall(Instant now) {
+  const int64_t applied = applier_.applied_offset();
+  const bool has_unapplied = applied != applier_.read_offset();
+  const bool has_waiting_writes = state_ == State::kOnline && (has_unapplied || !reading_);
+  const Micros stalled_for = stall_watch_.measure(now, applied, has_waiting_writes);
+  const bool is_stalled = stalled_for > Micros(0) && stalled_for > thread_.node.config()->cluster_node_timeout;
+  if (is_stalled == (follower_.stall_cause() != nullptr)) return;
+  if (!is_stalled) {
+    follower_.set_stall_cause(nullptr);
+    if (state_ == State::kOnline) log::notice("This replica applies its primary's writes again");
+    return;
+  }
+  const char* cause = has_unapplied ? "ReplicaStalled: a script or a long command keeps it from applying writes"
+                                    : "ReplicaStalled: it lacks memory for its primary's writes, or its AOF is too slow";
+  follower_.set_stall_cause(cause);
+  log::warning("{}", cause);
+  if (std::exchange(receipted_, -1) < 0) return;
+  const std::string_view request[] = {"REPLCONF", "STALLED"};
+  resp::append_request(out_, request);
+  (void)write_out();  // a broken link is noticed when it is read
+}
+
 // A promotion applies all that was received. With `appendfsync always` the writes must also outlast this process.
 void PrimaryLink::send_receipt() {
-  if (!thread_.node.view()->primary_keeps_roster()) return;
+  if (!thread_.node.view()->primary_keeps_roster() || follower_.stall_cause() != nullptr) return;
   int64_t received = applier_.read_offset();
   const auto config = thread_.node.config();
   const int64_t in_file = follower_.in_file();

@@ -47,7 +47,7 @@ ReplicaFeed::~ReplicaFeed() {
 void ReplicaFeed::fail(const std::string& why) {
   if (dead) return;
   dead = true;
-  if (boot != 0) feeder_.forget_member(*this);
+  end_receipts();
   if (hello.rdb_only && state == State::kSent) return;
   log::warning("Connection with replica {}:{} lost: {}", ip, hello.listening_port, why);
 }
@@ -87,8 +87,13 @@ bool ReplicaFeed::take_receipt(std::span<const std::string_view> args) {
   return !dead;
 }
 
-// A replica sends nothing but REPLCONF ACK, with FACK behind it when it has an append-only file, and REPLCONF RECEIVED.
-// Anything else is ignored, as redis-server does with its replies.
+// The replica leaves the roster, until it sends its next receipt.
+void ReplicaFeed::end_receipts() {
+  if (const uint64_t former = std::exchange(boot, 0)) feeder_.forget_member(hello.node, former);
+}
+
+// A replica sends nothing but REPLCONF ACK, with FACK behind it when it has an append-only file, and REPLCONF RECEIVED
+// and STALLED. Anything else is ignored, as redis-server does with its replies.
 void ReplicaFeed::take_requests() {
   for (;;) {
     const resp::ParseStatus s = parser_.next(in_.view(), {});
@@ -99,6 +104,7 @@ void ReplicaFeed::take_requests() {
     if (!args.empty()) session_.last_command = commands::resolve(args);
     const bool is_replconf = role_of(session_.last_command) == commands::Role::kReplconf;
     if (args.size() >= 2 && is_replconf && args[1] == "RECEIVED" && !take_receipt(args)) return;
+    if (args.size() == 2 && is_replconf && args[1] == "STALLED") end_receipts();
     if (args.size() >= 3 && is_replconf && (args[1] == "ACK" || args[1] == "ack")) {
       int64_t offset = 0;
       std::from_chars(args[2].data(), args[2].data() + args[2].size(), offset);

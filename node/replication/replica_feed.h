@@ -90,6 +90,7 @@ class ReplicaFeed final : public EventHandler {
   void take_requests();
   // False: the link has ended over it.
   bool take_receipt(std::span<const std::string_view> args);
+  void end_receipts();
   bool write_queued();
   bool write_file();
   bool write_log(int64_t committed);

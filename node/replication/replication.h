@@ -94,6 +94,7 @@ class Replication {
   // Received and sent since the start, as of a tenth of a second ago.
   std::pair<uint64_t, uint64_t> bytes() const;
   cluster::ReplicationStatus status_event() const;
+  bool is_stalled() const { return follower_.stall_cause() != nullptr; }
   bool link_up() const { return follower_.is_link_up(); }
   // Replicas that are online and acknowledged within min-replicas-max-lag.
   uint64_t good_replicas() const { return good_replicas_.load(std::memory_order_relaxed); }

@@ -121,6 +121,7 @@ commands::ReplicationStatus Replication::status() const {
   s.in_file = ReplOffset(follower_.in_file());
   if (s.is_primary) s.offset = ReplOffset(node_.replication_log().head());
   s.applied = ReplOffset(offset());
+  if (const char* cause = follower_.stall_cause()) s.sync_error = cause;
   return s;
 }
 
@@ -150,6 +151,7 @@ void Replication::measure(metrics::Snapshot& into) const {
   into.replication = published_.part;
   for (size_t i = 0; i < kCounters.size(); ++i) into.replication.*kCounters[i] -= at_reset_[i];
   if (published_.status.is_primary) into.replication.offset = node_.replication_log().head();
+  if (const char* cause = follower_.stall_cause()) into.replication.sync_error = cause;
   into.replication.diverged = follower_.has_diverged();
   into.replication.divergences = follower_.divergences();
   into.replication.waiters = waiters_.size();

@@ -152,7 +152,7 @@ void Control::take_posted() {
   take_resolved();
   for (const cluster::Event& e : events) step(e);
   for (Request& r : requests) {
-    if (refuse_role(r)) continue;
+    report_fitness();
     // What the others do depends on the data.
     if (node_.files().is_restoring() && !std::holds_alternative<cluster::request::Meet>(r.request)) {
       r.done(cluster::refuse(cluster::Refusal::Kind::kLoading, "LOADING Redis is loading the dataset in memory"),
@@ -178,15 +178,11 @@ void Control::take_posted() {
   }
 }
 
-// Whoever stops has handed its role over, and would only have to do it again.
-bool Control::refuse_role(const Request& r) const {
-  const auto* failover = std::get_if<cluster::request::Failover>(&r.request);
-  if (failover == nullptr || failover->mode != cluster::request::Failover::Mode::kDefault) return false;
-  if (!node_.state().shutdown.is_requested()) return false;
-  r.done(cluster::refuse(cluster::Refusal::Kind::kStopping,
-                         "ERR This node is stopping and takes no primary's role, please use CLUSTER FAILOVER FORCE"),
-         false);
-  return true;
+void Control::report_fitness() {
+  const cluster::Fitness fitness{.files_fail = node_.persistence().refuses_writes(*node_.state().config()),
+                                 .stopping = node_.state().shutdown.is_requested(),
+                                 .is_stalled = node_.replication().is_stalled()};
+  if (std::exchange(reported_fitness_, fitness) != fitness) step(fitness);
 }
 
 void Control::report_node_state() {
@@ -197,9 +193,7 @@ void Control::report_node_state() {
     reported_databases_ = databases;
     step(cluster::DatasetStatus{non_empty, databases});
   }
-  const cluster::Fitness fitness{.files_fail = node_.persistence().refuses_writes(*node_.state().config()),
-                                 .stopping = node_.state().shutdown.is_requested()};
-  if (std::exchange(reported_fitness_, fitness) != fitness) step(fitness);
+  report_fitness();
   if (cluster::LightMessages report = publisher_->take_report(); report != cluster::LightMessages())
     step(std::move(report));
   cluster::ReplicationStatus status = node_.replication().status_event();

@@ -105,7 +105,7 @@ class Control {
   void close_silent_links();
   void close_plain_links();
   void take_posted();
-  bool refuse_role(const Request& request) const;
+  void report_fitness();
   void report_node_state();
   void publish_links();
   void lose(cluster::LinkId id, cluster::Event event);

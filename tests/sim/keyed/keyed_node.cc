@@ -98,7 +98,7 @@ void KeyedNode::on_stop() {
   data_ = DataCopy::of_new_data(cluster_.new_timeline());
   link.reset(0);
   gate.reset();
-  is_loaded_ = is_stopping_ = refuses_writes_ = is_sync_due_ = false;
+  is_loaded_ = is_stopping_ = is_stalled_ = refuses_writes_ = is_sync_due_ = false;
   lost_while_loading_.clear();
   reported_end_.reset();
   history_of_files_.reset();
@@ -114,7 +114,11 @@ void KeyedNode::reconfigure(const NodeSettings& settings) {
 
 void KeyedNode::set_stopping() {
   is_stopping_ = true;
-  post(cluster::Fitness{.stopping = true});
+  report_fitness();
+}
+
+void KeyedNode::report_fitness() {
+  post(cluster::Fitness{.stopping = is_stopping_, .is_stalled = is_stalled_});
 }
 
 Volume KeyedNode::snapshot_of_volume() const {
@@ -293,6 +297,10 @@ void KeyedNode::tick() {
   log_epoch();
   gate.release();
   link.tick();
+  if (is_stalled_ != link.is_stalled()) {
+    is_stalled_ = !is_stalled_;
+    report_fitness();
+  }
   if (std::exchange(reported_end_, data_.end()) != data_.end()) post(dataset_status());
   report();
 }

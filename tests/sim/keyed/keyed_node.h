@@ -75,6 +75,7 @@ class KeyedNode final : public CoreProcess {
   ReplyGate gate;
 
  private:
+  void report_fitness();
   void on_effect(const cluster::Effect& effect) override;
   void on_view(const cluster::View* old) override;
   void on_stop() override;
@@ -95,6 +96,7 @@ class KeyedNode final : public CoreProcess {
   NodeSettings settings_;
   bool is_loaded_ = false;
   bool is_stopping_ = false;
+  bool is_stalled_ = false;
   bool refuses_writes_ = false;
   bool is_sync_due_ = false;
   uint64_t ticks_ = 0;

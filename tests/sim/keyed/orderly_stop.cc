@@ -37,8 +37,9 @@ class OrderlyStop : public std::enable_shared_from_this<OrderlyStop> {
 
   void hand_over(const Action& then) {
     std::vector<KeyedNode*> heirs = node_.synced_replicas();
-    std::erase_if(heirs,
-                  [this](const KeyedNode* heir) { return heir->is_stopping() || !cluster_.reaches(node_, *heir); });
+    std::erase_if(heirs, [this](const KeyedNode* heir) {
+      return heir->is_stopping() || heir->link.is_stalled() || !cluster_.reaches(node_, *heir);
+    });
     if (heirs.empty() || node_.view()->self().slot_count == 0) return then();
     KeyedNode* heir = std::ranges::max(heirs, {}, [](const KeyedNode* node) { return node->data().end(); });
     const auto is_refused = std::make_shared<bool>(false);

@@ -46,6 +46,7 @@ void ReplicaLink::disconnect() {
   peer_ = nullptr;
   ++connection_;
   is_pull_due_ = false;
+  without_room_since_.reset();
   next_attempt_ = cluster_.now() + kRetryPeriod;
 }
 
@@ -59,6 +60,11 @@ void ReplicaLink::later(Micros most, std::function<void()> action) {
 
 bool ReplicaLink::is_fed_by(const KeyedNode& primary) const {
   return state_ == State::kOnline && peer_ == &primary && peer_run_ == primary.incarnation();
+}
+
+// The last release does not notice a stall.
+bool ReplicaLink::is_stalled() const {
+  return self_.keeps_histories() && without_room_since_ && cluster_.now() - *without_room_since_ > self_.node_timeout();
 }
 
 // A primary closes its links when it gets another replication ID, or becomes a replica.
@@ -171,7 +177,11 @@ void ReplicaLink::pull() {
   if (state_ != State::kOnline || !cluster_.reaches(self_, *peer_) || !is_intact()) return;
   last_io_ = cluster_.now();
   for (const DataCopy::Record& record : peer_->data().records_after(self_.data().end())) {
-    if (self_.data().keys().size() + record->added.size() > self_.room_for_keys()) break;
+    if (self_.data().keys().size() + record->added.size() > self_.room_for_keys()) {
+      without_room_since_ = without_room_since_.value_or(cluster_.now());
+      break;
+    }
+    without_room_since_.reset();
     self_.apply(record);
   }
   send_receipt();
@@ -179,7 +189,7 @@ void ReplicaLink::pull() {
 }
 
 void ReplicaLink::send_receipt() {
-  if (state_ != State::kOnline || !self_.view()->primary_keeps_roster()) return;
+  if (state_ != State::kOnline || !self_.view()->primary_keeps_roster() || is_stalled()) return;
   const bool syncs_first = self_.files.mode() == Persistence::kAlways;
   self_.volume.kept_boot = syncs_first ? boot_ : 0;
   const cluster::ReplicaProgress receipt{self_.id(), boot_, syncs_first ? self_.files.synced() : self_.data().end()};

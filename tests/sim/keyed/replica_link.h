@@ -24,6 +24,7 @@ class ReplicaLink {
   // Whether the stream of this process of the node arrives here.
   bool is_fed_by(const KeyedNode& primary) const;
   const std::string& sync_error() const { return sync_error_; }
+  bool is_stalled() const;
   uint64_t boot() const { return boot_; }
 
   // Called at each start. A boot ID of 0 stands for a new one.
@@ -63,6 +64,7 @@ class ReplicaLink {
   Instant next_attempt_{};
   Instant last_io_{};
   std::optional<Instant> down_since_;
+  std::optional<Instant> without_room_since_;
 };
 
 }  // namespace guccho::sim

@@ -51,7 +51,8 @@ void ReplyGate::describe(cluster::ReplicationStatus& status) {
   std::erase_if(feeds_, [this](const auto& entry) {
     const KeyedNode& replica = cluster_.process(entry.first);
     const bool is_silent = replica.host_silent() || !cluster_.reaches(replica, self_);
-    return is_silent ? cluster_.now() - entry.second.heard > 2 * self_.node_timeout() : !replica.link.is_fed_by(self_);
+    if (is_silent) return cluster_.now() - entry.second.heard > 2 * self_.node_timeout();
+    return !replica.link.is_fed_by(self_) || replica.link.is_stalled();
   });
   status.rule_version = wait_.rule().version;
   for (const auto& [index, feed] : feeds_) status.replicas.push_back(feed.receipt);

@@ -101,7 +101,8 @@ void read_replication(const sim::KeyedNode& node, NodeStatus& out) {
              : state == State::kConnecting ? ReplicationLink::kConnecting
              : state == State::kOnline     ? ReplicationLink::kUp
                                            : ReplicationLink::kSyncing;
-  out.in_sync = state == State::kOff || (state == State::kOnline && !node.view()->is_non_member());
+  const bool applies = state == State::kOnline && !node.link.is_stalled();
+  out.in_sync = state == State::kOff || (applies && !node.view()->is_non_member());
   for (const sim::KeyedNode* replica : node.synced_replicas()) out.in_sync_replicas.push_back(replica->id());
   out.sync_error = node.link.sync_error();
 }
