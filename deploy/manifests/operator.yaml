@@ -1,5 +1,8 @@
 # The operator for `kubectl apply --server-side -f`, made from deploy/helm/guccho-operator by deploy/manifests/render.sh.
 # Put the image that your nodes can pull in place of guccho:0.4.0.
+#
+# WARNING: a plain `kubectl delete -f` of this file deletes the CRDs, and with them EVERY RedisCluster and its keys.
+# This removes only the operator: kubectl delete -f operator.yaml -l app.kubernetes.io/name=guccho-operator
 apiVersion: v1
 kind: Namespace
 metadata:

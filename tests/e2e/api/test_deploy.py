@@ -83,6 +83,10 @@ class Deploy(unittest.TestCase):
             server.kubectl("apply", "--server-side", "--filename", str(DEPLOY / "manifests" / "operator.yaml"))
             cluster = helm("template", "shop", CHARTS / "redis-cluster")
             server.kubectl("create", "--dry-run=server", "--filename", "-", given=cluster)
+            removed = server.kubectl("delete", "--filename", str(DEPLOY / "manifests" / "operator.yaml"),
+                                     "--selector", "app.kubernetes.io/name=guccho-operator", "--output", "name")
+            self.assertIn("deployment.apps/guccho-operator", removed)
+            self.assertNotRegex(removed, "customresourcedefinition|namespace/")
 
     def test_each_alert_fires_when_it_shall(self) -> None:
         rules = DEPLOY / "prometheus" / "alerts.yaml"
