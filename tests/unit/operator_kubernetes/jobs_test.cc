@@ -58,6 +58,12 @@ TEST_F(Jobs, FieldsBecomeFlags) {
               IsSupersetOf({"--skip-modules", "--accept-rewind=r"}));
 }
 
+TEST_F(Jobs, APodWithoutServiceLinksUsesDns) {
+  EXPECT_THAT(flags_of(backup()), Contains("--from=redis://[$(SHOP_SERVICE_HOST)]:6379"));
+  cluster_.spec.transfers.jobs = R"({"podTemplate": {"spec": {"enableServiceLinks": false}}})";
+  EXPECT_THAT(flags_of(backup()), Contains("--from=redis://shop.web.svc:6379"));
+}
+
 TEST_F(Jobs, ThePodInheritsButNeverPassesForANode) {
   cluster_.labels = {{"team", "web"}};
   cluster_.spec.pod_template = R"({"metadata": {"labels": {"guccho.io/cluster": "shop"},

@@ -92,6 +92,10 @@ json fitted_pod(json pod, const RedisCluster& cluster, const JobOptions& options
   return pod;
 }
 
+bool has_service_links(const RedisCluster& cluster) {
+  return member_at(object_of_text(cluster.spec.transfers.jobs), {"podTemplate", "spec", "enableServiceLinks"}) != false;
+}
+
 bool has_forbidden_job_template(const RedisCluster& cluster, const JobOptions& options) {
   return !options.allow_pod_template &&
          !member_at(object_of_text(cluster.spec.transfers.jobs), {"podTemplate", "spec"}).empty();

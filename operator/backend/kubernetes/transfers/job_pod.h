@@ -30,5 +30,7 @@ json fitted_pod(json pod, const RedisCluster& cluster, const JobOptions& options
 
 // True if spec.jobs.podTemplate has a part that the operator may not apply.
 bool has_forbidden_job_template(const RedisCluster& cluster, const JobOptions& options);
+// Whether the pods of Jobs get the addresses of Services in their environment.
+bool has_service_links(const RedisCluster& cluster);
 
 }  // namespace guccho::ops::kubernetes

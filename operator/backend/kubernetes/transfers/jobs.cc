@@ -33,10 +33,11 @@ bool differ_in(const char* annotation, const json& one, const json& other) {
 }
 
 // Kubernetes gives each container the address of every Service. Unlike a name, that works without DNS.
-std::string service_variable(const std::string& service) {
-  std::string name = service;
+std::string host_of_service(const RedisCluster& cluster) {
+  if (!has_service_links(cluster)) return fmt::format("{}.{}.svc", cluster.key.name, cluster.key.namespace_name);
+  std::string name = cluster.key.name;
   for (char& letter : name) letter = letter == '-' ? '_' : static_cast<char>(std::toupper(letter));
-  return fmt::format("$({}_SERVICE_HOST)", name);
+  return fmt::format("[$({}_SERVICE_HOST)]", name);
 }
 
 // Empty if the cluster has lost nothing.
@@ -106,7 +107,7 @@ class JobBuilder {
   void reach_cluster(std::string_view name) {
     const auto& live = cluster_.status.live;
     const bool uses_tls = live && live->node_tls == NodeTls::kAll;
-    flag(name, fmt::format("{}://[{}]:{}", uses_tls ? "rediss" : "redis", service_variable(cluster_.key.name), kPort));
+    flag(name, fmt::format("{}://{}:{}", uses_tls ? "rediss" : "redis", host_of_service(cluster_), kPort));
     secret_variable("GUCCHO_PASSWORD", applications_secret(cluster_), "password", false);
     // A network plugin may need some seconds to admit a new pod.
     if (!is_old()) switch_on("wait-for-connection");
