@@ -8,6 +8,7 @@
 #include "node/base/crc.h"
 #include "node/base/encoding.h"
 #include "node/base/words.h"
+#include "operator/model/refused_field.h"
 #include "operator/model/releases.h"
 #include "operator/model/render.h"
 #include "operator/settings/step.h"
@@ -174,8 +175,8 @@ Millis grace_of(const RedisClusterSpec& spec) {
 Result<Advanced> advance(const SettingsRecord& stored, const Situation& situation) {
   SettingsStep step(stored, situation);
   const RedisCluster& cluster = situation.cluster;
-  // A spec that the release cannot serve must not open the cluster.
-  if (cluster.spec.paused || !field_too_new(cluster).empty()) {
+  // A refused spec must not open the cluster.
+  if (cluster.spec.paused || !refused_field(cluster).empty()) {
     if (const Status renewed = renew_issued_certificate(step); !renewed) return std::unexpected(renewed.error());
     return std::move(step.out);
   }

@@ -11,6 +11,7 @@
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
 #include "operator/backend/kubernetes/rendering.h"
+#include "operator/model/refused_field.h"
 #include "operator/model/releases.h"
 
 namespace guccho::ops::kubernetes {
@@ -63,7 +64,7 @@ std::string ascii_only(std::string text) {
 }  // namespace
 
 std::optional<ConfigProblem> config_problem(const RedisCluster& cluster) {
-  if (std::string too_new = field_too_new(cluster); !too_new.empty()) return ConfigProblem{std::move(too_new)};
+  if (std::string refused = refused_field(cluster); !refused.empty()) return ConfigProblem{std::move(refused)};
   const auto release = release_of_nodes(cluster);
   for (const auto& [name, since] : kLaterDirectives) {
     if (!release || *release >= *version_numbers(since) || !cluster.spec.config.contains(name)) continue;

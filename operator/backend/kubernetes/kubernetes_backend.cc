@@ -22,6 +22,7 @@
 #include "operator/backend/kubernetes/upkeep/shard_pods.h"
 #include "operator/backend/kubernetes/upkeep/stateful_sets.h"
 #include "operator/backend/kubernetes/volumes.h"
+#include "operator/model/refused_field.h"
 #include "operator/model/releases.h"
 #include "operator/model/render.h"
 
@@ -118,7 +119,7 @@ struct KubernetesBackend::Basis {
 
   // For this revision of the spec.
   std::string revision;
-  std::string too_new;
+  std::string field_refusal;
   std::optional<ConfigProblem> config_problem;
   std::map<int, Refusal> refusals;  // by shard
   Resizer resizer;
@@ -136,10 +137,10 @@ struct KubernetesBackend::Basis {
 
   void judge(const RedisCluster& cluster) {
     std::string present = revision_of(cluster);
-    std::string lacking = field_too_new(cluster);
-    if (present == revision && lacking == too_new) return;
+    std::string field = refused_field(cluster);
+    if (present == revision && field == field_refusal) return;
     revision = std::move(present);
-    too_new = std::move(lacking);
+    field_refusal = std::move(field);
     config_problem = kubernetes::config_problem(cluster);
     refusals.clear();
     resizer = {};

@@ -14,6 +14,7 @@
 #include "operator/backend/local/node_config.h"
 #include "operator/backend/local/ports.h"
 #include "operator/backend/local/rendering.h"
+#include "operator/model/refused_field.h"
 #include "operator/model/releases.h"
 
 namespace guccho::ops::local {
@@ -88,8 +89,8 @@ World world_of(const StateDir& state, const std::vector<PlaceFacts>& all, const 
   if (cluster) {
     world.ended = ended_runs(state, all, cluster->status);
     name_revisions(state, all, *cluster, world);
-    if (const std::string too_new = field_too_new(*cluster); !too_new.empty()) {
-      world.troubles.push_back({"ConfigInvalid", "Refused", too_new});
+    if (const std::string refused = refused_field(*cluster); !refused.empty()) {
+      world.troubles.push_back({"ConfigInvalid", "Refused", refused});
     }
     if (!has_live_settings(*cluster) && password_waits(state, all, cluster->spec)) {
       world.troubles.push_back({"PasswordChangePending", "NodesRun",

@@ -12,6 +12,7 @@
 #include "operator/backend/local/admission.h"
 #include "operator/backend/local/live_settings.h"
 #include "operator/backend/local/node_config.h"
+#include "operator/model/refused_field.h"
 #include "operator/model/releases.h"
 #include "operator/model/render.h"
 
@@ -82,7 +83,7 @@ Result<Rendering> render(const StateDir& state, const std::vector<PlaceFacts>& a
                          InstanceId id, const std::string& revision) {
   const RedisClusterSpec& spec = cluster.spec;
   if (auto ok = admissible(spec); !ok) return std::unexpected(ok.error());
-  if (const std::string too_new = field_too_new(cluster); !too_new.empty()) return fail(too_new);
+  if (const std::string refused = refused_field(cluster); !refused.empty()) return fail(refused);
   if (has_live_settings(cluster)) return render_live(state, cluster, id, revision);
   auto password = password_of(spec.auth);
   if (!password) return std::unexpected(password.error());
