@@ -52,6 +52,8 @@ class Backend {
   virtual Answer store_settings(const RedisCluster& cluster, const SettingsRecord& record, const CallContext& call) = 0;
   // For the next maintain(). A user without a verdict keeps its status.
   virtual void report_users(const ObjectKey& /*cluster*/, const UserVerdicts& /*verdicts*/) {}
+  // No resource has this name, so the users that name it are not ready.
+  virtual Answer report_absent(const ObjectKey& /*cluster*/, const CallContext& /*call*/) { return Answer::accepted(); }
 
   // Makes the places (shard, 0) to (shard, size-1) exist, with their storage. What starts in this shard from now on runs
   // `revision`: the one that was given before keeps what was rendered for it, another one is rendered from the present spec.

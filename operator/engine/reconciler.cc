@@ -235,9 +235,10 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
   auto found = parts_.resources.get(key, {options_.call_timeout, stop});
   // An operator that stands by drops a deleted object too.
   if (found && !*found) {
+    const Answer told = term ? parts_.backend.report_absent(key, write_call(stop)) : Answer::accepted();
     const std::lock_guard lock(mutex_);
     states_.erase(key);
-    return {};
+    return is_failure(told) ? failure(told.reason) : Outcome();
   }
   if (!term) return failure("not leading: " + term.error().text);
   if (!found) return failure(found.error().text);

@@ -325,6 +325,16 @@ void KubernetesBackend::report_users(const ObjectKey& cluster, const UserVerdict
   if (std::exchange(memory.verdicts, verdicts) != verdicts) ++memory.changes;
 }
 
+Answer KubernetesBackend::report_absent(const ObjectKey& cluster, const CallContext& call) {
+  for (const kube::Object& user : copies_.users(cluster).value_or(std::vector<kube::Object>())) {
+    const std::optional<json> changed = user_without_cluster(*user);
+    if (!changed) continue;
+    const auto stored = client_.replace(kube::kRedisUsers, *changed, call, "status");
+    if (!stored && stored.error().kind != kube::Failure::kNotFound) return kube::answer_of(stored.error());
+  }
+  return Answer::accepted();
+}
+
 Answer KubernetesBackend::ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
                                        const CallContext& call) {
   const std::shared_ptr<Basis> basis = basis_of(cluster);

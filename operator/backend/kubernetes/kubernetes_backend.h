@@ -36,6 +36,7 @@ class KubernetesBackend final : public Backend {
   SettingsSources settings_sources(const RedisCluster& cluster, const CallContext& call) override;
   Answer store_settings(const RedisCluster& cluster, const SettingsRecord& record, const CallContext& call) override;
   void report_users(const ObjectKey& cluster, const UserVerdicts& verdicts) override;
+  Answer report_absent(const ObjectKey& cluster, const CallContext& call) override;
   Answer ensure_shard(const RedisCluster& cluster, int shard, int size, const std::string& revision,
                       const CallContext& call) override;
   Answer steer(const ObjectKey& cluster, int shard, const std::string& machine, const CallContext& call) override;

@@ -18,5 +18,7 @@ void keep_network_policy(Upkeep& upkeep);
 
 // users.cc: the Secret and the status of each RedisUser.
 void keep_users(Upkeep& upkeep);
+// The RedisUser with the status NoCluster. Returns nullopt if it has that status already.
+std::optional<json> user_without_cluster(const json& user);
 
 }  // namespace guccho::ops::kubernetes

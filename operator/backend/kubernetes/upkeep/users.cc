@@ -38,8 +38,7 @@ std::optional<UserVerdict> keep_user_secret(Upkeep& upkeep, const RedisUser& use
   return UserVerdict{user.generation, false, refused.reason, upkeep.troubles().back().message};
 }
 
-void write_user_status(Upkeep& upkeep, const json& object, const RedisUser& user, const UserVerdict& verdict) {
-  const json& before = member_at(object, {"status"});
+json status_of_user(const json& before, const UserVerdict& verdict) {
   json ready = {{"type", "Ready"},
                 {"status", verdict.ready ? "True" : "False"},
                 {"reason", verdict.reason},
@@ -49,7 +48,12 @@ void write_user_status(Upkeep& upkeep, const json& object, const RedisUser& user
     if (member_at(old, {"status"}) == ready["status"])
       ready["lastTransitionTime"] = string_at(old, {"lastTransitionTime"});
   }
-  json status = {{"observedGeneration", verdict.generation}, {"conditions", json::array({ready})}};
+  return {{"observedGeneration", verdict.generation}, {"conditions", json::array({ready})}};
+}
+
+void write_user_status(Upkeep& upkeep, const json& object, const RedisUser& user, const UserVerdict& verdict) {
+  const json& before = member_at(object, {"status"});
+  json status = status_of_user(before, verdict);
   if (!user.has_own_password()) status["secretName"] = user_secret_name(upkeep.cluster.key.name, user.name);
   if (status == before) return;
   json changed = object;
@@ -68,6 +72,17 @@ std::optional<UserVerdict> verdict_on(const Upkeep& upkeep, const RedisUser& use
 }
 
 }  // namespace
+
+std::optional<json> user_without_cluster(const json& user) {
+  const json& before = member_at(user, {"status"});
+  for (const json& condition : member_at(before, {"conditions"})) {
+    if (string_at(condition, {"reason"}) == "NoCluster") return std::nullopt;
+  }
+  json changed = user;
+  changed["status"] = status_of_user(
+      before, {user_of(user).generation, false, "NoCluster", "the RedisCluster of spec.clusterName does not exist"});
+  return changed;
+}
 
 void keep_users(Upkeep& upkeep) {
   if (!upkeep.objects.users) return;
