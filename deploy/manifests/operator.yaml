@@ -1409,6 +1409,10 @@ spec:
               restore:
                 description: The outcome of spec.bootstrap.restore.
                 properties:
+                  asked:
+                    description: A checksum of spec.bootstrap.restore. A later edit
+                      gets an event.
+                    type: string
                   backup:
                     description: The ID of the restored backup.
                     type: string

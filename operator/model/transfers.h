@@ -104,6 +104,7 @@ struct RestoreStatus {
   uint64_t keys = 0;
   std::string progress = {};
   std::string checkpoint = {};  // its time; empty: a backup alone was restored
+  std::string asked = {};       // a checksum of spec.bootstrap.restore, so that a later edit gets an event
   friend bool operator==(const RestoreStatus&, const RestoreStatus&) = default;
 };
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "node/base/crc.h"
 #include "operator/model/releases.h"
 #include "operator/plan/standby.h"
 
@@ -74,6 +75,12 @@ std::optional<RestoreStatus> next_restore(const RedisCluster& cluster, const Obs
   return is_known ? std::optional(RestoreStatus{RestoreStatus::Phase::kSkipped}) : std::nullopt;
 }
 
+std::string checksum_of_restore(const RestoreSpec& spec) {
+  const std::string text = fmt::format("{}/{}/{}/{}/{}/{}/{}", spec.store_name, spec.namespace_name, spec.cluster,
+                                       spec.backup, spec.at, spec.may_start_empty, spec.skips_modules);
+  return fmt::format("{:016x}", crc64(0, text));
+}
+
 std::optional<FollowStatus> next_follow(const RedisCluster& cluster, const Observed& observed,
                                         const TransferNews& news) {
   const TransfersStatus& before = cluster.status.transfers;
@@ -127,8 +134,15 @@ News restore_event(const RedisCluster& cluster, const RestoreStatus& ended) {
 std::vector<News> transfer_events(const RedisCluster& cluster, const TransfersStatus& before) {
   const TransfersStatus& now = cluster.status.transfers;
   std::vector<News> out;
-  if (now.restore && now.restore != before.restore && !now.is_restoring())
-    out.push_back(restore_event(cluster, *now.restore));
+  if (now.restore && !now.is_restoring()) {
+    if (!before.restore || before.is_restoring()) {
+      out.push_back(restore_event(cluster, *now.restore));
+    } else if (!before.restore->asked.empty() && before.restore->asked != now.restore->asked) {
+      out.push_back({true, "RestoreSkipped",
+                     "the edit of spec.bootstrap.restore is ignored, since the cluster has run before. To restore "
+                     "other data, make a new RedisCluster"});
+    }
+  }
   if (now.follow != before.follow && now.follows_in(FollowPhase::kTakenOver, FollowPhase::kTakenOver)) {
     const bool is_complete = now.follow->complete == true;
     out.push_back({!is_complete, "TakenOver",
@@ -150,6 +164,9 @@ std::vector<News> advance_transfers(RedisCluster& cluster, Observed& observed) {
   if (status.backup && !cluster.spec.transfers.backup) status.backup->due.reset();
   if (!cluster.spec.paused) {
     status.restore = next_restore(cluster, observed, news);
+    if (status.restore && cluster.spec.transfers.restore) {
+      status.restore->asked = checksum_of_restore(*cluster.spec.transfers.restore);
+    }
     status.follow = next_follow(cluster, observed, news);
   }
   world.troubles.insert(world.troubles.end(), news.troubles.begin(), news.troubles.end());

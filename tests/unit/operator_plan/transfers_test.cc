@@ -59,6 +59,18 @@ TEST_F(TransferPhases, ANewClusterWaitsUntilItsRestoreHasEnded) {
   EXPECT_FALSE(awaited_data(cluster_, observed_));
 }
 
+TEST_F(TransferPhases, AnEditOfAFinishedRestoreGetsOneEvent) {
+  cluster_.spec.transfers.restore = RestoreSpec{.at = "2026-01-01T10:00:00Z"};
+  cluster_.status.transfers.restore = RestoreStatus{RestoreStatus::Phase::kRestored};
+  run_node("", 5);
+  EXPECT_EQ(advance_transfers(cluster_, observed_).size(), 0U) << "an older operator wrote this status";
+  cluster_.spec.transfers.restore = RestoreSpec{.at = "2026-01-01T11:00:00Z"};
+  const std::vector<News> news = advance_transfers(cluster_, observed_);
+  ASSERT_EQ(news.size(), 1U);
+  EXPECT_EQ(news[0].reason, "RestoreSkipped");
+  EXPECT_EQ(advance_transfers(cluster_, observed_).size(), 0U);
+}
+
 TEST_F(TransferPhases, AClusterWithClaimsOrPodsIsNotRestored) {
   cluster_.spec.transfers.restore.emplace();
   observed_.world.unused_claims = {{0, 0}};

@@ -812,6 +812,7 @@ spec:
                       description: Skipped if the cluster was not new or had keys, or the field was removed.
                     backup: {type: string, description: The ID of the restored backup.}
                     checkpoint: {type: string, description: The moment that was restored from the archive.}
+                    asked: {type: string, description: A checksum of spec.bootstrap.restore. A later edit gets an event.}
                     keys: {type: integer, format: int64, description: The keys that were restored.}
                     progress: {type: string, description: Restore progress and estimated time left.}
                 follow:
