@@ -1325,6 +1325,10 @@ spec:
                       format: int32
                       minimum: 0
                       type: integer
+                    silent:
+                      description: It did not answer. The other fields are the last
+                        known ones.
+                      type: boolean
                     slots:
                       description: The ranges that it owns.
                       type: string

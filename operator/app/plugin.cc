@@ -75,9 +75,10 @@ int show_status(const RedisCluster& cluster) {
   if (cluster.status.live) say_access(*cluster.status.live);
   std::vector<std::vector<std::string>> rows = {{"POD", "ROLE", "IN SYNC", "KEYS", "MACHINE", "ZONE", "SLOTS"}};
   for (const NodeSummary& node : cluster.status.nodes) {
-    rows.push_back({pod_of(cluster, node), node.ended ? "ended" : std::string(to_string(node.role)),
-                    node.in_sync ? "yes" : "no", node.slots.empty() ? "" : std::to_string(node.keys), node.machine,
-                    node.zone, node.slots});
+    const bool is_known = !node.ended && !node.is_silent;
+    const std::string_view role = is_known ? to_string(node.role) : node.ended ? "ended" : "unknown";
+    rows.push_back({pod_of(cluster, node), std::string(role), !is_known ? "" : node.in_sync ? "yes" : "no",
+                    is_known && !node.slots.empty() ? std::to_string(node.keys) : "", node.machine, node.zone, node.slots});
   }
   std::vector<size_t> widths(rows[0].size());
   for (const auto& row : rows) {
@@ -123,8 +124,8 @@ int ask_for_restart(const Kubectl& kubectl, const RedisCluster& cluster) {
 }
 
 int open_cli(const Kubectl& kubectl, const RedisCluster& cluster, Kubectl::Words arguments) {
-  const auto node =
-      std::ranges::find_if(cluster.status.nodes, [](const NodeSummary& n) { return n.in_sync && !n.ended; });
+  const auto node = std::ranges::find_if(cluster.status.nodes,
+                                         [](const NodeSummary& n) { return n.in_sync && !n.ended && !n.is_silent; });
   if (node == cluster.status.nodes.end()) return complain(cluster.key.name + " has no node that serves");
   Kubectl::Words flags = {"--stdin"};
   if (::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0) flags.emplace_back("--tty");

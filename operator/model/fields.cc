@@ -200,6 +200,7 @@ NodeSummary node_of(const json& in) {
                      .last_write = text_at(in, "lastWrite"),
                      .last_loss = optional_time_at(in, "lastLoss"),
                      .maxmemory_lowered = in.value("maxmemoryLowered", false),
+                     .is_silent = in.value("silent", false),
                      .restart_due = in.value("restartDue", false),
                      .ending = text_at(in, "ending"),
                      .last_end = last_end_of(in),

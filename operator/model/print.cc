@@ -107,6 +107,7 @@ Ordered node_json(const NodeSummary& in) {
   put(out, "lastWrite", in.last_write);
   if (in.last_loss) out["lastLoss"] = time_text(*in.last_loss);
   if (in.maxmemory_lowered) out["maxmemoryLowered"] = true;
+  if (in.is_silent) out["silent"] = true;
   if (in.restart_due) out["restartDue"] = true;
   put(out, "ending", in.ending);
   if (const auto& end = in.last_end) {

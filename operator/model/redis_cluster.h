@@ -187,6 +187,7 @@ struct NodeSummary {
   std::string last_write = {};    // likewise: its timeline history up to its last write, with one timeline
   std::optional<UnixMillis> last_loss;  // the time of the last loss that it told of, so that each counts once
   bool maxmemory_lowered = false;       // by the operator, for this run: a cache shrinks before its rollout
+  bool is_silent = false;               // it did not answer, so the other fields are its last known ones
   bool restart_due = false;             // the annotation guccho.io/restart means this run
   std::string ending = {};              // why the operator ends this run: the next LastEnd::reason
   std::optional<LastEnd> last_end = {};

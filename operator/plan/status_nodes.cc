@@ -141,6 +141,7 @@ std::optional<NodeSummary> kept_of(const Picture& picture, NodeSummary old, bool
     old.slots.clear();
   }
   // Only a node that answers vouches for these.
+  old.is_silent = true;
   old.copies.reset();
   old.member = false;
   return old;

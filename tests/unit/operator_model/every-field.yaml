@@ -182,6 +182,7 @@ status:
       lastWrite: a1:3:900:900:b2@100
       lastLoss: 2024-05-01T10:10:30.123Z
       maxmemoryLowered: true
+      silent: true
       restartDue: true
       ending: Rollout
       lastEnd: {reason: OOMKilled, time: '2024-05-01T09:00:00.000Z', restarts: 3}

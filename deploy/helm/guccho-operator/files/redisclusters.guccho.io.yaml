@@ -983,6 +983,7 @@ spec:
                       keys: {type: integer, format: int64, minimum: 0, description: When it last served slots.}
                       lastWrite: {type: string, description: The timeline and offset of its last write when it last served slots.}
                       lastLoss: {type: string, format: date-time, description: The time of the last loss that it told of.}
+                      silent: {type: boolean, description: It did not answer. The other fields are the last known ones.}
                       maxmemoryLowered: {type: boolean, description: The operator has shrunk this cache for a rollout.}
                       restartDue: {type: boolean, description: The annotation guccho.io/restart means this process.}
                       ending: {type: string, description: Why the operator ends this process.}
