@@ -72,6 +72,11 @@ class Backend {
   virtual Answer restart(const ObjectKey& cluster, InstanceId id, const Incarnation& incarnation,
                          const CallContext& call) = 0;
 
+  // Returns the refusal that restart() would get for this place, and changes nothing.
+  virtual Answer check_restart(const ObjectKey& /*cluster*/, InstanceId /*id*/, const CallContext& /*call*/) {
+    return Answer::accepted();
+  }
+
   // Asks for the spec's CPU and memory for this incarnation, whose Resizing is possible. If the world will not do that,
   // the answer is a Conflict, and the next look shows the obstacle.
   virtual Answer resize(const RedisCluster& /*cluster*/, InstanceId /*id*/, const Incarnation& /*incarnation*/,

@@ -1,6 +1,8 @@
 // Looking and acting: the two borders between the planner's values and the interfaces of the world and its nodes.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "operator/engine/reconciler.h"
 
 namespace guccho::ops {
@@ -10,6 +12,15 @@ namespace {
 bool may_answer(const Instance& instance) {
   return !instance.endpoints.admin.empty() && !std::holds_alternative<Gone>(instance.life) &&
          !std::holds_alternative<Pending>(instance.life);
+}
+
+// The place that gets slots or a role by this step.
+std::optional<InstanceId> receiver_of(const Step& step) {
+  if (const auto* assign = std::get_if<AssignSlots>(&step)) return assign->at.place;
+  if (const auto* move = std::get_if<MoveSlots>(&step)) return move->target.place;
+  if (const auto* replicate = std::get_if<Replicate>(&step)) return replicate->at.place;
+  if (const auto* failover = std::get_if<Failover>(&step)) return failover->at.place;
+  return std::nullopt;
 }
 
 class Executor {
@@ -49,6 +60,9 @@ class Executor {
     return on(s.at, [&](const NodeRef& ref) { return nodes_.replicate(ref, s.primary.node, call_); });
   }
   Answer operator()(const Failover& s) {
+    if (s.restarts_next) {
+      if (Answer admitted = backend_.check_restart(cluster_.key, *s.restarts_next, call_); !admitted.ok()) return admitted;
+    }
     return on(s.at,
               [&](const NodeRef& ref) { return nodes_.failover(ref, s.mode, s.proof ? &*s.proof : nullptr, call_); });
   }
@@ -101,9 +115,12 @@ Observed ask_nodes(World world, NodeAdmin& nodes, const CallContext& call) {
       continue;
     }
     // An address may be another run's by now: that one is not who was asked.
-    const Instance* asked = observed.world.find(places[i]);
-    if (!asked->incarnation.value.starts_with(answers[i]->instance)) continue;
-    observed.nodes.emplace(places[i], std::move(*answers[i]));
+    Instance& asked = *std::ranges::find(observed.world.instances, places[i], &Instance::id);
+    NodeStatus& status = *answers[i];
+    if (!asked.incarnation.value.starts_with(status.instance)) continue;
+    asked.end_is_ordered |= status.draining;
+    if (asked.is_going() && status.role == Role::kReplica) status.in_sync = false;
+    observed.nodes.emplace(places[i], std::move(status));
   }
   return observed;
 }
@@ -117,6 +134,10 @@ Result<Observed> observe(Backend& backend, NodeAdmin& nodes, const RedisCluster&
 
 Answer execute(const Step& step, const Observed& observed, const RedisCluster& cluster, Backend& backend,
                NodeAdmin& nodes, const CallContext& call) {
+  const std::optional<InstanceId> place = receiver_of(step);
+  if (const Instance* receiver = place ? observed.world.find(*place) : nullptr; receiver && receiver->is_going()) {
+    return Answer::conflict(place->str() + " is terminating");
+  }
   return std::visit(Executor(observed, cluster, backend, nodes, call), step);
 }
 

@@ -116,6 +116,10 @@ struct Instance {
   bool restart_asked = false;  // by `kubectl rollout restart`, after this pod was made
   std::string last_end;        // why the previous process in this pod ended, in CamelCase; empty: none did, or unknown
   Resizing resizing = {};
+  // Its life may not show this yet: its machine is silent, its StatefulSet is deleted, or the node stops by itself.
+  bool end_is_ordered = false;
+
+  bool is_going() const { return end_is_ordered || std::holds_alternative<Terminating>(life); }
   friend bool operator==(const Instance&, const Instance&) = default;
 };
 

@@ -14,7 +14,7 @@ namespace {
 // Enters the bytes of the party's slots. False: the node has not told of them all, as just after a switch.
 bool weigh(const Party& party, std::vector<uint64_t>& bytes) {
   if (party.slots.empty()) return true;
-  if (!party.member->usable() || party.member->status->awaiting_data) return false;
+  if (!party.member->has_loaded() || party.member->status->awaiting_data) return false;
   const NodeStatus& status = *party.member->status;
   SlotSet told;
   for (const SlotRange& range : status.slots) told.insert(range);

@@ -22,7 +22,7 @@ std::optional<std::string> unacquainted(const Picture& picture) {
 
 // Who takes a shard's unowned slots: its primary, or in a new shard the node in place 0.
 const Member* taker_of(const Picture& picture, int shard) {
-  if (const Member* primary = picture.primary_of(shard)) return primary->answers() ? primary : nullptr;
+  if (const Member* primary = picture.primary_of(shard)) return primary->usable() ? primary : nullptr;
   for (const Member& member : picture.members) {
     if (member.place.shard == shard && member.usable() && member.status->role == Role::kPrimary) return &member;
   }

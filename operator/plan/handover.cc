@@ -38,7 +38,6 @@ const Member* successor_of(const Picture& picture, const Member& primary,
   for (const Member* follower : picture.followers(primary.id)) {
     if (!follower->wanted || follower->place.shard != primary.place.shard || !follower->usable()) continue;
     if (!follower->status->in_sync || !follower->instance || follower->instance->evicting || !may(*follower)) continue;
-    if (std::holds_alternative<Terminating>(follower->instance->life)) continue;
     // It would hand the role back.
     if (!follower->status->persistence_error.empty() && primary.usable() && primary.status->persistence_error.empty())
       continue;
@@ -49,7 +48,7 @@ const Member* successor_of(const Picture& picture, const Member& primary,
 
 void leave_evicted(const Picture& picture, Draft& draft) {
   for (const Member& member : picture.members) {
-    if (!member.instance || !member.instance->evicting || !member.usable() || !picture.owns_slots(member.id)) continue;
+    if (!member.instance || !member.instance->evicting || !member.has_loaded() || !picture.owns_slots(member.id)) continue;
     if (member.status->awaiting_data) continue;  // it has nothing to hand over
     if (const Member* heir = successor_of(picture, member, [](const Member&) { return true; })) {
       draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});

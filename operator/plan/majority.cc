@@ -33,7 +33,7 @@ bool is_orphaned(const Picture& picture, const Member& holder) {
 Voters voters_of(const Picture& picture) {
   const ElectorateView* newest = nullptr;
   for (const Member& member : picture.members) {
-    if (!member.usable() || picture.remembered(member.id) == nullptr) continue;
+    if (!member.has_loaded() || picture.remembered(member.id) == nullptr) continue;
     if (is_left_behind(picture, member)) continue;
     const ElectorateView& view = member.status->electorate;
     if (!view.can_decide && !is_orphaned(picture, member)) continue;
@@ -69,9 +69,7 @@ struct Order {
 std::optional<Order> order_for(const Picture& picture, const Voters& voters) {
   for (const Death& death : voters.ended) {
     const Member* heir = picture.owns_slots(death.proof.node) ? heir_of(picture, death) : nullptr;
-    if (heir != nullptr && heir->instance != nullptr && !std::holds_alternative<Terminating>(heir->instance->life)) {
-      return Order{heir, death};
-    }
+    if (heir != nullptr) return Order{heir, death};
   }
   if (!voters.by_list || voters.ended.empty()) return std::nullopt;
   for (const Member& member : picture.members) {

@@ -123,7 +123,7 @@ int Mover::slots_to_show(int left) const {
 // A slot that is open has keys in two places, so that it comes before all others: to where it was on its way.
 void Mover::finish_open() {
   for (const Member& target : picture_.members) {
-    if (!target.answers() || picture_.migrates(target.id)) continue;
+    if (!target.answers() || target.is_going() || picture_.migrates(target.id)) continue;
     SlotSet importing = set_of(target.status->importing);
     importing -= picture_.slots_of(target.id);
     if (importing.empty() || target.status->role != Role::kPrimary) continue;
@@ -262,6 +262,7 @@ std::optional<Obstacle> Mover::unfit(const Party& party) const {
   };
   if (!member.answers()) return because("NodeSilent", "does not answer", false);
   if (member.status->loading) return because("NodeLoading", "is loading its data", true);
+  if (member.is_going()) return because("RoleChanges", "is terminating", true);
   if (member.status->awaiting_data) return because("WithoutData", "waits for a replica to take over", false);
   if (member.status->role != Role::kPrimary) return because("RoleChanges", "is becoming a replica", true);
   // Its place goes, since fewer replicas are asked for or the world takes it away. Its role moves first.
@@ -308,6 +309,7 @@ std::optional<Obstacle> Mover::missing_replicas(const Member& primary) const {
 Obstacle Mover::nobody_in(int shard) const {
   for (const Member& member : picture_.members) {
     if (member.place.shard != shard || member.usable()) continue;
+    if (member.is_going()) return {{"NotThereYet", member.str() + " is terminating"}, true};
     if (member.answers()) return {{"NodeLoading", member.str() + " is loading its data"}, true};
     if (!member.instance) return {{"NotThereYet", member.str() + " does not exist yet"}, true};
     const Life& life = member.instance->life;

@@ -26,8 +26,10 @@ struct Member {
   std::string name = {};               // as the user knows the place
 
   bool answers() const { return status != nullptr; }
-  // Answers and has read its data: can take part.
-  bool usable() const { return status && !status->loading; }
+  bool has_loaded() const { return status && !status->loading; }
+  bool is_going() const { return instance && instance->is_going(); }
+  // Only such a node may get slots or a role, or count as a copy.
+  bool usable() const { return has_loaded() && !is_going(); }
   // The migration that runs from this node; null: none does, or the node is silent.
   const Migration* running_migration() const {
     return status && status->migration && status->migration->state == Migration::State::kRunning ? &*status->migration : nullptr;

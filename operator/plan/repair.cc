@@ -23,13 +23,18 @@ bool acquainted(const Picture& picture, const Member& one, const Member& other) 
   return picture.knows(one, other) && picture.knows(other, one);
 }
 
+// An owner that is going can still hand its data to a new replica.
+bool may_meet(const Picture& picture, const Member& member) {
+  return member.usable() || (member.has_loaded() && picture.owns_slots(member.id));
+}
+
 // The wanted node with the most acquaintances, who know it too: where newcomers are introduced, so that one cluster
 // grows rather than two. Before the formation it is the first place.
 const Member* hub_of(const Picture& picture) {
   const Member* best = nullptr;
   long most = -1;
   for (const Member& member : picture.members) {
-    if (!member.wanted || !member.usable()) continue;
+    if (!member.wanted || !may_meet(picture, member)) continue;
     const long count = std::ranges::count_if(
         picture.members, [&](const Member& other) { return other.answers() && acquainted(picture, member, other); });
     if (count > most) best = &member;
@@ -190,11 +195,11 @@ void introduce(const Picture& picture, Draft& draft) {
   const bool is_large = picture.members.size() > kMostMembersOfSmallCluster;
   for (const Member& viewer : picture.members) {
     // One that is about to leave has to find the others too, until they forgot it.
-    if (!viewer.usable() || (!viewer.wanted && !acquainted(picture, *hub, viewer))) continue;
+    if (!may_meet(picture, viewer) || (!viewer.wanted && !acquainted(picture, *hub, viewer))) continue;
     for (const Member& other : picture.members) {
       // One that is about to leave but owns slots has to be heard, or it could not hand them over.
       const bool needed = other.wanted || picture.owns_slots(other.id);
-      if (!needed || !other.usable() || other.place == viewer.place || !other.instance) continue;
+      if (!needed || !may_meet(picture, other) || other.place == viewer.place || !other.instance) continue;
       const bool stranger = &viewer == hub ? !acquainted(picture, viewer, other) : cut_off(picture, *hub, viewer, other);
       if (!stranger && !looks_elsewhere(picture, viewer, other)) continue;
       if (is_large && stranger && &viewer != hub && ++beside_gossip > kMostMeetsBesideGossip) continue;
@@ -211,7 +216,7 @@ void attach_replicas(const Picture& picture, Draft& draft) {
   for (const Member& member : picture.members) {
     if (!member.usable() || picture.owns_slots(member.id)) continue;
     const Member* primary = picture.primary_of(member.place.shard);
-    if (!primary || !primary->usable() || primary->status->role != Role::kPrimary) continue;
+    if (!primary || !primary->has_loaded() || primary->status->role != Role::kPrimary) continue;
     if (!picture.knows(member, *primary)) continue;  // to be introduced first
     const NodeStatus& status = *member.status;
     if (status.role == Role::kReplica) {

@@ -65,8 +65,7 @@ std::optional<std::string> unrest(const Picture& picture, const Rollout& rollout
   if (std::string silence = first_unheard(picture); !silence.empty()) return silence;
   for (const Member& member : picture.members) {
     if (!member.answers()) continue;
-    if (member.instance && std::holds_alternative<Terminating>(member.instance->life))
-      return member.str() + " is ending";
+    if (member.is_going()) return member.str() + " is ending";
     if (&member == candidate) continue;
     // One that is behind is not waited for: perhaps its revision keeps it from being ready.
     const bool renewed = std::ranges::find(rollout.behind, &member) == rollout.behind.end();
@@ -161,7 +160,7 @@ bool renew_primary(const Picture& picture, const Rollout& rollout, const Member&
   const auto renewed = [&](const Member& member) { return std::ranges::count(rollout.behind, &member) == 0; };
   const auto reachable = [&](const Member& member) { return renewed(member) && !has_stale_name(picture, member); };
   if (const Member* heir = successor_of(picture, primary, reachable)) {
-    draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});
+    draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt, primary.place});
     return true;
   }
   // The replicas of other shards restart meanwhile, so that their waits overlap.

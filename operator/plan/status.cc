@@ -150,6 +150,7 @@ Reason StatusMaker::is_degraded(const std::optional<std::string>& unformed) cons
   if (!picture_.all_wanted_answer) return make("InstanceSilent", picture_.first_silence());
   for (const Member& member : picture_.members) {
     if (!member.wanted || member.joining || !member.answers() || picture_.owns_slots(member.id)) continue;
+    if (member.is_going()) return make("ReplicaNotInSync", member.str() + " is terminating");
     if (member.status->role == Role::kPrimary) {
       return make("LonePrimary", fmt::format("{} follows nobody and owns no slots", member.str()));
     }

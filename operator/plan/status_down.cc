@@ -107,7 +107,7 @@ std::vector<DownShard> down_shards(const Picture& picture, const Draft& draft, U
     const Member* speaker = speaker_for(picture, owner);
     if (speaker == nullptr) {
       if (auto down = without_any_copy(picture, owner)) without_primary.push_back(std::move(*down));
-    } else if (speaker->usable() && !speaker->status->shard_waits.empty()) {
+    } else if (speaker->has_loaded() && !speaker->status->shard_waits.empty()) {
       (speaker->id == owner ? with_primary : without_primary)
           .push_back({speaker->place.shard, std::string(wait_of(*speaker).reason), cause_of_wait(*speaker),
                       command_for(picture, *speaker)});

@@ -21,7 +21,7 @@ bool in_sync_of(const Picture& picture, const Member& member) {
 // The count of a former owner stays until it is a replica in sync, since it measures what may have been lost.
 uint64_t keys_of(const Picture& picture, const Member& member) {
   const NodeStatus& status = *member.status;
-  if (status.role == Role::kReplica ? status.in_sync : member.usable() && !status.awaiting_data) {
+  if (status.role == Role::kReplica ? status.in_sync : member.has_loaded() && !status.awaiting_data) {
     return picture.owns_slots(member.id) ? status.keys : 0;
   }
   const NodeSummary* before = picture.remembered(member.id);

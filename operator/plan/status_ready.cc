@@ -68,12 +68,12 @@ std::optional<Condition> fault_of_answering(const Picture& picture) {
     }
   }
   for (const Member& member : picture.members) {
-    if (member.wanted && member.usable() && !member.status->cluster_ok && picture.owns_slots(member.id)) {
+    if (member.wanted && member.has_loaded() && !member.status->cluster_ok && picture.owns_slots(member.id)) {
       return not_ready("ClusterDown", fmt::format("{} sees the cluster as down", member.str()));
     }
   }
   for (const Member& member : picture.members) {
-    if (member.usable() && picture.owns_slots(member.id) && !member.status->shard_waits.empty()) {
+    if (member.has_loaded() && picture.owns_slots(member.id) && !member.status->shard_waits.empty()) {
       return not_ready("ShardWaits",
                        fmt::format("shard {} does not answer: {}", member.place.shard, cause_of_wait(member)));
     }

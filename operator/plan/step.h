@@ -86,6 +86,8 @@ struct Failover {
   NodeAt at;  // the replica that shall become primary
   FailoverMode mode = FailoverMode::kGraceful;
   std::optional<ProofOfDeath> proof;
+  // The role stays if the world would refuse this restart. The former primary may lack the memory to follow.
+  std::optional<InstanceId> restarts_next = {};
   friend bool operator==(const Failover&, const Failover&) = default;
 };
 // Slots with their keys, from one primary to another.

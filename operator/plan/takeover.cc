@@ -85,10 +85,12 @@ const Member* heir_of(const Picture& picture, const Death& death) {
     if (!in_sync && back && has_keys_of_its_shard(*back->status) && rank_copies(*back->status, *follower->status) >= 0) {
       continue;
     }
-    if (!follower->usable()) continue;
-    if (!best || has_better_copy(picture, *follower, *best)) best = follower;
+    if (!follower->has_loaded()) continue;
+    const bool is_as_good = best && best->is_going() && !has_better_copy(picture, *best, *follower);
+    if (!best || is_as_good || has_better_copy(picture, *follower, *best)) best = follower;
   }
-  return best;
+  // A worse copy must not take its place, since it may return with its files.
+  return best && best->is_going() ? nullptr : best;
 }
 
 void promote(const Picture& picture, const Death& death, const Member& heir, FailoverMode mode, Draft& draft) {

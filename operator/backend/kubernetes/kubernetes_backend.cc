@@ -463,15 +463,19 @@ Answer KubernetesBackend::restart(const ObjectKey& cluster, InstanceId id, const
                                   const CallContext& call) {
   const kube::Object pod = pod_of_run(cluster, id, incarnation);
   if (!pod) return another_run_in(cluster, id);
-  const ObjectKey key = kube::key_of(*pod);
+  if (Answer checked = check_restart(cluster, id, call); !checked.ok()) return checked;
+  const auto removed = client_.remove(kube::kPods, kube::key_of(*pod), {.uid = run_name(incarnation).uid}, call);
+  return removed ? Answer::accepted() : kube::answer_of(removed.error());
+}
+
+Answer KubernetesBackend::check_restart(const ObjectKey& cluster, InstanceId id, const CallContext& call) {
+  const std::string name = pod_name(cluster.name, id);
   const std::shared_ptr<Basis> basis = basis_of(cluster);
   const auto set = basis->shards.find(id.shard);
-  if (set == basis->shards.end()) return Answer::conflict(fmt::format("pod {} has no StatefulSet", key.name));
-  if (member_at(node_status_in(*pod), {"state"}).contains("running")) {
-    if (Answer checked = check_pods(*basis, id.shard, *set->second, pod, call); !checked.ok()) return checked;
-  }
-  const auto removed = client_.remove(kube::kPods, key, {.uid = run_name(incarnation).uid}, call);
-  return removed ? Answer::accepted() : kube::answer_of(removed.error());
+  if (set == basis->shards.end()) return Answer::conflict(fmt::format("pod {} has no StatefulSet", name));
+  const kube::Object pod = copies_.pods().get({cluster.namespace_name, name});
+  const bool runs = pod && member_at(node_status_in(*pod), {"state"}).contains("running");
+  return runs ? check_pods(*basis, id.shard, *set->second, pod, call) : Answer::accepted();
 }
 
 Answer KubernetesBackend::remove_highest(const ObjectKey& cluster, InstanceId highest, const Incarnation& incarnation,

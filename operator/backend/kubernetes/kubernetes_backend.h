@@ -47,6 +47,7 @@ class KubernetesBackend final : public Backend {
   // Refused when the API server would not make the successor of a pod that runs.
   Answer restart(const ObjectKey& cluster, InstanceId id, const Incarnation& incarnation,
                  const CallContext& call) override;
+  Answer check_restart(const ObjectKey& cluster, InstanceId id, const CallContext& call) override;
   Answer remove_highest(const ObjectKey& cluster, InstanceId highest, const Incarnation& incarnation,
                         const CallContext& call) override;
   Answer remove_shard(const ObjectKey& cluster, int shard, const CallContext& call) override;

@@ -244,6 +244,19 @@ class Reader {
     return found == objects_.machines->end() ? nullptr : &found->second;
   }
 
+  // Kubernetes deletes a pod a moment after its StatefulSet was deleted or scaled in.
+  bool is_disowned(InstanceId place, const json& pod) const {
+    const json& owners = part(pod, {"metadata", "ownerReferences"});
+    const auto owner = std::find_if(owners.begin(), owners.end(),
+                                    [](const json& each) { return text(each, {"kind"}) == "StatefulSet"; });
+    if (owner == owners.end()) return false;
+    return std::ranges::none_of(objects_.stateful_sets, [&](const json& set) {
+      const json& replicas = part(set, {"spec", "replicas"});
+      return text(set, {"metadata", "uid"}) == text(*owner, {"uid"}) && replicas.is_number() &&
+             place.ordinal < replicas.get<int>() && !part(set, {"metadata"}).contains("deletionTimestamp");
+    });
+  }
+
   Instance running(InstanceId place, const json& pod) const {
     Instance out;
     out.id = place;
@@ -260,6 +273,10 @@ class Reader {
       out.boot = text(*host, {"status", "nodeInfo", "bootID"});
       out.evicting = part(*host, {"spec", "unschedulable"}) == true;
     }
+    const bool is_deleted = part(pod, {"metadata"}).contains("deletionTimestamp");
+    out.end_is_ordered = is_deleted || is_disowned(place, pod);
+    // Its node gets no signal, so it does not hand its role over by itself.
+    out.evicting |= is_deleted && std::holds_alternative<UnknownLife>(out.life);
     out.incarnation = run_in(place, pod, out.boot);
     out.keeps_files = has_volumes_;
     out.crash_loop = is_in_crash_loop(node_container(pod), now_);

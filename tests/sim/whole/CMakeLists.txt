@@ -32,7 +32,8 @@ set_target_properties(whole_sim PROPERTIES EXCLUDE_FROM_ALL ON)
 add_test(NAME whole_seeds COMMAND whole_sim --seeds 1..1000 --jobs 2)
 # Each of the four seeds has another mode of persistence, and plays a quarter of the faults after each step.
 add_test(NAME whole_sweeps COMMAND whole_sim --sweep --seeds 1..4 --share 4 --jobs 2)
-set_tests_properties(whole_seeds whole_sweeps PROPERTIES PROCESSORS 2 TIMEOUT 900)
+add_test(NAME whole_quota COMMAND whole_sim --change resize --fault quota --seeds 1..4 --share 4 --jobs 2)
+set_tests_properties(whole_seeds whole_sweeps whole_quota PROPERTIES PROCESSORS 2 TIMEOUT 900)
 
 # whole_loss(NAME INVARIANT OPTIONS...): the simulator must find a known loss.
 function(whole_loss name invariant)
@@ -42,6 +43,3 @@ endfunction()
 whole_loss(released_scale_in acknowledged_write_served --released --change scale-in --fault power-cut --seed 2)
 whole_loss(released_old_volume acknowledged_write_served --released --change resize --fault old-volume --seed 1)
 whole_loss(released_copied_volume acknowledged_write_served --released --change resize --fault copied-volume --seeds 1..8)
-# These are losses of the present operator.
-whole_loss(scale_in_taken_back acknowledged_write_served --change scale-in --fault taken-back --seed 4)
-whole_loss(half_a_resize acknowledged_write_served --change resize --fault quota --seed 4)

@@ -51,7 +51,7 @@ void switch_release(OperatedCluster& cluster) {
 
 constexpr Change kChanges[] = {
     {.name = "scale-out", .apply = scale_out, .prepare = [](Setup& setup) { --setup.primaries; }},
-    {.name = "scale-in", .apply = scale_in, .removes_shard = true},
+    {.name = "scale-in", .apply = scale_in},
     {.name = "replicas",
      .apply = change_replicas,
      .prepare = [](Setup& setup) { setup.primaries = setup.replicas = 2; }},

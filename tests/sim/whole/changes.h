@@ -27,7 +27,6 @@ struct Change {
   void (*apply)(OperatedCluster&);
   // Adapts the setup of a sweep.
   void (*prepare)(Setup&) = nullptr;
-  bool removes_shard = false;
   bool mixes_releases = false;
   // No peer is left to notice an old or a copied volume. Only sweeps play such a change.
   bool leaves_one_node = false;

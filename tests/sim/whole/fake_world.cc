@@ -266,17 +266,23 @@ Answer FakeWorld::steer(const ObjectKey&, int shard, const std::string& machine,
   });
 }
 
-Answer FakeWorld::restart(const ObjectKey&, InstanceId id, const Incarnation& incarnation, const CallContext&) {
+Answer FakeWorld::restart(const ObjectKey& cluster, InstanceId id, const Incarnation& incarnation,
+                          const CallContext& call) {
   return perform("restart " + id.str(), [&] {
     const auto it = places_.find(id);
     if (it == places_.end()) return Answer::conflict("no such place");
     if (it->second.instance.incarnation != incarnation) return Answer::conflict("another incarnation runs");
-    if (!fits_quota(it->second, memory_limit_of(templates_.at(it->second.revision)))) {
-      return Answer::refused("the quota has no room for the next pod");
-    }
-    terminate(it->second, Ending::kRestart);
-    return Answer::accepted();
+    Answer checked = check_restart(cluster, id, call);
+    if (checked.ok()) terminate(it->second, Ending::kRestart);
+    return checked;
   });
+}
+
+Answer FakeWorld::check_restart(const ObjectKey&, InstanceId id, const CallContext&) {
+  const auto it = places_.find(id);
+  if (it == places_.end()) return Answer::conflict("no such place");
+  const bool fits = fits_quota(it->second, memory_limit_of(templates_.at(it->second.revision)));
+  return fits ? Answer::accepted() : Answer::refused("the quota has no room for the next pod");
 }
 
 Answer FakeWorld::remove_highest(const ObjectKey&, InstanceId highest, const Incarnation& incarnation,

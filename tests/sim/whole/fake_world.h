@@ -128,6 +128,7 @@ class FakeWorld : public Backend, public NodeAdmin, public ResourceStore, public
                       const CallContext& call) override;
   Answer restart(const ObjectKey& cluster, InstanceId id, const Incarnation& incarnation,
                  const CallContext& call) override;
+  Answer check_restart(const ObjectKey& cluster, InstanceId id, const CallContext& call) override;
   Answer remove_highest(const ObjectKey& cluster, InstanceId highest, const Incarnation& incarnation,
                         const CallContext& call) override;
   Answer remove_shard(const ObjectKey& cluster, int shard, const CallContext& call) override;

@@ -19,7 +19,7 @@ class Mishaps {
     bool is_harmless = false;      // it may cost no acknowledged write, and raise no alarm
     bool needs_files = false;      // it is about volumes with data
     bool needs_histories = false;  // release 0.3.0 loses keys by it
-    bool is_only_by_name = false;  // today's operator loses keys by it, so no run chooses it by itself
+    bool is_only_by_name = false;  // it fills the memory, which takes long, so no run chooses it by itself
   };
   static std::span<const Kind> all_kinds();
 

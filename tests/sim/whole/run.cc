@@ -140,8 +140,6 @@ class Run {
     bool needs_histories = false;  // an earlier fault does
     for (uint64_t events = 2 + nodes_.rng.below(5); events > 0 && nodes_.ok(); --events) {
       if (change == nullptr || nodes_.rng.below(4) == 0) {
-        // The next change may take this one back.
-        if (change != nullptr && change->removes_shard && !demand_settled("settles")) return;
         do {
           change = &any_of(all_changes(), nodes_.rng);
         } while (change->leaves_one_node || (change->mixes_releases && needs_histories));
@@ -197,8 +195,7 @@ Setup setup_of_sweep(const RunOrder& order) {
 
 bool is_promised(const Setup& setup, const Change& change, const Mishaps::Kind& fault) {
   if (fault.is_only_by_name || (fault.needs_files && setup.persistence == Persistence::kNone)) return false;
-  if (fault.needs_histories && (setup.is_released || change.mixes_releases || change.leaves_one_node)) return false;
-  return !((change.removes_shard || change.leaves_one_node) && fault.name == "taken-back");
+  return !fault.needs_histories || !(setup.is_released || change.mixes_releases || change.leaves_one_node);
 }
 
 RunResult run_whole(const RunOrder& order, sim::CoreFactory released_core) {

@@ -96,6 +96,28 @@ TEST(Observation, ARunningPod) {
   EXPECT_TRUE(scene.look().instances[0].ready);
 }
 
+TEST(Observation, APodIsGoingBeforeKubernetesDeletesIt) {
+  Scene scene;
+  json& set = scene.objects.stateful_sets[0];
+  set["metadata"]["uid"] = "set-1";
+  scene.objects.pods = {pod("shop-0-0", "uid-1", running_container())};
+  json& metadata = scene.objects.pods[0]["metadata"];
+  const auto is_going = [&scene] { return scene.look().instances.at(0).is_going(); };
+  EXPECT_FALSE(is_going()) << "an orphan stays";
+  metadata["ownerReferences"] = json::array({json{{"kind", "StatefulSet"}, {"uid", "set-1"}}});
+  EXPECT_FALSE(is_going());
+  set["spec"]["replicas"] = 0;
+  EXPECT_TRUE(is_going());
+  set["spec"]["replicas"] = 1;
+  set["metadata"]["uid"] = "set-2";
+  EXPECT_TRUE(is_going()) << "its StatefulSet was deleted and made again";
+  set["metadata"]["uid"] = "set-1";
+  metadata["deletionTimestamp"] = "2026-01-01T00:00:00Z";
+  scene.objects.machines = only("m1", machine(false));
+  EXPECT_TRUE(is_going());
+  EXPECT_TRUE(scene.look().instances.at(0).evicting) << "a silent kubelet sends no signal";
+}
+
 TEST(Observation, FilesOnAVolumeEndOnlyWithThatVeryClaim) {
   Scene scene;
   scene.cluster.status.nodes[0].volume = "claim-1";

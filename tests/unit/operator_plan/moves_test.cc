@@ -167,6 +167,15 @@ TEST(ScaleOut, PlacesFirstThenAcquaintancesThenReplicasThenSlots) {
   EXPECT_EQ(condition(s.run(), "Ready").status, ConditionStatus::kTrue);
 }
 
+TEST(ScaleOut, NoSlotsMoveToAShardWithAPodThatIsGoing) {
+  for (const int ordinal : {0, 1}) {
+    Scene s = growing(1, 2);
+    ASSERT_THAT(moves_of(s.run()), Not(IsEmpty()));
+    s.instance({1, ordinal}).end_is_ordered = true;
+    EXPECT_THAT(s.run().steps, IsEmpty()) << ordinal;
+  }
+}
+
 TEST(ScaleOut, MovesTheFewestAndEndsEven) {
   for (const auto& [from, to] : std::vector<std::pair<int, int>>{{1, 2}, {3, 4}, {3, 5}, {2, 7}}) {
     Scene s = growing(from, to);
