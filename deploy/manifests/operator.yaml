@@ -1394,6 +1394,12 @@ spec:
                 description: Nodes that own slots.
                 format: int32
                 type: integer
+              provenImage:
+                description: The image that a pod last served with. Jobs use it.
+                type: string
+              provenVersion:
+                description: The release of provenImage.
+                type: string
               readyInstances:
                 description: Primaries that serve and synced replicas.
                 format: int32

@@ -256,6 +256,8 @@ Result<RedisClusterStatus> status_of(const json& in) {
   out.version = text_at(in, "version");
   out.image = text_at(in, "image");
   out.spread = in.value("spread", false);
+  out.proven_image = text_at(in, "provenImage");
+  out.proven_version = text_at(in, "provenVersion");
   const json tolerance = in.value("tolerance", json::object());
   out.tolerance = {text_at(tolerance, "canLose"), text_at(tolerance, "limitedBy")};
   for (const json& down : in.value("shardsDown", json::array())) {

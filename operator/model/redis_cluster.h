@@ -279,6 +279,9 @@ struct RedisClusterStatus {
   std::string version;
   std::string image;
   bool spread = false;
+  // The image that a pod last served with, and its release. Jobs use them, so that a wrong image stops no backup.
+  std::string proven_image;
+  std::string proven_version;
   std::optional<Moves> moves;  // none: every slot is where it shall be
   std::string rebalanced;      // the last value of RedisCluster::rebalance that was carried out
   std::string restarted;       // the last value of RedisCluster::restart that was taken up

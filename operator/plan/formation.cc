@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "operator/plan/behaviours.h"
+#include "operator/plan/canary.h"
 #include "operator/plan/death.h"
 #include "operator/plan/layout.h"
 
@@ -42,7 +43,7 @@ void ensure_places(const Picture& picture, Draft& draft) {
     if (!missing) continue;
     // A newcomer runs what its shard runs; the rollout brings another revision to all of them in turn.
     const auto present = given.find(shard);
-    const std::string revision = present == given.end() ? revision_of(picture.desired) : present->second;
+    const std::string revision = present == given.end() ? CanaryTrial(picture).revision_for(shard) : present->second;
     draft.add(EnsureShard{shard, picture.size_of(shard), revision});
   }
 }

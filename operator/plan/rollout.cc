@@ -11,6 +11,7 @@
 
 #include "operator/model/releases.h"
 #include "operator/plan/behaviours.h"
+#include "operator/plan/canary.h"
 #include "operator/plan/death.h"
 #include "operator/plan/handover.h"
 #include "operator/plan/voters.h"
@@ -22,22 +23,9 @@ bool is_partly(std::string_view revision, std::string_view wanted) {
   return revision.size() > wanted.size() && revision.starts_with(wanted) && revision[wanted.size()] == '+';
 }
 
-bool runs_revision(const Member& member, const std::string& revision) {
-  return member.instance->revision == revision || is_partly(member.instance->revision, revision);
-}
-
 Restart renewal_of(const Picture& picture, const Member& member, const std::string& revision) {
   const Restart::Why why = runs_revision(member, revision) ? Restart::Why::kAsked : Restart::Why::kRollout;
   return restart_of(picture, member, revision, why);
-}
-
-// A node that crashed in a pod of the new revision may crash again, and must not be all that its shard has by then.
-bool crashed_lately(const Picture& picture, const Member& member) {
-  constexpr Millis kWatched = std::chrono::minutes(1);
-  if (!member.instance || member.instance->last_end.empty()) return false;
-  const NodeSummary* before = picture.remembered(member.id);
-  if (!before || before->run != member.instance->incarnation) return true;
-  return before->last_end && picture.observed.world.at - before->last_end->at < kWatched;
 }
 
 // Before a rollback to an older release, settings_keeper.cc sets `cluster-voters classic` on every node.
@@ -102,17 +90,27 @@ const Member* ailing(const Picture& picture, const Rollout& rollout) {
 
 // The revision of the next pod in shards where no node is restarted for it: the nodes run it already, or a person
 // restarts them, or a pod is missing that its present revision may keep from being made.
-void give_revision(const Picture& picture, const Rollout& rollout, bool also_behind, Draft& draft) {
-  for (const auto& [shard, given] : picture.observed.world.revisions) {
+void give_revision(const Picture& picture, const Rollout& rollout, const CanaryTrial& trial, bool also_behind,
+                   Draft& draft) {
+  const auto& templates = picture.observed.world.revisions;
+  const auto is_wanted = [&](const auto& entry) { return entry.second == rollout.revision; };
+  if (trial.is_open() && (trial.canary() != nullptr || std::ranges::any_of(templates, is_wanted))) return;
+  for (const auto& [shard, given] : templates) {
     if (given == rollout.revision || is_partly(given, rollout.revision)) continue;
-    const bool lacks_a_pod = std::ranges::any_of(picture.members, [&](const Member& member) {
-      return member.place.shard == shard && member.instance && member.instance->absent;
-    });
-    if (shard >= picture.shards && !lacks_a_pod) continue;
-    const bool behind =
-        std::ranges::any_of(rollout.behind, [&](const Member* member) { return member->place.shard == shard; });
+    const auto has_member = [&, number = shard](const auto& matches) {
+      return std::ranges::any_of(picture.members, [&](const Member& member) {
+        return member.place.shard == number && member.instance && matches(member);
+      });
+    };
+    const bool lacks_a_pod = has_member([](const Member& member) { return member.instance->absent; });
+    if (!lacks_a_pod && (shard >= picture.shards || trial.is_open())) continue;
+    const bool behind = has_member([&](const Member& member) { return std::ranges::count(rollout.behind, &member) != 0; });
+    const bool had_canary =
+        trial.has_passed() && has_member([&](const Member& member) { return runs_revision(member, rollout.revision); });
     const int size = present_size(picture, shard);
-    if (size > 0 && (also_behind || !behind || lacks_a_pod)) draft.add(EnsureShard{shard, size, rollout.revision});
+    if (size == 0 || !(also_behind || !behind || lacks_a_pod || had_canary)) continue;
+    draft.add(EnsureShard{shard, size, rollout.revision});
+    if (trial.is_open()) return;
   }
 }
 
@@ -257,6 +255,30 @@ bool is_refused(const Picture& picture, const Rollout& rollout, Draft& draft) {
   return false;
 }
 
+void advance_rollout(const Picture& picture, const CanaryTrial& trial, Draft& draft) {
+  Rollout rollout = rollout_of(picture);
+  const bool by_hand = picture.desired.spec.update_strategy == UpdateStrategy::kOnDelete;
+  const bool fits = !is_refused(picture, rollout, draft) && make_room_for(picture, rollout, draft);
+  if (fits) give_revision(picture, rollout, trial, by_hand, draft);
+  if (by_hand) std::erase_if(rollout.behind, [&](const Member* member) { return !picture.restart_asked(*member); });
+  release_extra_replica(picture, rollout, draft);
+  if (!fits || (!by_hand && replace_stuck(picture, rollout, trial, draft)) || rollout.behind.empty()) return;
+  if (!by_hand && resize_in_place(picture, rollout, trial, draft)) return;
+  if (!draft.steps.empty()) {
+    draft.rollout_waits = "other steps come first";
+    return;
+  }
+  if (const Member* member = ailing(picture, rollout); member && !unrest(picture, rollout, draft, member)) {
+    return draft.add(renewal_of(picture, *member, rollout.revision));
+  }
+  if (auto why = unrest(picture, rollout, draft, nullptr)) {
+    draft.rollout_waits = std::move(*why);
+    return;
+  }
+  renew_next(picture, rollout, draft);
+  if (!draft.steps.empty()) draft.rollout_waits.reset();
+}
+
 std::string places(const std::vector<const Member*>& members) {
   std::string text;
   for (const Member* member : members) text += (text.empty() ? "" : ", ") + member->str();
@@ -264,6 +286,18 @@ std::string places(const std::vector<const Member*>& members) {
 }
 
 }  // namespace
+
+bool runs_revision(const Member& member, const std::string& revision) {
+  return member.instance->revision == revision || is_partly(member.instance->revision, revision);
+}
+
+bool crashed_lately(const Picture& picture, const Member& member) {
+  constexpr Millis kWatched = std::chrono::minutes(1);
+  if (!member.instance || member.instance->last_end.empty()) return false;
+  const NodeSummary* before = picture.remembered(member.id);
+  if (!before || before->run != member.instance->incarnation) return true;
+  return before->last_end && picture.observed.world.at - before->last_end->at < kWatched;
+}
 
 int present_size(const Picture& picture, int shard) {
   int size = 0;
@@ -295,27 +329,9 @@ Rollout rollout_of(const Picture& picture) {
 
 void roll_out(const Picture& picture, Draft& draft) {
   if (!picture.observed.world.complete) return;
-  Rollout rollout = rollout_of(picture);
-  const bool by_hand = picture.desired.spec.update_strategy == UpdateStrategy::kOnDelete;
-  const bool fits = !is_refused(picture, rollout, draft) && make_room_for(picture, rollout, draft);
-  if (fits) give_revision(picture, rollout, by_hand, draft);
-  if (by_hand) std::erase_if(rollout.behind, [&](const Member* member) { return !picture.restart_asked(*member); });
-  release_extra_replica(picture, rollout, draft);
-  if (!fits || (!by_hand && replace_stuck(picture, rollout, draft)) || rollout.behind.empty()) return;
-  if (!by_hand && resize_in_place(picture, rollout, draft)) return;
-  if (!draft.steps.empty()) {
-    draft.rollout_waits = "other steps come first";
-    return;
-  }
-  if (const Member* member = ailing(picture, rollout); member && !unrest(picture, rollout, draft, member)) {
-    return draft.add(renewal_of(picture, *member, rollout.revision));
-  }
-  if (auto why = unrest(picture, rollout, draft, nullptr)) {
-    draft.rollout_waits = std::move(*why);
-    return;
-  }
-  renew_next(picture, rollout, draft);
-  if (!draft.steps.empty()) draft.rollout_waits.reset();
+  const CanaryTrial trial(picture);
+  advance_rollout(picture, trial, draft);
+  trial.take_templates_back(draft);
 }
 
 std::optional<Hold> rollout_pending(const Picture& picture, const Draft& draft) {

@@ -1,11 +1,12 @@
-// A rollout that changes only CPU and memory resizes the running nodes. Shards go side by side, each with one node at a
-// time. The primary is the last, since replicas do not evict and need room for all that it holds.
+// A rollout that changes only CPU and memory resizes the running nodes. After the canary, shards go side by side, each with
+// one node at a time. The primary is the last, since replicas do not evict and need room for all that it holds.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
 
 #include "operator/model/releases.h"
+#include "operator/plan/canary.h"
 #include "operator/plan/rollout.h"
 
 namespace guccho::ops {
@@ -57,15 +58,21 @@ const Member* next_to_resize(const Picture& picture, const std::vector<const Mem
 
 }  // namespace
 
-bool resize_in_place(const Picture& picture, const Rollout& rollout, Draft& draft) {
+bool resize_in_place(const Picture& picture, const Rollout& rollout, const CanaryTrial& trial, Draft& draft) {
   std::map<int, std::vector<const Member*>> shards;
   for (const Member* member : rollout.behind) shards[member->place.shard].push_back(member);
-  bool resizes = false;
+  std::vector<const Member*> next;
   for (const auto& [shard, behind] : shards) {
-    const Member* member = next_to_resize(picture, behind);
-    if (member == nullptr) continue;
-    if (!resizes) draft.rollout_waits = member->str() + " is resized in place";
-    resizes = true;
+    if (const Member* member = next_to_resize(picture, behind)) next.push_back(member);
+  }
+  if (trial.is_open() && !next.empty()) {
+    const Member* first = next.front();
+    std::erase_if(next, [](const Member* member) { return !member->instance->resizing.began; });
+    if (next.empty() && trial.canary() == nullptr) next.push_back(first);
+  }
+  if (!next.empty()) draft.rollout_waits = next.front()->str() + " is resized in place";
+  for (const Member* member : next) {
+    const int shard = member->place.shard;
     const Instance& instance = *member->instance;
     const auto given = picture.observed.world.revisions.find(shard);
     // The shard's next pod must not start smaller than this one, and the world judges the revision on this occasion.
@@ -76,7 +83,7 @@ bool resize_in_place(const Picture& picture, const Rollout& rollout, Draft& draf
       draft.add(Resize{member->place, instance.incarnation, rollout.revision, done});
     }
   }
-  return resizes;
+  return !next.empty();
 }
 
 bool changes_resources(const Rollout& rollout) {

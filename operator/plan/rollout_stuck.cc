@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "operator/plan/canary.h"
 #include "operator/plan/rollout.h"
 
 namespace guccho::ops {
@@ -38,6 +39,14 @@ bool may_have_the_last_files(const Picture& picture, const Member& member) {
   return picture.formed_before && picture.remembered(member.id) != nullptr;
 }
 
+// Two restarts of one plan would start with the same template.
+bool has_restart_in(const Draft& draft, int shard) {
+  return std::ranges::any_of(draft.steps, [shard](const Step& step) {
+    const auto* restart = std::get_if<Restart>(&step);
+    return restart != nullptr && restart->at.place.shard == shard;
+  });
+}
+
 // The wanted revision is no better: a node that has it does not run either.
 bool fails_elsewhere(const Picture& picture, const Rollout& rollout) {
   return std::ranges::any_of(picture.members, [&](const Member& member) {
@@ -48,11 +57,16 @@ bool fails_elsewhere(const Picture& picture, const Rollout& rollout) {
 
 }  // namespace
 
-bool replace_stuck(const Picture& picture, const Rollout& rollout, Draft& draft) {
-  if (fails_elsewhere(picture, rollout)) return false;
+bool replace_stuck(const Picture& picture, const Rollout& rollout, const CanaryTrial& trial, Draft& draft) {
+  if (!trial.is_open() && fails_elsewhere(picture, rollout)) return false;
   bool replaces = false;
   for (const Member* member : rollout.behind) {
     if (member->instance->revision == rollout.revision || !is_stuck(picture, *member)) continue;
+    // A canary that answers is enough here, since it may be unable to serve without this node.
+    const bool is_held_back = trial.is_open() && (trial.canary() != nullptr ? !trial.canary()->answers() : replaces);
+    if (is_held_back && trial.is_running(member->instance->revision)) continue;
+    const std::string& revision = is_held_back ? trial.revision_for(member->place.shard) : rollout.revision;
+    if (is_held_back && has_restart_in(draft, member->place.shard)) continue;
     if (may_have_the_last_files(picture, *member)) {
       draft.rollout_blocked = Hold{
           "OnlyCopyInPod",
@@ -61,12 +75,12 @@ bool replace_stuck(const Picture& picture, const Rollout& rollout, Draft& draft)
                       member->str(), member->place.shard, picture.desired.key.namespace_name)};
       const int shard = member->place.shard;
       const auto given = picture.observed.world.revisions.find(shard);
-      if (given != picture.observed.world.revisions.end() && given->second != rollout.revision) {
-        draft.add(EnsureShard{shard, present_size(picture, shard), rollout.revision});
+      if (given != picture.observed.world.revisions.end() && given->second != revision) {
+        draft.add(EnsureShard{shard, present_size(picture, shard), revision});
       }
       continue;
     }
-    draft.add(restart_of(picture, *member, rollout.revision, Restart::Why::kCannotRun));
+    draft.add(restart_of(picture, *member, revision, Restart::Why::kCannotRun));
     replaces = true;
   }
   return replaces;

@@ -6,6 +6,7 @@
 
 #include "operator/plan/archive.h"
 #include "operator/plan/behaviours.h"
+#include "operator/plan/canary.h"
 #include "operator/plan/standby.h"
 #include "operator/plan/transfers.h"
 
@@ -38,6 +39,7 @@ class StatusMaker {
     out_.image = memory_.image;
     out_.selector = fmt::format("guccho.io/cluster={},guccho.io/role=primary", picture_.desired.key.name);
     out_.spread = memory_.spread;
+    put_proven_image();
     out_.restarted = picture_.restart_is_new() ? picture_.desired.restart : memory_.restarted;
     out_.extra_replica = draft_.extra_replica;
     out_.pod_move = draft_.pod_move;
@@ -107,6 +109,7 @@ class StatusMaker {
   void count(bool unreachable);
   Reason is_degraded(const std::optional<std::string>& unformed) const;
   Reason progressing(bool formed, const std::optional<std::string>& unformed) const;
+  void put_proven_image();
   void put_failover();
   void put_placement();
   void put_data_lost();
@@ -195,6 +198,13 @@ Reason StatusMaker::progressing(bool formed, const std::optional<std::string>& u
     return make("ApplyingSettings", settings);
   }
   return running_transfer(picture_.desired, picture_.observed);
+}
+
+void StatusMaker::put_proven_image() {
+  const RedisClusterSpec& spec = picture_.desired.spec;
+  const bool is_proven = picture_.observed.world.has_pods && CanaryTrial(picture_).has_passed();
+  out_.proven_image = !is_proven ? memory_.proven_image : spec.image.empty() ? memory_.image : spec.image;
+  out_.proven_version = !is_proven ? memory_.proven_version : spec.version.empty() ? memory_.version : spec.version;
 }
 
 void StatusMaker::put_failover() {

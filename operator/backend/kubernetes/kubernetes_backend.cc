@@ -371,7 +371,9 @@ Answer KubernetesBackend::ensure_shard(const RedisCluster& cluster, int shard, i
 
 Answer KubernetesBackend::give_revision(Upkeep& upkeep, Basis& basis, int shard, int size,
                                         const std::string& revision) {
-  const RedisCluster source = source_of(upkeep, revision).value_or(upkeep.cluster);
+  const std::optional<RedisCluster> found = source_of(upkeep, revision);
+  if (!found) return Answer::refused(fmt::format("the spec of revision {} is not stored", revision));
+  const RedisCluster& source = *found;
   if (const auto refusal = refusal_of_source(upkeep, source)) return Answer::refused(refusal->message);
   const SettingsMemory& settings = basis.memory.settings;
   if (has_live_settings(source) && settings.read_in && !settings.record) {

@@ -48,6 +48,12 @@ TEST_F(Jobs, AnOldImageOfAnotherRepositoryGetsOnlyItsOwnFlags) {
   EXPECT_FALSE(job_image(cluster_, options_).is_old);
 }
 
+TEST_F(Jobs, AnImageThatNoNodeHasServedWithIsNotUsed) {
+  cluster_.spec.image = "mirror/guccho:misspelt";
+  cluster_.status.proven_image = "mirror/guccho:0.3.0";
+  EXPECT_EQ(job_image(cluster_, options_).name, "mirror/guccho:0.3.0");
+}
+
 TEST_F(Jobs, FieldsBecomeFlags) {
   store_["spec"]["s3"].update({{"addressing", "VirtualHost"}, {"serverSideEncryption", "aws:kms"}, {"kmsKeyID", "k"}});
   backup_["spec"]["keepFor"] = "30d";

@@ -108,6 +108,8 @@ status:
   version: 0.1.6
   image: example/guccho:0.1.6
   spread: true
+  provenImage: guccho:0.3.0
+  provenVersion: 0.3.0
   moves:
     slotsLeft: 100
     slotsTotal: 3276

@@ -768,6 +768,8 @@ spec:
                 version: {type: string, description: The release that applies while spec.version is absent.}
                 image: {type: string, description: The image that applies while spec.image is absent.}
                 spread: {type: boolean, description: The value that applies while spec.placement.spread is absent.}
+                provenImage: {type: string, description: The image that a pod last served with. Jobs use it.}
+                provenVersion: {type: string, description: The release of provenImage.}
                 live:
                   type: object
                   description: The settings that every node was last seen with.

@@ -59,8 +59,11 @@ JobImage job_image(const RedisCluster& cluster, const JobOptions& options) {
   const std::string chosen = object_of_text(spec.transfers.jobs).value("image", "");
   if (!chosen.empty()) return image_of_release(chosen, release_version());
   const JobImage own = image_of_release(options.image, release_version());
-  const JobImage nodes = image_of_release(spec.image.empty() ? cluster.status.image : spec.image,
-                                          spec.version.empty() ? cluster.status.version : spec.version);
+  const RedisClusterStatus& status = cluster.status;
+  const JobImage nodes = !status.proven_image.empty()
+                             ? image_of_release(status.proven_image, status.proven_version)
+                             : image_of_release(spec.image.empty() ? status.image : spec.image,
+                                                spec.version.empty() ? status.version : spec.version);
   return nodes.name.empty() || (nodes.is_old && repository_of(nodes.name) == repository_of(own.name)) ? own : nodes;
 }
 
