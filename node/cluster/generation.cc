@@ -347,8 +347,9 @@ void awaiting_tick(Core& c) {
 
 void on_generation(Core& c, Node& sender) {
   // A successor without slots takes none away, so no other rule would end the wait.
-  if (c.awaiting.active && c.awaiting.candidate == sender.id && sender.is_primary() && !c.self->owns_slots()) {
-    follow(c, sender, "it took over as we asked");
+  if (c.awaiting.active && sender.is_primary() && !c.self->owns_slots()) {
+    const bool was_elected = sender.shard_id == c.self->shard_id && sender.config_epoch > c.self->config_epoch;
+    if (c.awaiting.candidate == sender.id || was_elected) follow(c, sender, "it has taken over our shard");
   }
   if (c.awaiting.active && sender.primary == c.self) awaiting_tick(c);
   note_primary_offset(c, sender);

@@ -82,6 +82,26 @@ TEST(Claims, TheTargetLearnsTheOutcomeFromASourceThatFollowsIt) {
   }
 }
 
+TEST(Claims, ARestartedPrimaryFollowsASuccessorThatHasGivenAllSlotsAway) {
+  Fabric f;
+  Config config;
+  config.allow_replica_migration = false;
+  ASSERT_TRUE(f.form(3, 2, config));
+  const SlotSet all = SlotSet::of(f.view(0).slots_of(0));
+  f.kill(0);
+  ASSERT_TRUE(f.run_until([&] { return f.owner(1, 0) != 0U; }));
+  f.run(Millis(3000));
+  const size_t successor = f.owner(1, 0).value_or(0);
+  ASSERT_EQ(f.request(successor, request::LeaveSlots{all, f.id(1)}), kConfirmedSwitch);
+  ASSERT_EQ(f.request(1, request::ExpectSlots{all, f.id(successor)}), "OK");
+  const bus::Claim claim = parse_claim(f.request(1, request::OfferClaim{{f.id(4), f.id(7)}})).value();
+  f.step(successor, ClientRequest{RequestId(100'000), request::HandOver{claim}});
+  ASSERT_TRUE(f.run_until([&] { return f.owner(2, 0) == 1U; }));
+  f.kill(successor == 3 ? 6 : 3);  // node 0 would wait for this replica
+  f.start(0);
+  EXPECT_TRUE(f.run_until([&] { return follows(f, 0, 0, successor); }));
+}
+
 TEST(Claims, TheTargetOffersNoneWithoutEachReplica) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 1));
