@@ -125,8 +125,9 @@ void PrimaryLink::review_stall(Instant now) {
     if (state_ == State::kOnline) log::notice("This replica applies its primary's writes again");
     return;
   }
-  const char* cause = has_unapplied ? "ReplicaStalled: a script or a long command keeps it from applying writes"
-                                    : "ReplicaStalled: it lacks memory for its primary's writes, or its AOF is too slow";
+  const char* cause = has_unapplied
+                          ? "ReplicaStalled: a script or a long command keeps it from applying writes"
+                          : "ReplicaStalled: it lacks memory for its primary's writes, or its AOF is too slow";
   follower_.set_stall_cause(cause);
   log::warning("{}", cause);
   if (std::exchange(receipted_, -1) < 0) return;

@@ -77,8 +77,12 @@ int show_status(const RedisCluster& cluster) {
   for (const NodeSummary& node : cluster.status.nodes) {
     const bool is_known = !node.ended && !node.is_silent;
     const std::string_view role = is_known ? to_string(node.role) : node.ended ? "ended" : "unknown";
-    rows.push_back({pod_of(cluster, node), std::string(role), !is_known ? "" : node.in_sync ? "yes" : "no",
-                    is_known && !node.slots.empty() ? std::to_string(node.keys) : "", node.machine, node.zone, node.slots});
+    rows.push_back({pod_of(cluster, node), std::string(role),
+                    !is_known      ? ""
+                    : node.in_sync ? "yes"
+                                   : "no",
+                    is_known && !node.slots.empty() ? std::to_string(node.keys) : "", node.machine, node.zone,
+                    node.slots});
   }
   std::vector<size_t> widths(rows[0].size());
   for (const auto& row : rows) {

@@ -33,8 +33,9 @@ std::string refused_memory_directive(const RedisClusterSpec& spec) {
 }  // namespace
 
 std::string refused_field(const RedisCluster& cluster) {
-  for (const std::string& refusal : {field_too_new(cluster), refused_memory_quantity(cluster.spec.resources.limits.memory),
-                                     refused_memory_directive(cluster.spec)}) {
+  for (const std::string& refusal :
+       {field_too_new(cluster), refused_memory_quantity(cluster.spec.resources.limits.memory),
+        refused_memory_directive(cluster.spec)}) {
     if (!refusal.empty()) return refusal;
   }
   return {};

@@ -114,8 +114,11 @@ TransfersStatus transfers_status_of(const nlohmann::json& status) {
     out.archive = {phase_in<ArchiveStatus::Phase>(*in, kArchivePhases), backup_time(*in, "since")};
   }
   if (const auto in = status.find("restore"); in != status.end()) {
-    out.restore = {phase_in<RestoreStatus::Phase>(*in, kRestorePhases), in->value("backup", ""),
-                   in->value("keys", uint64_t{0}), in->value("progress", ""), in->value("checkpoint", ""),
+    out.restore = {phase_in<RestoreStatus::Phase>(*in, kRestorePhases),
+                   in->value("backup", ""),
+                   in->value("keys", uint64_t{0}),
+                   in->value("progress", ""),
+                   in->value("checkpoint", ""),
                    in->value("asked", "")};
   }
   if (const auto in = status.find("follow"); in != status.end()) {
@@ -142,11 +145,10 @@ void write_transfers(const TransfersStatus& transfers, nlohmann::ordered_json& s
   }
   if (const auto& restore = transfers.restore) {
     status["restore"]["phase"] = kRestorePhases.at(static_cast<size_t>(restore->phase));
-    put_texts(status["restore"],
-              {{"backup", restore->backup},
-               {"progress", restore->progress},
-               {"checkpoint", restore->checkpoint},
-               {"asked", restore->asked}});
+    put_texts(status["restore"], {{"backup", restore->backup},
+                                  {"progress", restore->progress},
+                                  {"checkpoint", restore->checkpoint},
+                                  {"asked", restore->asked}});
     if (restore->keys != 0) status["restore"]["keys"] = restore->keys;
   }
   if (const auto& follow = transfers.follow) {

@@ -48,7 +48,8 @@ const Member* successor_of(const Picture& picture, const Member& primary,
 
 void leave_evicted(const Picture& picture, Draft& draft) {
   for (const Member& member : picture.members) {
-    if (!member.instance || !member.instance->evicting || !member.has_loaded() || !picture.owns_slots(member.id)) continue;
+    if (!member.instance || !member.instance->evicting || !member.has_loaded() || !picture.owns_slots(member.id))
+      continue;
     if (member.status->awaiting_data) continue;  // it has nothing to hand over
     if (const Member* heir = successor_of(picture, member, [](const Member&) { return true; })) {
       draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});

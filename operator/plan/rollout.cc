@@ -104,7 +104,8 @@ void give_revision(const Picture& picture, const Rollout& rollout, const CanaryT
     };
     const bool lacks_a_pod = has_member([](const Member& member) { return member.instance->absent; });
     if (!lacks_a_pod && (shard >= picture.shards || trial.is_open())) continue;
-    const bool behind = has_member([&](const Member& member) { return std::ranges::count(rollout.behind, &member) != 0; });
+    const bool behind =
+        has_member([&](const Member& member) { return std::ranges::count(rollout.behind, &member) != 0; });
     const bool had_canary =
         trial.has_passed() && has_member([&](const Member& member) { return runs_revision(member, rollout.revision); });
     const int size = present_size(picture, shard);

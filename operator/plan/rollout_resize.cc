@@ -1,5 +1,5 @@
-// A rollout that changes only CPU and memory resizes the running nodes. After the canary, shards go side by side, each with
-// one node at a time. The primary is the last, since replicas do not evict and need room for all that it holds.
+// A rollout that changes only CPU and memory resizes the running nodes. After the canary, shards go side by side, each
+// with one node at a time. The primary is the last, since replicas do not evict and need room for all that it holds.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -73,9 +73,11 @@ class Run {
  private:
   // Files that lag may lack the deletion of moved keys. Their shard then stays, since it may have the only copy.
   bool keeps_moved_keys() const {
-    const bool may_lag = setup_.persistence == Persistence::kEverySecond || setup_.persistence == Persistence::kSnapshot;
+    const bool may_lag =
+        setup_.persistence == Persistence::kEverySecond || setup_.persistence == Persistence::kSnapshot;
     const std::optional<Plan>& plan = cluster_.last_plan();
-    return may_lag && plan && cluster_.has_shown("DataLost") && std::ranges::count(plan->holds, "HoldsKeys", &Hold::name) != 0;
+    return may_lag && plan && cluster_.has_shown("DataLost") &&
+           std::ranges::count(plan->holds, "HoldsKeys", &Hold::name) != 0;
   }
 
   bool demand_settled(const char* invariant) {

@@ -117,7 +117,8 @@ TEST(Losses, APrimaryThatLacksAWriteWhichTheOperatorHasSeenHasLostIt) {
 TEST(Losses, RestartsWithoutAWriteBetweenThemLoseNothing) {
   Scene s(1, 0);
   s.formed();
-  for (const char* history : {"a:1:900:900:a@0", "a:1:900:900:a@0,b@900", "a:1:900:900:a@0,c@900", "a:1:900:950:d@910"}) {
+  for (const char* history :
+       {"a:1:900:900:a@0", "a:1:900:900:a@0,b@900", "a:1:900:900:a@0,c@900", "a:1:900:950:d@910"}) {
     s.node({0, 0}).history = timelines::parse_history(history);
     EXPECT_THAT(s.run().status.losses, testing::IsEmpty()) << history;
     s.remember();
