@@ -47,7 +47,7 @@ class Disaster(BackupCase):
     def test_the_namespace_is_deleted_and_the_manifest_brings_every_key_back(self) -> None:
         self.apply_manifest(self.s3.endpoint, primaries=1)
         self.wait_condition("Ready", seconds=180)
-        self.assertEqual(self.status()["restore"], {"phase": "StartedEmpty"})
+        self.assertEqual(self.status()["restore"], {"phase": "StartedEmpty", "asked": mock.ANY})
         self.cli("shop", "eval", FILL, 0, KEY_COUNT)
         with self.load() as load:
             # The first may be from before the keys.
@@ -76,7 +76,8 @@ class Disaster(BackupCase):
         self.assertRegex(self.cli("shop", "set", "too early", 1), "^LOADING")
         self.apply_manifest(self.s3.endpoint, **spec)
         self.wait_condition("Ready", seconds=180)
-        self.assertEqual(self.status()["restore"], {"phase": "Restored", "backup": newest["id"], "keys": newest["keys"]})
+        self.assertEqual(self.status()["restore"],
+                         {"phase": "Restored", "backup": newest["id"], "keys": newest["keys"], "asked": mock.ANY})
         self.assertEqual(self.cli("shop", "dbsize"), str(newest["keys"]))
         numbers = range(1, KEY_COUNT + 1, 7)
         self.assertEqual(self.cli("shop", "mget", *(f"key:{n}" for n in numbers)).split(), [str(n) for n in numbers])
