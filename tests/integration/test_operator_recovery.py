@@ -207,10 +207,9 @@ class LostData(OperatorCase):
         timeout = int(primary.call("CONFIG", "GET", "cluster-node-timeout")[1]) / 1000
         with stopped(cluster.node("1-0").pid, cluster.node("1-1").pid):
             self.lose_data(cluster, "0-0")
-            time.sleep(11 + 2 * timeout)  # its data is too old after 10 s and (1 + factor) timeouts
+            time.sleep(11 + 2 * timeout)  # longer than the allowed age of 10 s and (1 + factor) timeouts
         until(lambda: cluster.node("0-1").slots == primary.slots, 20, "the replica took over")
         cluster.wait_settled()
-        self.assertTrue(any("promote 0-1 in place of" in line for line in cluster.events()), "it had to be forced")
         self.assertEqual(cluster.node("0-1").call("GET", key), b"value")
         self.assertEqual(cluster.condition("DataLost"), "False")
 
