@@ -9,7 +9,7 @@ KEY = key_in(0, 5000)
 
 
 class Stalled(RouterCase):
-    def test_a_replica_that_applies_nothing_leaves_the_roster_and_takes_no_role(self):
+    def test_a_replica_that_applies_nothing_leaves_the_roster_and_returns_without_a_full_sync(self):
         nodes = self.routed(1, 2, acknowledge="replica", cluster_node_timeout=1000, io_threads=2, busy_reply_threshold=100)
         wait_members(nodes)
         primary = nodes.owner_of(0)

@@ -36,6 +36,19 @@ TEST(Refusal, NamesItsKind) {
   EXPECT_EQ(kind(0, request::SetSlotStable{Slot(5)}), kSlotMoving);
 }
 
+TEST(Refusal, AStalledOrStoppingReplicaTakesNoRoleByAPlannedFailover) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 1));
+  f.step(3, Fitness{.is_stalled = true});
+  f.request(3, request::Failover{});
+  EXPECT_EQ(f.peers[3].refused, Refusal::Kind::kNoCopy);
+  f.step(3, Fitness{.stopping = true});
+  f.request(3, request::Failover{});
+  EXPECT_EQ(f.peers[3].refused, Refusal::Kind::kStopping);
+  f.step(3, Fitness{});
+  EXPECT_EQ(f.request(3, request::Failover{}), "OK");
+}
+
 TEST(Refusal, KeepsItsTextInAResult) {
   const Result<std::string> result = Answer(refuse(Refusal::Kind::kLoading, "LOADING now"));
   ASSERT_FALSE(result);
