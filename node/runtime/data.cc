@@ -46,7 +46,7 @@ Status DataFiles::restore() {
 
 // Keys of other nodes' slots may be the only copy. Those that the last move left are deleted: the owner has them, as
 // the source that never gave them up, or as the target that synced its AOF before it took them. Those of slots that the
-// node lost during the load are set aside, as they would be a moment later. The others stay.
+// node lost during the load are set aside, as they would be a moment later, also if the partner has them. The others stay.
 void DataFiles::settle_foreign_keys(const persistence::Restored& restored) {
   const auto v = state_.view();
   if (!v->self().is_primary()) return;
@@ -54,7 +54,7 @@ void DataFiles::settle_foreign_keys(const persistence::Restored& restored) {
   for (const auto& moving : v->slots->importing) foreign.erase(moving.slot);
   if (restored.from_aof && restored.origin.node == state_.routes.view()->self().id) {
     const SlotSet moved = SlotSet::where([&](Slot s) {
-      return foreign.contains(s) && v->owner_of(s) != nullptr &&
+      return foreign.contains(s) && !taken_without_move_.contains(s) && v->owner_of(s) != nullptr &&
              node_.slot_moves().was_last_partner(v->owner_of(s)->id);
     });
     drop_keys(moved);
@@ -106,7 +106,10 @@ void DataFiles::drop_keys(const SlotSet& slots) {
 
 // Keys that cannot be set aside stay. No client reaches them, and the operator reports them as ForeignKeys.
 void DataFiles::set_keys_aside(const SlotSet& slots) {
-  if (is_restoring()) return drop_keys(slots);
+  if (is_restoring()) {
+    taken_without_move_ |= slots;
+    return drop_keys(slots);
+  }
   if (state_.locked_slots().intersects(slots)) state_.undo_all_tentative();
   const SlotSet with_keys =
       SlotSet::where([&](Slot s) { return slots.contains(s) && state_.workers.keys_in_slot(s) > 0; });

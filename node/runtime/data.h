@@ -44,6 +44,7 @@ class DataFiles final : public commands::FilesHost {
   NodeState& state_;
   std::atomic<bool> restoring_{true};
   SlotSet lost_while_restoring_;  // guarded by the exclusive section
+  SlotSet taken_without_move_;    // some of those; likewise
 };
 
 }  // namespace guccho::runtime

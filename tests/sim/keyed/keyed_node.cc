@@ -82,7 +82,7 @@ void KeyedNode::settle_foreign_keys() {
     const NodeId& owner = view()->owner_of(key.slot)->id;
     const bool was_partner =
         owner == volume.last_move_source || (volume.last_move && owner == volume.last_move->target);
-    return was_partner && files.mode() >= Persistence::kEverySecond;
+    return was_partner && !taken_without_move_.contains(key.slot) && files.mode() >= Persistence::kEverySecond;
   });
   drop_keys({moved.slots(), false});
   if (keeps_histories()) drop_keys({foreign.in(lost).slots(), true});
@@ -100,6 +100,7 @@ void KeyedNode::on_stop() {
   gate.reset();
   is_loaded_ = is_stopping_ = is_stalled_ = refuses_writes_ = is_sync_due_ = false;
   lost_while_loading_.clear();
+  taken_without_move_.clear();
   reported_end_.reset();
   history_of_files_.reset();
   paused_until_.reset();
@@ -182,6 +183,7 @@ void KeyedNode::promote() {
 
 void KeyedNode::drop_keys(const cluster::DropKeysInSlots& order) {
   if (!is_loaded_) lost_while_loading_ |= order.slots;
+  if (!is_loaded_ && order.may_be_last_copy && keeps_histories()) taken_without_move_ |= order.slots;
   const KeySet keys = data_.keys().in(order.slots);
   if (keys.empty()) return;
   if (order.may_be_last_copy) set_aside(keys, false);

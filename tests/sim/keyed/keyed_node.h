@@ -104,6 +104,7 @@ class KeyedNode final : public CoreProcess {
   std::optional<cluster::TimelineHistory> history_of_files_;  // until the node follows or is promoted
   std::optional<Instant> paused_until_;                       // on its own clock
   SlotSet lost_while_loading_;
+  SlotSet taken_without_move_;  // some of those
   SlotSet held_slots_;
   cluster::MoveStep::Hold hold_ = cluster::MoveStep::Hold::kNone;
 };
