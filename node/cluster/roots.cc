@@ -119,8 +119,11 @@ void release_redundant_copy(Core& c) {
   if (primary->told.root.name == c.history.root) c.own.released_root = c.history.root;
 }
 
+// A replica has no history while it loads a full sync, and will hold its primary's root.
 void release_moved_copy(Core& c, const Node& target) {
-  if (has_moved_its_slots_to(c, c.shard_primary(), target)) c.own.released_root = c.history.root;
+  const Node& former = c.shard_primary();
+  if (!has_moved_its_slots_to(c, former, target)) return;
+  c.own.released_root = c.replication.full_sync && !c.history.is_known() ? former.root.name : c.history.root;
 }
 
 std::vector<std::pair<NodeId, bus::ShardRoot>> roots_to_store(Core& c) {
