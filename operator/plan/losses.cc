@@ -85,6 +85,19 @@ std::optional<NodeLoss> loss_by_rollback(const Picture& picture, const Member& m
   return NodeLoss{.kind = NodeLoss::Kind::kRestartedFromFiles, .at = now};
 }
 
+// The node that went on without the shard's data may have ended before it could tell of that.
+std::optional<NodeLoss> loss_by_new_root(const Picture& picture, const Member& member, UnixMillis now) {
+  if (!member.status->cluster_ok || !picture.owns_slots(member.id)) return std::nullopt;
+  const auto former = std::ranges::find(picture.memory.nodes, picture.slots_of(member.id).str(), &NodeSummary::slots);
+  if (former == picture.memory.nodes.end() || former->id == member.id || former->keys == 0) return std::nullopt;
+  const auto seen = timelines::parse_history(former->last_write);
+  if (timelines::compare(seen, member.status->history).relation != timelines::Relation::kUnrelated) return std::nullopt;
+  // A move gives slots to a node with another root too, but that node was a primary before.
+  const NodeSummary* before = picture.remembered(member.id);
+  if (former->instance.shard != member.place.shard || (before != nullptr && !before->slots.empty())) return std::nullopt;
+  return NodeLoss{.kind = NodeLoss::Kind::kPromotedEmpty, .at = now};
+}
+
 // A node of an emptied shard follows another shard until it is removed, and may be promoted there. The shard that lost
 // the writes is then the one whose primary had these slots.
 int shard_served_by(const Picture& picture, const Member& teller) {
@@ -123,6 +136,7 @@ std::vector<ShardLoss> losses_of(const Picture& picture, const Draft& draft, Uni
     std::optional<NodeLoss> loss = told_loss(picture, member, now);
     if (!loss) loss = inferred_loss(picture, member, now);
     if (!loss) loss = loss_by_rollback(picture, member, now);
+    if (!loss) loss = loss_by_new_root(picture, member, now);
     if (loss)
       add(shard_served_by(picture, member), loss->at, words_of(picture, member, *loss), keys_now(picture, member));
   }
