@@ -69,11 +69,9 @@ void assign_slots(const Picture& picture, Draft& draft) {
       const Hold what{"SlotsWithoutOwner",
                       fmt::format("nobody held slots {} any more; {} took them without data", free.str(), taker->str())};
       draft.losses.push_back({shard, what, taker->status->keys});
+      draft.data_lost =
+          Hold{what.name, fmt::format("nobody held slots {} any more; empty nodes took them", unowned.str())};
     }
-  }
-  if (picture.formed_before) {
-    draft.data_lost =
-        Hold{"SlotsWithoutOwner", fmt::format("nobody held slots {} any more; empty nodes took them", unowned.str())};
   }
 }
 

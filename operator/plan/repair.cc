@@ -46,7 +46,7 @@ const Member* hub_of(const Picture& picture) {
 // Gossip spreads the rest of a new cluster from the hub. But a node that was forgotten and is wanted again is banned
 // from gossip for a minute, so that in a cluster that stands the pairs that are missing are introduced as well: once.
 bool cut_off(const Picture& picture, const Member& hub, const Member& viewer, const Member& other) {
-  if (!picture.formed_before || picture.knows(viewer, other)) return false;
+  if (!(picture.formed_before || picture.any_slot_owned) || picture.knows(viewer, other)) return false;
   if (!acquainted(picture, hub, viewer) || !acquainted(picture, hub, other)) return false;
   return viewer.place < other.place || picture.knows(other, viewer);
 }
