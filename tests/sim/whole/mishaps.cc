@@ -11,6 +11,13 @@ using namespace std::chrono_literals;
 
 constexpr Millis kLongestFault = 4s;
 
+bool has_lost_all_peers(const sim::KeyedNode& node) {
+  const cluster::View* view = node.view();
+  return view != nullptr && view->cluster_ok && std::ranges::all_of(view->nodes, [view](const auto& peer) {
+           return peer.id == view->self().id || !peer.link_up;
+         });
+}
+
 }  // namespace
 
 std::span<const Mishaps::Kind> Mishaps::all_kinds() {
@@ -137,11 +144,18 @@ void Mishaps::start_copied_volume(InstanceId victim) {
   settings.cluster.announce.ip = copy.ip();
   copy.start(settings);
   end_after(nodes_.up_to(kLongestFault), [this, &copy, began = nodes_.now()] {
-    // The peers may have taken the copy while the original had a fault.
-    nodes_.as_stop(began, [&copy] {
+    const auto remove = [&copy] {
       copy.stop(false);
       copy.mount({});
-    });
+    };
+    // A copy that has reached no peer cannot know of the original, so its removal deletes the writes that it took.
+    if (has_lost_all_peers(copy)) {
+      const sim::KeySet keys = copy.data().keys();
+      nodes_.as_fault(remove);
+      return checker_.note_rollback(keys & nodes_.ledger.destroyed());
+    }
+    // The peers may have taken the copy while the original had a fault.
+    nodes_.as_stop(began, remove);
   });
 }
 
