@@ -60,6 +60,7 @@ struct StatusFacts {
   std::vector<uint64_t> slot_bytes;  // for each slot that it owns in `view`, ascending
   uint64_t foreign_keys = 0;         // of a primary: in slots that another node owns
   std::string_view persistence;      // "none", "snapshot" or "log"
+  std::string hash_seed_digest;
   ReplOffset offset{};
   ReplicationLink link = ReplicationLink::kNone;
   bool in_sync = false;                  // true for a primary

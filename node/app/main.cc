@@ -14,6 +14,7 @@
 
 #include "node/app/daemon.h"
 #ifdef GUCCHO_WITH_SERVICES
+#include "node/app/hash_seed.h"
 #include "node/app/services.h"
 #endif
 #include "node/base/encoding.h"
@@ -25,6 +26,7 @@
 #include "node/files/text_file.h"
 #include "node/machine/machine.h"
 #include "node/runtime/node.h"
+#include "node/store/name_hash.h"
 #include "node/supervise/supervisor.h"
 
 namespace {
@@ -128,6 +130,7 @@ int main(int argc, char** argv) {
       config::load(*line, {.read = read_file, .matching = machine::matching_files}, defaults);
   if (!loaded) return refuse(loaded.error().text);
 
+  store::set_hash_seed(app::seed_number(loaded->config.hash_seed));
   runtime::NodeOptions options;
   options.config = loaded->config;
   options.defaults = loaded->defaults;

@@ -7,6 +7,7 @@
 
 #include "node/admin/host.h"
 #include "node/admin/server.h"
+#include "node/app/hash_seed.h"
 #include "node/base/clock.h"
 #include "node/base/memory_limit.h"
 #include "node/base/version.h"
@@ -41,6 +42,7 @@ void add_data(runtime::Node& node, admin::StatusFacts& facts) {
   facts.evicts_any_key =
       policy == Policy::kAllkeysLru || policy == Policy::kAllkeysLfu || policy == Policy::kAllkeysRandom;
   facts.persistence = config->appendonly ? "log" : config->save.empty() ? "none" : "snapshot";
+  facts.hash_seed_digest = seed_digest(config->hash_seed);
   uint64_t own_keys = 0;
   for (uint16_t slot = 0; slot < kSlotCount; ++slot) {
     if (!facts.view->owns(Slot(slot))) continue;

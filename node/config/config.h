@@ -181,6 +181,7 @@ struct Config {
   LogLevel loglevel = LogLevel::kNotice;
   LogFormat log_format = LogFormat::kLegacy;
   LogTimestampFormat log_timestamp_format = LogTimestampFormat::kLegacy;
+  std::string hash_seed;
   std::string pidfile;
   Supervised supervised = Supervised::kNo;
   Seconds shutdown_timeout{10};  // how long a stopping primary waits for its replicas

@@ -19,6 +19,7 @@
 #include <unordered_set>
 
 #include "node/slots/slots.h"
+#include "node/store/name_hash.h"
 
 namespace guccho::migration {
 
@@ -58,11 +59,7 @@ class LeavingKeys {
   }
 
  private:
-  struct Hash {
-    using is_transparent = void;
-    size_t operator()(std::string_view s) const { return std::hash<std::string_view>()(s); }
-  };
-  std::unordered_set<std::string, Hash, std::equal_to<>> keys_;
+  std::unordered_set<std::string, store::NameHash, std::equal_to<>> keys_;
   bool writes_wait_ = false;
   std::unique_ptr<const SlotSet> slots_;
   std::shared_ptr<Outflow> outflow_;

@@ -8,12 +8,13 @@
 
 #include "node/rdb/image.h"
 #include "node/store/listpack.h"
+#include "node/store/name_hash.h"
 
 namespace guccho::rdb {
 
 template <class Elements, class Name = std::identity>
 bool repeats_a_name(const Elements& elements, Name name = {}) {
-  std::unordered_set<std::string_view> seen(elements.size());
+  std::unordered_set<std::string_view, store::NameHash> seen(elements.size());
   for (const auto& element : elements) {
     if (!seen.insert(std::invoke(name, element)).second) return true;
   }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/slots/slots.h"
+#include "node/store/name_hash.h"
 
 namespace guccho::store {
 
@@ -28,12 +29,8 @@ class ChangeLog {
   bool flushed() const { return flushed_; }
 
  private:
-  struct Hash {
-    using is_transparent = void;
-    size_t operator()(std::string_view s) const { return std::hash<std::string_view>()(s); }
-  };
   const SlotSet slots_;
-  std::unordered_set<std::string, Hash, std::equal_to<>> keys_;
+  std::unordered_set<std::string, NameHash, std::equal_to<>> keys_;
   bool flushed_ = false;
 };
 

@@ -9,7 +9,7 @@
 
 namespace guccho::store {
 
-// 64 bits of XXH3 with its fixed seed. The seed is no secret and never changes between processes: SCAN cursors are
+// 64 bits of XXH3, seeded by the directive hash-seed. All nodes of a cluster need the same seed: SCAN cursors are
 // positions in hash order and must mean the same on a primary, its replicas and the next owner of a slot.
 uint64_t hash_bytes(std::string_view bytes) noexcept;
 

@@ -6,6 +6,7 @@
 #include "node/commands/keys/handlers.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
+#include "node/store/name_hash.h"
 
 namespace guccho::commands::handlers {
 namespace {
@@ -65,7 +66,7 @@ void migrate(Context& c) {
   if (c.caller.in_script) return c.reply.error("ERR MIGRATE cannot be called by a script here");
   if (c.caller.in_exec) return c.reply.error("ERR MIGRATE cannot run inside MULTI here");
   // A key that is named twice goes once.
-  std::unordered_set<std::string_view> seen;
+  std::unordered_set<std::string_view, store::NameHash> seen;
   for (const std::string_view key : c.args.subspan(first, many ? c.argc() - first : 1)) {
     if (seen.insert(key).second) m.keys.emplace_back(key);
   }

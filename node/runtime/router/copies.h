@@ -9,6 +9,7 @@
 
 #include "node/commands/command.h"
 #include "node/runtime/router/scratch.h"
+#include "node/store/name_hash.h"
 
 namespace guccho::runtime {
 
@@ -26,15 +27,11 @@ class Copies {
   std::span<const commands::KeyPosition> keys() const { return keys_; }
 
  private:
-  struct Hash : std::hash<std::string_view> {
-    using is_transparent = void;
-  };
-
   bool prepare(std::string_view key, bool is_replaced);
 
   Scratch scratch_;
   // The owner's element for each key. It is empty once the scratch keyspace has the key's state.
-  std::unordered_map<std::string, std::string, Hash, std::equal_to<>> known_;
+  std::unordered_map<std::string, std::string, store::NameHash, std::equal_to<>> known_;
   std::vector<commands::KeyPosition> keys_;
 };
 

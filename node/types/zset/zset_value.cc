@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "node/base/real.h"
+#include "node/store/name_hash.h"
 #include "node/types/zset/zset_tree.h"
 
 namespace guccho::store {
@@ -392,7 +393,7 @@ Entry* adopt_packed_zset(Keyspace& keyspace, const KeyRef& key, std::string_view
 
 bool valid_packed_zset(std::string_view listpack) {
   const Listpack pack(listpack);
-  std::unordered_set<std::string> members;
+  std::unordered_set<std::string, store::NameHash> members;
   std::optional<ScoredMember> last;
   for (size_t at = pack.first(); at != Listpack::kEnd;) {
     const size_t score_position = pack.next(at);

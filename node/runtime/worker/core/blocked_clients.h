@@ -22,6 +22,7 @@
 #include "node/commands/context.h"
 #include "node/commands/session.h"
 #include "node/slots/slots.h"
+#include "node/store/name_hash.h"
 
 namespace guccho::runtime {
 
@@ -107,10 +108,6 @@ class BlockedClients {
     size_t when_gone = 0;
     bool ready = false;
   };
-  struct Hash {
-    using is_transparent = void;
-    size_t operator()(std::string_view s) const { return std::hash<std::string_view>()(s); }
-  };
 
   Ticket last_ = 0;
   size_t uncounted_ = 0;
@@ -118,7 +115,7 @@ class BlockedClients {
   std::map<Ticket, BlockedCommand> waiting_;
   std::unordered_map<uint64_t, Ticket> clients_;
   std::unordered_set<uint64_t> ended_;
-  std::unordered_map<std::string, Key, Hash, std::equal_to<>> keys_;
+  std::unordered_map<std::string, Key, store::NameHash, std::equal_to<>> keys_;
   std::set<std::pair<uint64_t, Ticket>> deadlines_;
   std::vector<std::string> ready_;
   size_t first_ready_ = 0;  // of ready_, those before it were taken

@@ -17,17 +17,14 @@
 
 #include "node/metrics/snapshot.h"
 #include "node/slots/slots.h"
+#include "node/store/name_hash.h"
 
 namespace guccho::runtime {
 
 class Connection;
 
-struct StringHash {
-  using is_transparent = void;
-  size_t operator()(std::string_view s) const { return std::hash<std::string_view>()(s); }
-};
 template <class T>
-using StringMap = std::unordered_map<std::string, T, StringHash, std::equal_to<>>;
+using StringMap = std::unordered_map<std::string, T, store::NameHash, std::equal_to<>>;
 
 // The subscriptions of one worker's connections. That worker only, or anybody in the exclusive section.
 class LocalSubscriptions {
@@ -78,7 +75,7 @@ class SubscriptionDirectory {
   };
   Space& space(bool sharded) { return spaces_[sharded ? 1 : 0]; }
   const Space& space(bool sharded) const { return spaces_[sharded ? 1 : 0]; }
-  static size_t stripe_of(std::string_view channel) { return StringHash()(channel) % kStripes; }
+  static size_t stripe_of(std::string_view channel) { return store::hash_bytes(channel) % kStripes; }
 
   const uint16_t workers_;
   std::array<Space, 2> spaces_;

@@ -15,6 +15,7 @@
 
 #include "node/base/time.h"
 #include "node/commands/session.h"
+#include "node/store/name_hash.h"
 
 namespace guccho::runtime {
 
@@ -65,11 +66,7 @@ class WatchTable {
     bool stale = false;
     Database db;
   };
-  struct Hash {
-    using is_transparent = void;
-    size_t operator()(std::string_view s) const { return std::hash<std::string_view>()(s); }
-  };
-  using Keys = std::unordered_map<std::string, std::vector<Watcher>, Hash, std::equal_to<>>;
+  using Keys = std::unordered_map<std::string, std::vector<Watcher>, store::NameHash, std::equal_to<>>;
 
   void touch(Keys::iterator it, bool gone, Database db);
   void sweep_bucket();

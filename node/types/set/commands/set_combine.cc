@@ -8,6 +8,7 @@
 #include "node/commands/ranges.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
+#include "node/store/name_hash.h"
 #include "node/types/set/commands/handlers.h"
 #include "node/types/set/commands/set_support.h"
 
@@ -62,7 +63,7 @@ constexpr size_t kFewSets = 3;
 
 // Of few sets, each member of a later one is looked up in the earlier ones; of many, what was taken is remembered.
 void unite(const Sets& sets, const Take& take) {
-  std::unordered_set<std::string> taken;
+  std::unordered_set<std::string, store::NameHash> taken;
   const bool few = sets.size() <= kFewSets;
   bool more = true;
   for (size_t i = 0; i < sets.size() && more; ++i) {

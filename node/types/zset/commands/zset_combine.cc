@@ -11,6 +11,7 @@
 #include "node/commands/room.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
+#include "node/store/name_hash.h"
 #include "node/types/set/set_value.h"
 #include "node/types/zset/commands/handlers.h"
 #include "node/types/zset/commands/zset_support.h"
@@ -190,7 +191,7 @@ bool parse_combine_options(Context& c, CombineRequest& request) {
 using Found = std::vector<ScoredMember>;
 
 void unite(const CombineRequest& request, RoomMeter& room, Found& found) {
-  std::unordered_map<std::string_view, double> scores;
+  std::unordered_map<std::string_view, double, store::NameHash> scores;
   if (!room.add(request.inputs.back().size() * sizeof(void*))) return;
   scores.reserve(request.inputs.back().size());
   for (const Input& input : request.inputs) {
