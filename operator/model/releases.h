@@ -20,6 +20,8 @@ std::string_view image_tag(std::string_view image);
 inline constexpr std::string_view kFirstLiveRelease = "0.2.0";
 // It has chosen voters and linearizable reads, and answers no command about all keys for a part of them.
 inline constexpr std::string_view kFirstHealingRelease = "0.3.0";
+// The directive hash-seed takes effect.
+inline constexpr std::string_view kFirstSeededRelease = "0.4.0";
 
 // Nodes that start by this resource are of this release or a later one.
 bool runs_at_least(const RedisCluster& cluster, std::string_view release);

@@ -134,6 +134,7 @@ std::map<InstanceId, Role> roles_of(const Picture& picture);
 // Whether every wanted node is a full, linked, unsuspected member in every other's view, the views agree about all
 // slots, and each shard is one primary and its replicas. Else the first reason why not.
 std::optional<std::string> not_formed(const Picture& picture);
+std::optional<Hold> unequal_hash_seeds(const Picture& picture);
 
 // The first node that cannot write its data files.
 std::optional<Hold> failing_files(const Picture& picture);

@@ -83,6 +83,7 @@ class StatusMaker {
     put_troubles();
     if (const auto failing = failing_files(picture_)) put("PersistenceFailing", true, *failing);
     if (const auto use = cross_slot_use(picture_)) put("CrossSlotCommands", true, *use);
+    if (const auto seeds = unequal_hash_seeds(picture_)) put("HashSeedMismatch", true, *seeds);
     put_foreign_keys();
     if (const auto kept = copies_set_aside(picture_)) put("CopySetAside", true, *kept);
     put_one_copy();

@@ -202,6 +202,11 @@ Result<FirstRecord> first_record(const Situation& situation, bool is_new) {
   SettingsRecord record = record_with_password(password, situation);
   record.closes_bus = is_new && situation.sources.closes_bus;
   record.isolates_shards = is_new && runs_at_least(situation.cluster, kFirstHealingRelease);
+  if (is_new && runs_at_least(situation.cluster, kFirstSeededRelease)) {
+    Result<std::string> seed = make_password();
+    if (!seed) return std::unexpected(seed.error());
+    record.hash_seed = std::move(*seed);
+  }
   record.live.open = password.empty();
   record.live.users[kDefaultLogin] = {};
   if (!password.empty()) record.live.users[kDefaultLogin].hashes = {accepted_form(password)};

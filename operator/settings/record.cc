@@ -41,6 +41,7 @@ void read_memory(const json& in, SettingsRecord& out) {
   for (const json& authority : in.at("publishedAuthorities")) out.published_authorities.push_back(bytes_of(authority));
   out.closes_bus = in.at("closesBus");
   out.isolates_shards = in.value("isolatesShards", false);
+  out.hash_seed = in.value("hashSeed", "");
   out.node_password = in.at("nodePassword");
   out.rotated_authority = in.at("rotatedAuthority");
   out.publishes_tls = in.at("publishesTLS");
@@ -64,6 +65,7 @@ std::string print_memory(const SettingsRecord& record) {
               {"publishesTLS", record.publishes_tls},
               {"publishedAuthorities", json::array()},
               {"startedWith", record.started_with}};
+  if (!record.hash_seed.empty()) out["hashSeed"] = record.hash_seed;
   if (record.isolates_shards) out["isolatesShards"] = true;
   for (const auto& [name, login] : record.logins) {
     out["logins"][name] = {{"generated", stored_text(login.generated)}, {"rotated", login.rotated}};

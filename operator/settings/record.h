@@ -42,6 +42,7 @@ struct SettingsRecord {
   bool publishes_tls = false;
   std::vector<std::string> published_authorities;
 
+  std::string hash_seed;                // empty: the cluster is older than the directive's effect
   bool isolates_shards = false;         // cluster-require-full-coverage is no, unless the spec sets it
   config::LiveDirectives started_with;  // the directives that need a restart, as all nodes last ran them
 

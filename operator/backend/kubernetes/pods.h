@@ -20,6 +20,8 @@ inline constexpr const char* kSettingsFile = "settings";
 inline constexpr std::array<const char*, 3> kNodeTlsFiles = {"node.crt", "node.key", "node-ca.crt"};
 inline constexpr const char* kConfigFile = "node.conf";
 inline constexpr const char* kAuthFile = "auth.conf";
+// Beside kAuthFile. No patch removes a key, so the seed outlasts a lost record and an older operator.
+inline constexpr const char* kHashSeedFile = "hash-seed.conf";
 
 // A pod under the rules of `restricted` must name its user.
 inline constexpr int kImageUser = 10001;

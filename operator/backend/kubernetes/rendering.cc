@@ -89,6 +89,8 @@ json config_secret(const RedisCluster& cluster, const std::string& revision) {
   const auto line = [&](std::string_view name, std::string_view value) {
     text += fmt::format("{} {}\n", name, value.empty() ? "\"\"" : value);
   };
+  // The pattern may match nothing. A hash-seed of the spec comes later, and wins.
+  if (runs_at_least(cluster, kFirstSeededRelease)) line("include", fmt::format("{}/{}*", kAuthPath, kHashSeedFile));
   // Values of the spec are as redis.conf writes them, several words included.
   for (const auto& [name, value] : node_directives(started_spec(cluster))) line(name, value);
   for (const auto& [name, value] : request_directives(cluster.spec)) line(name, value);

@@ -98,6 +98,13 @@ Result<std::optional<SettingsRecord>> read_settings(const StateDir& state) {
   return std::move(*record);
 }
 
+std::string stored_hash_seed(const StateDir& state) {
+  const std::string text = supervise::read_file(state.path() + "/settings.json").value_or("");
+  const auto parts = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const nlohmann::json::json_pointer seed("/operator/hashSeed");
+  return parts.contains(seed) && parts.at(seed).is_string() ? parts.at(seed).get<std::string>() : "";
+}
+
 Status write_settings(const StateDir& state, const SettingsRecord& record) {
   const std::string live = config::print_live_settings(record.live);
   const nlohmann::json parts = {{"live", live}, {"operator", nlohmann::json::parse(print_memory(record))}};

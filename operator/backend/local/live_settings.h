@@ -19,6 +19,8 @@ std::string live_settings_path(const StateDir& state);
 
 // Also writes the nodes' file again if it differs.
 Result<std::optional<SettingsRecord>> read_settings(const StateDir& state);
+// Empty: the record has none.
+std::string stored_hash_seed(const StateDir& state);
 Status write_settings(const StateDir& state, const SettingsRecord& record);
 
 Status write_users(const StateDir& state, const std::vector<RedisUser>& users);

@@ -46,6 +46,10 @@ Result<Rendering> render_live(const StateDir& state, const RedisCluster& cluster
   if (::access(path.c_str(), R_OK) != 0) return fail("the first live settings are not stored yet");
   std::string config = node_config(started_spec(cluster), state.data_path(id), "");
   config += fmt::format("live-settings-file {}\n", quote_word(path));
+  const bool takes_seed = runs_at_least(cluster, kFirstSeededRelease) && !cluster.spec.config.contains("hash-seed");
+  if (const std::string seed = takes_seed ? stored_hash_seed(state) : ""; !seed.empty()) {
+    config += fmt::format("hash-seed {}\n", quote_word(seed));
+  }
   return Rendering{.config = std::move(config), .revision = revision, .local = cluster.spec.local};
 }
 

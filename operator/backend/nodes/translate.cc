@@ -182,6 +182,7 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message, PeerGroups& known
   out.chooses_voters = std::ranges::count(message.capabilities(), "chosen-voters") != 0;
   out.probes_reads = std::ranges::count(message.capabilities(), "linearizable-reads") != 0;
   out.shard_waits = message.shard_waits();
+  out.hash_seed_digest = message.hash_seed_digest();
   out.offset = ReplOffset(message.replication_offset());
   out.history = timelines::parse_history(message.timeline_history());
   out.has_foreign_copy = message.has_foreign_copy();

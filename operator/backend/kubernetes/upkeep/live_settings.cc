@@ -1,7 +1,9 @@
 // The Secret with the record, and the Secrets that show its published password.
+#include "node/base/words.h"
 #include "operator/backend/kubernetes/access_objects.h"
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
+#include "operator/backend/kubernetes/pods.h"
 #include "operator/backend/kubernetes/rendering.h"
 #include "operator/backend/kubernetes/settings_sources.h"
 #include "operator/backend/kubernetes/upkeep/access.h"
@@ -47,7 +49,9 @@ void keep_live_settings(Upkeep& upkeep) {
   const SettingsRecord& record = *upkeep.memory.settings.record;
   keep_secret(upkeep, settings_secret_name(cluster.key.name), settings_secret(cluster, record));
   upkeep.memory.password = record.logins.at(kDefaultLogin).published;
-  keep_secret(upkeep, nodes_auth_secret(cluster), auth_secret(cluster, *upkeep.memory.password));
+  json auth = auth_secret(cluster, *upkeep.memory.password);
+  if (!record.hash_seed.empty()) auth["stringData"][kHashSeedFile] = "hash-seed " + quote_word(record.hash_seed) + "\n";
+  keep_secret(upkeep, nodes_auth_secret(cluster), std::move(auth));
   if (has_published_secret(cluster, upkeep.objects, record)) {
     keep_secret(upkeep, applications_secret(cluster), published_secret(cluster, record));
   }

@@ -137,6 +137,12 @@ std::string missing_secret(const Upkeep& upkeep) {
     if (upkeep.memory.secrets.contains(name) || (found && ownership_of(*found, cluster) == Ownership::kOurs)) continue;
     return fmt::format("Secret {} is not there yet", name);
   }
+  // The Secret is made before the first record, which has the seed.
+  const std::optional<SettingsRecord>& record = upkeep.memory.settings.record;
+  const kube::Object auth = find_named(upkeep.objects.secrets, nodes_auth_secret(cluster));
+  if (record && !record->hash_seed.empty() && !(auth && value_in(*auth, kHashSeedFile))) {
+    return fmt::format("Secret {} has no hash seed yet", nodes_auth_secret(cluster));
+  }
   return {};
 }
 
