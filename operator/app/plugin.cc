@@ -64,7 +64,7 @@ void say_access(const LiveStatus& live) {
 }
 
 int show_status(const RedisCluster& cluster) {
-  for (const std::string& line : summary_lines(cluster)) say(line);
+  for (const std::string& line : stored_summary_lines(cluster, wall_clock())) say(line);
   if (cluster.status.observed_generation != cluster.generation)
     say("  the operator has not looked at the newest spec yet");
   if (const std::string line = moves_line(cluster.status); !line.empty()) say(line);

@@ -155,6 +155,22 @@ std::vector<std::string> summary_lines(const RedisCluster& cluster) {
   return out;
 }
 
+std::vector<std::string> stored_summary_lines(const RedisCluster& cluster, UnixMillis now) {
+  // The operator renews the time each minute, and one renewal may fail.
+  constexpr std::chrono::seconds kOldest{150};
+  std::vector<std::string> lines = summary_lines(cluster);
+  if (!cluster.status.checked) return lines;
+  const auto age = std::chrono::floor<std::chrono::seconds>(now - *cluster.status.checked);
+  if (age <= kOldest) {
+    lines.front() += fmt::format(", checked {} ago", age_text(age.count()));
+    return lines;
+  }
+  lines.front().replace(0, cluster.key.name.size(), "  then");
+  lines.insert(lines.begin(), fmt::format("{}: Unknown, since no operator has checked it for {}. Is the operator running?",
+                                          cluster.key.name, age_text(age.count())));
+  return lines;
+}
+
 std::string clock_text(UnixMillis time) {
   return time_text(time).substr(11, 8);
 }

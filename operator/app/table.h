@@ -33,6 +33,8 @@ std::vector<std::string> table_lines(const std::vector<Row>& rows, size_t width 
 
 // "demo: Ready, 3 primaries, 3 replicas, 6 of 6 instances ready" and the conditions that a person should know.
 std::vector<std::string> summary_lines(const RedisCluster& cluster);
+// The same for a status that an operator has stored, with its age.
+std::vector<std::string> stored_summary_lines(const RedisCluster& cluster, UnixMillis now);
 
 // "10:20:30", in UTC.
 std::string clock_text(UnixMillis time);

@@ -41,6 +41,7 @@ std::string_view word_of(Answer::Kind kind) {
 
 bool only_counts_differ(RedisClusterStatus one, RedisClusterStatus other) {
   for (RedisClusterStatus* status : {&one, &other}) {
+    status->checked.reset();
     for (NodeSummary& node : status->nodes) {
       node.keys = 0;
       node.last_write.clear();
@@ -268,6 +269,7 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
     say(cluster, state, Event::Severity::kWarning, "DataLost", describe(loss));
   }
   cluster.status = plan.status;
+  cluster.status.checked = parts_.clock.wall();
   state.cluster = cluster;
   const Answer answer = carry_out(plan, *observed, cluster, state, *term, stop);
   for (const News& news : plan.news) {
@@ -425,7 +427,7 @@ void Reconciler::say(const RedisCluster& cluster, State& state, Event::Severity 
 void Reconciler::say_holds(const Plan& plan, const RedisCluster& cluster, State& state) {
   const bool under_way = plan.status.phase == Phase::kInitializing || plan.status.phase == Phase::kReconciling;
   for (const Hold& hold : plan.holds) {
-    // An idle cluster must cost no API calls, so its lasting warnings are not repeated.
+    // An idle cluster must cost few API calls, so its lasting warnings are not repeated.
     if (plan.status.phase == Phase::kReady && std::ranges::count(state.holds, hold) != 0) continue;
     // New nodes take a moment to start and to meet.
     const bool expected = under_way && (hold.name == "NodeSilent" || hold.name == "NotAcquainted");

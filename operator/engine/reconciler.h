@@ -38,7 +38,7 @@ struct EngineOptions {
   Millis call_timeout{2000};     // of each call on the world, and of acts on nodes
   Millis status_timeout{1000};   // of asking all nodes of an object at once
   Millis status_interval{5000};  // a status is written at most this often
-  Millis count_interval{60'000};  // and this often when only counts of keys have changed
+  Millis count_interval{60'000};  // and this often when only its time and counts of keys have changed
   Release release;               // for clusters whose spec names none
   // Of acts on the world and writes of the status, where these may take longer than call_timeout.
   std::optional<Millis> write_timeout;

@@ -248,6 +248,7 @@ Result<RedisClusterStatus> status_of(const json& in) {
             std::array{Phase::kInitializing, Phase::kReconciling, Phase::kReady, Phase::kDegraded, Phase::kFailed});
   // The schema's default is -1, for deployment tools.
   out.observed_generation = std::max(in.value("observedGeneration", int64_t{0}), int64_t{0});
+  out.checked = optional_time_at(in, "lastChecked");
   out.shards = bounded(in.value("shards", 0));
   out.primaries = in.value("primaries", 0);
   out.replicas = in.value("replicas", 0);

@@ -151,6 +151,7 @@ Ordered status_json(const RedisClusterStatus& status) {
               {"shards", status.shards},          {"primaries", status.primaries},
               {"replicas", status.replicas},      {"readyInstances", status.ready_instances},
               {"selector", status.selector}};
+  if (status.checked) out["lastChecked"] = time_text(*status.checked);
   put(out, "version", status.version);
   put(out, "image", status.image);
   if (status.spread) out["spread"] = true;

@@ -263,11 +263,12 @@ struct DownShard {
 };
 
 // What the operator last said. It is also the planner's only memory: which node lived where, and whether the cluster
-// was ever formed, and into how many shards. Apart from the counts of keys it has discrete facts only, so that it is
+// was ever formed, and into how many shards. Apart from its time and the counts of keys it has discrete facts only, so that it is
 // written when something happened.
 struct RedisClusterStatus {
   Phase phase = Phase::kInitializing;
   int64_t observed_generation = 0;
+  std::optional<UnixMillis> checked;  // when the operator last asked the nodes; the engine sets it, not the planner
   // Among how many shards the slots are divided; 0 while none was assigned. From the first assignment on (it is written
   // before that is sent) this counts and not the spec, whatever becomes of the slots' owners.
   int shards = 0;

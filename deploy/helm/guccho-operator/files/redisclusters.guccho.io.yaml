@@ -36,6 +36,7 @@ spec:
         - {name: Backup, type: date, jsonPath: .status.backup.lastTime}
         - {name: Standby, type: string, jsonPath: .status.standby.state}
         - {name: Lag, type: integer, jsonPath: .status.standby.lagSeconds}
+        - {name: Checked, type: date, jsonPath: .status.lastChecked}
         - {name: Can-Lose, type: string, priority: 1, jsonPath: .status.tolerance.canLose}
       schema:
         openAPIV3Schema:
@@ -760,6 +761,10 @@ spec:
                   type: integer
                   format: int64
                   description: The metadata.generation that this status is about; -1 until an operator has looked.
+                lastChecked:
+                  type: string
+                  format: date-time
+                  description: When the operator last asked the nodes. It is renewed each minute, so an older status is unknown.
                 shards: {type: integer, format: int32, minimum: 0, description: Among how many the slots are divided.}
                 primaries: {type: integer, format: int32, description: Nodes that own slots.}
                 replicas: {type: integer, format: int32, description: Nodes that follow a primary.}
