@@ -149,6 +149,10 @@ std::vector<std::string> summary_lines(const RedisCluster& cluster) {
     // All instances of a local cluster run on one machine, as asked for.
     if (condition.type == "PlacementLimited" || wanted == (condition.status == ConditionStatus::kTrue)) continue;
     if (repeats_progress(status, condition)) continue;
+    if (condition_kind(condition.type).is_note) {
+      out.push_back(printable(fmt::format("  note ({}): {}", condition.type, condition.message)));
+      continue;
+    }
     out.push_back(printable(fmt::format("  {} {}: {}: {}", condition.type, to_string(condition.status),
                                         condition.reason, condition.message)));
   }

@@ -21,6 +21,7 @@ struct Event {
   std::string reason;  // CamelCase
   std::string message;
   UnixMillis at{};
+  bool is_detail = false;  // it belongs in the log, and not among the events that a person reads first
 };
 
 // Implementations are called from one thread per object; calls for different objects may come at the same time. All

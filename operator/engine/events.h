@@ -3,7 +3,7 @@
 
 #include <map>
 #include <string>
-#include <utility>
+#include <tuple>
 
 #include "node/base/time.h"
 #include "operator/backend/backend.h"
@@ -20,7 +20,7 @@ class EventFilter {
   bool admit(const Event& event, Instant now);
 
  private:
-  std::map<std::pair<std::string, std::string>, Instant> said_;  // reason and message
+  std::map<std::tuple<std::string, std::string, bool>, Instant> said_;  // reason, message and is_detail
 };
 
 }  // namespace guccho::ops

@@ -271,11 +271,10 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
   cluster.status = plan.status;
   cluster.status.checked = parts_.clock.wall();
   state.cluster = cluster;
+  state.choice.begin_round(cluster.generation);
   const Answer answer = carry_out(plan, *observed, cluster, state, *term, stop);
-  for (const News& news : plan.news) {
-    say(cluster, state, news.warning ? Event::Severity::kWarning : Event::Severity::kNormal, news.reason, news.message);
-  }
-  say_holds(plan, cluster, state);
+  for (const News& news : plan.news) say(cluster, state, state.choice.of_news(news));
+  for (Event& event : state.choice.end_round(plan, parts_.clock.now())) say(cluster, state, std::move(event));
   if (answer.kind == Answer::Kind::kFenced) {
     Outcome outcome = outgrow(seen, stop);
     outcome.plan = std::move(plan);
@@ -359,7 +358,7 @@ Answer Reconciler::keep_settings(const Observed& observed, const RedisCluster& c
   if (const Answer leading = still_leading(term); !leading.ok()) return leading;
   const Answer answer = state.settings.act(settings_round(cluster, term, stop), observed, write_call(stop));
   if (std::string news = state.settings.take_news(); !news.empty()) {
-    say(cluster, state, Event::Severity::kNormal, "SettingsChanged", std::move(news));
+    say(cluster, state, state.choice.of_news({false, "SettingsChanged", std::move(news), true}));
   }
   if (is_failure(answer)) say(cluster, state, Event::Severity::kWarning, "SettingsFailed", answer.reason);
   return answer;
@@ -368,7 +367,7 @@ Answer Reconciler::keep_settings(const Observed& observed, const RedisCluster& c
 Answer Reconciler::maintain(const RedisCluster& cluster, State& state, FencingTerm term, std::stop_token stop) {
   if (const Answer leading = still_leading(term); !leading.ok()) return leading;
   const Answer answer = parts_.backend.maintain(cluster, write_call(stop));
-  if (!answer.ok()) say(cluster, state, Event::Severity::kWarning, "MaintainFailed", answer.reason);
+  if (is_failure(answer)) say(cluster, state, Event::Severity::kWarning, "MaintainFailed", answer.reason);
   return answer;
 }
 
@@ -401,14 +400,18 @@ Answer Reconciler::act(const Plan& plan, const Observed& observed, const RedisCl
     note_move(step, answer, state.refused_moves);
     if (answer.ok()) {
       state.pacer.accepted(step, parts_.clock.now());
-      say(cluster, state, Event::Severity::kNormal, std::string(name_of(step)), words);
+      say(cluster, state, state.choice.of_step(step, words));
       continue;
     }
     const std::string what = fmt::format("{}: {}: {}", words, word_of(answer.kind), answer.reason);
-    // A new cluster's first round makes its password. The settings and the pods follow in the next one.
-    const bool is_early = answer.kind == Answer::Kind::kConflict && observed.world.instances.empty() &&
-                          !observed.settings.pending.empty();
-    if (!is_early) say(cluster, state, Event::Severity::kWarning, std::string(name_of(step)) + "Failed", what);
+    // After a conflict, the next round sees the new state. A new cluster's pods wait for its Secrets in this way.
+    const bool is_conflict = answer.kind == Answer::Kind::kConflict;
+    if (is_conflict) state.warnings.push_back(what);
+    say(cluster, state,
+        {.severity = is_conflict ? Event::Severity::kNormal : Event::Severity::kWarning,
+         .reason = std::string(name_of(step)) + "Failed",
+         .message = what,
+         .is_detail = is_conflict});
     if (worst.ok() || worst.kind == Answer::Kind::kConflict) worst = {answer.kind, what};
     if (answer.kind == Answer::Kind::kUnanswered || answer.kind == Answer::Kind::kFenced) return {answer.kind, what};
   }
@@ -417,23 +420,15 @@ Answer Reconciler::act(const Plan& plan, const Observed& observed, const RedisCl
 
 void Reconciler::say(const RedisCluster& cluster, State& state, Event::Severity severity, std::string reason,
                      std::string message) {
-  const Event event{severity, std::move(reason), std::move(message), parts_.clock.wall()};
-  if (severity == Event::Severity::kWarning) state.warnings.push_back(event.message);
+  say(cluster, state, {.severity = severity, .reason = std::move(reason), .message = std::move(message)});
+}
+
+void Reconciler::say(const RedisCluster& cluster, State& state, Event event) {
+  event.at = parts_.clock.wall();
+  if (event.severity == Event::Severity::kWarning) state.warnings.push_back(event.message);
   if (!state.events.admit(event, parts_.clock.now())) return;
   if (options_.log_events) log_event(cluster.key, event);
   parts_.backend.emit(cluster.key, event);
-}
-
-void Reconciler::say_holds(const Plan& plan, const RedisCluster& cluster, State& state) {
-  const bool under_way = plan.status.phase == Phase::kInitializing || plan.status.phase == Phase::kReconciling;
-  for (const Hold& hold : plan.holds) {
-    // An idle cluster must cost few API calls, so its lasting warnings are not repeated.
-    if (plan.status.phase == Phase::kReady && std::ranges::count(state.holds, hold) != 0) continue;
-    // New nodes take a moment to start and to meet.
-    const bool expected = under_way && (hold.name == "NodeSilent" || hold.name == "NotAcquainted");
-    say(cluster, state, expected ? Event::Severity::kNormal : Event::Severity::kWarning, hold.name, hold.message);
-  }
-  state.holds = plan.holds;
 }
 
 void Reconciler::publish_roles(const Plan& plan, const RedisCluster& cluster, State& state, std::stop_token stop) {

@@ -16,6 +16,7 @@
 #include "operator/backend/node_admin.h"
 #include "operator/backend/resources.h"
 #include "operator/engine/clock.h"
+#include "operator/engine/event_choice.h"
 #include "operator/engine/events.h"
 #include "operator/engine/idle_watch.h"
 #include "operator/engine/pacer.h"
@@ -99,9 +100,9 @@ class Reconciler {
     std::string version;
     RedisClusterStatus stored;
     std::map<InstanceId, Role> roles;
+    EventChoice choice;
     EventFilter events;
     std::vector<std::string> warnings;  // the messages of this round
-    std::vector<Hold> holds;            // of the last round
     Instant observed_at;                // when this round's observation was complete
     std::optional<Answer> maintained;   // the answer of a slow maintain(), for the next round
     Pacer pacer;
@@ -136,7 +137,7 @@ class Reconciler {
   bool is_outdated(const State& state) const;
   void say(const RedisCluster& cluster, State& state, Event::Severity severity, std::string reason,
            std::string message);
-  void say_holds(const Plan& plan, const RedisCluster& cluster, State& state);
+  void say(const RedisCluster& cluster, State& state, Event event);
   void publish_roles(const Plan& plan, const RedisCluster& cluster, State& state, std::stop_token stop);
   // How long until a changed status may be written; nothing when there is none to write.
   std::optional<Millis> status_due(const State& state) const;

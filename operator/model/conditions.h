@@ -19,6 +19,7 @@ struct ConditionKind {
   bool is_good = false;      // it is True in a healthy cluster
   bool is_fault = false;     // if it stays True, an overdue change is stalled; the first such row gives the reason
   bool of_settings = false;  // it tells of a problem with live settings
+  bool is_note = false;      // it needs no action, so it is never shown as a warning
   WhileDown while_down = WhileDown::kUnknown;
 };
 
@@ -35,7 +36,7 @@ inline constexpr ConditionKind kConditions[] = {
     {.type = "ScaleInBlocked", .is_fault = true},
     {.type = "ScaleOutBlocked", .is_fault = true},
     {.type = "RebalanceBlocked", .is_fault = true},
-    {.type = "Paused", .while_down = WhileDown::kKept},
+    {.type = "Paused", .is_note = true, .while_down = WhileDown::kKept},
     {.type = "ReconcileFailed"},
     {.type = "ImageUnavailable", .stalls = Stalls::kIfItLasts},
     {.type = "PodUnschedulable", .stalls = Stalls::kIfItLasts},
@@ -83,7 +84,7 @@ inline constexpr ConditionKind kConditions[] = {
     {.type = "DrainBlocked", .stalls = Stalls::kNever},
     {.type = "NoMemoryLimit", .stalls = Stalls::kNever},
     {.type = "NoCpuRequest", .stalls = Stalls::kNever},
-    {.type = "CrossSlotCommands"},
+    {.type = "CrossSlotCommands", .is_note = true},
     {.type = "ClusterFormed", .is_good = true},
     {.type = "SlotsAssigned", .is_good = true},
 };

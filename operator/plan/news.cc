@@ -30,11 +30,15 @@ News failover_of(const Picture& picture, const Member& primary, const NodeSummar
   } else if (same_run || instance == nullptr) {
     fate = "does not answer";
   }
-  return {.warning = !handed_over,
+  // A person or Kubernetes has deleted the pod, and no node has failed.
+  const bool was_deleted = picture.observed.world.has_pods && instance != nullptr &&
+                           (instance->absent || instance->is_going() || (!same_run && instance->last_end.empty()));
+  return {.warning = !handed_over && !was_deleted,
           .reason = "PrimaryChanged",
           .message = fmt::format("failover in shard {} (epoch {}): {} is the primary, and {} {}", primary.place.shard,
                                  primary.status->config_epoch.value, primary.str(),
-                                 picture.words.place(former.instance), fate)};
+                                 picture.words.place(former.instance), fate),
+          .is_of_step = handed_over || !former.ending.empty()};
 }
 
 }  // namespace
@@ -47,10 +51,12 @@ std::vector<News> news_of(const Picture& picture, const RedisClusterStatus& stat
     const NodeSummary* before = picture.remembered(node.id);
     if (node.last_end && (before == nullptr || before->last_end != node.last_end)) {
       const std::string& why = node.last_end->reason;
+      const bool was_ordered = why == "Rollout" || why == "Moved";
       news.push_back(
-          {.warning = why != "Rollout" && why != "Moved",
+          {.warning = !was_ordered && why != "PodReplaced",
            .reason = "NodeRestarted",
-           .message = fmt::format("{} runs again after restart {}: {}", member->str(), node.last_end->restarts, why)});
+           .message = fmt::format("{} runs again after restart {}: {}", member->str(), node.last_end->restarts, why),
+           .is_of_step = was_ordered});
     }
     if (member->answers()) add_news_of_set_aside(*member, news);
     if (node.slots.empty() || before == nullptr || before->role != Role::kReplica) continue;

@@ -50,6 +50,7 @@ struct News {
   bool warning = false;
   std::string reason;  // CamelCase
   std::string message;
+  bool is_of_step = false;  // a change may bring one for each node
 };
 
 struct Plan {

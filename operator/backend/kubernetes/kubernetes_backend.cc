@@ -543,6 +543,7 @@ Answer KubernetesBackend::set_roles(const ObjectKey& cluster, const std::map<Ins
 }
 
 void KubernetesBackend::emit(const ObjectKey& cluster, const Event& event) {
+  if (event.is_detail) return;
   const kube::Object about = store_.object(cluster);
   // An event that cannot be stored is lost: the operator's log has it, and the conditions say the same.
   if (about) (void)client_.create_event(*about, event, {kEventTimeout, {}});
