@@ -21,11 +21,18 @@ ObjectKey intake_job_key(const RedisCluster& cluster, std::string_view kind) {
 Trouble intake_trouble(const char* type, std::string_view field, const std::string& problem) {
   if (problem.contains("--accept-rewind "))
     return {type, "SourceRewound", fmt::format("{} (put that name into {}.acceptRewind)", problem, field)};
-  if (problem.contains("--skip-modules"))
-    return {type, "JobFails", fmt::format("{} (the field is {}.skipModules)", problem, field)};
-  if (problem.contains("--identity"))
-    return {type, "JobFails", problem + " (the field is spec.encryption.identitySecretName of the RedisBackupStore)"};
-  return {type, "JobFails", problem};
+  std::string message = problem;
+  const auto rename = [&message](std::string_view flag, const std::string& name) {
+    for (size_t at = message.find(flag); at != std::string::npos; at = message.find(flag, at + 1)) {
+      const char next = message[at + flag.size()];
+      if (next != '-' && (next < 'a' || next > 'z')) message.replace(at, flag.size(), name);
+    }
+  };
+  rename("--identity", "spec.encryption.identitySecretName of the RedisBackupStore");
+  rename("--skip-modules", fmt::format("{}.skipModules", field));
+  rename("--id", fmt::format("{}.backup", field));
+  rename("--at", fmt::format("{}.at", field));
+  return {type, "JobFails", std::move(message)};
 }
 
 void keep_restore(Workshop& shop, const RedisCluster& cluster, const RestoreSpec& restore, TransferNews& news) {
