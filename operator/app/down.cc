@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <csignal>
 #include <cstdio>
 #include <optional>
 #include <thread>
@@ -51,6 +52,14 @@ std::string still_running(const local::StateDir& state) {
     out += fmt::format("{}{} ({})", out.empty() ? "" : ", ", instance.id.str(), describe(instance.life));
   }
   return out;
+}
+
+// No file reaches the supervisor of a folder that was deleted. At SIGTERM it ends its node in an orderly way.
+Status end_unrecorded_nodes(const local::StateDir& state) {
+  for (const pid_t supervisor : local::supervisors_of(state)) ::kill(supervisor, SIGTERM);
+  std::vector<pid_t> left;
+  if (wait_until(kNodesEnd, [&] { return (left = local::supervisors_of(state)).empty(); })) return {};
+  return fail(fmt::format("still running, without a folder: the nodes of the processes {}", fmt::join(left, ", ")));
 }
 
 bool keeps_files(const local::StateDir& state) {
@@ -115,6 +124,7 @@ int run(const Down& command) {
   if (!wait_until(kNodesEnd, all_ended)) {
     return complain(problem ? "still running: " + still_running(*state) : problem.error().text);
   }
+  if (const Status ended = end_unrecorded_nodes(*state); !ended) return complain(ended.error().text);
   const auto done = finish(*state, command.purge);
   if (!done) return complain(done.error().text);
   std::puts(printable(*done).c_str());

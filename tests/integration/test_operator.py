@@ -144,6 +144,25 @@ class KilledOperator(OperatorCase):
 
 
 class Commands(OperatorCase):
+    def test_down_ends_a_node_whose_folder_was_deleted(self):
+        cluster = self.local(1, 1).up().wait_settled()
+        replica = next(node for node in cluster.nodes() if node.role == "replica")
+        shutil.rmtree(f"{cluster.state}/nodes/{replica.place}")
+        cluster.run("down", "--yes")
+        self.assertFalse(running(replica.pid))
+
+    def test_all_nodes_of_a_new_cluster_get_one_secret_hash_seed(self):
+        def seeds_and_order(cluster):
+            nodes = cluster.up().wait_settled().nodes()
+            primary = next(node for node in nodes if node.role == "primary")
+            primary.call("SADD", "set", *(f"member:{n}" for n in range(200)))
+            return {node.call("CONFIG", "GET", "hash-seed")[1] for node in nodes}, primary.call("SSCAN", "set", 0)
+
+        seeds, order = seeds_and_order(self.local(1, 1))
+        self.assertEqual([len(seed) for seed in seeds], [32])
+        self.assertNotEqual(seeds_and_order(self.local(1, 0))[1], order)
+        self.assertEqual(seeds_and_order(self.local(1, 0, config={"hash-seed": seeds.pop().decode()}))[1], order)
+
     def test_bad_files_are_refused_by_field(self):
         cluster = self.local(3, 1)
         cases = [({"primaries": 0}, "spec.primaries"), ({"replicasPerPrimary": -1}, "spec.replicasPerPrimary"),

@@ -13,24 +13,29 @@
 namespace guccho::ops::local {
 namespace {
 
-// The state directory of a process that runs `guccho-node --supervise STATE/nodes/S-O`, unless it is `own`.
-std::optional<std::string> other_directory_of(const std::filesystem::path& process, const StateDir& own) {
+// The state directory of a process that runs `guccho-node --supervise STATE/nodes/S-O`.
+std::optional<std::string> directory_of(const std::filesystem::path& process) {
   constexpr std::string_view kMode("\0--supervise\0", 13);
   const std::string line = supervise::read_file(process / "cmdline").value_or("");
   const size_t mode = line.find(kMode);
   if (mode == std::string::npos) return std::nullopt;
   const std::filesystem::path place(line.c_str() + mode + kMode.size());
-  const std::filesystem::path directory = place.parent_path().parent_path();
+  if (place.parent_path().filename() != "nodes") return std::nullopt;
+  return place.parent_path().parent_path().string();
+}
+
+bool is_same_file(const std::filesystem::path& one, const std::filesystem::path& other) {
   std::error_code error;
-  if (place.parent_path().filename() != "nodes" || std::filesystem::equivalent(directory, own.path(), error)) {
-    return std::nullopt;
-  }
-  return directory.string();
+  return std::filesystem::equivalent(one, other, error);
+}
+
+std::optional<std::string> other_directory_of(const std::filesystem::path& process, const StateDir& own) {
+  const std::optional<std::string> directory = directory_of(process);
+  return directory && !is_same_file(*directory, own.path()) ? directory : std::nullopt;
 }
 
 bool shares_network(const std::filesystem::path& process) {
-  std::error_code error;
-  return std::filesystem::equivalent(process / "ns/net", "/proc/self/ns/net", error);
+  return is_same_file(process / "ns/net", "/proc/self/ns/net");
 }
 
 std::string uid_of(const StateDir& state) {
@@ -76,6 +81,19 @@ Status check_no_twin_runs(const StateDir& state) {
     if (uid_of(StateDir(other)) == uid) return refuse_twin(state, other);
   }
   return {};
+}
+
+// In a container, the same path may name another directory. So each path is resolved in its process's root.
+std::vector<pid_t> supervisors_of(const StateDir& state) {
+  std::vector<pid_t> found;
+  std::error_code error;
+  for (std::filesystem::directory_iterator it("/proc", error), end; !error && it != end; it.increment(error)) {
+    const std::optional<std::string> directory = directory_of(it->path());
+    if (directory && is_same_file((it->path() / "root").string() + *directory, state.path())) {
+      found.push_back(std::stoi(it->path().filename()));
+    }
+  }
+  return found;
 }
 
 }  // namespace guccho::ops::local
