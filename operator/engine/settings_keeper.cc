@@ -125,6 +125,7 @@ void SettingsKeeper::look(const Round& round, Observed& observed) {
   const RedisCluster& cluster = round.cluster;
   next_.reset();
   poll_.reset();
+  trial_.begin_round();
   questions_left_ = kQuestionsOfRound;
   std::erase_if(judgements_, [&](const auto& known) { return round.now - known.second.at > kJudgementKept; });
   auto loaded = round.backend.stored_settings(cluster, round.term, round.call);
@@ -152,10 +153,25 @@ void SettingsKeeper::look(const Round& round, Observed& observed) {
                          std::ranges::all_of(observed.nodes, [](const auto& n) { return n.second.probes_reads; }),
       .rolled_out = runs_everywhere(observed.world, revision_of(cluster)),
       .lacks_room = stored_ ? trouble_of_room(observed, cluster, *stored_) : std::nullopt,
-      .judge = [&](const config::LiveSettings& settings) { return judge(round, observed, settings); }};
+      .judge = [&](const config::LiveSettings& settings) { return judge(round, observed, settings); },
+      .has_served =
+          [&](const config::LiveDirectives& tried) { return trial_.has_served(tried, stored_->live, observed, round.now); }};
   observed.settings.status = cluster.status.live;
   stored_ ? continue_record(round, situation, observed) : begin_record(round, situation, observed);
   if (refusal_) add_troubles(observed, {*refusal_});
+  report_trial(round, observed);
+}
+
+void SettingsKeeper::report_trial(const Round& round, Observed& observed) {
+  const Wording words(observed, round.cluster);
+  if (const std::optional<InstanceId> canary = trial_.canary()) {
+    observed.settings.pending = words.place(*canary) + " tries the new directives";
+  } else if (const std::optional<InstanceId> failed = trial_.failed_node()) {
+    add_troubles(observed, {{"ConfigInvalid", "CanaryFailed",
+                             fmt::format("spec.config: {} did not serve with the new directives, so all nodes keep "
+                                         "the present ones",
+                                         words.place(*failed))}});
+  }
 }
 
 Judgement SettingsKeeper::judge(const Round& round, const Observed& observed, const config::LiveSettings& settings) {
@@ -259,7 +275,12 @@ Answer SettingsKeeper::push(const Round& round, const Observed& observed) {
     if (status.live_settings.empty()) continue;
     const NodeRef node = ref_of(observed, place);
     Answer answer = Answer::accepted();
-    if (status.live_settings != digest) {
+    if (place == trial_.canary()) {
+      const config::LiveSettings tried = trial_.settings_of_canary(stored_->live);
+      if (status.live_settings != config::digest_of(tried)) {
+        answer = round.nodes.set_live_settings(node, config::print_live_settings(tried), false, round.call);
+      }
+    } else if (status.live_settings != digest) {
       answer = round.nodes.set_live_settings(node, config::print_live_settings(stored_->live), false, round.call);
     }
     const auto placement = placement_for(round.cluster, observed.world, place, status);

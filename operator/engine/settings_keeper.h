@@ -8,6 +8,7 @@
 
 #include "operator/backend/backend.h"
 #include "operator/backend/node_admin.h"
+#include "operator/engine/directive_trial.h"
 #include "operator/plan/plan.h"
 #include "operator/settings/advance.h"
 
@@ -43,6 +44,7 @@ class SettingsKeeper {
   Judgement judge(const Round& round, const Observed& observed, const config::LiveSettings& settings);
   void begin_record(const Round& round, const Situation& situation, Observed& observed);
   void continue_record(const Round& round, const Situation& situation, Observed& observed);
+  void report_trial(const Round& round, Observed& observed);
   Answer push(const Round& round, const Observed& observed);
 
   std::optional<SettingsRecord> stored_;
@@ -50,6 +52,7 @@ class SettingsKeeper {
   std::map<std::string, KnownJudgement> judgements_;  // by digest, for a minute
   int questions_left_ = 0;                            // in this round
   std::optional<Trouble> refusal_;                    // of the last act()
+  DirectiveTrial trial_;
   std::optional<Millis> poll_;
   std::string news_;
 };

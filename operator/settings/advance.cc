@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "node/base/crc.h"
 #include "node/base/encoding.h"
@@ -32,6 +33,12 @@ config::LiveDirectives directives_where(const RedisClusterSpec& spec, bool resta
   config::LiveDirectives out = spec.config;
   std::erase_if(out, [&](const auto& entry) { return needs_restart(entry.first) != restart; });
   return out;
+}
+
+bool is_shared_directive(const config::LiveDirectives::value_type& directive) {
+  constexpr std::array<std::string_view, 6> kShared = {"requirepass", "masterauth",  "protected-mode",
+                                                       "await-data",  "acknowledge", "linearizable-reads"};
+  return directive.first.starts_with("cluster-") || std::ranges::count(kShared, directive.first) != 0;
 }
 
 // A node knows best. Where none answers, the operator's own table of directives decides.
@@ -72,7 +79,10 @@ void advance_directives(SettingsStep& step) {
   if (step.stored.isolates_shards) wanted.try_emplace(kFullCoverage, "no");
   if (wanted == directives) return;
   if (auto obstacle = obstacle_to(step, wanted)) return step.trouble(std::move(*obstacle));
-  directives = std::move(wanted);
+  const config::LiveDirectives present = tried_directives(directives);
+  const config::LiveDirectives next = tried_directives(wanted);
+  const bool is_proven = next == present || !step.situation.has_served || step.situation.has_served(next);
+  directives = is_proven ? std::move(wanted) : with_tried(std::move(wanted), present);
 }
 
 // For CONFIG GET, and for nodes that do not log in as their own user.
@@ -170,6 +180,17 @@ void SettingsStep::drop_timers(const std::string& list) {
 
 Millis grace_of(const RedisClusterSpec& spec) {
   return std::chrono::seconds(spec.rotation_grace_seconds.value_or(3600));
+}
+
+config::LiveDirectives tried_directives(config::LiveDirectives all) {
+  std::erase_if(all, is_shared_directive);
+  return all;
+}
+
+config::LiveDirectives with_tried(config::LiveDirectives all, const config::LiveDirectives& tried) {
+  std::erase_if(all, std::not_fn(is_shared_directive));
+  all.insert(tried.begin(), tried.end());
+  return all;
 }
 
 Result<Advanced> advance(const SettingsRecord& stored, const Situation& situation) {

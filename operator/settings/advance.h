@@ -32,6 +32,8 @@ struct Situation {
   bool rolled_out = false;            // every node runs the spec's revision
   std::optional<Trouble> lacks_room;  // the data does not fit the spec's maxmemory
   std::function<Judgement(const config::LiveSettings&)> judge;
+  // Whether one node has served with these tried_directives(). Without this function, none need a trial.
+  std::function<bool(const config::LiveDirectives&)> has_served = {};
 };
 
 struct Advanced {
@@ -39,6 +41,11 @@ struct Advanced {
   std::vector<Trouble> troubles;
   std::map<std::string, Trouble> user_problems;  // by name
 };
+
+// Those that one node tries before the others. The rest must be the same on all nodes, or are the operator's own.
+config::LiveDirectives tried_directives(config::LiveDirectives all);
+// `all` with `tried` in place of its own tried_directives().
+config::LiveDirectives with_tried(config::LiveDirectives all, const config::LiveDirectives& tried);
 
 Result<Advanced> advance(const SettingsRecord& stored, const Situation& situation);
 

@@ -50,6 +50,29 @@ TEST(Settings, ARefusedDirectiveReachesNoNodeAndHoldsNoPasswordUp) {
   EXPECT_TRUE(d.settle()) << d.story();
 }
 
+TEST(Settings, ADirectiveReachesOnlyOneReplicaUntilThatServes) {
+  LiveDriver d;
+  ASSERT_TRUE(d.settle());
+  const auto with_directive = [&d] {
+    std::vector<SimNode*> nodes = d.world.nodes().all();
+    std::erase_if(nodes, [](const SimNode* node) { return !node->live->directives.contains("hz"); });
+    return nodes;
+  };
+  d.change([](RedisCluster& c) { c.spec.config["hz"] = "20"; });
+  d.rounds(1);
+  ASSERT_EQ(with_directive().size(), 1U);
+  const InstanceId canary = with_directive().front()->place;
+  EXPECT_TRUE(with_directive().front()->slots().empty());
+  d.world.freeze(canary, true);
+  d.rounds(320);
+  EXPECT_THAT(d.message_of("ConfigInvalid"), HasSubstr("did not serve with the new directives"));
+  EXPECT_EQ(with_directive().size(), 1U);
+  d.world.freeze(canary, false);
+  d.change([](RedisCluster& c) { c.spec.config.clear(); });
+  ASSERT_TRUE(d.settle()) << d.story();
+  EXPECT_TRUE(with_directive().empty());
+}
+
 TEST(Settings, DurabilityIsSwitchedWithoutARestart) {
   LiveDriver d;
   ASSERT_TRUE(d.settle());
