@@ -36,8 +36,10 @@ CanaryTrial::CanaryTrial(const Picture& picture) : picture_(picture), wanted_(re
       model_ = &member;
     }
   }
-  is_open_ = picture.observed.world.has_pods && picture.formed_before && !has_passed_ && model_ != nullptr &&
-             picture.desired.spec.update_strategy != UpdateStrategy::kOnDelete;
+  // With OnDelete a person chooses the canary, so every template has the wanted revision until then.
+  const bool awaits_person = picture.desired.spec.update_strategy == UpdateStrategy::kOnDelete && canary_ == nullptr;
+  is_open_ =
+      picture.observed.world.has_pods && picture.formed_before && !has_passed_ && model_ != nullptr && !awaits_person;
 }
 
 // The revision of an edited or half resized pod has a suffix, and no template can be rendered from it.

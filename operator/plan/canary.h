@@ -14,7 +14,7 @@ class CanaryTrial {
 
   // Whether a pod serves with the wanted revision.
   bool has_passed() const { return has_passed_; }
-  // Whether the wanted revision is limited to one pod. It is not if no other revision runs, or with OnDelete.
+  // Whether the wanted revision is limited to one pod. It is not if no other revision runs.
   bool is_open() const { return is_open_; }
   // Null: no pod has the wanted revision.
   const Member* canary() const { return canary_; }
