@@ -55,6 +55,7 @@ bool is_urgent(const RedisClusterStatus& written, const RedisClusterStatus& stat
   if (written.observed_generation != status.observed_generation) return true;
   if (written.transfers.follow != status.transfers.follow) return true;  // a Job begins by it
   if (written.transfers.last_loss != status.transfers.last_loss) return true;  // the next backup must know it
+  if (written.transfers.proven_jobs != status.transfers.proven_jobs) return true;
   if (written.conditions.size() != status.conditions.size()) return true;
   return std::ranges::any_of(status.conditions, [&](const Condition& condition) {
     const Condition* before = written.condition(condition.type);

@@ -75,6 +75,7 @@ inline constexpr ConditionKind kConditions[] = {
     {.type = "BackupFailing", .stalls = Stalls::kNever},
     {.type = "BackupHeld", .stalls = Stalls::kNever},
     {.type = "ArchiveFailing", .stalls = Stalls::kNever},
+    {.type = "JobsUnchanged", .stalls = Stalls::kNever},
     {.type = "RestoreFailing", .stalls = Stalls::kIfItLasts},
     {.type = "FollowFailing", .stalls = Stalls::kIfItLasts},
     {.type = "FollowRefused"},

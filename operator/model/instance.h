@@ -158,6 +158,7 @@ struct TransferNews {
   std::optional<RestoreStatus> restore;
   std::optional<bool> takeover;  // it has ended: whether the import had all of its source
   std::optional<int64_t> lag_seconds;  // from the import's log, since nodes of 0.2.0 report none
+  std::optional<std::string> proven_jobs;  // see TransfersStatus
   std::vector<Trouble> troubles;
   friend bool operator==(const TransferNews&, const TransferNews&) = default;
 };

@@ -136,6 +136,7 @@ struct TransfersStatus {
   std::optional<FollowStatus> follow;
   std::optional<StandbyStatus> standby;
   std::optional<UnixMillis> last_loss;  // the next backup may come after status.losses has dropped it
+  std::string proven_jobs;              // JSON: the settings that a Job has run with; empty: no Job has worked yet
 
   bool is_restoring() const { return restore && restore->phase == RestoreStatus::Phase::kRunning; }
   bool follows_in(FollowStatus::Phase first, FollowStatus::Phase last) const {

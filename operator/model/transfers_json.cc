@@ -130,6 +130,7 @@ TransfersStatus transfers_status_of(const nlohmann::json& status) {
     if (in->contains("lagSeconds")) out.standby->lag_seconds = in->at("lagSeconds").get<int64_t>();
   }
   out.last_loss = backup_time(status, "lastLoss");
+  out.proven_jobs = status.value("provenJobs", "");
   return out;
 }
 
@@ -159,7 +160,7 @@ void write_transfers(const TransfersStatus& transfers, nlohmann::ordered_json& s
     put_texts(status["standby"], {{"state", standby->state}});
     if (standby->lag_seconds) status["standby"]["lagSeconds"] = *standby->lag_seconds;
   }
-  put_texts(status, {{"lastLoss", text(transfers.last_loss)}});
+  put_texts(status, {{"lastLoss", text(transfers.last_loss)}, {"provenJobs", transfers.proven_jobs}});
 }
 
 }  // namespace guccho::ops

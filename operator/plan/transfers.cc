@@ -161,6 +161,7 @@ std::vector<News> advance_transfers(RedisCluster& cluster, Observed& observed) {
   TransfersStatus& status = cluster.status.transfers;
   const TransfersStatus before = status;
   if (news.backup) status.backup = news.backup;
+  if (news.proven_jobs) status.proven_jobs = *news.proven_jobs;
   if (status.backup && !cluster.spec.transfers.backup) status.backup->due.reset();
   if (!cluster.spec.paused) {
     status.restore = next_restore(cluster, observed, news);

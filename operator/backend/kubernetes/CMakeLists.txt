@@ -14,6 +14,6 @@ if(GUCCHO_WITH_GRPC)
       upkeep/admin_certificates.cc upkeep/claims.cc upkeep/password.cc upkeep/revisions.cc upkeep/shard_pods.cc
       upkeep/stateful_sets.cc upkeep/upkeep.cc
       transfers/archiver.cc transfers/backup_status.cc transfers/backups.cc
-      transfers/intake.cc transfers/schedules.cc transfers/transfers.cc transfers/workshop.cc
+      transfers/intake.cc transfers/job_canary.cc transfers/schedules.cc transfers/transfers.cc transfers/workshop.cc
     DEPS guccho_kubernetes_objects guccho_kubernetes_api guccho_config)
 endif()

@@ -775,6 +775,7 @@ spec:
                 spread: {type: boolean, description: The value that applies while spec.placement.spread is absent.}
                 provenImage: {type: string, description: The image that a pod last served with. Jobs use it.}
                 provenVersion: {type: string, description: The release of provenImage.}
+                provenJobs: {type: string, description: 'The image and pod settings that a Job has run with, as JSON. Jobs use them.'}
                 live:
                   type: object
                   description: The settings that every node was last seen with.

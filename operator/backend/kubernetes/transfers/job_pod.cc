@@ -37,10 +37,9 @@ bool is_about_node(std::string_view annotation) {
          annotation.starts_with("kubectl.kubernetes.io/");
 }
 
-json inherited_by_jobs(const RedisCluster& cluster) {
-  const json nodes = object_of_text(cluster.spec.pod_template);
+json passed_on_by_nodes(const RedisClusterSpec& spec) {
+  const json nodes = object_of_text(spec.pod_template);
   json out = json::object();
-  for (const auto& [key, value] : extra_metadata(cluster).labels) out["metadata"]["labels"][key] = value;
   for (const auto& [key, value] : member_at(nodes, {"metadata", "labels"}).items())
     out["metadata"]["labels"][key] = value;
   for (const auto& [key, value] : member_at(nodes, {"metadata", "annotations"}).items()) {
@@ -49,6 +48,13 @@ json inherited_by_jobs(const RedisCluster& cluster) {
   for (const char* field : {"nodeSelector", "tolerations", "imagePullSecrets"}) {
     if (const json& value = member_at(nodes, {"spec", field}); !value.is_null()) out["spec"][field] = value;
   }
+  return out;
+}
+
+json inherited_by_jobs(const RedisCluster& cluster) {
+  json out = json::object();
+  for (const auto& [key, value] : extra_metadata(cluster).labels) out["metadata"]["labels"][key] = value;
+  out.update(passed_on_by_nodes(cluster.spec), /*merge_objects=*/true);
   return out;
 }
 
@@ -93,6 +99,34 @@ json fitted_pod(json pod, const RedisCluster& cluster, const JobOptions& options
   for (const char* of_nodes : {kClusterLabel, kManagedByLabel}) labels.erase(of_nodes);
   labels.update(own_labels);
   return pod;
+}
+
+std::string job_settings_of(const RedisCluster& cluster) {
+  const RedisClusterSpec& spec = cluster.spec;
+  json out = {{"image", cluster.status.proven_image}, {"version", cluster.status.proven_version}};
+  if (spec.image_pull_policy != PullPolicy::kIfNotPresent) out["pullPolicy"] = to_string(spec.image_pull_policy);
+  if (!spec.image_pull_secrets.empty()) out["pullSecrets"] = spec.image_pull_secrets;
+  if (const json pod = passed_on_by_nodes(spec); !pod.empty()) out["podTemplate"] = pod;
+  if (!spec.transfers.jobs.empty()) out["jobs"] = object_of_text(spec.transfers.jobs);
+  return out.dump();
+}
+
+RedisCluster with_proven_jobs(RedisCluster cluster) {
+  const std::string& text = cluster.status.transfers.proven_jobs;
+  const json proven = json::parse(text, nullptr, /*allow_exceptions=*/false);
+  if (!proven.is_object() || text == job_settings_of(cluster)) return cluster;
+  const auto text_of = [&](const char* part) { return proven.contains(part) ? proven.at(part).dump() : ""; };
+  RedisClusterSpec& spec = cluster.spec;
+  cluster.status.proven_image = string_at(proven, {"image"});
+  cluster.status.proven_version = string_at(proven, {"version"});
+  const std::string& policy = string_at(proven, {"pullPolicy"});
+  spec.image_pull_policy = policy == "Always" ? PullPolicy::kAlways
+                           : policy == "Never" ? PullPolicy::kNever
+                                               : PullPolicy::kIfNotPresent;
+  spec.image_pull_secrets = proven.value("pullSecrets", std::vector<std::string>());
+  spec.pod_template = text_of("podTemplate");
+  spec.transfers.jobs = text_of("jobs");
+  return cluster;
 }
 
 bool has_service_links(const RedisCluster& cluster) {

@@ -28,6 +28,11 @@ json replay_job_resources(const RedisCluster& cluster);
 // Adds to a pod template what the cluster passes on, and then spec.jobs.
 json fitted_pod(json pod, const RedisCluster& cluster, const JobOptions& options);
 
+// The parts of the resource that change the pods of all Jobs, as the text of status.provenJobs.
+std::string job_settings_of(const RedisCluster& cluster);
+// The resource with status.provenJobs in place of those parts.
+RedisCluster with_proven_jobs(RedisCluster cluster);
+
 // True if spec.jobs.podTemplate has a part that the operator may not apply.
 bool has_forbidden_job_template(const RedisCluster& cluster, const JobOptions& options);
 // Whether the pods of Jobs get the addresses of Services in their environment.

@@ -177,6 +177,10 @@ class JobBuilder {
   json of_cluster(std::string_view kind) {
     return build(transfer_job_name(cluster_, kind), "OnFailure", kEndlessRetries);
   }
+  json printing_version(std::string_view kind) {
+    container_["args"] = {"--version"};
+    return of_cluster(kind);
+  }
   // By default it gives up. Kubernetes keeps the pods of this policy, and with them the error.
   json of_backup(const json& backup, std::string_view kind, const char* restart_policy = "Never",
                  int retries = kBackupRetries) {
@@ -362,6 +366,10 @@ json archive_job(const RedisCluster& cluster, const ArchiveSpec& archive, const 
   if (archive.hold_millis != 0) job.flag("hold", std::to_string(archive.hold_millis));
   job.leave_lost_machine_soon();
   return job.of_cluster("archive");
+}
+
+json canary_job(const RedisCluster& cluster, const JobOptions& options) {
+  return JobBuilder(cluster, options, {}).printing_version("canary");
 }
 
 json listing_job(const RedisCluster& cluster, const json& store, const ObjectKey& origin, const JobOptions& options) {

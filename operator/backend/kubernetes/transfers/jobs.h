@@ -17,6 +17,8 @@ json restore_job(const RedisCluster& cluster, const RestoreSpec& restore, const 
 json follow_job(const RedisCluster& cluster, const FollowSpec& follow, const JobOptions& options);
 json takeover_job(const RedisCluster& cluster, bool has_import, const JobOptions& options);
 json archive_job(const RedisCluster& cluster, const ArchiveSpec& archive, const json& store, const JobOptions& options);
+// Shows that a pod with the cluster's job_settings_of() can run.
+json canary_job(const RedisCluster& cluster, const JobOptions& options);
 
 // These two are for `kubectl guccho`. They read the backups of `origin`, print for a person, and never run twice.
 // Each ends at its activeDeadlineSeconds, unless its maker sees it start and removes that field.

@@ -8,6 +8,9 @@ namespace guccho::ops::kubernetes {
 // Runs the Job that the stored status asks for, and removes the others.
 void keep_intake(Workshop& shop, const RedisCluster& cluster, TransferNews& news);
 
+// Once a Job has worked, other settings for Jobs count only after a canary Job has run with them.
+void keep_job_canary(Workshop& shop, const RedisCluster& cluster, TransferNews& news);
+
 // Keeps the Job of spec.backup.archive running, or removes it. Like the schedules, it goes on during a pause.
 void keep_archiver(Workshop& shop, const RedisCluster& cluster, TransferNews& news);
 ObjectKey archiver_key(const RedisCluster& cluster);

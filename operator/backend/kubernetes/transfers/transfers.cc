@@ -17,7 +17,8 @@ constexpr Millis kTransferCall{10'000};
 
 bool uses_jobs(const RedisCluster& cluster) {
   const TransfersStatus& status = cluster.status.transfers;
-  return !cluster.spec.transfers.any_field().empty() || status.backup || status.restore || status.follow;
+  return !cluster.spec.transfers.any_field().empty() || status.backup || status.restore || status.follow ||
+         !status.proven_jobs.empty();
 }
 
 }  // namespace
@@ -78,17 +79,20 @@ void Transfers::pass(const std::stop_token& stop) {
 
 void Transfers::keep_cluster(const ObjectKey& key, const std::vector<kube::Object>& backups, bool is_fresh) {
   const Result<std::optional<RedisCluster>> found = store_.get(key, shop_.call);
-  const RedisCluster* cluster = found && *found && !(*found)->deleting ? &**found : nullptr;
+  const RedisCluster* asked = found && *found && !(*found)->deleting ? &**found : nullptr;
+  const RedisCluster proven = asked != nullptr ? with_proven_jobs(*asked) : RedisCluster();
+  const RedisCluster* cluster = asked != nullptr ? &proven : nullptr;
   const bool has_work = cluster != nullptr && (uses_jobs(*cluster) || shop_.job(archiver_key(*cluster)));
   TransferNews news;
   if (found && is_fresh) keep_backups(shop_, backups, cluster);
-  if (cluster != nullptr && has_forbidden_job_template(*cluster, options_.jobs)) {
+  if (cluster != nullptr && has_forbidden_job_template(*asked, options_.jobs)) {
     news.troubles.push_back({"PodTemplateInvalid", "NotAllowed",
                              "spec.jobs.podTemplate.spec is left out: this operator allows only labels and "
                              "annotations. Remove the field, or "
                              "have the operator installed with the chart value allowPodTemplate=true"});
   }
   if (cluster != nullptr && is_fresh && has_live_settings(*cluster)) {
+    keep_job_canary(shop_, *asked, news);
     keep_schedules(shop_, *cluster, backups, news);
     keep_archiver(shop_, *cluster, news);
     if (!cluster->spec.paused) keep_intake(shop_, *cluster, news);
