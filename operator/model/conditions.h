@@ -80,6 +80,8 @@ inline constexpr ConditionKind kConditions[] = {
     {.type = "FollowFailing", .stalls = Stalls::kIfItLasts},
     {.type = "FollowRefused"},
     {.type = "ReadOnlyCopy", .stalls = Stalls::kIfItLasts},
+    {.type = "DeletionProtected", .stalls = Stalls::kNever, .is_note = true},
+    {.type = "DeletionUnprotected", .stalls = Stalls::kNever},
     {.type = "NoAutomaticFailover"},
     {.type = "PlacementLimited"},
     {.type = "DrainBlocked", .stalls = Stalls::kNever},

@@ -118,6 +118,7 @@ RedisClusterSpec spec_of(const json& spec) {
       named(spec.at("updateStrategy"), "type", std::array{UpdateStrategy::kRollingUpdate, UpdateStrategy::kOnDelete});
   if (const auto it = spec.find("podTemplate"); it != spec.end() && !it->empty()) out.pod_template = it->dump();
   out.paused = spec.at("paused");
+  out.deletion_protection = spec.value("deletionProtection", false);
   read_access(spec, out);
   out.transfers = transfers_spec_of(spec);
   return out;

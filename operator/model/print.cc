@@ -68,6 +68,7 @@ Ordered spec_json(const RedisClusterSpec& spec) {
   if (spec.max_parallel_restarts != 0) out["updateStrategy"]["maxParallel"] = spec.max_parallel_restarts;
   if (!spec.pod_template.empty()) out["podTemplate"] = Ordered::parse(spec.pod_template);
   out["paused"] = spec.paused;
+  if (spec.deletion_protection) out["deletionProtection"] = true;
   write_access(spec, out);
   write_transfers(spec.transfers, out);
   out["local"] = Ordered::object();

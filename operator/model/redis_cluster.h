@@ -131,6 +131,7 @@ struct RedisClusterSpec {
   std::string pod_template;  // JSON object, merged over the pods that the operator makes; empty: none
   bool paused = false;       // the operator looks and reports, and changes nothing
   // No part of a revision.
+  bool deletion_protection = false;
   std::optional<TlsSpec> tls;
   std::optional<NodeTls> node_tls;
   std::vector<ListenerSpec> listeners;

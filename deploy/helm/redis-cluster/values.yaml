@@ -4,6 +4,7 @@ annotations: {}
 spec:
   primaries: 3
   replicasPerPrimary: 1
+  # deletionProtection: true
   # durability: {acknowledge: replica}
   # tls: {secretName: shop-tls}
   # nodeTLS: All

@@ -14,6 +14,8 @@ metadata:
 spec:
   primaries: 3
   replicasPerPrimary: 1
+  # Kubernetes refuses to delete this resource.
+  deletionProtection: true
   resources:
     requests: {cpu: '1'}
     limits: {memory: 4Gi}

@@ -10,7 +10,7 @@ if(GUCCHO_WITH_GRPC)
     SOURCES
       cluster_objects.cc config_check.cc copies.cc kubernetes_backend.cc platform.cc resizer.cc template_check.cc
       settings_sources.cc trimming.cc user_secrets.cc
-      upkeep/access.cc upkeep/live_settings.cc upkeep/users.cc
+      upkeep/access.cc upkeep/live_settings.cc upkeep/protection.cc upkeep/users.cc
       upkeep/admin_certificates.cc upkeep/claims.cc upkeep/password.cc upkeep/revisions.cc upkeep/shard_pods.cc
       upkeep/stateful_sets.cc upkeep/upkeep.cc
       transfers/archiver.cc transfers/backup_status.cc transfers/backups.cc

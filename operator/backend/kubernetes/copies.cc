@@ -7,6 +7,7 @@
 #include <chrono>
 
 #include "operator/backend/kubernetes/json_path.h"
+#include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/trimming.h"
 
@@ -26,14 +27,6 @@ constexpr Millis kRecordKept = std::chrono::hours(1);
 UnixMillis wall_clock() {
   return std::chrono::time_point_cast<Millis>(
       UnixMillis(std::chrono::duration_cast<Millis>(std::chrono::system_clock::now().time_since_epoch())));
-}
-
-bool owned_by(const json& object, const RedisCluster& cluster) {
-  const json& metadata = object.at("metadata");
-  const auto references = metadata.find("ownerReferences");
-  return references != metadata.end() && std::ranges::any_of(*references, [&](const json& reference) {
-           return reference.value("uid", "") == cluster.uid;
-         });
 }
 
 ObjectKey cluster_of(const json& object) {
@@ -150,7 +143,7 @@ Status Copies::fresh() const {
 
 std::vector<kube::Object> Copies::stateful_sets(const RedisCluster& cluster) const {
   std::vector<kube::Object> out = stateful_sets_.with_label(cluster.key.namespace_name, cluster.key.name);
-  std::erase_if(out, [&](const kube::Object& set) { return !owned_by(*set, cluster); });
+  std::erase_if(out, [&](const kube::Object& set) { return ownership_of(*set, cluster) != Ownership::kOurs; });
   return out;
 }
 

@@ -87,8 +87,6 @@ class Copies {
 
 UnixMillis wall_clock();
 
-// Whether this object belongs to this very RedisCluster, and not to an earlier one of its name or to anybody else.
-bool owned_by(const json& object, const RedisCluster& cluster);
 // The cluster that an object's labels name.
 ObjectKey cluster_of(const json& object);
 

@@ -100,6 +100,9 @@ bool has_cluster_labels(const json& object, const std::string& cluster_name) {
 }
 
 Ownership ownership_of(const json& object, const RedisCluster& cluster) {
+  if (string_at(object, {"metadata", "annotations", kOwnerAnnotation}) == cluster.uid && !cluster.uid.empty()) {
+    return Ownership::kOurs;
+  }
   const json& owners = member_at(object, {"metadata", "ownerReferences"});
   Ownership out =
       owners.empty() && has_cluster_labels(object, cluster.key.name) ? Ownership::kOrphan : Ownership::kForeign;
@@ -110,6 +113,18 @@ Ownership ownership_of(const json& object, const RedisCluster& cluster) {
     }
   }
   return out;
+}
+
+bool hide_owner_if_protected(json& metadata, const RedisCluster& cluster) {
+  const auto owners = metadata.find("ownerReferences");
+  if (!cluster.spec.deletion_protection || owners == metadata.end()) return false;
+  const auto ours = std::find_if(owners->begin(), owners->end(),
+                                 [&](const json& owner) { return string_at(owner, {"uid"}) == cluster.uid; });
+  if (ours == owners->end()) return false;
+  owners->erase(ours);
+  if (owners->empty()) metadata.erase(owners);
+  metadata["annotations"][kOwnerAnnotation] = cluster.uid;
+  return true;
 }
 
 ExtraMetadata extra_metadata(const RedisCluster& cluster, const ExtraMetadata& own) {

@@ -12,13 +12,16 @@ namespace guccho::ops::kubernetes {
 using nlohmann::json;
 
 enum class Ownership {
-  kOurs,          // this very RedisCluster owns it
+  kOurs,          // this very RedisCluster owns it, by a reference or by kOwnerAnnotation
   kOrphan,        // it has this cluster's labels and no owner, as after a restore: it may be adopted
   kEarlierOwner,  // a deleted RedisCluster of this name owns it, so Kubernetes is deleting it
   kForeign,
 };
 Ownership ownership_of(const json& object, const RedisCluster& cluster);
 bool has_cluster_labels(const json& object, const std::string& cluster_name);
+// With spec.deletionProtection, replaces the owner reference to the cluster by kOwnerAnnotation. Kubernetes then has no
+// reason to delete the object. Returns whether that has changed the metadata.
+bool hide_owner_if_protected(json& metadata, const RedisCluster& cluster);
 
 // The resource's labels and `own`, which wins. Leaves out labels by which a tool claims an object, and entries that
 // Kubernetes would refuse.

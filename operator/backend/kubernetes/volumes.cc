@@ -74,7 +74,7 @@ std::optional<json> ownership_patch(const RedisCluster& cluster, const json& cla
   // A claim that an earlier cluster of this name left, and that no node of this one uses, is not ours to delete.
   const bool used =
       std::ranges::count(cluster.status.nodes, claim.at("metadata").value("uid", "?"), &NodeSummary::volume) != 0;
-  const bool deletes = cluster.spec.persistence.storage.reclaim_policy == "Delete";
+  const bool deletes = cluster.spec.persistence.storage.reclaim_policy == "Delete" && !cluster.spec.deletion_protection;
   if (deletes && used && ours == owners.end()) {
     owners.push_back(metadata_of(cluster, "").at("ownerReferences").at(0));
     owners.back()["controller"] = false;

@@ -712,6 +712,9 @@ spec:
                           description: A change restarts the pods.
                     # A PodSpec: written out it would be larger than all else here. The API server judges the pods.
                     spec: {type: object, x-kubernetes-preserve-unknown-fields: true, description: Any fields of a PodSpec.}
+                deletionProtection:
+                  type: boolean
+                  description: 'true: Kubernetes refuses to delete this resource, and its nodes outlast a deletion of the CRD.'
                 paused:
                   type: boolean
                   default: false

@@ -38,6 +38,7 @@ RedisCluster as_source(const RedisCluster& cluster) {
   RedisCluster out;
   out.key = cluster.key;
   out.spec = cluster.spec;
+  out.spec.deletion_protection = false;  // an older operator would refuse the field
   take_release(out, cluster.status);
   return out;
 }

@@ -41,7 +41,7 @@ std::optional<PodUser> user_of_pods(Upkeep& upkeep, const json* present, const j
 json changed_set(const json& present, const json& wanted) {
   json out = present;
   json metadata = metadata_patch(present.at("metadata"), wanted.at("metadata"));
-  if (member_at(present, {"metadata", "ownerReferences"}).empty()) {
+  if (member_at(present, {"metadata", "ownerReferences"}).empty() && wanted.at("metadata").contains("ownerReferences")) {
     metadata["ownerReferences"] = wanted.at("metadata").at("ownerReferences");
   }
   out["metadata"].merge_patch(metadata);
@@ -142,6 +142,7 @@ std::optional<json> render_set(Upkeep& upkeep, const RedisCluster& source, int s
   StorageSpec& storage = as_made.spec.persistence.storage;
   storage = present ? storage_of(*present) : storage_for_new_sets(upkeep, pod);
   json set = stateful_set(as_made, shard, size, revision, *user);
+  hide_owner_if_protected(set["metadata"], upkeep.cluster);
   add_metadata(set["metadata"], extra_metadata(upkeep.cluster));
   const uint64_t term = std::max(upkeep.memory.term.value, present ? term_in(*present) : 0);
   set["metadata"]["annotations"][kTermAnnotation] = std::to_string(term);

@@ -11,6 +11,7 @@
 #include "operator/backend/kubernetes/upkeep/access.h"
 #include "operator/backend/kubernetes/upkeep/claims.h"
 #include "operator/backend/kubernetes/upkeep/credentials.h"
+#include "operator/backend/kubernetes/upkeep/protection.h"
 #include "operator/backend/kubernetes/upkeep/revisions.h"
 #include "operator/backend/kubernetes/upkeep/shard_pods.h"
 #include "operator/backend/kubernetes/upkeep/stateful_sets.h"
@@ -76,6 +77,7 @@ std::string kubectl_in(const RedisCluster& cluster) {
 void Upkeep::run() {
   if (cluster.spec.paused) return keep_certificates(*this);
   memory.secrets.clear();
+  keep_protection(*this);
   keep_services();
   keep_certificates(*this);
   memory.settings.record ? keep_live_settings(*this) : keep_password(*this);
@@ -159,6 +161,7 @@ bool Upkeep::keep(const kube::ResourceKind& kind, const kube::Object& present, j
 bool Upkeep::keep_checked(const kube::ResourceKind& kind, const kube::Object& present, json wanted,
                           const ExtraMetadata& own, const Trouble* refused) {
   wanted = as_stored(std::move(wanted));
+  hide_owner_if_protected(wanted["metadata"], cluster);
   add_metadata(wanted["metadata"], extra_metadata(cluster, own));
   const bool kept = present ? put_back(kind, *present, wanted, refused) : !!create(kind, wanted, refused);
   if (kept && kind == kube::kSecrets) memory.secrets.insert(object_name(wanted));
@@ -168,7 +171,7 @@ bool Upkeep::keep_checked(const kube::ResourceKind& kind, const kube::Object& pr
 bool Upkeep::put_back(const kube::ResourceKind& kind, const json& present, const json& wanted, const Trouble* refused) {
   json change = content_patch(present, wanted);
   json metadata = metadata_patch(present.at("metadata"), wanted.at("metadata"));
-  if (ownership_of(present, cluster) == Ownership::kOrphan) {
+  if (ownership_of(present, cluster) == Ownership::kOrphan && wanted.at("metadata").contains("ownerReferences")) {
     metadata["ownerReferences"] = wanted.at("metadata").at("ownerReferences");
   }
   if (change.empty() && metadata.empty()) return true;

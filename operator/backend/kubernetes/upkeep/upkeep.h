@@ -43,6 +43,8 @@ struct UpkeepMemory {
   std::map<int, Instant> pod_missing_since;     // by shard
   std::set<int> refused_shards;                 // the API server refused their missing pod
   bool release_restored = false;
+  bool has_deletion_policy = false;
+  std::optional<Instant> policy_asked_at;
 };
 
 // They must outlive a pass.
