@@ -77,7 +77,9 @@ class WithForeignDefinitions(ReleaseCase):
         for value, refused, accepted, error in (("spec.primaries", 2, 3, "must lie between"),
                                                 ("spec.primaries", 13, 12, "must lie between"),
                                                 ("autoscaling.maxPrimaries", 501, 500, "1002 nodes"),
-                                                ("spec.resources.limits.memory", "1Gi", "1.5Gi", "below the 768 MiB")):
+                                                ("spec.resources.limits.memory", "1250Mi", "1.5Gi", "below 852, "),
+                                                ("spec.config.maxmemory", "950MB", "1gb", "has 950 MiB"),
+                                                ("spec.config.maxmemory", 950 << 20, 0, "has 950 MiB")):
             self.assertIn(error, self.try_helm(*render, f"--set={value}={refused}").stdout)
             self.helm(*render, f"--set={value}={accepted}")
 

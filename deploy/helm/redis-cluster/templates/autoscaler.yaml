@@ -22,14 +22,27 @@
 {{- $ranges := lookup "v1" "LimitRange" $.Release.Namespace "" }}
 {{- if and $ranges (not $ranges.items) }}{{ fail "autoscaling: cpuPercent needs spec.resources.requests.cpu" }}{{ end }}
 {{- end }}
+{{- $room := 0.0 }}
 {{- with $limits.memory }}
 {{- $units := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 }}
 {{- $unit := regexFind "[A-Za-z]*$" (toString .) }}
-{{- $share := ternary 1.0 0.75 (hasKey ($spec.config | default dict) "maxmemory") }}
-{{- $room := int64 (mulf (trimSuffix $unit (toString .)) (get $units $unit | default 0) $share) }}
-{{- if and $room (ge $bytes $room) }}
-{{- fail (printf "autoscaling: mebibytesPerPrimary must be below the %d MiB that the memory limit leaves for data" (div $room 1048576)) }}
+{{- $room = mulf (trimSuffix $unit (toString .)) (get $units $unit | default 0) }}
 {{- end }}
+{{- $config := $spec.config | default dict }}
+{{- if hasKey $config "maxmemory" }}
+{{- $units := dict "" 1 "b" 1 "k" 1e3 "m" 1e6 "g" 1e9 "kb" 1024 "mb" 1048576 "gb" 1073741824 }}
+{{- $text := toString $config.maxmemory | lower }}
+{{- $unit := regexFind "[a-z]*$" $text }}
+{{- with mulf (trimSuffix $unit $text) (get $units $unit | default 0) }}{{ $room = minf . ($room | default .) }}{{ end }}
+{{- else }}
+{{- $room = mulf $room 0.75 }}
+{{- end }}
+{{- /* An autoscaler acts only when the use is above its target by more than the tolerance. */}}
+{{- $tolerance := dig "scaleUp" "tolerance" 0.1 ($scaling.behavior | default dict) | toString }}
+{{- $factor := addf 1 (ternary (divf (trimSuffix "m" $tolerance) 1000) $tolerance (hasSuffix "m" $tolerance)) }}
+{{- $highest := int64 (divf $room $factor) }}
+{{- if and $highest (ge $bytes $highest) }}
+{{- fail (printf "autoscaling: mebibytesPerPrimary must be below %d, or the use never passes it by the autoscaler's tolerance. A primary has %d MiB for data" (div $highest 1048576) (div (int64 $room) 1048576)) }}
 {{- end }}
 apiVersion: {{ ternary "keda.sh/v1alpha1" "autoscaling/v2" (eq . "ScaledObject") }}
 kind: {{ . }}
