@@ -38,12 +38,37 @@ void KeyChecker::check_waiting() {
   expect_none("key_kept", lost, "are in no copy");
 }
 
+void KeyChecker::check_one_canary(const std::string& bad_revision) {
+  int pods = 0;
+  for (InstanceId place{0, 0}; cluster_.world.has_place(place); place = {place.shard + 1, 0}) {
+    for (; cluster_.world.has_place(place); ++place.ordinal) {
+      const Instance& pod = cluster_.world.instance(place);
+      pods += !pod.absent && pod.revision == bad_revision ? 1 : 0;
+    }
+  }
+  if (pods > 1) nodes_.broken("one_canary", fmt::format("{} pods have a revision that cannot run", pods));
+}
+
+void KeyChecker::check_copies() {
+  const std::vector<SimNode*> all = cluster_.world.nodes().all();
+  for (const SimNode* primary : all) {
+    if (primary->slots().empty()) continue;
+    const sim::KeySet& keys = primary->process.data().keys();
+    const auto copies = std::ranges::count_if(all, [&](const SimNode* node) {
+      return node->place.shard == primary->place.shard && (keys - node->process.data().keys()).empty();
+    });
+    if (copies >= cluster_.spec().shard_size()) continue;
+    nodes_.broken("copies_restored", fmt::format("shard {} has {} whole copies", primary->place.shard, copies));
+  }
+}
+
 void KeyChecker::check_settled() {
   const sim::KeyLedger& ledger = nodes_.ledger;
   const sim::KeySet lost = ledger.written() - nodes_.served_keys();
   const sim::KeySet acknowledged = lost & ledger.acknowledged();
   if (faults_ == 0) {
     expect_none("acknowledged_write_served", acknowledged, "are lost without a fault");
+    check_copies();
     for (const char* alarm : {"DataLost", "CopySetAside"}) {
       if (cluster_.has_shown(alarm)) nodes_.broken("no_false_alarm", fmt::format("{} was set", alarm));
     }

@@ -4,6 +4,8 @@
 //   acknowledged_write_served   after harmless faults, and with `acknowledge replica`, each acknowledged key is served
 //   loss_is_reported            a loss sets DataLost, unless `acknowledge primary` took the write just around a fault
 //   no_false_alarm              after harmless faults, neither DataLost nor CopySetAside has been set
+//   one_canary                  a revision that cannot run has one pod at most
+//   copies_restored             in a settled cluster, each shard has all its keys on as many nodes as the spec says
 #pragma once
 
 #include "tests/sim/whole/operated_cluster.h"
@@ -22,10 +24,12 @@ class KeyChecker {
   void note_twin() { has_twin_ = true; }
   int faults() const { return faults_; }
   void check_settled();
+  void check_one_canary(const std::string& bad_revision);
   // In a cluster that waits for a person, a key may lie in a copy that nobody serves.
   void check_waiting();
 
  private:
+  void check_copies();
   void expect_none(const char* invariant, const sim::KeySet& keys, const char* what);
 
   OperatedCluster& cluster_;

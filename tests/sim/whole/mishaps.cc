@@ -34,6 +34,7 @@ std::span<const Mishaps::Kind> Mishaps::all_kinds() {
       {.name = "operator", .strike = &Mishaps::kill_operator, .is_harmless = true},
       {.name = "taken-back", .strike = &Mishaps::take_change_back, .is_harmless = true},
       {.name = "quota", .strike = &Mishaps::limit_quota, .is_harmless = true, .is_only_by_name = true},
+      {.name = "never-starts", .strike = &Mishaps::misspell_image, .is_harmless = true, .is_only_by_name = true},
   };
   return kKinds;
 }
@@ -191,6 +192,19 @@ void Mishaps::limit_quota(InstanceId /*victim*/) {
     }
   });
   end_after(35s, [&world] { world.pods->memory_quota = 0; });
+}
+
+// No pod starts with the new image. A person takes the edit back after a while.
+void Mishaps::misspell_image(InstanceId /*victim*/) {
+  FakeWorld& world = cluster_.world;
+  if (!world.pods) return;
+  cluster_.edit([](RedisClusterSpec& spec) { spec.image = "misspelt"; });
+  const std::string revision = revision_of(world.resource());
+  world.bad_revisions.insert(revision);
+  for (Millis time = 0s; time < 15s; time += 100ms) {
+    end_after(time, [this, revision] { checker_.check_one_canary(revision); });
+  }
+  end_after(15s, [this] { cluster_.edit([](RedisClusterSpec& spec) { spec.image.clear(); }); });
 }
 
 }  // namespace guccho::ops

@@ -19,9 +19,11 @@ class Mishaps {
     bool is_harmless = false;      // it may cost no acknowledged write, and raise no alarm
     bool needs_files = false;      // it is about volumes with data
     bool needs_histories = false;  // release 0.3.0 loses keys by it
-    bool is_only_by_name = false;  // it fills the memory, which takes long, so no run chooses it by itself
+    bool is_only_by_name = false;  // it takes long, so no run chooses it by itself
   };
   static std::span<const Kind> all_kinds();
+  // Random runs draw from these, so that a new kind does not change what a seed plays.
+  static std::span<const Kind> drawn_kinds() { return all_kinds().first(12); }
 
   Mishaps(OperatedCluster& cluster, KeyChecker& checker)
       : cluster_(cluster), checker_(checker), nodes_(cluster.nodes()) {}
@@ -47,6 +49,7 @@ class Mishaps {
   void kill_operator(InstanceId victim);
   void take_change_back(InstanceId victim);
   void limit_quota(InstanceId victim);
+  void misspell_image(InstanceId victim);
 
   std::vector<InstanceId> places() const;
   void keep_down(InstanceId place, Millis time);

@@ -148,7 +148,7 @@ class Run {
         if (nodes_.rng.below(2) == 0) mishaps_.take_snapshots();
         apply(*change);
         setup_.is_released |= change->mixes_releases;
-      } else if (const Mishaps::Kind& fault = any_of(Mishaps::all_kinds(), nodes_.rng);
+      } else if (const Mishaps::Kind& fault = any_of(Mishaps::drawn_kinds(), nodes_.rng);
                  is_promised(setup_, *change, fault)) {
         needs_histories |= fault.needs_histories;
         nodes_.after(nodes_.up_to(100ms), [this, &fault] { mishaps_.strike(fault, any_place()); });
