@@ -92,6 +92,7 @@ spec:
       tolerations:
         - {key: dedicated, operator: Exists}
   paused: true
+  deletionProtection: true
   local:
     host: 127.0.0.2
     firstPort: 7100
@@ -100,6 +101,7 @@ spec:
 status:
   phase: Degraded
   observedGeneration: 6
+  lastChecked: "2024-05-01T10:20:30.000Z"
   shards: 5
   primaries: 4
   replicas: 8
@@ -110,6 +112,7 @@ status:
   spread: true
   provenImage: guccho:0.3.0
   provenVersion: 0.3.0
+  provenJobs: '{"image":"guccho:0.3.0"}'
   moves:
     slotsLeft: 100
     slotsTotal: 3276
