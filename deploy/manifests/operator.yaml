@@ -1,5 +1,6 @@
 # The operator for `kubectl apply --server-side -f`, made from deploy/helm/guccho-operator by deploy/manifests/render.sh.
 # Put the image that your nodes can pull in place of guccho:0.4.0.
+# Kubernetes before 1.30 refuses the admission policy and its binding, and applies the rest.
 #
 # WARNING: a plain `kubectl delete -f` of this file deletes the CRDs, and with them EVERY RedisCluster and its keys.
 # This removes only the operator: kubectl delete -f operator.yaml -l app.kubernetes.io/name=guccho-operator
@@ -75,6 +76,9 @@ spec:
     - jsonPath: .status.standby.lagSeconds
       name: Lag
       type: integer
+    - jsonPath: .status.lastChecked
+      name: Checked
+      type: date
     - jsonPath: .status.tolerance.canLose
       name: Can-Lose
       priority: 1
@@ -303,6 +307,10 @@ spec:
                   rule: self.all(k, !k.matches('(?i)^(dir|pidfile|daemonize|supervised|include|rename-command|loadmodule)$'))
                 - message: directive names are lower-case letters, digits and dashes
                   rule: self.all(k, k.matches('^[a-z][a-z0-9-]*$'))
+              deletionProtection:
+                description: 'true: Kubernetes refuses to delete this resource, and
+                  its nodes outlast a deletion of the CRD.'
+                type: boolean
               durability:
                 description: When a write counts as done. A change restarts no pod.
                 properties:
@@ -1058,6 +1066,11 @@ spec:
               image:
                 description: The image that applies while spec.image is absent.
                 type: string
+              lastChecked:
+                description: When the operator last asked the nodes. It is renewed
+                  each minute, so an older status is unknown.
+                format: date-time
+                type: string
               lastLoss:
                 description: The time of the last loss of data. The last backup before
                   it is held.
@@ -1396,6 +1409,10 @@ spec:
                 type: integer
               provenImage:
                 description: The image that a pod last served with. Jobs use it.
+                type: string
+              provenJobs:
+                description: The image and pod settings that a Job has run with, as
+                  JSON. Jobs use them.
                 type: string
               provenVersion:
                 description: The release of provenImage.
@@ -2255,3 +2272,43 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: guccho-system-guccho-operator-deletion
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [guccho.io], apiVersions: [v1], operations: [DELETE], resources: [redisclusters]}
+      - {apiGroups: [guccho.io], apiVersions: [v1], operations: [UPDATE], resources: [redisclusters/status]}
+  matchConditions:
+    - name: deletion-or-probe
+      expression: request.operation == 'DELETE' || request.dryRun
+  variables:
+    # A deleted namespace loses its pods and volumes anyway, so a refusal would only keep it from ending.
+    - name: deletes
+      expression: request.operation == 'DELETE' && namespaceObject.status.phase != 'Terminating'
+  validations:
+    - expression: '!variables.deletes || !oldObject.spec.?deletionProtection.orValue(false)'
+      message: this RedisCluster has spec.deletionProtection. To delete it and its keys, set that field to false first
+    - expression: >-
+        !variables.deletes || request.options.?propagationPolicy.orValue('') == 'Orphan' ||
+        !oldObject.?status.?conditions.orValue([]).exists(c, c.type == 'DeletionProtected' && c.status == 'True')
+      message: >-
+        the operator has not ended the deletion protection yet, so the nodes would go on running. Try again in a moment.
+        Without an operator, --cascade=orphan deletes only the resource
+    # By this dry run the operator learns that the policy is in force.
+    - expression: request.operation == 'DELETE' || object.?status.?selector.orValue('') != 'guccho-deletion-protection-probe'
+      message: guccho-deletion-protection-probe
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: guccho-system-guccho-operator-deletion
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  policyName: guccho-system-guccho-operator-deletion
+  validationActions: [Deny]

@@ -46,7 +46,8 @@ Status DataFiles::restore() {
 
 // Keys of other nodes' slots may be the only copy. Those that the last move left are deleted: the owner has them, as
 // the source that never gave them up, or as the target that synced its AOF before it took them. Those of slots that the
-// node lost during the load are set aside, as they would be a moment later, also if the partner has them. The others stay.
+// node lost during the load are set aside, as they would be a moment later, also if the partner has them. The others
+// stay.
 void DataFiles::settle_foreign_keys(const persistence::Restored& restored) {
   const auto v = state_.view();
   if (!v->self().is_primary()) return;

@@ -59,7 +59,8 @@ void DirectiveTrial::watch_canary(const std::string& digest, const Observed& obs
   const Instance* instance = place_ ? observed.world.find(*place_) : nullptr;
   const bool is_same_run = instance != nullptr && instance->incarnation == run_;
   // A rollout or a person has ended the canary, which says nothing about the directives.
-  if (instance == nullptr || instance->is_going() || (!is_same_run && instance->last_end.empty())) return place_.reset();
+  if (instance == nullptr || instance->is_going() || (!is_same_run && instance->last_end.empty()))
+    return place_.reset();
   const NodeStatus* node = is_same_run ? serving_node(observed, *instance) : nullptr;
   const bool serves = node != nullptr && node->live_settings == digest;
   serving_since_ = serves ? std::optional(serving_since_.value_or(now)) : std::nullopt;

@@ -1,5 +1,5 @@
-// New live directives run on one node, the canary, before the record has them. So all other nodes keep what worked, also
-// those that restart. An operator that takes over gives the canary the stored settings back, and begins again.
+// New live directives run on one node, the canary, before the record has them. So all other nodes keep what worked,
+// also those that restart. An operator that takes over gives the canary the stored settings back, and begins again.
 #pragma once
 
 #include <optional>
@@ -21,7 +21,9 @@ class DirectiveTrial {
   // The node that tries the directives in this round.
   std::optional<InstanceId> canary() const { return is_asked_ && state_ == State::kRunning ? place_ : std::nullopt; }
   // The node that did not serve with them. It has the stored settings again, and a later trial follows.
-  std::optional<InstanceId> failed_node() const { return is_asked_ && state_ == State::kFailed ? place_ : std::nullopt; }
+  std::optional<InstanceId> failed_node() const {
+    return is_asked_ && state_ == State::kFailed ? place_ : std::nullopt;
+  }
   config::LiveSettings settings_of_canary(config::LiveSettings stored) const;
 
  private:

@@ -13,8 +13,8 @@ namespace {
 
 // The proof that a pod has ended after a forced deletion takes the longest.
 constexpr Millis kPassingHoldTime = std::chrono::minutes(2);
-constexpr std::array<std::string_view, 8> kPassingHolds = {"NodeSilent",   "NotAcquainted", "NoPrimary",
-                                                           "MayStillRun",  "NotFailedYet",  "StillFollowed",
+constexpr std::array<std::string_view, 8> kPassingHolds = {"NodeSilent",    "NotAcquainted",      "NoPrimary",
+                                                           "MayStillRun",   "NotFailedYet",       "StillFollowed",
                                                            "UnknownMember", "LonePrimaryWithKeys"};
 
 // These steps act on a proof of death or delete data, so each one gets an event.
@@ -74,7 +74,8 @@ std::vector<Event> EventChoice::end_round(const Plan& plan, Instant now) {
                       .is_detail = is_young});
   }
   if (phase == Phase::kReady && plan.steps.empty() && std::exchange(is_changing_, false)) {
-    events.push_back({.reason = "Settled", .message = "the cluster is as generation " + std::to_string(generation_) + " of its spec says"});
+    events.push_back({.reason = "Settled",
+                      .message = "the cluster is as generation " + std::to_string(generation_) + " of its spec says"});
   }
   return events;
 }

@@ -155,7 +155,9 @@ void SettingsKeeper::look(const Round& round, Observed& observed) {
       .lacks_room = stored_ ? trouble_of_room(observed, cluster, *stored_) : std::nullopt,
       .judge = [&](const config::LiveSettings& settings) { return judge(round, observed, settings); },
       .has_served =
-          [&](const config::LiveDirectives& tried) { return trial_.has_served(tried, stored_->live, observed, round.now); }};
+          [&](const config::LiveDirectives& tried) {
+            return trial_.has_served(tried, stored_->live, observed, round.now);
+          }};
   observed.settings.status = cluster.status.live;
   stored_ ? continue_record(round, situation, observed) : begin_record(round, situation, observed);
   if (refusal_) add_troubles(observed, {*refusal_});

@@ -94,7 +94,8 @@ std::optional<NodeLoss> loss_by_new_root(const Picture& picture, const Member& m
   if (timelines::compare(seen, member.status->history).relation != timelines::Relation::kUnrelated) return std::nullopt;
   // A move gives slots to a node with another root too, but that node was a primary before.
   const NodeSummary* before = picture.remembered(member.id);
-  if (former->instance.shard != member.place.shard || (before != nullptr && !before->slots.empty())) return std::nullopt;
+  if (former->instance.shard != member.place.shard || (before != nullptr && !before->slots.empty()))
+    return std::nullopt;
   return NodeLoss{.kind = NodeLoss::Kind::kPromotedEmpty, .at = now};
 }
 

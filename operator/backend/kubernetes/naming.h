@@ -28,8 +28,8 @@ inline constexpr const char* kPasswordForLabel = "guccho.io/password-for";
 
 // Annotations.
 inline constexpr const char* kRevisionAnnotation = "guccho.io/revision";  // of a pod and of a StatefulSet's template
-inline constexpr const char* kOwnerAnnotation = "guccho.io/owner";        // the RedisCluster's uid, where no reference has it
-inline constexpr const char* kTermAnnotation = "guccho.io/term";          // the greatest that led this StatefulSet
+inline constexpr const char* kOwnerAnnotation = "guccho.io/owner";  // the RedisCluster's uid, where no reference has it
+inline constexpr const char* kTermAnnotation = "guccho.io/term";    // the greatest that led this StatefulSet
 // Of a pod: the revision whose resources it has got in place, and "REVISION TIME" of a resize that has not ended.
 inline constexpr const char* kResizedAnnotation = "guccho.io/resized";
 inline constexpr const char* kResizingAnnotation = "guccho.io/resizing";

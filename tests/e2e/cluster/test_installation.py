@@ -55,6 +55,35 @@ class Installation(ClusterCase):
         finally:
             install_operator(RELEASE)
 
+    def test_a_protected_cluster_outlasts_its_crd_and_goes_when_asked(self) -> None:
+        def delete() -> str:
+            return self.kubectl.attempt("delete", "rdc/shop", "--namespace", self.namespace, "--timeout=30s").stderr
+
+        def cli(pod: str, *words: str) -> str:
+            return self.kubernetes.execute(self.pod(pod), "guccho-cli", "-p", "6380", *words)
+
+        self.make(primaries=1)
+        self.wait_settled(2)
+        self.patch(deletionProtection=True)
+        self.wait_condition("DeletionProtected", seconds=30)
+        self.assertIn("spec.deletionProtection", delete())
+        cli("shop-0-0", "set", "key", "kept")
+        self.assertEqual(len({cli(pod, "config", "get", "hash-seed").split()[1] for pod in ("shop-0-0", "shop-0-1")}), 1)
+        before, password = self.runs(), self.password()
+        try:
+            self.kubectl("delete", "crd/redisclusters.guccho.io", "--timeout=60s")
+            time.sleep(3)  # for the garbage collector
+        finally:
+            install_operator(RELEASE)
+        self.make(primaries=1, deletionProtection=True)
+        self.wait_settled(2)
+        self.assertEqual((self.runs(), self.password(), cli("shop-0-1", "get", "key").strip()), (before, password, "kept"))
+        self.wait_condition("DeletionProtected", seconds=30)
+        self.patch(deletionProtection=False)
+        until(lambda: not delete(), 30, "the deletion is admitted", every=0.05)
+        until(lambda: not self.kubectl.items("statefulsets,services,secrets", "--namespace", self.namespace),
+              allowed(GONE_SECONDS + 30), "its objects are gone")  # the garbage collector must first find the new CRD
+
     def leader(self) -> str:
         holder: str = self.kubectl.get("lease", "guccho-operator", "--namespace", SYSTEM)["spec"]["holderIdentity"]
         return holder

@@ -128,6 +128,18 @@ TEST(Summary, ShowsWhatIsNotAsItShouldBe) {
                   "  Degraded True: InstanceSilent: 0-1 is silent", "  SlotsAssigned False: Unassigned: 1 slot"));
 }
 
+TEST(Summary, AnOldStatusIsUnknown) {
+  RedisCluster cluster;
+  cluster.key.name = "demo";
+  cluster.status.phase = Phase::kReady;
+  cluster.status.checked = UnixMillis();
+  const auto first_line = [&](int seconds) {
+    return stored_summary_lines(cluster, UnixMillis(std::chrono::seconds(seconds))).front();
+  };
+  EXPECT_THAT(first_line(40), testing::MatchesRegex("demo: Ready, .*, checked 40 s ago"));
+  EXPECT_THAT(first_line(600), testing::StartsWith("demo: Unknown, since no operator has checked it for 10 min"));
+}
+
 TEST(Summary, TellsTheProgressOnce) {
   RedisCluster cluster;
   cluster.status.conditions = {{"Progressing", ConditionStatus::kTrue, "ScalingOut", "1 of 2 shards", {}},

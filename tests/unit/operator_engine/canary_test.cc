@@ -35,6 +35,19 @@ class Canary : public testing::TestWithParam<int> {
   Driver d_{cluster_of(3, GetParam(), PersistenceMode::kLog)};
 };
 
+TEST_P(Canary, WithOnDeleteOnlyTheFirstDeletedPodGetsARevisionThatFails) {
+  ASSERT_TRUE(settle());
+  spec().update_strategy = UpdateStrategy::kOnDelete;
+  spec().image = "misspelt";
+  d_.world.bad_revisions.insert(revision_of(d_.world.resource()));
+  for (const int shard : {0, 1}) {
+    play(20);
+    d_.world.delete_pod({shard, 0});
+    play(50);
+    EXPECT_EQ(renewed_pods(), 1);
+  }
+}
+
 TEST_P(Canary, PodsThatAreMadeMeanwhileKeepWhatWorked) {
   ASSERT_TRUE(settle());
   d_.world.nodes().write(20);

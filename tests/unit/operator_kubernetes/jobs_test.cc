@@ -36,6 +36,22 @@ TEST_F(Jobs, OldNodesGetTheOperatorsProgram) {
   EXPECT_TRUE(misses_last_loss(before, backup()));
 }
 
+TEST_F(Jobs, TheProvenSettingsGiveTheSameJobAsBeforeAChange) {
+  cluster_.status.proven_image = "guccho:0.3.0";
+  cluster_.spec.image_pull_secrets = {"old"};
+  cluster_.spec.pod_template = R"({"spec": {"nodeSelector": {"pool": "a"}, "priorityClassName": "nodes"}})";
+  const json before = backup();
+  cluster_.status.transfers.proven_jobs = job_settings_of(cluster_);
+  cluster_.status.proven_image = "guccho:next";
+  cluster_.spec.image_pull_secrets = {"new"};
+  cluster_.spec.image_pull_policy = PullPolicy::kNever;
+  cluster_.spec.pod_template = R"({"spec": {"nodeSelector": {"pool": "none"}}})";
+  cluster_.spec.transfers.jobs = R"({"image": "misspelt"})";
+  EXPECT_EQ(canary_job(cluster_, options_)["spec"]["template"]["spec"]["containers"][0]["image"], "misspelt");
+  cluster_ = with_proven_jobs(cluster_);
+  EXPECT_EQ(backup(), before);
+}
+
 TEST_F(Jobs, AnOldImageOfAnotherRepositoryGetsOnlyItsOwnFlags) {
   cluster_.spec.image = "mirror/guccho:ours";
   cluster_.status.transfers.last_loss = UnixMillis();

@@ -114,6 +114,21 @@ TEST(Losses, APrimaryThatLacksAWriteWhichTheOperatorHasSeenHasLostIt) {
   EXPECT_FALSE(is_lost("-"));
 }
 
+TEST(Losses, ASuccessorWithAnotherRootHasLostTheShardsData) {
+  const auto is_lost = [](const char* of_successor) {
+    Scene s(1, 1);
+    s.formed();
+    s.node({0, 0}).history = timelines::parse_history("a:1:900:950:a@0");
+    s.node({0, 0}).keys = 40;
+    s.remember();
+    s.fail_over({0, 1});
+    s.node({0, 1}).history = timelines::parse_history(of_successor);
+    return condition(s.run(), "DataLost").status == ConditionStatus::kTrue;
+  };
+  EXPECT_FALSE(is_lost("a:2:900:950:a@0,b@950"));
+  EXPECT_TRUE(is_lost("c:2:0:14:c@0"));
+}
+
 TEST(Losses, RestartsWithoutAWriteBetweenThemLoseNothing) {
   Scene s(1, 0);
   s.formed();

@@ -32,9 +32,10 @@ void keep_job_canary(Workshop& shop, const RedisCluster& cluster, TransferNews& 
   if (outcome.phase == JobOutcome::Phase::kSucceeded) {
     news.proven_jobs = std::move(settings);
   } else if (!outcome.problem.empty()) {
-    news.troubles.push_back({"JobsUnchanged", "CanaryFails",
-                             fmt::format("Jobs keep their present settings, since Job {} does not run with the new ones: {}",
-                                         key.name, outcome.problem)});
+    news.troubles.push_back(
+        {"JobsUnchanged", "CanaryFails",
+         fmt::format("Jobs keep their present settings, since Job {} does not run with the new ones: {}", key.name,
+                     outcome.problem)});
   }
 }
 

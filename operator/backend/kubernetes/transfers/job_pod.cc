@@ -120,7 +120,7 @@ RedisCluster with_proven_jobs(RedisCluster cluster) {
   cluster.status.proven_image = string_at(proven, {"image"});
   cluster.status.proven_version = string_at(proven, {"version"});
   const std::string& policy = string_at(proven, {"pullPolicy"});
-  spec.image_pull_policy = policy == "Always" ? PullPolicy::kAlways
+  spec.image_pull_policy = policy == "Always"  ? PullPolicy::kAlways
                            : policy == "Never" ? PullPolicy::kNever
                                                : PullPolicy::kIfNotPresent;
   spec.image_pull_secrets = proven.value("pullSecrets", std::vector<std::string>());

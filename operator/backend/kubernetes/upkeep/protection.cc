@@ -24,7 +24,8 @@ bool keep_owner(Upkeep& upkeep, const kube::ResourceKind& kind, const json& obje
   if (hide_owner_if_protected(metadata, cluster)) {
     change["annotations"][kOwnerAnnotation] = cluster.uid;
     change["ownerReferences"] = metadata.value("ownerReferences", json());
-  } else if (!cluster.spec.deletion_protection && string_at(metadata, {"annotations", kOwnerAnnotation}) == cluster.uid) {
+  } else if (!cluster.spec.deletion_protection &&
+             string_at(metadata, {"annotations", kOwnerAnnotation}) == cluster.uid) {
     if (!upkeep.may_adopt()) return true;
     std::erase_if(owners.get_ref<json::array_t&>(),
                   [&](const json& owner) { return string_at(owner, {"uid"}) == cluster.uid; });
@@ -59,11 +60,12 @@ void ask_for_policy(Upkeep& upkeep) {
   if (!stored || upkeep.stopped()) return;
   json probe = *stored;
   probe["status"]["selector"] = kPolicyProbe;
-  const auto reply = upkeep.parts.client.call({.method = kube::Method::kPut,
-                                               .path = kube::kRedisClusters.path(key.namespace_name) + "/" + key.name + "/status",
-                                               .query = {{"dryRun", "All"}},
-                                               .body = std::move(probe)},
-                                              upkeep.call);
+  const auto reply =
+      upkeep.parts.client.call({.method = kube::Method::kPut,
+                                .path = kube::kRedisClusters.path(key.namespace_name) + "/" + key.name + "/status",
+                                .query = {{"dryRun", "All"}},
+                                .body = std::move(probe)},
+                               upkeep.call);
   if (!reply && !reply.error().text.contains(kPolicyProbe)) return upkeep.failed(reply.error());
   memory.has_deletion_policy = !reply;
   memory.policy_asked_at = monotonic_now();

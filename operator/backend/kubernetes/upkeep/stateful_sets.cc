@@ -41,7 +41,8 @@ std::optional<PodUser> user_of_pods(Upkeep& upkeep, const json* present, const j
 json changed_set(const json& present, const json& wanted) {
   json out = present;
   json metadata = metadata_patch(present.at("metadata"), wanted.at("metadata"));
-  if (member_at(present, {"metadata", "ownerReferences"}).empty() && wanted.at("metadata").contains("ownerReferences")) {
+  if (member_at(present, {"metadata", "ownerReferences"}).empty() &&
+      wanted.at("metadata").contains("ownerReferences")) {
     metadata["ownerReferences"] = wanted.at("metadata").at("ownerReferences");
   }
   out["metadata"].merge_patch(metadata);
