@@ -308,6 +308,13 @@ TEST(Leadership, ADeposedOperatorDoesNothing) {
   EXPECT_EQ(d.world.acts(), 0);
 }
 
+// The planner's status has no time.
+RedisClusterStatus stored_plan(Driver& d) {
+  RedisClusterStatus status = d.world.resource().status;
+  status.checked.reset();
+  return status;
+}
+
 TEST(Status, IsWrittenOnChangeOnlyAndNotTooOften) {
   Driver d(cluster_of(3, 1));
   int rounds = 0;
@@ -315,7 +322,7 @@ TEST(Status, IsWrittenOnChangeOnlyAndNotTooOften) {
   // A round takes 100 ms, and 300 ms lie between two writes, but for the one before slots are assigned.
   EXPECT_LE(d.world.status_writes(), rounds / 3 + 2);
   for (int i = 0; i < 4; ++i) d.last = d.round();
-  EXPECT_EQ(d.world.resource().status, d.status());
+  EXPECT_EQ(stored_plan(d), d.status());
   const int writes = d.world.status_writes();
   for (int i = 0; i < 50; ++i) d.last = d.round();
   EXPECT_EQ(d.world.status_writes(), writes);
@@ -365,9 +372,9 @@ TEST(Round, AnExceptionIsTheResourcesErrorUntilItsCauseIsGone) {
 TEST(Status, WhatWaitsIsWrittenAtACleanStop) {
   Driver d(cluster_of(1, 0));
   for (int i = 0; i < 3; ++i) d.last = d.round();  // the second assigns slots and writes that first
-  EXPECT_NE(d.world.resource().status, d.status());
+  EXPECT_NE(stored_plan(d), d.status());
   d.reconciler->flush();
-  EXPECT_EQ(d.world.resource().status, d.status());
+  EXPECT_EQ(stored_plan(d), d.status());
 }
 
 TEST(Roles, ArePublishedWhenTheyChange) {

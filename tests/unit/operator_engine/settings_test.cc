@@ -140,9 +140,9 @@ TEST(Settings, ARefusalStopsAtThatNode) {
     return place.ordinal == 1 && settings.directives.contains("maxclients") ? "too many for this machine" : "";
   };
   d.change([](RedisCluster& c) { c.spec.config["maxclients"] = "99999"; });
-  d.rounds(5);
+  d.rounds(20);  // 0-2 is the canary, and takes it
   EXPECT_EQ(d.message_of("SettingsRefused"), "NodeRefuses: 0-1: too many for this machine");
-  EXPECT_FALSE(d.of_nodes().at(2).directives.contains("maxclients"));
+  EXPECT_FALSE(d.of_nodes().at(1).directives.contains("maxclients"));
   d.change([](RedisCluster& c) { c.spec.config.clear(); });
   EXPECT_TRUE(d.settle()) << d.story();
 }

@@ -102,7 +102,8 @@ TEST(Crd, NamesColumnsAndScale) {
     if (!column.contains("priority")) columns.push_back(column["name"]);
   }
   EXPECT_EQ(columns, (std::vector<std::string>{"Ready", "Primaries", "Replicas", "Phase", "Age", "Change",
-                                               "Backup", "Standby", "Lag"}));
+                                               "Backup", "Standby", "Lag",
+                                               "Checked"}));
 }
 
 TEST(Yaml, ScalarTypes) {
