@@ -635,7 +635,8 @@ spec:
                 type: string
               paused:
                 default: false
-                description: 'true: the operator looks and reports, and changes nothing.'
+                description: 'true: the operator looks and reports. It only renews
+                  certificates and follows deletionProtection.'
                 type: boolean
               persistence:
                 default: {}
@@ -1366,6 +1367,10 @@ spec:
                   until an operator has looked.
                 format: int64
                 type: integer
+              ownerless:
+                description: By deletionProtection, objects may lack their owner reference.
+                  A deletion is refused meanwhile.
+                type: boolean
               phase:
                 description: Ready only when the cluster serves, every node is well,
                   and the whole spec is in force.
@@ -2294,12 +2299,8 @@ spec:
   validations:
     - expression: '!variables.deletes || !oldObject.spec.?deletionProtection.orValue(false)'
       message: this RedisCluster has spec.deletionProtection. To delete it and its keys, set that field to false first
-    - expression: >-
-        !variables.deletes || request.options.?propagationPolicy.orValue('') == 'Orphan' ||
-        !oldObject.?status.?conditions.orValue([]).exists(c, c.type == 'DeletionProtected' && c.status == 'True')
-      message: >-
-        the operator has not ended the deletion protection yet, so the nodes would go on running. Try again in a moment.
-        Without an operator, --cascade=orphan deletes only the resource
+    - expression: '!variables.deletes || !oldObject.?status.?ownerless.orValue(false)'
+      message: the operator has not ended the deletion protection yet. Try again in a moment, while the operator runs
     # By this dry run the operator learns that the policy is in force.
     - expression: request.operation == 'DELETE' || object.?status.?selector.orValue('') != 'guccho-deletion-protection-probe'
       message: guccho-deletion-protection-probe

@@ -311,6 +311,10 @@ Outcome Reconciler::run_round(const ObjectKey& key, std::stop_token stop) {
 Answer Reconciler::carry_out(const Plan& plan, const Observed& observed, const RedisCluster& cluster, State& state,
                              FencingTerm term, std::stop_token stop) {
   if (cluster.deleting) return Answer::accepted();
+  // The admission policy must refuse a deletion before any object loses its owner.
+  if (state.written->ownerless != cluster.status.ownerless) {
+    if (Answer written = write_status(state, write_call(stop)); !written.ok()) return written;
+  }
   // Certificates expire during a pause too.
   if (cluster.spec.paused) {
     const Answer kept = keep_settings(observed, cluster, state, term, stop);

@@ -258,6 +258,7 @@ Result<RedisClusterStatus> status_of(const json& in) {
   out.version = text_at(in, "version");
   out.image = text_at(in, "image");
   out.spread = in.value("spread", false);
+  out.ownerless = in.value("ownerless", false);
   out.proven_image = text_at(in, "provenImage");
   out.proven_version = text_at(in, "provenVersion");
   const json tolerance = in.value("tolerance", json::object());

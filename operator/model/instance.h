@@ -168,6 +168,7 @@ struct TransferNews {
 struct World {
   // False when any part of the world could not be asked: then an absent instance is unknown, not absent.
   bool complete = false;
+  bool lacks_owners = false;              // an object is still as spec.deletionProtection made it
   std::vector<Instance> instances;        // ascending by id
   std::vector<StorageInfo> left_storage;  // of places that no longer exist
   std::vector<EndedRun> ended;

@@ -156,6 +156,7 @@ Ordered status_json(const RedisClusterStatus& status) {
   put(out, "version", status.version);
   put(out, "image", status.image);
   if (status.spread) out["spread"] = true;
+  if (status.ownerless) out["ownerless"] = true;
   put(out, "provenImage", status.proven_image);
   put(out, "provenVersion", status.proven_version);
   if (const Tolerance& tolerance = status.tolerance; !tolerance.can_lose.empty()) {

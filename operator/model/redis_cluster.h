@@ -284,6 +284,7 @@ struct RedisClusterStatus {
   // The image that a pod last served with, and its release. Jobs use them, so that a wrong image stops no backup.
   std::string proven_image;
   std::string proven_version;
+  bool ownerless = false;      // by spec.deletionProtection, some objects may lack their owner reference
   std::optional<Moves> moves;  // none: every slot is where it shall be
   std::string rebalanced;      // the last value of RedisCluster::rebalance that was carried out
   std::string restarted;       // the last value of RedisCluster::restart that was taken up

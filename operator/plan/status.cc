@@ -39,6 +39,9 @@ class StatusMaker {
     out_.image = memory_.image;
     out_.selector = fmt::format("guccho.io/cluster={},guccho.io/role=primary", picture_.desired.key.name);
     out_.spread = memory_.spread;
+    const World& world = picture_.observed.world;
+    out_.ownerless = (world.has_pods && picture_.desired.spec.deletion_protection) ||
+                     (memory_.ownerless && (world.lacks_owners || !world.complete));
     put_proven_image();
     out_.restarted = picture_.restart_is_new() ? picture_.desired.restart : memory_.restarted;
     out_.extra_replica = draft_.extra_replica;

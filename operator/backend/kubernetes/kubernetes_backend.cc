@@ -18,6 +18,7 @@
 #include "operator/backend/kubernetes/template_check.h"
 #include "operator/backend/kubernetes/upkeep/access.h"
 #include "operator/backend/kubernetes/upkeep/credentials.h"
+#include "operator/backend/kubernetes/upkeep/protection.h"
 #include "operator/backend/kubernetes/upkeep/revisions.h"
 #include "operator/backend/kubernetes/upkeep/shard_pods.h"
 #include "operator/backend/kubernetes/upkeep/stateful_sets.h"
@@ -222,6 +223,7 @@ Result<World> KubernetesBackend::observe(const RedisCluster& cluster, const Call
   const std::shared_ptr<Basis> basis = basis_of(cluster);
   basis->read_credentials(cluster, labelled);
   world.credentials = basis->credentials;
+  world.lacks_owners = cluster.status.ownerless && lacks_owners(labelled, cluster);
   if (options_.transfer_news) world.transfers = options_.transfer_news(cluster);
   Upkeep upkeep({client_, store_, user_secrets_, platform_, options_}, cluster, labelled, basis->memory, call);
   basis->resizer.observe(upkeep, world);

@@ -71,6 +71,15 @@ class WithForeignDefinitions(ReleaseCase):
         self.assertIn("autoscaling.prometheus.address is needed", self.try_helm(*keda).stdout)
         self.assertIn(f"threshold: '{900 << 20}'", self.helm(*keda, "--set=autoscaling.prometheus.address=http://prometheus"))
 
+    def test_a_protected_release_keeps_its_cluster_and_users(self) -> None:
+        release = ("upgrade", "--install", "kept", DEPLOY / "helm" / "redis-cluster", "--disable-openapi-validation",
+                   "--set=spec.deletionProtection=true")
+        self.helm(*release, "--set=users.cart.rules=+get")
+        self.assertIn("delete redisuser cart", self.try_helm(*release).stdout)
+        self.helm("uninstall", "kept")
+        self.assertEqual(self.server.kubectl.get("redisuser", "cart")["spec"]["clusterName"], "kept")
+        self.assertTrue(self.server.kubectl.get("rdc", "kept")["spec"]["deletionProtection"])
+
     def test_the_chart_refuses_an_autoscaler_that_cannot_work(self) -> None:
         render = ("template", "shop", DEPLOY / "helm" / "redis-cluster",
                   "--set=autoscaling.kind=HorizontalPodAutoscaler,autoscaling.mebibytesPerPrimary=900")

@@ -79,7 +79,7 @@ class Installation(ClusterCase):
         self.wait_settled(2)
         self.assertEqual((self.runs(), self.password(), cli("shop-0-1", "get", "key").strip()), (before, password, "kept"))
         self.wait_condition("DeletionProtected", seconds=30)
-        self.patch(deletionProtection=False)
+        self.patch(deletionProtection=False, paused=True)
         until(lambda: not delete(), 30, "the deletion is admitted", every=0.05)
         until(lambda: not self.kubectl.items("statefulsets,services,secrets", "--namespace", self.namespace),
               allowed(GONE_SECONDS + 30), "its objects are gone")  # the garbage collector must first find the new CRD

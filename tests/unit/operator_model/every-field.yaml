@@ -111,6 +111,7 @@ status:
   image: example/guccho:0.1.6
   spread: true
   provenImage: guccho:0.3.0
+  ownerless: true
   provenVersion: 0.3.0
   provenJobs: '{"image":"guccho:0.3.0"}'
   moves:

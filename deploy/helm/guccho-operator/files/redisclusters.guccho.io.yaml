@@ -718,7 +718,7 @@ spec:
                 paused:
                   type: boolean
                   default: false
-                  description: 'true: the operator looks and reports, and changes nothing.'
+                  description: 'true: the operator looks and reports. It only renews certificates and follows deletionProtection.'
                 local:
                   type: object
                   default: {}
@@ -776,6 +776,7 @@ spec:
                 version: {type: string, description: The release that applies while spec.version is absent.}
                 image: {type: string, description: The image that applies while spec.image is absent.}
                 spread: {type: boolean, description: The value that applies while spec.placement.spread is absent.}
+                ownerless: {type: boolean, description: 'By deletionProtection, objects may lack their owner reference. A deletion is refused meanwhile.'}
                 provenImage: {type: string, description: The image that a pod last served with. Jobs use it.}
                 provenVersion: {type: string, description: The release of provenImage.}
                 provenJobs: {type: string, description: 'The image and pod settings that a Job has run with, as JSON. Jobs use them.'}

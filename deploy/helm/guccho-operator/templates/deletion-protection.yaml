@@ -22,12 +22,8 @@ spec:
   validations:
     - expression: '!variables.deletes || !oldObject.spec.?deletionProtection.orValue(false)'
       message: this RedisCluster has spec.deletionProtection. To delete it and its keys, set that field to false first
-    - expression: >-
-        !variables.deletes || request.options.?propagationPolicy.orValue('') == 'Orphan' ||
-        !oldObject.?status.?conditions.orValue([]).exists(c, c.type == 'DeletionProtected' && c.status == 'True')
-      message: >-
-        the operator has not ended the deletion protection yet, so the nodes would go on running. Try again in a moment.
-        Without an operator, --cascade=orphan deletes only the resource
+    - expression: '!variables.deletes || !oldObject.?status.?ownerless.orValue(false)'
+      message: the operator has not ended the deletion protection yet. Try again in a moment, while the operator runs
     # By this dry run the operator learns that the policy is in force.
     - expression: request.operation == 'DELETE' || object.?status.?selector.orValue('') != 'guccho-deletion-protection-probe'
       message: guccho-deletion-protection-probe

@@ -6,7 +6,8 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: {{ .Release.Service }}
     helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
-  {{- with .Values.annotations }}
+  {{- $kept := ternary (dict "helm.sh/resource-policy" "keep") dict (.Values.spec.deletionProtection | default false) }}
+  {{- with merge $kept (.Values.annotations | default dict) }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 {{- $spec := deepCopy .Values.spec }}

@@ -1,12 +1,16 @@
 // The deletion of a CRD skips admission, so a protected cluster's objects have no owner reference. The chart's
-// deletion-protection.yaml has the policy, which also reads the condition DeletionProtected.
+// deletion-protection.yaml has the policy, which also refuses while status.ownerless is set: a deletion
+// would then leave objects behind, and one with --cascade=orphan would take those that get their owner afterwards.
 #include "operator/backend/kubernetes/upkeep/protection.h"
+
+#include <algorithm>
 
 #include "node/base/clock.h"
 #include "operator/backend/kubernetes/json_path.h"
 #include "operator/backend/kubernetes/metadata.h"
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/rendering.h"
+#include "operator/backend/kubernetes/volumes.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -14,6 +18,21 @@ namespace {
 // The policy refuses a dry run that writes this text into the status. So the operator needs no right to delete.
 constexpr const char* kPolicyProbe = "guccho-deletion-protection-probe";
 constexpr Millis kPolicyAnswerKept = std::chrono::minutes(1);
+
+bool has_hidden_owner(const json& object, const RedisCluster& cluster) {
+  return string_at(object, {"metadata", "annotations", kOwnerAnnotation}) == cluster.uid;
+}
+
+void visit_objects(const ClusterObjects& objects, const auto& visit) {
+  const auto visit_all = [&](const kube::ResourceKind& kind, const auto& of_kind) {
+    for (const auto& [name, object] : of_kind) visit(kind, *object);
+  };
+  visit_all(kube::kStatefulSets, objects.sets);
+  visit_all(kube::kSecrets, objects.secrets);
+  visit_all(kube::kServices, objects.services);
+  visit_all(kube::kDisruptionBudgets, objects.budgets);
+  visit_all(kube::kNetworkPolicies, objects.policies);
+}
 
 // Returns whether the object had to change.
 bool keep_owner(Upkeep& upkeep, const kube::ResourceKind& kind, const json& object) {
@@ -24,8 +43,7 @@ bool keep_owner(Upkeep& upkeep, const kube::ResourceKind& kind, const json& obje
   if (hide_owner_if_protected(metadata, cluster)) {
     change["annotations"][kOwnerAnnotation] = cluster.uid;
     change["ownerReferences"] = metadata.value("ownerReferences", json());
-  } else if (!cluster.spec.deletion_protection &&
-             string_at(metadata, {"annotations", kOwnerAnnotation}) == cluster.uid) {
+  } else if (!cluster.spec.deletion_protection && has_hidden_owner(object, cluster)) {
     if (!upkeep.may_adopt()) return true;
     std::erase_if(owners.get_ref<json::array_t&>(),
                   [&](const json& owner) { return string_at(owner, {"uid"}) == cluster.uid; });
@@ -41,14 +59,14 @@ bool keep_owner(Upkeep& upkeep, const kube::ResourceKind& kind, const json& obje
 
 bool keep_owners(Upkeep& upkeep) {
   bool changes = false;
-  const auto keep_all = [&](const kube::ResourceKind& kind, const auto& objects) {
-    for (const auto& [name, object] : objects) changes |= keep_owner(upkeep, kind, *object);
-  };
-  keep_all(kube::kStatefulSets, upkeep.objects.sets);
-  keep_all(kube::kSecrets, upkeep.objects.secrets);
-  keep_all(kube::kServices, upkeep.objects.services);
-  keep_all(kube::kDisruptionBudgets, upkeep.objects.budgets);
-  keep_all(kube::kNetworkPolicies, upkeep.objects.policies);
+  visit_objects(upkeep.objects, [&](const kube::ResourceKind& kind, const json& object) {
+    changes |= keep_owner(upkeep, kind, object);
+  });
+  for (const auto& [name, claim] : upkeep.objects.claims) {
+    const std::optional<json> change = ownership_patch(upkeep.cluster, *claim);
+    changes |= change.has_value();
+    if (change && upkeep.cluster.spec.paused && upkeep.may_adopt()) upkeep.patch(kube::kClaims, *claim, *change);
+  }
   return changes;
 }
 
@@ -73,12 +91,18 @@ void ask_for_policy(Upkeep& upkeep) {
 
 }  // namespace
 
+bool lacks_owners(const ClusterObjects& objects, const RedisCluster& cluster) {
+  bool lacks = std::ranges::any_of(
+      objects.claims, [&](const auto& claim) { return ownership_patch(cluster, *claim.second).has_value(); });
+  visit_objects(objects,
+                [&](const kube::ResourceKind&, const json& object) { lacks |= has_hidden_owner(object, cluster); });
+  return lacks;
+}
+
 void keep_protection(Upkeep& upkeep) {
+  if (upkeep.cluster.spec.paused && !upkeep.cluster.status.ownerless) return;
   const bool changes_owners = keep_owners(upkeep);
-  if (!upkeep.cluster.spec.deletion_protection) {
-    if (changes_owners) upkeep.trouble({"DeletionProtected", "ProtectionEnds", "the objects get their owner back"});
-    return;
-  }
+  if (!upkeep.cluster.spec.deletion_protection) return;
   ask_for_policy(upkeep);
   if (!upkeep.memory.policy_asked_at) return;
   if (!upkeep.memory.has_deletion_policy) {

@@ -6,5 +6,7 @@
 namespace guccho::ops::kubernetes {
 
 void keep_protection(Upkeep& upkeep);
+// Whether an object has yet to get its owner reference back.
+bool lacks_owners(const ClusterObjects& objects, const RedisCluster& cluster);
 
 }  // namespace guccho::ops::kubernetes

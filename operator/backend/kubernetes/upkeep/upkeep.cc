@@ -75,9 +75,9 @@ std::string kubectl_in(const RedisCluster& cluster) {
 }
 
 void Upkeep::run() {
+  keep_protection(*this);
   if (cluster.spec.paused) return keep_certificates(*this);
   memory.secrets.clear();
-  keep_protection(*this);
   keep_services();
   keep_certificates(*this);
   memory.settings.record ? keep_live_settings(*this) : keep_password(*this);

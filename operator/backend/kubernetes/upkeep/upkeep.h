@@ -65,7 +65,7 @@ class Upkeep {
          const CallContext& limits)
       : parts(with), cluster(of), objects(seen), memory(known), call(limits) {}
 
-  // All parts once. For a paused cluster it only renews certificates.
+  // All parts once. For a paused cluster it only renews certificates, and follows spec.deletionProtection.
   void run();
 
   Answer answer() const { return answer_; }
