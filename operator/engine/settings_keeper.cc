@@ -273,17 +273,20 @@ Answer SettingsKeeper::act(const Round& round, const Observed& observed, const C
 Answer SettingsKeeper::push(const Round& round, const Observed& observed) {
   const std::string digest = config::digest_of(stored_->live);
   refusal_.reset();
+  // The canary comes first, since its directives may take back those that another node refuses.
+  const std::optional<InstanceId> canary = trial_.canary();
+  std::vector<InstanceId> places;
   for (const auto& [place, status] : observed.nodes) {
-    if (status.live_settings.empty()) continue;
+    if (!status.live_settings.empty()) places.insert(place == canary ? places.begin() : places.end(), place);
+  }
+  const config::LiveSettings tried = canary ? trial_.settings_of_canary(stored_->live) : config::LiveSettings();
+  for (const InstanceId place : places) {
+    const NodeStatus& status = observed.nodes.at(place);
     const NodeRef node = ref_of(observed, place);
     Answer answer = Answer::accepted();
-    if (place == trial_.canary()) {
-      const config::LiveSettings tried = trial_.settings_of_canary(stored_->live);
-      if (status.live_settings != config::digest_of(tried)) {
-        answer = round.nodes.set_live_settings(node, config::print_live_settings(tried), false, round.call);
-      }
-    } else if (status.live_settings != digest) {
-      answer = round.nodes.set_live_settings(node, config::print_live_settings(stored_->live), false, round.call);
+    if (status.live_settings != (place == canary ? config::digest_of(tried) : digest)) {
+      const std::string text = config::print_live_settings(place == canary ? tried : stored_->live);
+      answer = round.nodes.set_live_settings(node, text, false, round.call);
     }
     const auto placement = placement_for(round.cluster, observed.world, place, status);
     if (answer.ok() && !placement.empty() && !round.cluster.spec.paused) {

@@ -34,7 +34,8 @@ class Edits(ClusterCase):
         self.soak(random.Random(SEED), {})
 
     def test_with_volumes(self):
-        self.soak(random.Random(-SEED - 1), {"persistence": {"mode": "log", "storage": {"size": "1Gi", "storageClassName": "local"}}})
+        storage = {"size": "1Gi", "storageClassName": "local"}
+        self.soak(random.Random(-SEED - 1), {"persistence": {"mode": "log", "storage": storage}})
 
     def soak(self, chance, good):
         choices = {
