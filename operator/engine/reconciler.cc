@@ -410,13 +410,14 @@ Answer Reconciler::act(const Plan& plan, const Observed& observed, const RedisCl
     }
     const std::string what = fmt::format("{}: {}: {}", words, word_of(answer.kind), answer.reason);
     // After a conflict, the next round sees the new state. A new cluster's pods wait for its Secrets in this way.
-    const bool is_conflict = answer.kind == Answer::Kind::kConflict;
-    if (is_conflict) state.warnings.push_back(what);
+    // A refused resize is a conflict too, but only its event tells why the pod restarts.
+    const bool is_detail = answer.kind == Answer::Kind::kConflict && !std::holds_alternative<Resize>(step);
+    if (is_detail) state.warnings.push_back(what);
     say(cluster, state,
-        {.severity = is_conflict ? Event::Severity::kNormal : Event::Severity::kWarning,
+        {.severity = is_detail ? Event::Severity::kNormal : Event::Severity::kWarning,
          .reason = std::string(name_of(step)) + "Failed",
          .message = what,
-         .is_detail = is_conflict});
+         .is_detail = is_detail});
     if (worst.ok() || worst.kind == Answer::Kind::kConflict) worst = {answer.kind, what};
     if (answer.kind == Answer::Kind::kUnanswered || answer.kind == Answer::Kind::kFenced) return {answer.kind, what};
   }
