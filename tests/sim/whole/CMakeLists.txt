@@ -32,9 +32,11 @@ set_target_properties(whole_sim PROPERTIES EXCLUDE_FROM_ALL ON)
 add_test(NAME whole_seeds COMMAND whole_sim --seeds 1..1000 --jobs 2)
 # Each of the four seeds has another mode of persistence, and plays a quarter of the faults after each step.
 add_test(NAME whole_sweeps COMMAND whole_sim --sweep --seeds 1..4 --share 4 --jobs 2)
-add_test(NAME whole_quota COMMAND whole_sim --change resize --fault quota --seeds 1..4 --share 4 --jobs 2)
+add_test(NAME whole_quota COMMAND whole_sim --change resize --fault quota --seeds 2..4 --share 4 --jobs 2)
+add_test(NAME whole_quota_each_change COMMAND whole_sim --fault quota --seed 1 --share 4 --jobs 2)
 add_test(NAME whole_never_starts COMMAND whole_sim --fault never-starts --seed 1 --share 4 --jobs 2)
-set_tests_properties(whole_seeds whole_sweeps whole_quota whole_never_starts PROPERTIES PROCESSORS 2 TIMEOUT 900)
+set_tests_properties(whole_seeds whole_sweeps whole_quota whole_quota_each_change whole_never_starts
+                     PROPERTIES PROCESSORS 2 TIMEOUT 900)
 
 # whole_loss(NAME INVARIANT OPTIONS...): the simulator must find a known loss.
 function(whole_loss name invariant)
