@@ -27,7 +27,9 @@ Micros allowed_age(const Core& c) {
 // Returns nullopt if this process has never had the shard's newest data.
 std::optional<Instant> last_in_sync(const Core& c) {
   if (c.replication.link_up) return c.replication.last_interaction;
-  return is_former_primary(c) ? c.served_until : c.replication.down_since;
+  if (is_former_primary(c)) return c.served_until;
+  // The link to a new primary may never have been up. The copy is then as old as the link to its predecessor.
+  return c.replication.down_since ? c.replication.down_since : c.linked_until;
 }
 
 }  // namespace
