@@ -79,7 +79,6 @@ std::vector<bus::Gossip> choose_gossip(Core& c, const Node* to) {
   return gossip;
 }
 
-// The answer is a judge's report of the failure, or the address at which this node reaches the other one.
 void add_slot_owners(Core& c, std::vector<bus::Gossip>& gossip) {
   const size_t most = gossip.size() + kMinGossip;
   for (Node* n : c.nodes) {
@@ -87,8 +86,8 @@ void add_slot_owners(Core& c, std::vector<bus::Gossip>& gossip) {
   }
 }
 
+// The answer is a judge's report of the failure, or the address at which this node reaches the other one.
 void add_answers(Core& c, const bus::PingBody& ping, std::vector<bus::Gossip>& gossip) {
-  if (!c.flat.is_on) return;
   for (const bus::Gossip& entry : ping.gossip) {
     Node* n = (entry.flags & (bus::kFlagPfail | bus::kFlagFail)) != 0 ? c.find(entry.id) : nullptr;
     if (n != nullptr) add_entry(c, *n, gossip);

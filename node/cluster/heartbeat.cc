@@ -133,7 +133,7 @@ void send_heartbeat(Core& c, LinkId link, MessageType type, Node* to) {
 
 void send_pong(Core& c, LinkId link, Node* to, const bus::PingBody& ping) {
   std::vector<bus::Gossip> gossip = choose_gossip(c, to);
-  if (to != nullptr) add_answers(c, ping, gossip);
+  if (to != nullptr && (c.flat.is_on || to->is_guccho())) add_answers(c, ping, gossip);
   send_heartbeat(c, link, MessageType::kPong, to, {.gossip = std::move(gossip), .extensions = extensions_for(c, to)});
 }
 

@@ -39,8 +39,7 @@ void ping_at_random(Core& c);
 
 // gossip_choice.cc: which nodes a heartbeat tells of.
 std::vector<bus::Gossip> choose_gossip(Core& c, const Node* to);
-// On the flat bus, these two add entries to the result of choose_gossip(). A node asks by telling that it does not
-// reach another one.
+// These two add entries to the result of choose_gossip(). A node asks by telling that it does not reach another one.
 void add_answers(Core& c, const bus::PingBody& ping, std::vector<bus::Gossip>& gossip);
 void add_questions(Core& c, std::vector<bus::Gossip>& gossip);
 // Adds entries by which the receiver of a MEET can tell that the sender is of its own cluster.
