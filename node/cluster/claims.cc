@@ -70,7 +70,9 @@ void drop_claim(Core& c, bus::Claim claim) {  // NOLINT(performance-unnecessary-
   const std::optional<RequestId> request = std::exchange(c.moves.hand_over, std::nullopt);
   if (!request) return;
   Answer outcome = "OK";
-  if (owner == c.self) {
+  if (owner == c.self && c.self->config_epoch >= claim.epoch) {
+    outcome = refuse(Kind::kWrongRole, "ERR A replica failed during its election, so the slots stay. Try again");
+  } else if (owner == c.self) {
     outcome = refuse(Kind::kWrongRole, fmt::format("ERR {} was replaced or forgotten", claim.to.view()));
   } else if (owner == nullptr || owner->id != claim.to) {
     outcome = refuse(Kind::kWrongOwner, "ERR Another node than the target has taken the slots");

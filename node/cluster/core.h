@@ -127,6 +127,8 @@ struct ClaimRound {
 // This primary stands against a candidate that has failed (reelection.cc).
 struct Reelection {
   std::optional<ClaimRound> round;
+  Instant began{};
+  std::vector<NodeId> claim_holders = {};  // voters that held a claim about this primary when they voted
   Instant not_before{};
 };
 
@@ -262,6 +264,7 @@ struct Core {
   MoveState moves;
   std::optional<ClaimRound> epoch_round;
   Reelection reelection;
+  std::optional<bus::OpenVote> rival_during_move;  // a voter's open vote for a failed candidate (reelection.cc)
   SlotSet non_empty;          // slots that hold keys here
   bool held_partial = false;  // a replica's data came from disk and was not synced since
   // Our own file was lost, and with it the name of our shard: others know it better (gossip.cc).

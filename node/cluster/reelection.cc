@@ -4,6 +4,9 @@
 // The primary stands for its own slots in a later epoch. A voter stores that vote as it stores any other, so it
 // confirms no roster and no claim of the silent candidate afterwards. A voter that has confirmed one knows the winner,
 // and refuses.
+//
+// The new epoch also ends a move of slots from or to this primary. So the primary must prove that the move's claim was
+// never decided: half of the voters have voted for it without holding that claim.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -31,9 +34,25 @@ bool has_live_rival(Core& c, const Node& primary) {
 }
 
 bool needs_reelection(Core& c) {
-  if (!slot_primary(*c.self) || !c.loaded || c.awaiting.active || !c.can_save() || is_moving(c)) return false;
+  if (!slot_primary(*c.self) || !c.loaded || c.awaiting.active || !c.can_save()) return false;
   const auto has_failed = [&c](const bus::OpenVote& vote) { return is_for_failed_rival(c, vote, *c.self); };
-  return std::ranges::any_of(c.own.votes, has_failed) && !has_live_rival(c, *c.self) && !no_automatic_failover(c);
+  const bool has_failed_rival =
+      std::ranges::any_of(c.own.votes, has_failed) || (c.rival_during_move && has_failed(*c.rival_during_move));
+  return has_failed_rival && !has_live_rival(c, *c.self) && !no_automatic_failover(c);
+}
+
+// This node counts although it may have a successor, since a successor would accept no claim about it either.
+bool rules_out_claim(Core& c, const ClaimRound& round) {
+  std::vector<NodeId> others = round.accepted;
+  std::erase_if(others, [&c](const NodeId& id) { return std::ranges::count(c.reelection.claim_holders, id) != 0; });
+  Tally voters = count_voters(c, round, others, false);
+  if (claim_about(c, c.self->id) == nullptr && !c.voters.unsure()) voters.add(*c.self);
+  return voters.prevents_majority();
+}
+
+// Each round costs every voter a write. On slow disks the elections of other shards need time in between.
+void end_round(Core& c, Millis least_pause) {
+  c.reelection = {.not_before = c.now + least_pause + jitter(c, c.config.node_timeout + 16 * c.disk_delay.get())};
 }
 
 void begin_reelection(Core& c) {
@@ -41,6 +60,8 @@ void begin_reelection(Core& c) {
   c.epochs.vote_for(c.self->id);
   c.save_now();
   c.notice(fmt::format("A candidate for this shard has failed. This primary stands again, in epoch {}.", epoch.value));
+  c.reelection.began = c.now;
+  c.reelection.claim_holders.clear();
   c.reelection.round = ClaimRound{.claim = {.from = c.self->id,
                                             .to = c.self->id,
                                             .epoch = ConfigEpoch(epoch.value),
@@ -50,6 +71,7 @@ void begin_reelection(Core& c) {
 }
 
 void win_reelection(Core& c) {
+  inherit_promises(c, c.reelection.round->told);
   c.self->config_epoch = c.reelection.round->claim.epoch;
   c.reelection = {};
   // As any winner, it acknowledges nothing before a majority has a roster of its new epoch.
@@ -87,7 +109,9 @@ void tell_of_failed_candidates(Core& c) {
 
 void learn_of_failed_candidates(Core& c, const bus::Ledger& ledger) {
   for (const bus::OpenVote& vote : ledger.votes) {
-    if (slot_primary(*c.self) && is_for_failed_rival(c, vote, *c.self)) remember_vote(c, vote);
+    if (!slot_primary(*c.self) || !is_for_failed_rival(c, vote, *c.self)) continue;
+    // A stored vote would keep this node from accepting the claim, which the other voters may still decide.
+    is_moving(c) ? void(c.rival_during_move = vote) : remember_vote(c, vote);
   }
 }
 
@@ -96,7 +120,11 @@ void run_reelection(Core& c) {
   if (!needs_reelection(c) || (round && round->claim.kept_epoch != c.self->config_epoch)) return round.reset();
   if (c.now < c.reelection.not_before) return;
   if (!round) begin_reelection(c);
-  if (is_majority(c, *round, round->accepted, true)) return win_reelection(c);
+  if (is_majority(c, *round, round->accepted, true) && (!is_moving(c) || rules_out_claim(c, *round))) {
+    return win_reelection(c);
+  }
+  // The votes of this round block the claim, so the two take turns.
+  if (is_moving(c) && c.now - c.reelection.began > election_deadline(c)) return end_round(c, 2 * c.config.node_timeout);
   if (c.now < round->ask_at) return;
   round->ask_at = c.now + repeat_period(c, kAskForReelectionAgain);
   for (Node* n : c.nodes) {
@@ -115,13 +143,15 @@ void on_reelection_answer(Core& c, const Node& sender, const bus::Message& m) {
   std::optional<ClaimRound>& round = c.reelection.round;
   if (!round || round->claim != body.claim) return;
   if (body.step == bus::ClaimBody::Step::kReelected) {
-    inherit_promises(c, body.ledger);
+    const auto is_about_self = [&c](const bus::Claim& claim) { return claim.from == c.self->id || claim.to == c.self->id; };
+    std::erase(c.reelection.claim_holders, sender.id);
+    if (std::ranges::any_of(body.ledger.claims, is_about_self)) c.reelection.claim_holders.push_back(sender.id);
+    if (!is_moving(c)) inherit_promises(c, body.ledger);
     return note_answer(c, *round, sender, m);
   }
   const bool has_voted = std::ranges::count(round->accepted, sender.id) != 0;
   if (has_voted && round->electorate_tag == electorate_tag(c.voters.list())) return;
-  // Each round costs every voter a write. On slow disks the elections of other shards need time in between.
-  c.reelection = {.not_before = c.now + jitter(c, c.config.node_timeout + 16 * c.disk_delay.get())};
+  end_round(c, Millis(0));
 }
 
 }  // namespace guccho::cluster
