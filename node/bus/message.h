@@ -80,7 +80,7 @@ struct OwnHeader {
   static constexpr uint8_t kCommitVersion = 6;
   // From this version on a node knows light frames and Digests.
   static constexpr uint8_t kLightVersion = 7;
-  // From this version on a node knows HistoryInfo, Witness, incarnations and disputes about slots.
+  // From this version on a node knows HistoryInfo, Witness, incarnations, disputes about slots and health notes.
   static constexpr uint8_t kHistoryVersion = 8;
 
   uint8_t version = kHistoryVersion;  // of our dialect; a greater one is read as this one

@@ -9,5 +9,6 @@ guccho_library(guccho_cluster
           copy_age.cc election_timing.cc reelection.cc voting.cc
           flat_bus.cc gossip_choice.cc chosen_voters.cc shard_wait.cc tally.cc voter_choice.cc
           incarnation.cc lost_writes.cc restart_check.cc roots.cc
+          answers.cc health_note.cc port_probes.cc relief.cc
   DEPS guccho_base guccho_bus guccho_slots guccho_timelines)
 guccho_compile_apart(claims.cc generation.cc move_protocol.cc state.cc whole_slots.cc)

@@ -26,6 +26,7 @@ constexpr Millis kLeastStandStill{200};
 
 void confirm(Core& c) {
   c.absence.active = false;
+  c.stalls.note_serving(c.now, c.config.node_timeout);
   c.emit(PresenceConfirmed{.number = c.absence.number});
 }
 
@@ -45,6 +46,9 @@ void on_event(Core& c, const WasAbsent& e) {
     n->asked_ping = n->pings_sent + 1;  // this one, or the first on the link's successor
     if (is_voter(c, *n)) send_ping(c, *n);
   }
+  c.stalls.note_absence(c.now, e.duration, c.config.node_timeout);
+  if (!c.stalls.is_excessive(c.config.node_timeout)) return;
+  for (Node* replica : c.self->replicas) send_note(c, *replica, {.kind = HealthNote::Kind::kStalls, .about = c.self->id});
 }
 
 void on_new_link(Node& node) {
@@ -69,6 +73,7 @@ void notice_stand_still(Core& c) {
   for (Node* n : c.nodes) {
     if (n->heard != Instant{}) n->heard = std::min(c.now, n->heard + gap);
     if (n->ping_sent) n->ping_sent = n->pfail() ? c.now : std::min(c.now, *n->ping_sent + gap);
+    n->only_sends_since.reset();
     c.nodes.touch(*n);
   }
 }

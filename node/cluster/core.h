@@ -19,6 +19,7 @@
 #include "node/cluster/persisted.h"
 #include "node/cluster/roster_store.h"
 #include "node/cluster/slot_owners.h"
+#include "node/cluster/stall_meter.h"
 #include "node/cluster/view.h"
 #include "node/cluster/voter_register.h"
 
@@ -32,6 +33,35 @@ struct ManualFailover {
   std::optional<ReplOffset> primary_offset;  // replica side: the final offset of the primary
   bool may_start = false;                    // replica side: ask for votes now, with FORCEACK
   bool accepts_loss = false;                 // replica side: also as no member
+  std::optional<Instant> catches_up_until;   // replica side: it then starts without the primary's last writes
+};
+
+enum class ReliefCause : uint8_t { kFilesFail, kStalls, kPortClosed };
+
+// This replica will ask its primary for the role (relief.cc).
+struct Relief {
+  ReliefCause cause = ReliefCause::kFilesFail;
+  NodeId primary;
+  Instant due{};
+};
+
+// This judge tries the client ports of a primary and of its replica (port_probes.cc).
+struct PortProbe {
+  NodeId primary;
+  NodeId replica;
+  Instant until{};
+  // Zero once the attempt has ended.
+  LinkId to_primary = {};
+  LinkId to_replica = {};
+  bool primary_answers = false;
+  bool replica_answers = false;
+};
+
+struct PortState {
+  std::vector<PortProbe> probes;
+  // The judges that find the port of this replica's primary closed.
+  std::set<NodeId> reporters;
+  Instant counts_until{};
 };
 
 // Restarted without the data we held (generation.cc).
@@ -161,6 +191,7 @@ struct MemberState {
   ReplOffset older_mark;
   ReplOffset newer_mark;
   Instant marked_at{};
+  Instant query_at{};
   // About this node's roster (roster.cc).
   ClaimRound round;
   bool confirmed = false;
@@ -287,7 +318,10 @@ struct Core {
   // --- replication, as the runtime reports it ---
   ReplicationStatus replication;
   Fitness fitness;
-  std::optional<Instant> relief_due;    // when this replica asks its failing primary for the role
+  std::optional<Relief> relief;
+  std::optional<Relief> last_relief;  // `due` is the end of the pause after it
+  PortState ports;
+  StallMeter stalls;
   std::optional<Instant> served_until;  // the last time that this process served slots
   TimelineHistory history;              // of this node's data
   // For lost_writes.cc.

@@ -63,6 +63,11 @@ struct MessageReceived {
   std::string local_ip;   // of the link's socket; how we learn our own address from the first MEET
 };
 
+// The router or the replication link could not connect to the node's client port, or its packets get no answer.
+struct PortFailed {
+  NodeId node;
+};
+
 // --- what clients and the admin service ask for. Error texts are those of redis-server 7.0, without the '-'. ---
 
 namespace request {
@@ -342,6 +347,6 @@ struct LightMessages {
 using Event = std::variant<Tick, LinkEstablished, LinkFailed, LinkLost, LinkAccepted, MessageReceived, ClientRequest,
                            ConfigChanged, DatasetLoaded, FilesEnded, DatasetStatus, ReplicationStatus, SyncedFrom,
                            WasAbsent, PublishToCluster, LightMessages, DiskStatus, PrimaryOrder, DataDropped, Fitness,
-                           FilesFound>;
+                           FilesFound, PortFailed>;
 
 }  // namespace guccho::cluster

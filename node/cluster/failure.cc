@@ -36,6 +36,8 @@ void push_suspicion(Core& c, Node& suspect) {
   }
 }
 
+}  // namespace
+
 void suspect(Core& c, Node& node, const std::string& why) {
   if (node.pfail_now() || node.failed()) return;
   c.failures.set_suspected(node, true);
@@ -45,8 +47,6 @@ void suspect(Core& c, Node& node, const std::string& why) {
   push_suspicion(c, node);
   mark_failed_if_agreed(c, node);
 }
-
-}  // namespace
 
 void on_evidence_of_death(Core& c, Node& node, const char* evidence) {
   // Only between Guccho nodes, and only of a process that we know has run: a peer that was never up since we started

@@ -155,6 +155,15 @@ void send_ping(Core& c, Node& node) {
   if (node.link_open) send_heartbeat(c, node.link, MessageType::kPing, &node);
 }
 
+void send_note(Core& c, Node& to, const HealthNote& note) {
+  if (to.link_open && !to.in_handshake()) send_note(c, to.link, to, note);
+}
+
+void send_note(Core& c, LinkId link, const Node& to, const HealthNote& note) {
+  if (!to.version.knows_health_notes()) return;
+  send_message(c, link, {.header = make_header(c, MessageType::kModule, &to), .body = print_health_note(note)});
+}
+
 void broadcast(Core& c, MessageType type, const bus::Body& body) {
   for (Node* n : c.nodes) {
     if (n == c.self || n->in_handshake() || !n->link_open) continue;

@@ -50,6 +50,7 @@ std::optional<Instant> name_due(const Core& c, const Node& n) {
 void on_event(Core& c, const LinkEstablished& e) {
   Node* n = c.nodes.at_link(e.link);
   if (n == nullptr) {
+    note_probe_result(c, e.link, true);
     c.act(CloseLink{.link = e.link});
     return;
   }
@@ -68,7 +69,7 @@ void on_event(Core& c, const LinkEstablished& e) {
 
 void on_event(Core& c, const LinkFailed& e) {
   Node* n = c.nodes.at_link(e.link);
-  if (n == nullptr) return;
+  if (n == nullptr) return note_probe_result(c, e.link, false);
   c.nodes.detach_link(*n);
   n->connect_after = c.now + reconnect_pause(c, *n);
   if (!n->ping_sent) n->ping_sent = c.now;

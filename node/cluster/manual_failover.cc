@@ -9,8 +9,6 @@ namespace guccho::cluster {
 
 namespace {
 
-constexpr Millis kReliefPause{30'000};
-
 // Offsets of two primaries cannot be compared: one that was just attached here has the offset of its former one's
 // stream (or of its own, as a primary) until its sync has ended. As in Redis, more than the primary has is not it
 // either.
@@ -63,9 +61,13 @@ void manual_failover_tick(Core& c) {
     if (m.writes_stopped && replica != nullptr) send_ping(c, *replica);
     return;
   }
-  if (!m.may_start && m.primary_offset && has_all_of_primary(c, *m.primary_offset)) {
+  if (m.may_start || !m.primary_offset) return;
+  if (has_all_of_primary(c, *m.primary_offset)) {
     m.may_start = true;
     c.notice("All master replication stream processed, manual failover can start.");
+  } else if (m.catches_up_until && c.now >= *m.catches_up_until) {
+    m.may_start = true;
+    c.notice("The primary has paused, and the rest of its stream does not arrive. The failover can start.");
   }
 }
 
@@ -75,20 +77,6 @@ void end_manual_failover(Core& c) {
   c.manual = ManualFailover();
   if (primary_side) c.emit(ResumeWrites{});
   c.changed(Urgency::kNow);
-}
-
-// A short failure costs no failover. The siblings try in the order of their rank.
-void relieve_failing_primary(Core& c) {
-  const Node* primary = c.self->primary;
-  const bool is_needed =
-      primary != nullptr && primary->generation.files_fail && primary->owns_slots() && !primary->failed();
-  const bool is_fit = c.fitness == Fitness() && c.can_save() && c.replication.link_up && !c.config.replica_no_failover;
-  if (!is_needed || !is_fit || is_non_member(c)) return c.relief_due.reset();
-  if (!c.relief_due) c.relief_due = c.now + c.config.node_timeout * (1 + 2 * rank_among_siblings(c));
-  if (c.now < *c.relief_due || c.manual.until) return;
-  c.relief_due = c.now + kReliefPause;
-  c.log(LogLevel::kWarning, "PrimaryCannotWrite: the primary cannot write its data files, so this replica takes over.");
-  (void)request_failover(c, {});
 }
 
 Answer request_failover(Core& c, const request::Failover& order) {

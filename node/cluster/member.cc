@@ -54,7 +54,6 @@ void on_event(Core& c, const Tick&) {
   flat_bus_tick(c);
   peers_tick(c);
   manual_failover_tick(c);
-  relieve_failing_primary(c);
   awaiting_tick(c);
   electorate_tick(c);
   release_unclaimed(c);
@@ -199,6 +198,8 @@ Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   review_loneness(c);
   review_claims(c);
   review_arrival(c);
+  review_probes(c);
+  review_relief(c);
   run_election(c);
   run_reelection(c);
   check_presence(c);

@@ -78,12 +78,36 @@ bool reaches_majority(Core& c) {
   return !c.absence.active && reaches_quorum(c);
 }
 
+// If this primary's inbound ports are closed, voters would store a roster without the replica, and their confirmation
+// would never arrive. The replica could not be elected then. So the voters must first get through on their own links.
+bool voters_get_through(Core& c) {
+  Tally heard(c);
+  for (const Node* n : c.nodes) {
+    if (n == c.self || c.now - n->heard_inbound < c.config.node_timeout / 2) heard.add(*n);
+  }
+  if (heard.is_majority()) return true;
+  if (c.now < c.members.query_at) return false;
+  c.members.query_at = c.now + repeat_period(c, kMarkPeriod);
+  for (Node* n : c.nodes) {
+    if (is_voter(c, *n)) send_claim_message(c, *n, bus::ClaimBody::Step::kQuery);
+  }
+  return false;
+}
+
+bool drops_running_replica(const Core& c, const bus::Roster& roster, const std::vector<bus::Roster::Member>& members) {
+  return std::ranges::any_of(roster.members, [&](const bus::Roster::Member& member) {
+    const Node* node = c.find(member.node);
+    return node != nullptr && reachable(c, *node) && std::ranges::count(members, member) == 0;
+  });
+}
+
 void update_roster(Core& c) {
   MemberState& m = c.members;
   std::vector<bus::Roster::Member> members = wanted_members(c);
   const bus::Roster* roster = c.rosters.binding(c.self->id);
   if (m.proposed && roster != nullptr && roster->members == members) return;
   if (!c.can_save() || (!m.proposed && gathers_members(c, members)) || !reaches_majority(c)) return;
+  if (m.proposed && roster != nullptr && drops_running_replica(c, *roster, members) && !voters_get_through(c)) return;
   for (Awaited& a : m.awaited) a.listed |= std::ranges::count(members, a.member) != 0;
   m.proposed = true;
   propose_roster(c, true, std::move(members));

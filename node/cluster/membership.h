@@ -40,6 +40,8 @@ class Membership {
 
   LinkId attach_link(Node& node);
   void detach_link(Node& node);
+  // Names a link that belongs to no node.
+  LinkId reserve_link() { return LinkId(next_link_++); }
   // Returns null for an inbound link, and for one that was detached.
   Node* at_link(LinkId link) const;
 

@@ -79,6 +79,8 @@ void on_pong(Core& c, Node& n) {
   n.pong_received = c.now;
   n.ping_sent.reset();
   n.answered_here = true;
+  n.is_known_late = false;
+  n.only_sends_since.reset();
   if (n.version.knows_light_frames() && !std::exchange(n.link_light, true)) c.act(UseLightFrames{n.link});
   if (n.met_at && !n.pinged_us) c.nodes.touch(n);
   c.changed(Urgency::kRefresh);
@@ -144,6 +146,7 @@ void on_heartbeat(Core& c, const MessageReceived& e) {
       sender->pinged_us |= late && (!h.own || h.own->meant);
       if (std::exchange(sender->forgot_us_until, Instant()) > c.now) c.changed(Urgency::kNow);
       update_address(c, *sender, e);
+      on_ping_of_member(c, *sender, e.link);
     }
     if (h.type == MessageType::kPong && e.link == sender->link) {
       on_pong_of_link(*sender, h);
@@ -174,6 +177,23 @@ void on_heartbeat(Core& c, const MessageReceived& e) {
   stranger ? send_greeting(c, e.link, MessageType::kPong, nullptr) : send_pong(c, e.link, sender, body);
 }
 
+void on_health_note(Core& c, Node& sender, const HealthNote& note) {
+  switch (note.kind) {
+    case HealthNote::Kind::kLateAnswer:
+      return on_late_answer(c, note);
+    case HealthNote::Kind::kNoAnswer:
+      return on_no_answer(c, sender);
+    case HealthNote::Kind::kStalls:
+      return &sender == c.self->primary ? offer_relief(c, ReliefCause::kStalls) : void();
+    case HealthNote::Kind::kPortFails:
+      return on_port_fails(c, note);
+    case HealthNote::Kind::kProbePorts:
+      return on_probe_request(c, sender, note);
+    case HealthNote::Kind::kPortClosed:
+      return on_port_closed(c, sender, note);
+  }
+}
+
 void on_publish(Core& c, const bus::Message& m) {
   const auto& body = std::get<bus::PublishBody>(m.body);
   c.act(DeliverPublish{
@@ -190,6 +210,7 @@ void on_event(Core& c, const MessageReceived& e) {
   Node* sender = c.find(h.sender);
   const bool is_member = sender != nullptr && sender != c.self && !sender->in_handshake();
   if (is_member && !admits_process(c, *sender, e)) return;
+  if (is_member && e.link != sender->link) sender->heard_inbound = c.now;
   if (is_heartbeat(h.type)) {
     on_heartbeat(c, e);
     return;
@@ -200,6 +221,7 @@ void on_event(Core& c, const MessageReceived& e) {
   }
   if (h.type == MessageType::kAlive) {
     if (sender->is_guccho()) sender->heard = c.now;
+    sender->only_sends_since.reset();
     // The link is not to blame for a late answer. While it was replaced, this node could send no sign of life itself.
     if (sender->link_open) sender->link_since = c.now;
     return;
@@ -239,6 +261,7 @@ void on_event(Core& c, const MessageReceived& e) {
       break;
     case MessageType::kModule:
       on_module(c, *sender, std::get<bus::ModuleBody>(e.message->body));
+      if (const auto note = parse_health_note(std::get<bus::ModuleBody>(e.message->body))) on_health_note(c, *sender, *note);
       break;
     case MessageType::kAlive:
     case MessageType::kPing:

@@ -31,6 +31,7 @@ struct PeerVersion {
   bool knows_healing() const { return dialect >= bus::OwnHeader::kHealingVersion; }
   bool knows_light_frames() const { return dialect >= bus::OwnHeader::kLightVersion; }
   bool knows_histories() const { return dialect >= bus::OwnHeader::kHistoryVersion; }
+  bool knows_health_notes() const { return knows_histories(); }
   bool lacks_commits() const { return is_known() && dialect < bus::OwnHeader::kCommitVersion; }
   bool lacks_rosters() const { return is_known() && !knows_rosters(); }
   // A silent member does not count: its silence must not switch the confirmation of claims off.

@@ -12,6 +12,8 @@ namespace guccho::cluster {
 
 namespace {
 
+constexpr Millis kTickPeriod{100};
+
 // The first instant after `t + d`: rules ask for more than a duration.
 Instant past(Instant t, Micros d) {
   return t + d + Micros(1);
@@ -42,8 +44,13 @@ Instant next_look(Core& c, const Node& n) {
     if (n.met_at && !n.pinged_us) by(std::max(*n.met_at, n.met_again) + handshake_timeout(c));
   }
   if (n.ping_sent && !n.pfail_now() && !n.has(bus::kFlagFail | bus::kFlagHandshake)) {
-    by(past(std::max(*n.ping_sent, n.heard), silence_timeout(c, n)));
+    // The last tick before the timeout asks for a step at its very end.
+    const Instant timeout_at = past(std::max(*n.ping_sent, n.heard), silence_timeout(c, n));
+    const bool is_near = c.now >= timeout_at - kTickPeriod;
+    if (is_near) c.wake_at(timeout_at);
+    by(is_near ? timeout_at : timeout_at - kTickPeriod);
   }
+  if (const std::optional<Instant> late_at = answer_late_at(c, n)) by(*late_at);
   return at;
 }
 
@@ -61,6 +68,7 @@ void peers_tick(Core& c) {
     // A primary that was not watched may have served until now (copy_age.cc).
     if (!std::exchange(n.is_watched, is_watched(c, n)) && n.is_watched && n.heard_serving) n.heard_serving = c.now;
     maintain_link(c, n);
+    spread_late_answer(c, n);
     detect_failure(c, n);
     repeat_meet(c, n);
     ping_if_due(c, n);

@@ -4,6 +4,7 @@
 #include <compare>
 
 #include "node/cluster/core.h"
+#include "node/cluster/health_note.h"
 #include "node/cluster/tally.h"
 
 namespace guccho::cluster {
@@ -29,6 +30,9 @@ void send_farewell(Core& c, Node& node);
 // A PING or PONG that tells of nobody but us.
 void send_greeting(Core& c, LinkId link, bus::MessageType type, Node* to);
 void send_ping(Core& c, Node& node);
+// These two send nothing to a node that would not understand the note.
+void send_note(Core& c, Node& to, const HealthNote& note);
+void send_note(Core& c, LinkId link, const Node& to, const HealthNote& note);
 void broadcast(Core& c, bus::MessageType type, const bus::Body& body);
 // A PONG to all, so that they learn of our new role or slots at once.
 void broadcast_pong(Core& c);
@@ -123,6 +127,7 @@ void on_extensions(Core& c, Node& sender, const bus::Extensions& x);
 
 // failure.cc: PFAIL and FAIL.
 void on_evidence_of_death(Core& c, Node& node, const char* evidence);
+void suspect(Core& c, Node& node, const std::string& why);
 void detect_failure(Core& c, Node& n);
 void add_failure_report(Core& c, Node& about, const NodeId& reporter);
 void remove_failure_report(Core& c, Node& about, const NodeId& reporter);
@@ -227,9 +232,31 @@ void on_manual_start(Core& c, Node& sender);
 void on_paused_primary(Core& c, ReplOffset offset);
 void manual_failover_tick(Core& c);
 void end_manual_failover(Core& c);
-// Each tick. A replica that can write its files takes the role from a primary that cannot.
-void relieve_failing_primary(Core& c);
 Answer request_failover(Core& c, const request::Failover& order);
+
+// answers.cc
+// Returns nullopt if no answer is awaited, or if the judges know of its delay.
+std::optional<Instant> answer_late_at(const Core& c, const Node& n);
+void spread_late_answer(Core& c, Node& n);
+void on_late_answer(Core& c, const HealthNote& note);
+void on_ping_of_member(Core& c, Node& sender, LinkId link);
+void on_no_answer(Core& c, Node& sender);
+
+// port_probes.cc
+void on_event(Core& c, const PortFailed& e);
+void on_port_fails(Core& c, const HealthNote& note);
+void on_probe_request(Core& c, const Node& sender, const HealthNote& note);
+void on_port_closed(Core& c, const Node& judge, const HealthNote& note);
+// Ignores a link that is no probe.
+void note_probe_result(Core& c, LinkId link, bool is_open);
+// After each event.
+void review_probes(Core& c);
+
+// relief.cc
+// This replica takes over when its turn comes, if it is fit.
+void offer_relief(Core& c, ReliefCause cause);
+// After each event.
+void review_relief(Core& c);
 
 // fitness.cc
 OrRefusal<void> check_fitness(const Core& c, const Request& request);

@@ -26,7 +26,7 @@ void count_reach(Core& c) {
   Tally steady(c);
   const bool by_list = votes_by_list(c);
   for (const Node* n : c.nodes) {
-    if (n->has(kUnreachable) || !is_voter(c, *n) || (by_list && n == c.self && c.voters.unsure())) continue;
+    if (n->has(kUnreachable) || n->lacks_our_answer || !is_voter(c, *n) || (by_list && n == c.self && c.voters.unsure())) continue;
     heard.add(*n);
     if (by_list && is_steady_voter(c, *n)) steady.add(*n);
   }

@@ -166,6 +166,7 @@ void PrimaryLink::on_events(uint32_t events) {
   if (state_ == State::kConnecting) {
     const int error = net::connect_error(stream_.fd());
     if (error != 0) {
+      thread_.node.tell_core(cluster::PortFailed{primary_});
       thread_.poller.remove(stream_.fd());
       stream_.close();
       state_ = State::kIdle;
@@ -341,6 +342,7 @@ void PrimaryLink::turn(Instant now) {
   if (state_ == State::kOnline) send_receipt();
   const Millis node_timeout = thread_.node.config()->cluster_node_timeout;
   if (state_ != State::kIdle && now - last_io_ > 2 * node_timeout && net::is_dropped(stream_.fd(), node_timeout)) {
+    thread_.node.tell_core(cluster::PortFailed{primary_});
     return disconnect("its packets get no answer");
   }
   const auto silent = [&] { return monotonic_now() - last_io_ > thread_.node.config()->repl_timeout; };

@@ -69,7 +69,10 @@ bool Upstream::connect_to(const cluster::NodeView& node) {
   const std::shared_ptr<const net::TlsContexts> contexts = tls ? worker_.node().tls() : nullptr;
   if (node.ip.empty() || (tls && !contexts)) return false;
   Result<int> fd = net::connect_tcp(node.ip, login->port, config.bind_source_addr);
-  if (!fd) return false;
+  if (!fd) {
+    worker_.node().host.tell_core(cluster::PortFailed{node_});
+    return false;
+  }
   net::set_no_delay(*fd);
   net::watch_link(*fd, config.cluster_node_timeout);
   stream_ = net::Stream::dialled(*fd, login->transport, contexts.get());
@@ -370,6 +373,7 @@ void Upstream::check(Instant now, const cluster::NodeView* node) {
   if (node == nullptr || node->has(bus::kFlagFail)) return lose(Millis(0));
   if (is_dropped(now)) {
     log::warning("The router's link to node {} loses its packets, and is replaced.", node_.view());
+    worker_.node().host.tell_core(cluster::PortFailed{node_});
     return lose(Millis(0));
   }
   out_.shrink(kKeptRoom);
@@ -381,6 +385,7 @@ void Upstream::check(Instant now, const cluster::NodeView* node) {
 }
 
 void Upstream::lose(Millis pause, bool inquires) {
+  if (state_ == State::kConnecting) worker_.node().host.tell_core(cluster::PortFailed{node_});
   worker_.poller().remove(stream_.fd());
   stream_.close();
   stream_ = net::Stream();
