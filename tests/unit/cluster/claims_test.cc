@@ -447,6 +447,7 @@ TEST(Claims, ARestartedVoterKnowsThatATargetWithoutSlotsWasReplaced) {
   const size_t target = join(f);
   const size_t replica = join(f);
   const auto claim = parse_claim(offer_by_new_shard(f, target, replica));
+  f.kill(3);  // or it would replace the source
   f.partition({0, target});
   f.step(0, ClientRequest{RequestId(1000), request::HandOver{claim.value_or(bus::Claim())}});
   ASSERT_TRUE(elect(f, replica));

@@ -76,8 +76,11 @@ TEST(Failover, AReplicaRestartedWhileItsPrimaryIsDownIsNotElected) {
     f.run(Millis{20000});
     EXPECT_TRUE(f.view(3).self().is_replica()) << "validity factor " << factor;
     EXPECT_TRUE(f.logged(3, "Currently unable to failover: NoData"));
-    // The primary comes back with everything and goes on.
+    // The primary comes back with everything and goes on. A sync takes longer than a heartbeat.
+    f.peers[3].sync_blocked = true;
     f.start(0, DatasetLoaded::Outcome::kComplete);
+    f.run(Millis{200});
+    f.peers[3].sync_blocked = false;
     EXPECT_TRUE(f.run_until([&] { return f.all_ok() && took_over(f, 0, 1) && f.peers[3].replica_synced; }));
   }
 }
