@@ -61,6 +61,7 @@ struct StatusFacts {
   uint64_t foreign_keys = 0;         // of a primary: in slots that another node owns
   std::string_view persistence;      // "none", "snapshot" or "log"
   std::string hash_seed_digest;
+  UnixMillis clock{};
   ReplOffset offset{};
   ReplicationLink link = ReplicationLink::kNone;
   bool in_sync = false;                  // true for a primary

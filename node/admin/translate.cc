@@ -195,6 +195,7 @@ void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* o
   out->set_zone(facts.view->self().zone);
   out->set_persistence(std::string(facts.persistence));
   out->set_hash_seed_digest(facts.hash_seed_digest);
+  out->set_clock_ms(facts.clock.time_since_epoch().count());
   for (const char* name : kCapabilities) out->add_capabilities(name);
   out->set_replication_offset(facts.offset.value);
   out->set_link(to_proto(facts.link));

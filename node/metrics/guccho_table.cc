@@ -67,6 +67,8 @@ Value cross_slot_commands(const Snapshot& s) {
 constexpr Metric kTable[] = {
     family("guccho_node_info", Type::kGauge, "Who the node is in its cluster, in labels", node_info),
     gauge(kGuccho, "worker_threads", "guccho_worker_threads", "Worker threads", GUCCHO_READ(s.server.worker_threads)),
+    family("guccho_clock_seconds", Type::kGauge, "The wall clock, since 1970. Subtract its timestamp() to see the skew",
+           GUCCHO_READ(static_cast<double>(s.server.server_time_usec) / 1e6)),
     info_only(kGuccho, "slowest_worker_turn_age_ms", GUCCHO_READ(s.server.slowest_worker_turn_age_millis)),
     family("guccho_worker_turn_age_seconds", Type::kGauge, "How long ago the least lively worker's loop turned",
            GUCCHO_READ(static_cast<double>(s.server.slowest_worker_turn_age_millis) / 1e3)),

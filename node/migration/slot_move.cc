@@ -4,10 +4,12 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <charconv>
 #include <memory>
 #include <utility>
 
 #include "node/base/clock.h"
+#include "node/base/clock_skew.h"
 #include "node/base/log.h"
 #include "node/base/random.h"
 #include "node/cluster/claim_text.h"
@@ -17,6 +19,7 @@
 #include "node/migration/open_slot.h"
 #include "node/migration/slot_purge.h"
 #include "node/migration/worker_visit.h"
+#include "node/resp/reply_reader.h"
 
 namespace guccho::migration {
 namespace {
@@ -84,6 +87,7 @@ Status SlotMove::run() {
   if (Status s = sort_slots(); !s) return s;
   if (whole_.empty() && by_key_.empty()) return control_.on_begin();
   if (Status s = connect(); !s) return s;
+  if (Status s = whole_.empty() ? Status() : compare_clocks(); !s) return s;
   if (Status s = move_whole(); !s) return s;
   if (Status s = whole_.empty() ? control_.on_begin() : Status(); !s) return s;
   return finish_open_slots();
@@ -122,6 +126,28 @@ Status SlotMove::connect() {
     if (*known) return {};
     if (control_.cancelled.load()) return fail("it was cancelled");
   }
+}
+
+// Keys keep their absolute expiry, so a target with another time would lengthen or end their lives.
+Status SlotMove::compare_clocks() {
+  const UnixMillis asked = wall_now();
+  const Result<std::string> answer = link_.call({"TIME"});
+  if (!answer) return std::unexpected(answer.error());
+  const std::string reply = *answer + "\r\n";
+  resp::Elements time(reply);
+  if (time.left() != 2) return {};  // the rights of masteruser may lack TIME
+  const auto next_number = [&time] {
+    const std::string_view digits = resp::text_of(time.next());
+    int64_t number = 0;
+    std::from_chars(digits.data(), digits.data() + digits.size(), number);
+    return number;
+  };
+  const std::chrono::seconds seconds(next_number());
+  const Millis skew = proven_skew(UnixMillis(seconds + Millis(next_number() / 1000)), asked, wall_now());
+  if (std::chrono::abs(skew) <= kMostClockSkew) return {};
+  return fail(fmt::format("ClockSkew: the target's clock is {} ms {} this node's, which would change when keys expire. "
+                          "Correct the clock, and try again",
+                          std::chrono::abs(skew).count(), skew > Millis(0) ? "ahead of" : "behind"));
 }
 
 Status SlotMove::move_whole() {

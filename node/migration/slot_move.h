@@ -51,6 +51,7 @@ class SlotMove {
 
   Status sort_slots();
   Status connect();
+  Status compare_clocks();
   Status move_whole();
   Status finish_open_slots();
 

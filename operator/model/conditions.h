@@ -72,6 +72,7 @@ inline constexpr ConditionKind kConditions[] = {
     {.type = "CopySetAside", .stalls = Stalls::kNever, .while_down = WhileDown::kKept},
     {.type = "OneCopy"},
     {.type = "HashSeedMismatch", .stalls = Stalls::kNever},
+    {.type = "ClockSkew", .stalls = Stalls::kNever},
     {.type = "BackupFailing", .stalls = Stalls::kNever},
     {.type = "BackupHeld", .stalls = Stalls::kNever},
     {.type = "ArchiveFailing", .stalls = Stalls::kNever},

@@ -76,6 +76,7 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
   for (const Trouble& trouble : observed.world.troubles) draft.hold(trouble.reason, trouble.message);
   if (const auto failing = failing_files(picture)) draft.hold(failing->name, failing->message);
   if (const auto seeds = unequal_hash_seeds(picture)) draft.hold(seeds->name, seeds->message);
+  if (const auto clocks = unequal_clocks(picture)) draft.hold(clocks->name, clocks->message);
   Plan out;
   out.status = make_status(picture, draft, now);
   out.news = news_of(picture, out.status);

@@ -87,6 +87,7 @@ class StatusMaker {
     if (const auto failing = failing_files(picture_)) put("PersistenceFailing", true, *failing);
     if (const auto use = cross_slot_use(picture_)) put("CrossSlotCommands", true, *use);
     if (const auto seeds = unequal_hash_seeds(picture_)) put("HashSeedMismatch", true, *seeds);
+    if (const auto clocks = unequal_clocks(picture_)) put("ClockSkew", true, *clocks);
     put_foreign_keys();
     if (const auto kept = copies_set_aside(picture_)) put("CopySetAside", true, *kept);
     put_one_copy();

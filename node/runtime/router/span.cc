@@ -135,7 +135,7 @@ commands::Part Span::part_for(const Group& group, Part::Step step, Part::Need ne
           .number = group.parts,
           .coordinator = job.view().self().id,
           .tentative = tentative_ && step != Part::Step::kCheck,
-          .clock = clock_};
+          .clock = clock_ + group.clock_skew};
 }
 
 commands::Part Span::check_of_watch() const {

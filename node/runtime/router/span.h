@@ -85,8 +85,10 @@ class Span {
   Steps use(Database db, resp::Version version);
   // The same, but use() must come before the next add().
   void use_later(Database db, resp::Version version) { wanted_ = {.version = version, .db = db}; }
-  // All owners run the commands at this time.
+  // The time of all commands, by this node's clock.
   UnixMillis clock() const { return clock_; }
+  // How far the clock of the slot's owner is ahead of this node's. Each owner runs the commands by its own clock.
+  Millis clock_skew(Slot slot) const { return holds(slot) ? groups_[group_of_.at(slot)].clock_skew : Millis(0); }
   Database db() const { return wanted_.db; }
   resp::Version version() const { return wanted_.version; }
 
@@ -133,6 +135,8 @@ class Span {
 
     // Of a tentative lock.
     uint64_t lineage = 0;
+    UnixMillis asked_at = {};
+    Millis clock_skew{0};
     std::string write_refusal = {};
     std::string memory_refusal = {};
     std::vector<std::string> to_copy = {};  // keys
@@ -162,6 +166,7 @@ class Span {
   Steps ask_for_locks(std::span<Group> groups, const locks::Acquisition::Step& step,
                       std::vector<locks::Acquisition::Answer>& answers, std::string& obstacle);
   Steps extend_tentative(Words keys);
+  void take_copies(const Group& group, std::string_view reply);
   void unlock(Group& group);
   void forget_lock(Group& group);
 

@@ -66,7 +66,7 @@ bool Span::take_replies(Group& group, const Call& call) {
     if (place != nullptr) *place = reply;
     holds = holds && (predicted.empty() || predicted == reply);
   }
-  if (holds && copies_) copies_->take(group.to_copy, parts.next());
+  if (holds) take_copies(group, parts.next());
   group.clear_pending();
   if (!call.ok()) {
     note_failure(call);

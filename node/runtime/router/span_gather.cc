@@ -10,8 +10,15 @@
 
 namespace guccho::runtime::spanning {
 
-std::vector<std::string_view> restore_words(std::string_view key, const Dumped& value, std::string& expiry) {
-  expiry = std::to_string(std::max<int64_t>(resp::integer_of(value.expiry), 0));
+int64_t expiry_of(const Dumped& value, Millis clock_skew) {
+  const int64_t expiry = resp::integer_of(value.expiry);
+  int64_t shifted = 0;
+  if (__builtin_add_overflow(expiry, clock_skew.count(), &shifted)) return expiry;
+  return expiry > 0 ? std::max<int64_t>(shifted, 1) : 0;
+}
+
+std::vector<std::string_view> restore_words(std::string_view key, const Dumped& value, Millis clock_skew, std::string& expiry) {
+  expiry = std::to_string(expiry_of(value, clock_skew));
   return {"RESTORE", key, expiry, resp::text_of(value.payload), "ABSTTL", "REPLACE"};
 }
 

@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "node/base/clock.h"
+#include "node/base/clock_skew.h"
 #include "node/base/log.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/resp/reply_reader.h"
@@ -19,6 +20,9 @@ using commands::Part;
 using locks::Acquisition;
 
 namespace {
+
+// Synchronised clocks differ by less. They keep the copies, and one time for all owners.
+constexpr Millis kIgnoredSkew{20};
 
 // The job's request has the words of the step.
 Steps send_unlock(Job& job) {
@@ -67,6 +71,7 @@ Call Span::call_about_lock(Group& group, Part::Step step, std::span<const Slot> 
   const bool is_new = group.lock == 0;
   if (is_new) {
     group.lock = job.router.random().below(INT64_MAX) + 1;
+    group.asked_at = wall_now();
     job.worker.node().locks.set_used(group.lock, true);
   }
   std::vector<std::string_view> words{"EXISTS"};
@@ -95,7 +100,20 @@ void Span::take_grant(Group& group, const Call& call) {
     group.write_refusal = write_refusal;
     group.memory_refusal = memory_refusal;
   }
-  if (copies_) copies_->take(group.to_copy, grant.next());
+  const std::string_view copies = grant.next();
+  // Release 0.3.0 tells no time. A lock keeps the skew of its first grant, so that its time stands still.
+  if (grant.left() != 0 && group.asked_at != UnixMillis()) {
+    const UnixMillis theirs{Millis(resp::integer_of(grant.next()))};
+    const UnixMillis now = wall_now();
+    const bool differs = std::chrono::abs(proven_skew(theirs, std::exchange(group.asked_at, {}), now)) > kIgnoredSkew;
+    group.clock_skew = differs ? theirs - now : Millis(0);
+  }
+  take_copies(group, copies);
+}
+
+// This node would judge the expiry of a copy by its own clock.
+void Span::take_copies(const Group& group, std::string_view reply) {
+  if (copies_) copies_->take(group.to_copy, group.clock_skew == Millis(0) ? reply : std::string_view());
 }
 
 void Span::forget_lock(Group& group) {

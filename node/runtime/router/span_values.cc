@@ -79,7 +79,8 @@ Steps move_value(Span& span, const SpanCommand& c) {
   const Database home = span.db();
   const CopyTarget target = copy_target_of(c, home);
   std::string expiry;
-  std::vector<std::string_view> words = restore_words(c.key(1), value, expiry);
+  const Millis skew = span.clock_skew(c.slot(1)) - span.clock_skew(c.slot(0));
+  std::vector<std::string_view> words = restore_words(c.key(1), value, skew, expiry);
   if (!target.replaces) words.pop_back();
   std::string restored;
   co_await span.use(target.db, span.version());

@@ -13,6 +13,8 @@
 #include <utility>
 
 #include "guccho/admin/v1/admin.grpc.pb.h"
+#include "node/base/clock.h"
+#include "node/base/clock_skew.h"
 #include "operator/backend/nodes/translate.h"
 #include "operator/backend/nodes/view_exchange.h"
 
@@ -272,6 +274,7 @@ std::vector<Result<NodeStatus>> GrpcNodeAdmin::status(std::span<const NodeRef> n
     std::shared_ptr<Stub> stub;
     std::unique_ptr<grpc::ClientAsyncResponseReader<wire::NodeStatus>> reader;
     KeptView view;
+    UnixMillis asked_at = wall_now();
     wire::NodeStatus response;
     grpc::Status status;
   };
@@ -300,6 +303,9 @@ std::vector<Result<NodeStatus>> GrpcNodeAdmin::status(std::span<const NodeRef> n
       auto& read = out[index];
       read = question.status.ok() ? exchange.read(question.response, question.view) : fail(question.status.error_message());
       if (!read) read = fail(fmt::format("{}: {}", nodes[index].admin, read.error().text));
+      if (const UnixMillis clock{Millis(question.response.clock_ms())}; read && clock != UnixMillis()) {
+        read->clock_skew = proven_skew(clock, question.asked_at, wall_now());
+      }
       swap_view(nodes[index], question.view);
       open.erase(index);
     }

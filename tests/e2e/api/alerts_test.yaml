@@ -530,3 +530,15 @@ tests:
             exp_annotations:
               summary: 'web/shop: the archive is more than 5 minutes behind'
               description: See `kubectl -n web describe rdc shop`.
+  - interval: 1m
+    input_series:
+      - {series: 'guccho_cluster_condition{namespace="web", cluster="shop", condition="ClockSkew"}', values: '1x10'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: GucchoClockSkew}
+      - eval_time: 6m
+        alertname: GucchoClockSkew
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: web, cluster: shop}
+            exp_annotations:
+              summary: 'web/shop: the clocks of its nodes differ'
+              description: See `kubectl -n web describe rdc shop`.

@@ -133,6 +133,13 @@ groups:
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a node has set keys aside that no primary had'
           description: *describe
+      - alert: GucchoClockSkew
+        expr: max by (namespace, cluster) (guccho_cluster_condition{condition="ClockSkew"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: the clocks of its nodes differ'
+          description: *describe
       # A full node is healthy while it can evict. A node of an older release reports maxmemory alone.
       - alert: GucchoMemoryNearLimit
         expr: >-

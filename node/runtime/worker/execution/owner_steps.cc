@@ -90,7 +90,7 @@ void OwnerSteps::log_lineage(SharedLocks::State& state) {
   state.participant.apply(record, now);
 }
 
-// The reply has the lineage, the refusals that a write and a write of new data would get, and the copies.
+// The reply has the lineage, the refusals that a write and a write of new data would get, the copies, and the time.
 std::string OwnerSteps::take_lock(const ExecJob& job, const commands::Caller& caller, resp::ReplyWriter& reply) {
   const bool writes = job.part.need != Part::Need::kRead;
   const std::vector<Slot> slots = uses_.lock_gate.request_of(caller, job.queue, {}, job.part).slots;
@@ -111,11 +111,12 @@ std::string OwnerSteps::take_lock(const ExecJob& job, const commands::Caller& ca
     return refusal;
   });
   if (!error.empty()) return std::string(error);
-  reply.array(4);
+  reply.array(5);
   reply.integer(static_cast<int64_t>(lineage));
   reply.bulk(write_refusal());
   reply.bulk(no_memory);
   write_copies(job, caller.db, reply);
+  reply.integer(wall_now().time_since_epoch().count());
   return {};
 }
 
