@@ -42,7 +42,8 @@ bool Plots::play() {
       &Plots::equal_epochs_beside_an_election,    &Plots::votes_and_claim_split_the_voters,
       &Plots::the_source_dies_with_its_claim,     &Plots::the_replica_misses_the_first_slots,
       &Plots::a_voter_is_replaced_with_the_claim, &Plots::a_voter_is_replaced_with_the_outcome,
-      &Plots::a_replaced_voter_accepts,           &Plots::the_voters_restart_after_a_hidden_election};
+      &Plots::a_replaced_voter_accepts,           &Plots::the_voters_restart_after_a_hidden_election,
+      &Plots::the_candidate_of_the_source_dies, &Plots::the_candidate_of_the_target_dies};
   const auto plot =
       world_.acknowledges() ? &Plots::a_voter_is_replaced_with_the_roster : kPlots[world_.seed() % std::size(kPlots)];
   if (world_.run_for(Millis(3000))) (this->*plot)();
@@ -133,6 +134,37 @@ void Plots::the_source_dies_with_its_claim() {
   const std::string down =
       world_.wait(Millis(10'000), [this] { return server_of(world_, 0) < 0 ? "nobody serves shard 0" : ""; });
   if (!down.empty()) world_.broken("failover_happens", down);
+}
+
+// The candidate gets the votes of the other primaries, and never hears of them. Its own primary is not asked.
+void Plots::kill_candidate_during_move(int source, int target, int candidate) {
+  const int primary = candidate - replica_of(0);
+  world_.loses = [=](int from, int to, const bus::Message& message) {
+    return to == candidate || (from == candidate && to == primary) || is_step(message, ClaimStep::kAsk);
+  };
+  bool asked = false;
+  mover_ = std::make_shared<CellMover>(world_, clients_, MoveOrder{source, target, {kCell}}, [&asked] { asked = true; });
+  mover_->start();
+  while (!asked && world_.run_for(Millis(1))) {
+  }
+  world_.run_for(Millis(50));
+  force_failover(candidate);
+  world_.run_for(Millis(100));
+  world_.process(candidate).stop(false);
+  world_.loses = nullptr;
+  const std::string open = world_.wait(Millis(10'000), [&] {
+    const auto* moving = world_.process(source).view()->slots->migration_of(world_.slot_of_cell(kCell));
+    return moving != nullptr && moving->in_doubt ? "the source waits" : "";
+  });
+  if (!open.empty()) world_.broken("claim_ends", open);
+}
+
+void Plots::the_candidate_of_the_source_dies() {
+  kill_candidate_during_move(kSource, kTarget, replica_of(kSource));
+}
+
+void Plots::the_candidate_of_the_target_dies() {
+  kill_candidate_during_move(kSource, kVoter, replica_of(kVoter));
 }
 
 void Plots::the_replica_misses_the_first_slots() {

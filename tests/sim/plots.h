@@ -2,6 +2,7 @@
 // shards with one replica each, of which the last begins without slots.
 //
 //   claim_is_decided   an open claim is decided soon, once the voters can hear each other
+//   claim_ends         a dead candidate does not keep a claim open
 //   failover_happens   a source that dies with an open claim is replaced
 #pragma once
 
@@ -30,10 +31,13 @@ class Plots {
   void a_voter_is_replaced_with_the_outcome();
   void a_replaced_voter_accepts();
   void the_voters_restart_after_a_hidden_election();
+  void the_candidate_of_the_source_dies();
+  void the_candidate_of_the_target_dies();
   // With `acknowledge replica`.
   void a_voter_is_replaced_with_the_roster();
 
   void begin_move(std::function<void()> at_switch = [] {});
+  void kill_candidate_during_move(int source, int target, int candidate);
   void wait_for_decision();
   void elect_on_the_far_side(bool voter_too);
   void force_failover(int replica);

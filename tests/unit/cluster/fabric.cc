@@ -174,14 +174,15 @@ void Fabric::connect(size_t i, const OpenLink& o) {
   const auto to = static_cast<size_t>(target - peers.begin());
   const uint64_t from_incarnation = peers[i].incarnation;
   if (to == peers.size() || separated(i, to) || peers[to].frozen) return;  // never answered
-  after(kHop, [this, i, to, link = o.link, from_incarnation] {
+  if (peers[to].closed_ports.contains(o.bus_port)) return;
+  after(kHop, [this, i, to, link = o.link, port = o.bus_port, from_incarnation] {
     if (!alive(i, from_incarnation)) return;
     if (peers[to].member == nullptr) {
       step(i, LinkFailed{.link = link, .refused = true});
       return;
     }
     wires_.push_back(std::make_unique<Wire>(
-        Wire{i, to, link, LinkId(next_inbound_++), from_incarnation, peers[to].incarnation, true}));
+        Wire{i, to, link, LinkId(next_inbound_++), from_incarnation, peers[to].incarnation, true, port}));
     step(i, LinkEstablished{.link = link});
   });
 }
@@ -205,7 +206,7 @@ void Fabric::deliver(size_t i, const SendMessage& s) {
   if (w == nullptr) return;
   if (peers[i].redis && s.message->header.type == bus::MessageType::kElectorate) return;
   const size_t to = w->from == i ? w->to : w->from;
-  if (separated(i, to)) return;
+  if (separated(i, to) || peers[w->to].closed_ports.contains(w->port)) return;
   const LinkId name = w->from == i ? w->in : w->out;
   const uint64_t incarnation = peers[to].incarnation;
   auto bytes = std::make_shared<std::string>(bus::encode(peers[i].redis ? as_redis(*s.message) : *s.message));

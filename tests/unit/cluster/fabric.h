@@ -40,6 +40,7 @@ class Fabric {
     bool full_sync = false;       // reported as under way
     bool replica_synced = false;  // what the runtime would report
     bool sync_blocked = false;    // a full sync that does not end
+    std::set<uint16_t> closed_ports;  // a firewall drops the connections to these
     bool redis = false;           // speaks as a redis-server: without what is ours in its messages
     std::optional<Instant> down_since;
     std::vector<bus::Message> sent;
@@ -85,6 +86,7 @@ class Fabric {
     uint64_t from_incarnation;
     uint64_t to_incarnation;
     bool open = false;
+    uint16_t port = 0;
   };
   struct Later {
     Instant at;

@@ -150,6 +150,53 @@ TEST(DeadCandidate, MakesNoPrimaryOfAnotherShardStandAgain) {
   }
 }
 
+// Runs until the voters have voted for replica 3 of primary 0, and cuts that replica off.
+void elect_unheard(Fabric& f) {
+  f.peers[6].config.replica_no_failover = true;
+  f.step(6, ConfigChanged{f.peers[6].config});
+  f.kill(0);
+  ASSERT_TRUE(f.run_until([&] { return f.logged(1, "auth granted") && f.logged(2, "auth granted"); }));
+  f.partition({3});
+  ASSERT_TRUE(f.run_until([&] { return f.view(3).self().is_primary(); }));
+}
+
+TEST(DeadCandidate, ItsLateFirstHeartbeatDoesNotAgeTheCopyOfItsSibling) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 2));
+  elect_unheard(f);
+  auto heartbeat = std::make_shared<bus::Message>(f.peers[3].sent.back());
+  heartbeat->header.cluster_ok = true;
+  f.kill(3);
+  f.run(Millis(30'000));
+  for (const size_t node : {1U, 2U, 6U}) f.step(node, MessageReceived{LinkId(LinkId::kInbound | 9999U), heartbeat});
+  ASSERT_EQ(f.owner(1, 0), 3U);
+  f.peers[6].config.replica_no_failover = false;
+  f.step(6, ConfigChanged{f.peers[6].config});
+  EXPECT_TRUE(f.run_until([&] { return f.owner(1, 0) == 6U; }));
+}
+
+TEST(DeadCandidate, APrimaryThatReturnsAfterItsFailureStandsAgain) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 2));
+  elect_unheard(f);
+  f.kill(3);
+  f.run(Millis(5000));
+  f.start(0, DatasetLoaded::Outcome::kComplete);
+  EXPECT_TRUE(f.run_until([&] { return f.logged(0, "was elected again"); }, Millis(5000)));
+}
+
+TEST(SecondFailure, AReplicaTakesOverFromAWinnerThatItNeverSyncedWith) {
+  Fabric f;
+  ASSERT_TRUE(f.form(3, 2));
+  f.peers[6].sync_blocked = true;
+  f.run(Millis(200));
+  f.peers[6].down_since.reset();  // the runtime has a new link for each primary
+  f.kill(0);
+  ASSERT_TRUE(f.run_until([&] { return f.view(6).self().primary_id == f.id(3); }));
+  f.kill(3);
+  EXPECT_TRUE(f.run_until([&] { return f.owner(1, 0) == 6U; }));
+}
+
 TEST(CoreInvariants, ASecondVoteInAnEpochEndsTheStep) {
   Rng rng(1);
   EpochClock clock;
