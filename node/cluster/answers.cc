@@ -64,7 +64,9 @@ void on_ping_of_member(Core& c, Node& sender, LinkId link) {
   if (!sender.only_sends_since || has_paused) sender.only_sends_since = c.now;
   const Micros unanswered = c.now - *sender.only_sends_since;
   if (unanswered > timeout) send_note(c, link, sender, {.kind = HealthNote::Kind::kNoAnswer, .about = sender.id});
-  if (unanswered > 2 * timeout) suspect(c, sender, "it sends, but does not answer");
+  if (unanswered <= 2 * timeout) return;
+  c.mark(Mark::kOnlySends);
+  suspect(c, sender, "it sends, but does not answer");
 }
 
 void on_no_answer(Core& c, Node& sender) {

@@ -145,6 +145,7 @@ void pursue(Core& c, const bus::Claim& claim) {
 void give_way(Core& c, const bus::Claim& claim) {
   if (!awaits_votes(c) || !is_of_shards(*c.self, claim) || c.now - c.election.start() < kCandidateInsists) return;
   c.notice("This replica leaves the election, so that a move of its primary's slots can be decided.");
+  c.mark(Mark::kCandidateGivesWay);
   c.election.withdraw(c.now + kCandidateGivesWay);
   broadcast_pong(c);
 }
@@ -155,6 +156,7 @@ Step judge_claim(Core& c, const bus::Claim& claim) {
   // Only the source makes a claim valid, by storing it.
   const bool unknown = !holds(c, claim) && (claim.from == c.self->id || claim.epoch <= c.own.refused_up_to);
   if (unknown || partly_lost || is_void_here(c, claim)) {
+    c.mark(Mark::kClaimRefused);
     refuse_for_good(c, claim);
     return Step::kRefused;
   }

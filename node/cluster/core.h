@@ -375,6 +375,7 @@ struct Core {
   void log(LogLevel level, std::string text) { act(LogLine{.level = level, .text = std::move(text)}); }
   void notice(std::string text) { log(LogLevel::kNotice, std::move(text)); }
   void count(const char* name) { act(Count{.name = name}); }
+  void mark(Mark branch) { fx.marks.set(static_cast<size_t>(branch)); }
   void wake_at(Instant t);
   void changed(Urgency u) { changes.note(u); }
   // What is O(nodes) for each piece of news (a view, nodes.conf) is done no more often than this: a small share of a

@@ -12,6 +12,7 @@
 
 #include "node/base/result.h"
 #include "node/cluster/events.h"
+#include "node/cluster/marks.h"
 #include "node/cluster/refusal.h"
 
 namespace guccho::cluster {
@@ -156,6 +157,7 @@ struct Effects {
   std::vector<Effect> immediate;  // promise nothing; before, during or after the write
   // Step with a Tick no later than this; nothing: the ordinary 100 ms are enough.
   std::optional<Instant> wake_at;
+  Marks marks = {};
 };
 
 }  // namespace guccho::cluster

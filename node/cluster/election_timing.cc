@@ -137,8 +137,9 @@ void end_failed_attempt(Core& c) {
   const Micros age = c.now - e.start();
   if (all_voters_refuse_openly(c)) {
     const bool timed_out = age > election_deadline(c);
-    if (timed_out || is_split(c)) e.fail(timed_out);
-    return;
+    if (!timed_out && !is_split(c)) return;
+    if (!timed_out) c.mark(Mark::kSplitVote);
+    return e.fail(timed_out);
   }
   const Millis retry = votes_by_list(c) ? kListRetry + step_for(c) * (1 + e.rank()) : 2 * election_deadline(c);
   if (age > retry || (e.has_asked() && is_outrun(c))) e.cancel();

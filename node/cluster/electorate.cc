@@ -550,7 +550,10 @@ void electorate_tick(Core& c) {
     if (has_place(*c.self) && reaches_quorum(c)) p.not_before += kSlowProposalPauses[std::min(p.timeouts++, 2U)];
   }
   if (p.active || c.now < p.not_before) return;
-  if (holds_abandoned_value(c) && decides(c, *c.self)) return propose(c, c.voters.state().accepted);
+  if (holds_abandoned_value(c) && decides(c, *c.self)) {
+    c.mark(Mark::kAbandonedList);
+    return propose(c, c.voters.state().accepted);
+  }
   if (!is_proposer(c)) return;
   if (const VoterList next = next_list(c); next.version != 0) propose(c, next);
 }

@@ -38,6 +38,7 @@ void count_grants(Core& c) {
     return c.epoch_round.reset();
   }
   if (!is_majority(c, round, round.accepted, grant_epoch(c, *c.self, round.claim))) return;
+  c.mark(Mark::kEpochGranted);
   take_epoch(c, round.claim.epoch);
   broadcast_pong(c);
 }

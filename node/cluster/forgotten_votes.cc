@@ -68,6 +68,7 @@ void remember_if_harmless(Core& c) {
       primaries_vote(c) ||
       (given_up && (all_others_count_as_we_do(c) || (votes_by_list(c) && no_majority_without_them(c))));
   if (!harmless) return;
+  c.mark(Mark::kVotesRemembered);
   c.voters.become_sure();
   c.save_own = true;
   c.changed(Urgency::kNow);

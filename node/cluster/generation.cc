@@ -307,6 +307,7 @@ bus::GenerationInfo own_generation_info(const Core& c) {
 }
 
 void await_better_copy(Core& c, const Node& replica, const TimelineHistory& files) {
+  c.mark(Mark::kFilesOutdated);
   c.own.base = c.own.generation;
   c.own.held = {};
   c.must_save_own();

@@ -80,6 +80,7 @@ void review_rejections(Core& c) {
   const bool is_duplicate = rejecting != 0 && rejecting >= accepting;
   if (is_duplicate != c.twin.is_duplicate) {
     if (c.twin.was_logged) c.notice("The peers accept this process now.");
+    c.mark(Mark::kDuplicate);
     c.twin = {.is_duplicate = is_duplicate, .since = c.now};
     c.changed(Urgency::kNow);
   }

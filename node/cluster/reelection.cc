@@ -71,6 +71,7 @@ void begin_reelection(Core& c) {
 }
 
 void win_reelection(Core& c) {
+  c.mark(is_moving(c) ? Mark::kReelectedBesideMove : Mark::kReelected);
   inherit_promises(c, c.reelection.round->told);
   c.self->config_epoch = c.reelection.round->claim.epoch;
   c.reelection = {};

@@ -64,6 +64,7 @@ void review_relief(Core& c) {
   const Relief due = *std::exchange(c.relief, std::nullopt);
   if (c.manual.until || (c.last_relief && c.last_relief->primary == due.primary && c.now < c.last_relief->due)) return;
   c.last_relief = {.cause = cause, .primary = due.primary, .due = c.now + kReliefPause};
+  if (cause == ReliefCause::kStalls) c.mark(Mark::kStallsRelieved);
   c.log(LogLevel::kWarning, describe(cause));
   // The replication link uses the closed port, so the primary's last writes may never arrive.
   if (request_failover(c, {}) && cause == ReliefCause::kPortClosed) c.manual.catches_up_until = c.now + c.config.node_timeout / 4;

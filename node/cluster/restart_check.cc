@@ -77,6 +77,7 @@ void resume_forgotten_role(Core& c, const bus::UpdateBody& told) {
   bool is_outdated = false;
   told.slots->for_each([&](Slot s) { is_outdated |= has_newer_owner(c, s, told.config_epoch); });
   if (is_outdated) return;
+  c.mark(Mark::kRoleResumed);
   c.log(LogLevel::kWarning,
         fmt::format("FilesOutdated: this node became a primary in epoch {}, and its files are older.",
                     told.config_epoch.value));

@@ -109,7 +109,9 @@ void on_roster_request(Core& c, Node& sender) {
   // After a restart, this node must still know that the sender owns the slots.
   if (c.save_soon) c.save_own_with_members();
   using Step = bus::ClaimBody::Step;
-  send_claim_message(c, sender, may_confirm(c, sender, *roster) ? Step::kRosterStored : Step::kNews);
+  const bool confirms = may_confirm(c, sender, *roster);
+  if (!confirms && c.can_save()) c.mark(Mark::kRosterBlocked);
+  send_claim_message(c, sender, confirms ? Step::kRosterStored : Step::kNews);
 }
 
 void on_roster_stored(Core& c, const Node& sender, const bus::Message& m) {

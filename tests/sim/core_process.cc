@@ -131,6 +131,7 @@ void CoreProcess::handle(const cluster::Event& event) {
 }
 
 void CoreProcess::carry_out(cluster::Effects fx) {
+  world_.marks |= fx.marks;
   if (fx.wake_at) schedule_tick(clock_.world_time(*fx.wake_at));
   // Immediate effects may be done before or after the write: the seed picks.
   const auto immediate = std::exchange(fx.immediate, {});

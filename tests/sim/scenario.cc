@@ -43,6 +43,7 @@ class Run {
     if (out_.violation && world_.size() <= 20) out_.state = describe(world_);
     out_.hash = world_.trace.hash();
     out_.events = world_.trace.count();
+    out_.marks = world_.marks;
     out_.simulated_seconds = std::chrono::duration<double>(world_.now().time_since_epoch()).count();
     return std::move(out_);
   }
@@ -360,7 +361,8 @@ Outcome run_identities(const Options& options, uint64_t seed) {
           .state = cluster.describe(),
           .hash = cluster.trace.hash(),
           .events = cluster.trace.count(),
-          .simulated_seconds = std::chrono::duration<double>(cluster.now().time_since_epoch()).count()};
+          .simulated_seconds = std::chrono::duration<double>(cluster.now().time_since_epoch()).count(),
+          .marks = cluster.marks};
 }
 
 }  // namespace

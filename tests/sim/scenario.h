@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "node/cluster/marks.h"
 #include "tests/sim/options.h"
 #include "tests/sim/shape.h"
 #include "tests/sim/simulation.h"
@@ -45,6 +46,7 @@ struct Outcome {
   MoveCounts moves;
   WriteCounts writes;
   Recovery recovery;
+  cluster::Marks marks;
 };
 
 Outcome run_seed(const Options& options, uint64_t seed);

@@ -74,6 +74,7 @@ class Simulation {
   void bury(std::unique_ptr<Core> core) { graveyard_.push_back(std::move(core)); }
 
   Rng rng;
+  cluster::Marks marks;  // of all cores
   Trace trace;
   Network network;
   Transport transport;

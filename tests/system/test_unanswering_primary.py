@@ -33,9 +33,8 @@ class UnansweringPrimary(RouterCase):
         self.form(acknowledge="replica")
         until(lambda: "Members of this shard" in self.primary.log(), 10, "the replica is in sync")
         with self.primary.connect() as local:
-            began = time.monotonic()
-            firewall.drop([f"--dport {self.primary.port + 10000}",
-                           f"--dport {self.primary.port} ! --sport {local.socket.getsockname()[1]}"])
+            own_port = local.call("CLIENT", "INFO").split()[1].rpartition(b":")[2].decode()
+            began = self.close_ports(self.primary.port + 10000, f"{self.primary.port} ! --sport {own_port}")
             # This write stays unacknowledged, and must not cost the replica its place in the roster.
             local.send(b"SET {%s}x 1\r\n" % KEY.encode())
             self.expect_takeover(began)

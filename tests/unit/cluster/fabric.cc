@@ -88,7 +88,8 @@ bool Fabric::run_until(const std::function<bool()>& condition, Millis limit) {
       if (v.self().is_replica() && v.self().primary != kNoNode) {
         const size_t primary = index_of(v.self().primary_id);
         const bool up =
-            !p.sync_blocked && primary < peers.size() && peers[primary].member != nullptr && !peers[primary].frozen &&
+            !p.sync_blocked && primary < peers.size() && peers[primary].member != nullptr &&
+            (!peers[primary].frozen || peers[primary].kernel_accepts) &&
             !separated(i, primary) && view(primary).self().is_primary() &&
             view(primary).down_reason != DownReason::kLoading &&
             decide_full_sync(v.held, v.self().primary_id, view(primary).self().generation) == SyncDecision::kAccept;
@@ -173,7 +174,7 @@ void Fabric::connect(size_t i, const OpenLink& o) {
   });
   const auto to = static_cast<size_t>(target - peers.begin());
   const uint64_t from_incarnation = peers[i].incarnation;
-  if (to == peers.size() || separated(i, to) || peers[to].frozen) return;  // never answered
+  if (to == peers.size() || separated(i, to) || (peers[to].frozen && !peers[to].kernel_accepts)) return;  // never answered
   if (peers[to].closed_ports.contains(o.bus_port)) return;
   after(kHop, [this, i, to, link = o.link, port = o.bus_port, from_incarnation] {
     if (!alive(i, from_incarnation)) return;

@@ -26,6 +26,7 @@ class Fabric {
     Config config;
     std::unique_ptr<Member> member;  // null: the process is dead
     bool frozen = false;             // SIGSTOP: connections stay, nothing is read
+    bool kernel_accepts = false;     // while it is frozen, connections succeed and its replicas stay linked
     Millis save_time{0};             // it is frozen for so long after each save
     uint64_t incarnation = 0;
     Instant next_tick{};

@@ -189,7 +189,8 @@ TEST(SecondFailure, AReplicaTakesOverFromAWinnerThatItNeverSyncedWith) {
   Fabric f;
   ASSERT_TRUE(f.form(3, 2));
   f.peers[6].sync_blocked = true;
-  f.run(Millis(200));
+  f.peers[0].offset = ReplOffset(1000);
+  f.run(Millis(1000));
   f.peers[6].down_since.reset();  // the runtime has a new link for each primary
   f.kill(0);
   ASSERT_TRUE(f.run_until([&] { return f.view(6).self().primary_id == f.id(3); }));

@@ -15,7 +15,7 @@ bool is_replaced(const Fabric& f) {
 }
 
 void stall(Fabric& f, size_t node, Millis duration) {
-  f.peers[node].frozen = true;
+  f.peers[node].frozen = f.peers[node].kernel_accepts = true;
   f.run(duration);
   f.peers[node].frozen = false;
   if (f.view(node).self().is_primary()) f.step(node, WasAbsent{.number = 1, .duration = duration});
@@ -73,7 +73,7 @@ TEST(Health, RareStallsAndStallsOfBothNodesCauseNoFailover) {
     f.run(Millis(1000));
   }
   for (int i = 0; i < 10; ++i) {
-    f.peers[3].frozen = true;
+    f.peers[3].frozen = f.peers[3].kernel_accepts = true;
     stall(f, 0, Millis(800));
     f.peers[3].frozen = false;
     f.run(Millis(700));
