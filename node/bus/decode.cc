@@ -415,7 +415,7 @@ Body decode_body(MessageType type, const wire::Header& header, Reader& in) {
     case MessageType::kClaim:
       return decode_claim_body(in);
     case MessageType::kFailoverAuthRequest:
-      return in.left() != 0 && header.own_version >= OwnHeader::kRosterVersion ? Body(decode_claim_body(in)) : Body();
+      return in.left() != 0 && header.own_version >= OwnHeader::kClaimVersion ? Body(decode_claim_body(in)) : Body();
     case MessageType::kManualFailoverStart:
     case MessageType::kAlive:
       return EmptyBody{};

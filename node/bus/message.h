@@ -67,39 +67,34 @@ struct Release {
 // What a Guccho node writes into the header bytes that Redis leaves zero and never reads (notused1). The mark itself is
 // in every message we send; the fields about votes are zero unless the receiver is known to be Guccho.
 struct OwnHeader {
+  // Each version is the dialect of a release. Versions 3, 5 and 6 were never released.
   // From this version on a node has databases, takes keys of several slots in one command, and knows CLUSTER ROUTER.
   static constexpr uint8_t kOneServerVersion = 2;
-  // From this version on a node knows ClaimBody, and the steps of CLUSTER IMPORTSLOTS that lead to a claim.
-  static constexpr uint8_t kClaimVersion = 3;
-  // From this version on a node knows Roster, and keeps the outcomes of forwarded writes.
-  static constexpr uint8_t kRosterVersion = 4;
-  // From this version on a node knows kAlive, refusals of votes, re-elections, `needed_silence_s`,
-  // Placement, chosen voters and probes of replicas.
-  static constexpr uint8_t kHealingVersion = 5;
-  // From this version on a node knows tentative locks and the records of their commit.
-  static constexpr uint8_t kCommitVersion = 6;
-  // From this version on a node knows light frames and Digests.
-  static constexpr uint8_t kLightVersion = 7;
+  // From this version on a node knows ClaimBody and Roster, and keeps the outcomes of forwarded writes.
+  static constexpr uint8_t kClaimVersion = 4;
+  // From this version on a node knows kAlive, refusals of votes, re-elections, `needed_silence_s`, Placement, chosen
+  // voters, probes of replicas, tentative locks, light frames and Digests.
+  static constexpr uint8_t kHealingVersion = 7;
   // From this version on a node knows HistoryInfo, Witness, incarnations, disputes about slots and health notes.
   static constexpr uint8_t kHistoryVersion = 8;
 
   uint8_t version = kHistoryVersion;  // of our dialect; a greater one is read as this one
   Release release = {};
-  uint64_t electorate_tag = 0;     // names the voter list that the sender knows (cluster/electorate.h); 0: none
+  uint64_t electorate_tag = 0;     // names the voter list that the sender knows (electorate.cc); 0: none
   uint32_t electorate_digest = 0;  // of what that list says; 0: none, or the sender's version does not tell it
   // It accepted a successor of that list, which may have been decided: it may vote by another one soon.
   bool list_accepted = false;
   bool unsure = false;   // it holds that list and does not know what it did by it
   bool by_list = false;  // votes are counted by that list, not by slot-owning primaries
   bool meant = false;    // all the above are filled in: the receiver was known to be Guccho
-  // For cluster/admission.cc. Strangers get these too.
+  // For admission.cc. Strangers get these too.
   bool in_handshake = false;   // the sender does not list the receiver yet
   bool has_data = false;       // it holds keys, or knows an owner of slots
   bool has_databases = false;  // it holds keys in other databases than 0
   bool stands = false;         // it has asked for votes, and may still win by them
   // In a request for a vote: the copy is too old if the voter has heard the primary serve within so many seconds.
   uint32_t needed_silence_s = 0;
-  // For cluster/incarnation.cc and cluster/admission.cc. Strangers get these too.
+  // For incarnation.cc and admission.cc. Strangers get these too.
   uint32_t incarnation = 0;          // a random number for one start of the sender; 0: its version does not tell
   bool rejects_incarnation = false;  // another process answers under the receiver's name
   bool knows_all_owners = false;     // each slot has an owner in the sender's view
@@ -157,7 +152,7 @@ struct GenerationInfo {
   DataGeneration held_generation;
   bool held_partial = false;  // read from disk at a restart and not synced since: may lack the newest writes
   bool receiving = false;     // it loads its files or a full sync: in a moment it may hold all data
-  // For cluster/roster.cc.
+  // For roster.cc.
   uint64_t boot = 0;              // names the data in its memory; 0: not told
   bool keeps_roster = false;      // a primary: its replies wait for its members
   bool names_non_member = false;  // `candidate` may lack acknowledged writes
@@ -165,7 +160,7 @@ struct GenerationInfo {
   friend bool operator==(const GenerationInfo&, const GenerationInfo&) = default;
 };
 
-// The root that the data of a shard should have (cluster/roots.cc).
+// The root that the data of a shard should have (roots.cc).
 struct ShardRoot {
   timelines::TimelineName name = {};  // zero: unknown
   uint64_t version = 0;               // grows with each change of the name
@@ -192,13 +187,13 @@ struct Witness {
   friend bool operator==(const Witness&, const Witness&) = default;
 };
 
-// A voter list (see cluster/electorate.h).
+// A voter list (see electorate.cc).
 struct VoterList {
   uint64_t version = 0;    // 0: no list yet
   NodeId founder;          // who made version 1: lists of different founders are unrelated
   bool primaries = false;  // the slot-owning primaries vote, as in Redis; `voters` then only says who agreed to that
   std::vector<NodeId> voters;  // ascending; at most kMaxVoters
-  bool chosen = false;         // the voters are chosen by zone and machine (cluster/chosen_voters.cc)
+  bool chosen = false;         // the voters are chosen by zone and machine (chosen_voters.cc)
   bool joint = false;          // a decision also needs a majority of the slot-owning primaries
   friend bool operator==(const VoterList&, const VoterList&) = default;
 };
@@ -220,7 +215,7 @@ struct ClientAddress {
   friend bool operator==(const ClientAddress&, const ClientAddress&) = default;
 };
 
-// Of the sender's knowledge of the cluster (cluster/flat_bus.cc).
+// Of the sender's knowledge of the cluster (flat_bus.cc).
 struct Digests {
   uint32_t members = 0;
   uint32_t state = 0;
@@ -272,7 +267,7 @@ struct ModuleBody {
 };
 struct EmptyBody {};  // MFSTART, and FAILOVER_AUTH_REQUEST and _ACK without a ClaimBody
 
-// One step of the agreement on a voter list (cluster/electorate.h).
+// One step of the agreement on a voter list (electorate.cc).
 struct ElectorateBody {
   enum class Step : uint8_t { kPrepare = 1, kPromise = 2, kAccept = 3, kAccepted = 4, kRefuse = 5 };
   Step step = Step::kPrepare;
@@ -285,7 +280,7 @@ struct ElectorateBody {
   VoterList value;  // version 0: none
 };
 
-// Slots are to change their owner, and the new owner its config epoch (cluster/claims.cc).
+// Slots are to change their owner, and the new owner its config epoch (claims.cc).
 struct Claim {
   NodeId from;
   NodeId to;
@@ -304,7 +299,7 @@ struct OpenVote {
   friend bool operator==(const OpenVote&, const OpenVote&) = default;
 };
 
-// The members of a shard: the replicas that have each acknowledged write, and alone may be elected (cluster/roster.cc).
+// The members of a shard: the replicas that have each acknowledged write, and alone may be elected (roster.cc).
 struct Roster {
   struct Member {
     NodeId node;
@@ -320,7 +315,7 @@ struct Roster {
   friend bool operator==(const Roster&, const Roster&) = default;
 };
 
-// All that the sender knows of the owners of slots, and of changes that may have been decided (cluster/ledger.cc).
+// All that the sender knows of the owners of slots, and of changes that may have been decided (round.h).
 struct Ledger {
   std::vector<UpdateBody> owners;
   std::vector<Claim> claims;

@@ -34,7 +34,7 @@ std::string_view admission_refusal(const Core& c, const bus::Header& h) {
   if (sender_version(h).is_older() && uses_databases(c)) {
     return "DatabasesUnknown: other databases than 0 hold keys, and it is not Guccho or is an earlier version";
   }
-  if (c.config.acknowledge_replica && sender_version(h).lacks_rosters()) {
+  if (c.config.acknowledge_replica && sender_version(h).lacks_claims()) {
     return "AcknowledgeUnknown: 'acknowledge replica' is set, and it is not Guccho or is an earlier version. Upgrade "
            "it, or set 'acknowledge primary'";
   }

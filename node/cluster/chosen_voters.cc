@@ -19,7 +19,7 @@ constexpr Millis kTargetSettles{1000};
 constexpr int kSeatKept = 10;
 
 bool is_older_or_foreign(const Node& n) {
-  return n.version.is_known() && !n.version.knows_healing();
+  return n.version.lacks_healing();
 }
 
 bool holds_our_list(const Core& c, const Node& n) {

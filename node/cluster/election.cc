@@ -81,7 +81,7 @@ void send_request(Core& c, Node& voter) {
   m.header.own->needed_silence_s = forced(c) || is_member(c) ? 0 : static_cast<uint32_t>(needed_silence(c).count());
   if (m.header.own->needed_silence_s != 0 && !voter.version.knows_healing()) return;
   if (forced(c)) m.header.message_flags |= bus::kMessageForceAck;
-  if (c.election.standing() != bus::Standing() && voter.version.knows_rosters()) {
+  if (c.election.standing() != bus::Standing() && voter.version.knows_claims()) {
     bus::ClaimBody body{.ledger = make_ledger(c), .standing = c.election.standing()};
     body.ledger.rosters.push_back(
         {.primary = c.self->id, .epoch = ConfigEpoch(c.election.epoch().value), .members = {c.election.predecessor()}});

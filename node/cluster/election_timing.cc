@@ -104,7 +104,7 @@ Millis election_delay(Core& c, uint32_t rank) {
 // Older voters refuse in silence, so only time tells that an attempt has failed.
 bool all_voters_refuse_openly(Core& c) {
   return std::ranges::none_of(c.nodes, [&c](const Node* n) {
-    return n->version.is_known() && !n->version.knows_healing() && is_voter(c, *n) && !n->failed();
+    return n->version.lacks_healing() && is_voter(c, *n) && !n->failed();
   });
 }
 

@@ -222,7 +222,7 @@ NodeId founder_name(Core& c) {
 bool has_heard_all_promises(Core& c) {
   bool all = true;
   for (Node* n : c.nodes) {
-    if (n == c.self || !n->version.knows_rosters() || n->promises_at >= c.slots.changed_at() + kFoundingDelay) continue;
+    if (n == c.self || !n->version.knows_claims() || n->promises_at >= c.slots.changed_at() + kFoundingDelay) continue;
     send_claim_message(c, *n, bus::ClaimBody::Step::kAskPromises);
     all = false;
   }
@@ -562,7 +562,7 @@ void electorate_tick(Core& c) {
 bool knows_history_of(Core& c, Node& sender, const VoterList& list) {
   const VoterList& mine = c.voters.list();
   const bool is_newer = mine.version == 0 || (list.founder == mine.founder && list.version > mine.version);
-  if (!is_newer || !c.config.acknowledge_replica || !sender.version.knows_rosters()) return true;
+  if (!is_newer || !c.config.acknowledge_replica || !sender.version.knows_claims()) return true;
   if (sender.promises_of_list == electorate_tag(list)) return true;
   send_claim_message(c, sender, bus::ClaimBody::Step::kAskPromises);
   return false;

@@ -180,7 +180,7 @@ void update_digests(Core& c) {
     if (n->in_handshake()) continue;
     digests.members += static_cast<uint32_t>(hash_of_name(*n).value());
     digests.state += static_cast<uint32_t>(hash_of_state(c, *n).value());
-    has_older |= n->version.is_known() && !n->version.knows_light_frames();
+    has_older |= n->version.lacks_healing();
   }
   c.flat.digests = digests;
   const bool was_on = std::exchange(c.flat.is_on, !has_older && c.nodes.size() > c.config.most_meshed_nodes);

@@ -41,10 +41,10 @@ bus::Extensions extensions_for(Core& c, const Node* to) {
   if (!to->is_guccho()) return x;
   // Before loading ended we cannot say what we hold.
   if (c.loaded) x.generation = own_generation_info(c);
-  if (x.generation && !to->version.knows_rosters()) x.generation->boot = 0;
+  if (x.generation && !to->version.knows_claims()) x.generation->boot = 0;
   if (c.voters.list().version != 0 && can_read(*to, c.voters.list())) x.voters = c.voters.list();
   if (c.self->placement != bus::Placement()) x.placement = c.self->placement;
-  if (to->version.knows_light_frames()) x.digests = c.flat.digests;
+  if (to->version.knows_healing()) x.digests = c.flat.digests;
   if (to->version.knows_histories()) x.history = history_info_for(c, *to);
   return x;
 }
@@ -102,9 +102,6 @@ void send_message(Core& c, LinkId link, bus::Message message) {
 }
 
 void send_to(Core& c, Node& node, bus::Message message) {
-  if (auto* body = std::get_if<bus::ClaimBody>(&message.body); body != nullptr && !node.version.knows_rosters()) {
-    body->ledger.rosters.clear();
-  }
   if (node.link_open) send_message(c, node.link, std::move(message));
 }
 

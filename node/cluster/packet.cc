@@ -81,7 +81,7 @@ void on_pong(Core& c, Node& n) {
   n.answered_here = true;
   n.is_known_late = false;
   n.only_sends_since.reset();
-  if (n.version.knows_light_frames() && !std::exchange(n.link_light, true)) c.act(UseLightFrames{n.link});
+  if (n.version.knows_healing() && !std::exchange(n.link_light, true)) c.act(UseLightFrames{n.link});
   if (n.met_at && !n.pinged_us) c.nodes.touch(n);
   c.changed(Urgency::kRefresh);
   on_reachable(c, n);

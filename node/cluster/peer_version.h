@@ -27,13 +27,10 @@ struct PeerVersion {
   // The member is known to lack the features of bus::OwnHeader::kOneServerVersion.
   bool is_older() const { return is_known() && dialect < bus::OwnHeader::kOneServerVersion; }
   bool knows_claims() const { return dialect >= bus::OwnHeader::kClaimVersion; }
-  bool knows_rosters() const { return dialect >= bus::OwnHeader::kRosterVersion; }
   bool knows_healing() const { return dialect >= bus::OwnHeader::kHealingVersion; }
-  bool knows_light_frames() const { return dialect >= bus::OwnHeader::kLightVersion; }
   bool knows_histories() const { return dialect >= bus::OwnHeader::kHistoryVersion; }
   bool knows_health_notes() const { return knows_histories(); }
-  bool lacks_commits() const { return is_known() && dialect < bus::OwnHeader::kCommitVersion; }
-  bool lacks_rosters() const { return is_known() && !knows_rosters(); }
+  bool lacks_healing() const { return is_known() && !knows_healing(); }
   // A silent member does not count: its silence must not switch the confirmation of claims off.
   bool lacks_claims() const { return is_known() && !knows_claims(); }
 

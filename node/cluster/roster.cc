@@ -139,7 +139,7 @@ void pursue_roster(Core& c) {
   if (c.now < m.round.ask_at) return;
   m.round.ask_at = c.now + repeat_period(c, kAskForRosterAgain);
   for (Node* n : c.nodes) {
-    if (n == c.self || !n->version.knows_rosters() || (!is_voter(c, *n) && n->primary != c.self)) continue;
+    if (n == c.self || !n->version.knows_claims() || (!is_voter(c, *n) && n->primary != c.self)) continue;
     // A voter that has answered may have news that make its answer count.
     if (!m.confirmed || std::ranges::count(m.round.accepted, n->id) == 0) {
       send_claim_message(c, *n, bus::ClaimBody::Step::kAskRoster);

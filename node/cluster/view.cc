@@ -165,7 +165,7 @@ bool View::is_non_member() const {
 
 std::string obstacle_to_rosters(const View& view) {
   for (const NodeView& n : view.nodes) {
-    if (!n.version.lacks_rosters()) continue;
+    if (!n.version.lacks_claims()) continue;
     return fmt::format("node {} ({}) does not know 'acknowledge replica'. Upgrade it, or remove it from the cluster",
                        n.id.view(), print_version(n.version));
   }

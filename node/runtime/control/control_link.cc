@@ -132,7 +132,7 @@ void Control::Link::take_whole(std::string_view bytes) {
   if (!message) return reject(message.error());
   if (peer_.is_null()) framer_.lift_limit();
   control_.links_changed_ |= std::exchange(peer_, message->header.sender) != message->header.sender;
-  peer_expands_ |= cluster::sender_version(message->header).knows_light_frames();
+  peer_expands_ |= cluster::sender_version(message->header).knows_healing();
   control_.step(cluster::MessageReceived{.link = id_,
                                          .message = std::make_shared<bus::Message>(std::move(*message)),
                                          .remote_ip = remote_ip_,

@@ -102,7 +102,7 @@ Steps collect_ids(Job& job, std::vector<Call>& calls, Named& named) {
   for (const Call& call : calls) {
     // A node of release 0.2.0 does not know the question, and has no such ID.
     const cluster::NodeView* node = job.view().find(call.node);
-    const bool is_older = call.state == Call::State::kDone && node != nullptr && node->version.lacks_commits();
+    const bool is_older = call.state == Call::State::kDone && node != nullptr && node->version.lacks_healing();
     if (!call.ok() && !is_older) continue;
     std::set<LockId>& ids = named[call.node];
     for (resp::Elements each(call.reply); each.left() != 0;)
@@ -188,7 +188,7 @@ Steps LockRecovery::survey_all(Job& job) {
       locks.with_state([](const auto& state) { return state.tentative.empty() ? state.grants : 0; });
   std::set<Slot> slots;
   for (const Slot slot : job.worker.routes().shard_slots) {
-    if (!job.view().owns(slot) && !job.view().owner_of(slot)->version.lacks_commits()) slots.insert(slot);
+    if (!job.view().owns(slot) && !job.view().owner_of(slot)->version.lacks_healing()) slots.insert(slot);
   }
   std::vector<Call> calls = questions_about_prepares(job, slots);
   co_await job.at_nodes(calls, job.worker.config().router_max_wait);
