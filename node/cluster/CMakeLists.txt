@@ -1,14 +1,24 @@
 guccho_library(guccho_cluster
-  SOURCES absence.cc admission.cc arrival.cc claim_text.cc claims.cc copy.cc core.cc ledger.cc move_protocol.cc
-          election.cc electorate.cc epochs.cc failure.cc forgotten_votes.cc generation.cc gossip.cc handshake.cc heartbeat.cc
-          links.cc manual_failover.cc member.cc member_wait.cc members.cc
-          nodes_conf.cc own_file.cc ownership.cc packet.cc peer_version.cc peers.cc
-          fitness.cc replica_migration.cc requests.cc roster.cc
-          saving.cc shard_moves.cc snapshot.cc state.cc view.cc voters.cc whole_slots.cc
-          failure_detector.cc membership.cc roster_store.cc slot_owners.cc step_check.cc
-          copy_age.cc election_timing.cc reelection.cc voting.cc
-          flat_bus.cc gossip_choice.cc chosen_voters.cc shard_wait.cc tally.cc voter_choice.cc
-          incarnation.cc lost_writes.cc restart_check.cc roots.cc
-          answers.cc health_note.cc port_probes.cc relief.cc
+  SOURCES claim_text.cc generation.cc member.cc member_wait.cc move_protocol.cc nodes_conf.cc own_file.cc peer_version.cc
+          view.cc
+          state/core_state.cc state/failure_detector.cc state/membership.cc state/slot_owners.cc
+          quorum/acceptor.cc quorum/obstacles.cc quorum/roster_store.cc quorum/round.cc quorum/voter_choice.cc
+          quorum/voter_list.cc quorum/voters.cc
+          queries/bus_timing.cc queries/copy.cc queries/copy_age.cc queries/fitness.cc queries/move_checks.cc
+          queries/roster_checks.cc queries/shards.cc queries/siblings.cc
+          messages/digests.cc messages/gossip_choice.cc messages/health_note.cc messages/heartbeat.cc
+          messages/messenger.cc
+          peers/admission.cc peers/answers.cc peers/failure.cc peers/flat_bus.cc peers/handshake.cc peers/incarnation.cc
+          peers/links.cc
+          roles/arrival.cc roles/generations.cc roles/lost_writes.cc roles/manual_failover.cc roles/members.cc
+          roles/ownership.cc roles/recovery.cc roles/replica_migration.cc roles/restart_check.cc roles/role_changes.cc
+          roles/roots.cc roles/roster.cc roles/shard_moves.cc roles/whole_slots.cc
+          decisions/chosen_voters.cc decisions/claims.cc decisions/election.cc decisions/election_timing.cc
+          decisions/electorate.cc decisions/epochs.cc decisions/failovers.cc decisions/forgotten_votes.cc
+          decisions/list_adoption.cc decisions/next_list.cc decisions/reelection.cc decisions/voting.cc
+          health/absence.cc health/port_probes.cc health/relief.cc health/shard_wait.cc health/state.cc
+          dispatch/claim_messages.cc dispatch/gossip.cc dispatch/member_requests.cc dispatch/packet.cc dispatch/peers.cc
+          dispatch/proof_requests.cc dispatch/reports.cc dispatch/requests.cc dispatch/saving.cc dispatch/slot_requests.cc
+          dispatch/snapshot.cc dispatch/step_check.cc
   DEPS guccho_base guccho_bus guccho_slots guccho_timelines)
-guccho_compile_apart(claims.cc generation.cc move_protocol.cc state.cc whole_slots.cc)
+guccho_group_by_folder(guccho_cluster)

@@ -1,152 +1,55 @@
 // Member: one step = the event's rule, then the rules that any event may have made due, then the output in its order.
 #include "node/cluster/member.h"
 
-#include <fmt/core.h>
-
-#include <algorithm>
+#include <type_traits>
 #include <utility>
 
-#include "node/cluster/rules.h"
+#include "node/cluster/core.h"
 
 namespace guccho::cluster {
-
 namespace {
 
 constexpr Millis kDiskHungAfter{5000};
 
-void first_step(Core& c) {
-  c.started = c.now;
-  c.started_as_primary = c.self->is_primary() && c.self->owns_slots();
-  c.slots.note_start();
-  for (Node* n : c.nodes) {
-    n->known_since = c.now;
-    n->failed_before_start = n->failed();
-    if (n->failed()) c.failures.mark_failed(*n);
+void on_tick(Core& c) {
+  c.presence.note_tick();
+  c.flat_bus.tick();
+  c.peer_ticks.tick();
+  c.manual_failovers.tick();
+  c.recovery.tick();
+  c.list_agreement.tick();
+  c.ownership.release_unclaimed();
+  c.ownership.review_spare_keys();
+  c.move_news.tick();
+  c.move_news.settle_awaited();
+  c.acceptor.drop_outdated();
+  c.shard_waits.review();
+  if (c.step.now - c.reminded_at >= c.config.node_timeout) {
+    c.reminded_at = c.step.now;
+    c.reelection.tell_of_failed_candidates();
+    c.rosters.ask_for_missed_rosters();
   }
-  if (c.own.shard_id.is_null()) {
-    const Node* primary = c.self->primary;
-    c.own.shard_id = primary != nullptr && !primary->shard_id.is_null() ? primary->shard_id : c.rng.node_id();
-    c.self->shard_id = c.own.shard_id;
-    c.shard_made_up = c.self->is_primary() && c.self->owns_slots();
-    c.must_save_own();
+  c.replica_migration.look_for_orphans();
+}
+
+// Each rule that has a handler for the event gets it, in this order.
+template <class Kind, class... Rules>
+void deliver(const Kind& event, Rules&... rules) {
+  static_assert((requires { rules.on_event(event); } || ...), "no rule handles this event");
+  const auto offer = [&event](auto& rule) {
+    if constexpr (requires { rule.on_event(event); }) rule.on_event(event);
+  };
+  (offer(rules), ...);
+}
+
+template <class Kind>
+void dispatch(Core& c, const Kind& event) {
+  if constexpr (std::is_same_v<Kind, Tick>) {
+    on_tick(c);
+  } else if constexpr (!std::is_same_v<Kind, LinkAccepted>) {
+    deliver(event, c.port_probes, c.links, c.packets, c.requests, c.reports, c.generations, c.roles, c.recovery,
+            c.failovers, c.presence, c.saving);
   }
-  for (const PersistedNode::Moving& m : c.moves.dropped) {
-    c.log(LogLevel::kWarning,
-          fmt::format("nodes.conf: slot {} moves to or from the unknown node {}: it does not move now", m.slot.value,
-                      m.peer.view()));
-  }
-  c.save_conf |= !c.moves.dropped.empty();
-  c.moves.dropped.clear();
-  c.forgot_at = c.now;
-  if (c.voters.unsure()) {
-    c.notice(
-        "VotesForgotten: what this node did as a voter is not known. It votes for nobody, and nobody can elect it, "
-        "until "
-        "others have shown that nothing depends on that.");
-  }
-  apply_announce(c);
-}
-
-void on_event(Core& c, const Tick&) {
-  const bool in_time = !c.last_tick || c.now - *c.last_tick <= c.config.node_timeout / 2;
-  if (in_time && !c.absence.active) c.settled_epoch = c.epochs.current();
-  c.last_tick = c.now;
-  flat_bus_tick(c);
-  peers_tick(c);
-  manual_failover_tick(c);
-  awaiting_tick(c);
-  electorate_tick(c);
-  release_unclaimed(c);
-  review_spare_keys(c);
-  shard_moves_tick(c);
-  settle_awaited(c);
-  drop_outdated_votes(c);
-  drop_outdated_rosters(c);
-  review_shard_wait(c);
-  if (c.now - c.reminded_at >= c.config.node_timeout) {
-    c.reminded_at = c.now;
-    tell_of_failed_candidates(c);
-    ask_for_missed_rosters(c);
-  }
-  if (c.self->is_replica() && (!c.orphans_looked_for || c.now - *c.orphans_looked_for >= c.pace())) {
-    c.orphans_looked_for = c.now;
-    track_orphans(c);
-    if (c.can_save()) migrate_to_orphan(c);
-  }
-}
-
-void on_event(Core&, const LinkAccepted&) {}
-
-void on_event(Core& c, const FilesFound& e) {
-  if (!c.loaded) c.history = e.history;
-}
-
-void on_event(Core& c, const Fitness& e) {
-  c.fitness = e;
-}
-
-void on_event(Core& c, const ConfigChanged& e) {
-  c.config = e.config;
-  c.nodes.touch_all();
-  apply_announce(c);
-}
-
-void on_event(Core& c, const DatasetStatus& e) {
-  c.non_empty = e.non_empty;
-  c.other_databases = e.other_databases;
-  c.moves.remains &= e.non_empty;
-}
-
-void on_event(Core& c, const ReplicationStatus& e) {
-  c.changed(e.boot != c.replication.boot ? Urgency::kTick : Urgency::kRefresh);
-  if (e.link_up || c.replication.link_up) c.linked_until = e.last_interaction;
-  if (c.loaded) c.history = e.history;
-  c.replication = e;
-  if (c.manual.until && c.self->is_primary() && e.writes_stopped) c.manual.writes_stopped = true;
-  manual_failover_tick(c);
-}
-
-bool is_shard_peer(const Core& c, const Node& node) {
-  const auto shard = [](const Node& n) { return n.is_replica() ? static_cast<const Node*>(n.primary) : &n; };
-  return shard(node) == shard(*c.self) && shard(node) != nullptr;
-}
-
-void on_event(Core& c, const PublishToCluster& e) {
-  const bus::PublishBody body{.channel = e.channel, .message = e.message};
-  const auto type = e.sharded ? bus::MessageType::kPublishShard : bus::MessageType::kPublish;
-  for (const Node* n : c.nodes) {
-    if (n == c.self || n->in_handshake() || !n->link_open || n->link_light) continue;
-    if (e.sharded && !is_shard_peer(c, *n)) continue;
-    send_message(c, n->link, bus::Message{.header = make_header(c, type, n), .body = body});
-  }
-}
-
-void on_event(Core& c, const LightMessages& e) {
-  constexpr auto kPlain = static_cast<size_t>(bus::MessageType::kPublish);
-  constexpr auto kShard = static_cast<size_t>(bus::MessageType::kPublishShard);
-  c.stats.sent[kPlain] += e.sent;
-  c.stats.received[kPlain] += e.received;
-  c.stats.sent[kShard] += e.shard_sent;
-  c.stats.received[kShard] += e.shard_received;
-  c.changed(Urgency::kRefresh);
-  for (const NodeId& id : e.silent) {
-    if (Node* n = c.find(id); n != nullptr && !n->is_watched && !n->ping_sent) send_ping(c, *n);
-  }
-}
-
-void publish_if_due(Core& c, bool tick) {
-  const Instant paced = c.view_at + c.pace();
-  const bool due = c.changes.urgency() == Urgency::kNow || (c.changes.urgency() == Urgency::kSoon && c.now >= paced) ||
-                   (c.changes.urgency() == Urgency::kTick && tick && c.now >= paced) ||
-                   (c.changes.urgency() == Urgency::kRefresh && c.now - c.view_at >= c.config.view_refresh);
-  if (!due) {
-    if (c.changes.urgency() == Urgency::kSoon) c.wake_at(paced);
-    return;
-  }
-  publish_view(c);
-  c.changes.view_published();
-  // First of all: a view that takes a role or a slot away is in force before anything that follows from it.
-  c.promises.insert(c.promises.begin(), PublishView{.view = c.view});
 }
 
 }  // namespace
@@ -174,46 +77,46 @@ const NodeId& PersistedState::self() const {
 
 Member::Member(Config config, const PersistedState& persisted, Rng rng)
     : core_(std::make_unique<Core>(std::move(config), *persisted.data_, rng)) {
-  publish_view(*core_);
+  core_->snapshots.publish_view();
 }
 
 Member::~Member() = default;
+
 Member::Member(Member&&) noexcept = default;
+
 Member& Member::operator=(Member&&) noexcept = default;
 
 Effects Member::step(Instant now, UnixMillis wall, const Event& event) {
   Core& c = *core_;
-  c.now = now;
-  c.wall = wall;
-  c.fx = Effects();
-  c.promises.clear();
-  c.wake.reset();
-  const Commitments before = commitments_of(c);
-  if (!c.started) first_step(c);
-  notice_stand_still(c);
-  c.disk_delay.note_step(c.now);
-  std::visit([&c](const auto& e) { on_event(c, e); }, event);
-  review_rejections(c);
-  review_restart_check(c);
-  review_loneness(c);
-  review_claims(c);
-  review_arrival(c);
-  review_probes(c);
-  review_relief(c);
-  run_election(c);
-  run_reelection(c);
-  check_presence(c);
-  review_root(c);
-  review_members(c);
-  send_news(c);
+  c.step.now = now;
+  c.step.wall = wall;
+  c.step.fx = Effects();
+  c.step.promises.clear();
+  const StepCheck::Commitments before = c.step_check.commitments();
+  if (!c.step.started) c.reports.first_step();
+  c.presence.notice_stand_still();
+  c.saves.delay.note_step(c.step.now);
+  std::visit([&c](const auto& e) { dispatch(c, e); }, event);
+  c.incarnations.review_rejections();
+  c.restart_checks.review();
+  c.admission.review_loneness();
+  c.claims.review();
+  c.arrivals.review();
+  c.port_probes.review();
+  c.reliefs.review();
+  c.elections.run();
+  c.reelection.run();
+  c.presence.check_presence();
+  c.roots.review();
+  c.in_sync.review();
+  c.heartbeats.send_news();
   const bool tick = std::holds_alternative<Tick>(event);
-  if (tick || c.changes.urgency() >= Urgency::kSoon) update_state(c);
-  publish_if_due(c, tick);
-  save_if_due(c);
-  check_step(c, before);
-  for (Effect& e : c.promises) c.fx.after_persist.add(std::move(e));
-  c.fx.wake_at = c.wake;
-  return std::move(c.fx);
+  if (tick || c.step.changes.urgency() >= Urgency::kSoon) c.availability.update();
+  c.snapshots.publish_if_due(tick);
+  c.saving.save_if_due();
+  c.step_check.check(before);
+  for (Effect& e : c.step.promises) c.step.fx.after_persist.add(std::move(e));
+  return std::move(c.step.fx);
 }
 
 std::vector<Effect> Member::signs_of_life(Micros waited) const {
@@ -228,13 +131,13 @@ std::vector<Effect> Member::signs_of_life(Micros waited) const {
 }
 
 bool Member::knows(const NodeId& id) const {
-  const Node* node = core_->find(id);
+  const Node* node = core_->nodes.find(id);
   return node != nullptr && node != core_->self && !node->in_handshake();
 }
 
 bool Member::leads_into_shard(LinkId link) const {
   const Node* node = core_->nodes.at_link(link);
-  return node != nullptr && is_shard_peer(*core_, *node);
+  return node != nullptr && core_->shards.is_shard_peer(*node);
 }
 
 NodeId Member::target_of(LinkId link) const {
@@ -243,8 +146,9 @@ NodeId Member::target_of(LinkId link) const {
 }
 
 std::shared_ptr<const View> Member::view() const {
-  return core_->view;
+  return core_->service.view;
 }
+
 const Config& Member::config() const {
   return core_->config;
 }

@@ -82,7 +82,7 @@ struct Arrival {
   ConfigEpoch from_epoch = {};  // when the move began
 };
 
-// The part of OwnState that Core keeps as it is.
+// The part of OwnState that the core keeps as it is.
 struct OwnRecords {
   DataGeneration generation;  // of the data we hold as a primary; 0: none ever
   DataGeneration base;
@@ -96,9 +96,6 @@ struct OwnRecords {
   // primary was replaced.
   std::vector<std::pair<NodeId, NodeId>> shards;
   bool forgot = false;  // we may have been a voter under this name, and what we did as one is not known any more
-  std::vector<bus::Claim> claims;  // accepted, and neither decided nor void as far as this node knows (claims.cc)
-  ConfigEpoch refused_up_to;       // this node accepts no further claim up to this epoch
-  std::vector<bus::OpenVote> votes;
   Arrival arrival;
   std::vector<std::pair<NodeId, bus::ShardRoot>> roots;  // by primary (roots.cc)
   TimelineName released_root;  // a full sync may replace the copy with this root without setting it aside
@@ -107,6 +104,10 @@ struct OwnRecords {
 // Our own file: what Redis' format has no place for.
 struct OwnState : OwnRecords {
   ElectorateState electorate;
+  // The promises of the acceptor.
+  std::vector<bus::Claim> claims;  // accepted, and neither decided nor void as far as this node knows (claims.cc)
+  ConfigEpoch refused_up_to;       // this node accepts no further claim up to this epoch
+  std::vector<bus::OpenVote> votes;
   std::vector<bus::Roster> rosters;  // the newest one of each primary (roster.cc)
 };
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "node/cluster/persisted.h"
-#include "node/cluster/voter_choice.h"
+#include "node/cluster/quorum/voter_choice.h"
 #include "tests/unit/cluster/fabric.h"
 
 namespace guccho::cluster {

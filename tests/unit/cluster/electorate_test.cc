@@ -1,5 +1,5 @@
 // Who votes, and how the voter list changes.
-#include "node/cluster/electorate.h"
+#include "node/cluster/quorum/voter_list.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,8 +1,8 @@
 // Which copies may serve after an outage. The simulator checks that they then do.
 #include <gtest/gtest.h>
 
-#include "node/cluster/epoch_clock.h"
-#include "node/cluster/roster_store.h"
+#include "node/cluster/quorum/epoch_clock.h"
+#include "node/cluster/quorum/roster_store.h"
 #include "tests/unit/cluster/fabric.h"
 
 namespace guccho::cluster {

@@ -1,0 +1,81 @@
+// CLUSTER FAILOVER, and the orders that a Valkey primary gives on the replication link.
+#include "node/cluster/decisions/failovers.h"
+
+namespace guccho::cluster {
+
+Answer Failovers::request_failover(const request::Failover& order) {
+  using Mode = request::Failover::Mode;
+  const Mode mode = order.mode;
+  Node* primary = self_->primary;
+  if (self_->is_primary() && mode == Mode::kTakeover && list_adoption_.found_list_again()) return "OK";
+  if (self_->is_primary())
+    return refuse(Refusal::Kind::kWrongRole, "ERR You should send CLUSTER FAILOVER to a replica");
+  if (primary == nullptr)
+    return refuse(Refusal::Kind::kPrimaryUnreachable, "ERR I'm a replica but my master is unknown to me");
+  if (mode == Mode::kDefault && (primary->failed() || !primary->link_open)) {
+    return refuse(Refusal::Kind::kPrimaryUnreachable,
+                  "ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
+  }
+  if (!data_.loaded) return refuse(Refusal::Kind::kLoading, "LOADING Redis is loading the dataset in memory");
+  if (mode != Mode::kDefault && !order.accepts_loss) {
+    const auto kept = roster_checks_.check_promise("A forced failover", "Add ACCEPT-LOSS to force it all the same");
+    if (!kept) return std::unexpected(kept.error());
+  }
+  election_.cancel();
+  manual_failovers_.begin();
+  manual_.accepts_loss = order.accepts_loss && roster_checks_.is_non_member();
+  switch (mode) {
+    case Mode::kTakeover:
+      step_.log(LogLevel::kWarning, "Taking over the master (user request).");
+      roles_.bump_epoch_without_consensus();
+      roles_.take_over("Manual failover (takeover): I'm the new master.");
+      break;
+    case Mode::kForce:
+      step_.log(LogLevel::kWarning, "Forced failover user request accepted.");
+      manual_.may_start = true;
+      break;
+    case Mode::kDefault:
+      step_.log(LogLevel::kWarning, "Manual failover user request accepted.");
+      messenger_.send_to(*primary, {.header = messenger_.make_header(bus::MessageType::kManualFailoverStart, primary),
+                                    .body = bus::EmptyBody{}});
+      break;
+  }
+  return "OK";
+}
+
+void Failovers::on_event(const PrimaryOrder& e) {
+  using enum PrimaryOrder::Kind;
+  const Node* primary = self_->primary;
+  if (primary == nullptr || primary->is_guccho()) return;
+  ShardMoves& moves = moves_.of_primary;
+  switch (e.kind) {
+    case kImporting:
+      moves.importing[e.slot.value] = e.node;
+      break;
+    case kMigrating:
+      moves.migrating[e.slot.value] = e.node;
+      break;
+    case kAssigned:
+    case kStable:
+      // The primary may die before it claims what it was assigned: the slot counts as arriving until then.
+      if (e.node != primary->id) moves.importing.erase(e.slot.value);
+      moves.migrating.erase(e.slot.value);
+      break;
+    case kImportBegun:
+      moves.imports[e.import] = e.slots;
+      break;
+    case kImportEnded:
+      moves.imports.erase(e.import);
+      break;
+    case kSyncedAnew:
+      moves = {};
+      break;
+    case kTakeOver:
+      if (e.node != primary->id || config_.replica_no_failover || !saves_.can_save()) break;
+      step_.notice("The primary has shut down and chose this replica to take over.");
+      (void)request_failover({.mode = request::Failover::Mode::kForce});
+      break;
+  }
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,81 @@
+// Takes a decided voter list over, founds the first one, and replaces one whose majority is gone.
+#pragma once
+
+#include <vector>
+
+#include "node/cluster/config.h"
+#include "node/cluster/decisions/chosen_voters.h"
+#include "node/cluster/decisions/next_list.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/node.h"
+#include "node/cluster/state/save_requests.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/state/step_context.h"
+#include "node/cluster/state/voter_register.h"
+
+namespace guccho::cluster {
+
+// Who made the list that is taken over.
+enum class MadeBy : uint8_t { kOthers, kUs };
+
+struct ListAdoptionUses {
+  const Config& config_;
+  StepContext& step_;
+  SaveRequests& saves_;
+  const Membership& nodes_;
+  Node* const self_;
+  const SlotOwners& slots_;
+  OwnRecords& own_;
+  VoterRegister& electorate_;
+  ListState& lists_;
+  Candidacy& election_;
+  Acceptor& acceptor_;
+  const Voters& voters_;
+  Messenger& messenger_;
+  Heartbeats& heartbeats_;
+  ChosenVoters& chosen_voters_;
+  NextList& next_list_;
+};
+
+class ListAdoption : private ListAdoptionUses {
+ public:
+  explicit ListAdoption(const ListAdoptionUses& uses) : ListAdoptionUses(uses) {}
+
+  void adopt(const bus::VoterList& list, MadeBy by = MadeBy::kOthers);
+  // CLUSTER FORGET must wait: without this voter's answer the list could not be changed any more.
+  bool is_vote_needed(const Node& node);
+  // So many voters are known no more that the list can never change: what an administrator can do about it.
+  void report_lost_voters();
+  // Replaces the list without asking anybody: by one without these voters, and without the forgotten ones.
+  void drop_voters(const std::vector<NodeId>& ended);
+  // An administrator's word in place of the majority that is gone (CLUSTER FAILOVER TAKEOVER at the primary). False:
+  // there is a majority, or voters that may come back, or no list.
+  bool found_list_again();
+  // False: the sender is asked for its ledger, and the list has to wait for that.
+  bool knows_history_of(Node& sender, const bus::VoterList& list);
+  void on_voter_list(const Node& sender, const bus::VoterList& list);
+  void found_list();
+  void go_on_if_left_alone();
+
+ private:
+  bool is_alive(const bus::VoterList& list) const;
+  NodeId founder_name();
+  bool has_heard_all_promises();
+  void found_if_due();
+  void found_for_primaries_if_due();
+  bool is_left_alone() const;
+  size_t known_voters() const;
+  bool majority_is_forgotten();
+  bool may_begin_with(const bus::VoterList& list);
+  void report_list_not_taken(const Node& sender, const bus::VoterList& list);
+  bool no_majority_left() const;
+  bool should_give_up(const bus::VoterList& other) const;
+};
+
+}  // namespace guccho::cluster

@@ -1,0 +1,54 @@
+// The ledger is taken in first, so each rule judges by the sender's knowledge too.
+#include "node/cluster/dispatch/claim_messages.h"
+
+namespace guccho::cluster {
+namespace {
+
+using Step = bus::ClaimBody::Step;
+
+}  // namespace
+
+void ClaimMessages::on_claim_message(Node& sender, const bus::Message& m) {
+  const auto& body = std::get<bus::ClaimBody>(m.body);
+  const bool was_owner = slot_primary(*self_);
+  ownership_.learn_owners(body.ledger);
+  const bool became_voter = !was_owner && slot_primary(*self_) && voters_.votes_by_primaries();
+  if (body.step == Step::kPromises || became_voter) acceptor_.inherit_promises(body.ledger);
+  switch (body.step) {
+    case Step::kNews:
+      return reelection_.learn_of_failed_candidates(body.ledger);
+    case Step::kEpochTaken:
+      elections_.on_epoch_taken(sender, CurrentEpoch(body.claim.epoch.value));
+      return reelection_.on_reelection_answer(sender, m);
+    case Step::kReelected:
+      return reelection_.on_reelection_answer(sender, m);
+    case Step::kAskReelection:
+      return reelection_.on_reelection_request(sender, body.claim);
+    case Step::kPromises:
+      sender.promises_of_list = m.header.own ? m.header.own->electorate_tag : 0;
+      sender.promises_at = step_.now;
+      break;
+    case Step::kAskPromises:
+      messenger_.send_claim_message(sender, Step::kPromises);
+      return heartbeats_.send_ping(sender);
+    case Step::kAsk:
+      return claims_.on_claim_request(sender, body.claim);
+    case Step::kAccepted:
+    case Step::kRefused:
+      return claims_.on_claim_answer(sender, m);
+    case Step::kAskEpoch:
+      return epochs_.on_epoch_request(sender, body.claim);
+    case Step::kGranted:
+      return epochs_.on_epoch_granted(sender, m);
+    case Step::kQuery:
+      return arrivals_.on_arrival_query(sender, body.claim);
+    case Step::kIdle:
+      return arrivals_.on_source_idle(sender, body.claim);
+    case Step::kAskRoster:
+      return rosters_.on_roster_request(sender);
+    case Step::kRosterStored:
+      return rosters_.on_roster_stored(sender, m);
+  }
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,292 @@
+// Messages on their way in: who sent it, what its header says, and which rule its body goes to.
+#include "node/cluster/dispatch/packet.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+namespace guccho::cluster {
+namespace {
+
+using bus::MessageType;
+
+bool is_heartbeat(MessageType t) {
+  return t == MessageType::kPing || t == MessageType::kPong || t == MessageType::kMeet;
+}
+
+// Said by a replica before it was elected, which others told us of already: nobody has a config epoch above the current
+// one that it knows, and a candidate's current epoch is the one that it may win. After an absence, messages of
+// different links are read in any order, and this one would take the winner's slots away again.
+bool is_from_before_its_election(const Node& sender, const bus::Header& h) {
+  if (!h.primary || !sender.is_primary()) return false;
+  const bool stands = h.own && h.own->stands;
+  return h.current_epoch.value < sender.config_epoch.value + (stands ? 1 : 0);
+}
+
+// The same volume may also be older than the primary's last slot move. A late heartbeat only causes a needless UPDATE.
+bool has_forgotten_its_epoch(const Node& sender, const bus::Header& h) {
+  return !h.primary && sender.owns_slots() && h.config_epoch < sender.config_epoch &&
+         sender_version(h).knows_histories();
+}
+
+}  // namespace
+
+// What every message of a known node says about it.
+void Packets::learn_from_header(Node& sender, const bus::Header& h) {
+  if (h.cluster_ok && !h.primary) copy_age_.note_serving(sender);
+  sender.heard = step_.now;
+  if ((h.message_flags & bus::kMessageExtensions) != 0) sender.takes_extensions = true;
+  const PeerVersion version = sender_version(h);
+  if (std::exchange(sender.version, version) != version) step_.changed(Urgency::kTick);
+  // After its restart a node may not know yet that we would understand it: what it said before holds.
+  const bus::OwnHeader own = h.own.value_or(bus::OwnHeader());
+  if (sender.own != own && (own.meant || !h.own)) {
+    sender.own = own;
+    step_.changed(Urgency::kTick);  // whether its reach counts (state.cc)
+  }
+  epochs_.observe_epochs(sender, h);
+  if (sender.offset != h.offset) {
+    sender.offset = h.offset;
+    step_.changed(Urgency::kRefresh);
+  }
+  if (((sender.flags ^ h.flags) & bus::kFlagNoFailover) != 0) {
+    sender.flags ^= bus::kFlagNoFailover;
+    step_.changed(Urgency::kTick);
+  }
+  if (&sender == self_->primary && (h.message_flags & bus::kMessagePaused) != 0)
+    manual_failovers_.on_paused_primary(h.offset);
+}
+
+// A slot owner whose volume has returned from a snapshot may call itself a replica of its predecessor. If we believed
+// that, its slots would lose their owner, and its shard would have no primary.
+bool Packets::has_forgotten_its_election(Node& sender, const bus::Header& h) {
+  if (!h.primary || !sender.owns_slots() || h.config_epoch > sender.config_epoch) return false;
+  if (!sender_version(h).knows_histories()) return false;
+  const Node* named = nodes_.find(*h.primary);
+  return (named != nullptr && named->primary == &sender) ||
+         (h.slots != nullptr && h.slots->intersects(*slots_.of(sender)));
+}
+
+// A primary that was replaced may be heard before its successor. Its header then has the successor's epoch and slots,
+// and counts as an UPDATE. Otherwise the slots would have no owner in between, and clients would get CLUSTERDOWN.
+void Packets::learn_successor(const Node& sender, const bus::Header& h) {
+  if (!h.primary || !sender.owns_slots() || h.slots == nullptr || h.config_epoch <= sender.config_epoch) return;
+  ownership_.on_update({.config_epoch = h.config_epoch, .node = *h.primary, .slots = h.slots});
+}
+
+void Packets::measure_round_trip(const Node& n) {
+  if (!n.ping_sent || *n.ping_sent != n.last_ping) return;  // of a repeated PING we cannot tell which was answered
+  const Micros sample = step_.now - *n.ping_sent;
+  bus_.round_trip = bus_.round_trip.count() == 0 ? sample : (bus_.round_trip * 7 + sample) / 8;
+}
+
+void Packets::on_pong(Node& n) {
+  measure_round_trip(n);
+  n.pong_received = step_.now;
+  n.ping_sent.reset();
+  n.answered_here = true;
+  n.is_known_late = false;
+  n.only_sends_since.reset();
+  if (n.version.knows_healing() && !std::exchange(n.link_light, true)) step_.act(UseLightFrames{n.link});
+  if (n.met_at && !n.pinged_us) nodes_.touch(n);
+  step_.changed(Urgency::kRefresh);
+  suspicions_.on_reachable(n);
+}
+
+// Another node answers at the address we knew for this one. Without an address it is found again by gossip.
+void Packets::on_stranger_at_address(Node& n, const NodeId& stranger) {
+  step_.log(LogLevel::kDebug, fmt::format("PONG contains mismatching sender ID. About node {} having ID {}",
+                                          n.id.view(), stranger.view()));
+  if (n.link_by_name) return links_.close_link(n);  // it says nothing about the address that we know
+  n.set(bus::kFlagNoAddr);
+  n.ip.clear();
+  n.port = 0;
+  n.other_port = 0;
+  n.bus_port = 0;
+  n.ports_confirmed = false;
+  links_.close_link(n);
+  saves_.later = true;
+  step_.changed(Urgency::kTick);
+  // Without the suspicion, peers would tell each other the old address again and again.
+  suspicions_.on_evidence_of_death(n, "another node answers at its address");
+}
+
+// Returns false when the message must not be looked at any further.
+bool Packets::on_link_answer(const MessageReceived& e) {
+  const bus::Header& h = e.message->header;
+  Node* n = nodes_.at_link(e.link);
+  if (n == nullptr) return true;
+  if (n->in_handshake()) {
+    if (h.type != MessageType::kPong && h.type != MessageType::kMeet && h.type != MessageType::kPing) return false;
+    if (!handshakes_.on_handshake_pong(*n, e)) return false;
+  } else if (n->id != h.sender) {
+    on_stranger_at_address(*n, h.sender);
+    return false;
+  }
+  return true;
+}
+
+void Packets::on_heartbeat(const MessageReceived& e) {
+  const bus::Message& m = *e.message;
+  const bus::Header& h = m.header;
+  const auto& body = std::get<bus::PingBody>(m.body);
+  // Without an answer the sender's handshake ends too.
+  if (h.type == MessageType::kMeet &&
+      (fitness_.refuses_meets() || !admission_.admits(h) || admission_.is_from_rival_cluster(m)))
+    return;
+  if (h.type != MessageType::kPong) {
+    handshakes_.learn_own_address(e);
+    if (h.type == MessageType::kMeet) handshakes_.on_meet(e);
+  }
+  if (!on_link_answer(e)) return;
+  Node* sender = nodes_.find(h.sender);
+  if (sender != nullptr && (sender->in_handshake() || sender == self_)) sender = nullptr;
+  const bool is_first_answer = sender != nullptr && !sender->answered_here && h.type == MessageType::kPong;
+  if (sender != nullptr) {
+    const bool is_rolled_back = has_forgotten_its_election(*sender, h);
+    if (is_rolled_back || has_forgotten_its_epoch(*sender, h)) messenger_.send_update(*sender, *sender);
+    const bool outdated = is_rolled_back || is_from_before_its_election(*sender, h);
+    if (!outdated) learn_successor(*sender, h);
+    learn_from_header(*sender, h);
+    if (h.type == MessageType::kPing) {
+      // The PING may be of its side of a handshake, which it may still give up. With Redis only the time tells.
+      const bool late = sender->met_at && step_.now - *sender->met_at >= timing_.handshake_timeout();
+      sender->pinged_us |= late && (!h.own || h.own->meant);
+      if (std::exchange(sender->forgot_us_until, Instant()) > step_.now) step_.changed(Urgency::kNow);
+      handshakes_.update_address(*sender, e);
+      answers_.on_ping_of_member(*sender, e.link);
+    }
+    if (h.type == MessageType::kPong && e.link == sender->link) {
+      on_pong_of_link(*sender, h);
+      on_pong(*sender);
+    }
+    if (!outdated) {
+      ownership_.on_role_claim(*sender, h);
+      ownership_.on_slot_claims(*sender, h);
+      close_votes(*sender, h);
+      epochs_.resolve_collision(*sender, h.config_epoch);
+    }
+    gossip_.on_extensions(*sender, body.extensions);
+  }
+  // A MEET is trusted even from a stranger: an administrator's order made it. After the extensions, so that what the
+  // sender was told to forget is not learnt back from it.
+  if (sender = nodes_.find(h.sender); sender != nullptr && (sender->in_handshake() || sender == self_))
+    sender = nullptr;
+  if (sender != nullptr || h.type == MessageType::kMeet) gossip_.on_gossip(sender, body);
+  if (sender != nullptr) flat_bus_.on_flat_heartbeat(*sender, m);
+  // The first PING had no history. A restarted primary must hear that before this replica syncs.
+  if (is_first_answer && sender != nullptr && sender == self_->primary && sender->version.knows_histories()) {
+    heartbeats_.send_ping(*sender);
+  }
+  // Answered last, so that the answer says what we have just learnt.
+  if (h.type == MessageType::kPong) return;
+  // A stranger's PING only asks who is here.
+  const bool stranger = sender == nullptr && h.type == MessageType::kPing;
+  if (stranger) admission_.on_strangers_ping(h);
+  stranger ? heartbeats_.send_greeting(e.link, MessageType::kPong, nullptr)
+           : heartbeats_.send_pong(e.link, sender, body);
+}
+
+void Packets::on_health_note(Node& sender, const HealthNote& note) {
+  switch (note.kind) {
+    case HealthNote::Kind::kLateAnswer:
+      return answers_.on_late_answer(note);
+    case HealthNote::Kind::kNoAnswer:
+      return answers_.on_no_answer(sender);
+    case HealthNote::Kind::kStalls:
+      return &sender == self_->primary ? reliefs_.offer(ReliefCause::kStalls) : void();
+    case HealthNote::Kind::kPortFails:
+      return port_probes_.on_port_fails(note);
+    case HealthNote::Kind::kProbePorts:
+      return port_probes_.on_probe_request(sender, note);
+    case HealthNote::Kind::kPortClosed:
+      return port_probes_.on_port_closed(sender, note);
+  }
+}
+
+void Packets::on_publish(const bus::Message& m) {
+  const auto& body = std::get<bus::PublishBody>(m.body);
+  step_.act(DeliverPublish{
+      .sharded = m.header.type == MessageType::kPublishShard, .channel = body.channel, .message = body.message});
+}
+
+void Packets::on_event(const MessageReceived& e) {
+  const bus::Header& h = e.message->header;
+  const auto type = static_cast<size_t>(h.type);
+  if (type < step_.stats.received.size()) ++step_.stats.received[type];
+  step_.changed(Urgency::kRefresh);
+  Node* sender = nodes_.find(h.sender);
+  const bool is_member = sender != nullptr && sender != self_ && !sender->in_handshake();
+  if (is_member && !incarnations_.admits_process(*sender, e)) return;
+  if (is_member && e.link != sender->link) sender->heard_inbound = step_.now;
+  if (is_heartbeat(h.type)) {
+    on_heartbeat(e);
+    return;
+  }
+  if (!is_member) {
+    step_.count("guccho_cluster_bus_unknown_sender_total");
+    return;
+  }
+  if (h.type == MessageType::kAlive) {
+    if (sender->is_guccho()) sender->heard = step_.now;
+    sender->only_sends_since.reset();
+    // The link is not to blame for a late answer. While it was replaced, this node could send no sign of life itself.
+    if (sender->link_open) sender->link_since = step_.now;
+    return;
+  }
+  // An epoch without its slots would lend its weight to slots that the sender has given away. And a winner whose
+  // announcement was lost would seem to have its new epoch as a replica, so that no news of its slots would count.
+  const bool is_primary = sender->is_primary() || ((h.flags & bus::kFlagPrimary) != 0 && h.slots != nullptr);
+  if (is_primary && !h.primary && sender_version(h).knows_claims()) {
+    ownership_.on_update({.config_epoch = h.config_epoch, .node = sender->id, .slots = h.slots});
+  }
+  learn_from_header(*sender, h);
+  switch (h.type) {
+    case MessageType::kFail:
+      suspicions_.on_fail_message(*sender, std::get<bus::FailBody>(e.message->body).failed);
+      break;
+    case MessageType::kFailoverAuthRequest:
+      voting_.on_auth_request(*sender, *e.message);
+      break;
+    case MessageType::kFailoverAuthAck:
+      elections_.on_auth_ack(*sender, *e.message);
+      break;
+    case MessageType::kManualFailoverStart:
+      manual_failovers_.on_manual_start(*sender);
+      break;
+    case MessageType::kUpdate:
+      ownership_.on_update(std::get<bus::UpdateBody>(e.message->body));
+      break;
+    case MessageType::kPublish:
+    case MessageType::kPublishShard:
+      on_publish(*e.message);
+      break;
+    case MessageType::kElectorate:
+      list_agreement_.on_electorate_message(*sender, std::get<bus::ElectorateBody>(e.message->body));
+      break;
+    case MessageType::kClaim:
+      claim_messages_.on_claim_message(*sender, *e.message);
+      break;
+    case MessageType::kModule:
+      move_news_.on_module(*sender, std::get<bus::ModuleBody>(e.message->body));
+      if (const auto note = parse_health_note(std::get<bus::ModuleBody>(e.message->body)))
+        on_health_note(*sender, *note);
+      break;
+    case MessageType::kAlive:
+    case MessageType::kPing:
+    case MessageType::kPong:
+    case MessageType::kMeet:
+      break;
+  }
+}
+
+// A heartbeat with the election's epoch left after the election began. If the sender won, its claims have told so.
+void Packets::close_votes(const Node& sender, const bus::Header& h) {
+  if (h.own && h.own->stands) return;
+  acceptor_.close_votes(sender.id, h.current_epoch);
+  claims_.close_votes(sender.id, h.current_epoch);
+  reelection_.close_votes(sender.id, h.current_epoch);
+  rosters_.close_votes(sender.id, h.current_epoch);
+}
+
+}  // namespace guccho::cluster

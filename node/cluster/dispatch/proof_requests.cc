@@ -1,0 +1,96 @@
+// Each order is refused if this node's own view contradicts the proof.
+#include "node/cluster/dispatch/proof_requests.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "node/cluster/quorum/tally.h"
+#include "node/cluster/state/node_facts.h"
+
+namespace guccho::cluster {
+namespace {
+
+using Kind = Refusal::Kind;
+
+}  // namespace
+
+bool ProofRequests::is_replica_of(const NodeId& primary) const {
+  return self_->is_replica() && self_->primary != nullptr && self_->primary->id == primary;
+}
+
+Answer ProofRequests::handle(const request::ElectOnProof& r) {
+  if (!is_replica_of(r.node))
+    return refuse(Kind::kWrongRole, fmt::format("ERR This node is not a replica of {}", r.node.view()));
+  if (elections_.stands_for_election()) return "OK";
+  return failovers_.request_failover({.mode = request::Failover::Mode::kForce, .accepts_loss = true});
+}
+
+// A voter that is linked from here is alive, whatever the proof says.
+bool ProofRequests::majority_has_ended(const std::vector<NodeId>& ended) {
+  Tally gone = voters_.tally();
+  for (const Node* n : nodes_) {
+    if (n != self_ && !n->link_open && std::ranges::find(ended, n->id) != ended.end()) gone.add(*n);
+  }
+  for (const NodeId& id : electorate_.list().voters) {
+    if (std::ranges::count(ended, id) != 0 && !nodes_.contains(id)) gone.add_forgotten(id);
+  }
+  return gone.prevents_majority();
+}
+
+Answer ProofRequests::handle(const request::DropVoters& r) {
+  if (!slot_primary(*self_) || !voters_.votes_by_list())
+    return refuse(Kind::kWrongRole, "ERR This node is no primary with a list of voters");
+  if (!majority_has_ended(r.ended)) return refuse(Kind::kVoteNeeded, "ERR A majority of the voters may be left");
+  list_adoption_.drop_voters(r.ended);
+  return "OK";
+}
+
+Answer ProofRequests::handle(const request::TakeoverOnProof& r) {
+  if (!is_replica_of(r.node))
+    return refuse(Kind::kWrongRole, fmt::format("ERR This node is not a replica of {}", r.node.view()));
+  const bool by_vote = !voters_.no_automatic_failover();
+  if (by_vote && !majority_has_ended(r.ended_voters)) {
+    return refuse(Kind::kVoteNeeded, "ERR A vote decides here: the cluster has three or more voters");
+  }
+  if (self_->primary->link_open)
+    return refuse(Kind::kPeerAlive, "ERR The primary's bus link is up: it does not look dead from here");
+  if (!data_.loaded) return refuse(Kind::kLoading, "LOADING Redis is loading the dataset in memory");
+  if ((own_.held.source != r.node || origin_of(data_.history, *self_->primary) == Origin::kForeign) && !r.data_gone)
+    return refuse(Kind::kNoCopy, "ERR This replica never held its primary's data");
+  step_.log(LogLevel::kWarning,
+            fmt::format("Taking over from {}: a supervisor has proof of its death.", r.node.view()));
+  roles_.bump_epoch_without_consensus();
+  roles_.take_over("Takeover on proof of death: I'm the new master.");
+  if (by_vote && voters_.votes_by_list()) list_adoption_.drop_voters(r.ended_voters);
+  return "OK";
+}
+
+// True when those who are left could not agree that a node failed, so that nobody waits for them.
+bool ProofRequests::too_few_to_agree() {
+  const auto left = std::count_if(nodes_.begin(), nodes_.end(), [&](const Node* n) {
+    const bool here = n == self_ || (n->link_open && !n->has(bus::kFlagPfail | bus::kFlagFail));
+    return here && voters_.is_judge(*n);
+  });
+  return static_cast<size_t>(left) < voters_.judges_needed();
+}
+
+Answer ProofRequests::handle(const request::ForgetOnProof& r) {
+  Node* n = nodes_.find(r.node);
+  if (n == nullptr) return "OK";
+  if (!n->failed() && !(n->pfail() && too_few_to_agree())) {
+    return refuse(Kind::kPeerAlive,
+                  fmt::format("ERR {} has not failed: it does not look dead from here", r.node.view()));
+  }
+  if (!n->replicas.empty()) {
+    return refuse(Kind::kPeerInUse,
+                  fmt::format("ERR {} is followed by {}", r.node.view(), n->replicas.front()->id.view()));
+  }
+  step_.log(
+      LogLevel::kWarning,
+      fmt::format("Forgetting {} and what it owned: a supervisor has proof that its data is gone.", r.node.view()));
+  return member_requests_.handle(request::Forget{r.node});
+}
+
+}  // namespace guccho::cluster

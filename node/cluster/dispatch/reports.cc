@@ -1,0 +1,93 @@
+// These events mostly change one part, and the rules act on it at the end of the step.
+#include "node/cluster/dispatch/reports.h"
+
+#include <fmt/core.h>
+
+namespace guccho::cluster {
+
+void Reports::on_event(const FilesFound& e) {
+  if (!data_.loaded) data_.history = e.history;
+}
+
+void Reports::on_event(const Fitness& e) {
+  data_.fitness = e;
+}
+
+void Reports::on_event(const ConfigChanged& e) {
+  config_ = e.config;
+  nodes_.touch_all();
+  handshakes_.apply_announce();
+}
+
+void Reports::on_event(const DatasetStatus& e) {
+  data_.non_empty = e.non_empty;
+  data_.other_databases = e.other_databases;
+  moves_.remains &= e.non_empty;
+}
+
+void Reports::on_event(const ReplicationStatus& e) {
+  step_.changed(e.boot != data_.replication.boot ? Urgency::kTick : Urgency::kRefresh);
+  if (e.link_up || data_.replication.link_up) data_.linked_until = e.last_interaction;
+  if (data_.loaded) data_.history = e.history;
+  data_.replication = e;
+  if (manual_.until && self_->is_primary() && e.writes_stopped) manual_.writes_stopped = true;
+  manual_failovers_.tick();
+}
+
+void Reports::on_event(const PublishToCluster& e) {
+  const bus::PublishBody body{.channel = e.channel, .message = e.message};
+  const auto type = e.sharded ? bus::MessageType::kPublishShard : bus::MessageType::kPublish;
+  for (const Node* n : nodes_) {
+    if (n == self_ || n->in_handshake() || !n->link_open || n->link_light) continue;
+    if (e.sharded && !shards_.is_shard_peer(*n)) continue;
+    messenger_.send_message(n->link, bus::Message{.header = messenger_.make_header(type, n), .body = body});
+  }
+}
+
+void Reports::on_event(const LightMessages& e) {
+  constexpr auto kPlain = static_cast<size_t>(bus::MessageType::kPublish);
+  constexpr auto kShard = static_cast<size_t>(bus::MessageType::kPublishShard);
+  step_.stats.sent[kPlain] += e.sent;
+  step_.stats.received[kPlain] += e.received;
+  step_.stats.sent[kShard] += e.shard_sent;
+  step_.stats.received[kShard] += e.shard_received;
+  step_.changed(Urgency::kRefresh);
+  for (const NodeId& id : e.silent) {
+    if (Node* n = nodes_.find(id); n != nullptr && !n->is_watched && !n->ping_sent) heartbeats_.send_ping(*n);
+  }
+}
+
+void Reports::first_step() {
+  step_.started = step_.now;
+  service_.started_as_primary = self_->is_primary() && self_->owns_slots();
+  slots_.note_start();
+  for (Node* n : nodes_) {
+    n->known_since = step_.now;
+    n->failed_before_start = n->failed();
+    if (n->failed()) failures_.mark_failed(*n);
+  }
+  if (own_.shard_id.is_null()) {
+    const Node* primary = self_->primary;
+    own_.shard_id = primary != nullptr && !primary->shard_id.is_null() ? primary->shard_id : step_.rng.node_id();
+    self_->shard_id = own_.shard_id;
+    data_.shard_made_up = self_->is_primary() && self_->owns_slots();
+    saves_.must_save_own();
+  }
+  for (const PersistedNode::Moving& m : moves_.dropped) {
+    step_.log(LogLevel::kWarning,
+              fmt::format("nodes.conf: slot {} moves to or from the unknown node {}: it does not move now",
+                          m.slot.value, m.peer.view()));
+  }
+  saves_.nodes_conf |= !moves_.dropped.empty();
+  moves_.dropped.clear();
+  lists_.forgot_at = step_.now;
+  if (electorate_.unsure()) {
+    step_.notice(
+        "VotesForgotten: what this node did as a voter is not known. It votes for nobody, and nobody can elect it, "
+        "until "
+        "others have shown that nothing depends on that.");
+  }
+  handshakes_.apply_announce();
+}
+
+}  // namespace guccho::cluster

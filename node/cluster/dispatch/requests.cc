@@ -1,0 +1,68 @@
+// The checks that all requests share, and their replies.
+#include "node/cluster/dispatch/requests.h"
+
+#include <optional>
+#include <utility>
+
+#include "node/cluster/refusal.h"
+
+namespace guccho::cluster {
+namespace {
+
+using Kind = Refusal::Kind;
+
+// Asks the first of the rules that has a handler for the request.
+template <class Asked, class Rule, class... Others>
+Answer ask_handler(const Asked& request, Rule& rule, Others&... others) {
+  if constexpr (requires { rule.handle(request); }) {
+    return rule.handle(request);
+  } else {
+    return ask_handler(request, others...);
+  }
+}
+
+template <class... Kinds>
+bool is_any(const Request& r) {
+  return (std::holds_alternative<Kinds>(r) || ...);
+}
+
+}  // namespace
+
+void Requests::on_event(const ClientRequest& e) {
+  const bool number = std::holds_alternative<request::CountFailureReports>(e.request);
+  if (!saves_.can_save() && needs_disk(e.request)) {
+    return step_.emit(
+        Reply{.request = e.id,
+              .result = refuse(Kind::kStateNotSaved, "ERR StateNotSaved: nothing was changed: " + saves_.error)});
+  }
+  if (const auto fit = fitness_.check_fitness(e.request); !fit) {
+    return step_.emit(Reply{.request = e.id, .result = std::unexpected(fit.error())});
+  }
+  std::optional<Answer> known = std::visit(
+      [&]<class Asked>(const Asked& r) -> std::optional<Answer> {
+        if constexpr (std::is_same_v<Asked, request::HandOver>) {
+          return claims_.begin_hand_over(e.id, r.claim);
+        } else {
+          return ask_handler(r, member_requests_, slot_requests_, proof_requests_, whole_slots_, arrivals_);
+        }
+      },
+      e.request);
+  if (!known) return;
+  Answer& answer = *known;
+  const bool changes_owner = std::holds_alternative<request::ClaimReceived>(e.request) ||
+                             std::holds_alternative<request::GiveSlots>(e.request);
+  if (changes_owner && answer) return move_news_.answer_when_known(e.id, *answer);
+  step_.emit(Reply{.request = e.id, .result = std::move(answer), .integer = number});
+}
+
+// Slots may leave a node without a disk, and moves that are under way may end.
+bool Requests::needs_disk(const Request& r) const {
+  using namespace request;
+  if (const auto* assign = std::get_if<SetSlotNode>(&r)) return assign->node == self_->id;
+  if (const auto* receive = std::get_if<ReceiveSlots>(&r)) return !receive->slots.empty();
+  // A refused KeepSlots would let the slots be served although the target may come back with a claim: it waits instead.
+  return !is_any<Meet, CountFailureReports, SetSlotMigrating, SetSlotStable, LeaveSlots, EndArrival, GiveSlots,
+                 KeepSlots>(r);
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,155 @@
+// Checks, texts and effects are those of redis-server 7.0.
+#include "node/cluster/dispatch/slot_requests.h"
+
+#include <fmt/core.h>
+
+#include <optional>
+
+namespace guccho::cluster {
+namespace {
+
+using Kind = Refusal::Kind;
+
+}  // namespace
+
+Answer SlotRequests::handle(const request::AddSlots& r) {
+  std::optional<Slot> busy;
+  r.slots.for_each([&](Slot s) {
+    if (!busy && slots_.owner(s) != nullptr) busy = s;
+  });
+  if (busy) return refuse(Kind::kWrongOwner, fmt::format("ERR Slot {} is already busy", busy->value));
+  r.slots.for_each([&](Slot s) {
+    moves_.importing.erase(s.value);
+    slots_.assign(s, *self_);
+  });
+  saves_.must_save();
+  return "OK";
+}
+
+Answer SlotRequests::handle(const request::DelSlots& r) {
+  std::optional<Slot> free;
+  r.slots.for_each([&](Slot s) {
+    if (!free && slots_.owner(s) == nullptr) free = s;
+  });
+  if (free) return refuse(Kind::kWrongOwner, fmt::format("ERR Slot {} is already unassigned", free->value));
+  r.slots.for_each([&](Slot s) {
+    moves_.migrating.erase(s.value);
+    slots_.unassign(s);
+  });
+  saves_.must_save();
+  return "OK";
+}
+
+Answer SlotRequests::handle(const request::FlushSlots&) {
+  if (!data_.non_empty.empty()) return refuse(Kind::kNotEmpty, "ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
+  slots_.unassign_all(*self_);
+  moves_.migrating.clear();
+  saves_.must_save();
+  return "OK";
+}
+
+// Whether SETSLOT may touch the slot: not while it moves as a whole.
+OrRefusal<void> SlotRequests::setslot_may(Slot slot) const {
+  if (self_->is_replica()) return refuse(Kind::kWrongRole, "ERR Please use SETSLOT only with masters.");
+  const bus::Claim* claim = acceptor_.claim_about(self_->id);
+  if (moves_.leaving.slots.contains(slot) || moves_.receiving.slots.contains(slot) ||
+      own_.arrival.slots.contains(slot) || (claim != nullptr && SlotSet::of(claim->moved).contains(slot))) {
+    return refuse(Kind::kSlotMoving,
+                  fmt::format("ERR Slot {} is being moved by this node: try again when that has ended", slot.value));
+  }
+  return {};
+}
+
+// The node that a SETSLOT names.
+OrRefusal<Node*> SlotRequests::setslot_target(Slot slot, const NodeId& id, const char* unknown) {
+  if (const auto s = setslot_may(slot); !s) return std::unexpected(s.error());
+  Node* n = member_requests_.find_named(id);
+  if (n == nullptr) return refuse(Kind::kUnknownNode, fmt::format("ERR {} {}", unknown, id.view()));
+  if (n->is_replica()) return refuse(Kind::kPeerIsReplica, "ERR Target node is not a master");
+  return n;
+}
+
+// A slot was opened for a move key by key, or closed. Our replicas hear of it before the answer; should this process
+// end, it is they who must know. The disk has time: a process that comes back has none of the keys.
+Answer SlotRequests::opened() {
+  step_.changes.note_topology();
+  saves_.later = true;
+  step_.changed(Urgency::kNow);
+  move_news_.tell_moves();
+  return "OK";
+}
+
+OrRefusal<void> SlotRequests::may_move_by_key() const {
+  return roster_checks_.check_promise("A move key by key", "Use CLUSTER MIGRATESLOTS");
+}
+
+Answer SlotRequests::handle(const request::SetSlotMigrating& r) {
+  if (const auto s = may_move_by_key(); !s) return std::unexpected(s.error());
+  if (self_->is_primary() && slots_.owner(r.slot) != self_) {
+    return refuse(Kind::kWrongOwner, fmt::format("ERR I'm not the owner of hash slot {}", r.slot.value));
+  }
+  const auto target = setslot_target(r.slot, r.to, "I don't know about node");
+  if (!target) return std::unexpected(target.error());
+  if (*target == self_) return refuse(Kind::kNamesSelf, "ERR Can't migrate a slot to the node that owns it");
+  moves_.migrating[r.slot.value] = r.to;
+  return opened();
+}
+
+Answer SlotRequests::handle(const request::SetSlotImporting& r) {
+  if (const auto s = may_move_by_key(); !s) return std::unexpected(s.error());
+  if (self_->is_primary() && slots_.owner(r.slot) == self_) {
+    return refuse(Kind::kWrongOwner, fmt::format("ERR I'm already the owner of hash slot {}", r.slot.value));
+  }
+  const auto target = setslot_target(r.slot, r.from, "I don't know about node");
+  if (!target) return std::unexpected(target.error());
+  moves_.importing[r.slot.value] = r.from;
+  slots_.note_claimed(r.slot);
+  moves_.remains.erase(r.slot);
+  return opened();
+}
+
+Answer SlotRequests::handle(const request::SetSlotStable& r) {
+  if (const auto s = setslot_may(r.slot); !s) return std::unexpected(s.error());
+  moves_.importing.erase(r.slot.value);
+  moves_.migrating.erase(r.slot.value);
+  return opened();
+}
+
+// The end of a migration that brought the slot here: the new claim needs an epoch of its own, greater than the old
+// owner's, and everybody should know at once.
+void SlotRequests::finish_import(Slot slot) {
+  moves_.importing.erase(slot.value);
+  roles_.bump_epoch_without_consensus();
+  step_.notice(fmt::format("configEpoch updated after importing slot {}", slot.value));
+  heartbeats_.broadcast_pong();
+}
+
+Answer SlotRequests::handle(const request::SetSlotNode& r) {
+  const auto target = setslot_target(r.slot, r.node, "Unknown node");
+  if (!target) return std::unexpected(target.error());
+  Node& n = **target;
+  const bool was_mine = slots_.owner(r.slot) == self_;
+  if (was_mine && &n != self_ && data_.non_empty.contains(r.slot)) {
+    return refuse(
+        Kind::kNotEmpty,
+        fmt::format("ERR Can't assign hashslot {} to a different node while I still hold keys for this hash slot.",
+                    r.slot.value));
+  }
+  // Nothing is left to migrate, whoever owns it now.
+  if (!data_.non_empty.contains(r.slot)) moves_.migrating.erase(r.slot.value);
+  slots_.assign(r.slot, n);
+  step_.changes.note_topology();
+  if (was_mine && &n != self_ && !self_->owns_slots() && config_.allow_replica_migration) {
+    step_.log(LogLevel::kWarning,
+              fmt::format("Configuration change detected. Reconfiguring myself as a replica of {}", n.id.view()));
+    roles_.follow(n, "our last slot went to it");
+  }
+  if (&n == self_ && moves_.importing.contains(r.slot.value)) finish_import(r.slot);
+  // What is another node's is on its disk, by the same rule as what we hear of on the bus.
+  if (&n != self_) return opened();
+  move_news_.tell_moves();
+  saves_.must_save();
+  return "OK";
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,196 @@
+// The state as workers and CLUSTER commands see it, and as nodes.conf stores it.
+#include "node/cluster/dispatch/snapshot.h"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "node/cluster/print.h"
+
+namespace guccho::cluster {
+
+NodeView Snapshots::node_view(const Node& n) {
+  NodeView v{.id = n.id,
+             .ip = n.ip,
+             .tcp_port = config_.tls_cluster ? n.other_port : n.port,
+             .tls_port = config_.tls_cluster ? n.port : n.other_port,
+             .bus_port = n.bus_port,
+             .ports_confirmed = n.ports_confirmed,
+             .hostname = n.hostname,
+             .client = n.client,
+             .zone = n.zone,
+             .flags = n.flags,
+             .config_epoch = n.config_epoch,
+             .link_up = &n == self_ || n.link_open,
+             .offset = &n == self_ ? data_.replication.offset : n.offset,
+             .shard_id = n.shard_id,
+             .version = n.version,
+             .generation = &n == self_ ? copies_.own_generation_info() : n.generation,
+             .slot_count = n.slot_count};
+  if (n.primary != nullptr) {
+    v.primary = n.primary->view_index;
+    v.primary_id = n.primary->id;
+  }
+  if (n.ping_sent) v.ping_sent = step_.to_wall(*n.ping_sent);
+  if (n.pong_received) v.pong_received = step_.to_wall(*n.pong_received);
+  return v;
+}
+
+// Ourselves first, the others ascending by name.
+std::vector<Node*> Snapshots::view_order() const {
+  std::vector<Node*> out{self_};
+  for (Node* n : nodes_) {
+    if (n != self_) out.push_back(n);
+  }
+  for (size_t i = 0; i < out.size(); ++i) out[i]->view_index = static_cast<NodeIndex>(i);
+  return out;
+}
+
+// Slots that move key by key, and those that move as a whole, while they are (`ours`) or are not this node's.
+void Snapshots::add_moving(const std::map<uint16_t, NodeId>& by_key, const WholeSlots& whole, bool ours, bool in_doubt,
+                           std::vector<SlotTable::Moving>& out) const {
+  for (const auto& [slot, peer] : by_key) out.push_back({.slot = Slot(slot), .peer = peer});
+  if (whole.slots.empty()) return;
+  whole.slots.for_each([&](Slot s) {
+    if ((slots_.owner(s) == self_) == ours && !by_key.contains(s.value)) {
+      out.push_back({.slot = s, .peer = whole.peer, .whole = true, .in_doubt = in_doubt});
+    }
+  });
+  std::ranges::sort(out, {}, [](const SlotTable::Moving& m) { return m.slot.value; });
+}
+
+// Of the old table only what changed is looked at, while the nodes are at the same places.
+std::shared_ptr<const SlotTable> Snapshots::slot_table() const {
+  const auto index_of = [&](uint16_t s) {
+    return slots_.owner(Slot(s)) != nullptr ? slots_.owner(Slot(s))->view_index : kNoNode;
+  };
+  std::shared_ptr<SlotTable> table;
+  if (service_.view == nullptr || step_.changes.has_membership()) {
+    table = std::make_shared<SlotTable>();
+    for (uint16_t s = 0; s < kSlotCount; ++s) table->owner[s] = index_of(s);
+  } else {
+    table = std::make_shared<SlotTable>(*service_.view->slots);
+    step_.changes.slots().for_each([&](Slot s) { table->owner[s.value] = index_of(s.value); });
+    table->migrating.clear();
+    table->importing.clear();
+  }
+  const auto claim = std::ranges::find(acceptor_.claims(), self_->id, &bus::Claim::from);
+  const bool claimed = claim != acceptor_.claims().end();
+  const WholeSlots leaving = claimed ? WholeSlots{SlotSet::of(claim->moved), claim->to} : moves_.leaving;
+  const Arrival& arrival = own_.arrival;
+  const WholeSlots arriving = arrival.from.is_null() ? moves_.receiving : WholeSlots{arrival.slots, arrival.from};
+  add_moving(moves_.migrating, leaving, true, claimed, table->migrating);
+  add_moving(moves_.importing, arriving, false, moves_.arrival.offered, table->importing);
+  table->assigned = slots_.assigned();
+  return table;
+}
+
+// The file has one epoch for all slots of a node. After a restart, a slot that the node gave up in an earlier epoch
+// would outweigh the claim of its real owner.
+std::string_view Snapshots::slot_text_of(Node& n) {
+  SlotSet outdated;
+  for (const auto& [slot, note] : slots_.unclaimed()) {
+    if (slots_.owner(Slot(slot)) == &n && note.claimed_in < n.config_epoch) outdated.insert(Slot(slot));
+  }
+  if (n.slot_text_stale || !outdated.empty()) {
+    const auto owned = slots_.of(n);
+    SlotSet slots = owned != nullptr ? *owned : SlotSet();
+    slots -= outdated;
+    n.slot_text = print_ranges(slots.ranges());
+    n.slot_text_stale = !outdated.empty();
+  }
+  return n.slot_text;
+}
+
+void Snapshots::publish_view() {
+  digests_.update();
+  View v;
+  const std::vector<Node*> order = view_order();
+  v.slots = step_.changes.has_topology() || service_.view == nullptr ? slot_table() : service_.view->slots;
+  v.nodes.reserve(order.size());
+  for (const Node* n : order) v.nodes.push_back(node_view(*n));
+  v.current_epoch = acceptor_.current_epoch();
+  v.last_vote_epoch = acceptor_.last_vote();
+  v.cluster_ok = service_.state_ok;
+  v.lone = shards_.is_lone();
+  v.down_reason = service_.down_reason;
+  v.size = voters_.census().size;
+  v.slots_pfail = voters_.census().slots_pfail;
+  v.slots_fail = voters_.census().slots_fail;
+  v.electorate = {.primaries = !voters_.votes_by_list(),
+                  .voters = electorate_.list(),
+                  .no_automatic_failover = voters_.no_automatic_failover()};
+  v.electorate.is_voter = voters_.is_voter(*self_);
+  v.placement = self_->placement;
+  v.shard_waits = service_.shard_waits;
+  v.held = own_.held;
+  v.root = self_->shard_primary().root.name;
+  v.released_root = own_.released_root;
+  v.loss = own_.loss;
+  if (!own_.arrival.from.is_null()) {
+    for (const Node* peer : shards_.shard_peers(*self_)) v.shard_peers.push_back(peer->id);
+  }
+  v.member_rule = members_.rule;
+  v.members = roster_checks_.shown_members();
+  v.writes_paused = self_->is_primary() && manual_.until.has_value();
+  v.forgotten = std::ranges::any_of(nodes_, [&](const Node* n) { return n->forgot_us_until > step_.now; });
+  v.stats = step_.stats;
+  v.version = service_.view == nullptr ? 1 : service_.view->version + 1;
+  v.allow_reads_when_down = config_.allow_reads_when_down;
+  v.allow_pubsubshard_when_down = config_.allow_pubsubshard_when_down;
+  v.require_full_coverage = config_.require_full_coverage;
+  v.tls_cluster = config_.tls_cluster;
+  v.preferred_endpoint = config_.preferred_endpoint;
+  v.names_for_tls = config_.names_for_tls;
+  v.addresses = config_.addresses;
+  v.made_at = step_.wall;
+  step_.changes.view_built();
+  service_.view = std::make_shared<const View>(std::move(v));
+  view_at_ = step_.now;
+}
+
+std::string Snapshots::nodes_conf_text() {
+  std::string out;
+  out.reserve(160 * nodes_.size() + 64);
+  for (Node* n : nodes_) {
+    if (n->in_handshake()) continue;
+    print_nodes_conf_line(out, {.id = n->id,
+                                .ip = n->ip,
+                                .port = n->port,
+                                .bus_port = n->bus_port,
+                                .hostname = n->hostname,
+                                .flags = n->flags,
+                                .primary = n->primary != nullptr ? n->primary->id : NodeId(),
+                                .config_epoch = n->config_epoch,
+                                .slots = slot_text_of(*n)});
+    if (n == self_) {
+      for (const auto& [slot, peer] : moves_.migrating) print_moving(out, Slot(slot), "->-", peer);
+      for (const auto& [slot, peer] : moves_.importing) print_moving(out, Slot(slot), "-<-", peer);
+    }
+    out += '\n';
+  }
+  print_nodes_conf_vars(out, acceptor_.current_epoch(), acceptor_.last_vote());
+  return out;
+}
+
+void Snapshots::publish_if_due(bool tick) {
+  const Instant paced = view_at_ + nodes_.pace();
+  const bool due = step_.changes.urgency() == Urgency::kNow ||
+                   (step_.changes.urgency() == Urgency::kSoon && step_.now >= paced) ||
+                   (step_.changes.urgency() == Urgency::kTick && tick && step_.now >= paced) ||
+                   (step_.changes.urgency() == Urgency::kRefresh && step_.now - view_at_ >= config_.view_refresh);
+  if (!due) {
+    if (step_.changes.urgency() == Urgency::kSoon) step_.wake_at(paced);
+    return;
+  }
+  publish_view();
+  step_.changes.view_published();
+  // First of all: a view that takes a role or a slot away is in force before anything that follows from it.
+  step_.promises.insert(step_.promises.begin(), PublishView{.view = service_.view});
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,70 @@
+// Finds out whether a primary's client port is closed.
+#pragma once
+
+#include <set>
+#include <vector>
+
+#include "node/cluster/config.h"
+#include "node/cluster/health/relief.h"
+#include "node/cluster/messages/health_note.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/node.h"
+#include "node/cluster/state/step_context.h"
+
+namespace guccho::cluster {
+
+// This judge tries the client ports of a primary and of its replica.
+struct PortProbe {
+  NodeId primary;
+  NodeId replica;
+  Instant until{};
+  // Zero once the attempt has ended.
+  LinkId to_primary = {};
+  LinkId to_replica = {};
+  bool primary_answers = false;
+  bool replica_answers = false;
+};
+
+struct PortProbesUses {
+  const Config& config_;
+  StepContext& step_;
+  Membership& nodes_;
+  Node* const self_;
+  const Voters& voters_;
+  const BusTiming& timing_;
+  Messenger& messenger_;
+  Reliefs& reliefs_;
+};
+
+class PortProbes : private PortProbesUses {
+ public:
+  explicit PortProbes(const PortProbesUses& uses) : PortProbesUses(uses) {}
+
+  void on_event(const PortFailed& e);
+  void on_port_fails(const HealthNote& note);
+  void on_probe_request(const Node& sender, const HealthNote& note);
+  void on_port_closed(const Node& judge, const HealthNote& note);
+  // After each event.
+  void review();
+  void on_event(const LinkEstablished& e);
+  void on_event(const LinkFailed& e);
+
+ private:
+  Millis probe_timeout() const;
+  LinkId connect_to_port(const Node& node);
+  void begin_probe(const Node& primary, const Node& replica);
+  void end_probe(const PortProbe& probe);
+  void ask_judges(Node& primary);
+  bool is_serving_on_bus(const Node& node) const;
+  // Ignores a link that is no probe.
+  void note_probe_result(LinkId link, bool is_open);
+
+  std::vector<PortProbe> probes_;
+  Instant counts_until_{};      // for the reports of the judges
+  std::set<NodeId> reporters_;  // the judges that find the port of this replica's primary closed
+};
+
+}  // namespace guccho::cluster

@@ -1,0 +1,44 @@
+// Names the reason why this node's shard does not answer, for INFO and for the operator's condition Ready.
+#include "node/cluster/health/shard_wait.h"
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+namespace guccho::cluster {
+namespace {
+
+// Ordinary elections, moves and changes of the roster end sooner.
+constexpr Millis kLeastShownWait{2000};
+
+}  // namespace
+
+std::string_view ShardWaits::wait_of_primary() {
+  const MemberState& m = members_;
+  if (!voters_.census().meets_every_majority) return "NoMajority";
+  if (m.rule.closed || !std::ranges::all_of(m.awaited, &MemberState::Awaited::keeps_up)) {
+    return voters_.reaches_quorum() ? "RosterUnconfirmed" : "NoMajority";
+  }
+  const bool gives_slots = std::ranges::count(acceptor_.claims(), self_->id, &bus::Claim::from) != 0;
+  return gives_slots ? "MoveUndecided" : "";
+}
+
+std::string_view ShardWaits::wait_of_replica() {
+  const Node* primary = self_->primary;
+  if (primary == nullptr || !primary->owns_slots() || !primary->has(bus::kFlagPfail | bus::kFlagFail)) return {};
+  if (!voters_.reaches_quorum()) return "NoMajority";
+  if (!primary->failed()) return {};
+  const std::string_view obstacle = election_.last_obstacle() != nullptr ? election_.last_obstacle() : "NotElected";
+  return obstacle.substr(0, obstacle.find(':'));
+}
+
+void ShardWaits::review() {
+  std::string_view reason = slot_primary(*self_) ? wait_of_primary() : wait_of_replica();
+  if (service_.twin.is_duplicate) reason = "DuplicateNodeId";
+  since_ = reason.empty() ? std::nullopt : std::optional(since_.value_or(step_.now));
+  if (since_ && step_.now - *since_ < std::max(2 * config_.node_timeout, kLeastShownWait)) reason = {};
+  if (std::exchange(service_.shard_waits, reason) != reason) step_.changed(Urgency::kRefresh);
+}
+
+}  // namespace guccho::cluster

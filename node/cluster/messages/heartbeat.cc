@@ -1,0 +1,169 @@
+// Heartbeats on their way out: what a message says about us, and when one is sent.
+#include "node/cluster/messages/heartbeat.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "node/cluster/state/node_facts.h"
+
+namespace guccho::cluster {
+namespace {
+
+using bus::MessageType;
+
+// Redis' numbers: the oldest of 5 random peers each second.
+constexpr int kRandomPeers = 5;
+constexpr Millis kRandomPingPeriod{1000};
+
+bus::ClientAddress own_client_address(const Announce& a) {
+  return {.ipv4 = a.client_ipv4, .ipv6 = a.client_ipv6, .port = a.client_port, .tls_port = a.client_tls_port};
+}
+
+// The failure of a zone makes hundreds of suspicions at once.
+constexpr Millis kNewsPause{10};
+
+}  // namespace
+
+// A receiver gets only the extensions that it understands: redis-server 7.0 logs a warning for each other.
+bus::Extensions Heartbeats::extensions_for(const Node* to) {
+  bus::Extensions x;
+  if (to == nullptr) return x;
+  if ((to->takes_extensions || to->is_guccho()) && !config_.announce.hostname.empty()) {
+    x.hostname = config_.announce.hostname;
+  }
+  if (to->takes_shard_id || to->is_guccho() || to->version.is_valkey()) {
+    if (!data_.shard_made_up) x.shard_id = self_->shard_id;
+    for (const auto& [id, until] : nodes_.bans()) {
+      if (until <= step_.now || id == to->id) continue;
+      const auto left = std::chrono::ceil<std::chrono::seconds>(until - step_.now);
+      x.forgotten.push_back({.id = id, .ttl_s = static_cast<uint64_t>(left.count())});
+    }
+  }
+  if (!to->is_guccho() && !to->version.is_valkey()) return x;
+  if (!config_.announce.zone.empty()) x.zone = config_.announce.zone;
+  if (const auto client = own_client_address(config_.announce); client != bus::ClientAddress()) {
+    (to->is_guccho() ? x.client_address : x.valkey_client_address) = client;
+  }
+  if (!to->is_guccho()) return x;
+  // Before loading ended we cannot say what we hold.
+  if (data_.loaded) x.generation = copies_.own_generation_info();
+  if (x.generation && !to->version.knows_claims()) x.generation->boot = 0;
+  if (electorate_.list().version != 0 && can_read(*to, electorate_.list())) x.voters = electorate_.list();
+  if (self_->placement != bus::Placement()) x.placement = self_->placement;
+  if (to->version.knows_healing()) x.digests = bus_.digests;
+  if (to->version.knows_histories()) x.history = copies_.history_info_for(*to);
+  return x;
+}
+
+void Heartbeats::send_heartbeat(LinkId link, MessageType type, Node* to, bus::PingBody body) {
+  bus::Message m{.header = messenger_.make_header(type, to), .body = std::move(body)};
+  m.header.message_flags |= bus::kMessageExtensions;  // we can take extensions, whether or not this one carries any
+  messenger_.send_message(link, std::move(m));
+  if (to == nullptr || link != to->link || type == MessageType::kPong) return;
+  ++to->pings_sent;
+  if (type != MessageType::kPing) return;
+  to->last_ping = step_.now;
+  if (to->ping_sent) return;
+  to->ping_sent = step_.now;
+  nodes_.touch(*to);
+}
+
+void Heartbeats::send_heartbeat(LinkId link, MessageType type, Node* to) {
+  std::vector<bus::Gossip> gossip = gossip_choice_.choose(to);
+  if (type == MessageType::kMeet) gossip_choice_.add_slot_owners(gossip);
+  send_heartbeat(link, type, to, {.gossip = std::move(gossip), .extensions = extensions_for(to)});
+}
+
+void Heartbeats::send_pong(LinkId link, Node* to, const bus::PingBody& ping) {
+  std::vector<bus::Gossip> gossip = gossip_choice_.choose(to);
+  if (to != nullptr && (bus_.is_flat || to->is_guccho())) gossip_choice_.add_answers(ping, gossip);
+  send_heartbeat(link, MessageType::kPong, to, {.gossip = std::move(gossip), .extensions = extensions_for(to)});
+}
+
+void Heartbeats::send_greeting(LinkId link, MessageType type, Node* to) {
+  send_heartbeat(link, type, to, bus::PingBody());
+}
+
+// Its subscribers get no more messages from here, and it has no other way to learn that.
+void Heartbeats::send_farewell(Node& node) {
+  if (!node.is_guccho() || !node.link_open || node.in_handshake()) return;
+  bus::Extensions x = extensions_for(&node);
+  x.forgotten = {{.id = node.id, .ttl_s = static_cast<uint64_t>(kForgetBan.count())}};
+  send_heartbeat(node.link, MessageType::kPong, &node, {.gossip = {}, .extensions = std::move(x)});
+  step_.emit(CloseLink{.link = node.link});
+  nodes_.detach_link(node);
+}
+
+void Heartbeats::send_ping(Node& node) {
+  if (node.link_open) send_heartbeat(node.link, MessageType::kPing, &node);
+}
+
+void Heartbeats::broadcast_pong() {
+  digests_.note_announced();
+  for (Node* n : nodes_) {
+    if (n == self_ || n->in_handshake() || !n->link_open) continue;
+    send_heartbeat(n->link, MessageType::kPong, n);
+  }
+}
+
+// A node that completed its handshake with us but has not sent us a PING since may have given up its own side: then it
+// answers us as a stranger, for ever. Until it shows that it knows us, it is asked again to meet us.
+void Heartbeats::repeat_meet(Node& n) {
+  if (!n.met_at || n.pinged_us || !n.link_open || n.ping_sent) return;
+  if (n.forgot_us_until > step_.now) return;  // a MEET would undo its FORGET
+  if (step_.now - std::max(*n.met_at, n.met_again) < timing_.handshake_timeout()) return;
+  n.met_again = step_.now;
+  send_heartbeat(n.link, MessageType::kMeet, &n);
+}
+
+void Heartbeats::ping_if_due(Node& n) {
+  if (n.in_handshake() || !n.link_open) return;
+  const Millis half = timing_.peer_timeout() / 2;
+  // An unanswered PING is repeated: its answer may have been lost with an earlier connection.
+  const bool is_stale = !n.pong_received || step_.now > timing_.ping_due_after(n, *n.pong_received);
+  const bool due = n.ping_sent ? step_.now - n.last_ping > half : n.is_watched && is_stale;
+  if (due) send_ping(n);
+}
+
+void Heartbeats::ping_at_random() {
+  if (last_random_ping_ && step_.now - *last_random_ping_ < kRandomPingPeriod) return;
+  last_random_ping_ = step_.now;
+  Node* oldest = nullptr;
+  for (int i = 0; i < kRandomPeers; ++i) {
+    Node* n = nodes_[step_.rng.below(nodes_.size())];
+    if (n == self_ || n->in_handshake() || !n->link_open || n->ping_sent) continue;
+    if (oldest == nullptr || n->pong_received < oldest->pong_received) oldest = n;
+  }
+  if (oldest == nullptr) return;
+  std::vector<bus::Gossip> gossip = gossip_choice_.choose(oldest);
+  gossip_choice_.add_questions(gossip);
+  send_heartbeat(oldest->link, MessageType::kPing, oldest,
+                 {.gossip = std::move(gossip), .extensions = extensions_for(oldest)});
+}
+
+void Heartbeats::push_news(Node& n) {
+  bus_.is_flat ? void(news_for_.insert(n.id)) : send_ping(n);
+}
+
+void Heartbeats::send_news() {
+  if (news_for_.empty()) return;
+  if (step_.now < next_news_) return step_.wake_at(next_news_);
+  next_news_ = step_.now + kNewsPause;
+  for (const NodeId& id : std::exchange(news_for_, {})) {
+    if (Node* n = nodes_.find(id)) send_ping(*n);
+  }
+}
+
+void Heartbeats::greet(Node& node) {
+  node.recognised = false;
+  if (node.in_handshake() && node.asks_first) {
+    send_greeting(node.link, bus::MessageType::kPing, &node);
+    return;
+  }
+  // kFlagMeet stays until the PONG: a MEET that is lost with its link is sent again on the next one. A PING in its
+  // place would be answered too, but by a stranger, and only we would know the other.
+  send_heartbeat(node.link, node.has(bus::kFlagMeet) ? bus::MessageType::kMeet : bus::MessageType::kPing, &node);
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,71 @@
+// Sends PING, PONG and MEET.
+#pragma once
+
+#include <optional>
+#include <set>
+
+#include "node/cluster/config.h"
+#include "node/cluster/messages/digests.h"
+#include "node/cluster/messages/gossip_choice.h"
+#include "node/cluster/messages/messenger.h"
+#include "node/cluster/queries/bus_timing.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/node.h"
+#include "node/cluster/state/step_context.h"
+#include "node/cluster/state/voter_register.h"
+
+namespace guccho::cluster {
+
+struct HeartbeatsUses {
+  const Config& config_;
+  StepContext& step_;
+  Membership& nodes_;
+  Node* const self_;
+  const VoterRegister& electorate_;
+  const BusState& bus_;
+  const LocalData& data_;
+  const BusTiming& timing_;
+  const Copies& copies_;
+  ClusterDigests& digests_;
+  Messenger& messenger_;
+  GossipChoice& gossip_choice_;
+};
+
+class Heartbeats : private HeartbeatsUses {
+ public:
+  explicit Heartbeats(const HeartbeatsUses& uses) : HeartbeatsUses(uses) {}
+
+  void send_heartbeat(LinkId link, bus::MessageType type, Node* to);
+  // Answers a PING or MEET.
+  void send_pong(LinkId link, Node* to, const bus::PingBody& ping);
+  // A PING or PONG that tells of nobody but us.
+  void send_greeting(LinkId link, bus::MessageType type, Node* to);
+  // Tells a banned node that we forget it, and closes the link behind that message.
+  void send_farewell(Node& node);
+  void send_ping(Node& node);
+  // A PONG to all, so that they learn of our new role or slots at once.
+  void broadcast_pong();
+  void repeat_meet(Node& n);
+  void ping_if_due(Node& n);
+  // The one not heard from longest among a few.
+  void ping_at_random();
+  // The node gets a PING, at once or with the next batch.
+  void push_news(Node& n);
+  // After each event.
+  void send_news();
+  // What opens the dialogue on a new link. Nobody is told of this cluster before it is known who answers.
+  void greet(Node& node);
+
+ private:
+  bus::Extensions extensions_for(const Node* to);
+  void send_heartbeat(LinkId link, bus::MessageType type, Node* to, bus::PingBody body);
+
+  std::set<NodeId> news_for_;  // these get a heartbeat with new suspicions
+  Instant next_news_{};
+  std::optional<Instant> last_random_ping_;
+};
+
+}  // namespace guccho::cluster

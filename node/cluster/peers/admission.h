@@ -1,0 +1,61 @@
+// Decides whether this node serves alone, and who may join it.
+#pragma once
+
+#include <string_view>
+
+#include "node/cluster/config.h"
+#include "node/cluster/queries/shards.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/node.h"
+#include "node/cluster/state/save_requests.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/slot_owners.h"
+#include "node/cluster/state/step_context.h"
+
+namespace guccho::cluster {
+
+struct AdmissionUses {
+  const Config& config_;
+  StepContext& step_;
+  SaveRequests& saves_;
+  const Membership& nodes_;
+  Node* const self_;
+  SlotOwners& slots_;
+  const LocalData& data_;
+  ServiceState& service_;
+  Acceptor& acceptor_;
+  const Shards& shards_;
+};
+
+class Admission : private AdmissionUses {
+ public:
+  explicit Admission(const AdmissionUses& uses) : AdmissionUses(uses) {}
+
+  // After each event.
+  void review_loneness();
+  // A PING of a node that is not known here.
+  void on_strangers_ping(const bus::Header& h);
+  // A lone node that has keys takes all slots.
+  void before_handshake();
+  // Whether admits() may refuse somebody, so that a handshake must ask who is there before it sends MEET.
+  bool may_refuse() const;
+  // Whether the sender knows another owner of a slot than this node does. The sender must be a stranger.
+  bool disputes_slots(const bus::Header& h) const;
+  bool has_node_in_common(const bus::Message& m) const;
+  // Whether the message comes from another cluster that has slots of this one. The log names the refusal.
+  bool is_from_rival_cluster(const bus::Message& m);
+  void report_rival_cluster(std::string_view node);
+  // Whether the sender may become a member. The log names a refusal.
+  bool admits(const bus::Header& h);
+
+ private:
+  bool has_keys_alone() const;
+  bool uses_databases() const;
+  std::string_view admission_refusal(const bus::Header& h) const;
+
+  NodeId last_refused_;  // whose handshake the log told of last
+};
+
+}  // namespace guccho::cluster

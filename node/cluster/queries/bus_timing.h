@@ -1,0 +1,51 @@
+// Which peers this node watches, and how long it waits for them.
+#pragma once
+
+#include "node/cluster/config.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/bus_state.h"
+#include "node/cluster/state/failure_detector.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/node.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/step_context.h"
+
+namespace guccho::cluster {
+
+struct BusTimingUses {
+  const Config& config_;
+  const StepContext& step_;
+  const Membership& nodes_;
+  Node* const self_;
+  const FailureDetector& failures_;
+  const BusState& bus_;
+  const ServiceState& service_;
+  const Voters& voters_;
+};
+
+class BusTiming : private BusTimingUses {
+ public:
+  explicit BusTiming(const BusTimingUses& uses) : BusTimingUses(uses) {}
+
+  bool has_just_resumed() const;
+  bool is_very_large() const;
+  // The time that a peer has for its answer. It is the node timeout, except while a large cluster forms or is
+  // overloaded.
+  Millis peer_timeout() const;
+  Micros repeat_period(Millis shortest) const;  // of a request that has no answer yet
+  // The silence after which the node is suspected. It is at most peer_timeout().
+  Millis silence_timeout(const Node& n) const;
+  // Whether the node gets regular heartbeats.
+  bool is_watched(const Node& n) const;
+  // A watched node that has answered before gets its next PING after this instant.
+  Instant ping_due_after(const Node& n, Instant answered) const;
+  // Between two attempts to connect.
+  Micros reconnect_pause(const Node& n) const;
+  // A handshake is given up after T, but not sooner than a second: the other side may be starting.
+  Millis handshake_timeout() const;
+
+ private:
+  bool is_near(const Node& n) const;
+};
+
+}  // namespace guccho::cluster

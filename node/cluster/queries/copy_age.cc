@@ -1,0 +1,83 @@
+// Whether a replica's copy is too old to be elected with `acknowledge primary` (cluster-replica-validity-factor).
+//
+// A copy ages only while its primary serves. A primary serves only while it reaches a majority, so some voter of each
+// election has heard it. The candidate says for how long the primary must have been silent, and each voter checks that.
+#include "node/cluster/queries/copy_age.h"
+
+#include <algorithm>
+#include <optional>
+
+namespace guccho::cluster {
+namespace {
+
+// repl-ping-replica-period, which voters of Redis assume when they judge how old data may be.
+constexpr Millis kReplicationPing{10000};
+constexpr Millis kLateBurst{100};
+
+}  // namespace
+
+// It has not synced with its successor, so it lacks each write that the successor took.
+bool CopyAge::is_former_primary() const {
+  return !data_.replication.link_up && own_.held.source == self_->id && service_.served_until;
+}
+
+Micros CopyAge::allowed_age() const {
+  if (is_former_primary()) return std::max(2 * config_.node_timeout, Millis(2000));
+  return kReplicationPing + config_.node_timeout * config_.replica_validity_factor + config_.node_timeout;
+}
+
+// Returns nullopt if this process has never had the shard's newest data.
+std::optional<Instant> CopyAge::last_in_sync() const {
+  if (data_.replication.link_up) return data_.replication.last_interaction;
+  if (is_former_primary()) return service_.served_until;
+  // The link to a new primary may never have been up. The copy is then as old as the link to its predecessor.
+  return data_.replication.down_since ? data_.replication.down_since : data_.linked_until;
+}
+
+void CopyAge::note_serving(Node& primary) const {
+  // A network that heals delivers old messages, even those of a dead sender. A primary that serves soon sends more.
+  if (primary.heard != Instant{} && step_.now - primary.heard > 2 * config_.node_timeout) {
+    primary.late_until = step_.now + kLateBurst;
+    if (!primary.heard_serving) primary.heard_serving = primary.heard;  // this is the news of its election
+  }
+  if (step_.now < primary.late_until) return;
+  // Just after a stand-still, a message may have waited in its socket for all that time.
+  primary.heard_serving = timing_.has_just_resumed() ? service_.stand_still.from : step_.now;
+}
+
+std::chrono::seconds CopyAge::needed_silence() const {
+  const std::optional<Instant> since = last_in_sync();
+  if (config_.replica_validity_factor == 0 || !since) return {};
+  return std::chrono::ceil<std::chrono::seconds>(std::max(step_.now - *since - allowed_age(), Micros(0)));
+}
+
+bool CopyAge::has_served_within(const Node& primary, const Node& replica, Micros time) const {
+  if (primary.heard_serving) return step_.now - *primary.heard_serving < time;
+  // A restarted voter has only its nodes.conf, which shows whether the primary went on without the replica.
+  return replica.failed_before_start && step_.now - *step_.started < time;
+}
+
+// A replica that was restarted (or attached) while its primary was down has not been in sync since. Without what it
+// loaded it has nothing: it must not win against anybody who holds data, and a primary that comes back may be one, so
+// it is never elected; only an administrator may raise it (CLUSTER FAILOVER FORCE or TAKEOVER). With data from disk it
+// may lack what the primary acknowledged while it was away, and neither its offset nor the generation that it holds
+// tells: the primary, which could say, is down. So it is elected only where cluster-replica-validity-factor 0 says that
+// no data is too old. When the primary itself comes back without its data it asks for exactly such a copy
+// (generation.cc).
+const char* CopyAge::data_too_old() const {
+  if (copies_.holds_nothing_of(*self_->primary)) {
+    return "NoData: we hold none of the primary's data: restarted or attached while it was down. It, or a replica that "
+           "holds it, must come back; or an administrator accepts the loss with CLUSTER FAILOVER FORCE";
+  }
+  if (config_.replica_validity_factor == 0) return nullptr;
+  if (!last_in_sync()) {
+    return "DataAgeUnknown: restarted with data from disk while the primary was down: what it acknowledged meanwhile "
+           "is not known. cluster-replica-validity-factor 0 or CLUSTER FAILOVER FORCE accepts that";
+  }
+  if (has_served_within(*self_->primary, *self_, needed_silence())) {
+    return "CopyTooOld: disconnected from the primary for longer than cluster-replica-validity-factor allows";
+  }
+  return nullptr;
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,41 @@
+// These checks only spare a round that would fail. The acceptor guards the move itself.
+#include "node/cluster/queries/move_checks.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "node/cluster/state/node_facts.h"
+
+namespace guccho::cluster {
+
+bool MoveChecks::can_confirm(const Node& from, const Node& to) const {
+  return std::ranges::none_of(nodes_, [&](const Node* n) {
+    return n->version.lacks_claims() && (voters_.is_voter(*n) || n == &to || n->primary == &from || n->primary == &to);
+  });
+}
+
+std::string MoveChecks::obstacle_to_claim(const bus::Claim& claim) const {
+  if (const std::optional<NodeId> candidate = acceptor_.possible_winner(claim)) {
+    return fmt::format("Replica {} may have been elected, and has not told the outcome", candidate->view());
+  }
+  Round trial(rounds_);
+  for (const Node* n : nodes_) {
+    if (n != self_ && is_reachable(*n)) trial.add_acceptance(n->id);
+  }
+  return trial.is_won(true) ? "" : "This node does not reach a majority of the voters";
+}
+
+bool MoveChecks::is_moving() const {
+  return moves_.arrival.offered || acceptor_.claim_about(self_->id) != nullptr;
+}
+
+// The target of the move that this primary runs, or a null ID.
+NodeId MoveChecks::target_of_move() const {
+  const auto claim = std::ranges::find(acceptor_.claims(), self_->id, &bus::Claim::from);
+  return claim != acceptor_.claims().end() ? claim->to : moves_.leaving.peer;
+}
+
+}  // namespace guccho::cluster

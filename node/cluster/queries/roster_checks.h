@@ -1,0 +1,41 @@
+// What the newest known roster says about this node.
+#pragma once
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "node/cluster/config.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/refusal.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/node.h"
+#include "node/cluster/state/service_state.h"
+
+namespace guccho::cluster {
+
+struct RosterChecksUses {
+  const Config& config_;
+  Node* const self_;
+  const LocalData& data_;
+  const ManualFailover& manual_;
+  const MemberState& members_;
+  const Acceptor& acceptor_;
+};
+
+class RosterChecks : private RosterChecksUses {
+ public:
+  explicit RosterChecks(const RosterChecksUses& uses) : RosterChecksUses(uses) {}
+
+  std::optional<std::vector<NodeId>> shown_members() const;
+  // Of this replica, by the newest roster that it knows.
+  bool is_member() const;
+  bool is_non_member() const;
+  bus::Standing own_standing() const;
+  // For this candidate's provisional roster.
+  bus::Roster::Member primary_as_member() const;
+  // The refusal of an order that could lose acknowledged writes. `way_out` ends its text.
+  OrRefusal<void> check_promise(std::string_view order, std::string_view way_out) const;
+};
+
+}  // namespace guccho::cluster

@@ -1,0 +1,158 @@
+// How promises are made, kept and ended. obstacles.cc says when one stands in the way of a proposal.
+#include "node/cluster/quorum/acceptor.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/cluster/invariant.h"
+
+namespace guccho::cluster {
+
+bool add_vote(std::vector<bus::OpenVote>& votes, const bus::OpenVote& vote) {
+  const auto known = std::ranges::find(votes, vote.candidate, &bus::OpenVote::candidate);
+  if (known != votes.end() && known->epoch >= vote.epoch) return false;
+  (known != votes.end() ? *known : votes.emplace_back()) = vote;
+  return true;
+}
+
+bool erase_votes(std::vector<bus::OpenVote>& votes, const NodeId& candidate, CurrentEpoch epoch) {
+  return std::erase_if(votes, [&](const bus::OpenVote& v) { return v.candidate == candidate && v.epoch <= epoch; }) !=
+         0;
+}
+
+Acceptor::Acceptor(const PersistedData& stored, StepContext& step, SaveRequests& saves, const Membership& nodes,
+                   const SlotOwners& slots, Node* self, const Candidacy& election)
+    : step_(step),
+      saves_(saves),
+      nodes_(nodes),
+      slots_(slots),
+      self_(self),
+      election_(election),
+      epochs_(stored.conf.current_epoch, stored.conf.last_vote_epoch),
+      votes_(stored.own.votes),
+      claims_(stored.own.claims),
+      refused_up_to_(stored.own.refused_up_to),
+      rosters_(stored.own.rosters) {
+  for (const bus::Claim& claim : claims_) epochs_.observe(CurrentEpoch(claim.epoch.value));
+}
+
+std::optional<Objection> Acceptor::judge(const Proposal& proposal) const {
+  for (const auto& [decision, obstacle] : kConflicts) {
+    if (decision != proposal.decision) continue;
+    if (std::optional<std::string> text = find(obstacle, proposal)) return Objection{obstacle, std::move(*text)};
+  }
+  return std::nullopt;
+}
+
+std::optional<Objection> Acceptor::accept(const Proposal& proposal) {
+  require(saves_.can_save(), "a voter that cannot save promises nothing");
+  std::optional<Objection> objection = judge(proposal);
+  if (!objection) promise(proposal);
+  return objection;
+}
+
+void Acceptor::promise(const Proposal& proposal) {
+  const Node* proposer = proposal.proposer;
+  switch (proposal.decision) {
+    case Decision::kVote:
+      epochs_.vote_for(proposer->id);
+      // Other candidates never tell that they have lost.
+      if (proposer->version.knows_claims()) remember_vote({proposer->id, proposer->primary->id, proposal.epoch});
+      if (proposal.standing != bus::Standing()) void_rosters_of(proposer->id, ConfigEpoch(proposal.epoch.value));
+      return saves_.save_now();
+    case Decision::kReelection:
+      if (epochs_.has_voted_for(proposer->id, proposal.epoch)) return;
+      epochs_.vote_for(proposer->id);
+      remember_vote({proposer->id, proposer->id, proposal.epoch});
+      return saves_.save_now();
+    case Decision::kClaim:
+      return store_claim(*proposal.claim);
+    case Decision::kEpoch:
+      // Each later election in that shard then has a greater epoch.
+      if (epochs_.abstain_up_to(proposal.epoch)) saves_.save_now();
+      return;
+    case Decision::kRoster:
+      // Each roster is stored when it arrives, since that can only prevent an election.
+      return require(rosters_.of(proposer->id) == proposal.roster,
+                     "a voter confirms only the newest roster that it has");
+  }
+}
+
+void Acceptor::refuse_for_good(const bus::Claim& claim) {
+  if (refused_up_to_ >= claim.epoch) return;
+  refused_up_to_ = claim.epoch;
+  saves_.own_file = true;
+}
+
+void Acceptor::store_claim(const bus::Claim& claim) {
+  if (holds(claim)) return;
+  require(is_open(claim), "a voter stores only a claim that is open");
+  claims_.push_back(claim);
+  epochs_.observe(CurrentEpoch(claim.epoch.value));
+  saves_.save_own_with_members();
+}
+
+void Acceptor::store_roster(const bus::Roster& roster) {
+  if (!rosters_.store(roster)) return;
+  saves_.save_own_with_members();
+  if (roster.primary == self_->shard_primary().id) step_.changed(Urgency::kNow);
+}
+
+// The candidate may have been a primary before. Its members of that time lack the writes of its successors.
+void Acceptor::void_rosters_of(const NodeId& candidate, ConfigEpoch epoch) {
+  store_roster({.primary = candidate, .epoch = epoch});
+}
+
+void Acceptor::learn_rosters(const bus::Ledger& ledger) {
+  for (const bus::Roster& roster : ledger.rosters) {
+    if (nodes_.contains(roster.primary)) store_roster(roster);
+  }
+}
+
+void Acceptor::inherit_promises(const bus::Ledger& ledger) {
+  for (const bus::OpenVote& vote : ledger.votes) {
+    if (vote.candidate != self_->id && still_matters(vote)) remember_vote(vote);
+  }
+  for (const bus::Claim& claim : ledger.claims) {
+    if (claim.from != self_->id && is_open(claim)) store_claim(claim);
+  }
+}
+
+void Acceptor::remember_vote(const bus::OpenVote& vote) {
+  saves_.own_file |= add_vote(votes_, vote);
+}
+
+void Acceptor::close_votes(const NodeId& candidate, CurrentEpoch epoch) {
+  if (erase_votes(votes_, candidate, epoch)) saves_.own_outdated = saves_.later = true;
+}
+
+void Acceptor::drop_claim(const bus::Claim& claim) {
+  std::erase(claims_, claim);
+  saves_.note_ended();
+}
+
+void Acceptor::drop_outdated() {
+  const bool had_votes = std::erase_if(votes_, [this](const bus::OpenVote& vote) { return !still_matters(vote); }) != 0;
+  if (rosters_.drop_forgotten(nodes_) || had_votes) saves_.own_outdated = saves_.later = true;
+}
+
+void Acceptor::reset(bool is_hard) {
+  require(nodes_.size() == 1, "a voter forgets its promises only with its cluster");
+  votes_.clear();
+  claims_.clear();
+  refused_up_to_ = ConfigEpoch();
+  rosters_ = RosterStore();
+  if (is_hard) epochs_ = EpochClock();
+}
+
+bool Acceptor::holds(const bus::Claim& claim) const {
+  return std::ranges::count(claims_, claim) != 0;
+}
+
+const bus::Claim* Acceptor::claim_about(const NodeId& node) const {
+  const auto found =
+      std::ranges::find_if(claims_, [&](const bus::Claim& claim) { return claim.from == node || claim.to == node; });
+  return found != claims_.end() ? &*found : nullptr;
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,50 @@
+// What a node asks the voters to agree to, and why a voter does not.
+#pragma once
+
+#include <string>
+
+#include "node/cluster/quorum/conflicts.h"
+#include "node/cluster/state/node.h"
+
+namespace guccho::cluster {
+
+// It points into the request, and lives for one call of the acceptor.
+struct Proposal {
+  Decision decision = Decision::kVote;
+  const Node* proposer = nullptr;  // null for a claim, which any holder may propose
+  CurrentEpoch epoch = {};
+  const bus::Header* request = nullptr;
+  bus::Standing standing = {};
+  const bus::Claim* claim = nullptr;
+  const bus::Roster* roster = nullptr;
+
+  // The candidate's primary must be known.
+  static Proposal of_vote(const Node& candidate, const bus::Header& request, const bus::Standing& standing) {
+    return {.proposer = &candidate, .epoch = request.current_epoch, .request = &request, .standing = standing};
+  }
+  static Proposal of_reelection(const Node& primary, const bus::Claim& claim) {
+    return {.decision = Decision::kReelection,
+            .proposer = &primary,
+            .epoch = CurrentEpoch(claim.epoch.value),
+            .claim = &claim};
+  }
+  // Both nodes of the claim must be known.
+  static Proposal of_claim(const bus::Claim& claim) { return {.decision = Decision::kClaim, .claim = &claim}; }
+  static Proposal of_epoch(const Node& primary, const bus::Claim& claim) {
+    return {
+        .decision = Decision::kEpoch, .proposer = &primary, .epoch = CurrentEpoch(claim.epoch.value), .claim = &claim};
+  }
+  static Proposal of_roster(const Node& primary, const bus::Roster& roster) {
+    return {.decision = Decision::kRoster, .proposer = &primary, .roster = &roster};
+  }
+};
+
+struct Objection {
+  Obstacle obstacle = Obstacle::kSpentEpoch;
+  std::string text;  // for the log
+
+  // Whether the voter will never agree to this claim.
+  bool is_final() const { return obstacle == Obstacle::kRefusedClaim || obstacle == Obstacle::kNewerOwner; }
+};
+
+}  // namespace guccho::cluster

@@ -1,0 +1,70 @@
+// The choice depends on the nominees alone, so every proposer steers towards the same list.
+#include "node/cluster/quorum/voter_choice.h"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "node/cluster/quorum/voter_list.h"
+
+namespace guccho::cluster {
+namespace {
+
+using Seats = std::map<std::string_view, size_t>;
+
+std::string_view place_of(const Nominee& nominee, FailureDomain domain) {
+  if (domain == FailureDomain::kNode) return nominee.id.view();
+  return domain == FailureDomain::kZone ? nominee.zone : nominee.machine;
+}
+
+// Returns 0 if each list would have half of its voters in one place.
+size_t longest_list(const std::vector<const Nominee*>& nominees, FailureDomain domain) {
+  Seats offered;
+  for (const Nominee* nominee : nominees) ++offered[place_of(*nominee, domain)];
+  for (size_t size = kMostChosenVoters; size >= kMinVoters; size -= 2) {
+    size_t seats = 0;
+    for (const auto& [place, count] : offered) seats += std::min(count, size / 2);
+    if (seats >= size) return size;
+  }
+  return 0;
+}
+
+// Zones get their seats in turn, so a zone keeps its share during an outage. Otherwise primaries go first, so that they
+// can serve without their replicas.
+std::vector<NodeId> fill_seats(std::vector<const Nominee*> nominees, FailureDomain domain) {
+  const size_t size = longest_list(nominees, domain);
+  Seats by_place;
+  Seats by_machine;
+  const auto rank = [&](const Nominee* n) {
+    const size_t taken = by_place[place_of(*n, domain)];
+    return std::tuple(taken >= size / 2, domain == FailureDomain::kZone ? taken : 0, n->is_away, !n->is_primary,
+                      by_machine[n->machine], n->id.view());
+  };
+  std::vector<NodeId> voters;
+  while (voters.size() < size) {
+    const auto best = std::ranges::min_element(nominees, {}, rank);
+    ++by_place[place_of(**best, domain)];
+    ++by_machine[(*best)->machine];
+    voters.push_back((*best)->id);
+    nominees.erase(best);
+  }
+  std::ranges::sort(voters);
+  return voters;
+}
+
+}  // namespace
+
+VoterChoice choose_voters(std::span<const Nominee> nominees) {
+  for (const FailureDomain domain : {FailureDomain::kZone, FailureDomain::kMachine, FailureDomain::kNode}) {
+    for (const bool keeps_absent : {false, true}) {
+      std::vector<const Nominee*> fit;
+      for (const Nominee& nominee : nominees) {
+        if (!place_of(nominee, domain).empty() && (keeps_absent || !nominee.is_away)) fit.push_back(&nominee);
+      }
+      if (auto voters = fill_seats(std::move(fit), domain); !voters.empty()) return {std::move(voters), domain};
+    }
+  }
+  return {};
+}
+
+}  // namespace guccho::cluster

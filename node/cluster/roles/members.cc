@@ -1,0 +1,194 @@
+// Which replicas a primary waits for. Each replica that any roster may make electable has each acknowledged write:
+//
+// - The primary first waits for a replica. It lists the replica once that has all earlier writes.
+// - It stops waiting for a listed replica only when a majority has a roster without it.
+// - It acknowledges nothing until a majority has its first roster. That ends the rosters of its predecessor.
+#include "node/cluster/roles/members.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "node/cluster/quorum/tally.h"
+#include "node/cluster/state/node_facts.h"
+
+namespace guccho::cluster {
+namespace {
+
+using Awaited = MemberState::Awaited;
+
+// The first roster waits so long for replicas that are alive, so that the shard does not begin with one copy.
+constexpr Millis kGatherMembers{250};
+constexpr Millis kMarkPeriod{100};
+constexpr Millis kLookAtJoiner{2};
+
+}  // namespace
+
+const ReplicaProgress* InSyncReplicas::progress_of(const bus::Roster::Member& member) const {
+  const auto found = std::ranges::find_if(data_.replication.replicas, [&](const ReplicaProgress& p) {
+    return p.node == member.node && p.boot == member.boot;
+  });
+  return found != data_.replication.replicas.end() ? &*found : nullptr;
+}
+
+void InSyncReplicas::follow_progress(Awaited& a, bool stood_still) {
+  const ReplicaProgress* progress = progress_of(a.member);
+  if (!a.needs && data_.replication.rule_version >= a.since_version) a.needs = data_.replication.offset;
+  if (progress != nullptr) {
+    if (progress->received > a.received || progress->received >= data_.replication.offset) a.progress_at = step_.now;
+    a.received = std::max(a.received, progress->received);
+  }
+  if (stood_still && a.keeps_up) a.progress_at = step_.now;
+  a.keeps_up =
+      progress != nullptr && nodes_.find(a.member.node) != nullptr && step_.now - a.progress_at <= config_.node_timeout;
+}
+
+bool InSyncReplicas::is_awaited(const NodeId& node) const {
+  return std::ranges::any_of(members_.awaited, [&](const Awaited& a) { return a.member.node == node; });
+}
+
+void InSyncReplicas::admit_replicas() {
+  MemberState& m = members_;
+  if (step_.now - m.marked_at >= kMarkPeriod) {
+    m.marked_at = step_.now;
+    m.older_mark = std::exchange(m.newer_mark, data_.replication.offset);
+  }
+  for (const ReplicaProgress& p : data_.replication.replicas) {
+    if (is_awaited(p.node) || nodes_.find(p.node) == nullptr || p.received < m.older_mark) continue;
+    m.awaited.push_back({.member = {p.node, p.boot}, .since_version = m.rule.version + 1, .progress_at = step_.now});
+  }
+}
+
+std::vector<bus::Roster::Member> InSyncReplicas::wanted_members() const {
+  std::vector<bus::Roster::Member> members;
+  for (const Awaited& a : members_.awaited) {
+    if (a.keeps_up && a.is_whole()) members.push_back(a.member);
+  }
+  return members;
+}
+
+bool InSyncReplicas::gathers_members(const std::vector<bus::Roster::Member>& members) {
+  MemberState& m = members_;
+  if (!service_.state_ok && service_.down_reason == DownReason::kRejoining) m.serves_since = step_.now;
+  if (step_.now >= m.serves_since + kGatherMembers) return false;
+  step_.wake_at(m.serves_since + kGatherMembers);
+  return std::ranges::any_of(shards_.shard_peers(*self_), [&](const Node* n) {
+    return is_reachable(*n) && std::ranges::count(members, n->id, &bus::Roster::Member::node) == 0;
+  });
+}
+
+// A roster that only a minority stores would keep a good replica from its election, and let no reply go.
+bool InSyncReplicas::reaches_majority() {
+  return !service_.absence.active && voters_.reaches_quorum();
+}
+
+// If this primary's inbound ports are closed, voters would store a roster without the replica, and their confirmation
+// would never arrive. The replica could not be elected then. So the voters must first get through on their own links.
+bool InSyncReplicas::voters_get_through() {
+  Tally heard = voters_.tally();
+  for (const Node* n : nodes_) {
+    if (n == self_ || step_.now - n->heard_inbound < config_.node_timeout / 2) heard.add(*n);
+  }
+  if (heard.is_majority()) return true;
+  if (step_.now < members_.query_at) return false;
+  members_.query_at = step_.now + timing_.repeat_period(kMarkPeriod);
+  for (Node* n : nodes_) {
+    if (voters_.is_voter(*n)) messenger_.send_claim_message(*n, bus::ClaimBody::Step::kQuery);
+  }
+  return false;
+}
+
+bool InSyncReplicas::drops_running_replica(const bus::Roster& roster,
+                                           const std::vector<bus::Roster::Member>& members) const {
+  return std::ranges::any_of(roster.members, [&](const bus::Roster::Member& member) {
+    const Node* node = nodes_.find(member.node);
+    return node != nullptr && is_reachable(*node) && std::ranges::count(members, member) == 0;
+  });
+}
+
+void InSyncReplicas::update_roster() {
+  MemberState& m = members_;
+  std::vector<bus::Roster::Member> members = wanted_members();
+  const bus::Roster* roster = acceptor_.rosters().binding(self_->id);
+  if (m.proposed && roster != nullptr && roster->members == members) return;
+  if (!saves_.can_save() || (!m.proposed && gathers_members(members)) || !reaches_majority()) return;
+  if (m.proposed && roster != nullptr && drops_running_replica(*roster, members) && !voters_get_through()) return;
+  for (Awaited& a : m.awaited) a.listed |= std::ranges::count(members, a.member) != 0;
+  m.proposed = true;
+  rosters_.propose_roster(true, std::move(members));
+}
+
+void InSyncReplicas::take_confirmation() {
+  MemberState& m = members_;
+  const bus::Roster* roster = m.proposed && rosters_.is_confirmed() ? acceptor_.rosters().binding(self_->id) : nullptr;
+  std::erase_if(m.awaited, [&](const Awaited& a) {
+    return !a.keeps_up && (!a.listed || (roster != nullptr && std::ranges::count(roster->members, a.member) == 0));
+  });
+  if (roster == nullptr) return;
+  std::vector<NodeId> members;
+  for (const bus::Roster::Member& member : roster->members) members.push_back(member.node);
+  if (m.confirmed_members == members) return;
+  std::string names;
+  for (const NodeId& id : members) names += " " + id.str();
+  step_.log(members.empty() ? LogLevel::kWarning : LogLevel::kNotice,
+            members.empty()
+                ? "OneCopy: no replica keeps up. This primary has the only current copy, and nobody can be elected."
+                : "Members of this shard:" + names);
+  m.confirmed_members = std::move(members);
+  step_.changed(Urgency::kNow);
+}
+
+void InSyncReplicas::lead() {
+  MemberState& m = members_;
+  const bool stood_still = step_.now - std::exchange(m.reviewed_at, step_.now) > config_.node_timeout / 2;
+  admit_replicas();
+  for (Awaited& a : m.awaited) follow_progress(a, stood_still);
+  update_roster();
+  if (m.proposed) rosters_.pursue_roster();
+  take_confirmation();
+  m.opened |= m.proposed && rosters_.is_confirmed();
+  if (std::ranges::any_of(m.awaited, [](const Awaited& a) { return !a.needs; }))
+    step_.wake_at(step_.now + kLookAtJoiner);
+}
+
+void InSyncReplicas::set_rule(bool active) {
+  MemberState& m = members_;
+  MemberRule rule{.version = m.rule.version, .active = active, .losses = m.rule.losses};
+  // Nobody is elected for a primary without slots.
+  rule.closed = active && !m.opened && self_->owns_slots();
+  for (const Awaited& a : m.awaited) {
+    rule.awaited.push_back(a.member);
+    rule.members += a.is_whole() ? 1U : 0U;
+  }
+  const bool joins = std::ranges::any_of(m.awaited, [&](const Awaited& a) { return a.since_version > rule.version; });
+  if (joins) ++rule.version;
+  if (rule == m.rule) return;
+  const bool switched = rule.active != m.rule.active;
+  m.rule = std::move(rule);
+  step_.changed(Urgency::kNow);
+  // The replicas acknowledge at once only while their primary wants that.
+  if (!switched) return;
+  for (Node* replica : self_->replicas) heartbeats_.send_ping(*replica);
+}
+
+void InSyncReplicas::review() {
+  MemberState& m = members_;
+  const bool serves = self_->is_primary() && data_.loaded && !data_.awaiting.active && !data_.restart.waits;
+  const bool active = serves && config_.acknowledge_replica && !shards_.is_lone();
+  if (!active && !m.rule.active && acceptor_.rosters().all().empty()) return;
+  if (active != m.rule.active) {
+    m = {.rule = m.rule, .serves_since = step_.now, .reviewed_at = step_.now};
+    rosters_.restart_round();
+  }
+  if (active) {
+    lead();
+  } else if (self_->is_primary() && data_.loaded) {
+    if (serves && saves_.can_save() && acceptor_.rosters().binding(self_->id) != nullptr)
+      rosters_.propose_roster(false, {});
+    rosters_.pursue_roster();
+  }
+  set_rule(active);
+}
+
+}  // namespace guccho::cluster

@@ -1,0 +1,82 @@
+// A primary that has restarted without its data hands its role to the replica with the best copy.
+#pragma once
+
+#include <string>
+
+#include "node/cluster/config.h"
+#include "node/cluster/messages/heartbeat.h"
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/queries/roster_checks.h"
+#include "node/cluster/quorum/acceptor.h"
+#include "node/cluster/refusal.h"
+#include "node/cluster/roles/generations.h"
+#include "node/cluster/roles/lost_writes.h"
+#include "node/cluster/roles/role_changes.h"
+#include "node/cluster/roles/roster.h"
+#include "node/cluster/state/candidacy.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/node.h"
+#include "node/cluster/state/save_requests.h"
+#include "node/cluster/state/service_state.h"
+#include "node/cluster/state/step_context.h"
+
+namespace guccho::cluster {
+
+struct RecoveryUses {
+  const Config& config_;
+  StepContext& step_;
+  SaveRequests& saves_;
+  const Membership& nodes_;
+  Node* const self_;
+  OwnRecords& own_;
+  LocalData& data_;
+  Candidacy& election_;
+  ManualFailover& manual_;
+  ServiceState& service_;
+  Acceptor& acceptor_;
+  const RosterChecks& roster_checks_;
+  const Copies& copies_;
+  Heartbeats& heartbeats_;
+  LostWrites& lost_writes_;
+  const Generations& generations_;
+  RoleChanges& roles_;
+  const Rosters& rosters_;
+};
+
+class Recovery : private RecoveryUses {
+ public:
+  explicit Recovery(const RecoveryUses& uses) : RecoveryUses(uses) {}
+
+  void load_as_primary(const DatasetLoaded& e);
+  void on_event(const DatasetLoaded& e);
+  // The files of this primary looked complete, but the replica has writes that they lack.
+  void await_better_copy(const Node& replica, const TimelineHistory& files);
+  void tick();
+  void on_generation(Node& sender);
+  Answer accept_loss();
+
+ private:
+  struct Holders {
+    Node* best = nullptr;      // the replica with the most of our data
+    bool unheard = false;      // somebody who may hold it has not said so yet
+    bool unreachable = false;  // a replica holds it but cannot be asked now
+    bool expected = false;     // a known replica has not spoken yet, and is not suspected
+    bool must_wait = false;    // one of those is known as our Guccho replica: its silence decides nothing
+    bool foreign = false;      // a replica has data of another root
+  };
+
+  bool is_our_shards(const NodeId& source) const;
+  bool holds_our_data(const Node& r) const;
+  bool better(const Node& a, const Node* b) const;
+  bool holds_more(const Node& r) const;
+  Holders look_for_holders();
+  void record_loss_by_restart(bool older_copy);
+  void serve_what_we_have(const std::string& why, bool loss_accepted);
+  void name_candidate(Node& candidate);
+  bool turn_to_members();
+  void begin_restart_check();
+};
+
+}  // namespace guccho::cluster

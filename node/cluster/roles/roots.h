@@ -1,0 +1,55 @@
+// Keeps the root of each shard, which says which data the shard should hold.
+#pragma once
+
+#include <utility>
+#include <vector>
+
+#include "node/cluster/persisted.h"
+#include "node/cluster/queries/copy.h"
+#include "node/cluster/queries/move_checks.h"
+#include "node/cluster/quorum/voters.h"
+#include "node/cluster/state/local_data.h"
+#include "node/cluster/state/membership.h"
+#include "node/cluster/state/move_state.h"
+#include "node/cluster/state/node.h"
+#include "node/cluster/state/save_requests.h"
+#include "node/cluster/state/step_context.h"
+
+namespace guccho::cluster {
+
+struct RootsUses {
+  StepContext& step_;
+  SaveRequests& saves_;
+  const Membership& nodes_;
+  Node* const self_;
+  OwnRecords& own_;
+  const LocalData& data_;
+  const MoveState& moves_;
+  const Voters& voters_;
+  const MoveChecks& move_checks_;
+  const Copies& copies_;
+};
+
+class Roots : private RootsUses {
+ public:
+  explicit Roots(const RootsUses& uses) : RootsUses(uses) {}
+
+  void on_history_info(Node& sender, const bus::HistoryInfo& info);
+  // After each event.
+  void review();
+  // This replica has just synced with the primary.
+  void note_root_of_sync(Node& primary);
+  // Before this node follows another shard. If the keys are safe elsewhere, these let the sync replace the copy.
+  void release_redundant_copy();
+  void release_moved_copy(const Node& target);
+  std::vector<std::pair<NodeId, bus::ShardRoot>> roots_to_store();
+
+ private:
+  bool must_store_root(const Node& primary);
+  void set_root(Node& primary, const bus::ShardRoot& root);
+  void rename_root(Node& primary, TimelineName name);
+  void learn_root_of_own_shard(const Node& sender, const bus::ShardRoot& told);
+  bool has_moved_its_slots_to(const Node& former, const Node& target) const;
+};
+
+}  // namespace guccho::cluster

@@ -1,0 +1,22 @@
+// To whom this node sends heartbeats, and how long their answers take (flat_bus.cc).
+#pragma once
+
+#include <optional>
+
+#include "node/base/time.h"
+#include "node/bus/message.h"
+
+namespace guccho::cluster {
+
+inline constexpr Millis kShortestReconnectPause{100};  // Redis tries ten times a second
+
+struct BusState {
+  bool is_flat = false;   // the cluster is large, and all its members know digests
+  bool is_quiet = false;  // this node has no work for which it must hear all others
+  bus::Digests digests;
+  uint64_t announced = 0;                // a digest of this node's own facts, when it last told them to all
+  std::optional<Instant> forming_until;  // see peer_timeout()
+  Micros round_trip{0};                  // smoothed over all peers; 0: not measured
+};
+
+}  // namespace guccho::cluster

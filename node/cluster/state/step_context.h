@@ -1,0 +1,48 @@
+// The time of the current step, and the effects that it has produced so far.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "node/base/random.h"
+#include "node/cluster/effects.h"
+#include "node/cluster/state/view_changes.h"
+#include "node/cluster/view.h"
+
+namespace guccho::cluster {
+
+struct StepContext {
+  Rng rng;
+  const uint32_t incarnation = static_cast<uint32_t>(rng.next()) | 1U;  // of this process
+  Instant now{};
+  UnixMillis wall{};
+  std::optional<Instant> started = {};  // the first step
+
+  ViewChanges changes = {};
+  MessageStats stats = {};
+  std::vector<Effect> promises = {};
+  Effects fx = {};
+
+  // The effect waits until the files of this step are on disk.
+  void emit(Effect effect) { promises.push_back(std::move(effect)); }
+  // The effect promises nothing.
+  void act(Effect effect) { fx.immediate.push_back(std::move(effect)); }
+  void log(LogLevel level, std::string text) { act(LogLine{.level = level, .text = std::move(text)}); }
+  void notice(std::string text) { log(LogLevel::kNotice, std::move(text)); }
+  void count(const char* name) { act(Count{.name = name}); }
+  void mark(Mark branch) { fx.marks.set(static_cast<size_t>(branch)); }
+  void changed(Urgency urgency) { changes.note(urgency); }
+  // Ignores a time that has come, since this step does all that is due.
+  void wake_at(Instant time) {
+    if (time > now && (!fx.wake_at || time < *fx.wake_at)) fx.wake_at = time;
+  }
+
+  Millis jitter(Millis most) {
+    return Millis(static_cast<int64_t>(rng.below(static_cast<uint64_t>(most.count()) + 1)));
+  }
+  UnixMillis to_wall(Instant time) const { return wall - std::chrono::duration_cast<Millis>(now - time); }
+};
+
+}  // namespace guccho::cluster
