@@ -73,6 +73,11 @@ std::optional<NodeId> Acceptor::find_open_vote(const Proposal& proposal, bool of
   const auto threatens_roster = [&](const bus::OpenVote& vote) {
     return is_against(vote, *proposal.proposer) && !is_named_in(*proposal.roster, vote.candidate);
   };
+  // A vote about the predecessor of a winner may still depose that winner.
+  const auto threatens = [this](const bus::OpenVote& vote, const NodeId& primary) {
+    const Node* node = nodes_.find(primary);
+    return (vote.primary == primary || (node != nullptr && is_against(vote, *node))) && still_matters(vote);
+  };
   const bus::Claim* claim = proposal.claim;
   if (const std::optional<bus::OpenVote> own = own_candidacy(); own && !of_reelection) {
     if (claim != nullptr ? own->primary == claim->from || own->primary == claim->to : threatens_roster(*own))
@@ -80,7 +85,7 @@ std::optional<NodeId> Acceptor::find_open_vote(const Proposal& proposal, bool of
   }
   for (const bus::OpenVote& vote : votes_) {
     if ((vote.candidate == vote.primary) != of_reelection) continue;
-    if (claim != nullptr ? may_depose(vote, claim->from) || may_depose(vote, claim->to) : threatens_roster(vote)) {
+    if (claim != nullptr ? threatens(vote, claim->from) || threatens(vote, claim->to) : threatens_roster(vote)) {
       return vote.candidate;
     }
   }
