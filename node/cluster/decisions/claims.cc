@@ -145,7 +145,7 @@ Step Claims::judge_claim(const bus::Claim& claim) {
     return Step::kRefused;
   }
   give_way(claim);
-  return voters_.is_voter(*self_) && !acceptor_.accept(proposal) ? Step::kAccepted : Step::kNews;
+  return voters_.is_voter(*self_) && !acceptor_.agree(proposal) ? Step::kAccepted : Step::kNews;
 }
 
 std::string Claims::why_not_hand_over(const bus::Claim& claim) {

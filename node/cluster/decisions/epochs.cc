@@ -29,7 +29,7 @@ void EpochGrants::take_epoch(ConfigEpoch epoch) {
 
 bool EpochGrants::grant_epoch(const Node& primary, const bus::Claim& claim) {
   return saves_.can_save() && voters_.is_voter(*self_) && !electorate_.unsure() &&
-         !acceptor_.accept(Proposal::of_epoch(primary, claim));
+         !acceptor_.agree(Proposal::of_epoch(primary, claim));
 }
 
 void EpochGrants::count_grants() {

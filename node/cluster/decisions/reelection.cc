@@ -103,7 +103,7 @@ Step Reelection::judge_reelection(const Node& primary, const bus::Claim& claim) 
   if (!saves_.can_save() || !voters_.is_voter(*self_) || electorate_.unsure() || voters_.accepted_small_list())
     return Step::kNews;
   if (claim.to != primary.id || has_live_rival(primary)) return Step::kNews;
-  const std::optional<Objection> objection = acceptor_.accept(Proposal::of_reelection(primary, claim));
+  const std::optional<Objection> objection = acceptor_.agree(Proposal::of_reelection(primary, claim));
   if (!objection) return Step::kReelected;
   return objection->obstacle == Obstacle::kSpentEpoch ? Step::kEpochTaken : Step::kNews;
 }

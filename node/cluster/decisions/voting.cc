@@ -72,7 +72,7 @@ void Voting::on_auth_request(Node& sender, const bus::Message& request) {
     return;
   }
   std::string why = reason_to_refuse(sender, h);
-  if (why.empty()) why = acceptor_.accept(Proposal::of_vote(sender, h, standing)).value_or(Objection()).text;
+  if (why.empty()) why = acceptor_.agree(Proposal::of_vote(sender, h, standing)).value_or(Objection()).text;
   if (!why.empty()) {
     report_refusal(sender, h, why);
     const bool is_taken = h.current_epoch < acceptor_.current_epoch() || h.current_epoch <= acceptor_.last_vote();

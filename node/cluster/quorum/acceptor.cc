@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/cluster/invariant.h"
+#include "node/cluster/quorum/conflicts.h"
 
 namespace guccho::cluster {
 
@@ -44,7 +45,7 @@ std::optional<Objection> Acceptor::judge(const Proposal& proposal) const {
   return std::nullopt;
 }
 
-std::optional<Objection> Acceptor::accept(const Proposal& proposal) {
+std::optional<Objection> Acceptor::agree(const Proposal& proposal) {
   require(saves_.can_save(), "a voter that cannot save promises nothing");
   std::optional<Objection> objection = judge(proposal);
   if (!objection) promise(proposal);

@@ -28,7 +28,7 @@ class Acceptor {
   // Returns nullopt if no conflict forbids the proposal.
   std::optional<Objection> judge(const Proposal& proposal) const;
   // The same, but it makes the promise if there is no objection. The node must be able to save.
-  std::optional<Objection> accept(const Proposal& proposal);
+  std::optional<Objection> agree(const Proposal& proposal);
   void refuse_for_good(const bus::Claim& claim);
 
   // --- this node as a proposer ---

@@ -3,29 +3,9 @@
 // tests/model has the same table, and shows a counterexample for the removal of each row.
 #pragma once
 
-#include <cstdint>
+#include "node/cluster/quorum/proposal.h"
 
 namespace guccho::cluster {
-
-// What a majority of the voters decides.
-enum class Decision : uint8_t {
-  kVote,        // a replica takes its primary's slots
-  kReelection,  // a primary ends the election of a failed candidate
-  kClaim,       // slots pass to another primary
-  kEpoch,       // a primary takes a new config epoch
-  kRoster,      // these replicas of a primary are in sync
-};
-
-// What a voter has promised or learnt.
-enum class Obstacle : uint8_t {
-  kSpentEpoch,      // it has voted in this epoch, or has seen a later one
-  kNewerOwner,      // it knows that the slots have changed their owner since
-  kOpenVote,        // it has voted for a replica of the primary, and has not heard the outcome
-  kOpenReelection,  // the same for a re-election in that shard
-  kOpenClaim,       // it holds a claim about the primary
-  kRefusedClaim,    // it has refused the claim for good
-  kLeftOut,         // the newest roster that it has leaves the candidate out
-};
 
 struct Conflict {
   Decision decision;

@@ -18,7 +18,7 @@ constexpr Millis kAskForRosterAgain{100};
 }  // namespace
 
 bool Rosters::may_confirm(const Node& primary, const bus::Roster& roster) {
-  return saves_.can_save() && !acceptor_.accept(Proposal::of_roster(primary, roster));
+  return saves_.can_save() && !acceptor_.agree(Proposal::of_roster(primary, roster));
 }
 
 // The answers are about one roster. A newer one of this node may also come from a peer's ledger.
