@@ -58,6 +58,7 @@ MORE_SEEDS = CTests(name="simulator, more seeds, moves and replay", needs=[SIMUL
 WHOLE = CTests(name="simulator of the whole", needs=[WHOLE_BUILD], folder="build/release", only="^whole_")
 SLOW = PythonTests(name="slow integration", needs=[PROGRAMS_BUILD, VALKEY, CLIENTS, LAST_RELEASE],
                    folders=["compat", "integration"], marks=["slow"], jobs=5)
+MODEL = PythonTests(name="the acceptor's model", needs=[SYSTEM_PACKAGES], folders=["model"], needs_quiet=False)
 MUTANTS = CTests(name="the simulator's mutants", needs=[SIMULATOR_BUILD], folder="build/release", only="^sim_mutants$")
 
 SEARCHED: list[Stage] = [TIDY, UNIT, SEEDS, INTEGRATION, MORE_SEEDS, WHOLE, SLOW, MUTANTS]
@@ -114,8 +115,8 @@ TIERS = [
                              "AnyKey.test_an_undone", "AnyKey.test_a_pipeline", "AnyKey.test_a_refused"]),
     ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, "node", "proto", "tests/tsan.supp", "tests/integration", "tests/unit/CMakeLists.txt",
                *(f"tests/unit/{name.removesuffix('_test')}" for name in THREADED_TESTS)]),
-    Tier("sim", [MORE_SEEDS],
-         inputs=[*EVERY_TIER, "tests/sim",
+    Tier("sim", [MORE_SEEDS, MODEL],
+         inputs=[*EVERY_TIER, "tests/sim", "tests/model",
                  *(f"node/{name}"
                    for name in ("CMakeLists.txt", "base", "slots", "timelines", "bus", "cluster", "outcomes", "locks"))]),
     Tier("whole-sim", [WHOLE],
