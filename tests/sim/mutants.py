@@ -6,10 +6,11 @@ A patch begins with lines that say what it is for:
     what: a voter forgets that it has voted
     invariant: vote_once
     run: --seeds 1..40 --primaries 1 --replicas 2
-With the line "program: commit_sim", the simulator of commits runs. Such a patch may also change its model of the runtime.
+With the line "program: commit_sim", the simulator of commits runs.
 With a line "holds: OPTIONS", that run of the mutant must also pass, which shows what another rule guards alone.
 A change to the cluster core changes what each seed plays. So `sim` goes on beyond the last seed until the invariant breaks.
 The output has the seed: put it into the patch if the search took long.
+A patch changes only the product, since a bug in the simulator's own model shows nothing about that.
 A patch that no longer applies, does not compile, or is not caught within the time is a failure that says so.
 """
 import pathlib
@@ -60,6 +61,7 @@ def prepare(tree, jobs):
 
 def find(tree, patch, jobs):
     header = planted.read_header(patch, {"what", "invariant", "run"})
+    assert not re.search(r"(?m)^\+\+\+ b/(?!node/)", patch.read_text()), f"{patch.name} changes more than the product"
     program = header.get("program", "sim")
     planted.build(tree, "build/dev", program, jobs, "the mutant does not compile")
     options = header["run"]
