@@ -268,11 +268,16 @@ def few_command_names_are_compared(tree: Tree) -> list[str]:
     return ["\n".join([*found, f"at most {rules.MOST_NAME_COMPARISONS} are allowed; let the command's record say it"])]
 
 
-def worker_layers_look_down(tree: Tree) -> list[str]:
+def layers_look_down(tree: Tree) -> list[str]:
     return list(structure.includes_of_higher_layers(_sources(tree)))
+
+
+def core_has_no_tangle(tree: Tree) -> list[str]:
+    return list(structure.tangles_of_the_core(_sources(tree)))
 
 
 CHECKS = [includes_follow_the_rule, links_follow_the_rule, includes_are_linked, sources_are_built, pure_folders_are_pure,
           third_party_headers_stay_confined, runtime_types_do_not_leak, only_one_file_prefetches, bytes_are_copied_as_blocks,
           files_say_what_they_are_for, nothing_is_marked_unfinished, no_path_of_one_machine, markdown_links_resolve,
-          markdown_source_paths_exist, only_types_tell_types_apart, few_command_names_are_compared, worker_layers_look_down]
+          markdown_source_paths_exist, only_types_tell_types_apart, few_command_names_are_compared, layers_look_down,
+          core_has_no_tangle]

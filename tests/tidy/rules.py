@@ -77,10 +77,15 @@ WALLS = {
     "node/runtime/node.h": ["node/runtime/router", "node/runtime/control"],
 }
 
-# The layers of node/runtime/worker, from the lowest. A layer includes no higher one, and not the class that owns them all.
-WORKER = "node/runtime/worker"
-WORKER_LAYERS = ["core", "lookup", "connection", "notify", "execution", "tasks", "dispatch", "upkeep"]
-ABOVE_ALL_LAYERS = ["worker.h", "nested_turn.h"]
+# The layers of a folder, from the lowest. A layer includes no higher one, and not the class that owns them all.
+LAYERS = {
+    "node/runtime/worker": ["core", "lookup", "connection", "notify", "execution", "tasks", "dispatch", "upkeep"],
+    "node/cluster": ["state", "quorum", "queries", "messages", "peers", "roles", "decisions", "health", "dispatch"],
+}
+ABOVE_ALL_LAYERS = {"node/runtime/worker": ["worker.h", "nested_turn.h"], "node/cluster": ["core.h"]}
+# The rules of this folder form no cycle within a layer either, and only these files see all of its state.
+CORE = "node/cluster"
+USERS_OF_WHOLE_CORE = ["node/cluster/core.h", "node/cluster/member.cc", "node/cluster/state/core_state.cc"]
 
 # Only this folder tells value types apart. CMake builds all sources of its subfolders.
 TYPES = "node/types"

@@ -1,7 +1,8 @@
-"""Checks that knowledge stays in its home: value types, command names, and the layers of a worker."""
+"""Checks that knowledge stays in its home: value types, command names, and the layers of a worker and of the core."""
 
 import re
 from collections.abc import Iterator
+from graphlib import CycleError, TopologicalSorter
 from itertools import pairwise
 
 from tidy import rules
@@ -58,14 +59,32 @@ def comparisons_of_command_names(sources: Sources) -> Iterator[str]:
 
 
 def includes_of_higher_layers(sources: Sources) -> Iterator[str]:
+    for folder, layers in rules.LAYERS.items():
+        for name, text in sources.items():
+            layer, slash, _ = name.removeprefix(folder + "/").partition("/")
+            if not name.startswith(folder + "/") or not slash:
+                continue
+            if layer not in layers:
+                yield f"{name}:1: this folder is no layer in tests/tidy/rules.py"
+                continue
+            higher = layers[layers.index(layer) + 1:] + rules.ABOVE_ALL_LAYERS[folder]
+            for match in re.finditer(rf'#include "{folder}/([^/"]+)', text):
+                if match[1] in higher:
+                    yield f"{name}:{line_of(text, match.start())}: the layer {layer} may not include {match[1]}"
+
+
+def tangles_of_the_core(sources: Sources) -> Iterator[str]:
+    """A header and its source count as one rule."""
+    uses: dict[str, set[str]] = {}
     for name, text in sources.items():
-        layer, slash, _ = name.removeprefix(rules.WORKER + "/").partition("/")
-        if not name.startswith(rules.WORKER + "/") or not slash:
+        if not name.startswith(rules.CORE + "/"):
             continue
-        if layer not in rules.WORKER_LAYERS:
-            yield f"{name}:1: this folder is no layer in tests/tidy/rules.py"
-            continue
-        higher = rules.WORKER_LAYERS[rules.WORKER_LAYERS.index(layer) + 1:] + rules.ABOVE_ALL_LAYERS
-        for match in re.finditer(rf'#include "{rules.WORKER}/([^/"]+)', text):
-            if match[1] in higher:
-                yield f"{name}:{line_of(text, match.start())}: the layer {layer} may not include {match[1]}"
+        rule = name.rpartition(".")[0]
+        uses.setdefault(rule, set()).update(set(re.findall(rf'#include "({rules.CORE}/\w+/\w+)\.h"', text)) - {rule})
+        whole = re.search(r'/core(_state)?\.h"', text)
+        if whole and name not in rules.USERS_OF_WHOLE_CORE:
+            yield f"{name}:{line_of(text, whole.start())}: takes the whole core; list the parts that it needs"
+    try:
+        TopologicalSorter(uses).prepare()
+    except CycleError as error:
+        yield f"{min(error.args[1])}.h:1: these rules use each other: {', '.join(sorted(set(error.args[1])))}"
