@@ -145,9 +145,10 @@ Status SlotMove::compare_clocks() {
   const std::chrono::seconds seconds(next_number());
   const Millis skew = proven_skew(UnixMillis(seconds + Millis(next_number() / 1000)), asked, wall_now());
   if (std::chrono::abs(skew) <= kMostClockSkew) return {};
-  return fail(fmt::format("ClockSkew: the target's clock is {} ms {} this node's, which would change when keys expire. "
-                          "Correct the clock, and try again",
-                          std::chrono::abs(skew).count(), skew > Millis(0) ? "ahead of" : "behind"));
+  return fail(
+      fmt::format("ClockSkew: the target's clock is {} ms {} this node's, which would change when keys expire. "
+                  "Correct the clock, and try again",
+                  std::chrono::abs(skew).count(), skew > Millis(0) ? "ahead of" : "behind"));
 }
 
 Status SlotMove::move_whole() {

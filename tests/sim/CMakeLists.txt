@@ -37,24 +37,21 @@ if(NOT GUCCHO_SIM_ONLY)
   # A sanitized build plays only the few seeds of sim_test.
   if(NOT GUCCHO_SANITIZE)
     add_test(NAME sim_100 COMMAND sim --seeds 1..100 --jobs 2)
-    add_test(NAME sim_500 COMMAND sim --seeds 101..500 --jobs 2)  # the quick tier has the first 100
-    add_test(NAME sim_moves COMMAND sim --moves --seeds 1..1000 --jobs 2)
-    add_test(NAME sim_acknowledge COMMAND sim --acknowledge --seeds 1..1000 --jobs 2)
-    add_test(NAME sim_liveness COMMAND sim --liveness --seeds 1..1000 --jobs 2)
-    add_test(NAME sim_copies COMMAND sim --copies --seeds 1..280 --jobs 2)
-    add_test(NAME sim_identities COMMAND sim --identities --seeds 1..150 --jobs 2)
+    add_test(NAME sim_500 COMMAND sim --seeds 101..500 --jobs 2 --reach only-sends,votes-remembered)  # the quick tier has the first 100
+    add_test(NAME sim_moves COMMAND sim --moves --seeds 1..1000 --jobs 2 --reach epoch-granted,claim-refused)
+    add_test(NAME sim_acknowledge COMMAND sim --acknowledge --seeds 1..1000 --jobs 2 --reach roster-blocked)
+    add_test(NAME sim_liveness COMMAND sim --liveness --seeds 1..1000 --jobs 2 --reach reelected,split-vote)
+    add_test(NAME sim_copies COMMAND sim --copies --seeds 1..280 --jobs 2 --reach files-outdated)
+    add_test(NAME sim_identities COMMAND sim --identities --seeds 1..150 --jobs 2 --reach duplicate)
     add_test(NAME sim_zones_liveness COMMAND sim --zones --liveness --seeds 1..400 --jobs 2)
     add_test(NAME sim_zones_acknowledge COMMAND sim --zones --acknowledge --seeds 1..120 --jobs 2)
     add_test(NAME sim_flat COMMAND sim --flat --seeds 1..60 --jobs 2)
     add_test(NAME sim_flat_moves COMMAND sim --flat --moves --seeds 1..150 --jobs 2)
     add_test(NAME sim_flat_acknowledge COMMAND sim --flat --acknowledge --seeds 1..60 --jobs 2)
     add_test(NAME sim_flat_liveness COMMAND sim --flat --liveness --seeds 1..200 --jobs 2)
-    # A candidate dies with its votes, and the voters restart before its sibling wins.
-    add_test(NAME sim_flat_second_winner COMMAND sim --flat --liveness --seed 6195)
-    # A winner dies at once, and its first heartbeat arrives 30 s later.
-    add_test(NAME sim_flat_late_winner COMMAND sim --flat --liveness --seed 17789)
     add_test(NAME sim_cost COMMAND sim --cost --primaries 60 --replicas 1)
-    add_test(NAME sim_plots COMMAND sim --plots --seeds 1..70 --jobs 2)
+    add_test(NAME sim_plots COMMAND sim --plots --seeds 1..99 --jobs 2
+             --reach candidate-gives-way,reelected-beside-move,stalls-relieved)
     add_test(NAME sim_member_plots COMMAND sim --acknowledge --plots --seeds 1..20 --jobs 2)
     # The simulator finds the losses of the switch that clusters with older members still use.
     add_test(NAME sim_old_switch COMMAND sim --moves --old-switch --seeds 1..200 --jobs 2 --expect move_keeps_acknowledged)

@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <chrono>
 #include <cstdio>
@@ -29,7 +28,7 @@ struct Totals {
   std::vector<Millis> killed;
   std::vector<Millis> silent;
   std::vector<Millis> recoveries;  // of whole clusters
-  std::array<uint64_t, cluster::kMarkNames.size()> seeds_by_mark{};
+  MarkTally marks;
   MoveCounts moves;
   WriteCounts writes;
 };
@@ -61,7 +60,7 @@ void run_one(const Options& options, uint64_t seed, Totals& totals) {
   totals.killed.insert(totals.killed.end(), o.killed_failovers.begin(), o.killed_failovers.end());
   totals.silent.insert(totals.silent.end(), o.silent_failovers.begin(), o.silent_failovers.end());
   if (!o.violation && o.recovery.exempt == 0) totals.recoveries.push_back(o.recovery.took);
-  for (size_t i = 0; i < o.marks.size(); ++i) totals.seeds_by_mark[i] += o.marks[i] ? 1 : 0;
+  totals.marks.add_run(o.marks);
   totals.moves.done += o.moves.done;
   totals.moves.failed += o.moves.failed;
   totals.moves.struck += o.moves.struck;
@@ -102,19 +101,6 @@ std::string summary(std::vector<Millis> times) {
                      times.back().count());
 }
 
-bool has_reached_marks(const Options& options, const Totals& totals) {
-  bool has_all = true;
-  fmt::print("seeds by rare branch:");
-  for (size_t i = 0; i < cluster::kMarkNames.size(); ++i) {
-    const bool is_missed = options.reach[i] && totals.seeds_by_mark[i] == 0;
-    if (is_missed) fmt::print(" {} NEVER REACHED;", cluster::kMarkNames[i]);
-    if (totals.seeds_by_mark[i] != 0) fmt::print(" {} {};", cluster::kMarkNames[i], totals.seeds_by_mark[i]);
-    has_all &= !is_missed;
-  }
-  fmt::print("\n");
-  return has_all;
-}
-
 // A fault could make the checker exempt every shard. The disasters leave three seeds in ten without a majority or a copy.
 bool demands_enough(const Options& options, const Totals& totals) {
   constexpr uint64_t kLeastSeeds = 200;
@@ -124,7 +110,7 @@ bool demands_enough(const Options& options, const Totals& totals) {
 }
 
 int verdict(const Options& options, const Totals& totals) {
-  if (!options.expect) return has_reached_marks(options, totals) && totals.breaks.empty() && demands_enough(options, totals) ? 0 : 1;
+  if (!options.expect) return totals.marks.report() && totals.breaks.empty() && demands_enough(options, totals) ? 0 : 1;
   for (const Outcome& o : totals.breaks) print_break(options, o, false);
   if (caught(options, totals)) return 0;
   fmt::print("{} was not broken\n", *options.expect);
@@ -134,6 +120,7 @@ int verdict(const Options& options, const Totals& totals) {
 int run(const Options& options) {
   const auto begin = std::chrono::steady_clock::now();
   Totals totals;
+  totals.marks = options.reach;
   run_all(options, totals);
   const double wall = std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
   fmt::print("{} seeds, {} broken, {} events, {:.2f} simulated hours in {:.1f} s\n", totals.seeds, totals.breaks.size(),

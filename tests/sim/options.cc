@@ -3,10 +3,8 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <charconv>
 #include <functional>
-#include <ranges>
 #include <string_view>
 #include <utility>
 
@@ -66,16 +64,6 @@ Status store(std::string_view name, std::string_view text, T min, T max, Target&
   return {};
 }
 
-Status parse_marks(std::string_view text, Options& o) {
-  for (const auto part : std::views::split(text, ',')) {
-    const std::string_view name(part);
-    const auto* found = std::ranges::find(cluster::kMarkNames, name);
-    if (found == cluster::kMarkNames.end()) return fail(fmt::format("--reach: no branch has the mark '{}'", name));
-    o.reach.set(static_cast<size_t>(found - cluster::kMarkNames.begin()));
-  }
-  return {};
-}
-
 Status parse_seeds(std::string_view text, Options& o) {
   const auto dots = text.find("..");
   if (dots == std::string_view::npos) {
@@ -99,7 +87,7 @@ Status set_option(std::string_view name, std::string_view value, Options& o) {
   if (name == "--nodes") return store<int>(name, value, 1, 1000, o.nodes);
   if (name == "--minutes") return store<double>(name, value, 0.0, 100'000.0, o.minutes);
   if (name == "--jobs") return store<int>(name, value, 1, 64, o.jobs);
-  if (name == "--reach") return parse_marks(value, o);
+  if (name == "--reach") return o.reach.demand(value);
   if (name == "--expect") {
     o.expect = std::string(value);
     return {};

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "node/base/result.h"
-#include "node/cluster/marks.h"
+#include "tests/sim/mark_tally.h"
 
 namespace guccho::sim {
 
@@ -39,7 +39,7 @@ struct Options {
   bool trace = false;                 // print every event
   bool replay = false;                // run each seed twice and compare the hashes of the traces
   std::optional<std::string> expect;  // succeed only if the invariant of this name breaks
-  cluster::Marks reach;               // succeed only if the seeds reach these branches
+  MarkTally reach;
   bool help = false;
 };
 

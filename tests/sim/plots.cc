@@ -38,12 +38,17 @@ bool is_with_target(int node) {
 }  // namespace
 
 bool Plots::play() {
-  static constexpr void (Plots::* kPlots[])() = {
-      &Plots::equal_epochs_beside_an_election,    &Plots::votes_and_claim_split_the_voters,
-      &Plots::the_source_dies_with_its_claim,     &Plots::the_replica_misses_the_first_slots,
-      &Plots::a_voter_is_replaced_with_the_claim, &Plots::a_voter_is_replaced_with_the_outcome,
-      &Plots::a_replaced_voter_accepts,           &Plots::the_voters_restart_after_a_hidden_election,
-      &Plots::the_candidate_of_the_source_dies, &Plots::the_candidate_of_the_target_dies};
+  static constexpr void (Plots::* kPlots[])() = {&Plots::equal_epochs_beside_an_election,
+                                                 &Plots::votes_and_claim_split_the_voters,
+                                                 &Plots::the_source_dies_with_its_claim,
+                                                 &Plots::the_replica_misses_the_first_slots,
+                                                 &Plots::a_voter_is_replaced_with_the_claim,
+                                                 &Plots::a_voter_is_replaced_with_the_outcome,
+                                                 &Plots::a_replaced_voter_accepts,
+                                                 &Plots::the_voters_restart_after_a_hidden_election,
+                                                 &Plots::the_candidate_of_the_source_dies,
+                                                 &Plots::the_candidate_of_the_target_dies,
+                                                 &Plots::a_primary_keeps_stalling};
   const auto plot =
       world_.acknowledges() ? &Plots::a_voter_is_replaced_with_the_roster : kPlots[world_.seed() % std::size(kPlots)];
   if (world_.run_for(Millis(3000))) (this->*plot)();
@@ -143,7 +148,8 @@ void Plots::kill_candidate_during_move(int source, int target, int candidate) {
     return to == candidate || (from == candidate && to == primary) || is_step(message, ClaimStep::kAsk);
   };
   bool asked = false;
-  mover_ = std::make_shared<CellMover>(world_, clients_, MoveOrder{source, target, {kCell}}, [&asked] { asked = true; });
+  mover_ =
+      std::make_shared<CellMover>(world_, clients_, MoveOrder{source, target, {kCell}}, [&asked] { asked = true; });
   mover_->start();
   while (!asked && world_.run_for(Millis(1))) {
   }
@@ -165,6 +171,17 @@ void Plots::the_candidate_of_the_source_dies() {
 
 void Plots::the_candidate_of_the_target_dies() {
   kill_candidate_during_move(kSource, kVoter, replica_of(kVoter));
+}
+
+void Plots::a_primary_keeps_stalling() {
+  const Millis timeout = world_.node_timeout();
+  for (int stalls = 0; stalls < 3; ++stalls) {
+    world_.process(kSource).freeze();
+    world_.run_for(timeout * 8 / 10);
+    world_.process(kSource).thaw();
+    world_.run_for(timeout * 6 / 10);
+  }
+  if (server_of(world_, 0) != replica_of(kSource)) world_.broken("failover_happens", "the primary keeps its role");
 }
 
 void Plots::the_replica_misses_the_first_slots() {

@@ -3,7 +3,7 @@
 //
 //   claim_is_decided   an open claim is decided soon, once the voters can hear each other
 //   claim_ends         a dead candidate does not keep a claim open
-//   failover_happens   a source that dies with an open claim is replaced
+//   failover_happens   a source that dies with an open claim is replaced, and so is a primary that keeps stalling
 #pragma once
 
 #include <functional>
@@ -33,6 +33,7 @@ class Plots {
   void the_voters_restart_after_a_hidden_election();
   void the_candidate_of_the_source_dies();
   void the_candidate_of_the_target_dies();
+  void a_primary_keeps_stalling();
   // With `acknowledge replica`.
   void a_voter_is_replaced_with_the_roster();
 

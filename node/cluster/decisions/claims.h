@@ -55,7 +55,7 @@ class Claims : private ClaimsUses {
  public:
   explicit Claims(const ClaimsUses& uses) : ClaimsUses(uses) {}
 
-  // Nothing: the answer comes later.
+  // Returns nullopt if the answer comes later.
   std::optional<Answer> begin_hand_over(RequestId request, const bus::Claim& claim);
   // After each event.
   void review();

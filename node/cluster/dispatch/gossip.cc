@@ -98,7 +98,7 @@ void GossipIntake::on_extensions(Node& sender, const bus::Extensions& x) {
     }
     // A primary may have taken another one (its own file was lost): a replica is of its primary's shard. Until that
     // primary has heard a replica it does not say which one it took: data that an earlier primary of the shard left
-    // must still be known for what it is (generation.cc).
+    // must still be known for what it is (recovery.cc).
     const bool back = data_.shard_made_up && sender.primary == self_;
     if (back) data_.shard_made_up = false;
     if ((&sender == self_->primary || back) && self_->shard_id != sender.shard_id) {

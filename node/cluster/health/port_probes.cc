@@ -11,7 +11,7 @@
 namespace guccho::cluster {
 namespace {
 
-// A firewall must let the first SYN of a probe and its repeat pass.
+// The kernel repeats a lost SYN after a second.
 constexpr Millis kShortestProbe{1200};
 
 }  // namespace

@@ -29,7 +29,7 @@ class GossipChoice : private GossipChoiceUses {
   std::vector<bus::Gossip> choose(const Node* to);
   // Adds entries by which the receiver of a MEET can tell that the sender is of its own cluster.
   void add_slot_owners(std::vector<bus::Gossip>& gossip);
-  // These two add entries to the result of choose_gossip(). A node asks by telling that it does not reach another one.
+  // These two add entries to the result of choose(). A node asks by telling that it does not reach another one.
   void add_answers(const bus::PingBody& ping, std::vector<bus::Gossip>& gossip);
   void add_questions(std::vector<bus::Gossip>& gossip);
 

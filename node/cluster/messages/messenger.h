@@ -40,7 +40,6 @@ class Messenger : private MessengerUses {
   void send_to(Node& node, bus::Message message);  // does nothing while the link is not open
   // These two send nothing to a node that would not understand the note.
   void send_note(Node& to, const HealthNote& note);
-  // These two send nothing to a node that would not understand the note.
   void send_note(LinkId link, const Node& to, const HealthNote& note);
   void broadcast(bus::MessageType type, const bus::Body& body);
   void send_claim_message(Node& to, bus::ClaimBody::Step step, const bus::Claim& claim = {});

@@ -63,7 +63,7 @@ bool CopyAge::has_served_within(const Node& primary, const Node& replica, Micros
 // may lack what the primary acknowledged while it was away, and neither its offset nor the generation that it holds
 // tells: the primary, which could say, is down. So it is elected only where cluster-replica-validity-factor 0 says that
 // no data is too old. When the primary itself comes back without its data it asks for exactly such a copy
-// (generation.cc).
+// (recovery.cc).
 const char* CopyAge::data_too_old() const {
   if (copies_.holds_nothing_of(*self_->primary)) {
     return "NoData: we hold none of the primary's data: restarted or attached while it was down. It, or a replica that "

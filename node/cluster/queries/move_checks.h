@@ -25,7 +25,7 @@ class MoveChecks : private MoveChecksUses {
  public:
   explicit MoveChecks(const MoveChecksUses& uses) : MoveChecksUses(uses) {}
 
-  // No voter, and no node of the two shards, is known to lack the messages for that.
+  // No voter, and no node of the two shards, is known to lack the messages of a claim.
   bool can_confirm(const Node& from, const Node& to) const;
   // Why a claim for these two nodes would not be confirmed now. Empty: nothing speaks against it.
   std::string obstacle_to_claim(const bus::Claim& claim) const;

@@ -61,7 +61,7 @@ class Voters : private VotersUses {
   // to decide. Ourselves too.
   bool is_steady_voter(const Node& n) const;
   // Does whoever can be elected need one of the voters that we have just `heard`? Of those, the `steady` ones count by
-  // our list and are not on the way to another (is_steady_voter in electorate.h).
+  // our list and are not on the way to another (is_steady_voter).
   bool meets_every_majority(const Tally& heard, const Tally& steady) const;
   // May votes be given for this candidate's shard? Not where its primary was heard counting by another electorate:
   // those voters could elect somebody else in the same epoch. `candidate_tag`: of the candidate's list, 0: none.

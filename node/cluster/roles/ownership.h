@@ -46,7 +46,7 @@ class Ownership : private OwnershipUses {
   void on_update(const bus::UpdateBody& body);
   void review_spare_keys();
   void release_unclaimed();
-  // And its rosters.
+  // Takes the ledger's rosters in too.
   void learn_owners(const bus::Ledger& ledger);
 
  private:

@@ -8,7 +8,7 @@
 
 namespace guccho::cluster {
 
-// Restarted without the data we held (generation.cc).
+// Restarted without the data we held (recovery.cc).
 struct AwaitingTakeover {
   bool active = false;
   bool bounded = false;        // we hold an older copy: serve it after a while, as Redis would

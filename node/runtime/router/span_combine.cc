@@ -46,7 +46,8 @@ Steps load(Span& span, const SpanCommand& c, Gathered& values, Scratch& scratch)
   if (has_failed(span, c, c.reply)) co_return;
   for (auto& [key, value] : values) {
     if (value.exists() &&
-        has_failed(span, c, scratch.load(key, resp::text_of(value.payload), expiry_of(value, -span.clock_skew(key_slot(key))))))
+        has_failed(span, c,
+                   scratch.load(key, resp::text_of(value.payload), expiry_of(value, -span.clock_skew(key_slot(key))))))
       co_return;
     value = {};
   }
@@ -110,8 +111,9 @@ Steps store_results(Span& span, const SpanCommand& c, Scratch& scratch) {
   for (const std::string& key : std::set(scratch.changed_keys())) {
     const Dumped result{.payload = scratch.run({"DUMP", key}), .expiry = scratch.run({"PEXPIRETIME", key})};
     if (has_failed(span, c, result.payload)) co_return;
-    result.exists() ? span.add(key_slot(key), restore_words(key, result, span.clock_skew(key_slot(key)), expiry), &written)
-                    : span.add({"DEL", key}, &written);
+    result.exists()
+        ? span.add(key_slot(key), restore_words(key, result, span.clock_skew(key_slot(key)), expiry), &written)
+        : span.add({"DEL", key}, &written);
     co_await span.flush();
     if (has_failed(span, c, written)) co_return;
   }

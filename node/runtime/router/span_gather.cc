@@ -17,7 +17,8 @@ int64_t expiry_of(const Dumped& value, Millis clock_skew) {
   return expiry > 0 ? std::max<int64_t>(shifted, 1) : 0;
 }
 
-std::vector<std::string_view> restore_words(std::string_view key, const Dumped& value, Millis clock_skew, std::string& expiry) {
+std::vector<std::string_view> restore_words(std::string_view key, const Dumped& value, Millis clock_skew,
+                                            std::string& expiry) {
   expiry = std::to_string(expiry_of(value, clock_skew));
   return {"RESTORE", key, expiry, resp::text_of(value.payload), "ABSTTL", "REPLACE"};
 }

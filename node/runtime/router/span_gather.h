@@ -23,7 +23,8 @@ using Gathered = std::map<std::string_view, Dumped>;
 // The value's expiry by a clock that is `clock_skew` ahead of its owner's. Zero means none.
 int64_t expiry_of(const Dumped& value, Millis clock_skew);
 // The words of RESTORE, with REPLACE last. They are views into `value` and `expiry`.
-std::vector<std::string_view> restore_words(std::string_view key, const Dumped& value, Millis clock_skew, std::string& expiry);
+std::vector<std::string_view> restore_words(std::string_view key, const Dumped& value, Millis clock_skew,
+                                            std::string& expiry);
 // Returns whether the command is over, with that error as its reply.
 bool has_failed(Span& span, const SpanCommand& c, std::string_view reply);
 

@@ -29,7 +29,7 @@ guccho_executable(whole_sim COLD
   DEPS guccho_fake_world guccho_operator_engine guccho_released_core Threads::Threads)
 set_target_properties(whole_sim PROPERTIES EXCLUDE_FROM_ALL ON)
 
-add_test(NAME whole_seeds COMMAND whole_sim --seeds 1..1000 --jobs 2)
+add_test(NAME whole_seeds COMMAND whole_sim --seeds 1..1000 --jobs 2 --reach role-resumed,abandoned-list)
 # Each of the four seeds has another mode of persistence, and plays a quarter of the faults after each step.
 add_test(NAME whole_sweeps COMMAND whole_sim --sweep --seeds 1..4 --share 4 --jobs 2)
 add_test(NAME whole_quota COMMAND whole_sim --change resize --fault quota --seeds 2..4 --share 4 --jobs 2)

@@ -9,6 +9,7 @@
 #include <mutex>
 #include <thread>
 
+#include "tests/sim/mark_tally.h"
 #include "tests/sim/whole/released/released_core.h"
 #include "tests/sim/whole/run.h"
 
@@ -28,6 +29,7 @@ constexpr const char* kUsage =
   --released          all nodes run the core of the last release
   --jobs J            threads (default 1)
   --trace             prints every event
+  --reach A,B         succeeds only if the runs reach these rare branches (node/cluster/marks.h)
   --expect INVARIANT  succeeds only if this invariant breaks
 
 Exit: 0 all runs held, 1 an invariant broke or over 2 % of the runs wait for a person, 2 bad usage.
@@ -43,6 +45,7 @@ struct Command {
   uint64_t share = 1;
   uint64_t jobs = 1;
   std::string expected;
+  sim::MarkTally marks;
 };
 
 Result<uint64_t> parse_number(std::string_view text) {
@@ -65,6 +68,7 @@ Status find_named(std::span<const T> all, std::string_view name, const T*& found
 Status set_value(Command& command, std::string_view name, std::string_view value) {
   if (name == "--change") return find_named(all_changes(), value, command.base.change);
   if (name == "--fault") return find_named(Mishaps::all_kinds(), value, command.base.fault);
+  if (name == "--reach") return command.marks.demand(value);
   if (name == "--expect") {
     command.expected = value;
     return {};
@@ -140,11 +144,13 @@ int play(const Command& command) {
   size_t waits = 0;
   bool is_caught = false;
   Micros simulated{0};
+  sim::MarkTally marks = command.marks;
   const auto work = [&] {
     for (size_t i = next++; i < orders.size(); i = next++) {
       const RunResult result = run_whole(orders[i], sim::make_released_core);
       const std::lock_guard lock(mutex);
       ++runs;
+      marks.add_run(result.marks);
       simulated += result.simulated;
       if (orders.size() == 1) fmt::print("{}", result.story);
       waits += result.is_waiting ? 1 : 0;
@@ -161,7 +167,7 @@ int play(const Command& command) {
   fmt::print("{} runs, {} broken, {} waiting, {:.2f} simulated hours in {:.1f} s\n", runs, breaks, waits,
              Seconds(simulated).count() / 3600, Seconds(std::chrono::steady_clock::now() - began).count());
   if (!command.expected.empty() && !is_caught) fmt::print("{} was not broken\n", command.expected);
-  const bool holds = runs > 0 && breaks == 0 && waits <= 1 + runs / kRunsForOneWait;
+  const bool holds = marks.report() && runs > 0 && breaks == 0 && waits <= 1 + runs / kRunsForOneWait;
   return (command.expected.empty() ? holds : is_caught) ? 0 : 1;
 }
 

@@ -67,7 +67,8 @@ class Run {
             .story = nodes_.ok() && !is_waiting_ ? "" : nodes_.trace.last() + cluster_.describe(),
             .steps = steps_,
             .hash = nodes_.trace.hash(),
-            .simulated = nodes_.now().time_since_epoch()};
+            .simulated = nodes_.now().time_since_epoch(),
+            .marks = nodes_.marks};
   }
 
  private:

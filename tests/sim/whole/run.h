@@ -37,6 +37,7 @@ struct RunResult {
   int steps = 0;
   uint64_t hash = 0;
   Micros simulated{0};
+  cluster::Marks marks;
 };
 
 // The seed chooses among the modes of persistence and acknowledgement in turn.
