@@ -17,7 +17,7 @@ guccho_library(guccho_cluster
           decisions/electorate.cc decisions/epochs.cc decisions/failovers.cc decisions/forgotten_votes.cc
           decisions/list_adoption.cc decisions/next_list.cc decisions/reelection.cc decisions/voting.cc
           health/absence.cc health/port_probes.cc health/relief.cc health/shard_wait.cc health/state.cc
-          dispatch/claim_messages.cc dispatch/gossip.cc dispatch/member_requests.cc dispatch/packet.cc dispatch/peers.cc
+          dispatch/claim_messages.cc dispatch/gossip.cc dispatch/node_requests.cc dispatch/packet.cc dispatch/peers.cc
           dispatch/proof_requests.cc dispatch/reports.cc dispatch/requests.cc dispatch/saving.cc dispatch/slot_requests.cc
           dispatch/snapshot.cc dispatch/step_check.cc
   DEPS guccho_base guccho_bus guccho_slots guccho_timelines)

@@ -123,14 +123,14 @@ struct Core : CoreState {
       handshakes}};
   Reports reports{{config, step, saves, nodes, self, slots, failures, own, electorate, lists, data, moves, manual,
       service, shards, messenger, heartbeats, handshakes, manual_failovers}};
-  MemberRequests member_requests{{step, saves, nodes, self, slots, own, electorate, lists, data, moves, election,
+  NodeRequests node_requests{{step, saves, nodes, self, slots, own, electorate, lists, data, moves, election,
       acceptor, roster_checks, heartbeats, suspicions, links, handshakes, roots, manual_failovers, roles, recovery,
       list_adoption, epochs, failovers}};
   SlotRequests slot_requests{{config, step, saves, self, slots, own, data, moves, acceptor, roster_checks, heartbeats,
-      move_news, roles, member_requests}};
+      move_news, roles, node_requests}};
   ProofRequests proof_requests{{step, nodes, self, own, electorate, data, voters, roles, list_adoption, elections,
-      failovers, member_requests}};
-  Requests requests{{step, saves, self, fitness, move_news, whole_slots, arrivals, claims, member_requests,
+      failovers, node_requests}};
+  Requests requests{{step, saves, self, fitness, move_news, whole_slots, arrivals, claims, node_requests,
       slot_requests, proof_requests}};
   Snapshots snapshots{{config, step, nodes, self, slots, own, electorate, data, moves, manual, members, service,
       acceptor, voters, shards, roster_checks, copies, digests}};

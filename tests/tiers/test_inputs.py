@@ -75,7 +75,7 @@ class Inputs(unittest.TestCase):
         for tier in STAMPED:
             with self.subTest(tier.name):
                 files = built_from([target for stage in tier.stages for step in steps_of(stage.needs) for target in step.targets])
-                self.assertLess({"node/cluster/rules.h", "node/base/crc.cc", "node/bus/CMakeLists.txt", "version.txt"}, files)
+                self.assertLess({"node/cluster/core.h", "node/base/crc.cc", "node/bus/CMakeLists.txt", "version.txt"}, files)
                 self.expect_covered(tier, files)
 
     def test_they_cover_the_modules_of_the_tests(self):

@@ -90,7 +90,7 @@ Answer ProofRequests::handle(const request::ForgetOnProof& r) {
   step_.log(
       LogLevel::kWarning,
       fmt::format("Forgetting {} and what it owned: a supervisor has proof that its data is gone.", r.node.view()));
-  return member_requests_.handle(request::Forget{r.node});
+  return node_requests_.handle(request::Forget{r.node});
 }
 
 }  // namespace guccho::cluster

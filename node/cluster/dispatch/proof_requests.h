@@ -6,7 +6,7 @@
 #include "node/cluster/decisions/election.h"
 #include "node/cluster/decisions/failovers.h"
 #include "node/cluster/decisions/list_adoption.h"
-#include "node/cluster/dispatch/member_requests.h"
+#include "node/cluster/dispatch/node_requests.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/refusal.h"
@@ -31,7 +31,7 @@ struct ProofRequestsUses {
   ListAdoption& list_adoption_;
   Election& elections_;
   Failovers& failovers_;
-  MemberRequests& member_requests_;
+  NodeRequests& node_requests_;
 };
 
 class ProofRequests : private ProofRequestsUses {

@@ -43,7 +43,7 @@ void Requests::on_event(const ClientRequest& e) {
         if constexpr (std::is_same_v<Asked, request::HandOver>) {
           return claims_.begin_hand_over(e.id, r.claim);
         } else {
-          return ask_handler(r, member_requests_, slot_requests_, proof_requests_, whole_slots_, arrivals_);
+          return ask_handler(r, node_requests_, slot_requests_, proof_requests_, whole_slots_, arrivals_);
         }
       },
       e.request);

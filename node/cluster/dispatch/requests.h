@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/cluster/decisions/claims.h"
-#include "node/cluster/dispatch/member_requests.h"
+#include "node/cluster/dispatch/node_requests.h"
 #include "node/cluster/dispatch/proof_requests.h"
 #include "node/cluster/dispatch/slot_requests.h"
 #include "node/cluster/queries/fitness.h"
@@ -24,7 +24,7 @@ struct RequestsUses {
   WholeSlotMoves& whole_slots_;
   Arrivals& arrivals_;
   Claims& claims_;
-  MemberRequests& member_requests_;
+  NodeRequests& node_requests_;
   SlotRequests& slot_requests_;
   ProofRequests& proof_requests_;
 };

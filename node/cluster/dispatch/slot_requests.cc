@@ -63,7 +63,7 @@ OrRefusal<void> SlotRequests::setslot_may(Slot slot) const {
 // The node that a SETSLOT names.
 OrRefusal<Node*> SlotRequests::setslot_target(Slot slot, const NodeId& id, const char* unknown) {
   if (const auto s = setslot_may(slot); !s) return std::unexpected(s.error());
-  Node* n = member_requests_.find_named(id);
+  Node* n = node_requests_.find_named(id);
   if (n == nullptr) return refuse(Kind::kUnknownNode, fmt::format("ERR {} {}", unknown, id.view()));
   if (n->is_replica()) return refuse(Kind::kPeerIsReplica, "ERR Target node is not a master");
   return n;

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/cluster/config.h"
-#include "node/cluster/dispatch/member_requests.h"
+#include "node/cluster/dispatch/node_requests.h"
 #include "node/cluster/messages/heartbeat.h"
 #include "node/cluster/persisted.h"
 #include "node/cluster/queries/roster_checks.h"
@@ -33,7 +33,7 @@ struct SlotRequestsUses {
   Heartbeats& heartbeats_;
   MoveNews& move_news_;
   RoleChanges& roles_;
-  MemberRequests& member_requests_;
+  NodeRequests& node_requests_;
 };
 
 class SlotRequests : private SlotRequestsUses {

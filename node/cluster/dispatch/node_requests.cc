@@ -1,5 +1,5 @@
 // Checks, texts and effects are those of redis-server 7.0.
-#include "node/cluster/dispatch/member_requests.h"
+#include "node/cluster/dispatch/node_requests.h"
 
 #include <fmt/core.h>
 
@@ -16,7 +16,7 @@ Answer unknown_node(const NodeId& id) {
 
 }  // namespace
 
-Answer MemberRequests::handle(const request::Meet& r) {
+Answer NodeRequests::handle(const request::Meet& r) {
   if (r.bus_port == 0 && r.port > 55535) {
     return refuse(Kind::kInvalidAddress, fmt::format("ERR Invalid node address specified: {}:{}", r.ip, r.port));
   }
@@ -26,7 +26,7 @@ Answer MemberRequests::handle(const request::Meet& r) {
   return "OK";
 }
 
-Answer MemberRequests::handle(const request::Forget& r) {
+Answer NodeRequests::handle(const request::Forget& r) {
   Node* n = nodes_.find(r.node);
   // Gossip may be faster than the tool that tells all nodes in turn.
   if (n == nullptr && nodes_.is_banned(r.node)) return "OK";
@@ -48,12 +48,12 @@ Answer MemberRequests::handle(const request::Forget& r) {
 }
 
 // A node as clients may name it: until a handshake has ended, nobody knows whose name it is.
-Node* MemberRequests::find_named(const NodeId& id) {
+Node* NodeRequests::find_named(const NodeId& id) {
   Node* n = nodes_.find(id);
   return n != nullptr && n->in_handshake() ? nullptr : n;
 }
 
-Answer MemberRequests::handle(const request::Replicate& r) {
+Answer NodeRequests::handle(const request::Replicate& r) {
   Node* n = find_named(r.primary);
   if (n == nullptr) return unknown_node(r.primary);
   if (n == self_) return refuse(Kind::kNamesSelf, "ERR Can't replicate myself");
@@ -67,7 +67,7 @@ Answer MemberRequests::handle(const request::Replicate& r) {
   return "OK";
 }
 
-Answer MemberRequests::handle(const request::Detach&) {
+Answer NodeRequests::handle(const request::Detach&) {
   if (self_->is_primary()) return "OK";
   nodes_.make_primary(*self_);
   election_.cancel();
@@ -84,11 +84,11 @@ Answer MemberRequests::handle(const request::Detach&) {
   return "OK";
 }
 
-Answer MemberRequests::handle(const request::Failover& r) {
+Answer NodeRequests::handle(const request::Failover& r) {
   return failovers_.request_failover(r);
 }
 
-Answer MemberRequests::handle(const request::Reset& r) {
+Answer NodeRequests::handle(const request::Reset& r) {
   if (self_->is_primary() && !data_.non_empty.empty()) {
     return refuse(Kind::kNotEmpty, "ERR CLUSTER RESET can't be called with master nodes containing keys");
   }
@@ -134,7 +134,7 @@ Answer MemberRequests::handle(const request::Reset& r) {
   return "OK";
 }
 
-Answer MemberRequests::handle(const request::SetConfigEpoch& r) {
+Answer NodeRequests::handle(const request::SetConfigEpoch& r) {
   if (nodes_.size() > 1) {
     return refuse(Kind::kEpochFixed,
                   "ERR The user can assign a config epoch only when the node does not know any other node.");
@@ -146,7 +146,7 @@ Answer MemberRequests::handle(const request::SetConfigEpoch& r) {
   return "OK";
 }
 
-Answer MemberRequests::handle(const request::BumpEpoch&) {
+Answer NodeRequests::handle(const request::BumpEpoch&) {
   const auto kept = roster_checks_.check_promise("An epoch without a vote", "Set 'acknowledge primary' first");
   if (!kept) return std::unexpected(kept.error());
   if (acceptor_.claim_about(self_->id) != nullptr || moves_.arrival.offered) {
@@ -156,18 +156,18 @@ Answer MemberRequests::handle(const request::BumpEpoch&) {
   return fmt::format("{} {}", bumped ? "BUMPED" : "STILL", self_->config_epoch.value);
 }
 
-Answer MemberRequests::handle(const request::SaveConfig&) {
+Answer NodeRequests::handle(const request::SaveConfig&) {
   saves_.must_save();
   return "OK";
 }
 
-Answer MemberRequests::handle(const request::CountFailureReports& r) {
+Answer NodeRequests::handle(const request::CountFailureReports& r) {
   Node* n = nodes_.find(r.node);
   if (n == nullptr) return unknown_node(r.node);
   return std::to_string(suspicions_.count_failure_reports(*n));
 }
 
-Answer MemberRequests::handle(const request::AcceptLoss&) {
+Answer NodeRequests::handle(const request::AcceptLoss&) {
   return recovery_.accept_loss();
 }
 

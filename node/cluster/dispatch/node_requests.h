@@ -28,7 +28,7 @@
 
 namespace guccho::cluster {
 
-struct MemberRequestsUses {
+struct NodeRequestsUses {
   StepContext& step_;
   SaveRequests& saves_;
   Membership& nodes_;
@@ -55,9 +55,9 @@ struct MemberRequestsUses {
   Failovers& failovers_;
 };
 
-class MemberRequests : private MemberRequestsUses {
+class NodeRequests : private NodeRequestsUses {
  public:
-  explicit MemberRequests(const MemberRequestsUses& uses) : MemberRequestsUses(uses) {}
+  explicit NodeRequests(const NodeRequestsUses& uses) : NodeRequestsUses(uses) {}
 
   Answer handle(const request::Meet& r);
   Answer handle(const request::Forget& r);
