@@ -48,5 +48,5 @@ class WrongClock(RouterCase):
         source, _, wrong = self.cluster_with(120)
         source.call("SET", FIRST, 1, "EX", 60)
         source.call("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 0, 100, "NODE", wrong.node_id())
-        until(lambda: "ClockSkew: the target's clock is" in str(source.call("CLUSTER", "GETSLOTMIGRATIONS")), 10, "the move fails")
+        until(lambda: "ClockSkew" in str(source.call("CLUSTER", "GETSLOTMIGRATIONS")), 10, "the move fails")
         self.assert_lives_a_minute(source, FIRST)

@@ -116,7 +116,7 @@ TIERS = [
     ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, "node", "proto", "tests/tsan.supp", "tests/integration", "tests/unit/CMakeLists.txt",
                *(f"tests/unit/{name.removesuffix('_test')}" for name in THREADED_TESTS)]),
     Tier("sim", [MORE_SEEDS, MODEL],
-         inputs=[*EVERY_TIER, "tests/sim", "tests/model",
+         inputs=[*EVERY_TIER, *PYTHON_HARNESS, "tests/sim", "tests/model",
                  *(f"node/{name}"
                    for name in ("CMakeLists.txt", "base", "slots", "timelines", "bus", "cluster", "outcomes", "locks"))]),
     Tier("whole-sim", [WHOLE],

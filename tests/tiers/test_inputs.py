@@ -83,7 +83,7 @@ class Inputs(unittest.TestCase):
         for tier, stage in pairs:
             with self.subTest(stage.name):
                 files = imported_by(stage.tests())
-                self.assertIn("tests/integration/lib/resp.py", files)
+                self.assertIn("tests/integration/lib/marks.py", files)
                 self.expect_covered(tier, files)
 
     def test_each_input_counts_unless_it_is_left_to_others(self):
