@@ -121,8 +121,8 @@ bool Liveness::may_serve(const Process& copy) const {
   if (copy.view()->self().slot_count > 0) return !copy.view()->self().generation.awaiting_takeover;
   const int shard = world_.shape().shard_of(copy.index());
   if (!world_.acknowledges()) {
-    // By the default cluster-replica-validity-factor. A former primary is too old much sooner.
-    const Millis validity(copy.view()->held.source == copy.id() ? 800 : 20'000);
+    // By the default cluster-replica-validity-factor. A copy from an earlier primary is too old much sooner.
+    const Millis validity(copy.view()->held.source != copy.view()->self().primary_id ? 800 : 20'000);
     const Instant served = is_age_forgotten(copy) ? world_.now() : served_at_.at(shard);
     return copy.data.current_at() && served - *copy.data.current_at() < validity;
   }

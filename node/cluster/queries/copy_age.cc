@@ -22,7 +22,10 @@ bool CopyAge::is_former_primary() const {
 }
 
 Micros CopyAge::allowed_age() const {
-  if (is_former_primary()) return std::max(2 * config_.node_timeout, Millis(2000));
+  // A replica that has never synced with its primary also lacks each write that this primary took.
+  const bool is_unsynced =
+      !data_.replication.link_up && self_->primary != nullptr && own_.held.source != self_->primary->id;
+  if (is_former_primary() || is_unsynced) return std::max(2 * config_.node_timeout, Millis(2000));
   return kReplicationPing + config_.node_timeout * config_.replica_validity_factor + config_.node_timeout;
 }
 

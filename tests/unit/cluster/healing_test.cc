@@ -185,8 +185,8 @@ TEST(DeadCandidate, APrimaryThatReturnsAfterItsFailureStandsAgain) {
   EXPECT_TRUE(f.run_until([&] { return f.logged(0, "was elected again"); }, Millis(5000)));
 }
 
-TEST(SecondFailure, AReplicaTakesOverFromAWinnerThatItNeverSyncedWith) {
-  Fabric f;
+// Primary 0 dies, and then its successor 3, with which replica 6 has never synced.
+void fail_twice(Fabric& f, Millis in_between) {
   ASSERT_TRUE(f.form(3, 2));
   f.peers[6].sync_blocked = true;
   f.peers[0].offset = ReplOffset(1000);
@@ -194,8 +194,21 @@ TEST(SecondFailure, AReplicaTakesOverFromAWinnerThatItNeverSyncedWith) {
   f.peers[6].down_since.reset();  // the runtime has a new link for each primary
   f.kill(0);
   ASSERT_TRUE(f.run_until([&] { return f.view(6).self().primary_id == f.id(3); }));
+  f.run(in_between);
   f.kill(3);
+}
+
+TEST(SecondFailure, AReplicaTakesOverFromAWinnerThatItNeverSyncedWith) {
+  Fabric f;
+  fail_twice(f, Millis(0));
   EXPECT_TRUE(f.run_until([&] { return f.owner(1, 0) == 6U; }));
+}
+
+TEST(SecondFailure, ItDoesNotIfTheWinnerHasServedForSeconds) {
+  Fabric f;
+  fail_twice(f, Millis(5000));
+  EXPECT_FALSE(f.run_until([&] { return f.owner(1, 0) == 6U; }));
+  EXPECT_TRUE(f.logged(6, "CopyTooOld"));
 }
 
 TEST(CoreInvariants, ASecondVoteInAnEpochEndsTheStep) {
