@@ -62,10 +62,11 @@ bool is_newer(std::string_view payload) {
   return payload.size() >= kFooterBytes && version_of(payload) > kWrittenVersion;
 }
 
-bool is_dump(std::string_view payload) {
+bool is_dump(std::string_view payload, bool may_be_later) {
   if (payload.size() < kFooterBytes) return false;
   const std::string_view checked = payload.substr(0, payload.size() - 8);
-  return can_read_version(version_of(payload)) && little_endian(payload.substr(checked.size())) == crc64(0, checked);
+  return (may_be_later || can_read_version(version_of(payload))) &&
+         little_endian(payload.substr(checked.size())) == crc64(0, checked);
 }
 
 Result<Record> restore(std::string_view payload) {

@@ -16,6 +16,12 @@ constexpr TypeInfo kUnsupportedTypes[] = {
     {22, "hash with field expiry (pre-release)", Shape::kUnsupported},
     {23, "hash with field expiry as listpack (pre-release)", Shape::kUnsupported},
     {28, "array", Shape::kUnsupported},
+    {29, "hash with a template, of Redis 8.10", Shape::kUnsupported},
+    {30, "hash with a template, of Redis 8.10", Shape::kUnsupported},
+    {31, "hash with a template, of Redis 8.10", Shape::kUnsupported},
+    {32, "hash with a template, of Redis 8.10", Shape::kUnsupported},
+    {242, "template of hashes, of Redis 8.10", Shape::kUnsupported},
+    {.type = 23, .name = "path hash, of Valkey 9.2", .shape = Shape::kUnsupported, .of_valkey = true},
     {243, "a module's metadata of a key", Shape::kUnsupported},
 };
 

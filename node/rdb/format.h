@@ -18,6 +18,9 @@
 // Valkey 9 has version 80 ("VALKEY080"), which is version 11 and two more records. Type 22 is such a hash: a count,
 // then field, value and expiry (i64 little-endian, -1: none). Opcode 243 is an import of slots that is under way: its
 // name, a count, and the first and last slot of as many ranges.
+//
+// A later version only adds records. So its files are read as those of the newest known version, and a record that
+// this does not have is refused.
 #pragma once
 
 #include <cstdint>

@@ -46,7 +46,7 @@ Result<size_t> Reader::feed(std::string_view bytes) {
 }
 
 Status Reader::read_value(std::string_view type_and_value, int version) {
-  version_ = version;
+  version_ = version >= kValkeyFormatVersion ? kValkeyFormatVersion : std::min(version, kNewestReadVersion);
   if (type_and_value.empty()) return fail("rdb: an empty payload");
   if (Status s = start_value(static_cast<uint8_t>(type_and_value.front())); !s) return s;
   buffer_.assign(1, '\0');  // the length of an empty key
@@ -144,11 +144,9 @@ Status Reader::read_header(Input& in) {
     if (digit < '0' || digit > '9') return fail("not an RDB: its version is not a number");
     version = version * 10 + (digit - '0');
   }
-  if (valkey && version != kValkeyFormatVersion) return fail(fmt::format("{} cannot be read, only VALKEY080", header));
-  if (!valkey && (version < 1 || version > kNewestReadVersion)) {
-    return fail(fmt::format("RDB version {} cannot be read, only 1 to {}", version, kNewestReadVersion));
-  }
-  version_ = version;
+  if (version < (valkey ? kValkeyFormatVersion : 1)) return fail(fmt::format("there is no RDB version {}", header));
+  version_ = valkey ? kValkeyFormatVersion : std::min(version, kNewestReadVersion);
+  if (version_ != version) later_version_ = header;
   state_ = State::kOpcode;
   return {};
 }
@@ -241,6 +239,9 @@ Status Reader::start_value(uint8_t type) {
     return {};
   }
   type_ = type_info(type, version_);
+  if (!type_ && !later_version_.empty()) {
+    return fail(fmt::format("{} has a record of type {}, which this version does not know", later_version_, type));
+  }
   if (!type_) return fail(fmt::format("unknown value type {}", type));
   if (type_->shape == Shape::kUnsupported) {
     return fail(fmt::format("type {} ({}) is not supported by this version", type, type_->name));

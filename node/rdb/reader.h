@@ -1,6 +1,6 @@
 // Reading RDB: a push parser. Bytes go in as they arrive, records come out; nothing is ever read twice.
 //
-// Reads versions 1 to 14. Input is untrusted: every length is checked against what is there or a stated limit before
+// Reads all versions. Input is untrusted: every length is checked against what is there or a stated limit before
 // memory is taken, and an error names the offset in the stream.
 #pragma once
 
@@ -157,6 +157,7 @@ class Reader {
   uint64_t offset_ = 0;  // of the stream, at taken_
   uint64_t crc_ = 0;
   int version_ = 0;
+  std::string later_version_;  // the header, if it names a version after version_
 
   // The record being read.
   Record record_;

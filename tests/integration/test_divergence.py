@@ -45,11 +45,11 @@ class Divergence(Case):
         by_hand = self.replace(primary)
         for _ in range(2):
             by_hand.accept(FULL_SYNC[:-5]).close()
-        by_hand.accept(FULL_SYNC.replace(b"REDIS0009", b"VALKEY081"))
-        until(lambda: "VALKEY081 cannot be read" in replica.info("guccho")["replica_sync_error"], 10, "INFO says why")
+        by_hand.accept(FULL_SYNC.replace(b"REDIS0009", b"VALKEY007"))
+        until(lambda: "no RDB version VALKEY007" in replica.info("guccho")["replica_sync_error"], 10, "INFO says why")
         self.assertEqual(re.findall(r"next attempt in (\d+)", replica.log()), ["250", "500", "1000"])
-        by_hand.accept(FULL_SYNC)
-        until(lambda: replica.info("guccho")["replica_sync_failing"] == "0", 10, "the sync clears it")
+        by_hand.accept(FULL_SYNC.replace(b"REDIS0009", b"VALKEY081"))
+        until(lambda: replica.info("guccho")["replica_sync_failing"] == "0", 10, "a sync of a later version clears it")
 
     def test_it_neither_acknowledges_nor_stands_for_election(self):
         cluster = self.cluster(3, 1)

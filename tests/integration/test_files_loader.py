@@ -68,7 +68,7 @@ class Loader(FilesCase):
         for content, why in ((whole[:-9], "ends early"), (b"", "ends early"), (whole.replace(b"ctime", b"dtime"), "checksum"),
                              (b"REDIS0010" + b"\0\1k\1v" * 2 + END, '"k": duplicate key'),
                              (b"REDIS0010\0\1k\1v\2\1k\1\1m" + END, "duplicate key"),
-                             (b"REDIS0015" + END, "version 15"), (b"VALKEY081" + END, "VALKEY081"),
+                             (b"REDIS0015\x63" + END, "REDIS0015 has a record of type 99"), (b"VALKEY081\x17" + END, "path hash"),
                              (b"REDIS0010\7\1k\x81" + bytes(9) + END, "module type AAAAAAAAA"),
                              (b"REDIS0010\xfe\x10" + END, "database 16")):
             for server, path in ((with_aof, self.base), (with_dump, Path(with_dump.directory, "dump.rdb"))):

@@ -121,7 +121,7 @@ void restore(Context& c) {
   if (there && !o.replace) return c.reply.error("BUSYKEY Target key name already exists.");
   const auto expiry = read_ttl(c, o.absolute);
   if (!expiry) return;
-  if (!rdb::is_dump(c.arg(3))) return c.reply.error("ERR DUMP payload version or checksum are wrong");
+  if (!rdb::is_dump(c.arg(3), c.caller.from_primary)) return c.reply.error("ERR DUMP payload version or checksum are wrong");
   if (has_memory_limit(c) && !check_room(c, bytes_to_restore(c.arg(3)))) return;
   Result<rdb::Record> record = rdb::restore(c.arg(3));
   if (!record) return c.reply.error("ERR Bad data format");

@@ -361,7 +361,11 @@ TEST(RdbTest, RefusalsNameWhatAndWhere) {
   } cases[] = {
       {"HELLO0010", "rdb: offset 0: not an RDB: no \"REDIS\" at its start"},
       {"REDIS00x0", "rdb: offset 0: not an RDB: its version is not a number"},
-      {"REDIS0099", "rdb: offset 0: RDB version 99 cannot be read, only 1 to 14"},
+      {"REDIS0000", "rdb: offset 0: there is no RDB version REDIS0000"},
+      {"REDIS0099\x63\x01k"s, "rdb: offset 9: REDIS0099 has a record of type 99, which this version does not know"},
+      {"REDIS0015\xf2", "rdb: offset 9: type 242 (template of hashes, of Redis 8.10) is not supported by this version"},
+      {"VALKEY081\x17", "rdb: offset 9: type 23 (path hash, of Valkey 9.2) is not supported by this version"},
+      {"VALKEY081\xf2", "rdb: offset 9: VALKEY081 has a record of type 242, which this version does not know"},
       {"REDIS0014\x1c\x01k"s, "rdb: offset 9: type 28 (array) is not supported by this version"},
       {kHead + "\x63\x01k"s, "rdb: offset 9: unknown value type 99"},
       {kHead + "\xfe\x02"s, "rdb: offset 9: database 2: only database 0 exists here"},
