@@ -18,6 +18,7 @@
 #include "node/cluster/refusal.h"
 #include "node/cluster/view.h"
 #include "node/metrics/snapshot.h"
+#include "node/base/archiver_report.h"
 
 namespace guccho::admin {
 
@@ -75,6 +76,7 @@ struct StatusFacts {
   std::string_view intake;    // as NodeStatus.intake
   std::optional<Millis> follow_lag;
   std::optional<Millis> archive_age;
+  std::vector<ArchiverReport> archivers;
   std::vector<std::string_view> cross_slot_commands;
   MigrationFacts migration;  // the one that runs, or the last one
 };

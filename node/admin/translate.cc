@@ -188,6 +188,16 @@ void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* o
   out->set_intake(std::string(facts.intake));
   if (facts.follow_lag) out->mutable_copy()->set_lag_ms(static_cast<uint64_t>(facts.follow_lag->count()));
   if (facts.archive_age) out->mutable_archive()->set_checkpoint_age_ms(static_cast<uint64_t>(facts.archive_age->count()));
+  for (const ArchiverReport& report : facts.archivers) {
+    auto* archiver = out->add_archivers();
+    archiver->set_series(report.series);
+    archiver->set_windows(report.windows);
+    archiver->set_store_error(report.store_error);
+    archiver->set_is_buffering(report.is_buffering);
+    archiver->set_silence_ms(static_cast<uint64_t>(report.silence.count()));
+    if (const std::optional<Millis> age = report.checkpoint_age)
+      archiver->mutable_archive()->set_checkpoint_age_ms(static_cast<uint64_t>((*age + report.silence).count()));
+  }
   if (const auto& members = facts.view->members) {
     v1::Members* shown = out->mutable_members();
     for (const NodeId& id : *members) shown->add_ids(id.str());

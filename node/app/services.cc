@@ -90,6 +90,7 @@ class AdminBridge final : public admin::AdminHost {
     facts.intake = node_.state().intake.condition(node_.state().config()->await_data);
     facts.follow_lag = node_.state().intake.lag(wall_now());
     facts.archive_age = node_.replication().archive().checkpoint_age(monotonic_now());
+    facts.archivers = node_.replication().archive().reports(monotonic_now());
     facts.draining = node_.state().shutdown.is_requested();
     return facts;
   }

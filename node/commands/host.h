@@ -14,6 +14,7 @@
 
 #include "node/acl/log.h"
 #include "node/acl/users.h"
+#include "node/base/archiver_report.h"
 #include "node/base/result.h"
 #include "node/base/types.h"
 #include "node/cluster/events.h"
@@ -22,6 +23,7 @@
 #include "node/commands/server/latency.h"
 #include "node/commands/session.h"
 #include "node/commands/traits.h"
+#include "node/timelines/history.h"
 
 namespace guccho::cluster {
 struct View;
@@ -316,6 +318,9 @@ class ReplicationHost {
   virtual ReplicationStatus replication_status() const = 0;
   // CLUSTER ARCHIVE REPORT. Nullopt: the archive has no checkpoint yet.
   virtual void note_archive(std::optional<Millis> checkpoint_age) = 0;
+  virtual void note_archiver(ArchiverReport report) = 0;
+  virtual std::vector<ArchiverReport> archivers() = 0;
+  virtual timelines::TimelineHistory timeline_history() = 0;
   // WAIT, WAITAOF: completes with the number of replicas that acknowledged all writes of this connection.
   virtual void wait_for_replicas(Acknowledged what, int64_t replicas, Millis timeout, Deferred reply_to) = 0;
   // PSYNC, SYNC, REPLCONF: the connection becomes, or speaks as, a replica. Writes its own replies.

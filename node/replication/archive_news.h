@@ -1,9 +1,12 @@
-// The last report of `guccho backup --follow` to this node. Any thread.
+// The last reports of `guccho backup --follow` to this node. Any thread.
 #pragma once
 
 #include <atomic>
+#include <mutex>
 #include <optional>
+#include <vector>
 
+#include "node/base/archiver_report.h"
 #include "node/base/time.h"
 
 namespace guccho::replication {
@@ -24,11 +27,18 @@ class ArchiveNews {
     return std::max(std::chrono::duration_cast<Millis>(now - checkpoint), Millis(0));
   }
 
+  // Replaces the earlier report of that archiver.
+  void note_report(ArchiverReport report, Instant now);
+  // The newest first.
+  std::vector<ArchiverReport> reports(Instant now) const;
+
  private:
   static constexpr std::chrono::minutes kLongestAbsence{10};
 
   std::atomic<Instant> expected_until_{Instant::min()};
   std::atomic<Instant> checkpoint_{Instant::min()};
+  mutable std::mutex mutex_;
+  std::vector<std::pair<ArchiverReport, Instant>> reports_;  // guarded by mutex_
 };
 
 }  // namespace guccho::replication

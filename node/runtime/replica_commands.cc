@@ -88,6 +88,18 @@ void ReplicaCommands::note_archive(std::optional<Millis> checkpoint_age) {
   node_.replication().archive().note(checkpoint_age, monotonic_now());
 }
 
+void ReplicaCommands::note_archiver(ArchiverReport report) {
+  node_.replication().archive().note_report(std::move(report), monotonic_now());
+}
+
+std::vector<ArchiverReport> ReplicaCommands::archivers() {
+  return node_.replication().archive().reports(monotonic_now());
+}
+
+timelines::TimelineHistory ReplicaCommands::timeline_history() {
+  return node_.host().timeline_history();
+}
+
 void ReplicaCommands::wait_for_replicas(commands::Acknowledged what, int64_t replicas, Millis timeout,
                                         Deferred reply_to) {
   // WAIT is a barrier, so the connection's writes at other workers are answered and in the log.

@@ -17,6 +17,9 @@ class ReplicaCommands final : public commands::ReplicationHost {
 
   commands::ReplicationStatus replication_status() const override;
   void note_archive(std::optional<Millis> checkpoint_age) override;
+  void note_archiver(ArchiverReport report) override;
+  std::vector<ArchiverReport> archivers() override;
+  timelines::TimelineHistory timeline_history() override;
   void wait_for_replicas(commands::Acknowledged what, int64_t replicas, Millis timeout,
                          commands::Deferred reply_to) override;
   void replication_command(commands::Session& session, commands::Context& context) override;

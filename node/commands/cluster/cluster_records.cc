@@ -40,7 +40,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
     {
         .name = "archive",
         .handler = handlers::cluster_archive,
-        .arity = 4,
+        .arity = -4,
         .flags = kAdmin | kNoScript | kNoMulti | kStale | kLoading | kSkipMonitor,
         .where = Where::kHome,
         .scope = Scope::kNode,
@@ -48,7 +48,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .group = "cluster",
         .summary = "An internal command for the checkpoints of a continuous archive",
         .complexity = "O(N) where N is the number of nodes",
-        .arguments = "step/string milliseconds/integer",
+        .arguments = "step/string milliseconds/integer report/string?*",
     },
     {
         .name = "backup",

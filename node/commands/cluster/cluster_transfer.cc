@@ -30,12 +30,21 @@ uint64_t keys_in(const Context& c, const SlotSet& slots) {
   return keys;
 }
 
+// `root` is empty if it is not known.
+std::string history_lines(const Context& c) {
+  const timelines::TimelineHistory history = c.host.replicas.timeline_history();
+  std::string out =
+      history.root.value != 0 ? fmt::format("root:{:016x}\ntimelines:", history.root.value) : "root:\ntimelines:";
+  for (const timelines::Timeline& timeline : history.timelines) out += fmt::format("{:016x} ", timeline.name.value);
+  return out + "\n";
+}
+
 // Lines as in INFO, so that a later version can add some.
 void reply_shard(Context& c, std::string_view more) {
   const auto view = c.host.cluster.view();
   const SlotSet slots = own_slots(*view);
-  c.reply.bulk(fmt::format("# Shard\nprimary:{:d}\nmark:{}\nslots:{}\nkeys:{}\n{}", view->self().is_primary(),
-                           c.host.intake.mark().str(), slots.str(), keys_in(c, slots), more));
+  c.reply.bulk(fmt::format("# Shard\nprimary:{:d}\nmark:{}\nslots:{}\nkeys:{}\n{}{}", view->self().is_primary(),
+                           c.host.intake.mark().str(), slots.str(), keys_in(c, slots), history_lines(c), more));
 }
 
 // Empty: this node has all keys of its slots, and only this node.
@@ -67,9 +76,34 @@ void reply_to_archive(Context& c) {
   uint64_t data = 0;
   for (const store::Keyspace* keyspace : c.host.data.keyspaces()) data += keyspace->used_bytes();
   const ReplicationStatus status = c.host.replicas.replication_status();
-  c.reply.bulk(fmt::format("# Archive\nowner:{:d}\nowners:{:x}\ndata:{}\nreplid:{}\nformer:{}\nfork:{}\n",
-                           view->self().slot_count != 0 || view->lone, owners, data, status.replication_id,
-                           status.replication_id2, status.second_offset.value - 1));
+  std::string archivers;
+  for (const ArchiverReport& each : c.host.replicas.archivers())
+    archivers += fmt::format("{}/{}/{} ", each.id, each.chain, each.silence.count());
+  c.reply.bulk(
+      fmt::format("# Archive\nowner:{:d}\nowners:{:x}\ndata:{}\nreplid:{}\nformer:{}\nfork:{}\n{}archivers:{}\n",
+                  view->self().slot_count != 0 || view->lone, owners, data, status.replication_id,
+                  status.replication_id2, status.second_offset.value - 1, history_lines(c), archivers));
+}
+
+// The words after the age. A later version may add more.
+std::optional<ArchiverReport> read_archiver_report(const Context& c) {
+  constexpr size_t kLongestName = 200;
+  constexpr size_t kLongestText = 1000;
+  const auto is_name = [](std::string_view word) {
+    return word.size() <= kLongestName &&
+           std::ranges::all_of(word, [](char x) { return x > ' ' && x <= '~' && x != '/'; });
+  };
+  if (c.argc() < 10 || !is_name(c.arg(4)) || !is_name(c.arg(5)) || !is_name(c.arg(6))) return std::nullopt;
+  if (c.arg(7).size() > kLongestText || c.arg(7).find_first_not_of("0123456789- ") != std::string_view::npos)
+    return std::nullopt;
+  std::string error(c.arg(8).substr(0, kLongestText));
+  std::ranges::replace_if(error, [](char x) { return x < ' ' || x > '~'; }, '?');
+  return ArchiverReport{.id = std::string(c.arg(4)),
+                        .chain = std::string(c.arg(5)),
+                        .series = std::string(c.arg(6)),
+                        .windows = std::string(c.arg(7)),
+                        .store_error = std::move(error),
+                        .is_buffering = c.arg(9) == "1"};
 }
 
 void reply_intake(Context& c) {
@@ -116,8 +150,15 @@ void handlers::cluster_archive(Context& c) {
   if (!drains && !equals_ignore_case("report", c.arg(2))) return c.syntax_error();
   const Millis time(parse_integer(c.arg(3)).value_or(INT64_MIN));
   if (time < Millis(drains ? 0 : -1) || time > (drains ? kLongestBackupHold : kGreatestAge)) return c.not_an_integer();
+  const std::optional<Millis> age = time >= Millis(0) ? std::optional(time) : std::nullopt;
+  if (c.argc() > 4) {
+    std::optional<ArchiverReport> report = drains ? std::nullopt : read_archiver_report(c);
+    if (!report) return c.syntax_error();
+    report->checkpoint_age = age;
+    c.host.replicas.note_archiver(std::move(*report));
+  }
   if (drains) return c.host.clients.drain_locks(time, c.defer());
-  c.host.replicas.note_archive(time >= Millis(0) ? std::optional(time) : std::nullopt);
+  c.host.replicas.note_archive(age);
   reply_to_archive(c);
 }
 

@@ -134,7 +134,8 @@ class FoundKeys {
  public:
   FoundKeys(Context& c, const ScanOptions& options) : c_(c), options_(options) {}
   void operator()(const Entry& entry) {
-    if (entry.expired(c_.now) || !options_.matches(entry.key())) return;
+    // A restore looks for the expired keys that it has written.
+    if ((entry.expired(c_.now) && !c_.caller.from_primary) || !options_.matches(entry.key())) return;
     if (options_.type && !equals_ignore_case(store::type_name(entry.type()), *options_.type)) return;
     c_.reply.bulk(entry.key());
     ++count_;

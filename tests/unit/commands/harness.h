@@ -139,6 +139,9 @@ struct FakeHost : ClusterHost, ConfigHost, DiagnosticsHost, DataHost, ClientsHos
   void drain_locks(Millis, Deferred) override {}
   bool has_locks() override { return false; }
   void note_archive(std::optional<Millis>) override {}
+  void note_archiver(ArchiverReport) override {}
+  std::vector<ArchiverReport> archivers() override { return {}; }
+  timelines::TimelineHistory timeline_history() override { return {}; }
   bool unblock(uint64_t client_id, bool with_error) override;
   void subscribed(Session&, SubscriptionKind kind, std::string_view name) override {
     calls.push_back("subscribed " + std::to_string(static_cast<int>(kind)) + " " + std::string(name));
