@@ -1,12 +1,16 @@
 // Runs and words the result of backup, and its subcommands list, verify and prune.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/base/clock.h"
+#include "operator/app/backup_listing.h"
 #include "operator/app/last_backup.h"
 #include "operator/app/state_path.h"
 #include "operator/app/transfer_commands.h"
 #include "operator/transfer/archive/archiver.h"
 #include "operator/transfer/backups/chain.h"
+#include "operator/transfer/backups/chain_tips.h"
+#include "operator/transfer/backups/lineage.h"
 #include "operator/transfer/backups/prune.h"
 
 namespace guccho::ops::app {
@@ -14,66 +18,6 @@ namespace guccho::ops::app {
 using namespace transfer;
 
 namespace {
-
-OrderedJson summary_of(const Backup& backup) {
-  if (!backup.manifest) return {{"id", backup.id()}};
-  const Manifest& manifest = *backup.manifest;
-  return {{"id", backup.id()},        {"series", manifest.series}, {"time", time_text(manifest.time)},
-          {"keys", manifest.keys()},  {"bytes", manifest.bytes()}, {"shards", manifest.files.size()},
-          {"cluster", backup.cluster}};
-}
-
-void add_coverage(OrderedJson& entry, const Coverage& coverage) {
-  entry["windows"] = OrderedJson::array();
-  entry["flushes"] = OrderedJson::array();
-  for (const auto& [first, last] : coverage.windows)
-    entry["windows"].push_back({{"from", time_text(first)}, {"to", time_text(last)}});
-  for (const Coverage::Flush& flush : coverage.flushes) {
-    entry["flushes"].push_back(
-        {{"command", flush.command()}, {"before", time_text(flush.before)}, {"after", time_text(flush.after)}});
-  }
-}
-
-// `covered` is the end of the cluster's earlier windows.
-void add_chain_lines(TransferResult& out, const Backup& base, std::optional<UnixMillis>& covered) {
-  if (!base.chain_problem.empty()) out.lines.push_back("  NOT WHOLE: " + base.chain_problem);
-  if (!base.chain || !base.is_whole()) return;
-  for (const auto& [first, last] : base.chain->coverage.windows) {
-    if (covered && *covered < first) {
-      out.lines.push_back(fmt::format("  gap    {} to {}", time_text(*covered), time_text(first)));
-      out.json["gaps"].push_back({{"cluster", base.cluster}, {"from", time_text(*covered)}, {"to", time_text(first)}});
-    }
-    out.lines.push_back(fmt::format("  window {} to {}", time_text(first), time_text(last)));
-    covered = std::max(covered.value_or(last), last);
-  }
-  for (const Coverage::Flush& flush : base.chain->coverage.flushes)
-    out.lines.push_back(
-        fmt::format("  {} between {} and {}", flush.command(), time_text(flush.before), time_text(flush.after)));
-}
-
-OrderedJson list_entry_of(const Backup& backup) {
-  OrderedJson entry = summary_of(backup);
-  entry["whole"] = backup.is_whole();
-  entry["held"] = !backup.hold.empty();
-  if (!backup.problem.empty()) entry["problem"] = backup.problem;
-  if (!backup.chain_problem.empty()) entry["chainProblem"] = backup.chain_problem;
-  if (backup.chain && backup.is_whole()) add_coverage(entry, backup.chain->coverage);
-  return entry;
-}
-
-std::string contents_of(const Manifest& manifest) {
-  return fmt::format("{} keys, {}{}{}, {} shard(s), as of {}", manifest.keys(), size_text(manifest.bytes()),
-                     manifest.packing.compresses ? ", compressed" : "",
-                     manifest.packing.encrypts() ? ", encrypted" : "", manifest.files.size(), time_text(manifest.time));
-}
-
-std::string list_line_of(const Backup& backup) {
-  std::string line =
-      backup.id() + "  " + (backup.is_whole() ? contents_of(*backup.manifest) : "NOT WHOLE: " + backup.problem);
-  if (backup.manifest && !backup.manifest->series.empty()) line += ", series " + backup.manifest->series;
-  if (backup.manifest) line += ", cluster " + backup.cluster;
-  return backup.hold.empty() ? line : line + ", HELD: " + backup.hold;
-}
 
 BackupOrder backup_order_of(const Transfer& command, const TransferParts& parts) {
   return {command.id, command.series, command.cluster_id, command.loss, parts.packing};
@@ -94,6 +38,34 @@ void add_pruned(TransferResult& out, const Pruned& pruned, const Store& store, b
     out.json["held"].push_back(id);
     out.lines.push_back(fmt::format("held {}: {}. `guccho backup prune --id` removes it", store.path_of(id), reason));
   }
+  for (const auto& [id, reason] : pruned.spared) {
+    out.json["spared"].push_back(id);
+    out.lines.push_back(fmt::format("kept {}: {}", store.path_of(id), reason));
+  }
+}
+
+void add_left_out(TransferResult& out, const Pruned& pruned) {
+  for (const auto& [owner, count] : pruned.left_out) {
+    const auto& [cluster, series] = owner;
+    out.json["leftOut"].push_back({{"cluster", cluster}, {"series", series}, {"backups", count}});
+    out.lines.push_back(fmt::format("left out {} backup(s) {}. To prune them, use --cluster-id {} {}", count,
+                                    series.empty() ? "without a series" : "of the series " + series, cluster,
+                                    series.empty() ? "without --series" : "--series " + series));
+  }
+}
+
+// Without --id and --all: the newest backup, and the chain with the newest state.
+Result<std::vector<const Backup*>> backups_to_verify(const Catalog& catalog, const Store& store,
+                                                     const Transfer& command) {
+  const Result<const Backup*> newest = choose(catalog, store, {.id = command.id, .is_for_restore = false});
+  if (!newest) return error_of(newest);
+  const Backup* chain = command.id.empty() ? newest_state(catalog.backups, &Backup::is_base) : nullptr;
+  std::vector<const Backup*> out;
+  for (const Backup& backup : catalog.backups) {
+    if (&backup != *newest && (&backup == chain || (command.all && backup.has_manifest))) out.push_back(&backup);
+  }
+  out.push_back(*newest);
+  return out;
 }
 
 // For the result file, which has no lists and must fit a termination message of Kubernetes.
@@ -115,6 +87,8 @@ Result<TransferResult> do_prune(const Transfer& command, TransferParts& parts, c
   if (!pruned) return error_of(pruned);
   TransferResult out;
   add_pruned(out, *pruned, *parts.store, command.dry_run);
+  add_left_out(out, *pruned);
+  if (out.lines.empty()) out.lines.emplace_back("nothing is to be removed");
   return out;
 }
 
@@ -145,6 +119,10 @@ Result<TransferResult> do_archive(const Transfer& command, TransferParts& parts,
                            std::chrono::seconds(command.base_every_seconds), Millis(command.hold_millis)};
   const Result<Archived> done = keep_archive(*parts.cluster, *parts.store, order, run, parts.store_stop);
   if (!done) return error_of(done);
+  if (done->was_standby) {
+    return TransferResult{{parts.store->path_of(done->id) + ": another archiver writes this chain"},
+                          {{"id", done->id}, {"standby", true}}};
+  }
   return TransferResult{
       {fmt::format("{}: the last checkpoint is of {}", parts.store->path_of(done->id), time_text(done->checkpoint))},
       {{"id", done->id}, {"checkpoint", time_text(done->checkpoint)}}};
@@ -155,21 +133,21 @@ Result<TransferResult> do_list(const Transfer& command, TransferParts& parts, co
   if (!catalog) return error_of(catalog);
   if (run.stop.stop_requested()) return fail(std::string(kStopped));
   const std::string none = parts.store->path_of("") + " has no backup";
-  std::map<std::string, std::optional<UnixMillis>> covered;  // by cluster
   if (!command.id.empty()) {
     const Backup* backup = find_backup(*catalog, command.id);
     if (backup == nullptr) return TransferResult{{fmt::format("{} '{}'", none, command.id)}, {{"found", false}}};
     if (backup->is_unreadable) return fail(backup->problem);
     TransferResult out{{list_line_of(*backup)}, list_entry_of(*backup)};
     out.json["found"] = true;
-    add_chain_lines(out, *backup, covered[backup->cluster]);
+    add_chain_lines(out, *backup, windows_of({backup, 1}));
     return out;
   }
   TransferResult out{.json = {{"backups", OrderedJson::array()}}};
+  const ClusterWindows windows = windows_of(catalog->backups);
   for (const Backup& backup : catalog->backups) {
     out.json["backups"].push_back(list_entry_of(backup));
     out.lines.push_back(list_line_of(backup));
-    add_chain_lines(out, backup, covered[backup.cluster]);
+    add_chain_lines(out, backup, windows);
   }
   if (out.lines.empty()) out.lines.push_back(none);
   return out;
@@ -178,18 +156,32 @@ Result<TransferResult> do_list(const Transfer& command, TransferParts& parts, co
 Result<TransferResult> do_verify(const Transfer& command, TransferParts& parts, const Run& run) {
   Store& store = *parts.store;
   const Result<Catalog> catalog = read_catalog_with_chains(store);
-  const Result<const Backup*> backup =
-      catalog ? choose(*catalog, store, {.id = command.id, .is_for_restore = false}) : error_of(catalog);
-  Status good = backup ? verify(store, **backup, run, parts.identity) : error_of(backup);
-  if (good) good = verify_chain(store, **backup, parts.identity, run);
-  if (!good) return error_of(good);
-  if (!parts.identity.can_unpack((*backup)->manifest->packing))
-    run.progress.say("only the checksums were compared. --identity also shows that a key decrypts the files");
-  TransferResult out{
-      {fmt::format("{} is good: {}", store.path_of((*backup)->folder), contents_of(*(*backup)->manifest))},
-      summary_of(**backup)};
-  std::optional<UnixMillis> covered;
-  add_chain_lines(out, **backup, covered);
+  const auto chosen = catalog ? backups_to_verify(*catalog, store, command) : error_of(catalog);
+  if (!chosen) return error_of(chosen);
+  TransferResult out{.json = summary_of(*chosen->back())};
+  std::vector<std::string> damage;
+  for (const Backup* backup : *chosen) {
+    Status good = verify(store, *backup, run, parts.identity);
+    if (good) good = verify_chain(store, *backup, parts.identity, run);
+    if (run.stop.stop_requested()) return fail(std::string(kStopped));
+    if (!good) {
+      damage.push_back(good.error().text);
+      continue;
+    }
+    if (!parts.identity.can_unpack(backup->manifest->packing))
+      run.progress.say("only the checksums were compared. --identity also shows that a key decrypts the files");
+    out.lines.push_back(fmt::format("{} is good: {}", store.path_of(backup->folder), contents_of(*backup->manifest)));
+    out.json["verified"].push_back(backup->id());
+    add_chain_lines(out, *backup, windows_of({backup, 1}));
+  }
+  if (!damage.empty()) {
+    for (const std::string& line : out.lines) run.progress.say(line);
+    return fail(fmt::format("{}", fmt::join(damage, "; ")));
+  }
+  const auto others = std::ranges::count(catalog->backups, true, &Backup::has_manifest) - std::ssize(*chosen);
+  if (others <= 0 || !command.id.empty()) return out;
+  out.json["notVerified"] = others;
+  out.lines.push_back(fmt::format("{} other backup(s) were not read. --all reads them too", others));
   return out;
 }
 

@@ -120,6 +120,8 @@ struct Transfer {
   std::vector<std::string> patterns;
   std::vector<uint16_t> databases;
   bool overwrite = false;
+  bool shift_ttl = false;
+  bool all = false;
 };
 // --help, --version, or a command line that is none: what to print, and the exit status.
 struct Print {

@@ -29,10 +29,13 @@ void add_count(TransferResult& out, const char* field, uint64_t count, std::stri
   if (!text.empty()) out.lines.push_back(fmt::format("{} {}", count, text));
 }
 
-void add_restore_counts(const Restored& done, TransferResult& out) {
+void add_restore_counts(const Restored& done, bool shifts_ttl, TransferResult& out) {
   const bool is_plan = done.outcome == Restored::Outcome::kWouldRestore && !done.checkpoint;
   add_count(out, "commands", done.commands, is_plan ? "commands of the AOF would run on those keys" : "");
-  add_count(out, "expired", done.expired, "other keys have expired since they were saved");
+  add_count(out, "expired", done.expired,
+            shifts_ttl  ? "other keys had expired already"
+            : done.time ? "other keys have expired since they were saved. --shift-ttl brings them back"
+                        : "other keys have expired since they were saved");
   add_count(out, "evicted", done.evicted, "keys were then evicted, since the cluster is full");
   add_skipped(out, done.skipped);
 }
@@ -42,6 +45,11 @@ TransferResult restore_summary(const Transfer& command, const Restored& source, 
                                   source_text(source, command.place))},
                      {{"outcome", command.dry_run ? "WouldRestore" : "Restored"}, {"id", source.id}, {"keys", keys}}};
   if (source.checkpoint) out.json["checkpoint"] = transfer::time_text(*source.checkpoint);
+  if (!source.time) return out;
+  out.lines.push_back(fmt::format("that is the cluster {} as of {}{}", source.cluster,
+                                  transfer::time_text(*source.time),
+                                  source.checkpoint ? ", in the chain " + source.id : ""));
+  out.json.update({{"cluster", source.cluster}, {"time", transfer::time_text(*source.time)}});
   return out;
 }
 
@@ -72,7 +80,8 @@ Result<TransferResult> do_restore(const Transfer& command, TransferParts& parts,
                            .is_dry_run = command.dry_run,
                            .skips_modules = command.skip_modules,
                            .time = parts.time,
-                           .identity = parts.identity};
+                           .identity = parts.identity,
+                           .shifts_ttl = command.shift_ttl};
   if (parts.merge.selection.is_given()) {
     const Result<RestoredSelection> some = restore_selected(*parts.store, *parts.cluster, order, parts.merge, run);
     if (!some) return error_of(some);
@@ -90,7 +99,7 @@ Result<TransferResult> do_restore(const Transfer& command, TransferParts& parts,
     return TransferResult{{fmt::format("nothing was restored: {} is empty", command.place)}, {{"outcome", "NoBackup"}}};
   }
   TransferResult out = restore_summary(command, *done, done->keys);
-  add_restore_counts(*done, out);
+  add_restore_counts(*done, command.shift_ttl, out);
   if (command.dry_run) add_restore_plan(*done, out);
   return out;
 }

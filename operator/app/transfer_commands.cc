@@ -6,10 +6,12 @@
 
 #include <csignal>
 
+#include "node/base/clock.h"
 #include "operator/app/run.h"
+#include "operator/app/time_argument.h"
 #include "operator/app/transfer_screen.h"
 #include "operator/app/transfer_servers.h"
-#include "operator/transfer/restore/restore_time.h"
+#include "operator/transfer/backups/manifest.h"
 
 namespace guccho::ops::app {
 namespace {
@@ -52,7 +54,7 @@ Status read_values(const Transfer& command, TransferParts& out) {
   out.merge = {{command.patterns, command.databases}, command.overwrite, command.dry_run, command.skip_modules};
   out.packing = {command.compress, command.recipients};
   if (!command.at.empty()) {
-    const Result<UnixMillis> time = parse_restore_time(command.at);
+    const Result<UnixMillis> time = parse_time_argument(command.at, wall_now());
     if (!time) return error_of(time);
     out.time = *time;
   }
@@ -81,7 +83,7 @@ Result<TransferParts> parts_of(const Transfer& command, const std::stop_token& s
   if (command.verb == kList || command.verb == kVerify || command.verb == kPrune) return out;
   const Result<Server> cluster = cluster_of(command);
   if (!cluster) return error_of(cluster);
-  out.cluster = std::make_unique<Cluster>(*cluster);
+  out.cluster = std::make_unique<Cluster>(*cluster, out.store ? Cluster::Follow::kCluster : Cluster::Follow::kAddress);
   if (command.verb != kImport && command.verb != kCompare) return out;
   const Result<Server> source = source_of(command);
   if (!source) return error_of(source);

@@ -4,7 +4,7 @@
 #include "operator/app/options.h"
 #include "operator/app/transfer_screen.h"
 #include "operator/transfer/attempt.h"
-#include "operator/transfer/client/topology.h"
+#include "operator/transfer/client/cluster.h"
 #include "operator/transfer/merge/merge.h"
 #include "operator/transfer/store/packing.h"
 

@@ -178,7 +178,8 @@ void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transf
 
   CLI::App& verify = add(backup, "verify", kVerify, "read a backup, and check all its files");
   add_place(verify, "--in", kBackups, values)->required();
-  add_id(verify, "(default: the newest)");
+  add_id(verify, "(default: the newest backup and the newest chain)");
+  verify.add_flag("--all", values.all, "read every backup and chain of the place")->excludes("--id");
   add_identity(verify, values);
 
   CLI::App& prune = add(backup, "prune", kPrune, "remove old backups, but never the last good one");
@@ -192,11 +193,11 @@ void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transf
   add_place(restore, "--from", "a place of backups, one backup, RDB or AOF files, or - for standard input", values)
       ->required();
   add_cluster(restore, "--to", values);
-  add_id(restore, "(default: the newest)");
-  restore.add_option("--at", values.at, "a time in the continuous archive, such as 2026-05-01T10:20:30Z, or latest")
+  add_id(restore, "the backup, or with --at the chain (default: the newest)");
+  restore.add_option("--at", values.at, "a time in the archive, such as 2026-05-01T10:20:30Z or '10m ago', or latest")
       ->type_name("TIME")
-      ->check(refuse_empty_value)
-      ->excludes("--id");
+      ->check(refuse_empty_value);
+  restore.add_flag("--shift-ttl", values.shift_ttl, "give each key the time to live that it had left back then");
   add_identity(restore, values);
   add_selection(restore, values);
   auto* replace =
@@ -204,7 +205,7 @@ void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transf
   restore.add_flag("--if-empty", values.if_empty, "succeed without a change if the cluster has keys")
       ->excludes(replace);
   restore.add_flag("--missing-ok", values.missing_ok, "succeed without a change if the place has no file at all");
-  restore.add_option("--cluster-id", values.cluster_id, "take the newest backup of this cluster")->type_name("ID");
+  restore.add_option("--cluster-id", values.cluster_id, "take a backup or a chain of this cluster")->type_name("ID");
   restore.add_flag("--dry-run", values.dry_run, "check the files, the rights and the room, and change nothing");
   restore.add_flag("--skip-modules", values.skip_modules, kSkipModules);
 

@@ -47,7 +47,9 @@ int percent_of(const Progress::View& view) {
 }
 
 std::string progress_text(const Progress::View& view) {
-  if (view.checkpoint) return fmt::format("{}: the last checkpoint is {:.1f} s old", view.phase, seconds_in(*view.lag));
+  if (view.checkpoint)
+    return fmt::format("{}: the last checkpoint is {:.1f} s old{}{}", view.phase, seconds_in(*view.lag),
+                       view.problem.empty() ? "" : "; ", printable(view.problem));
   if (view.lag) return fmt::format("{}: {:.1f} s behind the source", view.phase, seconds_in(*view.lag));
   const std::string total = view.unit == Progress::Unit::kBytes ? " of " + size_text(view.total) : "";
   const std::string left = view.left ? fmt::format(", about {:.0f} s left", seconds_in(*view.left)) : "";
@@ -57,6 +59,7 @@ std::string progress_text(const Progress::View& view) {
 nlohmann::ordered_json progress_json(const Progress::View& view) {
   nlohmann::ordered_json out = {{"phase", view.phase}};
   if (view.checkpoint) out["checkpoint"] = transfer::time_text(*view.checkpoint);
+  if (!view.problem.empty()) out["problem"] = view.problem;
   if (view.lag) out["lagSeconds"] = seconds_in(*view.lag);
   if (!view.lag) out["percent"] = percent_of(view);
   if (view.left && !view.lag) out["secondsLeft"] = seconds_in(*view.left);

@@ -9,7 +9,8 @@ guccho_library(guccho_transfer
           keys/footprint.cc keys/modules.cc target/rights.cc target/room.cc
           target/feed.cc target/key_writer.cc target/target.cc
           backups/backup.cc backups/catalog.cc backups/cut.cc backups/manifest.cc backups/prune.cc
-          backups/chain.cc backups/coverage.cc backups/segment.cc
+          backups/chain.cc backups/chain_tips.cc backups/checkpoint_search.cc backups/coverage.cc
+          backups/log_place.cc backups/rollback.cc backups/segment.cc
           import/compare.cc import/copy.cc import/digests.cc import/follower.cc import/import.cc import/inflow.cc
           import/replay.cc import/takeover.cc
           import/admission.cc import/batch.cc import/checkpoint.cc import/followers.cc import/refill.cc import/rewind.cc

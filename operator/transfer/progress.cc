@@ -25,9 +25,15 @@ void Progress::set_checkpoint(UnixMillis time) {
   view_ = {.phase = "archiving", .checkpoint = time};
 }
 
+void Progress::set_problem(std::string problem) {
+  const std::lock_guard lock(mutex_);
+  problem_ = std::move(problem);
+}
+
 Progress::View Progress::view() const {
   const std::lock_guard lock(mutex_);
   View out = view_;
+  out.problem = problem_;
   if (out.checkpoint) out.lag = std::max(wall_now() - *out.checkpoint, Millis(0));
   out.done = done_;
   out.total = std::max(out.done, total_.load());

@@ -23,6 +23,7 @@ class Progress {
     std::optional<Millis> left = std::nullopt;            // at the pace of this phase so far
     std::optional<Millis> lag = std::nullopt;             // of an import that has all keys
     std::optional<UnixMillis> checkpoint = std::nullopt;  // the last one that an archiver has stored
+    std::string problem = {};                             // that keeps the archiver from storing the next one
   };
 
   // `say` gets one line for a person, from any thread.
@@ -35,6 +36,8 @@ class Progress {
   void set_lag(Millis lag);
   // Also begins the phase "archiving".
   void set_checkpoint(UnixMillis time);
+  // It stays through all phases.
+  void set_problem(std::string problem);
   View view() const;
   // A line that repeats the last one is left out.
   void say(const std::string& line);
@@ -46,6 +49,7 @@ class Progress {
   mutable std::mutex mutex_;  // guards the rest
   View view_;
   Instant began_{};
+  std::string problem_;
   std::string last_line_;
 };
 

@@ -32,4 +32,20 @@ Status check_division(const std::vector<Shard>& shards) {
   return owned == kSlotCount ? Status() : fail("two primaries claim the same slots");
 }
 
+Result<ClusterIdentity> ask_identity(Cluster& cluster, const std::stop_token& stop) {
+  constexpr Millis kPatience{1000};
+  const Result<Topology> topology = cluster.topology(stop);
+  if (!topology) return std::unexpected(topology.error());
+  ClusterIdentity out{topology->node_ids()};
+  for (const Member& primary : topology->owners()) {
+    Result<Connection> node = cluster.connect(primary, stop, kPatience);
+    if (!node) continue;
+    const Result<Shard> shard = shard_of(primary, node->call({"CLUSTER", "INTAKE", "GET"}));
+    if (!shard) continue;
+    if (const std::string_view root = info_field(shard->description, "root"); !root.empty()) out.roots.emplace(root);
+    if (const auto timelines = shard->timelines(); !timelines.empty()) out.timelines.insert(timelines.back());
+  }
+  return out;
+}
+
 }  // namespace guccho::transfer

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/base/intake_mark.h"
-#include "operator/transfer/client/topology.h"
+#include "operator/transfer/client/cluster.h"
 
 namespace guccho::transfer {
 
@@ -14,11 +14,15 @@ struct Shard {
   std::string description;  // for the fields that one of the two commands adds
 
   int64_t number(std::string_view field) const { return number_in(info_field(description, field)); }
+  // Of its data, the oldest first. A node of 0.3.0 names none.
+  std::vector<std::string> timelines() const { return words_in(info_field(description, "timelines")); }
 };
 
 // From the node's reply. Fails for a node that has become a replica.
 Result<Shard> shard_of(const Member& primary, const Result<std::string_view>& reply);
 // Each slot must belong to exactly one of them.
 Status check_division(const std::vector<Shard>& shards);
+// A primary that does not answer adds only its node's ID.
+Result<ClusterIdentity> ask_identity(Cluster& cluster, const std::stop_token& stop);
 
 }  // namespace guccho::transfer

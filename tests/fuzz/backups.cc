@@ -41,7 +41,9 @@ bool archive_head(std::string_view input) {
 std::vector<std::string> archive_head_seeds() {
   transfer::SegmentHead head = transfer::head_of_base(*transfer::parse_manifest(backup_manifest_seeds().front()));
   head.pieces = {{.stream = 1, .offset = 14, .bytes = 30}};
-  head.coverage.add_flush(true, head.coverage.newest);
+  head.coverage.add_flush(3, head.coverage.newest);
+  head.coverage.add_checkpoint(head.coverage.newest + Millis(1), 0, {{3, 1}});
+  head.coverage.leave_timeline("0123456789abcdef");
   return {transfer::print_segment_head(head), transfer::print_chain_end({"", head.coverage})};
 }
 

@@ -2,13 +2,14 @@
 
 import shutil
 import signal
+from pathlib import Path
 
 from integration.lib import moves
 from integration.lib.archive_case import ArchiveCase, count_up, write
 from integration.lib.marks import slow
 from integration.lib.router import key_in
 from integration.lib.s3 import StandIn
-from integration.lib.transfer import everything
+from integration.lib.transfer import Program, everything, uri
 from integration.lib.wait import until
 
 MEGABYTE = "x" * (1 << 20)
@@ -43,7 +44,7 @@ class OfTheCluster(ArchiveCase):
         for at, wanted in seen:
             self.expect_restored(archive, target, at, wanted)
 
-    def test_a_checkpoint_that_a_failover_undoes_is_dropped(self):
+    def test_the_writes_that_a_failover_loses_stay_in_the_archive(self):
         (cluster, port), (target, _) = self.routed(3, 1), self.routed(1)
         primary, replica = cluster.servers[1], cluster.servers[4]
         archive = self.archive(cluster.servers[0])
@@ -54,26 +55,27 @@ class OfTheCluster(ArchiveCase):
         replica.call("CLIENT", "KILL", "TYPE", "master")
         until(lambda: replica.info("replication")["master_link_status"] == "down", 30, "the replica is cut off")
         count_up(port)
-        undone = archive.checkpoint()
+        undone, lost = archive.checkpoint(), everything(cluster.current_primaries())
         primary.kill()
         replica.ask("CLUSTER", "FAILOVER", "FORCE")
         cluster.wait_failover(8000, primary)
         count_up(port)
         self.expect_restored(archive, target, archive.checkpoint(), everything(cluster.current_primaries()))
         self.expect_restored(archive, target, good, wanted)
-        self.assertIn("outside of the archive's windows", archive.restore(target.servers[0], undone, "--replace").error())
+        self.expect_restored(archive, target, undone, lost)
         self.assertEqual(len(archive.chains()), 1, archive.notes())
-        self.assertTrue(archive.listing()["gaps"])
 
     def test_the_chain_before_a_loss_is_held_and_others_are_pruned_whole(self):
         node, (target, _) = self.server(cluster=False), self.routed(1)
         archive = self.archive(node, "--keep", 1, "--cluster-id", "one")
         count_up(node.port)
+        Program("backup", "--from", uri(node), "--to", archive.place, "--cluster-id", "one").result()
+        count_up(node.port)
         at, wanted = archive.checkpoint(), everything([node])
         node.kill()
         node.restart()
         until(lambda: any(note.startswith("held ") for note in archive.notes()), 60, "the first chain is held")
-        self.assertIn("Name a time with --at", archive.restore(target.servers[0], "latest").error())
+        self.assertIn(f"the earlier '{archive.chains()[0]['id']}' has 100", archive.restore(target.servers[0], "latest").error())
         archive.stop()
         second = archive.chains()[1]["id"]
         archive.flags += ("--base-every", "2s")
@@ -103,15 +105,34 @@ class OfTheArchive(ArchiveCase):
             self.assertEqual(len(archive.chains()), chains, archive.notes())
         self.assertEqual(archive.listing()["gaps"][-1]["to"], archive.chains()[1]["time"])
 
-    def test_two_archivers_continue_one_chain(self):
+    def test_a_standby_continues_the_chain_and_the_thawed_leader_hides_nothing(self):
         archive = self.archive(self.node).start(self.node)
-        for _ in range(2):
-            count_up(self.node.port)
-            archive.wait_stored()
-        archive.runs[0].process.send_signal(signal.SIGTERM)
-        archive.runs[0].result()
+        leader, standby = archive.runs
+        until(lambda: any(note.startswith("standing by") for note in archive.notes()), 60, "the second one stands by")
+        leader.process.send_signal(signal.SIGSTOP)
+        self.node.call("CLIENT", "KILL", "TYPE", "replica")
+        count_up(self.node.port)
+        at, wanted = archive.checkpoint(), everything([self.node])
+        standby.kill()
+        write(self.node.port, *[("SET", "filler", MEGABYTE)] * 100)
+        leader.process.send_signal(signal.SIGCONT)
+        until(lambda: len(archive.chains()) == 2, 60, "the first one has closed the chain, and begun another")
+        self.expect_restored(archive, self.target, at, wanted)
+
+    def test_a_stranger_at_the_address_is_refused_by_name(self):
+        archive = self.archive(self.node, "--keep", 1)
+        count_up(self.node.port)
+        archive.wait_stored()
+        wanted = everything([self.node])
+        self.node.kill()
+        for file in Path(self.node.directory).glob("nodes.conf*"):
+            file.unlink()
+        self.node.restart()
+        stranger = self.node.call("CLUSTER", "MYID").decode()
+        until(lambda: f"{stranger}, which is no member" in "".join(archive.notes()), 60, "the archiver names it")
         archive.stop()
-        self.expect_restored(archive, self.target, "latest", everything([self.node]))
+        self.assertEqual(len(archive.chains()), 1, archive.notes())
+        self.expect_restored(archive, self.target, "latest", wanted)
 
     def test_a_removed_chain_is_replaced(self):
         archive = self.archive(self.node)

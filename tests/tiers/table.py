@@ -67,8 +67,8 @@ SEARCHED: list[Stage] = [TIDY, UNIT, SEEDS, INTEGRATION, MORE_SEEDS, WHOLE, SLOW
 
 ASAN = {"GUCCHO_TEST_BINARIES": f"{ROOT}/build/asan/bin",
         "GUCCHO_CHAOS_SEEDS": "3"}  # a seed takes seconds here; the release build plays all
-# These run the pure operator once for each point of a change, which takes minutes under ASan. The release build runs them always.
-SWEEPS = r"^operator_engine_test\.(Restart\.|Primaries\.(ADeathHalfWay|AnotherOperator|TakenBack))"
+# These play a change at each of its points, or 1,000 archives, which takes minutes under ASan. The release build runs them.
+SWEEPS = r"^operator_engine_test\.(Restart\.|Primaries\.(ADeathHalfWay|AnotherOperator|TakenBack))|\.ArchiveHistories\."
 NO_PAGES = r"\.DefragmentationGivesSparsePagesBack$"  # under ASan the slab allocator has no pages
 TSAN = {"GUCCHO_TEST_BINARIES": f"{ROOT}/build/tsan/bin",
         "TSAN_OPTIONS": f"halt_on_error=1 suppressions={ROOT}/tests/tsan.supp"}

@@ -1,14 +1,16 @@
-// Decides when a chain is resumed, and when a new one begins. The old one records until the new one does.
+// Decides when to stand by, to resume a chain, and to begin a new one. The old chain records until the new one does.
 #include "operator/transfer/archive/archiver.h"
 
 #include <fmt/format.h>
 
-#include <ranges>
-
 #include "node/base/clock.h"
+#include "node/base/random.h"
+#include "operator/transfer/archive/leadership.h"
+#include "operator/transfer/archive/pruner.h"
 #include "operator/transfer/archive/recorder.h"
+#include "operator/transfer/archive/rivals.h"
+#include "operator/transfer/backups/chain_tips.h"
 #include "operator/transfer/backups/lineage.h"
-#include "operator/transfer/backups/prune.h"
 
 namespace guccho::transfer {
 namespace {
@@ -21,7 +23,7 @@ bool is_chain_full(const Manifest& base, const Recorder::Standing& standing) {
   constexpr uint64_t kMostSegmentsOfChain = 100'000;
   constexpr size_t kMostWindows = 200;
   const uint64_t factor = base.packing.compresses ? 6 : 2;
-  return standing.log_bytes > std::max(kLeastLog, factor * base.bytes()) || standing.windows > kMostWindows ||
+  return standing.log_bytes > std::max(kLeastLog, factor * base.bytes()) || standing.windows.size() > kMostWindows ||
          segment_number(standing.last_segment) > kMostSegmentsOfChain;
 }
 
@@ -31,19 +33,15 @@ class Archiver {
       : cluster_(cluster), store_(store), order_(order), run_(run), lasting_{deadline, run.progress, run.patience} {}
 
   Result<Archived> run() {
-    NodeIds nodes;
     Status status = repeat(run_, [&](Attempt& attempt) -> Status {
-      const Result<Topology> topology = cluster_.topology(attempt.stop());
-      if (!topology) return error_of(topology);
-      nodes = node_ids(*topology);
-      const Status surveyed = Checkpointer(cluster_, order_.hold, run_).survey(std::nullopt);
+      const Status surveyed = lookout_.survey({});
       return !surveyed && is_reply(surveyed.error(), "ERR") ? attempt.give_up_unless(surveyed) : surveyed;
     });
     if (status) status = Spool().append("a test of TMPDIR");
-    if (status) status = resume(nodes);
-    if (status && !chain_.recorder) status = begin_chain();
-    while (status && pause_for(run_.stop, kArchiverTurn)) status = look_after_chain();
-    const Status ended = end_chain(Recorder::End::kLeaveOpen);
+    if (status) status = look_for_work();
+    while (status && pause_for(run_.stop, kArchiverTurn)) status = take_turn();
+    if (status && !leaders_chain_.empty()) return Archived{.id = leaders_chain_, .was_standby = true};
+    const Status ended = end_chain();
     if (!status || !ended) return error_of(status ? ended : status);
     return Archived{chain_.base.id(), stored_};
   }
@@ -55,48 +53,94 @@ class Archiver {
     Instant since = monotonic_now();
   };
 
-  Status resume(const NodeIds& nodes) {
+  // Fails only if the login is refused, or if a named cluster seems to have been made anew.
+  Status take_turn() {
+    const Cluster::Stranger stranger = cluster_.stranger();
+    if (!order_.base.cluster.empty() && stranger.alone_since && monotonic_now() - *stranger.alone_since > run_.patience)
+      return fail(stranger.text +
+                  ", and no member answers. A new start archives that server under the same --cluster-id");
+    if (std::optional<Windows> left = pruner_.poll()) set_windows(std::move(*left));
+    const Status status = chain_.recorder ? look_after_chain() : look_for_work();
+    if (status) return {};
+    problem_ = status.error().text;
+    if (!run_.stop.stop_requested()) run_.progress.say("no new base yet: " + problem_);
+    delay_next_base(false);
+    return is_login_refusal(status.error()) ? status : Status();
+  }
+
+  Status look_for_work() {
+    constexpr Millis kLookPeriod{250};
+    if (monotonic_now() < next_look_) return {};
+    next_look_ = monotonic_now() + kLookPeriod;
+    ArchiverReport report = own_;
+    report.windows = windows_text(windows_);
+    report.store_error = problem_.contains(store_.path_of("")) ? problem_ : "";
+    // Without an answer, a standby does not know that the leader is gone.
+    const Status surveyed = lookout_.survey({.report = problem_.empty() ? std::nullopt : std::optional(report)});
+    if (!surveyed && !leaders_chain_.empty()) return is_login_refusal(surveyed.error()) ? surveyed : Status();
+    const std::vector<ArchiverReport> rivals = rivals_.among(lookout_.archivers());
+    if (const ArchiverReport* leader = leadership_.find_leader(rivals, monotonic_now()))
+      return stand_by(*leader), Status();
+    leaders_chain_.clear();
+    if (stored_ != UnixMillis()) run_.progress.set_checkpoint(stored_);
+    run_.progress.set_problem(problem_);
+    if (monotonic_now() < next_base_) return {};
+    if (Status resumed = may_resume_ ? resume() : Status(); !resumed || chain_.recorder) return resumed;
+    // A full store has no room for a base before that.
+    if (std::optional<Windows> left = pruner_.wait()) set_windows(std::move(*left));
+    return begin_chain();
+  }
+
+  void stand_by(const ArchiverReport& leader) {
+    if (leaders_chain_.empty())
+      run_.progress.say("standing by, since another archiver writes the chain " + leader.chain);
+    run_.progress.begin("", Progress::Unit::kKeys, 0);
+    leaders_chain_ = leader.chain;
+    may_resume_ = true;
+    problem_.clear();
+  }
+
+  Status resume() {
     const Result<Catalog> catalog = read_catalog_with_chains(store_);
-    if (!catalog) return error_of(catalog);
-    const BackupOrder& own = order_.base;
-    const std::string id = own.cluster.empty() ? cluster_of_nodes(catalog->backups, nodes) : own.cluster;
-    const auto newest_first = std::views::reverse(catalog->backups);
-    const auto base = std::ranges::find_if(newest_first, [&](const Backup& each) {
-      return each.is_base() && each.cluster == id && each.manifest->series == own.series;
-    });
-    if (base == newest_first.end() || !base->is_whole() || !base->chain || !base->chain_problem.empty() ||
-        base->chain->is_final) {
-      return {};
-    }
-    const Result<ChainReader> reader = ChainReader::open(store_, *base);
-    const Result<SegmentHead> head = reader ? reader->read_head(base->chain->last_segment) : error_of(reader);
-    if (!head) {
-      run_.progress.say("the archive has a gap: " + head.error().text);
-      return {};
-    }
-    auto writer = std::make_unique<ChainWriter>(store_, *base, base->chain->last_segment, *head);
-    if (base->manifest->packing != own.packing) return writer->close({}, true);
-    run_.progress.say("going on with the chain " + base->id());
-    chain_ = {*base,
-              std::make_unique<Recorder>(cluster_, *base->manifest, head->moments.back(), order_.hold, lasting_)};
-    chain_.recorder->write_to(std::move(writer), head->coverage.newest);
-    stored_ = head->coverage.newest;
+    const Result<ClusterIdentity> identity = catalog ? ask_identity(cluster_, run_.stop) : error_of(catalog);
+    if (!identity) return error_of(identity);
+    may_resume_ = false;
+    if (cluster_id_.empty()) cluster_id_ = cluster_id_of(catalog->backups, *identity);
+    windows_ = windows_of_series(*catalog, cluster_id_, own_.series);
+    const Backup* base = chain_to_continue(*catalog, cluster_id_, own_.series, order_.base.packing, wall_now());
+    if (base != nullptr) continue_chain(*base);
+    if (!windows_.empty()) prune_old_chains(Millis(0));
     return {};
+  }
+
+  void continue_chain(const Backup& base) {
+    const Result<ChainReader> reader = ChainReader::open(store_, base);
+    const Result<SegmentHead> head = reader ? reader->read_head(base.chain->last_segment) : error_of(reader);
+    if (!head) return run_.progress.say("the archive has a gap: " + head.error().text);
+    run_.progress.say("going on with the chain " + base.id());
+    chain_ = {base, make_recorder(*base.manifest, head->moments.back())};
+    chain_.recorder->write_to(std::make_unique<ChainWriter>(store_, base, base.chain->last_segment, *head),
+                              head->coverage.newest);
+    stored_ = head->coverage.newest;
+  }
+
+  std::unique_ptr<Recorder> make_recorder(const Manifest& base, const Moment& last) {
+    auto recorder = std::make_unique<Recorder>(cluster_, base, last, own_, order_.hold, lasting_);
+    recorder->set_other_windows(all_windows());
+    return recorder;
   }
 
   Status begin_chain() {
     Chain next;
     BackupOrder order = order_.base;
-    // Scaling may have replaced most nodes since the last base.
-    if (chain_.recorder) order.known_cluster = chain_.base.cluster;
-    order.on_cut = [&](const Manifest& cut) {
-      next.recorder =
-          std::make_unique<Recorder>(cluster_, cut, head_of_base(cut).moments.front(), order_.hold, lasting_);
-    };
+    order.known_cluster = cluster_id_;
+    order.on_cut = [&](const Manifest& cut) { next.recorder = make_recorder(cut, head_of_base(cut).moments.front()); };
     Result<Backup> base = back_up(cluster_, store_, order, run_);
     if (!base) return error_of(base);
     if (!next.recorder) return fail("another archiver has just made the base " + base->id());
     next.base = std::move(*base);
+    cluster_id_ = next.base.cluster;
+    next.recorder->set_other_windows(all_windows());
     // While the old chain records, its checkpoints are newer than this base.
     next.recorder->write_to(std::make_unique<ChainWriter>(store_, next.base, "", head_of_base(*next.base.manifest)),
                             chain_.recorder ? std::nullopt : std::optional(next.base.time));
@@ -108,76 +152,82 @@ class Archiver {
     }
     const std::optional<Status> outcome = next.recorder->standing().outcome;
     if (outcome && chain_.recorder) return *outcome;
-    (void)end_chain(Recorder::End::kClose);  // the new chain covers its last seconds
+    (void)end_chain();  // the new chain covers its last seconds
     chain_ = std::move(next);
+    set_windows(windows_);
     stored_ = chain_.base.time;
-    if (!outcome) prune_old_chains();
+    // By then the new chain has overtaken the old one.
+    if (!outcome) prune_old_chains(std::chrono::seconds(2));
     return {};
   }
 
-  Status end_chain(Recorder::End end) {
-    if (!chain_.recorder) return fail("the archive has a gap since " + time_text(stored_));
-    chain_.recorder->request_end(end);
+  Status end_chain() {
+    if (!chain_.recorder)
+      return fail("the archive has a gap" + (stored_ != UnixMillis() ? " since " + time_text(stored_) : ""));
+    chain_.recorder->request_end();
     while (!chain_.recorder->standing().outcome) pause_for({}, kArchiverTurn);
+    windows_ = all_windows();
     const Recorder::Standing last = std::exchange(chain_.recorder, nullptr)->standing();
     stored_ = last.stored.value_or(stored_);
     return *last.outcome;
   }
 
-  // It may remove many files, so it runs beside the rest.
-  void prune_old_chains() {
-    if (order_.retention.keep == 0 && order_.retention.keep_for == Millis(0)) return;
-    if (pruning_.valid() && pruning_.wait_for(Millis(0)) != std::future_status::ready) return;
-    PruneOrder order{order_.retention};
-    order.retention.cluster = chain_.base.cluster;
-    order.retention.series = order_.base.series;
-    pruning_ = std::async(std::launch::async, [this, order] {
-      Progress unseen([this](const std::string& line) { run_.progress.say(line); });
-      const Result<Pruned> pruned = prune(store_, order, wall_now(), {run_.stop, unseen, run_.patience});
-      if (!pruned) return unseen.say("pruning failed: " + pruned.error().text);
-      for (const std::string& id : pruned->removed) unseen.say("removed " + store_.path_of(id));
-      for (const auto& [id, reason] : pruned->held) unseen.say(fmt::format("held {}: {}", store_.path_of(id), reason));
-    });
+  Windows all_windows() const {
+    Windows all = chain_.recorder ? chain_.recorder->standing().windows : Windows();
+    all.insert(all.end(), windows_.begin(), windows_.end());
+    return merge_windows(std::move(all));
+  }
+
+  void set_windows(Windows windows) {
+    windows_ = std::move(windows);
+    if (chain_.recorder) chain_.recorder->set_other_windows(windows_);
+  }
+
+  void prune_old_chains(Millis delay) {
+    Retention retention = order_.retention;
+    retention.cluster = cluster_id_;
+    retention.series = own_.series;
+    retention.usual_interval = order_.base_every;
+    if (chain_.recorder) retention.live_chains = {chain_.base.id()};
+    pruner_.request(retention, delay);
   }
 
   // A person or a bucket's rule may remove files. Further segments would then be of no use.
-  std::optional<std::string> find_missing_file(const std::string& last_segment) {
+  void audit_chain(const std::string& last_segment) {
     const auto age = std::chrono::duration_cast<Millis>(monotonic_now() - chain_.since);
     next_audit_ = monotonic_now() + std::clamp<Millis>(age / 4, std::chrono::seconds(2), std::chrono::minutes(10));
-    const Result<std::vector<StoredFile>> files = store_.list_folder(chain_.base.folder);
-    if (!files) return std::nullopt;
-    std::vector<std::string> names = {chain_.base.name_of(kManifestName)};
-    for (const BackupFile& file : chain_.base.manifest->files) names.push_back(chain_.base.name_of(file.name));
-    for (const std::string& name : names) {
-      if (std::ranges::count(*files, name, &StoredFile::name) == 0) return store_.path_of(name) + " is missing";
-    }
-    return find_missing_segment(store_, chain_.base, last_segment).value_or(std::nullopt);
+    const Result<std::optional<std::string>> missing = find_missing_file(store_, chain_.base, last_segment);
+    if (!missing || !*missing) return;
+    run_.progress.say("the archive has a gap: " + **missing);
+    chain_.recorder.reset();
+    if (const Result<Catalog> catalog = read_catalog_with_chains(store_))
+      windows_ = windows_of_series(*catalog, cluster_id_, own_.series);
   }
 
-  // Fails only if the login is refused.
   Status look_after_chain() {
-    const Recorder::Standing standing = chain_.recorder ? chain_.recorder->standing() : Recorder::Standing();
+    const Recorder::Standing standing = chain_.recorder->standing();
     stored_ = standing.stored.value_or(stored_);
+    problem_.clear();
     run_.progress.set_checkpoint(stored_);
-    Status status;
     if (standing.outcome) {
-      status = end_chain(Recorder::End::kClose);
+      const Status ended = end_chain();
       delay_next_base(monotonic_now() - chain_.since > std::chrono::minutes(1));
-    } else if (chain_.recorder && monotonic_now() >= next_audit_) {
-      if (const std::optional<std::string> missing = find_missing_file(standing.last_segment)) {
-        run_.progress.say("the archive has a gap: " + *missing);
-        chain_.recorder.reset();
-      }
-    } else if (monotonic_now() >= next_base_ && is_base_due(standing)) {
-      status = begin_chain();
-      if (!status) run_.progress.say("no new base yet: " + status.error().text);
-      if (!status) delay_next_base(false);
+      return !ended && is_login_refusal(ended.error()) ? ended : Status();
     }
-    return !status && is_login_refusal(status.error()) ? status : Status();
+    if (leadership_.should_yield(rivals_.among(standing.archivers), monotonic_now())) {
+      (void)end_chain();
+      may_resume_ = true;
+      return look_for_work();
+    }
+    if (monotonic_now() >= next_audit_ && standing.store_error.empty())
+      return audit_chain(standing.last_segment), Status();
+    if (monotonic_now() < next_base_ || !is_base_due(standing)) return {};
+    if (standing.is_ahead_of_clock) run_.progress.say("the clock has gone back, so a new chain gets its times");
+    return begin_chain();
   }
 
   bool is_base_due(const Recorder::Standing& standing) const {
-    return !chain_.recorder || wall_now() - chain_.base.time >= order_.base_every ||
+    return wall_now() - chain_.base.time >= order_.base_every || standing.is_ahead_of_clock ||
            is_chain_full(*chain_.base.manifest, standing);
   }
 
@@ -192,12 +242,22 @@ class Archiver {
   const ArchiveOrder& order_;
   const Run& run_;
   const Run lasting_;
+  const ArchiverReport own_{.id = fmt::format("{:016x}", random_seed()), .series = order_.base.series};
+  Checkpointer lookout_{cluster_, order_.hold, run_};  // for the time without a chain
+  Rivals rivals_{store_, own_, order_.base.cluster};
+  Leadership leadership_{own_.id};
+  std::string cluster_id_ = order_.base.cluster;  // empty: the place has no backup of the cluster yet
+  std::string leaders_chain_;                     // empty: this archiver is no standby
+  std::string problem_;                           // of the last try to begin a chain
+  bool may_resume_ = true;                        // false: the newest chain is one that has broken off here
   Chain chain_;
+  Windows windows_;  // of the series, without the recorder's new ones
   UnixMillis stored_{};
+  Instant next_look_{};
   Instant next_audit_{};
   Instant next_base_{};
   Millis base_pause_{0};
-  std::future<void> pruning_;
+  Pruner pruner_{store_, run_};
 };
 
 }  // namespace

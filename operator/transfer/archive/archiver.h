@@ -16,6 +16,7 @@ struct ArchiveOrder {
 struct Archived {
   std::string id;  // of the last chain
   UnixMillis checkpoint{};
+  bool was_standby = false;  // at its end, another archiver wrote that chain
 };
 
 // Runs until `run.stop`, and then stores a last checkpoint until `deadline`. The store must work until then too.

@@ -1,24 +1,41 @@
 // The body is read twice, since its hash stands before it.
 #include "operator/transfer/archive/chain_writer.h"
 
-#include <algorithm>
-#include <ranges>
-
 #include "operator/transfer/store/digest.h"
 
 namespace guccho::transfer {
 namespace {
 
-void extend_coverage(Coverage& coverage, const SegmentDraft& draft) {
+Coverage::DeletedKeys deleted_between(const SegmentDraft& draft, const Moment& before, const Moment& after) {
+  Coverage::DeletedKeys out;
+  for (const auto& [stream, run] : draft.deletions) {
+    const ShardPoint* begin = before.find(stream);
+    const ShardPoint* end = after.find(stream);
+    if (begin != nullptr && end != nullptr && run.last >= begin->offset && run.first < end->offset)
+      out[run.database] += run.keys;
+  }
+  return out;
+}
+
+// `last` is the chain's checkpoint before the draft.
+void extend_coverage(Coverage& coverage, const Moment& last, const SegmentDraft& draft) {
   auto flushes = draft.flushes;
+  const Moment* before = &last;
   for (const Moment& moment : draft.moments) {
     std::erase_if(flushes, [&](const auto& each) {
       const ShardPoint* shard = moment.find(each.first);
       const bool has_run = shard != nullptr && each.second.offset < shard->offset;
-      if (has_run) coverage.add_flush(each.second.of_all_databases, moment.times.front());
+      if (has_run) coverage.add_flush(each.second.database, moment.times.front());
       return has_run;
     });
-    for (const UnixMillis time : moment.times) coverage.add_checkpoint(time, moment.keys());
+    for (const ShardPoint& shard : before->shards) {
+      const ShardPoint* next = moment.find(shard.stream);
+      if (next == nullptr || next->history != shard.history) coverage.leave_timeline(timeline_of(shard.history));
+    }
+    const auto deleted =
+        moment.keys() < before->keys() ? deleted_between(draft, *before, moment) : Coverage::DeletedKeys();
+    for (const UnixMillis time : moment.times) coverage.add_checkpoint(time, moment.keys(), deleted);
+    before = &moment;
   }
 }
 
@@ -31,34 +48,10 @@ Status give_parts(const SegmentDraft& draft, const TakeBytes& take) {
 
 }  // namespace
 
-// Goes back through the stored checkpoints, to the last one that still holds.
-Status ChainWriter::drop_undone(const std::vector<StreamFork>& forks) {
-  if (forks.empty()) return {};
-  const auto holds = [&](const Moment& moment) {
-    return head_.coverage.contains(moment.times.back()) &&
-           std::ranges::none_of(forks, [&](const StreamFork& fork) { return fork.undoes(moment); });
-  };
-  Result<ChainReader> reader = fail("");
-  Result<SegmentHead> head = head_;
-  for (std::string name = last_; head; head = reader->read_head(name)) {
-    for (const Moment& moment : std::views::reverse(head->moments)) {
-      const bool stays = holds(moment);
-      head_.coverage.drop_after(stays ? moment.times.back() : moment.times.front() - Millis(1));
-      if (stays) return {};
-    }
-    if (name.empty()) return {};
-    name = head->previous;
-    if (!reader) reader = ChainReader::open(store_, base_);
-    if (!reader) return error_of(reader);
-  }
-  return {};  // A damaged segment must not stop the archive. A restore names it.
-}
-
 Status ChainWriter::append(const SegmentDraft& draft) {
-  if (Status dropped = drop_undone(draft.forks); !dropped) return dropped;
   SegmentHead head{
       .previous = last_, .moments = draft.moments, .coverage = head_.coverage, .log_bytes = head_.log_bytes};
-  extend_coverage(head.coverage, draft);
+  extend_coverage(head.coverage, head_.moments.back(), draft);
   for (const SegmentDraft::Part& part : draft.parts) {
     head.pieces.push_back(part.piece);
     head.log_bytes += part.piece.bytes;
@@ -87,9 +80,8 @@ Status ChainWriter::store_segment(SegmentHead head, const GiveBytes& body) {
   return {};
 }
 
-Status ChainWriter::close(const std::vector<StreamFork>& forks, bool is_final) {
-  if (Status dropped = drop_undone(forks); !dropped) return dropped;
-  return write_whole_file(store_, base_.name_of(kChainEndName), print_chain_end({last_, head_.coverage, is_final}));
+Status ChainWriter::close() {
+  return write_whole_file(store_, base_.name_of(kChainEndName), print_chain_end({last_, head_.coverage}));
 }
 
 }  // namespace guccho::transfer

@@ -7,26 +7,15 @@
 
 namespace guccho::transfer {
 
-// A failover has undone a stream from this offset on.
-struct StreamFork {
-  StreamId stream = 0;
-  int64_t offset = 0;
-
-  bool undoes(const Moment& moment) const {
-    const ShardPoint* shard = moment.find(stream);
-    return shard != nullptr && shard->offset > offset;
-  }
-};
-
 struct SegmentDraft {
   struct Part {
     SegmentPiece piece;
     std::shared_ptr<const Spool> file;
     uint64_t begin = 0;  // in the file
   };
-  std::vector<StreamFork> forks = {};  // since the last segment
   std::vector<Part> parts = {};
   std::vector<std::pair<StreamId, LoggedFlush>> flushes = {};
+  std::vector<std::pair<StreamId, LoggedDeletions>> deletions = {};
   std::vector<Moment> moments = {};
 };
 
@@ -37,15 +26,16 @@ class ChainWriter {
   ChainWriter(Store& store, Backup base, std::string last, SegmentHead head)
       : store_(store), base_(std::move(base)), last_(std::move(last)), head_(std::move(head)) {}
 
+  const Store& store() const { return store_; }
+  const Backup& base() const { return base_; }
   const std::string& last() const { return last_; }
   const SegmentHead& head() const { return head_; }
 
   Status append(const SegmentDraft& draft);
-  // Records the end, so that a missing last segment shows. No archiver continues after a final one.
-  Status close(const std::vector<StreamFork>& forks, bool is_final);
+  // Records how far the chain reaches at least, so that a missing last segment shows.
+  Status close();
 
  private:
-  Status drop_undone(const std::vector<StreamFork>& forks);
   Status store_segment(SegmentHead head, const GiveBytes& body);
 
   Store& store_;

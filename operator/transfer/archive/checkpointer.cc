@@ -15,23 +15,23 @@ constexpr Millis kLongDrainPeriod{5000};
 // The members take turns, since one of them may be cut off, or may have left the cluster.
 Status Checkpointer::find_members() {
   std::vector<Peer*> owners;
+  TimelineNames roots;
   for (auto& [id, peer] : peers_) {
-    if (peer.report && peer.report->is_owner && !peer.node->is_broken()) owners.push_back(&peer);
+    if (!peer.report || !peer.report->is_owner || peer.node->is_broken()) continue;
+    owners.push_back(&peer);
+    if (!peer.report->root.empty()) roots.insert(peer.report->root);
   }
   Peer* asked = owners.empty() ? nullptr : owners[surveys_++ % owners.size()];
   Result<Topology> topology = asked != nullptr ? ask_topology(*asked->node, asked->member.address) : fail("");
-  const auto is_known = [&](const Member& member) {
-    return member.has_failed || (peers_.contains(member.id) && peers_.at(member.id).member.address == member.address);
-  };
-  // Only the user's address can say that the cluster has become one node. Cluster also learns of new members so.
-  if (!topology || (topology->members.size() == 1 && peers_.size() > 1) ||
-      !std::ranges::all_of(topology->members, is_known)) {
-    topology = cluster_.topology(run_.stop);
-  }
+  if (!topology || !cluster_.adopt(*topology, roots)) topology = cluster_.topology(run_.stop);
+  if (const std::string text = cluster_.stranger().text; std::exchange(stranger_, text) != text && !text.empty())
+    run_.progress.say(text);
   if (!topology) return error_of(topology);
   std::map<std::string, Peer> known = std::exchange(peers_, {});
   for (const Member& member : topology->members) {
-    if (!member.has_failed) peers_[member.id] = {member, std::move(known[member.id].node)};
+    if (!member.has_failed)
+      peers_[member.id] = {
+          .member = member, .node = std::move(known[member.id].node), .takes_reports = known[member.id].takes_reports};
   }
   return {};
 }
@@ -46,6 +46,7 @@ void Checkpointer::connect_missing() {
     for (size_t i = first; i < missing.size(); i += kAtOnce) {
       Result<Connection> node = cluster_.connect(missing[i]->member, run_.stop, patience());
       missing[i]->node = node ? std::optional(std::move(*node)) : std::nullopt;
+      missing[i]->takes_reports = false;
       if (!node) missing[i]->report = error_of(node);
     }
     return Status();
@@ -54,6 +55,10 @@ void Checkpointer::connect_missing() {
 
 Checkpointer::Replies Checkpointer::ask(const std::vector<Peer*>& peers, Words request) const {
   for (Peer* peer : peers) (void)peer->node->send(request);  // reply() tells of a failure
+  return replies_of(peers);
+}
+
+Checkpointer::Replies Checkpointer::replies_of(const std::vector<Peer*>& peers) const {
   const Instant end = monotonic_now() + patience();
   Replies replies;
   for (Peer* peer : peers) {
@@ -69,17 +74,50 @@ void Checkpointer::report_to_all() {
   for (auto& [id, peer] : peers_) {
     if (peer.node) connected.push_back(&peer);
   }
-  const Millis age = stored_ ? std::max(wall_now() - *stored_, Millis(0)) : Millis(-1);
-  const Replies replies = ask(connected, {"CLUSTER", "ARCHIVE", "REPORT", std::to_string(age.count())});
-  for (size_t i = 0; i < connected.size(); ++i)
-    connected[i]->report = replies[i] ? Result<NodeReport>(NodeReport::read(*replies[i])) : error_of(replies[i]);
+  const Millis age = news_.stored
+                         ? std::max(std::chrono::duration_cast<Millis>(monotonic_now() - *news_.stored), Millis(0))
+                         : Millis(-1);
+  const std::string age_text = std::to_string(age.count());
+  std::vector<std::string_view> words = {"CLUSTER", "ARCHIVE", "REPORT", age_text};
+  const size_t without_report = words.size();
+  if (const std::optional<ArchiverReport>& own = news_.report)
+    words.insert(words.end(),
+                 {own->id, own->chain, own->series, own->windows, own->store_error, own->is_buffering ? "1" : "0"});
+  for (Peer* peer : connected)
+    (void)peer->node->send(Arguments(words).first(peer->takes_reports ? words.size() : without_report));
+  const Replies replies = replies_of(connected);
+  for (size_t i = 0; i < connected.size(); ++i) {
+    Peer& peer = *connected[i];
+    peer.report = replies[i] ? Result<NodeReport>(NodeReport::read(*replies[i])) : error_of(replies[i]);
+    peer.takes_reports = peer.report && peer.report->archivers;
+  }
 }
 
-Status Checkpointer::survey(std::optional<UnixMillis> stored) {
-  stored_ = stored;
+void Checkpointer::tell(News news) {
+  news_ = std::move(news);
+  report_to_all();
+}
+
+std::vector<ArchiverReport> Checkpointer::archivers() const {
+  std::vector<ArchiverReport> out;
+  for (const auto& [id, peer] : peers_) {
+    if (!peer.report || !peer.report->archivers) continue;
+    for (const ArchiverReport& report : *peer.report->archivers) {
+      const auto same = std::ranges::find(out, report.id, &ArchiverReport::id);
+      if (same == out.end()) {
+        out.push_back(report);
+      } else if (report.silence < same->silence) {
+        *same = report;
+      }
+    }
+  }
+  return out;
+}
+
+Status Checkpointer::survey(News news) {
   if (Status found = find_members(); !found) return found;
   connect_missing();
-  report_to_all();
+  tell(std::move(news));
   for (const auto& [id, peer] : peers_) {
     if (peer.report || peer.member.slots.empty()) continue;
     const Error& error = peer.report.error();
@@ -121,7 +159,7 @@ Result<HeldShards> Checkpointer::hold(const std::vector<Peer*>& owners) {
   std::vector<Result<std::string>> held;
   for (const auto& reply : ask(owners, {"CLUSTER", "BACKUP", "TRYHOLD", std::to_string(hold_.count())}))
     held.push_back(reply ? Result<std::string>(*reply) : error_of(reply));
-  HeldShards out{.time = wall_now()};
+  HeldShards out{.time = wall_now(), .taken = monotonic_now()};
   const Replies released = ask(owners, {"CLUSTER", "BACKUP", "RELEASE"});
   for (size_t i = 0; i < owners.size(); ++i) {
     Result<Shard> shard = held[i] ? shard_of(owners[i]->member, *held[i]) : error_of(held[i]);

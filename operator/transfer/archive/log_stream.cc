@@ -59,7 +59,7 @@ Status LogStream::follow(Connection& link) {
 Status LogStream::receive_snapshot(Connection& link, const Position& position) {
   std::unique_lock lock(mutex_);
   standing_.end.history = position.history;
-  standing_.cut_by = wall_now();
+  standing_.cut_by = monotonic_now();
   lock.unlock();
   link.set_patience(kUsualPatience);
   auto file = std::make_shared<Spool>();
@@ -122,6 +122,11 @@ bool LogStream::has_write_from(int64_t offset) const {
   return scanner_.has_write_from(offset);
 }
 
+uint64_t LogStream::bytes_before(int64_t offset) const {
+  const std::lock_guard lock(mutex_);
+  return (snapshot_ ? snapshot_->size() : 0) + static_cast<uint64_t>(std::max<int64_t>(offset - handed_over_, 0));
+}
+
 void LogStream::hand_over(int64_t offset, SegmentDraft& draft) {
   constexpr int64_t kLeastChunk = 1 << 20;
   const std::lock_guard lock(mutex_);
@@ -138,6 +143,7 @@ void LogStream::hand_over(int64_t offset, SegmentDraft& draft) {
   }
   std::erase_if(chunks_, [&](const Chunk& chunk) { return chunk.is_closed && chunk.end <= handed_over_; });
   for (const LoggedFlush& flush : scanner_.take_flushes_before(offset)) draft.flushes.emplace_back(id_, flush);
+  for (const LoggedDeletions& run : scanner_.take_deletions_before(offset)) draft.deletions.emplace_back(id_, run);
 }
 
 }  // namespace guccho::transfer

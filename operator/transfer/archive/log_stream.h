@@ -6,7 +6,7 @@
 #include <thread>
 
 #include "operator/transfer/archive/chain_writer.h"
-#include "operator/transfer/client/topology.h"
+#include "operator/transfer/client/cluster.h"
 #include "operator/transfer/keys/sync.h"
 
 namespace guccho::transfer {
@@ -17,7 +17,7 @@ class LogStream {
   struct Standing {
     Position end;                // of the received bytes; a negative offset: its snapshot is not whole yet
     int64_t first = 0;           // no checkpoint can lie before this offset
-    UnixMillis cut_by{};         // a new stream's snapshot was cut no later
+    Instant cut_by{};            // a new stream's snapshot was cut no later
     uint64_t waiting_bytes = 0;  // in its files
     bool is_linked = false;
     Status link = {};      // the error that ended the last link
@@ -36,6 +36,8 @@ class LogStream {
   // The primary has this offset, so a link that stays silent is dead.
   void expect(int64_t offset) { expected_ = offset; }
   bool has_write_from(int64_t offset) const;
+  // As many as hand_over() would give.
+  uint64_t bytes_before(int64_t offset) const;
   // Gives the draft all bytes before `offset` that no earlier draft has.
   void hand_over(int64_t offset, SegmentDraft& draft);
 

@@ -8,6 +8,19 @@
 #include "operator/transfer/client/connection.h"
 
 namespace guccho::transfer {
+namespace {
+
+std::optional<std::vector<ArchiverReport>> read_archivers(std::string_view reply) {
+  if (!reply.contains("\narchivers:")) return std::nullopt;
+  std::vector<ArchiverReport> out;
+  for (const std::string& word : words_in(info_field(reply, "archivers"))) {
+    const std::vector<std::string> parts = words_in(word, '/');
+    if (parts.size() >= 3) out.push_back({.id = parts[0], .chain = parts[1], .silence = Millis(number_in(parts[2]))});
+  }
+  return out;
+}
+
+}  // namespace
 
 NodeReport NodeReport::read(std::string_view reply) {
   return {.is_owner = info_field(reply, "owner") == "1",
@@ -15,7 +28,9 @@ NodeReport NodeReport::read(std::string_view reply) {
           .memory = static_cast<uint64_t>(number_in(info_field(reply, "data"))),
           .history = std::string(info_field(reply, "replid")),
           .former_history = std::string(info_field(reply, "former")),
-          .fork = number_in(info_field(reply, "fork"))};
+          .fork = number_in(info_field(reply, "fork")),
+          .root = std::string(info_field(reply, "root")),
+          .archivers = read_archivers(reply)};
 }
 
 Status confirm_held(const std::map<std::string, std::string>& held, const NodeReports& later) {

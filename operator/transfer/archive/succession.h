@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 
+#include "node/base/archiver_report.h"
 #include "operator/transfer/backups/segment.h"
 
 namespace guccho::transfer {
@@ -16,6 +17,9 @@ struct NodeReport {
   std::string history = {};
   std::string former_history = {};
   int64_t fork = -1;  // the offset up to which both histories are the same; negative: there is none
+  std::string root = {};
+  // Nullopt: the node is of 0.3.0, and takes no ArchiverReport. Each has only its ID, its chain and its silence.
+  std::optional<std::vector<ArchiverReport>> archivers = std::nullopt;
 
   static NodeReport read(std::string_view reply);
 };

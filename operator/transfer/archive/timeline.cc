@@ -1,4 +1,4 @@
-// A checkpoint waits, is accepted, and goes into a draft. A failover may undo it at each step.
+// A checkpoint waits, is accepted, and goes into a draft. A failover may undo it until then.
 #include "operator/transfer/archive/timeline.h"
 
 #include <algorithm>
@@ -13,6 +13,8 @@ constexpr uint64_t kMostWaitingLog = uint64_t{4} << 30;
 constexpr size_t kMostMomentBytes = size_t{24} << 20;
 constexpr size_t kMostWaitingMoments = 60;
 constexpr size_t kUsualHeadBytes = size_t{256} << 10;
+// A restore fetches whole segments. Only a segment with a single checkpoint has more.
+constexpr uint64_t kMostSegmentBytes = uint64_t{8} << 20;
 
 size_t bytes_of(const Moment& moment) {
   size_t bytes = sizeof moment + moment.times.size() * sizeof(UnixMillis);
@@ -49,9 +51,11 @@ void Timeline::unlink() {
 Status Timeline::follow_failover(StreamId id, const NodeReport& primary) {
   LogStream& stream = streams_.at(id);
   stream.branch(primary.history, primary.fork);
-  const StreamFork& fork = forks_.emplace_back(id, primary.fork);
-  const auto is_undone = [&](const Moment& moment) { return fork.undoes(moment); };
-  std::erase_if(waiting_, is_undone);
+  const auto is_undone = [&](const Moment& moment) {
+    const ShardPoint* shard = moment.find(id);
+    return shard != nullptr && shard->offset > primary.fork;
+  };
+  std::erase_if(waiting_, [&](const Waiting& each) { return is_undone(each.moment); });
   std::erase_if(accepted_, is_undone);
   newest_.shards.clear();
   has_changes_ = true;
@@ -59,16 +63,13 @@ Status Timeline::follow_failover(StreamId id, const NodeReport& primary) {
 }
 
 Status Timeline::add(const HeldShards& held) {
-  const UnixMillis last = waiting_.empty() ? newest() : waiting_.back().times.back();
-  if (last - held.time > Coverage::kLongestInterval) return fail("the clock has gone back");
-  if (held.time <= last) return {};
   std::map<StreamId, std::string> histories;
   bool awaits_snapshot = false;
   for (const auto& [id, stream] : streams_) {
     if (ended_.contains(id)) continue;
     const LogStream::Standing standing = stream.standing();
     // A primary without replicas takes a new ID with its first snapshot, perhaps just now.
-    awaits_snapshot |= (standing.end.offset < 0 && standing.is_linked) || standing.cut_by >= held.time;
+    awaits_snapshot |= (standing.end.offset < 0 && standing.is_linked) || standing.cut_by >= held.taken;
     histories[id] = standing.end.history;
   }
   const Result<Succession> succession = match_streams(histories, held.reports);
@@ -89,16 +90,16 @@ Status Timeline::add(const HeldShards& held) {
     moment.shards.push_back({id, report.history, shard.number("offset"), shard.slots.str(), shard.keys, report.memory});
   }
   if (waiting_.size() == kMostWaitingMoments) waiting_.pop_back();
-  if (status) waiting_.push_back(std::move(moment));
+  if (status) waiting_.push_back({std::move(moment), held.taken});
   return status;
 }
 
-bool Timeline::has_arrived(const Moment& moment) const {
-  return std::ranges::all_of(moment.shards, [&](const ShardPoint& shard) {
+bool Timeline::has_arrived(const Waiting& checkpoint) const {
+  return std::ranges::all_of(checkpoint.moment.shards, [&](const ShardPoint& shard) {
     if (!streams_.contains(shard.stream)) return false;
     const LogStream::Standing standing = streams_.at(shard.stream).standing();
     // A node's offset stands still until its first snapshot.
-    const bool follows_snapshot = shard.offset >= standing.first + (moment.times.front() > standing.cut_by ? 0 : 1);
+    const bool follows_snapshot = shard.offset >= standing.first + (checkpoint.taken > standing.cut_by ? 0 : 1);
     return follows_snapshot && shard.offset <= standing.end.offset;
   });
 }
@@ -110,20 +111,29 @@ bool Timeline::has_same_data(const Moment& moment) const {
   });
 }
 
+// Of a row of checkpoints with the same data, the first and the last keep their offsets, which bound all others.
 void Timeline::accept(const Moment& moment) {
   constexpr size_t kMostTimes = 1000;
   const bool is_same = has_same_data(moment);
   has_changes_ |= !is_same;
   newest_ = moment;
-  const bool repeats = is_same && !accepted_.empty() && accepted_.back().times.size() < kMostTimes;
-  repeats ? accepted_.back().times.push_back(moment.times.front()) : accepted_.push_back(moment);
+  const bool was_repeating = std::exchange(is_repeating_, is_same);
+  if (is_same && was_repeating && accepted_.size() >= 2) {
+    std::vector<UnixMillis>& times = accepted_[accepted_.size() - 2].times;
+    if (times.size() < kMostTimes) {
+      times.push_back(accepted_.back().times.front());
+      accepted_.pop_back();
+    }
+  }
+  accepted_.push_back(moment);
 }
 
 // A checkpoint that a later one overtakes needs bytes that will never come.
 Status Timeline::advance() {
   for (auto each = waiting_.begin(); each != waiting_.end();) {
     if (!has_arrived(*each++)) continue;
-    accept(*std::prev(each));
+    accept(std::prev(each)->moment);
+    newest_taken_ = std::prev(each)->taken;
     each = waiting_.erase(waiting_.begin(), each);
   }
   uint64_t bytes = 0;
@@ -137,10 +147,17 @@ Status Timeline::advance() {
                                                                   : fail("too many checkpoints wait for the store");
 }
 
+uint64_t Timeline::bytes_before(const Moment& moment) const {
+  uint64_t sum = 0;
+  for (const ShardPoint& shard : moment.shards) sum += streams_.at(shard.stream).bytes_before(shard.offset);
+  return sum;
+}
+
 SegmentDraft Timeline::take_draft() {
-  SegmentDraft draft{.forks = std::exchange(forks_, {})};
+  SegmentDraft draft;
   std::map<StreamId, int64_t> ends;
   for (size_t bytes = 0; !accepted_.empty() && bytes < kUsualHeadBytes; accepted_.pop_front()) {
+    if (!draft.moments.empty() && bytes_before(accepted_.front()) > kMostSegmentBytes) break;
     const Moment& moment = draft.moments.emplace_back(std::move(accepted_.front()));
     bytes += bytes_of(moment);
     for (const ShardPoint& shard : moment.shards) ends[shard.stream] = shard.offset;

@@ -15,7 +15,7 @@ class Timeline {
   // Links each stream whose primary the last survey has found. Returns the error of a link that had ended.
   Status relink(const Cluster& cluster, const Checkpointer& survey);
   void unlink();
-  // The checkpoint then waits for its bytes.
+  // The checkpoint then waits for its bytes. Its time is later than all before.
   Status add(const HeldShards& held);
   // Accepts the checkpoints whose bytes have arrived.
   Status advance();
@@ -26,23 +26,30 @@ class Timeline {
   bool has_changes() const { return has_changes_; }
   // The time of the newest checkpoint that was accepted.
   UnixMillis newest() const { return newest_.times.back(); }
+  Instant newest_taken() const { return newest_taken_; }
   // Takes the oldest accepted checkpoints, as many as a segment holds.
   SegmentDraft take_draft();
-  const std::vector<StreamFork>& forks() const { return forks_; }
 
  private:
+  struct Waiting {
+    Moment moment;
+    Instant taken;
+  };
+
   Status follow_failover(StreamId id, const NodeReport& primary);
-  bool has_arrived(const Moment& moment) const;
+  bool has_arrived(const Waiting& checkpoint) const;
   bool has_same_data(const Moment& moment) const;
   void accept(const Moment& moment);
+  uint64_t bytes_before(const Moment& moment) const;
 
   std::map<StreamId, LogStream> streams_;
   std::set<StreamId> ended_;  // they stay until their bytes are in a draft
-  std::deque<Moment> waiting_;
+  std::deque<Waiting> waiting_;
   std::deque<Moment> accepted_;
   Moment newest_;
+  Instant newest_taken_{};
   bool has_changes_ = true;
-  std::vector<StreamFork> forks_;
+  bool is_repeating_ = false;  // the newest checkpoint has the same data as the one before
 };
 
 }  // namespace guccho::transfer

@@ -61,13 +61,13 @@ Status try_backup(Cluster& cluster, Store& store, const Catalog& catalog, const 
                   Manifest manifest, Attempt& attempt) {
   Result<Cut> cut = cut_all_shards(cluster, plan, attempt);
   if (!cut) return error_of(cut);
+  if (const std::string stranger = cluster.stranger().text; !stranger.empty()) attempt.progress().say(stranger);
   manifest.time = cut->time;
-  manifest.nodes = node_ids(cut->topology);
+  manifest.nodes = cut->topology.node_ids();
   for (const ShardCut& each : cut->shards) {
     const int64_t loss = each.shard.number("loss");
     if (loss != 0) manifest.losses.push_back(fmt::format("{:.8}-{}", each.shard.primary.id, loss));
   }
-  link_to_predecessors(manifest, catalog.backups);
   attempt.progress().begin("reading", Progress::Unit::kKeys, 0);
   const auto run = static_cast<uint32_t>(random_seed());
   std::vector<std::unique_ptr<NewFile>> files;
@@ -76,12 +76,15 @@ Status try_backup(Cluster& cluster, Store& store, const Catalog& catalog, const 
                               .slots = each.shard.slots,
                               .node = each.node,
                               .history = each.position.history,
-                              .offset = each.position.offset});
+                              .offset = each.position.offset,
+                              .root = std::string(info_field(each.shard.description, "root")),
+                              .timelines = each.shard.timelines()});
     Result<std::unique_ptr<NewFile>> file = store.create(fmt::format("{}/{}", manifest.id, manifest.files.back().name));
     if (!file) return attempt.give_up(file.error().text);
     files.push_back(std::move(*file));
     attempt.progress().expect_more(each.shard.keys);
   }
+  link_to_predecessors(manifest, catalog.backups);
   if (order.on_cut) order.on_cut(manifest);
   const Status received = attempt.run_at_once(files.size(), [&](size_t i) {
     return receive(cut->shards[i], manifest.packing, *files[i], manifest.files[i], attempt);
@@ -93,9 +96,9 @@ Status try_backup(Cluster& cluster, Store& store, const Catalog& catalog, const 
 // Another cluster's backup with this ID must not pass for ours.
 Status check_owner(const Backup& backup, const Catalog& catalog, Cluster& cluster, std::string own, const Run& run) {
   if (own.empty()) {
-    const Result<Topology> topology = cluster.topology(run.stop);
-    if (!topology) return error_of(topology);
-    own = cluster_of_nodes(catalog.backups, node_ids(*topology));
+    const Result<ClusterIdentity> identity = ask_identity(cluster, run.stop);
+    if (!identity) return error_of(identity);
+    own = cluster_id_of(catalog.backups, *identity);
   } else if (backup.manifest->cluster.empty()) {
     return {};  // 0.2.0 made it, and had no ID to compare
   }
@@ -121,12 +124,6 @@ Result<Backup> read_back(Store& store, const std::string& id, const Run& run) {
 }
 
 }  // namespace
-
-NodeIds node_ids(const Topology& topology) {
-  NodeIds ids;
-  for (const Member& member : topology.members) ids.insert(member.id);
-  return ids;
-}
 
 Result<Backup> back_up(Cluster& cluster, Store& store, const BackupOrder& order, const Run& run) {
   std::string id = order.id;

@@ -2,14 +2,14 @@
 #pragma once
 
 #include "operator/transfer/backups/catalog.h"
-#include "operator/transfer/client/topology.h"
+#include "operator/transfer/client/cluster.h"
 
 namespace guccho::transfer {
 
 struct BackupOrder {
   std::string id;  // empty: the present time
   std::string series;
-  std::string cluster;  // empty: that of the backups that the same nodes made
+  std::string cluster;  // empty: that of the backups that the same cluster made
   std::string loss;     // names a loss of data that the nodes may not know of
   Packing packing = {};
   // For a base of the archive. Each attempt calls `on_cut` before it reads the snapshots.
@@ -19,7 +19,5 @@ struct BackupOrder {
 
 // Returns the backup as the store lists it. If the cluster has one with this ID already, no other is made.
 Result<Backup> back_up(Cluster& cluster, Store& store, const BackupOrder& order, const Run& run);
-
-NodeIds node_ids(const Topology& topology);
 
 }  // namespace guccho::transfer

@@ -15,16 +15,22 @@ namespace {
 
 constexpr uint64_t kLongestManifest = uint64_t{16} << 20;
 
-// The segments can stand in for this file, so its damage is no error.
-std::optional<ChainEnd> read_chain_end(Store& store, const Backup& base) {
-  const StoredFile* stored = base.find(kChainEndName);
+// The files that this reads only add to a backup, so their damage is no error.
+std::string read_note(Store& store, const StoredFile* stored) {
   std::string text;
-  if (stored == nullptr || stored->size > kLongestManifest ||
-      !store.read(*stored, [&](std::string_view bytes) { return text += bytes, Status(); })) {
-    return std::nullopt;
+  const bool is_read = stored != nullptr && stored->size <= kLongestManifest &&
+                       store.read(*stored, [&](std::string_view bytes) { return text += bytes, Status(); });
+  return is_read ? text : "";
+}
+
+void read_notes(Store& store, Backup& backup) {
+  if (Result<ChainEnd> end = parse_chain_end(read_note(store, backup.find(kChainEndName))); end && backup.is_base())
+    backup.chain = {.last_segment = end->last_segment, .coverage = std::move(end->coverage), .is_closed = true};
+  for (const StoredFile& file : backup.files) {
+    if (!file.name.starts_with(backup.name_of(kRollbackPrefix))) continue;
+    if (const std::optional<Rollback> rollback = parse_rollback(read_note(store, &file)))
+      backup.rollbacks.push_back(*rollback);
   }
-  Result<ChainEnd> end = parse_chain_end(text);
-  return end ? std::optional(std::move(*end)) : std::nullopt;
 }
 
 Status read_stored(Store& store, const Input& input, const Run& run, const TakeBytes& take) {
@@ -65,7 +71,8 @@ void look_into(Store& store, Backup& backup) {
   }
   backup.time = manifest->time;
   backup.manifest = std::move(*manifest);
-  if (backup.is_base()) backup.chain = read_chain_end(store, backup);
+  backup.last_stored = stored->modified;
+  read_notes(store, backup);
 }
 
 }  // namespace
@@ -73,6 +80,25 @@ void look_into(Store& store, Backup& backup) {
 const StoredFile* Backup::find(std::string_view file) const {
   const auto found = std::ranges::find(files, name_of(file), &StoredFile::name);
   return found != files.end() ? &*found : nullptr;
+}
+
+std::vector<const ChainTip*> Backup::tips() const {
+  std::vector<const ChainTip*> out;
+  if (chain) out.push_back(&*chain);
+  for (const ChainTip& branch : branches) out.push_back(&branch);
+  return out;
+}
+
+uint64_t Backup::keys_at_stake() const {
+  uint64_t most = chain ? 0 : manifest->keys();
+  for (const ChainTip* tip : tips()) most = std::max({most, tip->coverage.keys, tip->coverage.lost_keys});
+  return most;
+}
+
+Windows Backup::windows() const {
+  Windows all;
+  for (const ChainTip* tip : tips()) all.insert(all.end(), tip->coverage.windows.begin(), tip->coverage.windows.end());
+  return merge_windows(std::move(all));
 }
 
 Result<Catalog> read_catalog(Store& store) {
@@ -83,8 +109,8 @@ Result<Catalog> read_catalog(Store& store) {
   for (StoredFile& file : *files) {
     const size_t begin = file.name.find('/') + 1;
     const std::string_view name = std::string_view(file.name).substr(begin);
-    const bool is_ours =
-        name.starts_with(kManifestName) || name.starts_with(kChainEndName) || name == kHoldName || is_shard_file(name);
+    const bool is_ours = name.starts_with(kManifestName) || name.starts_with(kChainEndName) || name == kHoldName ||
+                         name.starts_with(kRollbackPrefix) || is_shard_file(name);
     (is_ours ? folders[file.name.substr(0, begin == 0 ? 0 : begin - 1)] : out.other).push_back(std::move(file));
   }
   for (auto& [folder, own] : folders) {

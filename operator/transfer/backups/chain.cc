@@ -5,7 +5,6 @@
 
 #include <ranges>
 
-#include "operator/transfer/backups/lineage.h"
 #include "operator/transfer/client/connection.h"
 #include "operator/transfer/store/digest.h"
 
@@ -15,27 +14,6 @@ namespace {
 constexpr size_t kLongestSegmentHead = size_t{16} << 20;
 constexpr uint64_t kMostSegments = 10'000'000;
 constexpr size_t kSegmentsAtOnce = 8;
-
-// Damage at the end leaves the earlier times usable.
-void read_open_chain(Store& store, Backup& base) {
-  constexpr int kMostTries = 5;
-  const Result<ChainReader> reader = ChainReader::open(store, base);
-  if (!reader) {
-    base.chain_problem = reader.error().text;
-    return;
-  }
-  std::string name = reader->last_listed();
-  for (int i = 0; i < kMostTries; ++i, name = reader->last_listed(segment_number(name))) {
-    if (base.chain && segment_number(name) < segment_number(base.chain->last_segment)) return;
-    if (base.chain && name == base.chain->last_segment) return;
-    const Result<SegmentHead> head = reader->read_head(name);
-    if (head) {
-      base.chain = {name, head->coverage};
-      return;
-    }
-    base.chain_problem = head.error().text;
-  }
-}
 
 Status for_each_at_once(size_t count, const Run& run, const std::function<Status(size_t)>& work) {
   Attempt attempt(run);
@@ -55,23 +33,16 @@ Result<ChainReader> ChainReader::open(Store& store, const Backup& base) {
   if (!files) return error_of(files);
   for (const StoredFile& file : *files) {
     std::string name = file.name.substr(out.folder_.size() + 1);
-    if (segment_number(name) != 0) out.sizes_[std::move(name)] = file.size;
+    if (segment_number(name) != 0) out.listed_[std::move(name)] = file;
   }
   return out;
-}
-
-std::string ChainReader::last_listed(uint64_t below) const {
-  for (const auto& [name, size] : std::views::reverse(sizes_)) {
-    if (segment_number(name) < below) return name;
-  }
-  return "";
 }
 
 // Two archivers may each have continued the chain. Where a number stands twice, the next segment says which one counts.
 Result<std::vector<std::string>> ChainReader::names_up_to(const std::string& last) const {
   if (segment_number(last) > kMostSegments) return fail(path_of(last) + ": its number is too great");
   std::vector<std::string> names(segment_number(last));
-  for (const auto& [name, size] : std::views::reverse(sizes_)) {
+  for (const auto& [name, file] : std::views::reverse(listed_)) {
     const uint64_t number = segment_number(name);
     if (number >= names.size() && name != last) continue;
     std::string& chosen = names[number - 1];
@@ -90,10 +61,10 @@ std::unexpected<Error> ChainReader::missing(uint64_t number) const {
 }
 
 Result<SegmentHead> ChainReader::read_stored(const std::string& name, const TakeBytes& body) const {
-  if (!sizes_.contains(name)) return missing(segment_number(name));
+  if (!listed_.contains(name)) return missing(segment_number(name));
   std::string line;
   Sha256 digest;
-  const Status read = store_->read({folder_ + "/" + name, sizes_.at(name)}, [&](std::string_view bytes) -> Status {
+  const Status read = store_->read(listed_.at(name), [&](std::string_view bytes) -> Status {
     if (!line.ends_with('\n')) {
       const size_t size = bytes.contains('\n') ? bytes.find('\n') + 1 : bytes.size();
       line += bytes.substr(0, size);
@@ -130,17 +101,14 @@ Result<SegmentHead> ChainReader::read(const std::string& name, const AgeIdentity
   return checked && !unpacked ? error_of(unpacked) : head;
 }
 
-Result<Catalog> read_catalog_with_chains(Store& store) {
-  Result<Catalog> catalog = read_catalog(store);
-  if (!catalog) return catalog;
-  for (Backup& backup : catalog->backups) {
-    if (backup.is_base() && !(backup.chain && backup.chain->is_final)) read_open_chain(store, backup);
+Result<std::optional<std::string>> find_missing_file(Store& store, const Backup& base, const std::string& last) {
+  const Result<std::vector<StoredFile>> files = store.list_folder(base.folder);
+  if (!files) return error_of(files);
+  std::vector<std::string> wanted = {base.name_of(kManifestName)};
+  for (const BackupFile& file : base.manifest->files) wanted.push_back(base.name_of(file.name));
+  for (const std::string& name : wanted) {
+    if (std::ranges::count(*files, name, &StoredFile::name) == 0) return store.path_of(name) + " is missing";
   }
-  assign_holds(catalog->backups);
-  return catalog;
-}
-
-Result<std::optional<std::string>> find_missing_segment(Store& store, const Backup& base, const std::string& last) {
   const Result<ChainReader> reader = ChainReader::open(store, base);
   const Result<std::vector<std::string>> names = reader ? reader->names_up_to(last) : error_of(reader);
   if (!names) return error_of(names);
@@ -153,16 +121,25 @@ Status verify_chain(Store& store, const Backup& base, const AgeIdentity& identit
   if (!base.chain_problem.empty()) return fail(base.chain_problem);
   if (!base.chain) return {};
   const Result<ChainReader> reader = ChainReader::open(store, base);
-  const auto names = reader ? reader->names_up_to(base.chain->last_segment) : error_of(reader);
-  if (!names) return error_of(names);
+  if (!reader) return error_of(reader);
   TakeBytes take;
   if (identity.can_unpack(base.manifest->packing)) take = [](std::string_view) { return Status(); };
-  run.progress.begin("verifying the log", Progress::Unit::kKeys, names->size());
-  return for_each_at_once(names->size(), run, [&](size_t i) -> Status {
-    run.progress.add(1);
-    const auto head = (*names)[i].empty() ? reader->missing(i + 1) : reader->read((*names)[i], identity, take);
-    return head && i != 0 && head->previous != (*names)[i - 1] ? reader->missing(i) : status_of(head);
-  });
+  std::set<std::string> verified;
+  for (const ChainTip* tip : base.tips()) {
+    const Result<std::vector<std::string>> names = reader->names_up_to(tip->last_segment);
+    if (!names) return error_of(names);
+    run.progress.begin("verifying the log", Progress::Unit::kKeys, names->size());
+    Status good = for_each_at_once(names->size(), run, [&](size_t i) -> Status {
+      run.progress.add(1);
+      const std::string& name = (*names)[i];
+      if (verified.contains(name)) return {};
+      const auto head = name.empty() ? reader->missing(i + 1) : reader->read(name, identity, take);
+      return head && i != 0 && head->previous != (*names)[i - 1] ? reader->missing(i) : status_of(head);
+    });
+    if (!good) return good;
+    verified.insert(names->begin(), names->end());
+  }
+  return {};
 }
 
 Status remove_segments(Store& store, const Backup& base, const Run& run) {

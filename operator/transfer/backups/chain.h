@@ -12,8 +12,8 @@ class ChainReader {
  public:
   static Result<ChainReader> open(Store& store, const Backup& base);
 
-  // The name of the listed segment with the greatest number below `below`; empty: there is none.
-  std::string last_listed(uint64_t below = UINT64_MAX) const;
+  // By name, and so in the order of their numbers.
+  const std::map<std::string, StoredFile>& listed() const { return listed_; }
   // The names of the segments from the first to `last`. An empty name stands for a missing one.
   Result<std::vector<std::string>> names_up_to(const std::string& last) const;
   std::unexpected<Error> missing(uint64_t number) const;
@@ -32,14 +32,12 @@ class ChainReader {
   Store* store_;
   const Backup* base_;
   std::string folder_;
-  std::map<std::string, uint64_t> sizes_;  // by name
+  std::map<std::string, StoredFile> listed_;
 };
 
-// read_catalog() knows only the chains that have ended. This reads the last segment of each other one.
-Result<Catalog> read_catalog_with_chains(Store& store);
-// Returns a message if the store does not list each segment up to `last`.
-Result<std::optional<std::string>> find_missing_segment(Store& store, const Backup& base, const std::string& last);
-// Reads every byte of the segments.
+// Returns a message if the store does not list each file of the base, and each segment up to `last`.
+Result<std::optional<std::string>> find_missing_file(Store& store, const Backup& base, const std::string& last);
+// Reads every byte of the segments, in all branches.
 Status verify_chain(Store& store, const Backup& base, const AgeIdentity& identity, const Run& run);
 Status remove_segments(Store& store, const Backup& base, const Run& run);
 

@@ -40,7 +40,7 @@ Result<const Backup*> choose_cluster(const Catalog& catalog, const NewestBackups
     if (clusters.contains(wish.cluster)) return clusters.at(wish.cluster);
     return fail(fmt::format("it has no backup of the cluster '{}'", wish.cluster));
   }
-  const auto own = clusters.find(cluster_of_nodes(catalog.backups, wish.nodes));
+  const auto own = clusters.find(cluster_id_of(catalog.backups, wish.target));
   // A newer backup of 0.2.0 may be the target's too, made by nodes that were replaced since.
   if (own != clusters.end() && (own->second == newest || !newest->manifest->cluster.empty())) return own->second;
   if (own == clusters.end() && succeeds_all_others(*newest, catalog)) return newest;
@@ -49,7 +49,19 @@ Result<const Backup*> choose_cluster(const Catalog& catalog, const NewestBackups
     list += fmt::format("{}{} (newest: '{}', {} keys)", list.empty() ? "" : ", ", cluster, backup->id(),
                         backup->manifest->keys());
   }
-  return fail(fmt::format("it has backups of several clusters, so name one backup with --id: {:.1500}", list));
+  return fail(fmt::format("it has backups of several clusters, so name one with --cluster-id{}: {:.1500}",
+                          wish.follows_log ? "" : ", or one backup with --id", list));
+}
+
+// A person has given the keys of `fuller` up, and the chosen cluster has had no further loss.
+bool was_rolled_back(const Backup& fuller, const Backup& chosen, uint64_t keys, const Catalog& catalog) {
+  return std::ranges::any_of(fuller.rollbacks, [&](const Rollback& rollback) {
+    const auto is_of_those_nodes = [&](const Backup& backup) {
+      return backup.cluster == chosen.cluster && count_shared(backup.manifest->nodes, rollback.nodes) != 0;
+    };
+    return (rollback.cluster == chosen.cluster || std::ranges::any_of(catalog.backups, is_of_those_nodes)) &&
+           !is_sharp_fall(rollback.keys, keys) && !is_sharp_fall(fuller.keys_at_stake(), rollback.keys_given_up);
+  });
 }
 
 // The backup from before a loss, if the chosen one still shows that loss.
@@ -58,9 +70,10 @@ const Backup* far_fuller_than(const Backup& chosen, uint64_t keys, const Catalog
   const Backup* fuller = nullptr;
   for (const Backup& backup : catalog.backups) {
     if (&backup == &chosen || !backup.is_whole() || !is_sharp_fall(backup.keys_at_stake(), keys)) continue;
+    if (was_rolled_back(backup, chosen, keys, catalog)) continue;
     const bool is_last_of_other = backup.cluster != chosen.cluster && clusters.at(backup.cluster) == &backup;
     if ((backup.cluster == chosen.cluster || minds_predecessor) && (!backup.hold.empty() || is_last_of_other)) {
-      fuller = &backup;
+      if (fuller == nullptr || !outlasts(*fuller, backup)) fuller = &backup;
     }
   }
   return fuller;
@@ -96,15 +109,20 @@ Result<const Backup*> choose(const Catalog& catalog, const Store& store, const W
   if (const Backup* damaged = newer_without_manifest(catalog, *chosen)) return damaged;
   if (newest == nullptr)
     return fail(fmt::format("{} has no {}backup", place, catalog.backups.empty() ? "" : "finished "));
+  if (wish.follows_log) {
+    chosen = newest_state(catalog.backups,
+                          [cluster = (*chosen)->cluster](const Backup& each) { return each.cluster == cluster; });
+  }
   const Backup& backup = **chosen;
   const uint64_t keys = wish.follows_log && backup.chain ? backup.chain->coverage.keys : backup.manifest->keys();
   const Backup* fuller = far_fuller_than(
       backup, keys, catalog, clusters,
       wish.cluster.empty() && (succeeds_all_others(backup, catalog) || follows_all_other_chains(backup, catalog)));
   if (fuller == nullptr || !wish.is_for_restore) return chosen;
-  return fail(fmt::format("{}: the newest backup, '{}', has {} keys, and the earlier '{}' has {}. Name {}", place,
-                          backup.id(), keys, fuller->id(), fuller->keys_at_stake(),
-                          fuller->chain ? "a time with --at" : "one with --id"));
+  return fail(
+      fmt::format("{}: the newest {}, '{}', has {} keys, and the earlier '{}' has {}. Name {}", place,
+                  wish.follows_log ? "state" : "backup", backup.id(), keys, fuller->id(), fuller->keys_at_stake(),
+                  fuller->chain ? "a time with --at, or the end of either with --at latest --id ID" : "one with --id"));
 }
 
 }  // namespace guccho::transfer

@@ -54,7 +54,8 @@ Result<Manifest> manifest_of(const nlohmann::json& json) {
     const Result<SlotSet> slots = parse_slots(file.at("slots").get<std::string>());
     if (!slots) return std::unexpected(slots.error());
     out.files.push_back({file.at("name"), file.at("bytes"), file.at("sha256"), *slots, file.at("keys"), file.at("node"),
-                         file.value("replicationId", ""), file.value("offset", int64_t{0})});
+                         file.value("replicationId", ""), file.value("offset", int64_t{0}), file.value("root", ""),
+                         file.value("timelines", std::vector<std::string>())});
     if (out.files.back().offset < 0) return fail("it has a negative offset");
     if (!is_plain_name(out.files.back().name)) return fail("it names a file outside of its folder");
     unowned -= *slots;
@@ -79,6 +80,20 @@ uint64_t Manifest::bytes() const {
   return sum;
 }
 
+ClusterIdentity Manifest::identity() const {
+  ClusterIdentity out{nodes};
+  for (const BackupFile& file : files) {
+    if (!file.root.empty()) out.roots.insert(file.root);
+    if (!file.history.empty()) out.timelines.insert(timeline_of(file.history));
+  }
+  return out;
+}
+
+std::string timeline_of(const std::string& history) {
+  constexpr size_t kDigits = 16;
+  return history.substr(0, kDigits);
+}
+
 std::string print_manifest(const Manifest& manifest) {
   nlohmann::ordered_json files = nlohmann::ordered_json::array();
   for (const BackupFile& file : manifest.files) {
@@ -87,8 +102,11 @@ std::string print_manifest(const Manifest& manifest) {
                      {"sha256", file.sha256},
                      {"slots", file.slots.str()},
                      {"keys", file.keys},
-                     {"node", file.node}});
-    if (manifest.is_base) files.back().update({{"replicationId", file.history}, {"offset", file.offset}});
+                     {"node", file.node},
+                     {"replicationId", file.history},
+                     {"offset", file.offset},
+                     {"root", file.root},
+                     {"timelines", file.timelines}});
   }
   nlohmann::ordered_json json = {{"version", kManifestVersion},
                                  {"id", manifest.id},

@@ -1,7 +1,6 @@
 // The file that makes a folder of RDB files a backup. docs/backup.md has the format.
 #pragma once
 
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,6 +8,7 @@
 #include "node/base/result.h"
 #include "node/base/time.h"
 #include "node/slots/slots.h"
+#include "operator/transfer/client/kinship.h"
 #include "operator/transfer/store/packing.h"
 
 namespace guccho::transfer {
@@ -22,12 +22,12 @@ struct BackupFile {
   SlotSet slots;  // its other keys do not count
   uint64_t keys = 0;
   std::string node;  // the ID of the node that made the snapshot
-  // Of a base: the snapshot's place in its shard's log.
+  // The snapshot's place in its shard's log. Up to 0.3.0, only a base has the first two, and no file has the others.
   std::string history = {};
   int64_t offset = 0;
+  std::string root = {};
+  std::vector<std::string> timelines = {};
 };
-
-using NodeIds = std::set<std::string>;
 
 struct Manifest {
   std::string id;
@@ -46,12 +46,15 @@ struct Manifest {
 
   uint64_t keys() const;
   uint64_t bytes() const;
+  ClusterIdentity identity() const;
 };
 
 std::string print_manifest(const Manifest& manifest);
 // Also checks that each slot belongs to exactly one file.
 Result<Manifest> parse_manifest(std::string_view text);
 
+// The name of the timeline with this replication ID.
+std::string timeline_of(const std::string& history);
 // IDs and series: letters, digits, '-', '_' and '.', with a letter or a digit first.
 bool is_plain_name(std::string_view name);
 // Two runs with one ID never write the same file.

@@ -1,6 +1,8 @@
 // Removes backups from a store, after it has checked those that replace them.
 #pragma once
 
+#include <map>
+
 #include "operator/transfer/backups/retention.h"
 
 namespace guccho::transfer {
@@ -14,7 +16,10 @@ struct PruneOrder {
 
 struct Pruned {
   std::vector<std::string> removed;
-  std::vector<std::pair<std::string, std::string>> held;  // the IDs and the reasons, the newest first
+  std::vector<std::pair<std::string, std::string>> held;         // the IDs and the reasons, the newest first
+  std::vector<std::pair<std::string, std::string>> spared = {};  // old chains that stay for now, and why
+  // The number of backups that the order does not cover, by their cluster and their series.
+  std::map<std::pair<std::string, std::string>, size_t> left_out = {};
 };
 
 // Removes nothing unless a backup that stays passes verify().

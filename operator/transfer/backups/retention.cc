@@ -6,15 +6,24 @@
 
 #include <algorithm>
 
+#include "operator/transfer/backups/lineage.h"
+
 namespace guccho::transfer {
 namespace {
 
 // A younger file may belong to a backup that still runs.
 constexpr std::chrono::hours kLeftoverAge{24};
 
-// The number of newest backups that reach back by `window`. An interval counts as twice the median at most, so a
-// clock that jumps ahead costs one backup.
-size_t count_within(const std::vector<Backup*>& whole, Millis window) {
+// A jump of the clock ends a window, so this much time has surely passed.
+Millis time_covered_by(const Backup& backup) {
+  Millis sum{0};
+  for (const auto& [first, last] : backup.windows()) sum += last - first;
+  return sum;
+}
+
+// The number of newest backups that reach back by `keep_for`. A long interval counts only as far as the median, the
+// schedule or a chain's checkpoints explain it, so a clock that jumps ahead costs one backup.
+size_t count_within(const std::vector<Backup*>& whole, const Retention& retention) {
   std::vector<Millis> intervals;  // the newest first
   for (size_t i = whole.size() - 1; i > 0; --i) {
     intervals.push_back(std::max(whole[i]->time - whole[i - 1]->time, Millis(0)));
@@ -22,9 +31,10 @@ size_t count_within(const std::vector<Backup*>& whole, Millis window) {
   if (intervals.empty()) return 1;
   std::vector<Millis> sorted = intervals;
   std::ranges::sort(sorted);
-  const Millis longest = 2 * sorted[(sorted.size() - 1) / 2];
+  const Millis longest = std::max(2 * sorted[(sorted.size() - 1) / 2], retention.usual_interval);
   size_t count = 1;
-  for (Millis age{0}; age < window && count < whole.size(); ++count) age += std::min(intervals[count - 1], longest);
+  for (Millis age{0}; age < retention.keep_for && count < whole.size(); ++count)
+    age += std::min(intervals[count - 1], std::max(longest, time_covered_by(*whole[whole.size() - 1 - count])));
   return count;
 }
 
@@ -43,10 +53,28 @@ size_t count_for_keep(const std::vector<Backup*>& whole, size_t keep) {
 bool is_part_of(const Backup& backup, const StoredFile& file) {
   const auto is_it = [&](const BackupFile& promised) { return backup.name_of(promised.name) == file.name; };
   return file.name == backup.name_of(kManifestName) || file.name == backup.name_of(kChainEndName) ||
-         std::ranges::any_of(backup.manifest->files, is_it);
+         file.name.starts_with(backup.name_of(kRollbackPrefix)) || std::ranges::any_of(backup.manifest->files, is_it);
+}
+
+// Null: the old chain can go. Of two archivers, the one with the older base may have stored the later writes.
+const char* reason_to_spare(const Backup& old, const Backup& oldest_kept, const std::vector<Backup*>& whole,
+                            const Retention& retention, std::span<const Backup> backups) {
+  if (retention.live_chains.contains(old.id()) || is_live(old, backups)) return "an archiver may still write it";
+  const bool outlasts_a_kept_one =
+      old.chain && std::ranges::any_of(whole, [&](const Backup* later) {
+        return later > &old && (later >= &oldest_kept || !later->hold.empty()) && has_later_writes(old, *later);
+      });
+  return outlasts_a_kept_one ? "it has later writes than a chain that stays" : nullptr;
 }
 
 }  // namespace
+
+bool is_live(const Backup& base, std::span<const Backup> backups) {
+  const UnixMillis store_time = std::ranges::max_element(backups, {}, &Backup::last_stored)->last_stored;
+  return std::ranges::any_of(base.tips(), [&](const ChainTip* tip) {
+    return !tip->is_closed && store_time - tip->stored < kLiveChainSilence;
+  });
+}
 
 RetentionPlan plan_retention(std::span<Backup> backups, const Retention& retention) {
   std::vector<Backup*> own;
@@ -58,12 +86,15 @@ RetentionPlan plan_retention(std::span<Backup> backups, const Retention& retenti
     if (backup.is_whole()) whole.push_back(&backup);
   }
   if (whole.empty()) return {};
-  const size_t kept = std::max(count_for_keep(whole, retention.keep), count_within(whole, retention.keep_for));
+  const size_t kept = std::max(count_for_keep(whole, retention.keep), count_within(whole, retention));
   const Backup* oldest_kept = kept <= whole.size() ? whole[whole.size() - kept] : own.front();
   RetentionPlan plan;
   bool follows_expired = false;
   for (Backup* backup : own) {
-    const bool expires = backup < oldest_kept && backup->hold.empty();
+    const bool is_old = backup < oldest_kept && backup->hold.empty();
+    const char* reason = is_old ? reason_to_spare(*backup, *oldest_kept, whole, retention, backups) : nullptr;
+    const bool expires = is_old && reason == nullptr;
+    if (reason != nullptr) plan.spared.emplace_back(backup, reason);
     const bool replaces = backup->is_whole() && (backup == whole.back() || !backup->hold.empty());
     if (expires) plan.expired.push_back(backup);
     if (replaces && (follows_expired || (backup == whole.back() && !plan.expired.empty()))) {

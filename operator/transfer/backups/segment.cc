@@ -43,8 +43,18 @@ SegmentJson json_of(const Coverage& coverage) {
                      {"keys", coverage.keys},
                      {"lostKeys", coverage.lost_keys}};
   for (const auto& [first, last] : coverage.windows) out["windows"].push_back({json_of(first), json_of(last)});
-  for (const auto& [all, before, after] : coverage.flushes)
+  for (const auto& [all, before, after, database] : coverage.flushes) {
     out["flushes"].push_back({{"all", all}, {"before", json_of(before)}, {"after", json_of(after)}});
+    if (database) out["flushes"].back()["database"] = *database;
+  }
+  for (const Coverage::Deletion& each : coverage.deletions) {
+    out["deletions"].push_back({{"before", json_of(each.before)},
+                                {"after", json_of(each.after)},
+                                {"keysBefore", each.keys_before},
+                                {"keysAfter", each.keys_after},
+                                {"databases", each.databases}});
+  }
+  if (!coverage.left_timelines.empty()) out["leftTimelines"] = coverage.left_timelines;
   return out;
 }
 
@@ -54,8 +64,18 @@ Coverage coverage_from(const SegmentJson& json) {
                .lost_keys = count_from(json.at("lostKeys"))};
   for (const SegmentJson& each : json.at("windows"))
     out.windows.push_back({time_from(each.at(0)), time_from(each.at(1))});
-  for (const SegmentJson& each : json.at("flushes"))
+  for (const SegmentJson& each : json.at("flushes")) {
     out.flushes.push_back({each.at("all"), time_from(each.at("before")), time_from(each.at("after"))});
+    if (each.contains("database")) out.flushes.back().database = count_from(each.at("database"));
+  }
+  for (const SegmentJson& each : json.value("deletions", SegmentJson::array())) {
+    const uint64_t keys = count_from(each.at("keysBefore"));
+    out.deletions.push_back(
+        {time_from(each.at("before")), time_from(each.at("after")), keys, count_from(each.at("keysAfter"), keys)});
+    for (const SegmentJson& database : each.at("databases"))
+      out.deletions.back().databases.insert(count_from(database));
+  }
+  out.left_timelines = json.value("leftTimelines", std::vector<std::string>());
   return out;
 }
 
@@ -95,11 +115,14 @@ Result<SegmentHead> head_from(const SegmentJson& json) {
   for (const SegmentJson& each : json.at("checkpoints")) out.moments.push_back(moment_from(each));
   const auto is_empty = [](const Moment& moment) { return moment.times.empty() || moment.shards.empty(); };
   if (out.moments.empty() || std::ranges::any_of(out.moments, is_empty)) return fail("it lacks a checkpoint");
+  std::vector<UnixMillis> times;
+  for (const Moment& moment : out.moments) times.insert(times.end(), moment.times.begin(), moment.times.end());
+  if (!std::ranges::is_sorted(times)) return fail("its checkpoints are out of order");
   return out;
 }
 
 Result<ChainEnd> end_from(const SegmentJson& json) {
-  return ChainEnd{json.at("lastSegment"), coverage_from(json.at("coverage")), json.at("final")};
+  return ChainEnd{json.at("lastSegment"), coverage_from(json.at("coverage"))};
 }
 
 std::string print_with_version(SegmentJson json) {
@@ -157,9 +180,9 @@ Result<SegmentHead> parse_segment_head(std::string_view line) {
   return parse_with_version(line, head_from);
 }
 
+// Programs of 0.3.0 need the field "final". If it is true, they look for no further segment.
 std::string print_chain_end(const ChainEnd& end) {
-  return print_with_version(
-      {{"lastSegment", end.last_segment}, {"coverage", json_of(end.coverage)}, {"final", end.is_final}});
+  return print_with_version({{"lastSegment", end.last_segment}, {"coverage", json_of(end.coverage)}, {"final", false}});
 }
 
 Result<ChainEnd> parse_chain_end(std::string_view text) {

@@ -50,10 +50,10 @@ struct SegmentHead {
   uint64_t log_bytes = 0;            // likewise
 };
 
+// The content of chain.json: an archiver has stopped here. Another one may have stored more.
 struct ChainEnd {
   std::string last_segment = {};  // empty: the chain is only its base
   Coverage coverage = {};
-  bool is_final = false;  // false: an archiver has stopped here, and the next one may have gone on
 };
 
 // The head that a segment 0 would have.

@@ -1,3 +1,3 @@
 guccho_library(guccho_transfer_client
-  SOURCES connection.cc server.cc topology.cc
+  SOURCES cluster.cc connection.cc kinship.cc server.cc topology.cc
   DEPS guccho_base guccho_net guccho_resp guccho_slots fmt::fmt)

@@ -59,6 +59,15 @@ int64_t number_in(std::string_view text) {
   return number;
 }
 
+std::vector<std::string> words_in(std::string_view text, char separator) {
+  std::vector<std::string> out;
+  while (!text.empty()) {
+    out.emplace_back(text.substr(0, text.find(separator)));
+    text.remove_prefix(std::min(text.size(), out.back().size() + 1));
+  }
+  return out;
+}
+
 bool pause_for(const std::stop_token& stop, Micros time) {
   std::mutex mutex;
   std::unique_lock lock(mutex);

@@ -3,6 +3,7 @@
 
 #include <stop_token>
 #include <string_view>
+#include <vector>
 
 #include "node/net/client.h"
 #include "node/resp/reply_reader.h"
@@ -26,6 +27,7 @@ bool is_login_refusal(const Error& error);
 
 // 0 for a text that begins with no number.
 int64_t number_in(std::string_view text);
+std::vector<std::string> words_in(std::string_view text, char separator = ' ');
 
 // False: a stop was requested.
 bool pause_for(const std::stop_token& stop, Micros time);

@@ -1,4 +1,4 @@
-// Reading CLUSTER NODES, and reaching its members.
+// Reading CLUSTER NODES.
 #include "operator/transfer/client/topology.h"
 
 #include <fmt/format.h>
@@ -9,8 +9,6 @@
 
 namespace guccho::transfer {
 namespace {
-
-constexpr Millis kTopologyPatience{3000};
 
 // Takes the text up to the separator off the front.
 std::string_view take_until(std::string_view& text, char separator) {
@@ -73,16 +71,6 @@ Result<Topology> as_single_server(Connection& node, const Address& asked, const 
   return Topology{{{.address = asked, .is_myself = true, .is_primary = true, .slots = all_slots()}}};
 }
 
-Result<Connection> open_member(const Server& server, const std::string& id, const std::stop_token& stop,
-                               Millis patience) {
-  Result<Connection> connection = open_connection(server, stop, patience);
-  if (!connection || id.empty()) return connection;
-  const Result<std::string_view> reply = connection->call({"CLUSTER", "MYID"});
-  if (!reply) return std::unexpected(reply.error());
-  if (resp::text_of(*reply) != id) return fail(fmt::format("{}: another node answers there", connection->name()));
-  return connection;
-}
-
 }  // namespace
 
 SlotSet all_slots() {
@@ -95,6 +83,12 @@ Result<SlotSet> parse_slots(std::string_view text) {
     if (const Status added = add_range(take_until(text, ' '), out); !added) return std::unexpected(added.error());
   }
   return out;
+}
+
+NodeIds Topology::node_ids() const {
+  NodeIds ids;
+  for (const Member& member : members) ids.insert(member.id);
+  return ids;
 }
 
 const Member& Topology::myself() const {
@@ -120,7 +114,8 @@ Result<Topology> parse_topology(std::string_view text, const Address& asked) {
     if (added.is_myself && added.address.host.empty()) added.address.host = asked.host;
   }
   // A node of ours that runs alone serves all slots, and shows none while it is empty.
-  if (out.members.size() == 1 && out.members[0].slots.empty()) out.members[0].slots = all_slots();
+  out.is_bare = out.members.size() == 1 && out.members[0].slots.empty();
+  if (out.is_bare) out.members[0].slots = all_slots();
   if (std::ranges::count_if(out.members, &Member::is_myself) == 1) return out;
   return fail(fmt::format("{}: CLUSTER NODES does not name the node itself", asked.str()));
 }
@@ -136,59 +131,6 @@ Result<Topology> ask_topology(Connection& node, const Address& asked) {
   }
   if (!nodes) return std::unexpected(nodes.error());
   return parse_topology(resp::text_of(*nodes), asked);
-}
-
-Result<Topology> Cluster::topology(const std::stop_token& stop) {
-  Result<Connection> seed = open_connection(seed_, stop, kTopologyPatience);
-  Result<Topology> found = seed ? ask_topology(*seed, seed_.address) : std::unexpected(seed.error());
-  std::unique_lock lock(mutex_);
-  if (found) at_seed_ = found->myself().id;
-  const std::vector<Member> known = found ? std::vector<Member>() : known_;
-  lock.unlock();
-  for (const Member& member : known) {
-    if (found || member.id.empty() || member.address == seed_.address) continue;
-    Result<Connection> node = connect(member, stop, kTopologyPatience);
-    if (!node) continue;
-    if (Result<Topology> other = ask_topology(*node, member.address)) found = std::move(other);
-  }
-  lock.lock();
-  if (found) known_ = found->members;
-  std::erase_if(reached_, [&](const auto& each) { return std::ranges::count(known_, each.first, &Member::id) == 0; });
-  return found;
-}
-
-std::vector<Address> Cluster::addresses_of(const Member& member) const {
-  const std::lock_guard lock(mutex_);
-  std::vector<Address> out;
-  const auto add = [&](const Address& address) {
-    if (std::ranges::count(out, address) == 0) out.push_back(address);
-  };
-  // Behind a mapped port, a node's own address may lead to an unrelated server, which should not get the password.
-  if (member.id == at_seed_ && known_.size() == 1) add(seed_.address);
-  add(member.address);
-  if (!member.host_name.empty()) add({member.host_name, member.address.port});
-  if (member.id == at_seed_) add(seed_.address);
-  if (const auto last = reached_.find(member.id); last != reached_.end())
-    std::ranges::stable_partition(out, [&](const Address& address) { return address == last->second; });
-  return out;
-}
-
-Result<Connection> Cluster::connect(const Member& member, const std::stop_token& stop, Millis patience) const {
-  Server server = seed_;
-  server.announced_name = member.host_name;
-  server.cluster_name = seed_.address.host;
-  Error error;
-  for (const Address& address : addresses_of(member)) {
-    server.address = address;
-    Result<Connection> connection = open_member(server, member.id, stop, patience);
-    if (connection) {
-      const std::lock_guard lock(mutex_);
-      reached_[member.id] = address;
-      return connection;
-    }
-    if (address == member.address) error = connection.error();
-  }
-  return std::unexpected(error);
 }
 
 }  // namespace guccho::transfer

@@ -1,1 +1,1 @@
-guccho_library(guccho_transfer_merge SOURCES key_pipelines.cc merge.cc payloads.cc DEPS guccho_transfer)
+guccho_library(guccho_transfer_merge SOURCES field_shift.cc key_pipelines.cc merge.cc payloads.cc DEPS guccho_transfer)

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "operator/transfer/attempt.h"
-#include "operator/transfer/client/topology.h"
+#include "operator/transfer/client/cluster.h"
 #include "operator/transfer/merge/payloads.h"
 
 namespace guccho::transfer {

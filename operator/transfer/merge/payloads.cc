@@ -10,6 +10,7 @@
 #include "node/rdb/writer.h"
 #include "node/types/string/codec.h"
 #include "operator/transfer/attempt.h"
+#include "operator/transfer/merge/field_shift.h"
 
 namespace guccho::transfer {
 
@@ -29,7 +30,7 @@ class Payloads::Sink final : public KeySink, private rdb::ValueTap {
  private:
   void begin_value(const rdb::Record& head, uint8_t type, int version) override {
     if (!wants(head.key)) return;
-    const int64_t expiry = head.expiry ? std::max<int64_t>(head.expiry->time_since_epoch().count(), 1) : 0;
+    const int64_t expiry = head.expiry ? shifted_expiry(head.expiry->time_since_epoch().count(), into_.shift_) : 0;
     open_ = {{.number = into_.count_,
               .db = database().value,
               .expiry = expiry,
@@ -38,11 +39,15 @@ class Payloads::Sink final : public KeySink, private rdb::ValueTap {
              head.key};
     version_ = static_cast<uint16_t>(version);
     crc_ = 0;
-    value_bytes(std::string(1, static_cast<char>(type)));
+    if (into_.shift_ != Millis(0) && FieldShift::takes(type)) fields_.emplace(type, into_.shift_);
+    keep(std::string(1, static_cast<char>(fields_ ? FieldShift::kNewType : type)));
   }
 
   void value_bytes(std::string_view bytes) override {
-    if (!open_) return;
+    if (open_) fields_ ? keep(fields_->feed(bytes)) : keep(bytes);
+  }
+
+  void keep(std::string_view bytes) {
     crc_ = crc64(crc_, bytes);
     open_->facts.bytes += bytes.size();
     into_.append(into_.values_, bytes);
@@ -51,6 +56,8 @@ class Payloads::Sink final : public KeySink, private rdb::ValueTap {
   // The reader passes no empty collection to take(), and RESTORE would refuse one.
   void end_value() override {
     if (!open_) return;
+    if (fields_) keep(fields_->finish());
+    fields_.reset();
     std::string footer;
     rdb::append_little_endian(footer, version_);
     rdb::append_little_endian(footer, crc64(crc_, footer));
@@ -81,6 +88,7 @@ class Payloads::Sink final : public KeySink, private rdb::ValueTap {
 
   Payloads& into_;
   std::optional<Payload> open_;
+  std::optional<FieldShift> fields_;
   uint16_t version_ = 0;
   uint64_t crc_ = 0;
 };

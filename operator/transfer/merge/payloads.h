@@ -29,6 +29,8 @@ class Payloads {
   Payloads(const Selection& selection, bool skips_modules);
 
   const Selection& selection() const { return selection_; }
+  // Before the first sink. The files must be those of a backup.
+  void shift_expiries(Millis shift) { shift_ = shift; }
   // A sink that adds the selected keys of these slots. One sink at a time.
   std::unique_ptr<KeySink> sink(const SlotSet& slots);
   // After the last sink. Fails for a pattern or a database without a key in `source`.
@@ -58,6 +60,7 @@ class Payloads {
   Selection unmatched_;
   const UnixMillis now_;
   const bool skips_modules_;
+  Millis shift_{0};
   SkippedModules skipped_;
   Status status_;  // the first error of the files
   Buffered index_;

@@ -25,7 +25,8 @@ uint64_t PointInTime::bytes() const {
 }
 
 Status PointInTime::fetch(Attempt& attempt) {
-  Result<ShardLogs> logs = fetch_shard_logs(store_, base_, time_, identity_, {attempt.stop(), attempt.progress()});
+  Result<ShardLogs> logs =
+      fetch_shard_logs(store_, base_, checkpoint_, identity_, {attempt.stop(), attempt.progress()});
   if (!logs) return error_of(logs);
   logs_ = std::move(*logs);
   attempt.progress().begin("checking", Progress::Unit::kBytes, bytes());

@@ -9,11 +9,10 @@ namespace guccho::transfer {
 
 class PointInTime final : public RestoreData {
  public:
-  // `time` lies in a window of the base's chain.
-  PointInTime(Store& store, Backup base, UnixMillis time, AgeIdentity identity)
-      : store_(store), base_(std::move(base)), time_(time), identity_(std::move(identity)) {}
+  PointInTime(Store& store, Backup base, FoundCheckpoint checkpoint, AgeIdentity identity)
+      : store_(store), base_(std::move(base)), checkpoint_(std::move(checkpoint)), identity_(std::move(identity)) {}
 
-  std::string name() const override { return base_.id() + " " + time_text(time_); }
+  std::string name() const override { return base_.id() + " " + time_text(checkpoint_.time()); }
   void describe(Restored& result) const override;
   Status check(const std::optional<store::PackedLimits>& packing, Attempt& attempt) override;
   Status select(Payloads& payloads, Attempt& attempt) override;
@@ -49,7 +48,7 @@ class PointInTime final : public RestoreData {
 
   Store& store_;
   const Backup base_;
-  const UnixMillis time_;
+  const FoundCheckpoint checkpoint_;
   const AgeIdentity identity_;
   ShardLogs logs_;
   std::deque<Checked> checked_;                                        // by shard

@@ -6,12 +6,12 @@
 #include <algorithm>
 #include <thread>
 
-#include "operator/transfer/backups/backup.h"
-#include "operator/transfer/restore/contents.h"
+#include "node/base/clock.h"
 #include "operator/transfer/restore/decisions.h"
+#include "operator/transfer/restore/expiries.h"
 #include "operator/transfer/restore/held_store.h"
-#include "operator/transfer/restore/point_in_time.h"
-#include "operator/transfer/restore/restore_time.h"
+#include "operator/transfer/restore/source.h"
+#include "operator/transfer/restore/state_choice.h"
 #include "operator/transfer/target/rights.h"
 #include "operator/transfer/target/target.h"
 
@@ -20,49 +20,22 @@ namespace {
 
 using MarkState = IntakeMark::State;
 
-using DataPointer = Result<std::unique_ptr<RestoreData>>;
-
-DataPointer contents_of(Result<Origin> origin, Store& store, const RestoreOrder& order) {
-  if (!origin) return error_of(origin);
-  return std::make_unique<Contents>(store, std::move(*origin), order.skips_modules);
-}
-
-// Null: the place is empty, and that is no error.
-DataPointer find_data(Store& store, Cluster& cluster, const RestoreOrder& order, const Run& run) {
-  const Result<Catalog> catalog = order.id.empty() ? read_catalog_with_chains(store) : read_catalog(store);
-  if (!catalog) return error_of(catalog);
-  if (order.may_be_missing && catalog->backups.empty() && catalog->other.empty()) return nullptr;
-  if (catalog->backups.empty() && order.id.empty() && !order.time)
-    return contents_of(origin_of_files(catalog->other, store, run), store, order);
-  Wish wish{.id = order.id, .cluster = order.cluster};
-  const Status asked = repeat(run, [&](Attempt& attempt) {
-    const Result<Topology> topology = cluster.topology(attempt.stop());
-    if (topology) wish.nodes = node_ids(*topology);
-    return status_of(topology);
-  });
-  if (!asked) return error_of(asked);
-  if (order.time) {
-    const Result<Backup> base = choose_chain(*catalog, store, wish, *order.time);
-    if (!base) return error_of(base);
-    const UnixMillis time = std::min(*order.time, base->chain->coverage.windows.back().last);
-    return std::make_unique<PointInTime>(store, *base, time, order.identity);
-  }
-  const Result<const Backup*> backup = choose(*catalog, store, wish);
-  if (backup && (*backup)->is_base() && order.id.empty())
-    run.progress.say("this is the base of an archive. --at latest also brings the writes after it");
-  return contents_of(backup ? origin_of_backup(**backup, store, order.identity) : error_of(backup), store, order);
-}
-
 class Restorer {
  public:
-  Restorer(Cluster& cluster, const RestoreOrder& order, RestoreData& data)
-      : cluster_(cluster), order_(order), data_(data), claim_(data.name(), MarkState::kRestoring, order.replaces) {}
+  Restorer(Cluster& cluster, const RestoreOrder& order, const RestoreSource& source)
+      : cluster_(cluster),
+        order_(order),
+        source_(source),
+        data_(*source.data),
+        claim_(data_.name() + (order.shifts_ttl ? " shifted" : ""), MarkState::kRestoring, order.replaces) {}
 
   Status try_once(Attempt& attempt) {
     Result<Target> target = Target::open(cluster_, attempt);
     if (!target) return error_of(target);
     if (!is_written_) {
-      result_ = {.outcome = order_.is_dry_run ? Restored::Outcome::kWouldRestore : Restored::Outcome::kRestored};
+      result_ = {.outcome = order_.is_dry_run ? Restored::Outcome::kWouldRestore : Restored::Outcome::kRestored,
+                 .cluster = source_.cluster,
+                 .time = source_.time};
       data_.describe(result_);
       result_.keys = target->keys();
     }
@@ -120,6 +93,8 @@ class Restorer {
 
   // Changes nothing.
   Status check(const std::vector<Shard>& shards, Attempt& attempt) {
+    if (const Status sees = check_sees_expired(shards); !sees && order_.shifts_ttl)
+      return attempt.give_up("--shift-ttl needs newer nodes: " + sees.error().text);
     Result<std::vector<Room>> rooms = ask_rooms(cluster_, shards, attempt.stop());
     if (!rooms) return error_of(rooms);
     rooms_ = std::move(*rooms);
@@ -128,6 +103,7 @@ class Restorer {
       if (Status checked = data_.check(packing, attempt); !checked) return checked;
     }
     data_.describe(result_);
+    if (order_.shifts_ttl) result_.keys += std::exchange(result_.expired, 0);
     result_.keys_to_delete = 0;
     for (const Shard& shard : shards) result_.keys_to_delete += shard.keys;
     const Status fits = attempt.give_up_unless(check_rooms(attempt.progress()));
@@ -157,6 +133,7 @@ class Restorer {
       for (size_t i = 0; i < data_.readers() && status; ++i) status = data_.write(i, feed, attempt);
       return status;
     });
+    if (allowed && order_.shifts_ttl) allowed = rehearse(cluster_, shards, attempt, try_expiry_commands);
     if (!allowed || result_.commands == 0) return allowed;
     return rehearse(cluster_, shards, attempt, [&](Feed& feed) { return data_.try_commands(feed, attempt); });
   }
@@ -171,17 +148,34 @@ class Restorer {
     Feed eraser(cluster_, shards, attempt);
     if (Status erased = erase(eraser); !erased) return erased;
     attempt.progress().begin("writing", Progress::Unit::kBytes, data_.bytes());
-    return attempt.run_at_once(data_.readers(), [&](size_t reader) {
+    const Status written = attempt.run_at_once(data_.readers(), [&](size_t reader) {
       Feed feed(cluster_, shards, attempt);
       return data_.write(reader, feed, attempt);
     });
+    return written ? settle_expiries(shards, attempt) : written;
+  }
+
+  Status settle_expiries(const std::vector<Shard>& shards, Attempt& attempt) {
+    if (order_.shifts_ttl) {
+      const Result<uint64_t> expired = shift_expiries(cluster_, shards, *source_.time, attempt);
+      result_.expired = expired.value_or(0);
+      return status_of(expired);
+    }
+    // The check of a snapshot has counted them, but commands change the times.
+    if (!result_.checkpoint && result_.commands == 0) return {};
+    const Run run{attempt.stop(), attempt.progress()};
+    Attempt own(run);
+    const Result<uint64_t> expired = count_expired(cluster_, shards, own);
+    if (!expired) attempt.progress().say("the expired keys were not counted: " + expired.error().text);
+    result_.expired = expired.value_or(0);
+    return {};
   }
 
   Status finish(Target& target, Attempt& attempt) {
     constexpr Millis kForReplicas{20'000};
     if (const uint64_t expected = data_.expected_keys().value_or(target.keys()); expected != target.keys())
       return attempt.give_up(fmt::format("the files have {} keys, and the cluster has {}", expected, target.keys()));
-    result_.keys = target.keys() - result_.expired;
+    result_.keys = target.keys() - std::min(result_.expired, target.keys());
     attempt.progress().begin("replicating", Progress::Unit::kKeys, 0);
     Status status = target.set_states([](const Shard&) { return MarkState::kComplete; });
     if (status) status = status_of(target.wait_for_replicas(kForReplicas));
@@ -200,6 +194,7 @@ class Restorer {
 
   Cluster& cluster_;
   const RestoreOrder& order_;
+  const RestoreSource& source_;
   RestoreData& data_;
   Claim claim_;
   std::vector<Room> rooms_;
@@ -213,11 +208,16 @@ class Restorer {
 
 Result<Restored> restore(Store& store, Cluster& cluster, const RestoreOrder& order, const Run& run) {
   const Result<std::unique_ptr<Store>> held = hold_files_of(store, run.stop);
-  const DataPointer data = held ? find_data(**held, cluster, order, run) : error_of(held);
-  if (!data) return error_of(data);
-  if (*data == nullptr) return Restored{Restored::Outcome::kNoBackup};
-  Restorer restorer(cluster, order, **data);
+  const Result<RestoreSource> source = held ? find_source(**held, cluster, order, run) : error_of(held);
+  if (!source) return error_of(source);
+  if (source->data == nullptr) return Restored{Restored::Outcome::kNoBackup};
+  Restorer restorer(cluster, order, *source);
   const Status done = repeat(run, std::bind_front(&Restorer::try_once, &restorer));
+  const bool is_deliberate = !order.id.empty() || order.time.value_or(kLatestState) != kLatestState;
+  if (done && is_deliberate && restorer.result().outcome == Restored::Outcome::kRestored) {
+    if (const Status noted = note_rollback(store, *source, restorer.result().keys); !noted)
+      run.progress.say("a later restore of the newest state may take this rollback for a loss: " + noted.error().text);
+  }
   if (done) return restorer.result();
   if (!restorer.has_closed_cluster()) return fail(done.error().text + ". No key was changed");
   return fail(done.error().text +
@@ -228,18 +228,19 @@ Result<Restored> restore(Store& store, Cluster& cluster, const RestoreOrder& ord
 Result<RestoredSelection> restore_selected(Store& store, Cluster& cluster, const RestoreOrder& order,
                                            const MergeOrder& merge, const Run& run) {
   const Result<std::unique_ptr<Store>> held = hold_files_of(store, run.stop);
-  const DataPointer data = held ? find_data(**held, cluster, order, run) : error_of(held);
-  if (!data) return error_of(data);
+  const Result<RestoreSource> source = held ? find_source(**held, cluster, order, run) : error_of(held);
+  if (!source) return error_of(source);
   Attempt attempt(run);
   Payloads payloads(merge.selection, merge.skips_modules);
-  Status read = (*data)->select(payloads, attempt);
-  Restored source;
-  (*data)->describe(source);
-  if (read) read = payloads.finish(source_text(source, (*held)->path_of("")));
+  if (order.shifts_ttl) payloads.shift_expiries(wall_now() - *source->time);
+  Status read = source->data->select(payloads, attempt);
+  Restored origin{.cluster = source->cluster, .time = source->time};
+  source->data->describe(origin);
+  if (read) read = payloads.finish(source_text(origin, (*held)->path_of("")));
   const Result<Merged> merged =
       read ? merge_keys(payloads, cluster, merge, run) : fail(read.error().text + ". No key was changed");
   if (!merged) return error_of(merged);
-  return RestoredSelection{source, *merged};
+  return RestoredSelection{origin, *merged};
 }
 
 std::string source_text(const Restored& restored, const std::string& place) {

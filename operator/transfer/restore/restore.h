@@ -2,7 +2,7 @@
 #pragma once
 
 #include "operator/transfer/attempt.h"
-#include "operator/transfer/client/topology.h"
+#include "operator/transfer/client/cluster.h"
 #include "operator/transfer/merge/merge.h"
 #include "operator/transfer/store/packing.h"
 
@@ -18,6 +18,7 @@ struct RestoreOrder {
   bool skips_modules = false;
   std::optional<UnixMillis> time = std::nullopt;  // in the continuous archive
   AgeIdentity identity = {};
+  bool shifts_ttl = false;
 };
 
 struct Restored {
@@ -32,7 +33,9 @@ struct Restored {
   Outcome outcome = Outcome::kRestored;
   std::string id = {};  // empty: files without a manifest
   std::optional<UnixMillis> checkpoint = std::nullopt;
-  uint64_t keys = 0;  // without the expired ones
+  std::string cluster = {};                       // whose backup it is
+  std::optional<UnixMillis> time = std::nullopt;  // of the backup or the checkpoint
+  uint64_t keys = 0;                              // without the expired ones
   uint64_t expired = 0;
   uint64_t evicted = 0;
   uint64_t commands = 0;  // of an AOF, or of the archive
@@ -45,7 +48,7 @@ struct Restored {
 Result<Restored> restore(Store& store, Cluster& cluster, const RestoreOrder& order, const Run& run);
 
 struct RestoredSelection {
-  Restored source;  // only its ID and its checkpoint count
+  Restored source;  // without its counts
   Merged merged;
 };
 // The cluster goes on serving.

@@ -16,24 +16,19 @@ struct FetchedSegment {
 
 class LogAssembler {
  public:
-  LogAssembler(const Backup& base, const std::vector<Input>& inputs, UnixMillis time)
-      : coverage_(base.chain->coverage), time_(time), chosen_(head_of_base(*base.manifest).moments.front()) {
-    for (const ShardPoint& shard : chosen_.shards)
+  LogAssembler(const Backup& base, const std::vector<Input>& inputs, const Moment& chosen) : chosen_(chosen) {
+    const SegmentHead first = head_of_base(*base.manifest);
+    for (const ShardPoint& shard : first.moments.front().shards)
       streams_[shard.stream] = {.base = inputs[shard.stream], .first = shard.offset};
-    newest_ = base.time;
   }
 
-  bool needs_more() const { return newest_ < time_; }
-
   Status add(const SegmentHead& head, const Spool& body) {
-    newest_ = head.coverage.newest;
-    if (head.moments.front().times.front() > time_) return {};
     uint64_t begin = 0;
     for (const SegmentPiece& piece : head.pieces) {
       if (piece.bytes > body.size() - begin) return fail("it is shorter than its head says");
       if (Status added = add_piece(piece, body, std::exchange(begin, begin + piece.bytes)); !added) return added;
     }
-    for (const Moment& moment : head.moments) consider(moment);
+    for (const Moment& moment : head.moments) note_peaks(moment);
     return {};
   }
 
@@ -72,53 +67,47 @@ class LogAssembler {
     return body.read(begin, piece.bytes, std::bind_front(&Spool::append, &file));
   }
 
-  void consider(Moment moment) {
-    std::erase_if(moment.times, [&](UnixMillis time) { return time > time_ || !coverage_.contains(time); });
-    if (moment.times.empty()) return;
-    chosen_ = std::move(moment);
-    for (const ShardPoint& shard : chosen_.shards) {
+  void note_peaks(const Moment& moment) {
+    if (moment.times.front() > chosen_.times.back()) return;
+    for (const ShardPoint& shard : moment.shards) {
       uint64_t& peak = peaks_[shard.stream][shard.slots];
       peak = std::max(peak, shard.memory);
     }
   }
 
-  const Coverage& coverage_;
-  const UnixMillis time_;
-  Moment chosen_;
-  UnixMillis newest_{};
+  const Moment& chosen_;
   std::map<StreamId, ShardLog> streams_;
   std::map<StreamId, std::map<std::string, uint64_t>> peaks_;  // of memory, for each set of slots that it had
 };
 
 }  // namespace
 
-Result<ShardLogs> fetch_shard_logs(Store& store, const Backup& base, UnixMillis time, const AgeIdentity& identity,
-                                   const Run& run) {
+Result<ShardLogs> fetch_shard_logs(Store& store, const Backup& base, const FoundCheckpoint& checkpoint,
+                                   const AgeIdentity& identity, const Run& run) {
   constexpr size_t kFetchedAtOnce = 6;
   const Result<std::vector<Input>> inputs = inputs_of(base, store, identity);
   const Result<ChainReader> reader = inputs ? ChainReader::open(store, base) : error_of(inputs);
-  const auto names = reader ? reader->names_up_to(base.chain->last_segment) : error_of(reader);
-  if (!names) return error_of(names);
+  if (!reader) return error_of(reader);
+  const std::vector<std::string>& names = checkpoint.segments;
   const auto fetch = [&](size_t index) {
-    const std::string& name = (*names)[index];
+    const std::string& name = names[index];
     FetchedSegment out;
     out.head = name.empty() ? reader->missing(index + 1)
                             : reader->read(name, identity, std::bind_front(&Spool::append, &out.body));
     return out;
   };
-  LogAssembler assembler(base, *inputs, time);
+  LogAssembler assembler(base, *inputs, checkpoint.moment);
   std::deque<std::future<FetchedSegment>> ahead;
-  run.progress.begin("fetching the log", Progress::Unit::kKeys, names->size());
-  for (size_t i = 0; assembler.needs_more(); ++i, ahead.pop_front()) {
+  run.progress.begin("fetching the log", Progress::Unit::kKeys, names.size());
+  for (size_t i = 0; i < names.size(); ++i, ahead.pop_front()) {
     if (run.stop.stop_requested()) return fail(std::string(kStopped));
-    while (ahead.size() < kFetchedAtOnce && i + ahead.size() < names->size())
+    while (ahead.size() < kFetchedAtOnce && i + ahead.size() < names.size())
       ahead.push_back(std::async(std::launch::async, fetch, i + ahead.size()));
-    if (ahead.empty()) return reader->missing(i + 1);
     const FetchedSegment segment = ahead.front().get();
     if (!segment.head) return error_of(segment.head);
-    if (i != 0 && segment.head->previous != (*names)[i - 1]) return reader->missing(i);
+    if (i != 0 && segment.head->previous != names[i - 1]) return reader->missing(i);
     if (const Status added = assembler.add(*segment.head, segment.body); !added)
-      return fail(reader->path_of((*names)[i]) + ": " + added.error().text);
+      return fail(reader->path_of(names[i]) + ": " + added.error().text);
     run.progress.add(1);
   }
   Result<ShardLogs> logs = assembler.finish();

@@ -3,7 +3,7 @@
 
 #include <deque>
 
-#include "operator/transfer/backups/chain.h"
+#include "operator/transfer/backups/checkpoint_search.h"
 #include "operator/transfer/store/spool.h"
 
 namespace guccho::transfer {
@@ -27,8 +27,8 @@ struct ShardLogs {
   std::deque<ShardLog> shards = {};
 };
 
-// Takes the last checkpoint up to `time`, which lies in a window of the chain. Checks each segment that it needs.
-Result<ShardLogs> fetch_shard_logs(Store& store, const Backup& base, UnixMillis time, const AgeIdentity& identity,
-                                   const Run& run);
+// Checks each segment that the checkpoint needs, and reads no other.
+Result<ShardLogs> fetch_shard_logs(Store& store, const Backup& base, const FoundCheckpoint& checkpoint,
+                                   const AgeIdentity& identity, const Run& run);
 
 }  // namespace guccho::transfer

@@ -63,7 +63,8 @@ Http::Http(std::string authorities, std::stop_token stop, Millis patience)
       patience_(std::max(patience, kLeastPatience)),
       handle_(new_handle(), curl_easy_cleanup) {}
 
-Result<HttpReply> Http::call(const std::function<Result<HttpRequest>()>& make_request) {
+Result<HttpReply> Http::call(const std::function<Result<HttpRequest>()>& make_request,
+                             const std::function<void(const Result<HttpReply>&)>& failed) {
   std::optional<Instant> since = failing_since_;  // make_request() may call this function for credentials
   for (Millis pause = kFirstPause;; pause = std::min(pause * 2, kLongestPause)) {
     const Result<HttpRequest> request = make_request();
@@ -77,6 +78,7 @@ Result<HttpReply> Http::call(const std::function<Result<HttpRequest>()>& make_re
     if (!since) since = monotonic_now();
     failing_since_ = since;
     if (monotonic_now() - *since >= patience_ || stop_.stop_requested()) return reply;
+    if (failed) failed(reply);
     back_off(stop_, pause);
   }
 }

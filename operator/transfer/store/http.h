@@ -44,7 +44,9 @@ class Http {
 
   // Makes the request again after a failure that may pass, until the server has failed for `patience`.
   // An answer of any status is no error.
-  Result<HttpReply> call(const std::function<Result<HttpRequest>()>& make_request);
+  // `failed` gets the outcome of each request that is repeated.
+  Result<HttpReply> call(const std::function<Result<HttpRequest>()>& make_request,
+                         const std::function<void(const Result<HttpReply>&)>& failed = {});
 
  private:
   Result<HttpReply> call_once(const HttpRequest& request, bool& may_pass);

@@ -44,8 +44,18 @@ Result<HttpReply> S3Client::call(const S3Request& request) {
   Result<HttpReply> reply = call_with(*http, request);
   lock.lock();
   if (!is_after_stop) idle_.push_back(std::move(http));
-  if (reply && !is_refusal(request.method, *reply)) return reply;
-  return fail(fmt::format("{}: {}", uri_of(request.key), reply ? describe_refusal(*reply) : reply.error().text));
+  if (!reply || is_refusal(request.method, *reply)) return fail(error_text(request, reply));
+  trouble_.clear();
+  return reply;
+}
+
+std::string S3Client::error_text(const S3Request& request, const Result<HttpReply>& reply) const {
+  return fmt::format("{}: {}", uri_of(request.key), reply ? describe_refusal(*reply) : reply.error().text);
+}
+
+std::string S3Client::trouble() const {
+  const std::lock_guard lock(mutex_);
+  return trouble_;
 }
 
 Result<HttpReply> S3Client::call_with(Http& http, const S3Request& request) {
@@ -61,7 +71,11 @@ Result<HttpReply> S3Client::call_with(Http& http, const S3Request& request) {
   const bool creates = request.query.contains("uploads") || (request.method == "PUT" && request.query.empty());
   if (creates && !options_.encryption.empty()) headers["x-amz-server-side-encryption"] = options_.encryption;
   if (creates && !options_.kms_key.empty()) headers["x-amz-server-side-encryption-aws-kms-key-id"] = options_.kms_key;
-  return http.call([&]() -> Result<HttpRequest> {
+  const auto note_trouble = [&](const Result<HttpReply>& reply) {
+    const std::lock_guard lock(mutex_);
+    trouble_ = error_text(request, reply);
+  };
+  const auto make_request = [&]() -> Result<HttpRequest> {
     const Result<AccessKey> key = credentials_.key(http);
     if (!key) return std::unexpected(key.error());
     return HttpRequest{.method = request.method,
@@ -70,7 +84,8 @@ Result<HttpReply> S3Client::call_with(Http& http, const S3Request& request) {
                                                  *key, wall_now()),
                        .body = request.body,
                        .is_slow = request.method == "POST" && request.query.contains("uploadId")};
-  });
+  };
+  return http.call(make_request, note_trouble);
 }
 
 }  // namespace guccho::transfer

@@ -28,8 +28,11 @@ class S3Client {
   // A refusal is an error, with the server's code.
   Result<HttpReply> call(const S3Request& request);
   std::string uri_of(std::string_view key) const;
+  // As Store::trouble().
+  std::string trouble() const;
 
  private:
+  std::string error_text(const S3Request& request, const Result<HttpReply>& reply) const;
   Result<HttpReply> call_with(Http& http, const S3Request& request);
 
   const std::string bucket_;
@@ -38,8 +41,9 @@ class S3Client {
   std::string origin_;  // "https://host:port"
   std::string root_;    // the path before a key
   Credentials credentials_;
-  std::mutex mutex_;
-  std::vector<std::unique_ptr<Http>> idle_;  // guarded by mutex_
+  mutable std::mutex mutex_;  // guards the rest
+  std::vector<std::unique_ptr<Http>> idle_;
+  std::string trouble_;
 };
 
 }  // namespace guccho::transfer

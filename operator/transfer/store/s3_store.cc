@@ -129,6 +129,7 @@ class S3Store final : public Store {
       : client_(std::move(bucket), options, std::move(stop)), prefix_(std::move(prefix)) {}
 
   std::string path_of(std::string_view name) const override { return client_.uri_of(key_of(name)); }
+  std::string trouble() const override { return client_.trouble(); }
 
   Result<std::vector<StoredFile>> list() override {
     Result<std::vector<StoredFile>> files = list_below(prefix_, 1);

@@ -48,6 +48,8 @@ class Store {
   virtual Status read(const StoredFile& file, const TakeBytes& take) = 0;
   // A missing file is no error.
   virtual Status remove(const std::string& name) = 0;
+  // The error of a request that is still being repeated; empty: there is none.
+  virtual std::string trouble() const { return {}; }
 };
 
 Status write_whole_file(Store& store, const std::string& name, std::string_view bytes);

@@ -1,2 +1,2 @@
-guccho_test(transfer_archive_test SOURCES decisions_test.cc
-  DEPS guccho_transfer_archive guccho_transfer_restore guccho_builtin_types)
+guccho_test(transfer_archive_test SOURCES decisions_test.cc histories_test.cc time_argument_test.cc
+  DEPS guccho_transfer_archive guccho_transfer_restore guccho_time_argument guccho_builtin_types)

@@ -4,10 +4,11 @@
 #include <gtest/gtest.h>
 
 #include "node/resp/writer.h"
+#include "operator/transfer/archive/label_clock.h"
+#include "operator/transfer/archive/leadership.h"
 #include "operator/transfer/archive/log_scanner.h"
 #include "operator/transfer/archive/succession.h"
 #include "operator/transfer/restore/log_survey.h"
-#include "operator/transfer/restore/restore_time.h"
 
 namespace guccho::transfer {
 namespace {
@@ -24,7 +25,8 @@ std::string logged(Words command) {
 
 TEST(LogScanner, FindsWritesAndFlushesInPiecesOfAnySize) {
   const std::string first = logged({"SET", "", logged({"FLUSHALL"})});
-  const std::string writes = first + logged({"flushdb", "ASYNC"});
+  const std::string writes = first + logged({"SELECT", "12"}) + logged({"flushdb", "ASYNC"}) +
+                             logged({"UNLINK", "a", "b"}) + logged({"SELECT", "0"}) + logged({"DEL", "c"});
   const std::string log = writes + logged({"PING", "x"}) + logged({"REPLCONF", "GETACK", "*"});
   for (size_t piece = 1; piece <= log.size(); ++piece) {
     LogScanner scanner;
@@ -34,7 +36,10 @@ TEST(LogScanner, FindsWritesAndFlushesInPiecesOfAnySize) {
     EXPECT_TRUE(scanner.take_flushes_before(std::ssize(first)).empty());
     const std::vector<LoggedFlush> flushes = scanner.take_flushes_before(std::ssize(writes));
     ASSERT_EQ(flushes.size(), 1U);
-    EXPECT_FALSE(flushes[0].of_all_databases);
+    EXPECT_EQ(flushes[0].database, 12U);
+    std::map<uint64_t, uint64_t> deleted;
+    for (const LoggedDeletions& run : scanner.take_deletions_before(std::ssize(log))) deleted[run.database] += run.keys;
+    EXPECT_EQ(deleted, (std::map<uint64_t, uint64_t>{{0, 1}, {12, 2}}));
   }
 }
 
@@ -48,20 +53,78 @@ TEST(LogScanner, ARewindForgetsHalfACommandAndUndoneFlushes) {
   EXPECT_FALSE(scanner.feed("+OK\r\n"));
 }
 
-TEST(Coverage, APauseAndAnUndoneCheckpointAreGaps) {
+TEST(Coverage, APauseIsAGap) {
   Coverage coverage;
-  for (const int time : {1, 2, 30, 31, 32}) coverage.add_checkpoint(second(time), 10);
-  coverage.drop_after(second(31));
-  coverage.add_checkpoint(second(33), 10);
-  for (const int time : {1, 2, 30, 31, 33}) EXPECT_TRUE(coverage.contains(second(time))) << time;
-  for (const int time : {0, 3, 29, 32, 34}) EXPECT_FALSE(coverage.contains(second(time))) << time;
+  for (const int time : {1, 2, 30, 31, 33}) coverage.add_checkpoint(second(time), 10);
+  for (const int time : {1, 2, 30, 32, 33}) EXPECT_TRUE(coverage.contains(second(time))) << time;
+  for (const int time : {0, 3, 29, 34}) EXPECT_FALSE(coverage.contains(second(time))) << time;
+}
+
+TEST(Coverage, ASlowDeletionAddsUpAndOutlastsManySmallOnes) {
+  Coverage coverage;
+  int time = 0;
+  for (uint64_t keys = 5000; keys >= 3000; keys -= 50) coverage.add_checkpoint(second(++time), keys, {{3, 50}});
+  for (int i = 0; i < 200; ++i) {
+    coverage.add_checkpoint(second(++time), 3000);
+    coverage.add_checkpoint(second(++time), i % 2 == 0 ? 2850 : 2990, {{0, 10}});
+  }
+  ASSERT_LE(coverage.deletions.size(), Coverage::kMostDeletions + 1);
+  EXPECT_EQ(coverage.deletions.front().before, second(1));
+  EXPECT_EQ(coverage.deletions.front().keys(), 2000U);
+  EXPECT_EQ(coverage.deletions.front().databases, std::set<uint64_t>{3});
+  EXPECT_FALSE(coverage.deletions.back().is_mass());
+}
+
+TEST(Coverage, AFlushHidesNoDeletionAndIsNone) {
+  Coverage coverage;
+  coverage.add_checkpoint(second(1), 1000);
+  coverage.add_flush(5, second(2));
+  coverage.add_checkpoint(second(2), 600, {{0, 250}});
+  coverage.add_flush(std::nullopt, second(3));
+  coverage.add_checkpoint(second(3), 0);
+  ASSERT_EQ(coverage.deletions.size(), 1U);
+  EXPECT_EQ(coverage.deletions[0].keys(), 250U);
+}
+
+TEST(LabelClock, KeepsItsPaceAfterAStepBack) {
+  const auto instant = [](int seconds) { return Instant(std::chrono::seconds(seconds)); };
+  LabelClock clock(second(100), instant(0));
+  EXPECT_EQ(clock.label(second(100), instant(1)), second(100) + Millis(1));
+  EXPECT_EQ(clock.label(second(200), instant(2)), second(200));
+  EXPECT_FALSE(clock.is_ahead());
+  EXPECT_EQ(clock.label(second(189), instant(3)), second(201));
+  EXPECT_TRUE(clock.is_ahead());
+}
+
+TEST(Leadership, OneOfTwoWritersYieldsButNotToADeadOne) {
+  const auto instant = [](int seconds) { return Instant(std::chrono::seconds(seconds)); };
+  Leadership first("a");
+  Leadership second("b");
+  for (int time = 0; time <= 4; ++time) {
+    EXPECT_FALSE(first.should_yield({{.id = "b"}}, instant(time)));
+    EXPECT_EQ(second.should_yield({{.id = "a"}}, instant(time)), time == 4);
+  }
+  Leadership successor("c");
+  for (int time = 0; time <= 9; ++time) {
+    EXPECT_FALSE(successor.should_yield({{.id = "a", .silence = std::chrono::seconds(time)}}, instant(time)));
+  }
+}
+
+TEST(Kinship, NodesDecideBeforeData) {
+  const ClusterIdentity known{{"a", "b", "c", "d"}, {"root"}};
+  EXPECT_EQ(kinship_of(known, {{"a", "b", "c", "new"}, "other"}), Kinship::kMajority);
+  EXPECT_EQ(kinship_of(known, {{"a"}, "root"}), Kinship::kMinority) << "a scale-in";
+  EXPECT_EQ(kinship_of(known, {{"a"}, "root", true}), Kinship::kStranger) << "a node that was reset";
+  EXPECT_EQ(kinship_of(known, {{"a", "x", "y"}, "other"}), Kinship::kStranger) << "it has joined another cluster";
+  EXPECT_EQ(kinship_of(known, {{"x"}, "root"}), Kinship::kSameData);
+  EXPECT_EQ(kinship_of(known, {{"x"}, ""}), Kinship::kStranger);
 }
 
 TEST(Coverage, ManyFlushesOfOneDatabaseHideNoFlushall) {
   Coverage coverage;
   coverage.add_checkpoint(second(1), 10);
   for (int time = 2; time < 500; ++time) {
-    if (time <= 3 || time % 2 == 0) coverage.add_flush(time <= 3, second(time));
+    if (time <= 3 || time % 2 == 0) coverage.add_flush(time <= 3 ? std::nullopt : std::optional(0), second(time));
     coverage.add_checkpoint(second(time), 0);
   }
   EXPECT_EQ(coverage.flushes.size(), Coverage::kMostFlushes);
@@ -92,17 +155,6 @@ TEST(Succession, StreamsFollowFailoversAndScalingButNoLoss) {
   EXPECT_EQ(match_streams({{0, "a"}, {1, "b"}}, {same})->ended, std::vector<StreamId>{1});
   EXPECT_FALSE(match_streams({{0, "b"}}, {same}));
   EXPECT_FALSE(match_streams({{0, "a"}}, {{.history = "c", .former_history = "a", .fork = -2}})) << "it had diverged";
-}
-
-TEST(RestoreTime, NeedsAZoneAndARealDate) {
-  for (const char* text : {"2026-05-01T10:20:30.5Z", "2026-05-01t10:20:30,500999z", "2026-05-01 12:20:30.5+02:00",
-                           "2026-04-30 23:50:30.5 -1030", "2026-05-01 10:20:30.50 UTC"}) {
-    EXPECT_EQ(time_text(parse_restore_time(text).value_or(UnixMillis())), "2026-05-01T10:20:30.500Z") << text;
-  }
-  for (const char* text : {"2026-05-01T10:20:30", "2026-05-01", "2026-02-30T10:20:30Z", "2026-05-01T25:20:30Z",
-                           "2026-05-01T10:20:30 CET", "2026-05-01T10:20:30Zx", "26-05-01T10:20:30Z", "1777630830"}) {
-    EXPECT_FALSE(parse_restore_time(text)) << text;
-  }
 }
 
 TEST(Growth, GoesOnlyWhereWritesCanExplainIt) {

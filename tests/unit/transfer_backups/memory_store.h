@@ -22,6 +22,7 @@ class MemoryStore final : public Store {
   std::map<std::string, Content> files;
   UnixMillis now{std::chrono::days(20'000)};
   int64_t changes_left = INT64_MAX;  // further writes and removals fail
+  bool is_full = false;
 
   std::string path_of(std::string_view name) const override { return fmt::format("place/{}", name); }
   Result<std::vector<StoredFile>> list() override { return list_below("", 1); }
@@ -30,6 +31,7 @@ class MemoryStore final : public Store {
   }
   Result<std::unique_ptr<NewFile>> create(const std::string& name) override {
     if (changes_left-- <= 0) return fail("the store is down");
+    if (is_full) return fail("the store is full");
     return std::make_unique<File>(files[name] = {.modified = now});
   }
   Status read(const StoredFile& file, const TakeBytes& take) override {
@@ -43,13 +45,15 @@ class MemoryStore final : public Store {
     return {};
   }
 
-  // As `guccho backup` stores it, or as 0.2.0 did.
+  // As `guccho backup` stores it, or as 0.2.0 did. A file in `manifest` gives the place in the log.
   Manifest add(Manifest manifest, uint64_t keys, bool is_old = false) {
     std::string rdb = "REDIS0010";
     for (uint64_t key = 0; key < keys; ++key) rdb += fmt::format("{}\4{:04}\1v", '\0', key);
     rdb += '\xff' + std::string(8, '\0');
     static const SlotSet kAll = all_slots();
-    manifest.files = {{shard_file_name(0, 0), rdb.size(), sha256_of(rdb), kAll, keys, *manifest.nodes.begin()}};
+    const BackupFile place = manifest.files.empty() ? BackupFile() : manifest.files.front();
+    manifest.files = {{shard_file_name(0, 0), rdb.size(), sha256_of(rdb), kAll, keys, *manifest.nodes.begin(),
+                       place.history, place.offset, place.root, place.timelines}};
     if (!is_old) link_to_predecessors(manifest, read_catalog(*this)->backups);
     std::string text = print_manifest(manifest);
     if (is_old) text.erase(text.find("\"cluster\""), text.find("\"files\"") - text.find("\"cluster\""));
@@ -69,7 +73,7 @@ class MemoryStore final : public Store {
       files[names.emplace_back(base.id + "/log/" + head.previous)] = {line, now};
     }
     if (is_closed)
-      files[names.emplace_back(base.id + "/chain.json")] = {print_chain_end({head.previous, head.coverage, true}), now};
+      files[names.emplace_back(base.id + "/chain.json")] = {print_chain_end({head.previous, head.coverage}), now};
     return names;
   }
   static std::string shard_of(const std::string& id) { return id + "/" + shard_file_name(0, 0); }

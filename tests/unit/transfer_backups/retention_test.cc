@@ -102,7 +102,7 @@ TEST_F(Place, OneSharedNodeMakesNoCluster) {
   EXPECT_THAT(keep(1), IsEmpty());
   EXPECT_THAT(store_.pruned({{.keep = 1}}).error().text, HasSubstr("several clusters"));
   EXPECT_THAT(chosen(), HasSubstr("several clusters"));
-  EXPECT_EQ(chosen({.nodes = {"b", "c", "d"}}), "shop");
+  EXPECT_EQ(chosen({.target = {{"b", "c", "d"}}}), "shop");
   EXPECT_EQ(chosen({.cluster = cluster_}), "trial");
 }
 
