@@ -79,6 +79,9 @@ spec:
     - jsonPath: .status.lastChecked
       name: Checked
       type: date
+    - jsonPath: .status.archive.lastCheckpoint
+      name: Archive
+      type: date
     - jsonPath: .status.tolerance.canLose
       name: Can-Lose
       priority: 1
@@ -126,8 +129,8 @@ spec:
                     not both
                   rule: '!(has(self.secretName) && has(self.passwordFile))'
               backup:
-                description: Backups at set times, and a continuous archive. Refused
-                  locally.
+                description: Backups at set times, and a continuous archive. Locally,
+                  only the archive.
                 properties:
                   archive:
                     description: Stores every write, so that a restore can go back
@@ -216,7 +219,7 @@ spec:
                     properties:
                       at:
                         description: Restores the archive's last checkpoint before
-                          this time. With latest, its very last one.
+                          this time. With latest, the newest state.
                         maxLength: 40
                         type: string
                         x-kubernetes-validations:
@@ -225,7 +228,8 @@ spec:
                           rule: self.matches('^(latest|[0-9]{4}(-[0-9]{2}){2}T[0-9]{2}(:[0-9]{2}){2}([.][0-9]+)?(Z|[-+][0-9]{2}:[0-9]{2}))$')
                       backup:
                         default: latest
-                        description: The status.id of a RedisBackup, or latest.
+                        description: The status.id of a RedisBackup, or latest. With
+                          at, the ID of a chain.
                         maxLength: 200
                         pattern: ^[A-Za-z0-9][-A-Za-z0-9_.]*$
                         type: string
@@ -260,10 +264,6 @@ spec:
                     required:
                     - storeName
                     type: object
-                    x-kubernetes-validations:
-                    - fieldPath: .at
-                      message: give a time in at or an ID in backup, not both
-                      rule: '!has(self.at) || self.backup == ''latest'''
                 required:
                 - restore
                 type: object
@@ -970,6 +970,28 @@ spec:
                 description: The state of spec.backup.archive, as the nodes report
                   it.
                 properties:
+                  buffering:
+                    description: The archiver holds writes that the store has not
+                      taken.
+                    type: boolean
+                  gaps:
+                    description: The periods between those windows.
+                    items:
+                      properties:
+                        from:
+                          description: The last checkpoint before the gap.
+                          format: date-time
+                          type: string
+                        to:
+                          description: The first checkpoint after the gap.
+                          format: date-time
+                          type: string
+                      type: object
+                    type: array
+                  lastCheckpoint:
+                    description: About the last stored checkpoint as of lastChecked.
+                    format: date-time
+                    type: string
                   phase:
                     description: Current if the last stored checkpoint is at most
                       a minute old.
@@ -984,6 +1006,24 @@ spec:
                       while Current.
                     format: date-time
                     type: string
+                  storeError:
+                    description: Why the store does not take the archiver's files.
+                    type: string
+                  windows:
+                    description: The ten newest periods that can be restored.
+                    items:
+                      properties:
+                        from:
+                          description: The first checkpoint.
+                          format: date-time
+                          type: string
+                        to:
+                          description: The last checkpoint. Absent while the window
+                            grows.
+                          format: date-time
+                          type: string
+                      type: object
+                    type: array
                 type: object
               backup:
                 description: The newest RedisBackup of this cluster.

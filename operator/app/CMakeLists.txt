@@ -10,7 +10,7 @@ guccho_library(guccho_operator_app COLD
     commands.cc down.cc look.cc last_backup.cc options.cc run.cc screen.cc state_path.cc
     status_json.cc table.cc up.cc
     kubectl.cc live_table.cc plugin.cc resource_file.cc terminal.cc transfer_options.cc
-    plugin_backups.cc plugin_job.cc
+    archiver_process.cc local_archive.cc plugin_backups.cc plugin_job.cc plugin_options.cc
   DEPS guccho_operator_engine guccho_operator_plan guccho_operator_local guccho_kubernetes_objects guccho_operator_nodes
        guccho_time_argument CLI11::CLI11 nlohmann_json::nlohmann_json)
 # The guccho command does not link this part, so a cluster on one machine needs no client of the Kubernetes API.

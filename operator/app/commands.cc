@@ -27,6 +27,7 @@
 #include "operator/model/render.h"
 #include "operator/plan/capacity.h"
 #include "operator/plan/wording.h"
+#include "operator/plan/archive.h"
 
 namespace guccho::ops::app {
 namespace {
@@ -150,6 +151,10 @@ int run(const StatusCommand& command) {
   if (!seen) return complain(seen.error().text);
   const auto rows = rows_of(seen->observed, seen->cluster.status);
   seen->cluster.status.transfers.backup = last_backup(seen->state);
+  if (auto& archive = seen->cluster.status.transfers.archive) {
+    archive->last_checkpoint.reset();  // the stored one may be some seconds old
+    archive = archive_of(seen->cluster, seen->observed, wall_clock());
+  }
   if (command.json) {
     std::puts(status_json(seen->cluster, rows, seen->shut_down).c_str());
     return 0;

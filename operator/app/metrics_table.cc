@@ -23,6 +23,13 @@ Samples backup_time(const ClusterFigures& cluster, std::optional<UnixMillis> Bac
   return time ? Samples{{{}, std::chrono::duration<double>(time->time_since_epoch()).count()}} : Samples();
 }
 
+Samples gap_end_time(const ClusterFigures& cluster) {
+  if (!cluster.status || !cluster.status->transfers.archive) return {};
+  const UnixMillis end =
+      cluster.status->transfers.archive->last_gap().value_or(ArchiveWindow()).to.value_or(UnixMillis());
+  return {{{}, std::chrono::duration<double>(end.time_since_epoch()).count()}};
+}
+
 Samples checkpoint_seconds(const ClusterFigures& cluster) {
   if (!cluster.checkpoint_age) return {};
   return {{{}, std::chrono::duration<double>(*cluster.checkpoint_age).count()}};
@@ -135,6 +142,9 @@ std::span<const MetricRow> metrics_table() {
       {"guccho_cluster_checkpoint_age_seconds", kGauge, {},
        "Age of the archive's last checkpoint, or the time spent waiting for one; absent without spec.backup.archive",
        checkpoint_seconds},
+      {"guccho_cluster_archive_gap_end_timestamp_seconds", kGauge, {},
+       "When the archive's last gap ended, in seconds since 1970; 0 without a gap; absent without spec.backup.archive",
+       gap_end_time},
       {"guccho_pod_restarts_total", kCounter, {"pod"}, "Restarts of the pod's node", pod_restarts},
       {"guccho_pod_last_end_timestamp_seconds", kGauge, {"pod", "reason"},
        "When the pod's node last ended, in seconds since 1970, and why; 0 if the operator knows of no end",

@@ -9,6 +9,7 @@
 #include "node/base/spelling.h"
 #include "node/base/version.h"
 #include "operator/app/transfer_options.h"
+#include "operator/app/plugin_options.h"
 
 namespace guccho::ops::app {
 namespace {
@@ -165,41 +166,6 @@ std::string refuse_empty(const std::string& value) {
   return value.empty() ? "its value is empty" : "";
 }
 
-void add_plugin_store(CLI::App& command, Plugin& out) {
-  command.add_option("--store", out.store, "a RedisBackupStore (default: the one that the cluster names)")
-      ->type_name("NAME")
-      ->check(refuse_empty);
-  command.add_option("--from-cluster", out.from_cluster, "read the backups of another cluster, which may be gone")
-      ->type_name("[NAMESPACE/]NAME")
-      ->check(refuse_empty);
-}
-
-void add_plugin_backup(CLI::App& command, Plugin& out) {
-  command.add_option("name", out.name, "the RedisCluster (default: the only one of the namespace)");
-  add_plugin_store(command, out);
-  auto* list = command.add_flag("--list", out.list, "show the backups, the archive's windows, and each FLUSHALL");
-  command.get_option("--from-cluster")->needs(list);
-}
-
-void add_plugin_restore(CLI::App& command, Plugin& out) {
-  command.add_option("name", out.name, "the RedisCluster that gets the keys")->required()->check(refuse_empty);
-  const auto pass_on = [&](const std::string& flag, const char* type, const char* help) {
-    const auto add = [&out, flag](const std::string& value) { out.restore_flags.push_back(flag + "=" + value); };
-    return command.add_option(flag)->description(help)->type_name(type)->check(refuse_empty)->each(add);
-  };
-  const auto pass_switch_on = [&](const std::string& flag, const char* help) {
-    command.add_flag_callback(flag, [&out, flag] { out.restore_flags.push_back(flag); }, help);
-  };
-  pass_on("--match", "PATTERN", "the keys that match, as for SCAN; may be repeated")->take_all();
-  pass_on("--db", "N", "the keys of this database; may be repeated")->take_all();
-  pass_on("--at", "TIME", "as they were at this time with its zone, or at the latest checkpoint: latest");
-  pass_on("--id", "ID", "as they are in this backup (default: the newest)")->excludes("--at");
-  pass_on("--cluster-id", "UID", "chooses among clusters that had the same name");
-  pass_switch_on("--overwrite", "replace keys that exist");
-  pass_switch_on("--dry-run", "count the keys, and change nothing");
-  add_plugin_store(command, out);
-}
-
 Command parse_plugin(int argc, const char* const* argv) {
   CLI::App app("Looks at the RedisClusters of a Kubernetes cluster, and acts on them.", "kubectl guccho");
   app.set_version_flag("--version", version_of("kubectl-guccho"));
@@ -221,20 +187,14 @@ Command parse_plugin(int argc, const char* const* argv) {
       ->required();
   add("restart", Plugin::Verb::kRestart, "restart all nodes, replicas first")->add_option("name", out.name, kCluster)->required();
   add("cli", Plugin::Verb::kCli, "redis-cli on the router port; its arguments follow --")->add_option("name", out.name, kCluster);
-  add_plugin_backup(*add("backup", Plugin::Verb::kBackup, "make a backup and wait for it, or list the backups"), out);
-  CLI::App* restore = add("restore", Plugin::Verb::kRestore, "bring some keys back into a cluster that serves");
-  add_plugin_restore(*restore, out);
+  add_plugin_backup(*add("backup", Plugin::Verb::kBackup, "make a backup and wait for it; list, verify or prune backups"), out);
+  add_plugin_restore(*add("restore", Plugin::Verb::kRestore, "bring some keys back into a cluster that serves"), out);
+  add_plugin_rewind(*add("rewind", Plugin::Verb::kRewind, "back a cluster up, then replace all its keys by earlier ones"), out);
   const auto* const dashes = std::find(argv, argv + argc, std::string_view("--"));
   if (auto print = parse(app, static_cast<int>(dashes - argv), argv)) return *print;
   if (dashes != argv + argc) out.arguments.assign(dashes + 1, argv + argc);
-  if (!restore->parsed()) return out;
-  if (!out.arguments.empty()) return Print{"kubectl guccho: restore takes no arguments after --\n", kBadUsage};
-  if (restore->count("--match") + restore->count("--db") == 0) {
-    return Print{"kubectl guccho: restore needs --match or --db. To restore all keys, make a new cluster with "
-                 "spec.bootstrap.restore\n",
-                 kBadUsage};
-  }
-  return out;
+  const std::string conflict = conflict_of_plugin_flags(out);
+  return conflict.empty() ? Command(out) : Print{"kubectl guccho: " + conflict + "\n", kBadUsage};
 }
 
 }  // namespace

@@ -58,15 +58,17 @@ struct Down {
 struct List {};
 // A command of `kubectl guccho`.
 struct Plugin {
-  enum class Verb { kStatus, kFailover, kRestart, kCli, kBackup, kRestore };
+  enum class Verb { kStatus, kFailover, kRestart, kCli, kBackup, kRestore, kRewind };
   Verb verb = Verb::kStatus;
   std::string name;  // of a pod for kFailover, else of the RedisCluster; empty: the only one
   std::vector<std::string> kubectl_flags;
   std::vector<std::string> arguments;  // for redis-cli
   std::string store;                   // empty: the one that the cluster names
   std::string from_cluster;            // [NAMESPACE/]NAME, whose backups are read; empty: this cluster's
-  bool list = false;
-  std::vector<std::string> restore_flags;  // for `guccho restore`
+  std::string store_verb;              // of `guccho backup`: list, verify or prune; empty: a backup is made
+  std::string image;                   // of a Job without a cluster; empty: the operator's
+  std::vector<std::string> job_flags;  // for the guccho command in the Job
+  bool skips_backup = false;           // before a rewind
 };
 // A server or a cluster, as the flags of one side name it.
 struct Endpoint {

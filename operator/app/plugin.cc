@@ -43,6 +43,16 @@ Result<RedisCluster> fetch_cluster(const Kubectl& kubectl, const std::string& na
   return parse_resource(object.dump());
 }
 
+// A store outlives its clusters, and can be looked at without one.
+Result<bool> lacks_cluster(const Kubectl& kubectl, const Plugin& command) {
+  if (command.store_verb.empty() || (command.name.empty() && command.from_cluster.empty())) return false;
+  Kubectl::Words words = {"get", "redisclusters.guccho.io", "--ignore-not-found", "--output=name"};
+  if (!command.name.empty()) words.push_back(command.name);
+  const Result<std::string> names = kubectl.output_of(words);
+  if (!names) return std::unexpected(names.error());
+  return std::ranges::count(*names, '\n') != 1;
+}
+
 std::string pod_of(const RedisCluster& cluster, const NodeSummary& node) {
   return kubernetes::pod_name(cluster.key.name, node.instance);
 }
@@ -142,10 +152,14 @@ int open_cli(const Kubectl& kubectl, const RedisCluster& cluster, Kubectl::Words
 int run(const Plugin& command) {
   const Kubectl kubectl(command.kubectl_flags);
   if (command.verb == Plugin::Verb::kFailover) return fail_over(kubectl, command.name);
+  const Result<bool> is_gone = lacks_cluster(kubectl, command);
+  if (!is_gone) return complain(is_gone.error().text);
+  if (*is_gone) return run_without_cluster(kubectl, command);
   const Result<RedisCluster> cluster = fetch_cluster(kubectl, command.name);
   if (!cluster) return complain(cluster.error().text);
   if (command.verb == Plugin::Verb::kStatus) return show_status(*cluster);
-  if (command.verb == Plugin::Verb::kBackup || command.verb == Plugin::Verb::kRestore)
+  if (command.verb == Plugin::Verb::kBackup || command.verb == Plugin::Verb::kRestore ||
+      command.verb == Plugin::Verb::kRewind)
     return run_with_store(kubectl, *cluster, command);
   return command.verb == Plugin::Verb::kRestart ? ask_for_restart(kubectl, *cluster)
                                                 : open_cli(kubectl, *cluster, command.arguments);

@@ -2,10 +2,12 @@
 #include "operator/app/plugin_backups.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <thread>
 
 #include "node/base/encoding.h"
+#include "node/base/version.h"
 #include "operator/app/plugin_job.h"
 #include "operator/app/run.h"
 #include "operator/backend/kubernetes/json_path.h"
@@ -17,6 +19,7 @@
 namespace guccho::ops::app {
 namespace {
 
+using kubernetes::member_at;
 using kubernetes::string_at;
 using nlohmann::json;
 
@@ -87,6 +90,37 @@ Result<kubernetes::JobOptions> options_of_jobs(const Kubectl& kubectl, const Red
   return options;
 }
 
+// The operator may run in any namespace.
+Result<std::string> image_of_operator(const Kubectl& kubectl) {
+  constexpr std::string_view kFlag = "--node-image=";
+  const json operators =
+      kubectl.object_of({"get", "deployments", "--all-namespaces", "--selector=app.kubernetes.io/name=guccho-operator"})
+          .value_or(json());
+  for (const json& deployment : member_at(operators, {"items"})) {
+    for (const json& container : member_at(deployment, {"spec", "template", "spec", "containers"})) {
+      for (const json& argument : member_at(container, {"args"})) {
+        if (string_at(argument, {}).starts_with(kFlag)) return string_at(argument, {}).substr(kFlag.size());
+      }
+    }
+  }
+  return fail("no operator is to be seen, so name Guccho's image with --image");
+}
+
+int rewind_cluster(const Kubectl& kubectl, const RedisCluster& cluster, const json& store, const ObjectKey& origin,
+                   const Plugin& command, const kubernetes::JobOptions& options) {
+  std::vector<std::string> flags = command.job_flags;
+  const bool is_dry_run = std::ranges::count(flags, "--dry-run") != 0;
+  if (!is_dry_run && !command.skips_backup && order_backup(kubectl, cluster, store) != 0)
+    return complain("no key was changed, since the present keys have no backup. --no-backup gives them up");
+  std::fflush(stdout);
+  flags.emplace_back("--replace");
+  const int status = attend_job(kubectl, kubernetes::key_restore_job(cluster, store, origin, flags, options));
+  if (status == 0 || is_dry_run) return status;
+  return complain(fmt::format("if the rewind had begun, {} refuses clients until it is repeated with: --no-backup {}",
+                              cluster.key.name, fmt::join(command.job_flags, " ")),
+                  status);
+}
+
 }  // namespace
 
 int run_with_store(const Kubectl& kubectl, const RedisCluster& cluster, const Plugin& command) {
@@ -94,13 +128,46 @@ int run_with_store(const Kubectl& kubectl, const RedisCluster& cluster, const Pl
   if (!origin) return complain(origin.error().text, kBadUsage);
   const Result<json> store = fetch_store(kubectl, cluster, command.store);
   if (!store) return complain(store.error().text);
-  if (command.verb == Plugin::Verb::kBackup && !command.list) return order_backup(kubectl, cluster, *store);
+  const bool is_about_store = command.verb == Plugin::Verb::kBackup;
+  if (is_about_store && command.store_verb.empty()) return order_backup(kubectl, cluster, *store);
   const Result<kubernetes::JobOptions> options = options_of_jobs(kubectl, cluster);
   if (!options) return complain(options.error().text);
-  if (command.list) return attend_job(kubectl, kubernetes::listing_job(cluster, *store, *origin, *options));
+  if (is_about_store) {
+    return attend_job(kubectl, kubernetes::store_job(cluster, *store, *origin, command.store_verb.c_str(),
+                                                     command.job_flags, *options));
+  }
   if (kubernetes::job_image(cluster, *options).is_old)
-    return complain("an image before 0.3.0 cannot restore single keys: raise spec.version, or set spec.jobs.image");
-  return attend_job(kubectl, kubernetes::key_restore_job(cluster, *store, *origin, command.restore_flags, *options));
+    return complain(
+        "an image before 0.3.0 cannot restore into a cluster that serves: raise spec.version, or set spec.jobs.image");
+  if (command.verb == Plugin::Verb::kRewind)
+    return rewind_cluster(kubectl, cluster, *store, *origin, command, *options);
+  return attend_job(kubectl, kubernetes::key_restore_job(cluster, *store, *origin, command.job_flags, *options));
+}
+
+int run_without_cluster(const Kubectl& kubectl, Plugin command) {
+  const Result<json> stores = kubectl.object_of({"get", "redisbackupstores.guccho.io"});
+  if (!stores) return complain(stores.error().text);
+  std::vector<json> fitting = member_at(*stores, {"items"});
+  std::erase_if(fitting, [&](const json& store) {
+    return !command.store.empty() && kubernetes::object_name(store) != command.store;
+  });
+  if (fitting.size() != 1) {
+    return complain(
+        command.store.empty()
+            ? fmt::format("the namespace has {} RedisBackupStores, so name one with --store", fitting.size())
+            : "the namespace has no RedisBackupStore " + command.store);
+  }
+  if (command.from_cluster.empty()) command.from_cluster = command.name;
+  command.store = kubernetes::object_name(fitting.front());
+  const Result<std::string> image = command.image.empty() ? image_of_operator(kubectl) : command.image;
+  if (!image) return complain(image.error().text);
+  RedisCluster gone;
+  gone.key = {string_at(fitting.front(), {"metadata", "namespace"}),
+              command.from_cluster.substr(command.from_cluster.find('/') + 1)};
+  gone.status.image = *image;
+  gone.status.version = release_version();
+  gone.status.observed_generation = gone.generation;
+  return run_with_store(kubectl, gone, command);
 }
 
 }  // namespace guccho::ops::app

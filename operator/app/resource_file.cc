@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "node/supervise/files.h"
+#include "operator/app/local_archive.h"
 #include "operator/app/terminal.h"
 #include "operator/backend/local/admission.h"
 #include "operator/backend/local/live_settings.h"
@@ -39,6 +40,16 @@ Status check_user(const RedisUser& user) {
   return password ? Status() : fail("spec.passwordFile: " + password.error().text);
 }
 
+Result<std::vector<std::string>> store_flags_of(const RedisCluster& cluster, const std::string& text,
+                                                const std::filesystem::path& directory) {
+  if (cluster.spec.transfers.archive() == nullptr) return {};
+  const std::string& name = cluster.spec.transfers.backup->store_name;
+  const Result<std::string> spec = parse_store(text, name);
+  if (!spec) return std::unexpected(spec.error());
+  auto flags = local_store_flags(*spec, cluster.key, directory);
+  return flags ? flags : fail(fmt::format("RedisBackupStore {}: {}", name, flags.error().text));
+}
+
 Result<LocalResources> local_resource_of(const std::string& text, const std::filesystem::path& directory) {
   auto cluster = parse_manifest(text);
   if (!cluster) return std::unexpected(cluster.error());
@@ -59,7 +70,9 @@ Result<LocalResources> local_resource_of(const std::string& text, const std::fil
       fits = fail("spec.clusterName: this file's cluster is " + cluster->key.name);
     if (!fits) return fail(fmt::format("RedisUser {}: {}", user.name, fits.error().text));
   }
-  return LocalResources{std::move(*cluster), std::move(*users)};
+  auto store = store_flags_of(*cluster, text, directory);
+  if (!store) return std::unexpected(store.error());
+  return LocalResources{std::move(*cluster), std::move(*users), std::move(*store)};
 }
 
 }  // namespace

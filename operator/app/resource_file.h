@@ -12,6 +12,7 @@ namespace guccho::ops::app {
 struct LocalResources {
   RedisCluster cluster;
   std::vector<RedisUser> users;
+  std::vector<std::string> store_flags;  // of the archive; empty: there is none
 };
 
 // Reads it, and checks that nodes of this machine can run by it. The file "-" is standard input. A relative path in the

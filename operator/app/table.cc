@@ -188,8 +188,9 @@ std::string moves_line(const RedisClusterStatus& status) {
 }
 
 static std::string archive_text(const ArchiveStatus& archive, UnixMillis now) {
-  if (!archive.since) return "current";
-  const std::string age = age_text(std::chrono::floor<std::chrono::seconds>(now - *archive.since).count());
+  if (!archive.since && !archive.last_checkpoint) return "current";
+  const std::string age = age_text(std::chrono::floor<std::chrono::seconds>(now - archive.since.value_or(archive.last_checkpoint.value_or(now))).count());
+  if (!archive.since) return fmt::format("current, last checkpoint {} old", age);
   if (archive.phase == ArchiveStatus::Phase::kBehind) return fmt::format("behind, last checkpoint {} old", age);
   if (archive.phase == ArchiveStatus::Phase::kStarting) return "starting, no checkpoint after " + age;
   return "unknown, no node has reported a checkpoint for " + age;
@@ -207,7 +208,13 @@ std::vector<std::string> transfer_lines(const TransfersStatus& status, UnixMilli
   } else if (backup) {
     out.emplace_back("  last backup: none");
   }
-  if (status.archive) out.push_back("  archive: " + archive_text(*status.archive, now));
+  if (!status.archive) return out;
+  const ArchiveStatus& archive = *status.archive;
+  out.push_back("  archive: " + archive_text(archive, now));
+  if (!archive.store_error.empty()) out.push_back(printable("    the store fails: " + archive.store_error));
+  for (const ArchiveWindow& window : archive.windows) {
+    out.push_back(fmt::format("    window {} to {}", time_text(window.from), window.to ? time_text(*window.to) : "the last checkpoint"));
+  }
   return out;
 }
 

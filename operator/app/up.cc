@@ -10,6 +10,8 @@
 #include <thread>
 
 #include "node/base/log.h"
+#include "operator/app/archiver_process.h"
+#include "operator/app/local_archive.h"
 #include "operator/app/look.h"
 #include "operator/app/resource_file.h"
 #include "operator/app/run.h"
@@ -144,6 +146,7 @@ int operate(const Up& command, Screen& screen) {
   if (from_file) {
     if (auto applied = local::apply(*state, from_file->cluster); !applied) return complain(applied.error().text);
     if (auto written = local::write_users(*state, from_file->users); !written) return complain(written.error().text);
+    if (auto written = write_store_flags(*state, from_file->store_flags); !written) return complain(written.error().text);
   }
 
   const sigset_t signals = block_ending_signals();  // inherited by the engine's threads, not by the nodes
@@ -164,6 +167,7 @@ int operate(const Up& command, Screen& screen) {
   {
     // One cluster, one thread.
     std::jthread worker([&](std::stop_token stop) { engine.run(1, stop); });
+    const ArchiverProcess archiver(*state, [&](const Event& event) { news.add(event); });
     why = watch(*state, signals, news, screen);
   }
   for (const Event& event : news.take_events()) screen.event(event);

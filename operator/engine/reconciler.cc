@@ -42,6 +42,7 @@ std::string_view word_of(Answer::Kind kind) {
 bool only_counts_differ(RedisClusterStatus one, RedisClusterStatus other) {
   for (RedisClusterStatus* status : {&one, &other}) {
     status->checked.reset();
+    if (status->transfers.archive) status->transfers.archive->last_checkpoint.reset();
     for (NodeSummary& node : status->nodes) {
       node.keys = 0;
       node.last_write.clear();

@@ -9,5 +9,7 @@ namespace guccho::ops {
 extern const std::string_view kCrdYaml;
 // The same of redisusers.guccho.io.yaml.
 extern const std::string_view kUserCrdYaml;
+// The same of redisbackupstores.guccho.io.yaml.
+extern const std::string_view kStoreCrdYaml;
 
 }  // namespace guccho::ops

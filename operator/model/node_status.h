@@ -74,6 +74,17 @@ struct SetAsideFile {
   friend bool operator==(const SetAsideFile&, const SetAsideFile&) = default;
 };
 
+// The last report of one archiver to a node.
+struct ArchiverStatus {
+  std::string series = {};
+  std::string windows = {};  // as "FROM-TO FROM-TO" in milliseconds since 1970
+  std::string store_error = {};
+  bool is_buffering = false;
+  Millis silence{0};
+  std::optional<Millis> checkpoint_age = std::nullopt;
+  friend bool operator==(const ArchiverStatus&, const ArchiverStatus&) = default;
+};
+
 struct NodeStatus {
   NodeId id;
   std::string version;
@@ -107,6 +118,7 @@ struct NodeStatus {
   std::string intake;  // the state of a restore or an import; empty: none
   std::optional<Millis> follow_lag;  // none: no import has reached this process, or the node is older than 0.3.0
   std::optional<Millis> checkpoint_age;  // none: no archiver has reported a checkpoint to this process
+  std::vector<ArchiverStatus> archivers;
   ReplOffset offset;
   timelines::TimelineHistory history;  // unknown for a node of 0.3.0 or older
   bool has_foreign_copy = false;       // its data has another root than its shard

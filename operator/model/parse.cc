@@ -223,6 +223,27 @@ Result<std::vector<RedisUser>> parse_users(std::string_view bytes) {
   return users;
 }
 
+Result<std::string> parse_store(std::string_view bytes, const std::string& name) {
+  static const Schema store_schema = embedded_schema(kStoreCrdYaml);
+  const auto text = utf8_of(bytes);
+  if (!text) return std::unexpected(text.error());
+  auto documents = documents_of(*text);
+  if (!documents) return shortened(documents.error().text);
+  std::string spec;
+  for (YamlDocument& document : without_lists(std::move(*documents))) {
+    if (kind_of(document.value) != "RedisBackupStore") continue;
+    if (auto ok = check_kind(document.value, "RedisBackupStore"); !ok) return with_line(ok.error(), document.lines);
+    if (document.value["metadata"]["name"] != name) continue;
+    if (!spec.empty()) return with_line({"metadata.name: RedisBackupStore " + name + " is given twice"}, document.lines);
+    document.value.erase("metadata");  // its CRD leaves that to the API server
+    const auto admitted = store_schema.admit(std::move(document.value));
+    if (!admitted) return with_line(admitted.error(), document.lines);
+    spec = admitted->at("spec").dump();
+  }
+  if (spec.empty()) return fail(fmt::format("spec.backup.storeName: the file has no RedisBackupStore {}", name));
+  return spec;
+}
+
 Result<RedisClusterStatus> status_from_json(std::string_view text) {
   auto document = json_of_json(text);
   if (!document) return fail("status: " + document.error().text);

@@ -24,6 +24,9 @@ Result<RedisCluster> parse_manifest(std::string_view bytes);
 // The RedisUsers of such a file.
 Result<std::vector<RedisUser>> parse_users(std::string_view bytes);
 
+// The spec of the RedisBackupStore with that name in such a file, as a JSON object.
+Result<std::string> parse_store(std::string_view bytes, const std::string& name);
+
 // The whole resource as a JSON document that parse_resource() takes; byte-stable: equal values give equal text. All but
 // `created` and `deleting`, which only an API server can say.
 std::string to_json(const RedisCluster& cluster);

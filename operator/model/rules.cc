@@ -21,7 +21,7 @@ struct KnownRule {
   bool (*holds)(const json& self);
 };
 
-constexpr std::array<KnownRule, 13> kKnownRules = {{
+constexpr std::array<KnownRule, 14> kKnownRules = {{
     {"self.primaries * (1 + self.replicasPerPrimary) <= 1000",
      [](const json& self) {
        return self.at("primaries").get<int64_t>() * (1 + self.at("replicasPerPrimary").get<int64_t>()) <= 1000;
@@ -58,8 +58,12 @@ constexpr std::array<KnownRule, 13> kKnownRules = {{
      [](const json& self) { return self.at("type") == "LoadBalancer" || !self.contains("loadBalancerClass"); }},
     {"self.target == 'Router' || !has(self.nodePort)",
      [](const json& self) { return self.at("target") == "Router" || !self.contains("nodePort"); }},
-    {"!has(self.at) || self.backup == 'latest'",
-     [](const json& self) { return !self.contains("at") || self.at("backup") == "latest"; }},
+    {"has(self.s3) != has(self.volume)",
+     [](const json& self) { return self.contains("s3") != self.contains("volume"); }},
+    {"!has(self.kmsKeyID) || (has(self.serverSideEncryption) && self.serverSideEncryption == 'aws:kms')",
+     [](const json& self) {
+       return !self.contains("kmsKeyID") || self.value("serverSideEncryption", "") == "aws:kms";
+     }},
 }};
 
 // A rule about the names of a map's entries.

@@ -84,7 +84,13 @@ struct BackupStatus {
   friend bool operator==(const BackupStatus&, const BackupStatus&) = default;
 };
 
-// It has no time while the archive is current, since that would change each second.
+struct ArchiveWindow {
+  UnixMillis from{};
+  std::optional<UnixMillis> to = std::nullopt;  // nullopt: it grows
+  friend bool operator==(const ArchiveWindow&, const ArchiveWindow&) = default;
+};
+
+// While the archive is current, only `last_checkpoint` changes, and that alone causes no early write of the status.
 struct ArchiveStatus {
   enum class Phase : uint8_t {
     kStarting,  // no node has reported a checkpoint yet
@@ -94,6 +100,16 @@ struct ArchiveStatus {
   };
   Phase phase = Phase::kStarting;
   std::optional<UnixMillis> since = std::nullopt;  // no later checkpoint is known
+  std::optional<UnixMillis> last_checkpoint = std::nullopt;
+  std::vector<ArchiveWindow> windows = {};  // the newest ones, with a gap between any two
+  std::string store_error = {};
+  bool is_buffering = false;  // the archiver's end would lose writes
+
+  // Nullopt: there is none.
+  std::optional<ArchiveWindow> last_gap() const {
+    if (windows.size() < 2) return std::nullopt;
+    return ArchiveWindow{windows[windows.size() - 2].to.value_or(UnixMillis()), windows.back().from};
+  }
   friend bool operator==(const ArchiveStatus&, const ArchiveStatus&) = default;
 };
 

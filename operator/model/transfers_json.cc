@@ -111,7 +111,13 @@ TransfersStatus transfers_status_of(const nlohmann::json& status) {
     out.backup = {in->value("lastID", ""), backup_time(*in, "lastTime"), backup_time(*in, "due")};
   }
   if (const auto in = status.find("archive"); in != status.end()) {
-    out.archive = {phase_in<ArchiveStatus::Phase>(*in, kArchivePhases), backup_time(*in, "since")};
+    out.archive = {.phase = phase_in<ArchiveStatus::Phase>(*in, kArchivePhases),
+                   .since = backup_time(*in, "since"),
+                   .last_checkpoint = backup_time(*in, "lastCheckpoint"),
+                   .store_error = in->value("storeError", ""),
+                   .is_buffering = in->value("buffering", false)};
+    for (const nlohmann::json& window : in->value("windows", nlohmann::json::array()))
+      out.archive->windows.push_back({backup_time(window, "from").value_or(UnixMillis()), backup_time(window, "to")});
   }
   if (const auto in = status.find("restore"); in != status.end()) {
     out.restore = {phase_in<RestoreStatus::Phase>(*in, kRestorePhases),
@@ -142,7 +148,17 @@ void write_transfers(const TransfersStatus& transfers, nlohmann::ordered_json& s
   }
   if (const auto& archive = transfers.archive) {
     status["archive"]["phase"] = kArchivePhases.at(static_cast<size_t>(archive->phase));
-    put_texts(status["archive"], {{"since", text(archive->since)}});
+    put_texts(status["archive"], {{"since", text(archive->since)},
+                                  {"lastCheckpoint", text(archive->last_checkpoint)},
+                                  {"storeError", archive->store_error}});
+    if (archive->is_buffering) status["archive"]["buffering"] = true;
+    const ArchiveWindow* before = nullptr;
+    for (const ArchiveWindow& window : archive->windows) {
+      put_texts(status["archive"]["windows"].emplace_back(), {{"from", text(window.from)}, {"to", text(window.to)}});
+      if (before != nullptr)
+        put_texts(status["archive"]["gaps"].emplace_back(), {{"from", text(before->to)}, {"to", text(window.from)}});
+      before = &window;
+    }
   }
   if (const auto& restore = transfers.restore) {
     status["restore"]["phase"] = kRestorePhases.at(static_cast<size_t>(restore->phase));

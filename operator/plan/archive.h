@@ -9,6 +9,10 @@ namespace guccho::ops {
 std::optional<ArchiveStatus> archive_of(const RedisCluster& cluster, const Observed& observed, UnixMillis now);
 
 // The age of the last stored checkpoint. If no node knows one, it counts from `archive.since`.
-Millis checkpoint_age(const ArchiveStatus& archive, const Observed& observed, UnixMillis now);
+Millis checkpoint_age(const RedisCluster& cluster, const ArchiveStatus& archive, const Observed& observed,
+                      UnixMillis now);
+
+// Empty: no gap has ended since `before`.
+std::string describe_new_gap(const std::optional<ArchiveStatus>& before, const ArchiveStatus& now);
 
 }  // namespace guccho::ops

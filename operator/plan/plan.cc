@@ -81,7 +81,11 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
   out.status = make_status(picture, draft, now);
   out.news = news_of(picture, out.status);
   out.last_ends = last_ends_of(picture, out.status, now);
-  if (const auto& archive = out.status.transfers.archive) out.checkpoint_age = checkpoint_age(*archive, observed, now);
+  if (const auto& archive = out.status.transfers.archive) {
+    out.checkpoint_age = checkpoint_age(picture.desired, *archive, observed, now);
+    const std::string gap = describe_new_gap(picture.desired.status.transfers.archive, *archive);
+    if (!gap.empty()) out.news.push_back({.warning = true, .reason = "ArchiveGap", .message = gap});
+  }
   out.roles = roles_of(picture);
   out.steps = std::move(draft.steps);
   out.holds = std::move(draft.holds);

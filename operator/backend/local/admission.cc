@@ -107,9 +107,11 @@ std::string in_terms_of_the_spec(const RedisClusterSpec& spec, const std::string
 
 // A cluster that ignored these would start empty, or go without backups.
 Status check_transfers(const RedisClusterSpec& spec) {
-  if (spec.transfers.any_field().empty()) return {};
+  TransfersSpec rest = spec.transfers;
+  if (rest.archive() != nullptr && rest.backup->schedules.empty()) rest.backup.reset();
+  if (rest.any_field().empty()) return {};
   return fail(fmt::format("spec.{}: it needs Kubernetes. Here, run `guccho backup`, `restore` or `import`",
-                          spec.transfers.any_field()));
+                          rest.archive() != nullptr ? "backup.schedules" : rest.any_field()));
 }
 
 Status check_readable(const char* name, const std::string& path) {

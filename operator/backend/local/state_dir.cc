@@ -30,7 +30,8 @@ namespace {
 
 constexpr uintmax_t kEventsLimit = 1u << 20;
 // Beside nodes/. In the order of their deletion: while the resource is there, the directory is a cluster's.
-constexpr std::array<std::string_view, 14> kFiles = {"settings.json", "live-settings", "users.json", "last-backup",
+constexpr std::array<std::string_view, 15> kFiles = {"store.json",
+                                                     "settings.json", "live-settings", "users.json", "last-backup",
                                                      "node-program",  "roles",        "events.log", "events.log.1",
                                                      "status.json",   "term",         "down",       "resource.lock",
                                                      "resource.json", "operator.lock"};

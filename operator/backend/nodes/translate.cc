@@ -175,6 +175,11 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message, PeerGroups& known
   out.intake = message.intake();
   if (message.has_copy()) out.follow_lag = Millis(static_cast<int64_t>(message.copy().lag_ms()));
   if (message.has_archive()) out.checkpoint_age = Millis(static_cast<int64_t>(message.archive().checkpoint_age_ms()));
+  for (const auto& each : message.archivers()) {
+    ArchiverStatus& archiver = out.archivers.emplace_back(each.series(), each.windows(), each.store_error(), each.is_buffering(),
+                                                          Millis(static_cast<int64_t>(each.silence_ms())));
+    if (each.has_archive()) archiver.checkpoint_age = Millis(static_cast<int64_t>(each.archive().checkpoint_age_ms()));
+  }
   if (message.has_members()) out.members.emplace();
   for (const std::string& id : message.members().ids()) out.members->push_back(read.id(id, "members"));
   out.zone = message.zone();

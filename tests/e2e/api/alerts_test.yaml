@@ -532,6 +532,19 @@ tests:
               description: See `kubectl -n web describe rdc shop`.
   - interval: 1m
     input_series:
+      - {series: 'guccho_cluster_archive_gap_end_timestamp_seconds{namespace="web", cluster="shop"}', values: '0x9 600x70'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: GucchoArchiveGap}
+      - eval_time: 12m
+        alertname: GucchoArchiveGap
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: web, cluster: shop}
+            exp_annotations:
+              summary: 'web/shop: the archive got a gap in the last hour'
+              description: See `kubectl -n web describe rdc shop`.
+      - {eval_time: 75m, alertname: GucchoArchiveGap}
+  - interval: 1m
+    input_series:
       - {series: 'guccho_cluster_condition{namespace="web", cluster="shop", condition="ClockSkew"}', values: '1x10'}
     alert_rule_test:
       - {eval_time: 4m, alertname: GucchoClockSkew}

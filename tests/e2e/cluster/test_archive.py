@@ -31,6 +31,7 @@ class Archive(BackupCase):
 
     def test_its_lines_undo_a_flushall(self) -> None:
         setup, recovery = (MANUAL / "archive.md").read_text().split("\n## Find the moment\n")
+        recovery, rewind = recovery.split("\n## The whole cluster, in place\n")
         folder = self.enterContext(tempfile.TemporaryDirectory(prefix="guccho-key-"))
         self.enterContext(mock.patch.dict(os.environ, ENDPOINT=self.s3.endpoint, KEY_FILE=f"{folder}/key"))
         self.put_keys(**KEYS)
@@ -53,5 +54,14 @@ class Archive(BackupCase):
         self.assertEqual([self.cli(name, "dbsize") for name in ("earlier", "demo")], [str(2 * COUNT), str(COUNT)])
         self.assertIsNone(self.condition("ArchiveFailing", "demo"))
 
+        before = self.status("earlier")["restore"]["checkpoint"]
+        with mock.patch.dict(os.environ, BEFORE=before):
+            self.assertIn(f"has {COUNT} keys", type_lines(self, typed_lines(rewind)))
+        self.assertEqual((self.cli("demo", "dbsize"), self.cli("demo", "get", "cart:1")), (str(2 * COUNT), "1"))
+        self.wait_archived()
+        self.assertIsNone(self.condition("DataLost", "demo"))
+        self.assertLess(self.status("demo")["archive"]["windows"][0]["from"], before)
+
         self.patch("demo", backup=None)
         until(lambda: not self.kubectl.items("jobs", "--namespace", self.namespace), 60, "no Job is left")
+        self.assertIn("is good", type_lines(self, ["kubectl delete rdc/demo", "kubectl guccho backup demo --verify"]))

@@ -38,7 +38,10 @@ TEST_F(OperatorPage, HasEveryRowOfTheTableAfterOneRound) {
   backup.last_time = UnixMillis(Millis(1'714'558'830'000));
   backup.due = UnixMillis(Millis(1'714'558'890'000));
   plan_.checkpoint_age = Millis(1500);
+  plan_.status.transfers.archive.emplace().windows = {{UnixMillis(Millis(1000)), UnixMillis(Millis(2000))},
+                                                      {UnixMillis(Millis(9000))}};
   round();
+  EXPECT_THAT(metrics_.text(), has("guccho_cluster_archive_gap_end_timestamp_seconds", "", "9"));
   for (const MetricRow& row : metrics_table()) EXPECT_THAT(metrics_.text(), HasSubstr("\n" + std::string(row.name)));
   EXPECT_THAT(metrics_.text(), HasSubstr("\nguccho_operator_leader 1\n"));
   EXPECT_THAT(metrics_.text(), HasSubstr("\nguccho_operator_round_seconds_count 1\n"));

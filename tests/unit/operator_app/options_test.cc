@@ -85,11 +85,15 @@ TEST(KubectlGuccho, RestoresOnlyChosenKeys) {
   const auto restore = std::get<Plugin>(
       parse({"restore", "--match", "[a,b]", "shop", "--match", "c*", "--db", "2", "--overwrite"}, "kubectl-guccho"));
   EXPECT_EQ(restore.name, "shop");
-  EXPECT_THAT(restore.restore_flags, testing::ElementsAre("--match=[a,b]", "--match=c*", "--db=2", "--overwrite"));
+  EXPECT_THAT(restore.job_flags, testing::ElementsAre("--match=[a,b]", "--match=c*", "--db=2", "--overwrite"));
   const auto refusal = [](const std::vector<const char*>& words) { return std::get<Print>(parse(words, "kubectl-guccho")).text; };
-  EXPECT_THAT(refusal({"restore", "shop", "--at", "latest"}), HasSubstr("spec.bootstrap.restore"));
-  EXPECT_THAT(refusal({"restore", "shop", "--db", "0", "--at", ""}), HasSubstr("empty"));
-  EXPECT_THAT(refusal({"restore", "shop", "--db", "0", "--at", "latest", "--id", "a"}), HasSubstr("excludes"));
+  EXPECT_THAT(refusal({"restore", "shop", "--at", "latest"}), HasSubstr("kubectl guccho rewind"));
+  EXPECT_THAT(refusal({"restore", "shop", "--db", "0", "--at", ""}), HasSubstr("is no date"));
+  EXPECT_THAT(refusal({"rewind", "shop"}), HasSubstr("--at or --id"));
+  EXPECT_THAT(refusal({"rewind", "shop", "--at", "latest"}), HasSubstr("name a time"));
+  EXPECT_THAT(refusal({"backup", "shop", "--prune"}), HasSubstr("--keep"));
+  EXPECT_THAT(std::get<Plugin>(parse({"rewind", "shop", "--at", "1777630830"}, "kubectl-guccho")).job_flags,
+              testing::ElementsAre("--at=2026-05-01T10:20:30.000Z"));
   EXPECT_THAT(refusal({"backup", "--from-cluster", "old"}), HasSubstr("--list"));
 }
 

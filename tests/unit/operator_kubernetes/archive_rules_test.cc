@@ -18,19 +18,34 @@ TEST(Archiver, WaitsForTheFirstKeysButNotForReady) {
 
 TEST(Archiver, AnErrorCountsUntilItRunsAndIsCurrent) {
   const ArchiveStatus current{ArchiveStatus::Phase::kCurrent};
-  EXPECT_TRUE(archive_trouble(current, {.problem = "WRONGPASS"}, "", {}));
-  EXPECT_TRUE(archive_trouble({}, {.problem = "WRONGPASS", .running_pod = "p"}, "", {}));
-  EXPECT_FALSE(archive_trouble(current, {.problem = "WRONGPASS", .running_pod = "p"}, "", {}));
+  EXPECT_TRUE(archive_trouble(current, {.problem = "WRONGPASS"}, {}, {}));
+  EXPECT_TRUE(archive_trouble({}, {.problem = "WRONGPASS", .running_pod = "p"}, {}, {}));
+  EXPECT_FALSE(archive_trouble(current, {.problem = "WRONGPASS", .running_pod = "p"}, {}, {}));
 }
 
 TEST(Archiver, TheFirstBaseGetsMoreTime) {
   const auto message = [](ArchiveStatus::Phase phase, int minutes) {
     const UnixMillis now{std::chrono::minutes(minutes)};
-    return archive_trouble({phase, UnixMillis()}, {}, "no store", now).value_or(Trouble()).message;
+    JobNews news;
+    news.note = "no store";
+    return archive_trouble({phase, UnixMillis()}, {}, news, now).value_or(Trouble()).message;
   };
   EXPECT_EQ(message(ArchiveStatus::Phase::kStarting, 2), "");
   EXPECT_NE(message(ArchiveStatus::Phase::kStarting, 11), "");
   EXPECT_THAT(message(ArchiveStatus::Phase::kBehind, 2), testing::EndsWith("no store"));
+}
+
+TEST(Archiver, TheStoresOwnErrorIsTheCause) {
+  const ArchiveStatus behind{
+      .phase = ArchiveStatus::Phase::kBehind, .since = UnixMillis(), .store_error = "AccessDenied"};
+  EXPECT_THAT(archive_trouble(behind, {}, {}, UnixMillis(std::chrono::hours(1))).value_or(Trouble()).message,
+              testing::EndsWith("AccessDenied"));
+  JobNews news;
+  EXPECT_FALSE(is_buffering({}, news));
+  read_job_line(R"({"phase":"archiving","problem":"waiting for the store: full"})", news);
+  EXPECT_TRUE(is_buffering({}, news));
+  read_job_line(R"({"phase":"archiving"})", news);
+  EXPECT_FALSE(is_buffering({}, news));
 }
 
 }  // namespace

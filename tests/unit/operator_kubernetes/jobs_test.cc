@@ -127,12 +127,21 @@ TEST_F(Jobs, WritersEncryptAndOnlyRestoresGetThePrivateKey) {
   const json archiver = archive_job(cluster_, {}, store_, options_);
   for (const json& job : {backup(), archiver})
     EXPECT_THAT(flags_of(job), IsSupersetOf({"--compress", "--encrypt-to=age1a", "--encrypt-to=age1b"}));
-  for (const json& job : {backup(), archiver, listing_job(cluster_, store_, cluster_.key, options_),
+  for (const json& job : {backup(), archiver, store_job(cluster_, store_, cluster_.key, "list", {}, options_),
                           removal_job(cluster_, store_, backup_, options_)})
     EXPECT_FALSE(job.dump().contains("private"));
   for (const json& job :
        {restore_job(cluster_, {}, store_, options_), key_restore_job(cluster_, store_, cluster_.key, {}, options_)})
     EXPECT_THAT(flags_of(job), Contains("--identity=/etc/guccho/age/identity"));
+}
+
+TEST_F(Jobs, OnlyAnotherWayToTheStoreEndsABufferingArchiver) {
+  const json running = archive_job(cluster_, {.keep_for = "7d", .base_every = "24h"}, store_, options_);
+  const json longer = archive_job(cluster_, {.keep_for = "14d", .base_every = "24h"}, store_, options_);
+  EXPECT_TRUE(is_outdated_job(running, longer, true));
+  EXPECT_TRUE(have_same_store(running, longer));
+  for (const char* spec : {R"({"volume": {"claimName": "bigger"}})", R"({"s3": {"bucket": "other"}})"})
+    EXPECT_FALSE(have_same_store(running, archive_job(cluster_, {}, {{"spec", json::parse(spec)}}, options_))) << spec;
 }
 
 TEST_F(Jobs, ARestoreToATimeGetsTheMemoryOfANode) {

@@ -131,7 +131,14 @@ status:
         retryAt: 2024-05-01T10:20:59.000Z
     receivers: [4]
   backup: {lastID: monday, lastTime: '2024-05-01T03:00:00.123Z', due: '2024-05-02T03:00:00.000Z'}
-  archive: {phase: Behind, since: '2024-05-01T04:00:00.000Z'}
+  archive:
+    phase: Behind
+    since: '2024-05-01T04:00:00.000Z'
+    lastCheckpoint: '2024-05-01T04:00:00.000Z'
+    storeError: AccessDenied
+    buffering: true
+    windows: [{from: '2024-05-01T01:00:00.000Z', to: '2024-05-01T02:00:00.000Z'}, {from: '2024-05-01T03:00:00.000Z'}]
+    gaps: [{from: '2024-05-01T02:00:00.000Z', to: '2024-05-01T03:00:00.000Z'}]
   restore: {phase: Restored, backup: monday, asked: 5f3a, checkpoint: '2024-05-01T03:10:00.123Z', keys: 12, progress: 'writing: 42 %'}
   follow: {phase: TakenOver, complete: false}
   standby: {state: Following, lagSeconds: 3}

@@ -103,7 +103,7 @@ TEST(Crd, NamesColumnsAndScale) {
   }
   EXPECT_EQ(columns, (std::vector<std::string>{"Ready", "Primaries", "Replicas", "Phase", "Age", "Change",
                                                "Backup", "Standby", "Lag",
-                                               "Checked"}));
+                                               "Checked", "Archive"}));
 }
 
 TEST(Yaml, ScalarTypes) {

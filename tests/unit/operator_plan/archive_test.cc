@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "operator/model/archive_flags.h"
+
 namespace guccho::ops {
 namespace {
 
@@ -36,13 +38,14 @@ TEST_F(ArchivePhases, ItHasNoneBeforeTheRestoreEndsOrWithoutTheField) {
 TEST_F(ArchivePhases, TheAgeGrowsWithoutAnyCheckpoint) {
   const ArchiveStatus first = after(0);
   EXPECT_EQ(after(100), first);
-  EXPECT_EQ(checkpoint_age(first, observed_, now_), std::chrono::seconds(100));
+  EXPECT_EQ(checkpoint_age(cluster_, first, observed_, now_), std::chrono::seconds(100));
 }
 
 TEST_F(ArchivePhases, TheNewestReportCountsAndSilenceIsUnknown) {
   report(0, 500);
   report(1, 2);
-  EXPECT_EQ(after(0), ArchiveStatus{ArchiveStatus::Phase::kCurrent});
+  EXPECT_EQ(after(0), (ArchiveStatus{.phase = ArchiveStatus::Phase::kCurrent,
+                                     .last_checkpoint = now_ - std::chrono::seconds(2)}));
   observed_.nodes.clear();
   EXPECT_EQ(after(5).phase, ArchiveStatus::Phase::kUnknown);
 }
@@ -55,7 +58,35 @@ TEST_F(ArchivePhases, AnOldCheckpointIsWrittenOnceAndOutlivesTheNodes) {
   EXPECT_EQ(after(30), behind);
   observed_.nodes.clear();
   EXPECT_EQ(after(30), behind);
-  EXPECT_EQ(checkpoint_age(behind, observed_, now_), std::chrono::seconds(130));
+  EXPECT_EQ(checkpoint_age(cluster_, behind, observed_, now_), std::chrono::seconds(130));
+}
+
+TEST_F(ArchivePhases, AGrowingWindowChangesNothingAndAGapIsToldOnce) {
+  std::vector<ArchiverStatus>& reports = observed_.nodes[{0, 0}].archivers;
+  reports = {{.series = archive_series(cluster_), .windows = "1000-5000", .checkpoint_age = Millis(0)}};
+  const ArchiveStatus first = after(0);
+  reports[0].windows = "1000-6000";
+  EXPECT_EQ(after(1), first);
+  reports[0].windows = "1000-6000 90000-91000";
+  const ArchiveStatus broken = after(1);
+  EXPECT_EQ(broken.last_gap(), (ArchiveWindow{UnixMillis(Millis(6000)), UnixMillis(Millis(90'000))}));
+  EXPECT_NE(describe_new_gap(first, broken), "");
+  EXPECT_EQ(describe_new_gap(broken, after(1)), "");
+  observed_.nodes.clear();
+  EXPECT_EQ(after(1).last_gap(), broken.last_gap()) << "the nodes have restarted";
+}
+
+TEST_F(ArchivePhases, AnotherArchiveOfTheClusterDoesNotCount) {
+  report(0, 1);
+  observed_.nodes[{0, 0}].archivers = {{.series = "by-hand", .checkpoint_age = Millis(1000)},
+                                       {.series = archive_series(cluster_),
+                                        .store_error = "full",
+                                        .is_buffering = true,
+                                        .checkpoint_age = Millis(90'000)}};
+  const ArchiveStatus status = after(0);
+  EXPECT_EQ(status.phase, ArchiveStatus::Phase::kBehind);
+  EXPECT_EQ(status.store_error, "full");
+  EXPECT_TRUE(status.is_buffering);
 }
 
 }  // namespace

@@ -269,6 +269,12 @@ groups:
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: the archive is more than 5 minutes behind'
           description: *describe
+      - alert: GucchoArchiveGap
+        expr: time() - max by (namespace, cluster) (guccho_cluster_archive_gap_end_timestamp_seconds > 0) < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: the archive got a gap in the last hour'
+          description: *describe
       # The first copy has no age yet.
       - alert: GucchoCopyTooOld
         expr: >-

@@ -37,6 +37,7 @@ spec:
         - {name: Standby, type: string, jsonPath: .status.standby.state}
         - {name: Lag, type: integer, jsonPath: .status.standby.lagSeconds}
         - {name: Checked, type: date, jsonPath: .status.lastChecked}
+        - {name: Archive, type: date, jsonPath: .status.archive.lastCheckpoint}
         - {name: Can-Lose, type: string, priority: 1, jsonPath: .status.tolerance.canLose}
       schema:
         openAPIV3Schema:
@@ -420,7 +421,7 @@ spec:
                 backup:
                   type: object
                   required: [storeName]
-                  description: Backups at set times, and a continuous archive. Refused locally.
+                  description: Backups at set times, and a continuous archive. Locally, only the archive.
                   properties:
                     storeName: {type: string, minLength: 1, maxLength: 253, description: A RedisBackupStore of this namespace.}
                     archive:
@@ -487,10 +488,6 @@ spec:
                       type: object
                       required: [storeName]
                       description: A backup, of a cluster of any size.
-                      x-kubernetes-validations:
-                        - rule: "!has(self.at) || self.backup == 'latest'"
-                          message: give a time in at or an ID in backup, not both
-                          fieldPath: .at
                       properties:
                         storeName: {type: string, minLength: 1, maxLength: 253, description: A RedisBackupStore of this namespace.}
                         namespace:
@@ -508,14 +505,14 @@ spec:
                           maxLength: 200
                           pattern: '^[A-Za-z0-9][-A-Za-z0-9_.]*$'
                           default: latest
-                          description: The status.id of a RedisBackup, or latest.
+                          description: The status.id of a RedisBackup, or latest. With at, the ID of a chain.
                         at:
                           type: string
                           maxLength: 40
                           x-kubernetes-validations:
                             - rule: self.matches('^(latest|[0-9]{4}(-[0-9]{2}){2}T[0-9]{2}(:[0-9]{2}){2}([.][0-9]+)?(Z|[-+][0-9]{2}:[0-9]{2}))$')
                               message: write a time with its zone, such as 2026-05-01T10:20:30Z or 2026-05-01T12:20:30+02:00, or latest
-                          description: Restores the archive's last checkpoint before this time. With latest, its very last one.
+                          description: Restores the archive's last checkpoint before this time. With latest, the newest state.
                         ifMissing:
                           type: string
                           enum: [Fail, StartEmpty]
@@ -814,6 +811,25 @@ spec:
                       enum: [Starting, Current, Behind, Unknown]
                       description: Current if the last stored checkpoint is at most a minute old.
                     since: {type: string, format: date-time, description: No checkpoint is known since about this time. Absent while Current.}
+                    lastCheckpoint: {type: string, format: date-time, description: About the last stored checkpoint as of lastChecked.}
+                    storeError: {type: string, description: Why the store does not take the archiver's files.}
+                    buffering: {type: boolean, description: The archiver holds writes that the store has not taken.}
+                    windows:
+                      type: array
+                      description: The ten newest periods that can be restored.
+                      items:
+                        type: object
+                        properties:
+                          from: {type: string, format: date-time, description: The first checkpoint.}
+                          to: {type: string, format: date-time, description: The last checkpoint. Absent while the window grows.}
+                    gaps:
+                      type: array
+                      description: The periods between those windows.
+                      items:
+                        type: object
+                        properties:
+                          from: {type: string, format: date-time, description: The last checkpoint before the gap.}
+                          to: {type: string, format: date-time, description: The first checkpoint after the gap.}
                 restore:
                   type: object
                   description: The outcome of spec.bootstrap.restore.

@@ -26,15 +26,22 @@ bool is_stale(const ArchiveStatus& archive, UnixMillis now) {
   return now - archive.since.value_or(now) > patience;
 }
 
-std::optional<Trouble> archive_trouble(const ArchiveStatus& archive, const JobOutcome& outcome, const std::string& note,
+bool is_buffering(const ArchiveStatus& archive, const JobNews& news) {
+  return archive.is_buffering || news.problem.starts_with("waiting for the store");
+}
+
+std::optional<Trouble> archive_trouble(const ArchiveStatus& archive, const JobOutcome& outcome, const JobNews& news,
                                        UnixMillis now) {
   // The program exits once after each rotation of the password.
   const bool has_recovered = archive.phase == ArchiveStatus::Phase::kCurrent && !outcome.running_pod.empty();
   if (!outcome.problem.empty() && !has_recovered) return Trouble{"ArchiveFailing", "JobFails", outcome.problem};
   if (!is_stale(archive, now)) return std::nullopt;
+  const std::string& note = news.problem.empty() ? news.note : news.problem;
+  const std::string cause = !archive.store_error.empty() ? ". The store fails: " + archive.store_error
+                            : note.empty()               ? ""
+                                                         : ". The archiver's last message: " + note;
   return Trouble{"ArchiveFailing", "Stale",
-                 fmt::format("no checkpoint is known since {}{}", time_text(archive.since.value_or(now)),
-                             note.empty() ? "" : ". The archiver's last message: " + note)};
+                 fmt::format("no checkpoint is known since {}{}", time_text(archive.since.value_or(now)), cause)};
 }
 
 }  // namespace guccho::ops::kubernetes

@@ -11,8 +11,10 @@ bool may_start_archiver(const RedisCluster& cluster);
 
 bool is_stale(const ArchiveStatus& archive, UnixMillis now);
 
-// `note` is the last one that the program printed.
-std::optional<Trouble> archive_trouble(const ArchiveStatus& archive, const JobOutcome& outcome, const std::string& note,
+// Whether the archiver holds writes that its end would lose. The log is newer than the status.
+bool is_buffering(const ArchiveStatus& archive, const JobNews& news);
+
+std::optional<Trouble> archive_trouble(const ArchiveStatus& archive, const JobOutcome& outcome, const JobNews& news,
                                        UnixMillis now);
 
 }  // namespace guccho::ops::kubernetes

@@ -109,6 +109,7 @@ void read_job_line(std::string_view line, JobNews& news) {
   const json told = object_in(line);
   if (told.contains("note")) news.note = printable(string_at(told, {"note"}).substr(0, kLongestProblem));
   if (!told.contains("phase")) return;
+  news.problem = printable(string_at(told, {"problem"}).substr(0, kLongestProblem));
   news.lag_seconds = told.contains("lagSeconds") ? std::optional(number_at(told, "lagSeconds")) : std::nullopt;
   news.progress = fmt::format("{:.20}: {:.0f} %", printable(string_at(told, {"phase"})), number_at(told, "percent"));
   if (told.contains("secondsLeft"))

@@ -10,7 +10,7 @@
 #include "operator/backend/kubernetes/naming.h"
 #include "operator/backend/kubernetes/pods.h"
 #include "operator/backend/kubernetes/transfers/backup_rules.h"
-#include "operator/model/print.h"
+#include "operator/model/archive_flags.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -40,11 +40,27 @@ std::string host_of_service(const RedisCluster& cluster) {
   return fmt::format("[$({}_SERVICE_HOST)]", name);
 }
 
-// Empty if the cluster has lost nothing.
-std::string name_of_last_loss(const RedisCluster& cluster) {
-  std::string name = cluster.status.transfers.last_loss.transform(time_text).value_or("");
-  std::erase(name, ':');
-  return name;
+// The parts of an archiver's pod that JobBuilder::reach_store() makes. The API server adds defaults to some others.
+json access_to_store(const json& job) {
+  const json& pod = member_at(job, {"spec", "template", "spec"});
+  json out = json::array({string_at(pod, {"serviceAccountName"})});
+  for (const json& volume : member_at(pod, {"volumes"})) {
+    if (string_at(volume, {"name"}) == "backups")
+      out.push_back(string_at(volume, {"persistentVolumeClaim", "claimName"}));
+    if (string_at(volume, {"name"}) == "s3") out.push_back(string_at(volume, {"secret", "secretName"}));
+  }
+  for (const json& container : member_at(pod, {"containers"})) {
+    if (string_at(container, {"name"}) != kJobContainer) continue;
+    for (const json& argument : member_at(container, {"args"})) {
+      const std::string& text = string_at(argument, {});
+      if (text.starts_with("--to=") || text.starts_with("--s3-")) out.push_back(text);
+    }
+    for (const json& variable : member_at(container, {"env"})) {
+      if (string_at(variable, {"name"}).starts_with("AWS_"))
+        out.push_back(string_at(variable, {"valueFrom", "secretKeyRef", "name"}));
+    }
+  }
+  return out;
 }
 
 class JobBuilder {
@@ -195,6 +211,7 @@ class JobBuilder {
     arguments.erase(std::find(arguments.begin(), arguments.end(), "--json"));
     json job = build("", "Never", 0);
     job["metadata"].erase("name");
+    if (cluster_.uid.empty()) job["metadata"].erase("ownerReferences");
     job["metadata"]["generateName"] = transfer_job_name(cluster_, kind) + "-";
     for (json* object : {&job, &job["spec"]["template"]})
       (*object)["metadata"]["labels"]["velero.io/exclude-from-backup"] = "true";
@@ -265,6 +282,10 @@ std::string backup_job_name(const json& backup, std::string_view kind) {
 bool is_outdated_job(const json& present, const json& wanted, bool works) {
   return differ_in(kJobChecksumAnnotation, present, wanted) ||
          (!works && differ_in(kJobMetadataAnnotation, present, wanted));
+}
+
+bool have_same_store(const json& one, const json& other) {
+  return access_to_store(one) == access_to_store(other);
 }
 
 bool misses_last_loss(const json& present, const json& wanted) {
@@ -357,25 +378,29 @@ json archive_job(const RedisCluster& cluster, const ArchiveSpec& archive, const 
   JobBuilder job(cluster, options, {"backup", "--follow"});
   job.reach_cluster("from");
   job.write_to_store(store);
-  job.flag("cluster-id", cluster.uid);
-  job.flag("loss", name_of_last_loss(cluster));
-  job.flag("series", fmt::format("archive.{:.8}", cluster.uid));  // no series of a RedisBackup has a dot
-  job.flag("keep-for", archive.keep_for);
-  job.flag("base-every", archive.base_every);
-  if (archive.keep != 0) job.flag("keep", std::to_string(archive.keep));
-  if (archive.hold_millis != 0) job.flag("hold", std::to_string(archive.hold_millis));
+  for (const std::string& flag : archive_flags(cluster, archive)) job.literal_argument(flag);
   job.leave_lost_machine_soon();
   return job.of_cluster("archive");
+}
+
+json archive_pruning_job(const RedisCluster& cluster, const ArchiveSpec& archive, const json& store,
+                         const JobOptions& options) {
+  JobBuilder job(cluster, options, {"backup", "prune"});
+  job.reach_store("in", store, cluster.key);
+  for (const std::string& flag : retention_flags(cluster, archive)) job.literal_argument(flag);
+  return job.of_cluster("archive-prune");
 }
 
 json canary_job(const RedisCluster& cluster, const JobOptions& options) {
   return JobBuilder(cluster, options, {}).printing_version("canary");
 }
 
-json listing_job(const RedisCluster& cluster, const json& store, const ObjectKey& origin, const JobOptions& options) {
-  JobBuilder job(cluster, options, {"backup", "list"});
+json store_job(const RedisCluster& cluster, const json& store, const ObjectKey& origin, const char* verb,
+               const std::vector<std::string>& flags, const JobOptions& options) {
+  JobBuilder job(cluster, options, {"backup", verb});
   job.reach_store("in", store, origin);
-  return job.of_plugin("list");
+  for (const std::string& flag : flags) job.literal_argument(flag);
+  return job.of_plugin(verb);
 }
 
 json key_restore_job(const RedisCluster& cluster, const json& store, const ObjectKey& origin,

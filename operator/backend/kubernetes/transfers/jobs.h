@@ -17,12 +17,17 @@ json restore_job(const RedisCluster& cluster, const RestoreSpec& restore, const 
 json follow_job(const RedisCluster& cluster, const FollowSpec& follow, const JobOptions& options);
 json takeover_job(const RedisCluster& cluster, bool has_import, const JobOptions& options);
 json archive_job(const RedisCluster& cluster, const ArchiveSpec& archive, const json& store, const JobOptions& options);
+// Applies a new retention while the archiver with the old one cannot be replaced.
+json archive_pruning_job(const RedisCluster& cluster, const ArchiveSpec& archive, const json& store,
+                         const JobOptions& options);
 // Shows that a pod with the cluster's job_settings_of() can run.
 json canary_job(const RedisCluster& cluster, const JobOptions& options);
 
 // These two are for `kubectl guccho`. They read the backups of `origin`, print for a person, and never run twice.
 // Each ends at its activeDeadlineSeconds, unless its maker sees it start and removes that field.
-json listing_job(const RedisCluster& cluster, const json& store, const ObjectKey& origin, const JobOptions& options);
+// `verb` is "list", "verify" or "prune". A `cluster` without a UID stands for one that is gone.
+json store_job(const RedisCluster& cluster, const json& store, const ObjectKey& origin, const char* verb,
+               const std::vector<std::string>& flags, const JobOptions& options);
 // `flags` are those of `guccho restore` that choose the keys and the moment.
 json key_restore_job(const RedisCluster& cluster, const json& store, const ObjectKey& origin,
                      const std::vector<std::string>& flags, const JobOptions& options);
@@ -36,6 +41,8 @@ std::string backup_job_name(const json& backup, std::string_view kind);
 
 // True if `present` has to make way for `wanted`. New labels alone do not interrupt a Job that works.
 bool is_outdated_job(const json& present, const json& wanted, bool works);
+// True if both Jobs of an archiver reach the same place in the same way.
+bool have_same_store(const json& one, const json& other);
 // True if the cluster has lost data since this Job of a backup was made. It could then prune the wrong backup.
 bool misses_last_loss(const json& present, const json& wanted);
 // True for a Job of the operator whose owner is gone from its metadata, as after a restore of the namespace.
@@ -58,6 +65,7 @@ struct JobNews {
   std::string progress;  // "writing: 42 %, about 10 s left"
   std::string note;
   std::optional<double> lag_seconds;
+  std::string problem;  // that keeps an archiver from storing its next checkpoint
 };
 void read_job_line(std::string_view line, JobNews& news);
 
