@@ -41,6 +41,13 @@ int free_moves(const Picture& picture, const Draft& draft) {
   return (asked != 0 ? asked : std::max(4, picture.shards / 10)) - static_cast<int>(running);
 }
 
+// Until a successor has them, those slots are in no party, and so seem to need no move.
+bool former_node_owns_slots(const Picture& picture) {
+  return std::ranges::any_of(picture.memory.nodes, [&](const NodeSummary& node) {
+    return picture.by_id(node.id) == nullptr && picture.owns_slots(node.id);
+  });
+}
+
 class Mover {
  public:
   Mover(const Picture& picture, Draft& draft, UnixMillis now)
@@ -64,7 +71,8 @@ class Mover {
     }
     cancel_outdated_orders();
     if (unweighed == nullptr) drop_needless_orders();
-    draft_.divided = left == 0 && unweighed == nullptr && !runs_ && open_.empty() && picture_.views_equal;
+    draft_.divided = left == 0 && unweighed == nullptr && !runs_ && open_.empty() && picture_.views_equal &&
+                     !former_node_owns_slots(picture_);
     if (!draft_.divided) report(left);
   }
 

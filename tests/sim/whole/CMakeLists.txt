@@ -32,6 +32,8 @@ set_target_properties(whole_sim PROPERTIES EXCLUDE_FROM_ALL ON)
 add_test(NAME whole_seeds COMMAND whole_sim --seeds 1..1000 --jobs 2 --reach role-resumed,abandoned-list)
 # Each of the four seeds has another mode of persistence, and plays a quarter of the faults after each step.
 add_test(NAME whole_sweeps COMMAND whole_sim --sweep --seeds 1..4 --share 4 --jobs 2)
+# The only owner of slots is lost just after a scale-out has begun.
+add_test(NAME whole_scale_out_without_owner COMMAND whole_sim --seed 3964)
 add_test(NAME whole_quota COMMAND whole_sim --change resize --fault quota --seeds 2..4 --share 4 --jobs 2)
 add_test(NAME whole_quota_each_change COMMAND whole_sim --fault quota --seed 1 --share 4 --jobs 2)
 add_test(NAME whole_never_starts COMMAND whole_sim --fault never-starts --seed 1 --share 4 --jobs 2)
