@@ -72,11 +72,8 @@ class Archiver {
     constexpr Millis kLookPeriod{250};
     if (monotonic_now() < next_look_) return {};
     next_look_ = monotonic_now() + kLookPeriod;
-    ArchiverReport report = own_;
-    report.windows = windows_text(windows_);
-    report.store_error = problem_.contains(store_.path_of("")) ? problem_ : "";
     // Without an answer, a standby does not know that the leader is gone.
-    const Status surveyed = lookout_.survey({.report = problem_.empty() ? std::nullopt : std::optional(report)});
+    const Status surveyed = lookout_.survey(news_without_chain());
     if (!surveyed && !leaders_chain_.empty()) return is_login_refusal(surveyed.error()) ? surveyed : Status();
     const std::vector<ArchiverReport> rivals = rivals_.among(lookout_.archivers());
     if (const ArchiverReport* leader = leadership_.find_leader(rivals, monotonic_now()))
@@ -89,6 +86,15 @@ class Archiver {
     // A full store has no room for a base before that.
     if (std::optional<Windows> left = pruner_.wait()) set_windows(std::move(*left));
     return begin_chain();
+  }
+
+  Checkpointer::News news_without_chain() const {
+    if (problem_.empty()) return {};
+    Checkpointer::News out{.report = own_};
+    if (stored_ != UnixMillis()) out.stored = monotonic_now() - (wall_now() - stored_);
+    out.report->windows = windows_text(windows_);
+    out.report->store_error = problem_.contains(store_.path_of("")) ? problem_ : "";
+    return out;
   }
 
   void stand_by(const ArchiverReport& leader) {

@@ -191,6 +191,22 @@ class ArchiveHistory {
         << "it has taken " << (*got)->chain << " for " << wanted.chain;
   }
 
+  // Just before the chain's next checkpoint, another chain may have a closer time. It must not have a later state.
+  void check_time_after(const Truth& wanted) {
+    const Backup& base = *find_backup(catalog_, wanted.chain);
+    const auto next = std::ranges::find_if(
+        stored_, [&](const Truth& each) { return each.chain == wanted.chain && each.label > wanted.label; });
+    if (!base.branches.empty() || next == stored_.end() || !base.chain->coverage.contains(next->label - Millis(1)))
+      return;
+    const Result<const Truth*> got = restore({.cluster = wanted.cluster_id}, next->label - Millis(1));
+    if (!got) {
+      EXPECT_TRUE(got.error().text.contains("two moments")) << got.error().text;
+      return;
+    }
+    EXPECT_TRUE((*got)->cluster == wanted.cluster && (*got)->taken <= next->taken)
+        << "it has taken " << (*got)->chain << " for " << wanted.chain;
+  }
+
   void check_latest(const PlayedCluster& cluster) {
     const Truth* wanted = newest_of(&cluster);
     const auto shares_its_id = [&](const Truth& each) {
@@ -205,7 +221,8 @@ class ArchiveHistory {
   void check_restores() {
     catalog_ = *read_catalog_with_chains(store_);
     for (int i = 0; i < 3 && !stored_.empty(); ++i) {
-      if (const Truth& wanted = stored_[rng_.below(stored_.size())]; store_.has(wanted.chain)) check_moment(wanted);
+      const Truth& wanted = stored_[rng_.below(stored_.size())];
+      if (store_.has(wanted.chain)) i == 0 ? check_time_after(wanted) : check_moment(wanted);
     }
     for (const PlayedCluster& cluster : clusters_) check_latest(cluster);
   }
