@@ -46,7 +46,8 @@ class Backups(TransferCase):
         self.assertEqual([file["node"] for file in manifest["files"]], [server.node_id() for server in cluster.servers[3:]])
         for primaries in (1, 4):
             target = self.cluster(primaries, 0, io_threads=2)
-            self.assertEqual(restore(place, target).result(), {"outcome": "Restored", "id": made["id"], "keys": made["keys"]})
+            self.assertEqual(restore(place, target).result(),
+                             {"outcome": "Restored", **{name: made[name] for name in ("id", "keys", "cluster", "time")}})
             expect_same(everything(target.servers), wanted)
             self.assertEqual(Program("compare", "--from", f"127.0.0.1:{port}", "--to",
                                      uri(target.servers[0])).result()["different"], 0)

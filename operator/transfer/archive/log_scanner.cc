@@ -10,6 +10,14 @@
 #include "operator/transfer/client/connection.h"
 
 namespace guccho::transfer {
+namespace {
+
+// Each of its arguments is a key.
+bool only_removes_keys(const commands::CommandSpec& spec) {
+  return spec.keys.size() == 1 && (spec.keys[0].flags & commands::kKeyRM) != 0 && spec.keys[0].last == -1;
+}
+
+}  // namespace
 
 Status LogScanner::feed(std::string_view bytes) {
   constexpr size_t kLongestName = 64;
@@ -65,9 +73,8 @@ void LogScanner::note_command() {
   const bool flushes = effect == ShardEffect::kClearsAll || effect == ShardEffect::kClearsDatabase;
   if (flushes && flushes_.size() < kMostWaitingFlushes)
     flushes_.push_back({offset_, effect == ShardEffect::kClearsAll ? std::nullopt : std::optional(database_)});
-  const std::string_view name = last_spec_ != nullptr ? last_spec_->name : "";
-  if (name == "select") at_.word = Word::kDatabase;
-  if (name == "del" || name == "unlink") note_deletion();
+  if (role == Role::kSelect) at_.word = Word::kDatabase;
+  if (last_spec_ != nullptr && only_removes_keys(*last_spec_)) note_deletion();
 }
 
 // Deletions that lie close together share an entry.
