@@ -209,7 +209,8 @@ class Jobs(unittest.TestCase):
             connection.call("CLUSTER", "ARCHIVE", "REPORT", 600_000)
             self.assertIn("no checkpoint is known since", self.event("told", "Stale"))
             connection.call("CLUSTER", "ARCHIVE", "REPORT", 0)
-        soon(lambda: self.world.status("told")["archive"] == {"phase": "Current"}, "the archive is current")
+        soon(lambda: self.world.status("told")["archive"]["phase"] == "Current", "the archive is current")
+        self.assertEqual(self.world.status("told")["archive"].keys(), {"phase", "lastCheckpoint"})
         soon(lambda: all(each["reason"] != "Stale" for each in self.world.status("told")["conditions"]), "the condition ends")
 
     def test_the_plugin_waits_for_its_backup(self) -> None:
