@@ -59,7 +59,7 @@ class Archive(BackupCase):
             self.assertIn(f"has {COUNT} keys", type_lines(self, typed_lines(rewind)))
         self.assertEqual((self.cli("demo", "dbsize"), self.cli("demo", "get", "cart:1")), (str(2 * COUNT), "1"))
         self.wait_archived()
-        self.assertIsNone(self.condition("DataLost", "demo"))
+        self.assertEqual((self.condition("DataLost", "demo") or {}).get("status"), "False")
         self.assertLess(self.status("demo")["archive"]["windows"][0]["from"], before)
 
         self.patch("demo", backup=None)
