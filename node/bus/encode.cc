@@ -280,7 +280,7 @@ void append_rosters(std::string& out, const std::vector<Roster>& rosters, const 
     w.binds = roster.binds ? 1 : 0;
     w.members.set(static_cast<uint16_t>(roster.members.size()));
     append(out, w);
-    for (const Roster::Member& member : roster.members) {
+    for (const Roster::Entry& member : roster.members) {
       wire::RosterMember m{};
       put_name(m.name, member.node);
       m.boot.set(member.boot);

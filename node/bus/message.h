@@ -301,17 +301,17 @@ struct OpenVote {
 
 // The members of a shard: the replicas that have each acknowledged write, and alone may be elected (roster.cc).
 struct Roster {
-  struct Member {
+  struct Entry {
     NodeId node;
     uint64_t boot = 0;
-    friend bool operator==(const Member&, const Member&) = default;
+    friend bool operator==(const Entry&, const Entry&) = default;
   };
   NodeId primary;
   // These two order the rosters of one primary. Number 0 is the provisional roster of a candidate (roster_store.h).
   ConfigEpoch epoch;
   uint64_t number = 0;
   bool binds = true;  // false: the primary waits for nobody any more, and any replica may be elected
-  std::vector<Member> members = {};
+  std::vector<Entry> members = {};
   friend bool operator==(const Roster&, const Roster&) = default;
 };
 

@@ -18,7 +18,7 @@ bool MemberWait::set(const MemberRule& rule, int64_t head) {
   return holds;
 }
 
-void MemberWait::note_received(const bus::Roster::Member& replica, int64_t offset) {
+void MemberWait::note_received(const bus::Roster::Entry& replica, int64_t offset) {
   const auto known = std::ranges::find(rule_.awaited, replica);
   if (known == rule_.awaited.end()) return;
   int64_t& received = received_[static_cast<size_t>(known - rule_.awaited.begin())];

@@ -13,10 +13,10 @@ namespace guccho::cluster {
 struct MemberRule {
   uint64_t version = 0;  // grows when a replica joins `awaited`
   bool active = false;
-  bool closed = false;                            // no majority has this primary's first roster yet
-  std::vector<bus::Roster::Member> awaited = {};  // the members, and the replicas that are about to join or to leave
-  uint32_t members = 0;                           // of those, the ones that have each acknowledged write
-  uint64_t losses = 0;                            // grows when another node takes slots without a handover
+  bool closed = false;                           // no majority has this primary's first roster yet
+  std::vector<bus::Roster::Entry> awaited = {};  // the members, and the replicas that are about to join or to leave
+  uint32_t members = 0;                          // of those, the ones that have each acknowledged write
+  uint64_t losses = 0;                           // grows when another node takes slots without a handover
   friend bool operator==(const MemberRule&, const MemberRule&) = default;
 };
 
@@ -27,7 +27,7 @@ class MemberWait {
   // `head` is the end of the log. False: the replies that wait may tell of lost writes, and must never leave.
   bool set(const MemberRule& rule, int64_t head);
   // A receipt under another boot ID does not count, since that replica may have been elected in between.
-  void note_received(const bus::Roster::Member& replica, int64_t offset);
+  void note_received(const bus::Roster::Entry& replica, int64_t offset);
   // Replies may leave that were made before the log passed this position.
   int64_t released() const;
   const MemberRule& rule() const { return rule_; }

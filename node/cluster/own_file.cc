@@ -247,7 +247,7 @@ std::string print_own_file(const OwnState& own) {
   }
   for (const bus::Roster& r : own.rosters) {
     out += fmt::format("optional-roster {} {} {} {}", r.primary.view(), r.epoch.value, r.number, r.binds ? 1 : 0);
-    for (const bus::Roster::Member& member : r.members) out += fmt::format(" {} {}", member.node.view(), member.boot);
+    for (const bus::Roster::Entry& member : r.members) out += fmt::format(" {} {}", member.node.view(), member.boot);
     out += '\n';
   }
   for (const auto& [primary, root] : own.roots) {

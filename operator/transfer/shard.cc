@@ -7,7 +7,7 @@
 
 namespace guccho::transfer {
 
-Result<Shard> shard_of(const Member& primary, const Result<std::string_view>& reply) {
+Result<Shard> shard_of(const ListedNode& primary, const Result<std::string_view>& reply) {
   if (!reply && is_reply(reply.error(), "ERR")) {
     return fail(fmt::format("{} (this takes nodes of Guccho 0.2.0 or later)", reply.error().text));
   }
@@ -37,7 +37,7 @@ Result<ClusterIdentity> ask_identity(Cluster& cluster, const std::stop_token& st
   const Result<Topology> topology = cluster.topology(stop);
   if (!topology) return std::unexpected(topology.error());
   ClusterIdentity out{topology->node_ids()};
-  for (const Member& primary : topology->owners()) {
+  for (const ListedNode& primary : topology->owners()) {
     Result<Connection> node = cluster.connect(primary, stop, kPatience);
     if (!node) continue;
     const Result<Shard> shard = shard_of(primary, node->call({"CLUSTER", "INTAKE", "GET"}));

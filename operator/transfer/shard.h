@@ -7,7 +7,7 @@
 namespace guccho::transfer {
 
 struct Shard {
-  Member primary;
+  ListedNode primary;
   SlotSet slots;
   IntakeMark mark;
   uint64_t keys = 0;
@@ -19,7 +19,7 @@ struct Shard {
 };
 
 // From the node's reply. Fails for a node that has become a replica.
-Result<Shard> shard_of(const Member& primary, const Result<std::string_view>& reply);
+Result<Shard> shard_of(const ListedNode& primary, const Result<std::string_view>& reply);
 // Each slot must belong to exactly one of them.
 Status check_division(const std::vector<Shard>& shards);
 // A primary that does not answer adds only its node's ID.

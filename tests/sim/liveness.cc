@@ -132,8 +132,8 @@ bool Liveness::may_serve(const Process& copy) const {
   // The roster's primary has stood again after its successor failed at once. That has replaced the roster.
   const Process& author = *world_.process_of(roster.primary);
   if (&author != &copy && author.stood_in().value > roster.epoch.value) return false;
-  const bus::Roster::Member self{copy.id(), copy.data.gate.boot()};
-  return std::ranges::count(roster.members, self) != 0 || self == bus::Roster::Member{roster.primary, primary_boot};
+  const bus::Roster::Entry self{copy.id(), copy.data.gate.boot()};
+  return std::ranges::count(roster.members, self) != 0 || self == bus::Roster::Entry{roster.primary, primary_boot};
 }
 
 bool Liveness::answers(int shard) const {
@@ -141,7 +141,7 @@ bool Liveness::answers(int shard) const {
   if (server < 0 || world_.process(server).view()->writes_paused) return false;
   if (!world_.acknowledges()) return true;
   const cluster::MemberRule& rule = world_.process(server).view()->member_rule;
-  const auto follows = [this](const bus::Roster::Member& member) {
+  const auto follows = [this](const bus::Roster::Entry& member) {
     return world_.process_of(member.node)->running() && world_.process_of(member.node)->data.in_sync();
   };
   return rule.active && !rule.closed && std::ranges::all_of(rule.awaited, follows);

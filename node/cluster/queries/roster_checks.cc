@@ -15,14 +15,14 @@ std::optional<std::vector<NodeId>> RosterChecks::shown_members() const {
   const bus::Roster* roster = self_->primary != nullptr ? acceptor_.rosters().binding(self_->primary->id) : nullptr;
   if (roster == nullptr) return std::nullopt;
   std::vector<NodeId> members;
-  for (const bus::Roster::Member& member : acceptor_.rosters().members_of(roster->primary)) {
+  for (const bus::Roster::Entry& member : acceptor_.rosters().members_of(roster->primary)) {
     if (member.node != self_->id || is_member()) members.push_back(member.node);
   }
   return members;
 }
 
 bool RosterChecks::is_member() const {
-  const bus::Roster::Member self{self_->id, data_.replication.boot};
+  const bus::Roster::Entry self{self_->id, data_.replication.boot};
   return self_->primary != nullptr && std::ranges::count(acceptor_.rosters().members_of(self_->primary->id), self) != 0;
 }
 
@@ -35,7 +35,7 @@ bus::Standing RosterChecks::own_standing() const {
   return {.boot = data_.replication.boot, .accepts_loss = manual_.accepts_loss};
 }
 
-bus::Roster::Member RosterChecks::primary_as_member() const {
+bus::Roster::Entry RosterChecks::primary_as_member() const {
   const Node& primary = *self_->primary;
   const bus::GenerationInfo& told = primary.generation;
   const bool is_whole = told.keeps_roster && !told.awaiting_takeover && told.boot != 0;

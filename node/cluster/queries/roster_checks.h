@@ -33,7 +33,7 @@ class RosterChecks : private RosterChecksUses {
   bool is_non_member() const;
   bus::Standing own_standing() const;
   // For this candidate's provisional roster.
-  bus::Roster::Member primary_as_member() const;
+  bus::Roster::Entry primary_as_member() const;
   // The refusal of an order that could lose acknowledged writes. `way_out` ends its text.
   OrRefusal<void> check_promise(std::string_view order, std::string_view way_out) const;
 };

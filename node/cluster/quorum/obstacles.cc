@@ -13,7 +13,7 @@ std::optional<std::string> text_if(bool holds, const char* text) {
 }
 
 bool is_named_in(const bus::Roster& roster, const NodeId& node) {
-  return std::ranges::count(roster.members, node, &bus::Roster::Member::node) != 0;
+  return std::ranges::count(roster.members, node, &bus::Roster::Entry::node) != 0;
 }
 
 }  // namespace
@@ -110,7 +110,7 @@ bool Acceptor::has_refused(const bus::Claim& claim) const {
 bool Acceptor::may_be_elected(const Node& candidate, const bus::Standing& standing) const {
   const NodeId& primary = candidate.primary->id;
   return rosters_.binding(primary) == nullptr || standing.accepts_loss ||
-         std::ranges::count(rosters_.members_of(primary), bus::Roster::Member{candidate.id, standing.boot}) != 0;
+         std::ranges::count(rosters_.members_of(primary), bus::Roster::Entry{candidate.id, standing.boot}) != 0;
 }
 
 // A win by this vote would still take slots from their owner.

@@ -18,10 +18,10 @@ const bus::Roster* RosterStore::binding(const NodeId& primary) const {
   return roster != nullptr && roster->binds ? roster : nullptr;
 }
 
-std::vector<bus::Roster::Member> RosterStore::members_of(const NodeId& primary) const {
-  std::vector<bus::Roster::Member> members;
+std::vector<bus::Roster::Entry> RosterStore::members_of(const NodeId& primary) const {
+  std::vector<bus::Roster::Entry> members;
   for (const bus::Roster* roster = binding(primary); roster != nullptr;) {
-    for (const bus::Roster::Member& member : roster->members) {
+    for (const bus::Roster::Entry& member : roster->members) {
       const bool counts = member.boot != kNoBoot && member.node != primary;
       if (counts && std::ranges::count(members, member) == 0) members.push_back(member);
     }

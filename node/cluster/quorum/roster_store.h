@@ -27,7 +27,7 @@ class RosterStore {
   // Returns null if any replica of that primary may be elected.
   const bus::Roster* binding(const NodeId& primary) const;
   // The nodes that may be elected by the binding roster of that primary.
-  std::vector<bus::Roster::Member> members_of(const NodeId& primary) const;
+  std::vector<bus::Roster::Entry> members_of(const NodeId& primary) const;
 
   // Returns false, and stores nothing, unless the roster is newer than the known one.
   bool store(const bus::Roster& roster);

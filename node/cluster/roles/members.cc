@@ -25,7 +25,7 @@ constexpr Millis kLookAtJoiner{2};
 
 }  // namespace
 
-const ReplicaProgress* InSyncReplicas::progress_of(const bus::Roster::Member& member) const {
+const ReplicaProgress* InSyncReplicas::progress_of(const bus::Roster::Entry& member) const {
   const auto found = std::ranges::find_if(data_.replication.replicas, [&](const ReplicaProgress& p) {
     return p.node == member.node && p.boot == member.boot;
   });
@@ -60,21 +60,21 @@ void InSyncReplicas::admit_replicas() {
   }
 }
 
-std::vector<bus::Roster::Member> InSyncReplicas::wanted_members() const {
-  std::vector<bus::Roster::Member> members;
+std::vector<bus::Roster::Entry> InSyncReplicas::wanted_members() const {
+  std::vector<bus::Roster::Entry> members;
   for (const Awaited& a : members_.awaited) {
     if (a.keeps_up && a.is_whole()) members.push_back(a.member);
   }
   return members;
 }
 
-bool InSyncReplicas::gathers_members(const std::vector<bus::Roster::Member>& members) {
+bool InSyncReplicas::gathers_members(const std::vector<bus::Roster::Entry>& members) {
   MemberState& m = members_;
   if (!service_.state_ok && service_.down_reason == DownReason::kRejoining) m.serves_since = step_.now;
   if (step_.now >= m.serves_since + kGatherMembers) return false;
   step_.wake_at(m.serves_since + kGatherMembers);
   return std::ranges::any_of(shards_.shard_peers(*self_), [&](const Node* n) {
-    return is_reachable(*n) && std::ranges::count(members, n->id, &bus::Roster::Member::node) == 0;
+    return is_reachable(*n) && std::ranges::count(members, n->id, &bus::Roster::Entry::node) == 0;
   });
 }
 
@@ -100,8 +100,8 @@ bool InSyncReplicas::voters_get_through() {
 }
 
 bool InSyncReplicas::drops_running_replica(const bus::Roster& roster,
-                                           const std::vector<bus::Roster::Member>& members) const {
-  return std::ranges::any_of(roster.members, [&](const bus::Roster::Member& member) {
+                                           const std::vector<bus::Roster::Entry>& members) const {
+  return std::ranges::any_of(roster.members, [&](const bus::Roster::Entry& member) {
     const Node* node = nodes_.find(member.node);
     return node != nullptr && is_reachable(*node) && std::ranges::count(members, member) == 0;
   });
@@ -109,7 +109,7 @@ bool InSyncReplicas::drops_running_replica(const bus::Roster& roster,
 
 void InSyncReplicas::update_roster() {
   MemberState& m = members_;
-  std::vector<bus::Roster::Member> members = wanted_members();
+  std::vector<bus::Roster::Entry> members = wanted_members();
   const bus::Roster* roster = acceptor_.rosters().binding(self_->id);
   if (m.proposed && roster != nullptr && roster->members == members) return;
   if (!saves_.can_save() || (!m.proposed && gathers_members(members)) || !reaches_majority()) return;
@@ -127,7 +127,7 @@ void InSyncReplicas::take_confirmation() {
   });
   if (roster == nullptr) return;
   std::vector<NodeId> members;
-  for (const bus::Roster::Member& member : roster->members) members.push_back(member.node);
+  for (const bus::Roster::Entry& member : roster->members) members.push_back(member.node);
   if (m.confirmed_members == members) return;
   std::string names;
   for (const NodeId& id : members) names += " " + id.str();

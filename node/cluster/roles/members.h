@@ -46,15 +46,15 @@ class InSyncReplicas : private InSyncReplicasUses {
   void review();
 
  private:
-  const ReplicaProgress* progress_of(const bus::Roster::Member& member) const;
+  const ReplicaProgress* progress_of(const bus::Roster::Entry& member) const;
   void follow_progress(MemberState::Awaited& a, bool stood_still);
   bool is_awaited(const NodeId& node) const;
   void admit_replicas();
-  std::vector<bus::Roster::Member> wanted_members() const;
-  bool gathers_members(const std::vector<bus::Roster::Member>& members);
+  std::vector<bus::Roster::Entry> wanted_members() const;
+  bool gathers_members(const std::vector<bus::Roster::Entry>& members);
   bool reaches_majority();
   bool voters_get_through();
-  bool drops_running_replica(const bus::Roster& roster, const std::vector<bus::Roster::Member>& members) const;
+  bool drops_running_replica(const bus::Roster& roster, const std::vector<bus::Roster::Entry>& members) const;
   void update_roster();
   void take_confirmation();
   void lead();

@@ -158,7 +158,7 @@ bool Recovery::turn_to_members() {
   }
   Node* best = nullptr;
   bool pending = false;
-  for (const bus::Roster::Member& member : acceptor_.rosters().members_of(self_->id)) {
+  for (const bus::Roster::Entry& member : acceptor_.rosters().members_of(self_->id)) {
     Node* n = nodes_.find(member.node);
     if (n == nullptr || (n->generation_heard && n->generation.boot != member.boot)) continue;
     pending = true;

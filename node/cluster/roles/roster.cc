@@ -41,7 +41,7 @@ void Rosters::ask_for_missed_rosters() {
   }
 }
 
-void Rosters::propose_roster(bool binds, std::vector<bus::Roster::Member> members) {
+void Rosters::propose_roster(bool binds, std::vector<bus::Roster::Entry> members) {
   bus::Roster roster{.primary = self_->id, .epoch = self_->config_epoch, .number = 1, .binds = binds};
   if (const bus::Roster* last = acceptor_.rosters().of(self_->id)) {
     roster.epoch = std::max(roster.epoch, last->epoch);

@@ -36,7 +36,7 @@ class Rosters : private RostersUses {
   explicit Rosters(const RostersUses& uses) : RostersUses(uses) {}
 
   void ask_for_missed_rosters();
-  void propose_roster(bool binds, std::vector<bus::Roster::Member> members);
+  void propose_roster(bool binds, std::vector<bus::Roster::Entry> members);
   void on_roster_request(Node& sender);
   // Before a heartbeat's generation is taken in.
   void compare_rosters(Node& sender, const bus::GenerationInfo& told);

@@ -19,7 +19,7 @@ class Candidacy {
     CurrentEpoch epoch;
     ConfigEpoch primary_epoch;
     bus::Standing standing;
-    bus::Roster::Member predecessor;
+    bus::Roster::Entry predecessor;
   };
 
   // `now` is the time of the current step.
@@ -51,7 +51,7 @@ class Candidacy {
   CurrentEpoch epoch() const { return attempt_.request.epoch; }
   ConfigEpoch primary_epoch() const { return attempt_.request.primary_epoch; }
   const bus::Standing& standing() const { return attempt_.request.standing; }
-  const bus::Roster::Member& predecessor() const { return attempt_.request.predecessor; }
+  const bus::Roster::Entry& predecessor() const { return attempt_.request.predecessor; }
   // These two count attempts since the last cancel().
   uint32_t failures() const { return failures_; }
   uint32_t timeouts() const { return timeouts_; }

@@ -26,7 +26,7 @@ struct ManualFailover {
 struct MemberState {
   // A replica that replies wait for.
   struct Awaited {
-    bus::Roster::Member member;
+    bus::Roster::Entry member;
     uint64_t since_version = 0;            // of the rule
     std::optional<ReplOffset> needs = {};  // to have each write that was acknowledged without it
     ReplOffset received = {};

@@ -20,11 +20,11 @@ constexpr Millis kLongestGroup{5};
 
 // Those who arrive meanwhile wait for the next group, since the span's clock is older than they are.
 Steps SpanGroups::run_members(Span& span, const Queue& queue) {
-  for (Member* member : queue) member->state = Member::State::kWaits;
+  for (Waiter* member : queue) member->state = Waiter::State::kWaits;
   const size_t count = span.is_tentative() ? std::min(queue.size(), kMostMembers) : 1;
   const Instant end = monotonic_now() + kLongestGroup;
   for (size_t i = 0; i < std::min(count, queue.size()); ++i) {
-    queue[i]->state = Member::State::kTaken;
+    queue[i]->state = Waiter::State::kTaken;
     span.use_later(span.caller.db, span.caller.resp);
     co_await queue[i]->body(span);
     const bool is_heavy =
@@ -35,14 +35,14 @@ Steps SpanGroups::run_members(Span& span, const Queue& queue) {
 
 void SpanGroups::end_members(const Span& span, Queue& queue) {
   using enum Span::Cause;
-  queue.front()->state = Member::State::kTaken;
-  const auto taken = std::ranges::count(queue, Member::State::kTaken, &Member::state);
+  queue.front()->state = Waiter::State::kTaken;
+  const auto taken = std::ranges::count(queue, Waiter::State::kTaken, &Waiter::state);
   for (auto left = taken; left > 0; --left, queue.pop_front()) {
-    Member& member = *queue.front();
+    Waiter& member = *queue.front();
     // A script that was killed or ran too long is the last one that began.
     const bool is_at_fault = taken == 1 || (left == 1 && (span.cause_ == kKilled || span.cause_ == kLimit));
     member.state =
-        span.is_good() || span.cause_ == kUncertain || is_at_fault ? Member::State::kDone : Member::State::kAlone;
+        span.is_good() || span.cause_ == kUncertain || is_at_fault ? Waiter::State::kDone : Waiter::State::kAlone;
     if (&member.span == &span) continue;
     span.is_good() ? span.count_attempt() : member.span.give_up(span.cause_, span.failure_);
     for (const uint32_t node : span.wrote_at_) member.span.job.note_write_at(node);
@@ -76,21 +76,21 @@ Steps SpanGroups::run(Span& span, const Span::Body& body) {
     co_return co_await span.run(body);
   const auto place = queues_.try_emplace({span.needs_, span.caller.db, span.caller.resp, span.caller.user.get()}).first;
   Queue& queue = place->second;
-  Member self{span, body};
+  Waiter self{span, body};
   queue.push_back(&self);
   span.reset();
   job.outlives_client = true;
-  while (self.state == Member::State::kTaken || (self.state == Member::State::kWaits && queue.front() != &self)) {
+  while (self.state == Waiter::State::kTaken || (self.state == Waiter::State::kWaits && queue.front() != &self)) {
     co_await job.sleep();
-    if (self.state != Member::State::kWaits || queue.front() == &self || !job.is_overdue()) continue;
+    if (self.state != Waiter::State::kWaits || queue.front() == &self || !job.is_overdue()) continue;
     std::erase(queue, &self);
-    self.state = Member::State::kAlone;
+    self.state = Waiter::State::kAlone;
   }
-  if (self.state == Member::State::kWaits) {
+  if (self.state == Waiter::State::kWaits) {
     co_await lead(span, place->first, queue);
     if (queue.empty()) queues_.erase(place);
   }
-  if (self.state == Member::State::kAlone) co_await span.run(body);
+  if (self.state == Waiter::State::kAlone) co_await span.run(body);
   job.outlives_client = false;
 }
 

@@ -16,13 +16,13 @@ class SpanGroups {
   Steps run(Span& span, const Span::Body& body);
 
  private:
-  struct Member {
+  struct Waiter {
     enum class State : uint8_t { kWaits, kTaken, kDone, kAlone };
     Span& span;
     const Span::Body& body;
     State state = State::kWaits;
   };
-  using Queue = std::deque<Member*>;
+  using Queue = std::deque<Waiter*>;
   using Key = std::tuple<std::map<Slot, commands::Part::Need>, Database, resp::Version, const acl::User*>;
 
   Steps lead(Span& span, const Key& key, Queue& queue);

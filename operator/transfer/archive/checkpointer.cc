@@ -28,7 +28,7 @@ Status Checkpointer::find_members() {
     run_.progress.say(text);
   if (!topology) return error_of(topology);
   std::map<std::string, Peer> known = std::exchange(peers_, {});
-  for (const Member& member : topology->members) {
+  for (const ListedNode& member : topology->members) {
     if (!member.has_failed)
       peers_[member.id] = {
           .member = member, .node = std::move(known[member.id].node), .takes_reports = known[member.id].takes_reports};
@@ -126,7 +126,7 @@ Status Checkpointer::survey(News news) {
   return {};
 }
 
-const Member* Checkpointer::owner_of(const std::string& history) const {
+const ListedNode* Checkpointer::owner_of(const std::string& history) const {
   for (const auto& [id, peer] : peers_) {
     if (peer.report && peer.report->is_owner && peer.report->history == history) return &peer.member;
   }

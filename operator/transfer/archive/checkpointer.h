@@ -32,13 +32,13 @@ class Checkpointer {
   // As of the last survey: the newest report of each archiver.
   std::vector<ArchiverReport> archivers() const;
   // As of the last survey. Null: no primary with slots has that history.
-  const Member* owner_of(const std::string& history) const;
+  const ListedNode* owner_of(const std::string& history) const;
   // After a survey. Writes wait for the hold at most, also when this fails.
   Result<HeldShards> take();
 
  private:
   struct Peer {
-    Member member;
+    ListedNode member;
     std::optional<Connection> node = std::nullopt;
     Result<NodeReport> report = fail("");
     bool takes_reports = false;  // as this connection has shown

@@ -20,7 +20,7 @@ LogStream::Standing LogStream::standing() const {
   return out;
 }
 
-void LogStream::link_to(const Cluster& cluster, const Member& primary) {
+void LogStream::link_to(const Cluster& cluster, const ListedNode& primary) {
   unlink();
   standing_.is_linked = true;
   thread_ = std::jthread([this, &cluster, primary](const std::stop_token& stop) {

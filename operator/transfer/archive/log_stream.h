@@ -29,7 +29,7 @@ class LogStream {
 
   Standing standing() const;
   // `primary` has the stream's history.
-  void link_to(const Cluster& cluster, const Member& primary);
+  void link_to(const Cluster& cluster, const ListedNode& primary);
   void unlink() { thread_ = {}; }
   // After a failover: the stream goes on under another history, which shares it up to `fork`.
   void branch(const std::string& history, int64_t fork);

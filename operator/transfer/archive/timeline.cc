@@ -38,7 +38,7 @@ Status Timeline::relink(const Cluster& cluster, const Checkpointer& survey) {
     const LogStream::Standing standing = stream.standing();
     if (standing.is_linked || standing.is_lost || ended_.contains(id)) continue;
     if (status) status = standing.link;
-    if (const Member* primary = survey.owner_of(standing.end.history)) stream.link_to(cluster, *primary);
+    if (const ListedNode* primary = survey.owner_of(standing.end.history)) stream.link_to(cluster, *primary);
   }
   return status;
 }

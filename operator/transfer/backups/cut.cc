@@ -18,9 +18,9 @@ constexpr Millis kSnapshotPatience{60'000};
 constexpr int kMostLateReplicas = 3;
 
 struct Party {
-  Member primary;
+  ListedNode primary;
   Connection control;
-  Member sender;
+  ListedNode sender;
   Connection stream;
   Shard held = {};
   Position position = {};
@@ -28,18 +28,18 @@ struct Party {
   bool is_from_replica() const { return sender.id != primary.id; }
 };
 
-std::optional<Connection> connect_if_in_sync(Cluster& cluster, const Member& replica, Attempt& attempt) {
+std::optional<Connection> connect_if_in_sync(Cluster& cluster, const ListedNode& replica, Attempt& attempt) {
   Result<Connection> node = cluster.connect(replica, attempt.stop(), kConnectPatience);
   const Result<std::string_view> info = node ? node->call({"INFO", "replication"}) : error_of(node);
   if (!info || info_field(*info, "master_link_status") != "up") return std::nullopt;
   return std::move(*node);
 }
 
-Result<Party> join(Cluster& cluster, const Topology& topology, const Member& primary, bool from_replica,
+Result<Party> join(Cluster& cluster, const Topology& topology, const ListedNode& primary, bool from_replica,
                    Attempt& attempt) {
   Result<Connection> control = cluster.connect(primary, attempt.stop(), kConnectPatience);
   if (!control) return error_of(control);
-  for (const Member& member : topology.members) {
+  for (const ListedNode& member : topology.members) {
     if (!from_replica || member.primary != primary.id || member.has_failed || member.id.empty()) continue;
     if (auto stream = connect_if_in_sync(cluster, member, attempt))
       return Party{primary, std::move(*control), member, std::move(*stream)};
@@ -120,14 +120,14 @@ Status hold_and_cut(std::vector<Party>& parties, CutPlan& plan) {
 
 // A primary may have been replaced without knowing it.
 Status confirm_owners(Cluster& cluster, const Topology& topology, const std::vector<Party>& parties, Attempt& attempt) {
-  const auto is_as_held = [&](const Member& member) {
+  const auto is_as_held = [&](const ListedNode& member) {
     const auto party = std::ranges::find(parties, member.id, [](const Party& each) { return each.primary.id; });
     return party != parties.end() ? member.slots == party->held.slots : !member.is_primary || member.slots.empty();
   };
   size_t asked = 0;
   size_t answered = 0;
   size_t agreed = 0;
-  for (const Member& member : topology.members) {
+  for (const ListedNode& member : topology.members) {
     if (member.has_failed) continue;
     ++asked;
     Result<Connection> node = cluster.connect(member, attempt.stop(), kConnectPatience);
@@ -148,7 +148,7 @@ Result<Cut> cut_all_shards(Cluster& cluster, CutPlan& plan, Attempt& attempt) {
   const Result<Topology> topology = cluster.topology(attempt.stop());
   if (!topology) return error_of(topology);
   std::vector<Party> parties;
-  for (const Member& primary : topology->owners()) {
+  for (const ListedNode& primary : topology->owners()) {
     Result<Party> party = join(cluster, *topology, primary, plan.late_replicas < kMostLateReplicas, attempt);
     if (!party) return error_of(party);
     if (const Status greeted = greet_as_replica(party->stream, Wanted::kSnapshot); !greeted) return error_of(greeted);

@@ -45,9 +45,9 @@ Result<Cluster::Answer> Cluster::ask(Result<Connection> node, const Address& add
 Result<Cluster::Answer> Cluster::ask_members(Result<Answer> best, const ClusterIdentity& known,
                                              const std::stop_token& stop) const {
   std::unique_lock lock(mutex_);
-  const std::vector<Member> members = known_.members;
+  const std::vector<ListedNode> members = known_.members;
   lock.unlock();
-  for (const Member& member : members) {
+  for (const ListedNode& member : members) {
     if (member.id.empty() || member.address == seed_.address) continue;
     Result<Answer> other = ask(connect(member, stop, kTopologyPatience), member.address, known);
     if (!other || other->kinship == Kinship::kStranger) continue;
@@ -108,7 +108,7 @@ Cluster::Stranger Cluster::stranger() const {
   return stranger_;
 }
 
-std::vector<Address> Cluster::addresses_of(const Member& member) const {
+std::vector<Address> Cluster::addresses_of(const ListedNode& member) const {
   const std::lock_guard lock(mutex_);
   std::vector<Address> out;
   const auto add = [&](const Address& address) {
@@ -124,7 +124,7 @@ std::vector<Address> Cluster::addresses_of(const Member& member) const {
   return out;
 }
 
-Result<Connection> Cluster::connect(const Member& member, const std::stop_token& stop, Millis patience) const {
+Result<Connection> Cluster::connect(const ListedNode& member, const std::stop_token& stop, Millis patience) const {
   Server server = seed_;
   server.announced_name = member.host_name;
   server.cluster_name = seed_.address.host;

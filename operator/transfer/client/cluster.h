@@ -31,7 +31,8 @@ class Cluster {
   // At the user's address, as of the last topology().
   Stranger stranger() const;
   // Tries the member's address, its host name, and the address that the user named. The node's ID must match there.
-  Result<Connection> connect(const Member& member, const std::stop_token& stop, Millis patience = kUsualPatience) const;
+  Result<Connection> connect(const ListedNode& member, const std::stop_token& stop,
+                             Millis patience = kUsualPatience) const;
 
  private:
   struct Answer {
@@ -44,7 +45,7 @@ class Cluster {
   Result<Answer> ask(Result<Connection> node, const Address& address, const ClusterIdentity& known) const;
   Result<Answer> ask_members(Result<Answer> best, const ClusterIdentity& known, const std::stop_token& stop) const;
   void remember(const Topology& topology);
-  std::vector<Address> addresses_of(const Member& member) const;
+  std::vector<Address> addresses_of(const ListedNode& member) const;
 
   const Server seed_;
   const Follow follow_;

@@ -26,8 +26,8 @@ Status add_range(std::string_view text, SlotSet& slots) {
 }
 
 // "ID IP:PORT@BUS[,HOSTNAME[,...]] FLAGS PRIMARY PING PONG EPOCH LINK SLOTS...". Nothing: it is no member yet.
-Result<std::optional<Member>> parse_member(std::string_view line) {
-  Member out{.id = std::string(take_until(line, ' '))};
+Result<std::optional<ListedNode>> parse_member(std::string_view line) {
+  ListedNode out{.id = std::string(take_until(line, ' '))};
   std::string_view names = take_until(line, ' ');
   std::string_view ports = take_until(names, ',');
   const std::string_view address = take_until(ports, '@');
@@ -87,18 +87,18 @@ Result<SlotSet> parse_slots(std::string_view text) {
 
 NodeIds Topology::node_ids() const {
   NodeIds ids;
-  for (const Member& member : members) ids.insert(member.id);
+  for (const ListedNode& member : members) ids.insert(member.id);
   return ids;
 }
 
-const Member& Topology::myself() const {
-  return *std::ranges::find_if(members, &Member::is_myself);
+const ListedNode& Topology::myself() const {
+  return *std::ranges::find_if(members, &ListedNode::is_myself);
 }
 
-std::vector<Member> Topology::owners() const {
-  std::vector<Member> out = members;
-  std::erase_if(out, [](const Member& member) { return !member.is_primary || member.slots.empty(); });
-  std::ranges::sort(out, {}, [](const Member& member) { return member.slots.ranges().front().first; });
+std::vector<ListedNode> Topology::owners() const {
+  std::vector<ListedNode> out = members;
+  std::erase_if(out, [](const ListedNode& member) { return !member.is_primary || member.slots.empty(); });
+  std::ranges::sort(out, {}, [](const ListedNode& member) { return member.slots.ranges().front().first; });
   return out;
 }
 
@@ -107,16 +107,16 @@ Result<Topology> parse_topology(std::string_view text, const Address& asked) {
   while (!text.empty()) {
     std::string_view line = take_until(text, '\n');
     if (line.ends_with('\r')) line.remove_suffix(1);
-    Result<std::optional<Member>> member = parse_member(line);
+    Result<std::optional<ListedNode>> member = parse_member(line);
     if (!member) return fail(fmt::format("{}: CLUSTER NODES: {}", asked.str(), member.error().text));
     if (!*member) continue;
-    Member& added = out.members.emplace_back(std::move(**member));
+    ListedNode& added = out.members.emplace_back(std::move(**member));
     if (added.is_myself && added.address.host.empty()) added.address.host = asked.host;
   }
   // A node of ours that runs alone serves all slots, and shows none while it is empty.
   out.is_bare = out.members.size() == 1 && out.members[0].slots.empty();
   if (out.is_bare) out.members[0].slots = all_slots();
-  if (std::ranges::count_if(out.members, &Member::is_myself) == 1) return out;
+  if (std::ranges::count_if(out.members, &ListedNode::is_myself) == 1) return out;
   return fail(fmt::format("{}: CLUSTER NODES does not name the node itself", asked.str()));
 }
 

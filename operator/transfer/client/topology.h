@@ -11,7 +11,7 @@
 
 namespace guccho::transfer {
 
-struct Member {
+struct ListedNode {
   std::string id;  // empty for a single server
   Address address;
   std::string host_name;
@@ -24,13 +24,13 @@ struct Member {
 };
 
 struct Topology {
-  std::vector<Member> members;
+  std::vector<ListedNode> members;
   bool is_bare = false;  // see ClusterView
 
   NodeIds node_ids() const;
-  const Member& myself() const;
+  const ListedNode& myself() const;
   // The primaries that have slots, in the order of their first slots.
-  std::vector<Member> owners() const;
+  std::vector<ListedNode> owners() const;
 };
 
 SlotSet all_slots();

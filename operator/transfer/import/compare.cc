@@ -25,7 +25,7 @@ using Sides = std::array<std::optional<KeyDigest>, 2>;  // the source, the targe
 struct Primary {
   size_t side = 0;
   Cluster* cluster = nullptr;
-  Member member;
+  ListedNode member;
 };
 
 // Empty: they are equal.
@@ -141,7 +141,7 @@ Status compare_once(const std::array<Cluster*, 2>& clusters, Compared& out, Atte
     if (!topology) return error_of(topology);
     if (topology->owners().empty())
       return attempt.give_up(clusters.at(side)->address().str() + " knows no primary with slots");
-    for (const Member& owner : topology->owners()) {
+    for (const ListedNode& owner : topology->owners()) {
       const auto is_same = [&](const Primary& other) {
         return other.member.id == owner.id && (!owner.id.empty() || other.member.address == owner.address);
       };

@@ -100,13 +100,13 @@ Millis Follower::pause_after(const Error& error) {
 Status Follower::find_primary(const std::stop_token& stop) {
   const Result<Topology> topology = source_.topology(stop);
   if (!topology) return error_of(topology);
-  const auto shared = [&](const Member& owner) { return (SlotSet(owner.slots) &= slots_).size(); };
-  const std::vector<Member> owners = topology->owners();
+  const auto shared = [&](const ListedNode& owner) { return (SlotSet(owner.slots) &= slots_).size(); };
+  const std::vector<ListedNode> owners = topology->owners();
   const auto best = std::ranges::max_element(owners, {}, shared);
   if (best == owners.end() || shared(*best) == 0) return fail(fmt::format("{} slots have no primary", slots_.size()));
   primary_ = *best;
   owners_.clear();
-  for (const Member& owner : owners) owners_.push_back(owner.id);
+  for (const ListedNode& owner : owners) owners_.push_back(owner.id);
   return {};
 }
 

@@ -51,7 +51,7 @@ class Follower {
   Copy& copy_;
   Attempt& attempt_;
   std::optional<Feed> feed_;
-  Member primary_;
+  ListedNode primary_;
   std::optional<Connection> control_;  // to the primary
   std::vector<std::string> owners_;    // the node IDs of all primaries with slots
   SlotSet slots_;

@@ -107,19 +107,20 @@ class Importer {
     next_look_ = now + kCalm;
     const Result<Topology> topology = source_.topology(stop_);
     if (!topology) return attempt_.progress().say("waiting for the source: " + topology.error().text);
-    const std::vector<Member> owners = topology->owners();
+    const std::vector<ListedNode> owners = topology->owners();
     SlotSet unowned = orphans_;
-    for (const Member& owner : owners) unowned -= owner.slots;
+    for (const ListedNode& owner : owners) unowned -= owner.slots;
     if (!unowned.empty())
       attempt_.progress().say(fmt::format("waiting for the source: {} slots have no primary", unowned.size()));
-    const bool is_calm = owners_.empty() || std::ranges::equal(owners, owners_, {}, &Member::slots, &Member::slots);
+    const bool is_calm =
+        owners_.empty() || std::ranges::equal(owners, owners_, {}, &ListedNode::slots, &ListedNode::slots);
     owners_ = owners;
     if (!is_calm && now - orphaned_since_ < kLongestUnrest) return;
     orphaned_since_ = now;
-    for (const Member& owner : owners) start_follower(owner);
+    for (const ListedNode& owner : owners) start_follower(owner);
   }
 
-  void start_follower(const Member& owner) {
+  void start_follower(const ListedNode& owner) {
     SlotSet slots = owner.slots;
     slots &= orphans_;
     if (slots.empty()) return;
@@ -142,7 +143,7 @@ class Importer {
   size_t told_modules_ = 0;
   std::list<FollowerThread> followers_;
   SlotSet orphans_;  // without a follower
-  std::vector<Member> owners_;
+  std::vector<ListedNode> owners_;
   Instant next_look_{};
   Instant orphaned_since_ = monotonic_now();
   bool is_whole_ = false;

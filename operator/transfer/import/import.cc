@@ -46,7 +46,7 @@ class Import {
       return attempt.give_up("a takeover has begun. If it was interrupted, run `guccho takeover` again");
     const Result<Topology> topology = source_.topology(run_.stop);
     if (!topology) return error_of(topology);
-    for (const Member& member : topology->members) {
+    for (const ListedNode& member : topology->members) {
       if (Status apart = check_apart(member.id, "", target_, target.shards(), attempt); !apart) return apart;
     }
     return {};

@@ -133,7 +133,7 @@ class Merger {
 };
 
 // A scan misses the keys of a slot that moves.
-Status scan_owner(Cluster& source, const Member& owner, KeySink& sink, Attempt& attempt) {
+Status scan_owner(Cluster& source, const ListedNode& owner, KeySink& sink, Attempt& attempt) {
   Result<Connection> node = source.connect(owner, attempt.stop());
   if (!node) return error_of(node);
   attempt.progress().expect_more(count_keys(*node).value_or(0));
@@ -158,10 +158,11 @@ Result<Merged> import_selected(Cluster& source, Cluster& cluster, const MergeOrd
     const Result<Topology> topology = source.topology(attempt.stop());
     const Result<Topology> target = topology ? cluster.topology(attempt.stop()) : error_of(topology);
     if (!target) return error_of(target);
-    if (!target->myself().id.empty() && std::ranges::count(topology->members, target->myself().id, &Member::id) != 0)
+    if (!target->myself().id.empty() &&
+        std::ranges::count(topology->members, target->myself().id, &ListedNode::id) != 0)
       return attempt.give_up("the source is the cluster itself");
     std::vector<Shard> shards;
-    for (const Member& owner : topology->owners()) shards.push_back({.primary = owner, .slots = owner.slots});
+    for (const ListedNode& owner : topology->owners()) shards.push_back({.primary = owner, .slots = owner.slots});
     Status status = check_division(shards);
     payloads.emplace(order.selection, order.skips_modules);
     attempt.progress().begin("scanning", Progress::Unit::kKeys, 0);

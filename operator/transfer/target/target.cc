@@ -18,7 +18,7 @@ Result<Target> Target::open(Cluster& cluster, Attempt& attempt) {
   const Result<Topology> topology = cluster.topology(attempt.stop());
   if (!topology) return error_of(topology);
   Target out(cluster, attempt);
-  for (const Member& member : topology->members) {
+  for (const ListedNode& member : topology->members) {
     if (!member.is_primary || (member.has_failed && member.slots.empty())) continue;
     Result<Connection> node = cluster.connect(member, attempt.stop());
     if (!node) return error_of(node);
@@ -28,7 +28,7 @@ Result<Target> Target::open(Cluster& cluster, Attempt& attempt) {
     out.nodes_.push_back(std::move(*node));
     out.used_.push_back(monotonic_now());
     out.replicas_.push_back(std::ranges::count_if(
-        topology->members, [&](const Member& other) { return other.primary == member.id && !other.has_failed; }));
+        topology->members, [&](const ListedNode& other) { return other.primary == member.id && !other.has_failed; }));
   }
   if (const Status divided = check_division(out.shards_); !divided) return error_of(divided);
   return out;

@@ -72,11 +72,11 @@ TEST(SignsOfLife, EndWhenTheDiskCountsAsHung) {
 }
 
 TEST(ProvisionalRoster, KeepsThePredecessorAndItsNewestMembersUntilTheFirstRealOne) {
-  using Members = std::vector<bus::Roster::Member>;
+  using Members = std::vector<bus::Roster::Entry>;
   Rng rng(1);
-  const bus::Roster::Member old{rng.node_id(), 1};
-  const bus::Roster::Member winner{rng.node_id(), 3};
-  const bus::Roster::Member sibling{rng.node_id(), 5};
+  const bus::Roster::Entry old{rng.node_id(), 1};
+  const bus::Roster::Entry winner{rng.node_id(), 3};
+  const bus::Roster::Entry sibling{rng.node_id(), 5};
   RosterStore store;
   store.store({.primary = old.node, .epoch = ConfigEpoch(1), .number = 1, .members = {winner, sibling}});
   store.store({.primary = winner.node, .epoch = ConfigEpoch(2), .members = {old}});

@@ -8,7 +8,7 @@
 namespace guccho::cluster {
 namespace {
 
-bus::Roster::Member replica(uint64_t number) {
+bus::Roster::Entry replica(uint64_t number) {
   return {Rng(number).node_id(), 1};
 }
 
