@@ -135,7 +135,9 @@ Status SlotMove::compare_clocks() {
   if (!answer) return std::unexpected(answer.error());
   const std::string reply = *answer + "\r\n";
   resp::Elements time(reply);
-  if (time.left() != 2) return {};  // the rights of masteruser may lack TIME
+  if (time.left() != 2) {
+    return fail("the clocks cannot be compared; grant masteruser +time. The target answers: " + plain_error(*answer));
+  }
   const auto next_number = [&time] {
     const std::string_view digits = resp::text_of(time.next());
     int64_t number = 0;

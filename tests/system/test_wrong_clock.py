@@ -50,3 +50,11 @@ class WrongClock(RouterCase):
         source.call("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 0, 100, "NODE", wrong.node_id())
         until(lambda: "ClockSkew" in str(source.call("CLUSTER", "GETSLOTMIGRATIONS")), 10, "the move fails")
         self.assert_lives_a_minute(source, FIRST)
+
+    def test_a_move_is_refused_if_the_target_does_not_tell_its_time(self):
+        source, _, wrong = self.cluster_with(120)
+        source.call("SET", FIRST, 1, "EX", 60)
+        wrong.call("ACL", "SETUSER", "default", "-time")
+        source.call("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 0, 100, "NODE", wrong.node_id())
+        until(lambda: "grant masteruser +time" in str(source.call("CLUSTER", "GETSLOTMIGRATIONS")), 10, "the move fails")
+        self.assert_lives_a_minute(source, FIRST)
