@@ -24,15 +24,22 @@ guccho_library(guccho_runtime
           lock_commands.cc shutdown.cc single_job.cc users.cc
           control/cluster_config.cc control/control.cc control/control_link.cc control/control_wait.cc
           control/control_publish.cc control/state_writer.cc state/bus_outbox.cc
-          router/client.cc router/info_totals.cc router/inquiries.cc router/job.cc router/lanes.cc router/message.cc router/on_channels.cc
-          router/on_clients.cc router/on_info.cc router/on_keys.cc router/on_logs.cc router/on_nodes.cc
-          router/on_scan.cc router/on_scripts.cc router/on_settings.cc router/on_shards.cc router/on_transactions.cc
-          router/relay.cc router/remote_tracking.cc router/replica_reads.cc router/route.cc router/router.cc
-          router/router_reply.cc router/router_upstream.cc router/upstreams.cc
-          router/on_spans.cc router/peeks.cc router/scratch.cc router/script_fiber.cc router/span_commands.cc
-          router/span_keys.cc router/span_locks.cc router/span_parts.cc router/span_script.cc router/span_values.cc
-          router/copies.cc router/fiber.cc router/lock_recovery.cc router/span.cc router/span_combine.cc router/span_commit.cc
-          router/span_gather.cc router/span_groups.cc router/step_calls.cc router/on_tracking.cc router/remote_redirects.cc
+          router/links/inquiries.cc router/links/message.cc router/links/route.cc router/links/router_reply.cc
+          router/links/router_upstream.cc router/links/upstreams.cc
+          router/forwarding/client.cc router/forwarding/job.cc router/forwarding/lanes.cc router/forwarding/replica_reads.cc
+          router/fanout/info_totals.cc router/fanout/on_channels.cc router/fanout/on_clients.cc router/fanout/on_info.cc
+          router/fanout/on_logs.cc router/fanout/on_nodes.cc router/fanout/on_scan.cc router/fanout/on_scripts.cc
+          router/fanout/on_settings.cc router/fanout/on_shards.cc router/fanout/procedures.cc router/fanout/script_copier.cc
+          router/commit/copies.cc router/commit/fiber.cc router/commit/lock_recovery.cc router/commit/scratch.cc
+          router/commit/script_fiber.cc router/commit/script_fibers.cc router/commit/span.cc router/commit/span_commit.cc
+          router/commit/span_groups.cc router/commit/span_locks.cc router/commit/span_parts.cc router/commit/step_calls.cc
+          router/transactions/on_keys.cc router/transactions/on_spans.cc router/transactions/on_transactions.cc
+          router/transactions/peeks.cc router/transactions/span_combine.cc router/transactions/span_commands.cc
+          router/transactions/span_gather.cc router/transactions/span_keys.cc router/transactions/span_script.cc
+          router/transactions/span_values.cc
+          router/pubsub/procedures.cc router/pubsub/relay.cc router/pubsub/remote_redirects.cc
+          router/pubsub/remote_tracking.cc
+          router/router.cc
   DEPS guccho_acl guccho_base guccho_bus guccho_cluster guccho_commands guccho_config guccho_dataset guccho_files
        guccho_locks guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
        guccho_persistence guccho_pubsub guccho_rdb

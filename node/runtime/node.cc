@@ -11,7 +11,7 @@
 #include "node/migration/slot_moves.h"
 #include "node/replication/replication.h"
 #include "node/runtime/control/control.h"
-#include "node/runtime/router/client_ids.h"
+#include "node/runtime/router/links/client_ids.h"
 #include "node/runtime/router/router.h"
 
 namespace guccho::runtime {

@@ -1,5 +1,5 @@
 // The owners as in node/runtime/worker/lookup/lock_gate.cc, and the coordinators as in
-// node/runtime/router/span_locks.cc.
+// node/runtime/router/commit/span_locks.cc.
 #include "tests/sim/lock_world.h"
 
 #include <fmt/core.h>

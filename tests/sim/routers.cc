@@ -1,4 +1,4 @@
-// Requests, the gate, and inquiries as in node/runtime/router/inquiries.cc.
+// Requests, the gate, and inquiries as in node/runtime/router/links/inquiries.cc.
 #include "tests/sim/routers.h"
 
 #include <fmt/core.h>

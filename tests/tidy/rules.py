@@ -81,9 +81,13 @@ WALLS = {
 # The layers of a folder, from the lowest. A layer includes no higher one, and not the class that owns them all.
 LAYERS = {
     "node/runtime/worker": ["core", "lookup", "connection", "notify", "execution", "tasks", "dispatch", "upkeep"],
+    "node/runtime/router": ["links", "forwarding", "fanout", "commit", "transactions", "pubsub"],
     "node/cluster": ["state", "quorum", "queries", "messages", "peers", "roles", "decisions", "health", "dispatch"],
 }
-ABOVE_ALL_LAYERS = {"node/runtime/worker": ["worker.h", "nested_turn.h"], "node/cluster": ["core.h"]}
+ABOVE_ALL_LAYERS = {"node/runtime/worker": ["worker.h", "nested_turn.h"], "node/runtime/router": ["router.h"],
+                    "node/cluster": ["core.h"]}
+# No layer of any folder takes the whole worker.
+WHOLE_WORKER = "node/runtime/worker/worker.h"
 # The rules of this folder form no cycle within a layer either, and only these files see all of its state.
 CORE = "node/cluster"
 USERS_OF_WHOLE_CORE = ["node/cluster/core.h", "node/cluster/member.cc", "node/cluster/state/core_state.cc"]

@@ -71,6 +71,8 @@ def includes_of_higher_layers(sources: Sources) -> Iterator[str]:
             for match in re.finditer(rf'#include "{folder}/([^/"]+)', text):
                 if match[1] in higher:
                     yield f"{name}:{line_of(text, match.start())}: the layer {layer} may not include {match[1]}"
+            if "worker.h" not in higher and (at := text.find(f'#include "{rules.WHOLE_WORKER}"')) >= 0:
+                yield f"{name}:{line_of(text, at)}: takes the whole worker; list the parts that it needs"
 
 
 def tangles_of_the_core(sources: Sources) -> Iterator[str]:

@@ -7,8 +7,8 @@
 #include "node/commands/permission.h"
 #include "node/commands/text.h"
 #include "node/routing/cross_slot.h"
-#include "node/runtime/router/client.h"
-#include "node/runtime/router/procedures.h"
+#include "node/runtime/router/forwarding/client.h"
+#include "node/runtime/router/transactions/procedures.h"
 #include "node/runtime/worker/connection/rights.h"
 #include "node/runtime/worker/execution/trial.h"
 #include "node/runtime/worker/worker.h"
@@ -23,79 +23,6 @@ using commands::Scope;
 using commands::ScopeRule;
 
 namespace {
-
-Procedure procedure_of(Fanout fanout) {
-  switch (fanout) {
-    case Fanout::kAclLog:
-      return procedures::acl_log;
-    case Fanout::kSetUser:
-    case Fanout::kDeleteUsers:
-      return procedures::change_users;
-    case Fanout::kListClients:
-      return procedures::list_clients;
-    case Fanout::kKillClients:
-    case Fanout::kUnblockClient:
-      return procedures::end_clients;
-    case Fanout::kReadLog:
-      return procedures::read_command_log;
-    case Fanout::kCountLog:
-      return procedures::count_command_log;
-    case Fanout::kSetConfig:
-      return procedures::config_set;
-    case Fanout::kCountKeys:
-      return procedures::dbsize;
-    case Fanout::kListKeys:
-      return procedures::keys;
-    case Fanout::kScanKeys:
-      return procedures::scan;
-    case Fanout::kRandomKey:
-      return procedures::randomkey;
-    case Fanout::kInfo:
-      return procedures::info;
-    case Fanout::kLastSave:
-      return procedures::lastsave;
-    case Fanout::kRole:
-      return procedures::role;
-    case Fanout::kListChannels:
-      return procedures::list_channels;
-    case Fanout::kCountPatterns:
-      return procedures::count_patterns;
-    case Fanout::kCountSubscribers:
-      return procedures::count_subscribers;
-    case Fanout::kShardMessage:
-      return procedures::spublish;
-    case Fanout::kFindScripts:
-      return procedures::script_exists;
-    case Fanout::kFlushScripts:
-      return procedures::script_flush;
-    case Fanout::kLoadScript:
-      return procedures::script_load;
-    case Fanout::kKillScript:
-      return procedures::kill;
-    case Fanout::kWaitForReplicas:
-    case Fanout::kWaitForFiles:
-      return procedures::wait;
-    case Fanout::kByScope:
-    case Fanout::kValues:
-    case Fanout::kOk:
-      break;
-  }
-  return nullptr;
-}
-
-// Null: it goes into a lane if it has keys, and else runs here.
-Procedure procedure_of(const CommandSpec& spec, std::span<const std::string_view> args, Reach reach) {
-  if (spec.scope == Scope::kEachKey) return reach == Reach::kSlot ? nullptr : procedures::each_key;
-  if (spec.scope == Scope::kKeys) {
-    if (spec.has(commands::kBlocking)) return procedures::blocking;
-    if (spec.role == commands::Role::kWatch) return procedures::watch;
-    return reach == Reach::kSlot && !is_script_without_keys(spec, args) ? nullptr : procedures::whole;
-  }
-  if (const Procedure own = procedure_of(spec.fanout)) return own;
-  if (spec.scope == Scope::kAllShards) return procedures::write_to_all;
-  if (spec.rule == ScopeRule::kOrder) return procedures::order;
-  return spec.scope == Scope::kAnyShard || spec.scope == Scope::kOnePrimary ? procedures::whole : nullptr;
-}
 
 std::string_view refusal_of(const CommandSpec& spec) {
   if (spec.group == "cluster") return commands::kNoClusterSupport;
@@ -121,29 +48,48 @@ bool is_valid_caching(const commands::Tracking& tracking, const commands::Queued
 
 }  // namespace
 
-Router::Router(Worker& worker) : worker_(worker) {
+Router::Router(Worker& worker)
+    : worker_(worker),
+      lanes_(worker, upstreams_,
+             {worker.script_inspector(), worker.connections(), replica_reads_, jobs_, with_state(procedures::across, coordinator_)}),
+      jobs_(worker, upstreams_,
+            {worker.script_inspector(), worker.locator(), worker.connections(), worker.waiting(), worker.tracker(),
+             worker.executor(), worker.section_jobs()},
+            with_state(procedures::await_invalidations, relay_)) {
   upstreams_.set_reopen_check([this](Slot slot) { return lanes_.is_settled(slot); });
 }
 
 // ---- choosing ----
 
-bool Router::may_span() const {
-  return worker_.config().router_span_primaries && worker_.routes().keeps_outcomes;
+// Empty: it goes into a lane if it has keys, and else runs here.
+Procedure Router::procedure_of(const CommandSpec& spec, std::span<const std::string_view> args, Reach reach) {
+  if (spec.scope == Scope::kEachKey) return reach == Reach::kSlot ? nullptr : procedures::each_key;
+  if (spec.scope == Scope::kKeys) {
+    if (spec.has(commands::kBlocking)) return with_state(procedures::blocking, coordinator_);
+    if (spec.role == commands::Role::kWatch) return with_state(procedures::watch, coordinator_);
+    if (reach == Reach::kSlot && !is_script_without_keys(spec, args)) return nullptr;
+    return with_state(procedures::whole, coordinator_);
+  }
+  if (Procedure own = procedures::of_fanout(spec.fanout)) return own;
+  if (spec.scope == Scope::kAllShards) return procedures::write_to_all;
+  if (spec.rule == ScopeRule::kOrder) return procedures::order;
+  if (spec.scope != Scope::kAnyShard && spec.scope != Scope::kOnePrimary) return nullptr;
+  return with_state(procedures::whole, coordinator_);
 }
 
 Procedure Router::procedure_for(const CommandSpec& spec, std::span<const std::string_view> args,
-                                const Target& target) const {
+                                const Target& target) {
   if (spec.has(commands::kNeedsBus)) return procedures::publish_at_member;
   if (!target.spans_primaries || !may_span() || spec.scope != Scope::kKeys || spec.role == commands::Role::kWatch) {
     return procedure_of(spec, args, target.reach);
   }
-  return spec.has(commands::kBlocking) ? procedures::blocking_across : procedures::across;
+  return with_state(spec.has(commands::kBlocking) ? procedures::blocking_across : procedures::across, coordinator_);
 }
 
 Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
                               Target& target, bool queueing) {
   chosen_replica_ = nullptr;
-  const bool prepared = std::exchange(prepared_client_, 0) == c.id;
+  const bool prepared = jobs_.take_prepared(c.id);
   if (target.spans_primaries && may_span()) {
     target = {.slot = target.slot, .reach = target.reach, .elsewhere = true, .spans_primaries = true};
   }
@@ -172,7 +118,7 @@ Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<
   }
   // What is queued for another node does not depend on the state of this one.
   if (queueing) return target.elsewhere || !worker_.routes().is_primary ? Way::kAway : Way::kHere;
-  if (spec.has(commands::kBlocking)) blocked_since_[c.id] = upstreams_.now();
+  if (spec.has(commands::kBlocking)) jobs_.note_blocking(c.id);
   if (target.reach != Reach::kSlot && c.has_outstanding()) return Way::kLater;
   if (!spec.plain && !plan_scripts(c, spec, args, target)) return Way::kLater;
   if (const std::optional<Way> way = choose_replica(c, spec, args, target)) return *way;
@@ -215,7 +161,7 @@ bool Router::plan_scripts(const Connection& c, const CommandSpec& spec, std::spa
 
 // Empty: no rule of the command's record refuses it.
 std::string_view Router::refusal_by_rule(const Connection& c, const CommandSpec& spec,
-                                         std::span<const std::string_view> args, bool queueing) const {
+                                         std::span<const std::string_view> args, bool queueing) {
   if (spec.rule == ScopeRule::kOrder && queueing && leaves(c, spec, args, {})) {
     return "ERR This command goes to all nodes of the cluster, which a transaction cannot do; send it outside of MULTI";
   }
@@ -242,13 +188,13 @@ Procedure Router::preparation(const Connection& c, const CommandSpec& spec, std:
   if (queueing) return nullptr;
   if (spec.preparation == Preparation::kCountReceivers) {
     const bool is_counted = receivers_asked(c.id, args[1]) || worker_.node().bus_outbox.is_informed(upstreams_.now());
-    return is_counted ? nullptr : procedures::count_receivers;
+    return is_counted ? nullptr : with_state(procedures::count_receivers, receivers_);
   }
   const bool subscribes = spec.preparation == Preparation::kOpenRelay;
-  return subscribes && !Relay::topics_of(spec, args).empty() ? procedures::open_relay : nullptr;
+  return subscribes && !Relay::topics_of(spec, args).empty() ? with_state(procedures::open_relay, relay_) : nullptr;
 }
 
-Forwarder::Way Router::prepare(Connection& c, Procedure procedure, const CommandSpec& spec,
+Forwarder::Way Router::prepare(Connection& c, const Procedure& procedure, const CommandSpec& spec,
                                std::span<const std::string_view> args, Slot slot) {
   if (!c.has_outstanding()) start(procedure, c, c.replies.reserve(), spec, args, slot);
   return Way::kLater;
@@ -256,7 +202,7 @@ Forwarder::Way Router::prepare(Connection& c, Procedure procedure, const Command
 
 // Whether this node cannot answer by itself.
 bool Router::leaves(const Connection& c, const CommandSpec& spec, std::span<const std::string_view> args,
-                    const Target& target) const {
+                    const Target& target) {
   const RouteTable& routes = worker_.routes();
   switch (spec.scope) {
     case Scope::kKeys:
@@ -308,7 +254,7 @@ std::optional<Forwarder::Way> Router::choose_replica(Connection& c, const Comman
   const Choice choice = replica_reads_.choose(c, in_slot ? target.slot : std::nullopt, is_read);
   if (choice == Choice::kPrimary) return std::nullopt;
   if (choice == Choice::kDrain) return Way::kLater;
-  if (choice == Choice::kVerify) return prepare(c, procedures::verify_replica, spec, args, *target.slot);
+  if (choice == Choice::kVerify) return prepare(c, with_state(verify_replica, replica_reads_), spec, args, *target.slot);
   c.routed.read_replica = true;
   const cluster::NodeView* replica = replica_reads_.replica_for(c, *target.slot);
   if (replica != nullptr && replica != &worker_.view().self()) {
@@ -359,7 +305,7 @@ void Router::forward(Connection& c, uint64_t sequence, const CommandSpec& spec, 
   lanes_.take(c, sequence, spec, args, slot, extras);
 }
 
-Job& Router::start(Procedure procedure, Connection& c, uint64_t sequence, const CommandSpec& spec,
+Job& Router::start(const Procedure& procedure, Connection& c, uint64_t sequence, const CommandSpec& spec,
                    std::span<const std::string_view> args, Slot slot) {
   c.hold(Hold::kDrain);
   Job& job = jobs_.start(procedure, &c, sequence);
@@ -367,18 +313,12 @@ Job& Router::start(Procedure procedure, Connection& c, uint64_t sequence, const 
   return job;
 }
 
-void Router::start_errand(const CommandSpec& spec, std::span<const std::string_view> args, Job::Errand errand) {
-  Job& job = jobs_.start(procedure_of(spec.fanout), nullptr, 0);
-  job.set_command(spec, args, Slot());
-  job.errand = std::move(errand);
-}
-
 void Router::take_exec(Connection& c, std::unique_ptr<ExecJob> job, const Target& target, bool watches_elsewhere) {
-  start_exec(watches_elsewhere ? procedures::exec_watched : procedures::exec, c, c.replies.reserve(), std::move(job),
-             target, c.tracking && c.tracking->remembers());
+  start_exec(with_state(watches_elsewhere ? procedures::exec_watched : procedures::exec, coordinator_), c,
+             c.replies.reserve(), std::move(job), target, c.tracking && c.tracking->remembers());
 }
 
-void Router::start_exec(Procedure procedure, Connection& c, uint64_t sequence, std::unique_ptr<ExecJob> exec,
+void Router::start_exec(const Procedure& procedure, Connection& c, uint64_t sequence, std::unique_ptr<ExecJob> exec,
                         const Target& target, bool reads_count) {
   c.hold(Hold::kDrain);
   Job& job = jobs_.start(procedure, &c, sequence);
@@ -416,66 +356,15 @@ void Router::take_back(uint64_t client, uint64_t sequence, std::string_view requ
   if (!exec) return forward(*c, sequence, spec, args, worker_.locator().find_target(caller, spec, args), reads_count);
   Target target = worker_.locator().find_target(caller, exec->queue, {});
   target.spans_primaries |= begins_with_locks(exec->queue, false);
-  start_exec(procedures::exec, *c, sequence, std::move(exec), target, reads_count);
+  start_exec(with_state(procedures::exec, coordinator_), *c, sequence, std::move(exec), target, reads_count);
 }
 
-// ---- for procedures ----
-
-RemoteWatches Router::take_watches(const Connection& c) {
-  auto found = watches_.extract(c.id);
-  return found ? std::move(found.mapped()) : RemoteWatches{.at = {}, .lost = true};
-}
-
-Instant Router::blocked_since(uint64_t client) {
-  const auto found = blocked_since_.find(client);
-  return found != blocked_since_.end() ? found->second : upstreams_.now();
-}
-
-std::unique_ptr<ScriptFiber> Router::take_script_fiber() {
-  if (idle_script_fibers_.empty()) {
-    if (script_fibers_ == kMostScriptFibers) return nullptr;
-    auto fiber = std::make_unique<ScriptFiber>(worker_.node());
-    if (!fiber->is_usable()) return nullptr;
-    ++script_fibers_;
-    return fiber;
-  }
-  std::unique_ptr<ScriptFiber> fiber = std::move(idle_script_fibers_.back());
-  idle_script_fibers_.pop_back();
-  return fiber;
-}
-
-void Router::give_back(std::unique_ptr<ScriptFiber> fiber) {
-  if (idle_script_fibers_.empty() && script_fibers_ == kMostScriptFibers) jobs_.wake_sleepers();
-  idle_script_fibers_.push_back(std::move(fiber));
-}
-
-void Router::proceed(Job& job) {
-  prepared_client_ = job.client->id;
-  job.answer("");
-  prepared_client_ = 0;
-}
-
-void Router::proceed_to_publish(Job& job, uint64_t receivers) {
-  receivers_ = {job.client->id, job.args[1], receivers};
-  proceed(job);
-  receivers_ = {};
-}
+// ---- clients ----
 
 std::optional<uint64_t> Router::receivers_asked(uint64_t client, std::string_view channel) const {
   if (receivers_.client == 0 || receivers_.client != client || receivers_.channel != channel) return std::nullopt;
   return receivers_.count;
 }
-
-void Router::end_copying(bool done) {
-  constexpr Millis kLongestPause{60'000};
-  copying_.runs = false;
-  if (done) return;
-  copying_.wanted = true;
-  copying_.not_before = upstreams_.now() + copying_.pause;
-  copying_.pause = std::min(2 * copying_.pause, kLongestPause);
-}
-
-// ---- clients ----
 
 // Another worker's thread may call it, while this one is parked or asleep.
 void Router::redirect_invalidation(const Connection& c, std::span<const std::string> keys) {
@@ -510,8 +399,7 @@ void Router::client_gone(uint64_t client) {
   jobs_.client_gone(client);
   lanes_.client_gone(client);
   replica_reads_.client_gone(client);
-  watches_.erase(client);
-  blocked_since_.erase(client);
+  coordinator_.watches.erase(client);
 }
 
 // ---- the loop ----
@@ -540,27 +428,11 @@ void Router::step() {
   tracking_.keep_limit();  // a limit may have been lowered
   if (worker_.config().router_read_from == config::ReadFrom::kPrimary) replica_reads_.clear();
   // UNWATCH and DISCARD do not come here.
-  std::erase_if(watches_, [this](const auto& entry) {
+  std::erase_if(coordinator_.watches, [this](const auto& entry) {
     return !worker_.find_connection(entry.first)->transaction.watches_elsewhere &&
            jobs_.of_client(entry.first) == nullptr;
   });
-  if (worker_.index() == 0 && worker_.config().router_port != 0) copy_if_due(view);
-}
-
-// A new primary copies when it has met the cluster, and again with its first slots: a router that did not know it yet
-// may have loaded a library in between.
-void Router::copy_if_due(const cluster::View& view) {
-  const bool has_slots = view.self().slot_count != 0;
-  copying_.is_new_primary = view.self().is_primary() && (copying_.is_new_primary || !has_slots);
-  if (!std::exchange(copying_.had_slots, has_slots) && has_slots && copying_.is_new_primary) {
-    copying_.wanted = true;
-    copying_.not_before = {};
-  }
-  const bool has_met_primary = view.cluster_ok && view.size > (has_slots ? 1 : 0);
-  if (!has_met_primary || !copying_.wanted || copying_.runs || upstreams_.now() < copying_.not_before) return;
-  copying_.wanted = false;
-  copying_.runs = true;
-  jobs_.start(procedures::copy_scripts, nullptr, 0);
+  if (worker_.index() == 0 && worker_.config().router_port != 0) script_copier_.step(view);
 }
 
 }  // namespace guccho::runtime

@@ -9,37 +9,20 @@
 // takes them along (proxy_exec.h).
 #pragma once
 
-#include "node/base/random.h"
-#include "node/runtime/router/job.h"
-#include "node/runtime/router/lanes.h"
-#include "node/runtime/router/lock_recovery.h"
-#include "node/runtime/router/peeks.h"
-#include "node/runtime/router/relay.h"
-#include "node/runtime/router/remote_redirects.h"
-#include "node/runtime/router/remote_watches.h"
-#include "node/runtime/router/replica_reads.h"
-#include "node/runtime/router/script_fiber.h"
-#include "node/runtime/router/span_groups.h"
+#include "node/runtime/router/commit/lock_recovery.h"
+#include "node/runtime/router/fanout/procedures.h"
+#include "node/runtime/router/fanout/script_copier.h"
+#include "node/runtime/router/forwarding/lanes.h"
+#include "node/runtime/router/pubsub/procedures.h"
+#include "node/runtime/router/pubsub/remote_redirects.h"
+#include "node/runtime/router/transactions/coordinator.h"
 #include "node/runtime/worker/connection/forwarder.h"
+#include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
 
-// The state of procedures::copy_scripts.
-struct ScriptCopying {
-  bool wanted = true;
-  bool runs = false;
-  bool had_slots = false;
-  bool is_new_primary = false;  // it had no slots at some time since it became a primary
-  Instant not_before{};
-  Millis pause{100};
-  std::set<std::string> libraries;  // the texts that it has copied
-};
-
 class Router final : public Forwarder {
  public:
-  // For scripts on keys of several primaries. Further ones wait.
-  static constexpr size_t kMostScriptFibers = 16;
-
   explicit Router(Worker& worker);
 
   // ---- Forwarder ----
@@ -68,87 +51,57 @@ class Router final : public Forwarder {
     return !lanes_.empty() || jobs_.has_sleepers() || !upstreams_.inquiries().empty() || lock_recovery_.is_urgent();
   }
   void step() override;
-
-  // ---- for procedures ----
-  Upstreams& upstreams() { return upstreams_; }
-  Jobs& jobs() { return jobs_; }
-  Relay& relay() { return relay_; }
-  ReplicaReads& replica_reads() { return replica_reads_; }
-  Rng& random() { return random_; }
-  Peeks& peeks() { return peeks_; }
-  RemoteRedirects& redirects() { return redirects_; }
-  RemoteWatches take_watches(const Connection& c);
-  void keep_watches(const Connection& c, RemoteWatches watches) { watches_[c.id] = std::move(watches); }
-  // When the client's last blocking command began, wherever it has waited since.
-  Instant blocked_since(uint64_t client);
-  bool may_span() const override;
-  // Null: all are in use.
-  std::unique_ptr<ScriptFiber> take_script_fiber();
-  void give_back(std::unique_ptr<ScriptFiber> fiber);
-  SpanGroups& span_groups() { return span_groups_; }
-  LockRecovery& lock_recovery() { return lock_recovery_; }
-  // Whether a transaction's scripts make it run in a span, wherever their declared keys lie.
-  bool begins_with_locks(std::span<const commands::QueuedCommand> queue, bool watches);
-  // Starts the job of a command about all keys, for a script.
-  void start_errand(const commands::CommandSpec& spec, std::span<const std::string_view> args, Job::Errand errand);
-  // Ends a job that came before its command: the connection dispatches the command now.
-  void proceed(Job& job);
-  // The count holds for all PUBLISH to the channel that the connection can run now.
-  void proceed_to_publish(Job& job, uint64_t receivers);
-  ScriptCopying& copying() { return copying_; }
-  void end_copying(bool done);
+  bool may_span() const override { return may_span_primaries(worker_); }
 
  private:
+  // Whether a transaction's scripts make it run in a span, wherever their declared keys lie.
+  bool begins_with_locks(std::span<const commands::QueuedCommand> queue, bool watches);
+  Procedure procedure_of(const commands::CommandSpec& spec, std::span<const std::string_view> args, commands::Reach reach);
   std::string_view refusal_by_rule(const Connection& c, const commands::CommandSpec& spec,
-                                   std::span<const std::string_view> args, bool queueing) const;
+                                   std::span<const std::string_view> args, bool queueing);
   Procedure preparation(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                         bool queueing);
-  Way prepare(Connection& c, Procedure procedure, const commands::CommandSpec& spec,
+  Way prepare(Connection& c, const Procedure& procedure, const commands::CommandSpec& spec,
               std::span<const std::string_view> args, Slot slot);
   Procedure procedure_for(const commands::CommandSpec& spec, std::span<const std::string_view> args,
-                          const Target& target) const;
+                          const Target& target);
   bool leaves(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
-              const Target& target) const;
+              const Target& target);
   std::optional<Way> choose_replica(Connection& c, const commands::CommandSpec& spec,
                                     std::span<const std::string_view> args, Target& target);
   Way enter_lane(Connection& c, const commands::CommandSpec& spec, std::optional<Slot> slot);
   bool plan_scripts(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                     Target& target);
-  void copy_if_due(const cluster::View& view);
   void forward(Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
                std::span<const std::string_view> args, const Target& target, bool reads_count);
-  Job& start(Procedure procedure, Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
+  Job& start(const Procedure& procedure, Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
              std::span<const std::string_view> args, Slot slot);
-  void start_exec(Procedure procedure, Connection& c, uint64_t sequence, std::unique_ptr<ExecJob> exec,
+  void start_exec(const Procedure& procedure, Connection& c, uint64_t sequence, std::unique_ptr<ExecJob> exec,
                   const Target& target, bool reads_count);
 
   Worker& worker_;
-  Rng random_{random_seed()};
-  Upstreams upstreams_{worker_};
+  // The parts, from the lowest layer up. None of them knows this class or the worker's.
+  // links/
+  Upstreams upstreams_{worker_, {worker_.memory_gate(), worker_.clients()}};
+  // forwarding/
   ReplicaReads replica_reads_{worker_, upstreams_};
-  Lanes lanes_{worker_, upstreams_, replica_reads_, jobs_};
-  RemoteTracking tracking_{worker_};
-  Relay relay_{worker_, upstreams_, tracking_, [this] { jobs_.wake_sleepers(); }};
-  std::unordered_map<uint64_t, RemoteWatches> watches_;  // by client
-  std::unordered_map<uint64_t, Instant> blocked_since_;  // by client
-  Peeks peeks_;
+  Lanes lanes_;
+  // fanout/
+  ScriptCopier script_copier_{upstreams_, jobs_};
+  procedures::CountedReceivers receivers_;
+  // commit/ and transactions/
+  LockRecovery lock_recovery_{worker_, {worker_.parts(), worker_.owner_steps(), jobs_}};
+  Coordinator coordinator_;
+  // pubsub/
+  RemoteTracking tracking_{worker_, {worker_.script_inspector(), worker_.locator(), worker_.connections(), worker_.tracker()}};
+  Relay relay_{worker_, upstreams_, {worker_.connections(), worker_.pubsub(), tracking_}, [this] { jobs_.wake_sleepers(); }};
   RemoteRedirects redirects_{jobs_};
-  std::vector<std::unique_ptr<ScriptFiber>> idle_script_fibers_;
-  size_t script_fibers_ = 0;
-  SpanGroups span_groups_;
-  LockRecovery lock_recovery_{worker_, jobs_};
-  Jobs jobs_{*this, worker_, upstreams_};
-  uint64_t prepared_client_ = 0;  // whose next command has had its job
-  struct Receivers {
-    uint64_t client = 0;
-    std::string_view channel;
-    uint64_t count = 0;
-  };
-  Receivers receivers_;
+  // The jobs use all other parts, so they end first.
+  Jobs jobs_;
+
   Upstream* chosen_replica_ = nullptr;  // by choose(), for take()
   uint64_t seen_view_ = 0;
   Instant next_tick_{};
-  ScriptCopying copying_;
 };
 
 }  // namespace guccho::runtime

@@ -1,5 +1,5 @@
 // Which fields of INFO are joined over the nodes, and how.
-#include "node/runtime/router/info_totals.h"
+#include "node/runtime/router/fanout/info_totals.h"
 
 #include <gtest/gtest.h>
 

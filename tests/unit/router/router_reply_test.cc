@@ -1,5 +1,5 @@
 // What the router reads out of error replies, and which node a redirection names.
-#include "node/runtime/router/router_reply.h"
+#include "node/runtime/router/links/router_reply.h"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,225 @@
+// The coordinator's side of a transaction over several primaries: its locks, and the steps that it sends to their
+// owners. docs/internals/transactions.md has the protocol.
+//
+// Commands are collected for each owner, and leave together. An attempt that was undone can be repeated. A span
+// outlives its client, since it must give its locks up.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "node/commands/part.h"
+#include "node/locks/acquisition.h"
+#include "node/locks/commit.h"
+#include "node/runtime/router/commit/copies.h"
+#include "node/runtime/router/commit/script_fibers.h"
+#include "node/runtime/router/forwarding/job.h"
+
+namespace guccho::runtime {
+
+using Words = std::span<const std::string_view>;
+
+class Span {
+ public:
+  enum class State : uint8_t {
+    kGood,
+    kRepeat,  // nothing was written, and a new attempt may succeed
+    kFailed,  // see failure()
+  };
+  // Why an attempt ended, for the metrics.
+  enum class Cause : uint8_t { kConflict, kLockLost, kMisprediction, kRefused, kLimit, kKilled, kUncertain };
+  // Adds the transaction's commands. It runs once for each attempt.
+  using Body = std::function<Steps(Span&)>;
+
+  Span(Job& job, ScriptFibers& fibers);
+
+  Job& job;
+  ScriptFibers& fibers;
+  const commands::Caller caller;
+  bool in_exec = false;
+  bool in_script = false;
+  // Set while a key is reserved for the job's client (peeks.h). The span calls it before it waits for a lock.
+  std::function<void()> end_turn;
+
+  // ---- before the first attempt ----
+
+  void need(Slot slot, uint32_t command_flags);
+  void need(const commands::CommandSpec& spec, Words args);
+
+  // Locks, runs the body and commits, until that succeeds or fails for good.
+  Steps run(const Body& body);
+  // For a transaction that cannot begin again.
+  Steps run_once(const Body& body);
+  // Without locks, each slot's commands are a transaction of their own, and an error is their reply.
+  Steps run_unlocked(const Body& body);
+
+  // ---- within the body ----
+
+  // False: the span has no locks, or a member runs release 0.2.0. Each write is then final when it has run.
+  bool is_tentative() const { return tentative_; }
+  // Locks the slots of these keys too, unless that takes a long wait. See holds(). The next attempt locks them first.
+  Steps extend(Words keys);
+  bool holds(Slot slot) const { return group_of_.contains(slot); }
+  bool holds_at(const NodeId& node, Slot slot) const { return holds(slot) && groups_[group_of_.at(slot)].node == node; }
+  bool holds_at(const NodeId& node) const;
+  // Equal for slots whose commands can go in one step.
+  size_t group_of(Slot slot);
+  // For commands without keys.
+  Slot any_slot() const { return groups_.front().slots.front(); }
+  // The step that checks the watch of a connection.
+  commands::Part check_of_watch() const;
+
+  // `reply` is written by the next flush() at the latest, and must stay where it is until then. It may be null.
+  void add(Slot slot, Words words, std::string* reply);
+  void add(std::initializer_list<std::string_view> words, std::string* reply) {
+    add(key_slot(words.begin()[1]), Words(words.begin(), words.size()), reply);
+  }
+  // Commands whose replies the copies have told may stay behind.
+  Steps flush() { return tentative_ ? send_steps(false) : send_parts(false); }
+  Steps flush_all() { return tentative_ ? send_steps(true) : send_parts(false); }
+  // Whether enough commands wait for one step. An owner's other clients run between steps.
+  bool is_full() const;
+  // For the commands that are added from now on.
+  Steps use(Database db, resp::Version version);
+  // The same, but use() must come before the next add().
+  void use_later(Database db, resp::Version version) { wanted_ = {.version = version, .db = db}; }
+  // The time of all commands, by this node's clock.
+  UnixMillis clock() const { return clock_; }
+  // How far the clock of the slot's owner is ahead of this node's. Each owner runs the commands by its own clock.
+  Millis clock_skew(Slot slot) const { return holds(slot) ? groups_[group_of_.at(slot)].clock_skew : Millis(0); }
+  Database db() const { return wanted_.db; }
+  resp::Version version() const { return wanted_.version; }
+
+  // The error with which the slot's owner refuses a command of these flags. Empty: none. Where writes are final, all
+  // owners are asked.
+  Steps judge(Slot slot, uint32_t command_flags, std::string& refusal);
+  // Ends the transaction with this error.
+  void give_up(Cause cause, std::string_view error);
+
+  State state() const { return state_; }
+  bool is_good() const { return state_ == State::kGood; }
+  bool has_effects() const;
+  // Whether a write is final already.
+  bool has_written() const { return written_; }
+  // The error for the client.
+  const std::string& failure() const { return failure_; }
+  // Whether an owner refused it, as it refuses an EXEC.
+  bool was_refused() const { return cause_ == Cause::kRefused && !written_; }
+
+ private:
+  friend class SpanGroups;
+  using Part = commands::Part;
+
+  static constexpr std::string_view kNoRoomAtCoordinator =
+      "OOM A value does not fit the memory limit of the node that you are connected to; nothing was written";
+
+  // What becomes of the owner's reply to a command.
+  struct Awaited {
+    std::string* place = nullptr;
+    std::string predicted = {};  // it must be this, unless this is empty
+  };
+  // The slots of one owner.
+  struct Group {
+    std::vector<Slot> slots;
+    NodeId node = {};
+    NodeId shard = {};
+    Part::Need need = Part::Need::kRead;
+    uint64_t bytes = 0;      // see Part
+    locks::LockId lock = 0;  // 0: none was asked for
+    uint64_t parts = 0;
+    Message pending = {.commands = 0, .transaction = true};
+    std::vector<Awaited> replies = {};
+    bool sent_twice = false;  // the pending part
+
+    // Of a tentative lock.
+    uint64_t lineage = 0;
+    UnixMillis asked_at = {};
+    Millis clock_skew{0};
+    std::string write_refusal = {};
+    std::string memory_refusal = {};
+    std::vector<std::string> to_copy = {};  // keys
+    uint64_t written_bytes = 0;
+    bool publishes = false;
+    bool is_awaited = false;  // a pending command has a place for its reply
+
+    bool is_full() const;
+    void clear_pending();
+  };
+
+  // span.cc
+  Steps attempt(const Body& body);
+  // False: this node has no room to pass a command or a reply on, and the transaction has ended.
+  bool may_copy(size_t bytes);
+  void reset();
+  void repeat(Cause cause, std::string_view error);
+  void count_attempt() const;
+  Part part_for(const Group& group, Part::Step step, Part::Need need) const;
+
+  // span_locks.cc
+  Steps lock();
+  void note_all_held();
+  bool form_groups(std::string& obstacle);
+  Call call_about_lock(Group& group, Part::Step step, std::span<const Slot> slots);
+  void take_grant(Group& group, const Call& call);
+  Steps ask_for_locks(std::span<Group> groups, const locks::Acquisition::Step& step,
+                      std::vector<locks::Acquisition::Answer>& answers, std::string& obstacle);
+  Steps extend_tentative(Words keys);
+  void take_copies(const Group& group, std::string_view reply);
+  void unlock(Group& group);
+  void forget_lock(Group& group);
+
+  // span_commit.cc
+  static void ask_for_copies(const Group& group, Part& part, Message& message);
+  Call call_of_step(Group& group, Part::Step step, std::string detail = {});
+  void note_failure(const Call& call);
+  bool take_replies(Group& group, const Call& call);
+  Steps send_steps(bool all);
+  Steps send_round(locks::Commit& course, const locks::Decider& decider, const std::vector<Slot>& writers);
+  Steps ask_decider(locks::Commit& course, const locks::Decider& decider);
+  Steps tell_decision(const locks::Commit& course);
+  Steps commit();
+
+  // span_parts.cc
+  Steps send_parts(bool last);
+  Call call_of_part(Group& group, bool last);
+  // False: the part is to be sent again.
+  bool take_result(Group& group, const Call& call, bool last);
+  static void answer_all(Group& group, std::string_view reply);
+  Steps lock_again(Group& group, Millis longest);
+  Steps extend_final(Slot slot);
+  Steps judge_at_others(Slot slot, uint32_t command_flags, std::string& refusal);
+
+  const std::string rights_;  // Message::proxy_exec
+  std::map<Slot, Part::Need> needs_;
+  std::map<Slot, uint64_t> stored_bytes_;
+  std::vector<std::string> copied_keys_;  // their copies come with the locks
+  bool predicts_ = false;
+  uint32_t conflicts_ = 0;  // attempts that could not lock a further slot
+
+  // Of one attempt.
+  std::vector<Group> groups_;  // in the order of locking
+  std::map<Slot, size_t> group_of_;
+  std::optional<Copies> copies_;
+  UpstreamKind wanted_;
+  UpstreamKind pending_kind_;
+  UnixMillis clock_{};
+  std::vector<uint32_t> wrote_at_;  // see Connection::Routed
+  uint32_t extensions_ = 0;
+  State state_ = State::kGood;
+  Cause cause_ = Cause::kLockLost;
+  std::string failure_;
+  bool locked_ = false;
+  bool tentative_ = false;
+
+  // Where writes are final.
+  Part::Need judged_ = Part::Need::kRead;  // the next part is refused where such a command would be
+  Instant locked_at_{};
+  bool written_ = false;
+  bool reply_lost_ = false;
+};
+
+}  // namespace guccho::runtime

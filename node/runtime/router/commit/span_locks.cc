@@ -1,0 +1,248 @@
+// How a span gets its locks and gives them up.
+#include <algorithm>
+#include <tuple>
+
+#include "node/base/clock.h"
+#include "node/base/clock_skew.h"
+#include "node/base/log.h"
+#include "node/commands/scripts/scripting.h"
+#include "node/resp/reply_reader.h"
+#include "node/runtime/router/commit/span.h"
+#include "node/runtime/router/commit/step_calls.h"
+#include "node/runtime/router/links/router_reply.h"
+#include "node/runtime/worker/core/proxy_exec.h"
+
+namespace guccho::runtime {
+
+using commands::Part;
+using locks::Acquisition;
+
+namespace {
+
+// Synchronised clocks differ by less. They keep the copies, and one time for all owners.
+constexpr Millis kIgnoredSkew{20};
+
+// The job's request has the words of the step.
+Steps send_unlock(Job& job) {
+  const Part part = *commands::parse_part(decode(job.request));
+  Call call = step_at_owner(job.slot, part);
+  co_await job.at_owner(call);
+}
+
+}  // namespace
+
+// A shard keeps its ID through a failover, so all coordinators lock in one order.
+bool Span::form_groups(std::string& obstacle) {
+  const bool writes = std::ranges::any_of(needs_, [](const auto& entry) { return entry.second != Part::Need::kRead; });
+  std::map<std::pair<NodeId, NodeId>, Group> by_shard;
+  for (const auto& [slot, need] : needs_) {
+    Route route(slot);
+    const cluster::NodeView* owner = route.next_node(job.view());
+    if (owner == nullptr || !owner->version.is_known()) {
+      obstacle = route.failure(job.view());
+      return false;
+    }
+    Group& group = by_shard[{owner->shard_id, owner->id}];
+    group.shard = owner->shard_id;
+    group.node = owner->id;
+    group.slots.push_back(slot);
+    if (const auto stored = stored_bytes_.find(slot); stored != stored_bytes_.end()) group.bytes += stored->second;
+    group.need = std::max({group.need, need, writes ? Part::Need::kKeep : Part::Need::kRead});
+  }
+  groups_.clear();
+  group_of_.clear();
+  for (auto& [shard, group] : by_shard) {
+    for (const Slot slot : group.slots) group_of_[slot] = groups_.size();
+    groups_.push_back(std::move(group));
+  }
+  tentative_ = job.worker.routes().commits;
+  copies_.reset();
+  if (!tentative_ || !predicts_) return true;
+  copies_.emplace(job, caller);
+  for (const std::string& key : copied_keys_) groups_[group_of(key_slot(key))].to_copy.push_back(key);
+  return true;
+}
+
+// A group that has a lock gets further slots. Any other request has a new ID, so that a late one and its unlock concern
+// no other.
+Call Span::call_about_lock(Group& group, Part::Step step, std::span<const Slot> slots) {
+  const bool is_new = group.lock == 0;
+  if (is_new) {
+    group.lock = job.jobs.random().below(INT64_MAX) + 1;
+    group.asked_at = wall_now();
+    job.worker.node().locks.set_used(group.lock, true);
+  }
+  std::vector<std::string_view> words{"EXISTS"};
+  for (const Slot slot : slots) words.push_back(name_in_slot(slot));
+  Call call{.message = {.request = encode(words)},
+            .route = Route(slots.front()),
+            .alone = step != Part::Step::kTryLock,
+            .node = group.node};
+  call.kind = {.purpose = extensions_ == 0 ? Purpose::kLocks : Purpose::kSteps, .db = copies_ ? caller.db : Database()};
+  Part part = part_for(group, step, is_new ? group.need : std::min(group.need, Part::Need::kKeep));
+  part.bytes = is_new && !written_ ? group.bytes : 0;
+  part.number = is_new ? 0 : 1;
+  ask_for_copies(group, part, call.message);
+  call.message.open_with(part);
+  return call;
+}
+
+void Span::take_grant(Group& group, const Call& call) {
+  if (!tentative_) return;
+  resp::Elements grant(call.reply);
+  group.lineage = static_cast<uint64_t>(resp::integer_of(grant.next()));
+  const std::string_view write_refusal = resp::text_of(grant.next());
+  const std::string_view memory_refusal = resp::text_of(grant.next());
+  // As in Redis, a script's own writes do not stop it.
+  if (group.written_bytes == 0) {
+    group.write_refusal = write_refusal;
+    group.memory_refusal = memory_refusal;
+  }
+  const std::string_view copies = grant.next();
+  // Release 0.3.0 tells no time. A lock keeps the skew of its first grant, so that its time stands still.
+  if (grant.left() != 0 && group.asked_at != UnixMillis()) {
+    const UnixMillis theirs{Millis(resp::integer_of(grant.next()))};
+    const UnixMillis now = wall_now();
+    const bool differs = std::chrono::abs(proven_skew(theirs, std::exchange(group.asked_at, {}), now)) > kIgnoredSkew;
+    group.clock_skew = differs ? theirs - now : Millis(0);
+  }
+  take_copies(group, copies);
+}
+
+// This node would judge the expiry of a copy by its own clock.
+void Span::take_copies(const Group& group, std::string_view reply) {
+  if (copies_) copies_->take(group.to_copy, group.clock_skew == Millis(0) ? reply : std::string_view());
+}
+
+void Span::forget_lock(Group& group) {
+  job.worker.node().locks.set_used(std::exchange(group.lock, 0), false);
+}
+
+void Span::unlock(Group& group) {
+  if (group.lock == 0) return;
+  const std::vector<std::string> words = commands::words_of(part_for(group, Part::Step::kUnlock, Part::Need::kRead));
+  Job& unlocker = job.jobs.start(send_unlock, nullptr, 0);
+  unlocker.slot = group.slots.front();
+  unlocker.request = encode(std::vector<std::string_view>(words.begin(), words.end()));
+  forget_lock(group);
+}
+
+Steps Span::ask_for_locks(std::span<Group> groups, const Acquisition::Step& step,
+                          std::vector<Acquisition::Answer>& answers, std::string& obstacle) {
+  const bool waits = step.kind == Acquisition::Step::Kind::kWait;
+  std::vector<Call> calls;
+  for (Group& group : groups)
+    calls.push_back(call_about_lock(group, waits ? Part::Step::kLock : Part::Step::kTryLock, group.slots));
+  co_await job.at_nodes(calls, step.patience.value_or(job.time_left()));
+  answers.assign(calls.size(), Acquisition::Answer::kGranted);
+  for (size_t i = 0; i < calls.size(); ++i) {
+    const Call& call = calls[i];
+    if (call.ok()) {
+      take_grant(groups[i], call);
+      continue;
+    }
+    if (call.state != Call::State::kUnknown) forget_lock(groups[i]);
+    const std::string_view error = resp::text_of(call.reply);
+    answers[i] = error == commands::kLockBusy ? Acquisition::Answer::kBusy : Acquisition::Answer::kNotNow;
+    if (error == commands::kLockPaused) job.renew_deadline();
+    const bool says_why = read_refusal(call.reply).kind == RefusalKind::kNotNow;
+    obstacle = says_why ? std::string(error) : call.route.failure(job.view());
+    if (waits && call.state == Call::State::kUnknown) obstacle = commands::kLockBusy;
+    if (call.state != Call::State::kDone || call.keys_apart) continue;
+    give_up(Cause::kRefused, without_abort(error));
+  }
+}
+
+// The time is read now, so it is later than each expiry that an owner has carried out.
+void Span::note_all_held() {
+  locked_at_ = job.upstreams.now();
+  clock_ = wall_now();
+  if (copies_) copies_->set_time(clock_);
+  for (Group& group : groups_) group.to_copy.clear();
+}
+
+Steps Span::lock() {
+  std::string obstacle;
+  std::vector<Acquisition::Answer> answers;
+  for (uint32_t pauses = 0; is_good(); ++pauses) {
+    if (form_groups(obstacle)) {
+      Acquisition course(groups_.size(), pauses);
+      for (; is_good() && course.step().kind != Acquisition::Step::Kind::kPause; course.advance(answers)) {
+        const Acquisition::Step step = course.step();
+        if (step.kind == Acquisition::Step::Kind::kHeld) co_return note_all_held();
+        const std::span<Group> rest = std::span(groups_).subspan(step.keeps);
+        for (Group& group : rest) unlock(group);
+        if (step.kind == Acquisition::Step::Kind::kWait) {
+          job.worker.stats().router_lock_conflicts.add();
+          if (end_turn) end_turn();
+        }
+        co_await ask_for_locks(step.kind == Acquisition::Step::Kind::kTry ? rest : rest.first(1), step, answers,
+                               obstacle);
+      }
+    }
+    for (Group& group : groups_) unlock(group);
+    if (end_turn) end_turn();
+    if (pauses == 0) job.worker.stats().router_waits.add();
+    if (is_good() && (job.is_overdue() || job.is_abandoned())) {
+      job.worker.stats().router_timeouts.add();
+      give_up(Cause::kLimit, obstacle);
+    }
+    if (is_good()) co_await job.sleep();
+  }
+}
+
+Steps Span::extend(Words keys) {
+  if (is_good() && tentative_) co_return co_await extend_tentative(keys);
+  for (const std::string_view key : keys) {
+    if (is_good() && !holds(key_slot(key))) co_await extend_final(key_slot(key));
+  }
+}
+
+// These locks are out of order, so a wait could be part of a cycle. A young attempt begins again instead, and an older
+// one waits for a limited time.
+Steps Span::extend_tentative(Words keys) {
+  constexpr uint32_t kYoungExtensions = 8;
+  constexpr uint32_t kMostConflicts = 6;
+  constexpr Millis kFirstWait{40};
+  const Part::Need kept = std::min(groups_.front().need, Part::Need::kKeep);
+  std::map<size_t, std::vector<Slot>> further;
+  for (Group& group : groups_) group.to_copy.clear();
+  for (const std::string_view key : keys) {
+    const Slot slot = key_slot(key);
+    if (holds(slot)) continue;
+    need(slot, commands::flags_of(kept));
+    const cluster::NodeView* owner = Route(slot).next_node(job.view());
+    if (owner == nullptr || !job.worker.routes().commits)
+      co_return repeat(Cause::kLockLost, Route(slot).failure(job.view()));
+    const auto at = static_cast<size_t>(std::ranges::find(groups_, owner->id, &Group::node) - groups_.begin());
+    if (at == groups_.size())
+      groups_.push_back({.slots = {}, .node = owner->id, .shard = owner->shard_id, .need = kept});
+    groups_[at].slots.push_back(slot);
+    if (copies_) groups_[at].to_copy.emplace_back(key);
+    group_of_[slot] = at;
+    further[at].push_back(slot);
+  }
+  const bool waits = ++extensions_ > kYoungExtensions || conflicts_ > 1;
+  std::vector<Call> calls;
+  for (const auto& [at, slots] : further) calls.push_back(call_about_lock(groups_[at], Part::Step::kTryLock, slots));
+  co_await job.at_nodes(calls, job.worker.config().router_max_wait);
+  Call* call = calls.data();
+  for (const auto& [at, slots] : further) {
+    Group& group = groups_[at];
+    const bool is_busy = resp::text_of(call->reply) == commands::kLockBusy;
+    if (is_busy && waits && is_good()) {
+      if (group.slots.size() == slots.size()) forget_lock(group);
+      *call = call_about_lock(group, Part::Step::kFirstLock, slots);
+      co_await job.at_node(*call, kFirstWait * (1 << conflicts_) + Millis(job.jobs.random().below(kFirstWait.count())));
+    }
+    if (is_busy && !call->ok()) repeat(Cause::kConflict, commands::kLockBusy);
+    call->ok() ? take_grant(group, *call) : note_failure(*call);
+    group.to_copy.clear();
+    ++call;
+  }
+  if (is_good() || cause_ != Cause::kConflict || ++conflicts_ < kMostConflicts) co_return;
+  // Its keys differ each time, so only the locks of all slots let it end.
+  for (Slot slot; slot.value < kSlotCount; ++slot.value) need(slot, commands::flags_of(kept));
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,166 @@
+// Commands about the data of all primaries.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <numeric>
+
+#include "node/resp/reply_reader.h"
+#include "node/runtime/router/fanout/procedures.h"
+
+namespace guccho::runtime::procedures {
+
+namespace {
+
+struct ShardSize {
+  Slot slot;
+  int64_t keys = 0;
+};
+
+// Leaves `sizes` empty when the job has failed. Slots that change hands meanwhile are in both answers or in none, which
+// the count of slots shows.
+Steps count_keys(Job& job, std::vector<ShardSize>& sizes) {
+  for (;;) {
+    const bool plain = job.worker.routes().has_older;
+    const Message question{.request = plain ? encode({"DBSIZE"}) : encode({"CLUSTER", "ROUTER", "SIZE"})};
+    std::vector<Call> calls = for_each_shard(job, question);
+    co_await job.at_owners(calls);
+    if (const auto failed = std::ranges::find_if_not(calls, &Call::ok); failed != calls.end())
+      co_return job.answer(*failed);
+    int64_t slots = 0;
+    for (const Call& call : calls) {
+      resp::Elements answer(call.reply);
+      slots += resp::integer_of(answer.next());
+      sizes.push_back({call.route.slot(), resp::integer_of(plain ? std::string_view(call.reply) : answer.next())});
+    }
+    if (plain || slots == job.view().slots->assigned) co_return;
+    sizes.clear();
+    if (job.is_overdue()) co_return job.fail("TRYAGAIN The primaries do not agree on who owns the slots");
+    co_await job.sleep();
+  }
+}
+
+int64_t total_keys(std::span<const ShardSize> sizes) {
+  return std::accumulate(sizes.begin(), sizes.end(), int64_t{0}, [](int64_t sum, ShardSize s) { return sum + s.keys; });
+}
+
+// The error for a shard whose primary cannot be reached. Empty: all can.
+std::string missing_shard(const Job& job) {
+  for (Call& call : for_each_shard(job, {})) {
+    const cluster::NodeView* node = call.route.next_node(job.view());
+    if (node == nullptr || !is_reachable(*node)) return call.route.failure(job.view());
+  }
+  return {};
+}
+
+// One that is about to get slots needs the functions too, and may hold copies of keys.
+std::vector<Call> for_primaries_without_slots(const Job& job) {
+  std::vector<Call> calls;
+  for (const cluster::NodeView& node : job.view().nodes) {
+    if (node.is_primary() && node.slot_count == 0)
+      calls.push_back({.message = {.request = job.request}, .node = node.id});
+  }
+  return calls;
+}
+
+// The primaries that WAIT is about. All of them if the client has not written since they acknowledged everything.
+std::vector<NodeId> nodes_written_to(Job& job) {
+  const Connection::Routed& routed = job.client->routed;
+  std::set<NodeId> nodes;
+  for (const uint32_t number : routed.wrote_at) nodes.insert(job.upstreams.node_of(number));
+  if (routed.wrote_here || job.client->wrote) nodes.insert(job.view().self().id);
+  if (nodes.empty() && !routed.lost_writes) {
+    for (const Slot slot : job.worker.routes().shard_slots) nodes.insert(job.view().owner_of(slot)->id);
+  }
+  return {nodes.begin(), nodes.end()};
+}
+
+}  // namespace
+
+std::vector<Call> for_each_shard(const Job& job, const Message& message) {
+  std::vector<Call> calls;
+  for (const Slot slot : job.worker.routes().shard_slots) calls.push_back({.message = message, .route = Route(slot)});
+  // A slot without an owner waits and fails as any command on it does, so that no answer leaves its keys out.
+  if (job.view().slots->assigned < kSlotCount) {
+    const auto& owners = job.view().slots->owner;
+    const Slot slot(static_cast<uint16_t>(std::ranges::find(owners, cluster::kNoNode) - owners.begin()));
+    calls.push_back({.message = message, .route = Route(slot)});
+  }
+  return calls;
+}
+
+Steps write_to_all(Job& job) {
+  // Nothing is begun that is known not to end.
+  for (std::string error; !(error = missing_shard(job)).empty();) {
+    if (job.is_overdue()) co_return job.fail(error + ". No primary has done it");
+    co_await job.sleep();
+  }
+  std::vector<Call> others = for_primaries_without_slots(job);
+  std::vector<Call> calls = for_each_shard(job, job.call_of_command(Slot()).message);
+  co_await job.at_owners(calls);
+  const auto done = std::ranges::count_if(calls, &Call::ok);
+  if (done != 0) co_await job.at_nodes(others, kNodePatience);
+  auto failed = std::ranges::find(calls, Call::State::kUnknown, &Call::state);
+  if (failed == calls.end()) failed = std::ranges::find_if_not(calls, &Call::ok);
+  if (failed == calls.end()) co_return job.answer(calls.front());
+  if (done == 0) co_return job.answer(*failed);
+  job.fail(fmt::format("{}, at {}. {} of {} primaries have done it", job.failure(*failed),
+                       name_of(job.view(), failed->node), done, calls.size()));
+}
+
+Steps dbsize(Job& job) {
+  std::vector<ShardSize> sizes;
+  co_await count_keys(job, sizes);
+  if (!sizes.empty()) job.answer_integer(total_keys(sizes));
+}
+
+Steps randomkey(Job& job) {
+  std::vector<ShardSize> sizes;
+  co_await count_keys(job, sizes);
+  if (sizes.empty()) co_return;
+  // A primary may have only expired keys, or none any more.
+  while (const int64_t total = total_keys(sizes)) {
+    auto drawn = static_cast<int64_t>(job.jobs.random().below(static_cast<uint64_t>(total)));
+    const auto shard = std::ranges::find_if(sizes, [&](ShardSize s) { return (drawn -= s.keys) < 0; });
+    Call call = job.call_of_command(shard->slot);
+    co_await job.at_owner(call);
+    if (!call.ok() || (call.reply != "$-1\r\n" && call.reply != "_\r\n")) co_return job.answer(call);
+    shard->keys = 0;
+  }
+  job.answer(job.caller().resp == resp::Version::kResp3 ? "_\r\n" : "$-1\r\n");
+}
+
+// The least that any of the primaries answers. One that was replaced since may have taken the writes with it: 0.
+Steps wait(Job& job) {
+  job.jobs.count_as_blocked(job);
+  job.endless = job.args.back() == "0";
+  std::vector<Call> calls;
+  for (const NodeId& id : nodes_written_to(job)) {
+    const cluster::NodeView* node = job.view().find(id);
+    // An older node waits for what this connection has seen, which an administrator's command moves to the log's end.
+    const std::string preface = node != nullptr && node->is_older() ? encode({"SLOWLOG", "LEN"}) : "";
+    calls.push_back({.message = {.request = job.request}, .preface = preface, .alone = true, .node = id});
+  }
+  co_await job.at_nodes(calls, std::nullopt);
+  bool lost = calls.empty();
+  int64_t in_file = INT64_MAX;
+  int64_t replicas = INT64_MAX;
+  for (const Call& call : calls) {
+    if (call.state == Call::State::kRefused) call.lease->spoil();
+    const bool replaced = call.state != Call::State::kDone || call.reply.contains("with replica instances");
+    if (!replaced && !call.ok()) co_return job.answer(call);
+    lost |= replaced;
+    resp::Elements pair(call.reply);
+    in_file = std::min(in_file, resp::integer_of(pair.next()));
+    replicas = std::min(replicas, resp::integer_of(pair.left() != 0 ? pair.next() : call.reply));
+  }
+  if (lost) in_file = replicas = 0;
+  if (lost || replicas != 0) {
+    job.client->note_logged(job.worker.node().log.head());
+    job.client->routed = {.lost_writes = lost};
+  }
+  job.spec->fanout == commands::Fanout::kWaitForReplicas
+      ? job.answer_integer(replicas)
+      : job.answer(fmt::format("*2\r\n:{}\r\n:{}\r\n", in_file, replicas));
+}
+
+}  // namespace guccho::runtime::procedures

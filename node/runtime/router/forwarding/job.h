@@ -1,0 +1,252 @@
+// A command of the router port that is more than one message to the owner of one slot: it asks several nodes, asks in
+// rounds, or waits. It is a coroutine (a Procedure) and a barrier of its connection, so it need not keep an order with
+// anything. When the client goes, the job ends where it is, unless it outlives the client.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <unordered_map>
+
+#include "node/base/random.h"
+#include "node/runtime/router/forwarding/steps.h"
+#include "node/runtime/router/links/route.h"
+#include "node/runtime/router/links/upstreams.h"
+#include "node/runtime/worker/connection/callers.h"
+#include "node/runtime/worker/connection/connection_table.h"
+#include "node/runtime/worker/connection/waiting_clients.h"
+#include "node/runtime/worker/execution/execute.h"
+#include "node/runtime/worker/execution/section_jobs.h"
+#include "node/runtime/worker/lookup/locate.h"
+#include "node/runtime/worker/lookup/script_inspector.h"
+#include "node/runtime/worker/notify/invalidate.h"
+
+namespace guccho::runtime {
+
+class Jobs;
+
+// One message of a job, and what became of it. It must stay where it is while it is under way.
+struct Call {
+  enum class State : uint8_t {
+    kNotDone,
+    kUnderWay,
+    kDone,     // `reply` is the node's, which may be an error
+    kRefused,  // `reply` says why
+    kUnknown,  // it was sent, and no reply came
+  };
+
+  Message message;
+  Route route;
+  Purpose purpose = Purpose::kCommands;
+  std::optional<UpstreamKind> kind = {};  // in place of `purpose` and the client's state
+  std::string preface;                    // a command that goes first, and whose reply does not count
+  bool asking = false;
+  bool alone = false;              // on a connection of its own, where it may wait
+  bool is_exec = false;            // it is the job's whole transaction
+  std::string_view stops_at = {};  // Job::at_owners() leaves a refusal that begins so to the procedure
+
+  State state = State::kNotDone;
+  std::string reply;
+  bool keys_apart = false;  // see Outcome
+  NodeId node;              // that was asked last
+  // Of the Upstream, when the reply came.
+  bool marked = false;
+  uint64_t generation = 0;
+  uint32_t upstream = 0;  // its number
+  std::unique_ptr<Lease> lease;
+
+  bool ok() const { return state == State::kDone && !reply.starts_with('-'); }
+};
+
+class Job {
+ public:
+  // The parts of the worker that procedures may call.
+  struct Uses {
+    ScriptInspector& script_inspector;
+    Locator& locator;
+    ConnectionTable& connections;
+    WaitingClients& waiting;
+    Tracker& tracker;
+    Executor& executor;
+    SectionJobs& section_jobs;
+  };
+  Job(Jobs& all, uint64_t id);
+
+  Jobs& jobs;
+  WorkerState& worker;
+  Upstreams& upstreams;
+  const Uses& uses;
+
+  // ---- what it is about ----
+  Connection* client = nullptr;  // null: the node's own job, or answered already
+  uint64_t sequence = 0;         // place in the client's reply order
+  const commands::CommandSpec* spec = nullptr;
+  std::string request;
+  std::vector<std::string_view> args;  // into `request`
+  Slot slot;                           // of its first key
+  std::unique_ptr<ExecJob> exec;
+  bool spans_primaries = false;            // its keys
+  bool outlives_client = false;            // `client` may become null at any co_await
+  commands::RoutedClient routed_for = {};  // for the messages that carry the client's commands
+
+  // For a job that runs a command in place of a lane or a script. It has no `client`.
+  struct Errand {
+    commands::Caller caller;
+    std::function<void(const Errand&, std::string_view reply)> done;
+    std::vector<uint32_t> wrote_at = {};  // see Connection::Routed
+  };
+  std::optional<Errand> errand;
+
+  bool is_abandoned() const { return client == nullptr && !errand; }
+  commands::Caller caller() const;
+  // Tells an owner how long the client has been blocked.
+  commands::RoutedClient place_in_line() const;
+  void note_write_at(uint32_t upstream);
+  void set_command(const commands::CommandSpec& command, std::span<const std::string_view> words, Slot first);
+  uint64_t id() const { return id_; }
+
+  // Not to be kept over a co_await.
+  const cluster::View& view() const { return worker.view(); }
+  // The client's command as it came.
+  Call call_of_command(Slot at) const;
+  // Runs a command of Where::kHome at this node, and returns its reply.
+  std::string run_here(const commands::CommandSpec& command, std::span<const std::string_view> words);
+
+  // ---- asking ----
+  // Each call goes to the owner of its slot, again and again until router-max-wait is over. One that is done, and a
+  // write that may be, are never sent again.
+  Steps at_owners(std::span<Call> calls);
+  Steps at_owner(Call& call) { return at_owners({&call, 1}); }
+  // Each call goes once to its `node`, unless that is suspected.
+  Steps at_nodes(std::span<Call> calls, std::optional<Millis> patience);
+  Steps at_node(Call& call, std::optional<Millis> patience) { return at_nodes({&call, 1}, patience); }
+
+  struct Suspension {
+    Job& job;
+    bool await_ready() const { return job.missing_ == 0 && !job.sleeps_; }
+    void await_suspend(std::coroutine_handle<> handle) const { job.resume_at_ = handle; }
+    void await_resume() const {}
+  };
+  // Until the next tick, or Jobs::wake_sleepers().
+  Suspension sleep();
+  // Until the worker's next turn.
+  Suspension yield();
+  bool is_overdue() const;
+  Millis time_left() const;
+  void renew_deadline();
+
+  // ---- the end. The client's next commands run inside these ----
+  void answer(std::string_view reply);
+  void answer_integer(int64_t number);
+  void fail(std::string_view error);
+  // With its reply, or with why there is none.
+  void answer(const Call& call);
+  // Ends a job that came before its command. The connection dispatches the command now.
+  void proceed();
+  // The error of a call that is not ok().
+  std::string failure(const Call& call) const;
+
+  // ---- from outside ----
+  bool blocks = false;   // it waits as a blocking command does
+  bool endless = false;  // ... without a timeout
+  // Its reply, unless a node's is on its way: CLIENT UNBLOCK came, or its user lost a right.
+  std::string interruption;
+  bool unblock(bool with_error);
+  void rights_changed();
+  void client_closed();
+
+ private:
+  friend class Jobs;
+
+  void send(Call& call, const cluster::NodeView& node);
+  bool prepare_retry(Call& call);
+  bool find_keys_apart(Call& call);
+  void judge_again();
+  void hang_up();
+  std::vector<Lease*> waiting_leases() const;
+  Connection* take_client();
+  void set_counted(bool counted);
+
+  const uint64_t id_;
+  Instant deadline_;
+  Instant patient_until_ = Instant::max();
+  bool waited_ = false;
+  bool has_written_ = false;
+  bool counted_ = false;  // in Jobs::blocked_count()
+  bool sleeps_ = false;
+  std::vector<uint64_t> tickets_;  // of the calls that it awaits now
+  size_t missing_ = 0;             // of their replies
+  std::coroutine_handle<> resume_at_;
+  std::optional<Steps> steps_;  // last, so that it ends first
+};
+
+// Makes a job's coroutine. The function object ends before the coroutine, so it must not be a coroutine itself.
+using Procedure = std::function<Steps(Job&)>;
+
+// Binds a procedure to the state of its layer, which outlives all jobs.
+template <class State>
+Procedure with_state(Steps (*procedure)(Job&, State&), State& state) {
+  return [procedure, &state](Job& job) { return procedure(job, state); };
+}
+
+// The jobs of one worker. They run at the end of a turn only.
+class Jobs final : public Sender {
+ public:
+  // `await_invalidations` answers with the job's request once the invalidations of the client's writes are here.
+  Jobs(WorkerState& worker, Upstreams& upstreams, const Job::Uses& uses, Procedure await_invalidations)
+      : worker_(worker), upstreams_(upstreams), uses_(uses), await_invalidations_(std::move(await_invalidations)) {}
+
+  // The caller fills in what it is about. `client` may be null.
+  Job& start(const Procedure& procedure, Connection* client, uint64_t sequence);
+  // Gives the client a write's reply once the invalidations that the write has caused are here. The connection is held.
+  void answer_with_invalidations(Connection& c, uint64_t sequence, std::string_view reply);
+  // Whether the client's next command has had the job that comes before it. See Job::proceed().
+  bool take_prepared(uint64_t client) { return std::exchange(prepared_client_, 0) == client; }
+  // The client's blocking command begins now, wherever it will wait.
+  void note_blocking(uint64_t client) { blocked_since_[client] = upstreams_.now(); }
+  Rng& random() { return random_; }
+  // Null: it has none.
+  Job* of_client(uint64_t client) const;
+  void client_gone(uint64_t client);
+  size_t blocked_count() const { return blocked_; }
+  void count_as_blocked(Job& job);
+  void end_blocking(Job& job);
+
+  // False: none could go on.
+  bool run();
+  bool has_sleepers() const { return !sleepers_.empty(); }
+  void wake_sleepers();
+  void wake(uint64_t id);
+  void step();
+
+  void replied(uint64_t ticket, std::string_view reply, std::string_view first_error, const Upstream& from) override;
+  void lost(uint64_t ticket, bool sent) override;
+  void undone(uint64_t ticket) override;
+
+ private:
+  friend class Job;
+
+  struct Sent {
+    Job* job = nullptr;
+    Call* call = nullptr;
+  };
+  Sent end_call(uint64_t ticket);
+  void remove(uint64_t id);
+
+  WorkerState& worker_;
+  Upstreams& upstreams_;
+  const Job::Uses uses_;
+  const Procedure await_invalidations_;
+  Rng random_{random_seed()};
+  uint64_t prepared_client_ = 0;
+  std::unordered_map<uint64_t, Instant> blocked_since_;  // by client
+  uint64_t last_id_ = 0;                                 // of jobs and tickets
+  std::unordered_map<uint64_t, std::unique_ptr<Job>> jobs_;
+  std::unordered_map<uint64_t, Job*> by_client_;
+  std::unordered_map<uint64_t, Sent> sent_;  // by ticket
+  std::vector<uint64_t> ready_;
+  std::vector<uint64_t> sleepers_;
+  size_t blocked_ = 0;
+};
+
+}  // namespace guccho::runtime

@@ -1,0 +1,111 @@
+// Wrapping requests, and unwrapping replies.
+#include "node/runtime/router/links/message.h"
+
+#include <charconv>
+
+#include "node/commands/permission.h"
+#include "node/commands/scripts/scripting.h"
+#include "node/resp/reply_reader.h"
+#include "node/routing/cross_slot.h"
+#include "node/runtime/router/links/router_reply.h"
+#include "node/runtime/worker/core/exec_plan.h"
+#include "node/runtime/worker/lookup/script_inspector.h"
+
+namespace guccho::runtime {
+
+void Message::describe(ScriptInspector& inspector, const commands::CommandSpec& spec,
+                       std::span<const std::string_view> args) {
+  writes |= has_effect(spec.plain ? spec.flags : inspector.effective_flags(spec, args));
+  if (spec.plain) return;
+  script |= commands::is_script_call(spec);
+  checks_rights |= commands::checks_rights_itself(spec, args);
+  if (spec.role != commands::Role::kEvalSha) return;
+  if (const auto* known = inspector.evaluator().by_sha(args[1])) scripts.push_back(known->script);
+}
+
+void Message::open_with(const commands::Part& part) {
+  const std::vector<std::string> words = commands::words_of(part);
+  transaction = true;
+  opening = part.tentative ? resp::kMultiRequest : "";
+  opening += encode(std::vector<std::string_view>(words.begin(), words.end()));
+  commands += part.tentative ? 1 : 0;
+}
+
+size_t Message::write_to(resp::Buffer& out, bool asking) const {
+  if (client.id != 0) [[unlikely]] {
+    const std::string id = std::to_string(client.id);
+    const std::string waited = std::to_string(client.waited_ms);
+    const std::string_view words[] = {"CLUSTER", "ROUTER", "FOR", id, client.tracks ? "TRACK" : "WAITED", waited};
+    resp::append_request(out, std::span(words).first(client.tracks ? 5 : client.waited_ms != 0 ? 6 : 4));
+  }
+  if (asking) out.append("*1\r\n$6\r\nASKING\r\n");
+  const bool in_multi = transaction || wrapped();
+  if (in_multi) out.append(opening.empty() ? resp::kMultiRequest : opening);
+  // The node keeps the reply to a read only if an empty request comes before it.
+  const std::string_view keep = kept && !writes ? "*0\r\n" : "";
+  if (!in_multi && !keep.empty()) out.append(keep);
+  out.append(request);
+  if (in_multi) out.append(keep);
+  if (in_multi) out.append(proxy_exec.empty() ? resp::kExecRequest : proxy_exec);
+  return (client.id != 0 ? 1 : 0) + (asking ? 1 : 0) + (in_multi ? commands + 1 : commands - 1);
+}
+
+void encode(std::span<const std::string_view> words, std::string& request) {
+  const size_t size = resp::request_bytes(words);
+  request.clear();
+  request.resize_and_overwrite(size, [words, size](char* at, size_t) {
+    const auto put = [&at](std::string_view bytes) { at += bytes.copy(at, bytes.size()); };
+    const auto put_length = [&at, &put, end = at + size](char type, size_t length) {
+      *at = type;
+      at = std::to_chars(at + 1, end, length).ptr;
+      put("\r\n");
+    };
+    put_length('*', words.size());
+    for (const std::string_view word : words) {
+      put_length('$', word.size());
+      put(word);
+      put("\r\n");
+    }
+    return size;
+  });
+}
+
+std::string encode(std::span<const std::string_view> words) {
+  std::string request;
+  encode(words, request);
+  return request;
+}
+
+std::vector<std::string_view> decode(std::string_view request) {
+  resp::Elements elements(request);
+  std::vector<std::string_view> words(elements.left());
+  for (std::string_view& word : words) word = resp::text_of(elements.next());
+  return words;
+}
+
+Outcome::Outcome(const Message& message, std::string_view reply, std::string_view first_error) : reply_(reply) {
+  constexpr std::string_view kArrayOfOne = "*1\r\n";
+  if (message.wrapped() && reply.starts_with(kArrayOfOne)) {
+    reply_.remove_prefix(kArrayOfOne.size());
+    // The node has forgotten a script that it was given.
+    refused_ = !message.scripts.empty() && first_error.empty() && reply_ == kNoScriptReply;
+    return;
+  }
+  if (!reply.starts_with('-')) return;
+  keys_apart_ = script_spans_ = reply.substr(1).starts_with(commands::kScriptSpans);
+  if (script_spans_) return;
+  if (message.wrapped() || message.transaction) reworded_ = abort_reason(reply, first_error);
+  if (reworded_.contains("wrong number of arguments for 'exec'")) {
+    reworded_ =
+        "-NOPERM The node of this key is of a version that cannot apply your user's rules to a forwarded script or "
+        "SORT; "
+        "use the cluster port\r\n";
+  }
+  keys_apart_ = routing::is_about_primaries(this->reply());
+  refused_ = read_refusal(this->reply()).kind != RefusalKind::kNone;
+  if (!refused_ && message.transaction && !reworded_.empty()) {
+    reworded_.insert(1, "EXECABORT Transaction discarded because of: ");
+  }
+}
+
+}  // namespace guccho::runtime

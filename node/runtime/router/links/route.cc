@@ -1,0 +1,82 @@
+// Following the view and redirections.
+#include "node/runtime/router/links/route.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "node/resp/reply_reader.h"
+#include "node/runtime/router/links/router_reply.h"
+
+namespace guccho::runtime {
+
+const cluster::NodeView* Route::next_node(const cluster::View& view) {
+  if (const cluster::NodeView* named = redirected_ ? view.find(hint_) : nullptr) return named;
+  asks_ = false;
+  const cluster::NodeView* owner = view.owner_of(slot_);
+  // A node that only lost its own data, or does not serve yet, still knows where the others are.
+  const bool down =
+      view.down_reason == cluster::DownReason::kMinority || view.down_reason == cluster::DownReason::kUncovered;
+  if (owner == nullptr) {
+    refusal_ = "CLUSTERDOWN Hash slot not served";
+  } else if (!view.cluster_ok && (down || owner == &view.self())) {
+    refusal_ = "CLUSTERDOWN The cluster is down";
+  } else if (owner->has(bus::kFlagFail)) {
+    refusal_.clear();
+  } else {
+    return owner;
+  }
+  return nullptr;
+}
+
+bool Route::follow(const cluster::View& view, std::string_view refusal, const NodeId& from) {
+  const RefusalReply read = read_refusal(refusal);
+  const bool redirects = read.kind == RefusalKind::kMoved || read.kind == RefusalKind::kAsk;
+  refusal_ = redirects ? "" : resp::text_of(refusal);
+  const cluster::NodeView* node = redirects ? named_node(view, read, view.find(from)) : nullptr;
+  redirected_ = node != nullptr && node->id != from;
+  asks_ = redirected_ && read.kind == RefusalKind::kAsk;
+  if (!redirected_) return false;
+  hint_ = node->id;
+  // That we serve it ourselves we shall see in our own view.
+  return ++hops_ <= kMaxHops && (asks_ || node != &view.self() || view.owns(slot_));
+}
+
+void Route::note_refused_connection(const cluster::View& view, const NodeId& node, std::string_view error) {
+  if (error.empty()) return;
+  // Clients know the first text. They would take NOAUTH and its kin for news about their own connection.
+  refusal_ =
+      error.starts_with("ERR max number of clients")
+          ? fmt::format("ERR max number of clients reached at {}; the command was not executed", name_of(view, node))
+          : fmt::format("CLUSTERDOWN The command was not executed, since {} refuses the router's connection: {}",
+                        name_of(view, node), error);
+}
+
+void Route::forget_redirections() {
+  redirected_ = asks_ = false;
+  hops_ = 0;
+}
+
+std::string Route::failure(const cluster::View& view) const {
+  if (refusal_.empty()) {
+    const cluster::NodeView* owner = view.owner_of(slot_);
+    return fmt::format(
+        "CLUSTERDOWN The slot's primary could not be reached within router-max-wait; the command was not "
+        "executed by {}",
+        owner != nullptr ? name_of(view, owner->id) : "any node");
+  }
+  if (view.owner_of(slot_) == nullptr) return fmt::format("{}: slot {} has no owner", refusal_, slot_.value);
+  const auto silent =
+      std::ranges::find_if(view.nodes, [](const auto& n) { return n.slot_count != 0 && !is_reachable(n); });
+  if (silent == view.nodes.end() || !refusal_.starts_with("CLUSTERDOWN")) return refusal_;
+  return fmt::format("{}: {} is silent", refusal_, name_of(view, silent->id));
+}
+
+std::string name_of(const cluster::View& view, const NodeId& node) {
+  const cluster::NodeView* known = view.find(node);
+  if (known == nullptr) return fmt::format("node {}", node.view());
+  return fmt::format("node {} ({}:{})", node.view(), known->ip,
+                     known->tcp_port != 0 ? known->tcp_port : known->tls_port);
+}
+
+}  // namespace guccho::runtime

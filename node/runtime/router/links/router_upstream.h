@@ -1,0 +1,194 @@
+// One connection of a worker's router to a node: requests leave pipelined, replies are matched to them in order. The
+// socket behind it comes and goes. The way to this node itself is a pair of sockets, so that one way of asking serves
+// for all nodes.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <set>
+
+#include "node/base/memory_limit.h"
+#include "node/base/time.h"
+#include "node/cluster/view.h"
+#include "node/net/poller.h"
+#include "node/net/stream.h"
+#include "node/resp/reply_framer.h"
+#include "node/resp/writer.h"
+#include "node/runtime/router/links/message.h"
+#include "node/runtime/worker/core/worker_state.h"
+
+namespace guccho::runtime {
+
+class Upstream;
+class Upstreams;
+
+// It stands for a reply that was skipped.
+inline constexpr std::string_view kReplyTooLarge =
+    "-OOM the command has run, but its reply does not fit the memory limit of the node that you are connected to\r\n";
+
+enum class Purpose : uint8_t {
+  kCommands,
+  kQuestions,  // that must not wait behind paused writes
+  kReplicaReads,
+  // Of transactions over several primaries. A request for a lock may wait for memory, and a part must not wait behind
+  // it.
+  kLocks,
+  kParts,
+  kSteps,  // of tentative locks, whose outcomes are not kept
+  kPeeks,  // see peeks.h
+  kTurns,  // commands for which a peek has reserved a key. They must not wait behind those that wait for them
+};
+
+// The state that a connection is given when it opens.
+struct UpstreamKind {
+  Purpose purpose = Purpose::kCommands;
+  resp::Version version = resp::Version::kResp2;
+  Database db = {};
+  friend auto operator<=>(const UpstreamKind&, const UpstreamKind&) = default;
+};
+
+// The names under which a node keeps the outcomes of a link's writes (outcomes/outcomes.h).
+struct LinkSession {
+  int64_t lineage = 0;
+  int64_t number = 0;
+  NodeId shard;
+};
+
+// Who sent a message, under a ticket of its own choice.
+class Sender {
+ public:
+  virtual ~Sender() = default;
+  virtual void replied(uint64_t ticket, std::string_view reply, std::string_view first_error, const Upstream& from) = 0;
+  // The connection broke before the reply. `sent`: it may have been executed.
+  virtual void lost(uint64_t ticket, bool sent) = 0;
+  // The connection broke, and an inquiry has shown that the message has no effect.
+  virtual void undone(uint64_t ticket) { lost(ticket, false); }
+};
+
+class Upstream final : public EventHandler {
+ public:
+  // `number` names the node in the router's books.
+  Upstream(WorkerState& worker, Upstreams& pool, const NodeId& node, uint32_t number, UpstreamKind kind);
+  ~Upstream() override;
+
+  const NodeId& node() const { return node_; }
+  uint32_t number() const { return number_; }
+  UpstreamKind kind() const { return kind_; }
+  bool idle() const { return under_way_.empty() && !is_inquired(); }
+  bool is_closed() const { return state_ == State::kClosed; }
+  // Changes when the socket is lost, and with it all that the node knew of this connection.
+  uint64_t generation() const { return generation_; }
+  // The node knows that this is a router's connection (CLUSTER ROUTER HELLO), or knew it when the socket was lost.
+  bool is_marked() const { return marked_; }
+  // What the other node calls this connection (CLIENT ID); 0 before it has answered the greeting.
+  uint64_t remote_client() const { return greeting_steps_.empty() ? remote_client_ : 0; }
+  // The error with which the node refused the last attempt to connect. Empty: it did not.
+  const std::string& refusal() const { return refusal_; }
+  // Sends nothing more, so that the other node closes the connection. What it has answered by then still arrives.
+  void hang_up();
+  // The same, once the requests that it was given have left.
+  void hang_up_when_sent();
+
+  // Connects if necessary; false: not now. The last attempt failed a moment ago, or the outcomes of the last socket
+  // are not known yet.
+  bool ready(const cluster::NodeView& node);
+  // ready() was true. The bytes leave with flush(). `deadline`: until when a suspected node may take.
+  void send(const Message& message, bool asking, Instant deadline, Sender& sender, uint64_t ticket);
+  // One command whose reply nobody needs.
+  void tell(std::string_view request);
+  // From now on all that comes behind the greeting goes there, and only tell() may be used.
+  void listen(std::function<void(std::string_view)> listener) { listener_ = std::move(listener); }
+  void flush();
+
+  // Gives up on a node that the cluster agreed to have failed (null: that is no longer known), that does not let us
+  // connect, or that is suspected and silent.
+  void check(Instant now, const cluster::NodeView* node);
+
+  // Links must use TLS now: a plain one is closed as soon as no command waits for a reply on it.
+  void end_if_plain();
+  // Likewise when it is numbered and should not be, or the reverse.
+  void end_if_misnumbered(const cluster::NodeView* node);
+  bool listens() const { return static_cast<bool>(listener_); }
+
+  void on_events(uint32_t events) override;
+
+ private:
+  enum class State : uint8_t { kClosed, kConnecting, kOpen };
+  enum class Greeting : uint8_t { kRequired, kHello, kMark, kId, kNumber };
+  enum class Numbering : uint8_t { kNotAsked, kAtReplica, kRefused, kOn };
+  struct UnderWay {
+    Sender* sender = nullptr;
+    uint64_t ticket = 0;
+    uint64_t end = 0;  // position in the stream of sent bytes after its last byte
+    Instant deadline = Instant::max();
+    size_t replies_before = 0;
+    bool names_scripts = false;
+    uint64_t kept_number = 0;  // of its last request; 0: its outcome is not kept
+  };
+
+  bool connect_to_self();
+  bool connect_to(const cluster::NodeView& node);
+  size_t give_scripts(const Message& message);
+  void flush_later();
+  void read();
+  void drain();
+  bool write_from(resp::Buffer& bytes, uint64_t& written);
+  void take_replies();
+  void take_reply(std::string_view reply);
+  void greet(const cluster::NodeView& node, bool is_self);
+  void take_greeting(std::string_view reply);
+  void take_session(std::string_view reply);
+  bool wants_numbers() const;
+  bool is_inquired() const;
+  bool is_dropped(Instant now);
+  void end_when_idle();
+  // `inquires`: false when the senders have waited long enough.
+  void lose(Millis pause, bool inquires = true);
+  void watch(bool writes);
+  void update_interest();
+  bool find_room();
+
+  WorkerState& worker_;
+  Upstreams& pool_;
+  const NodeId node_;
+  const uint32_t number_;
+  const UpstreamKind kind_;
+  State state_ = State::kClosed;
+  uint64_t generation_ = 0;
+  net::Stream stream_;
+  bool watching_writes_ = false;
+  bool in_dirty_list_ = false;
+  bool hangs_up_ = false;
+  bool ends_when_idle_ = false;
+  // Under a memory limit, of the reply that is arriving: the size that has room, and since when it waits for more.
+  size_t admitted_ = 0;
+  MemoryPromise reply_room_;
+  uint64_t waits_since_ = 0;  // by nanos_now(); 0: it does not wait
+  CountedMemory awaited_{MemoryUse::kAwaited};
+  bool skipping_ = false;
+  CountedMemory memory_{MemoryUse::kRouter};
+  Instant not_before_{};        // of the next attempt to connect
+  Instant connect_deadline_{};  // of the one under way, greeting included
+  Instant next_look_{};         // of is_dropped()
+  // Nothing else is sent before it was answered, by the node that is meant.
+  resp::Buffer greeting_;
+  std::deque<Greeting> greeting_steps_;  // still to be answered
+  std::string refusal_;
+  bool marked_ = false;
+  uint64_t remote_client_ = 0;
+  Numbering numbering_ = Numbering::kNotAsked;
+  LinkSession session_;
+  uint64_t requests_ = 0;  // behind the greeting
+  uint64_t inquiry_ = 0;   // about the last socket
+  std::set<scripting::Sha1> given_scripts_;
+  uint64_t scripts_generation_ = 0;  // of this node's cache, when they were given
+  resp::Buffer out_;
+  resp::Buffer in_;
+  resp::ReplyFramer framer_;
+  uint64_t sent_ = 0;  // bytes of out_ that this socket has taken
+  std::deque<UnderWay> under_way_;
+  std::string first_error_;  // among the replies before that of the first of them
+  std::function<void(std::string_view)> listener_;
+};
+
+}  // namespace guccho::runtime

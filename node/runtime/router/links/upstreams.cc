@@ -1,0 +1,106 @@
+// Making, reusing and closing the router's connections.
+#include "node/runtime/router/links/upstreams.h"
+
+#include <algorithm>
+
+#include "node/base/clock.h"
+#include "node/config/live_settings.h"
+
+namespace guccho::runtime {
+
+Lease::~Lease() {
+  pool_.give_back(upstream_, !spoiled_ && upstream_.idle());
+}
+
+Upstream& Upstreams::make(const NodeId& node, UpstreamKind kind) {
+  const auto number = static_cast<uint32_t>(std::ranges::find(nodes_, node) - nodes_.begin());
+  if (number == nodes_.size()) nodes_.push_back(node);
+  auto upstream = std::make_unique<Upstream>(worker_, *this, node, number, kind);
+  Upstream& made = *upstream;
+  all_[&made] = std::move(upstream);
+  return made;
+}
+
+Upstream& Upstreams::shared(const cluster::NodeView& node, UpstreamKind kind) {
+  const auto index = static_cast<size_t>(&node - worker_.routes().view->nodes.data());
+  if (index >= recent_.size()) recent_.resize(index + 1);
+  Upstream*& recent = recent_[index];
+  if (recent != nullptr && recent->kind() == kind && recent->node() == node.id) return *recent;
+  Upstream*& found = shared_[{node.id, kind}];
+  if (found == nullptr) found = &make(node.id, kind);
+  recent = found;
+  return *found;
+}
+
+std::unique_ptr<Lease> Upstreams::lease(const NodeId& node, UpstreamKind kind) {
+  const auto idle =
+      std::ranges::find_if(idle_, [&](const Upstream* u) { return u->node() == node && u->kind() == kind; });
+  if (idle == idle_.end()) return std::make_unique<Lease>(*this, make(node, kind));
+  auto lease = std::make_unique<Lease>(*this, **idle);
+  idle_.erase(idle);
+  return lease;
+}
+
+void Upstreams::give_back(Upstream& upstream, bool reusable) {
+  if (reusable && idle_.size() < kMaxIdle) return idle_.push_back(&upstream);
+  // What waits at the other node must take nothing more.
+  if (!upstream.is_closed()) upstream.hang_up();
+  upstream.listen([](std::string_view) {});
+  dead_.push_back(&upstream);
+}
+
+bool Upstreams::retries_writes() const {
+  return worker_.config().router_retry_writes && worker_.routes().keeps_outcomes;
+}
+
+Instant Upstreams::now() {
+  if (!now_) now_ = monotonic_now();
+  return *now_;
+}
+
+bool Upstreams::flush() {
+  const bool any = !dirty_.empty();
+  // Sending may fail, which may answer clients, whose next commands may be sent.
+  while (!dirty_.empty()) {
+    Upstream* upstream = dirty_.back();
+    dirty_.pop_back();
+    upstream->flush();
+  }
+  return any;
+}
+
+void Upstreams::end_turn() {
+  for (Upstream* upstream : dead_) all_.erase(upstream);
+  dead_.clear();
+  now_.reset();
+}
+
+// A connection that is leased for WATCH or a blocking command has state at its node, so it waits for its lease's end.
+void Upstreams::end_plain_links() {
+  for (const auto& [key, upstream] : shared_) upstream->end_if_plain();
+  for (Upstream* upstream : idle_) upstream->end_if_plain();
+  for (const auto& [upstream, owned] : all_) {
+    if (upstream->listens()) upstream->end_if_plain();
+  }
+}
+
+void Upstreams::check() {
+  const cluster::View& view = worker_.view();
+  std::vector<Upstream*> upstreams;
+  for (const auto& [upstream, owned] : all_) upstreams.push_back(upstream);
+  for (Upstream* upstream : upstreams) upstream->check(now(), view.find(upstream->node()));
+  if (config::live_of(worker_.config()).links_tls) end_plain_links();
+  for (const auto& [key, upstream] : shared_) upstream->end_if_misnumbered(view.find(upstream->node()));
+  for (Upstream* upstream : idle_) upstream->end_if_misnumbered(view.find(upstream->node()));
+  inquiries_.step();
+  const auto drop_if_forgotten = [&](Upstream* upstream) {
+    if (view.find(upstream->node()) != nullptr) return false;
+    dead_.push_back(upstream);
+    recent_.clear();
+    return true;
+  };
+  std::erase_if(idle_, drop_if_forgotten);
+  std::erase_if(shared_, [&](const auto& entry) { return drop_if_forgotten(entry.second); });
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,197 @@
+// One command whose keys lie on several primaries, with and without a wait.
+#include <algorithm>
+#include <map>
+
+#include "node/commands/numbers.h"
+#include "node/commands/text.h"
+#include "node/resp/reply_reader.h"
+#include "node/runtime/router/commit/scratch.h"
+#include "node/runtime/router/transactions/procedures.h"
+#include "node/runtime/router/transactions/span_commands.h"
+
+namespace guccho::runtime::procedures {
+namespace {
+
+// Runs the command once. A failure is its reply.
+Steps run_once(SpanGroups& groups, Span& span, const SpanCommand& command, bool locks) {
+  const Span::Body body = [&command](Span& its_span) { return run_in_span(its_span, command); };
+  if (locks) {
+    co_await groups.run(span, body);
+  } else {
+    co_await span.run_unlocked(body);
+  }
+  if (!span.is_good()) command.reply = "-" + span.failure() + "\r\n";
+}
+
+void answer_with(Job& job, std::string_view reply) {
+  is_error_reply(reply) ? job.fail(resp::text_of(reply)) : job.answer(reply);
+}
+
+// The words before a stream command's keys are valid. Null: it has no such option.
+const std::string_view* stream_option(const SpanCommand& c, std::string_view name) {
+  const std::string_view* found = nullptr;
+  for (size_t i = 1; i + 1 < c.keys.front().index;) {
+    const auto is = [&](std::string_view word) { return commands::equals_ignore_case(word, c.args[i]); };
+    if (is(name)) found = &c.args[i + 1];
+    i += is("noack") ? 1 : is("group") ? 3 : 2;
+  }
+  return found;
+}
+
+// Nothing: it does not wait. 0: for ever.
+std::optional<Millis> timeout_of(Span& span, const SpanCommand& c) {
+  if (c.spec.spanning == commands::Spanning::kStreams) {
+    const std::string_view* block = stream_option(c, "block");
+    return block != nullptr ? std::optional(Millis(commands::parse_integer(*block).value_or(0))) : std::nullopt;
+  }
+  Scratch scratch(span.job, span.caller);
+  scratch.run(c.args);
+  return scratch.timeout();
+}
+
+// From a reply to XINFO GROUPS. If the group is gone, any entry ends the wait.
+std::string_view last_delivered(std::string_view groups, std::string_view name) {
+  for (resp::Elements all(groups); all.left() != 0;) {
+    std::map<std::string_view, std::string_view> fields;
+    for (resp::Elements group(all.next()); group.left() >= 2;) {
+      const std::string_view field = resp::text_of(group.next());
+      fields[field] = resp::text_of(group.next());
+    }
+    if (fields["name"] == name) return fields["last-delivered-id"];
+  }
+  return "0-0";
+}
+
+Steps ask_for_groups(Span& span, const SpanCommand& c, std::vector<std::string>& ids) {
+  co_await span.use(span.db(), resp::Version::kResp2);
+  for (size_t i = 0; i < ids.size(); ++i) {
+    const std::string_view words[] = {"XINFO", "GROUPS", c.key(i)};
+    span.add(c.slot(i), words, &ids[i]);
+  }
+}
+
+// The IDs behind which entries would serve the command.
+Steps find_positions(Span& span, const SpanCommand& c, bool stands_in_line, std::vector<std::string>& ids) {
+  const Words given = c.args.subspan(c.keys.front().index + c.keys.size());
+  ids.assign(given.begin(), given.end());
+  if (!c.spec.has(commands::kWrite) || stands_in_line) co_return;
+  const Span::Body body = [&](Span& /*span*/) { return ask_for_groups(span, c, ids); };
+  co_await span.run_unlocked(body);
+  for (std::string& id : ids) id = std::string(last_delivered(id, *stream_option(c, "group")));
+}
+
+// The words of a peek before its keys.
+std::vector<std::string_view> peek_command(const SpanCommand& c, bool stands_in_line) {
+  if (c.spec.spanning != commands::Spanning::kStreams) return {c.spec.group == "list" ? "BLPOP" : "BZPOPMIN"};
+  if (!stands_in_line) return {"XREAD", "COUNT", "1", "BLOCK", Peeks::kMillis, "STREAMS"};
+  return {"XREADGROUP", "GROUP", *stream_option(c, "group"), "peek", "BLOCK", Peeks::kMillis, "STREAMS"};
+}
+
+// One for each owner. `ids` is empty unless the keys are streams.
+std::vector<Peeks::Peek> peeks_for(const Span& span, const SpanCommand& c, std::span<const std::string> ids,
+                                   bool stands_in_line) {
+  std::map<cluster::NodeIndex, std::vector<size_t>> by_owner;
+  const size_t keys = c.spec.split_move != nullptr ? 1 : c.keys.size();
+  for (size_t i = 0; i < keys; ++i) by_owner[span.job.view().slots->owner[c.slot(i).value]].push_back(i);
+  std::vector<Peeks::Peek> peeks;
+  for (const auto& [owner, own] : by_owner) {
+    std::vector<std::string_view> words = peek_command(c, stands_in_line);
+    for (const size_t i : own) words.push_back(c.key(i));
+    // As a peek, BLPOP fits keys of any type.
+    std::vector<std::string_view> farewell{"BLPOP"};
+    farewell.insert(farewell.end(), words.end() - std::ssize(own), words.end());
+    farewell.emplace_back("0.001");
+    if (ids.empty()) words.push_back(Peeks::kSeconds);
+    for (const size_t i : ids.empty() ? std::span<const size_t>() : own) words.emplace_back(ids[i]);
+    peeks.push_back({span.caller.db, c.slot(own.front()), encode(words), stands_in_line ? encode(farewell) : ""});
+  }
+  return peeks;
+}
+
+// A pop or XREADGROUP with only that one of its keys.
+std::vector<std::string_view> with_one_key(const SpanCommand& c, std::string_view key) {
+  const Words before = c.args.first(c.keys.front().index);
+  const Words behind = c.args.subspan(before.size() + c.keys.size());
+  std::vector<std::string_view> words(before.begin(), before.end());
+  if (c.spec.counts_keys()) words.back() = "1";
+  words.push_back(key);
+  // XREADGROUP blocks only if all of its IDs ask for new entries.
+  const Words rest = c.spec.spanning == commands::Spanning::kStreams ? behind.first(1) : behind;
+  words.insert(words.end(), rest.begin(), rest.end());
+  return words;
+}
+
+// As on one server, the key that has woken a client serves it. Its other keys may be reserved for other clients.
+Steps take_turn(SpanGroups& groups, Span& span, const SpanCommand& command, Peeks::Wait& wait) {
+  Job& job = span.job;
+  const commands::RoutedClient before = job.routed_for;
+  job.routed_for.id = span.caller.client_id;
+  span.end_turn = [&wait] { wait.end_turn(); };
+  if (command.spec.split_move != nullptr) {
+    co_await run_once(groups, span, command, true);
+  } else {
+    const std::vector<std::string_view> words = with_one_key(command, *wait.reserved_key());
+    const SpanCommand reduced(command.spec, words, command.reply);
+    co_await run_once(groups, span, reduced, false);
+  }
+  std::exchange(span.end_turn, {})();
+  job.routed_for = before;
+}
+
+}  // namespace
+
+Steps across(Job& job, Coordinator& coordinator) {
+  job.worker.stats().commands[job.spec->id].cross_slot.add();
+  job.worker.stats().router_spans.add();
+  std::string reply;
+  const SpanCommand command(*job.spec, job.args, reply);
+  Span span(job, coordinator.fibers);
+  span.need(*job.spec, job.args);
+  co_await run_once(coordinator.groups, span, command, true);
+  answer_with(job, reply);
+}
+
+// A pop changes one key, so it needs no lock.
+Steps blocking_across(Job& job, Coordinator& coordinator) {
+  job.jobs.end_blocking(job);
+  job.worker.stats().commands[job.spec->id].cross_slot.add();
+  job.worker.stats().router_spans.add();
+  bool failed = false;
+  co_await pin_stream_positions(job, failed);
+  if (failed) co_return;
+  const Instant began = job.upstreams.now();
+  const bool moves = job.spec->split_move != nullptr;
+  std::string reply;
+  const SpanCommand command(*job.spec, job.args, reply);
+  Span span(job, coordinator.fibers);
+  span.need(*job.spec, job.args);
+  std::vector<std::string> ids;
+  std::optional<Peeks::Wait> wait;
+  for (;;) {
+    job.renew_deadline();
+    if (wait && wait->reserved_key()) {
+      co_await take_turn(coordinator.groups, span, command, *wait);
+    } else {
+      co_await run_once(coordinator.groups, span, command, moves);
+    }
+    const std::optional<Millis> timeout = is_null_reply(reply) ? timeout_of(span, command) : std::nullopt;
+    if (!timeout || job.client == nullptr) co_return answer_with(job, reply);
+    // An older owner would run XREADGROUP instead of peeking.
+    const bool stands_in_line = job.spec->has(commands::kWrite) && job.worker.routes().commits;
+    if (job.spec->spanning == commands::Spanning::kStreams) co_await find_positions(span, command, stands_in_line, ids);
+    job.endless = *timeout == Millis(0);
+    const auto is_late = [&] {
+      return !job.endless && std::chrono::floor<Millis>(job.upstreams.now() - began) >= *timeout;
+    };
+    wait.emplace(coordinator.peeks, job, peeks_for(span, command, ids, stands_in_line));
+    job.jobs.count_as_blocked(job);
+    job.rights_changed();
+    if (job.client->socket.client_closed()) job.client_closed();
+    while (!wait->is_over() && job.interruption.empty() && !is_late()) co_await job.sleep();
+    if (!job.interruption.empty()) co_return job.answer(job.interruption);
+    if (!wait->is_over()) co_return job.answer(span.caller.resp == resp::Version::kResp3 ? "_\r\n" : "*-1\r\n");
+    job.jobs.end_blocking(job);
+  }
+}
+
+}  // namespace guccho::runtime::procedures

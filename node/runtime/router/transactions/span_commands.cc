@@ -1,0 +1,113 @@
+// Which way a command takes within a span.
+#include "node/runtime/router/transactions/span_commands.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/commands/numbers.h"
+#include "node/commands/text.h"
+#include "node/resp/reply_reader.h"
+#include "node/routing/cross_slot.h"
+#include "node/runtime/router/fanout/procedures.h"
+
+namespace guccho::runtime {
+namespace {
+
+using SpanningWay = Steps (*)(Span&, const SpanCommand&);
+
+Steps refuse_keys_apart(Span& /*span*/, const SpanCommand& c) {
+  co_return void(c.reply = "-" +
+                           routing::cross_slot_advice(c.key(0), c.key(c.keys.size() - 1), routing::Apart::kPrimaries) +
+                           "\r\n");
+}
+
+// It takes no locks, and sees the span's earlier writes.
+Steps read_all_keys(Span& span, const SpanCommand& c) {
+  co_await span.flush_all();
+  Job& job = span.job;
+  const auto done = [&job, &c](const Job::Errand& /*errand*/, std::string_view answer) {
+    c.reply = answer;
+    job.jobs.wake(job.id());
+  };
+  c.reply.clear();
+  Job& errand = job.jobs.start(procedures::of_fanout(c.spec.fanout), nullptr, 0);
+  errand.set_command(c.spec, c.args, Slot());
+  errand.errand = Job::Errand{.caller = {.resp = span.version(), .db = span.db()}, .done = done};
+  while (c.reply.empty()) co_await job.sleep();
+  if (span.is_tentative() && is_error_reply(c.reply) && !c.reply.starts_with("-ERR"))
+    span.give_up(Span::Cause::kRefused, resp::text_of(c.reply));
+}
+
+// An owner does not know that a script calls, for which BY gives a set a fixed order.
+bool sorts_on_copies(const Span& span, const SpanCommand& c) {
+  const auto is_by = [](std::string_view word) { return commands::equals_ignore_case("by", word); };
+  return c.spec.spanning == commands::Spanning::kSort &&
+         (commands::has_patterns_beyond_slot(c.spec, c.args) || (span.in_script && std::ranges::any_of(c.args, is_by)));
+}
+
+SpanningWay spanning_way_of(const commands::CommandSpec& spec) {
+  using commands::Spanning;
+  switch (spec.spanning) {
+    case Spanning::kByKey:
+      return spanning::by_key;
+    case Spanning::kSetTogether:
+      return spanning::set_together;
+    case Spanning::kPop:
+      return spanning::pop_first;
+    case Spanning::kStreams:
+      return spanning::read_streams;
+    case Spanning::kElement:
+      return spanning::move_element;
+    case Spanning::kMember:
+      return spanning::move_member;
+    case Spanning::kValue:
+      return spanning::move_value;
+    case Spanning::kSort:
+      return spanning::sort_and_store;
+    case Spanning::kCombine:
+    case Spanning::kIntersect:
+    case Spanning::kSubtract:
+      return spanning::combine;
+    case Spanning::kScript:
+      return spanning::script;
+    case Spanning::kNever:
+    case Spanning::kTransaction:
+      break;
+  }
+  return refuse_keys_apart;
+}
+
+}  // namespace
+
+SpanCommand::SpanCommand(const commands::CommandSpec& its_spec, Words its_args, std::string& its_reply)
+    : spec(its_spec), args(its_args), reply(its_reply) {
+  if (spec.keys.empty() || !commands::find_keys(spec, args, keys)) keys.clear();
+}
+
+Steps run_in_span(Span& span, const SpanCommand& command) {
+  // Any script may reach other keys than it declares.
+  if (span.is_tentative() && command.spec.spanning == commands::Spanning::kScript)
+    co_return co_await spanning::script(span, command);
+  co_await span.use(span.db(), span.version());
+  if (reads_all_keys(command.spec)) co_return co_await read_all_keys(span, command);
+  if (span.is_tentative() && sorts_on_copies(span, command)) co_return co_await spanning::combine(span, command);
+  const Slot first = command.keys.empty() ? span.any_slot() : command.slot(0);
+  const auto is_with_first = [&](const commands::KeyPosition& key) {
+    return span.group_of(key_slot(command.args[key.index])) == span.group_of(first);
+  };
+  if (std::ranges::all_of(command.keys, is_with_first)) co_return span.add(first, command.args, &command.reply);
+  co_await spanning_way_of(command.spec)(span, command);
+}
+
+Steps select_in_span(Span& span, Words args, std::string& reply) {
+  const std::optional<int64_t> number = commands::parse_integer(args[1]);
+  if (!number || !std::in_range<int32_t>(*number))
+    co_return void(reply = "-ERR value is not an integer or out of range\r\n");
+  if (*number < 0 || *number >= span.job.worker.config().database_count()) {
+    co_return void(reply = "-ERR DB index is out of range\r\n");
+  }
+  reply = "+OK\r\n";
+  co_await span.use(Database(static_cast<uint16_t>(*number)), span.version());
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,60 @@
+// One command within a span. A command whose keys lie on several primaries becomes commands for each of them.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "node/runtime/router/commit/span.h"
+
+namespace guccho::runtime {
+
+// A command with its keys, and the place for its reply.
+struct SpanCommand {
+  SpanCommand(const commands::CommandSpec& its_spec, Words its_args, std::string& its_reply);
+
+  std::string_view key(size_t i) const { return args[keys[i].index]; }
+  Slot slot(size_t i) const { return key_slot(key(i)); }
+
+  const commands::CommandSpec& spec;
+  Words args;
+  std::vector<commands::KeyPosition> keys;
+  std::string& reply;
+};
+
+// It never blocks. The reply may be written only by the span's next flush(). `command` need not last until then.
+Steps run_in_span(Span& span, const SpanCommand& command);
+
+// SELECT, for the later commands of the span.
+Steps select_in_span(Span& span, Words args, std::string& reply);
+
+inline bool is_error_reply(std::string_view reply) {
+  return reply.starts_with('-');
+}
+inline bool is_null_reply(std::string_view reply) {
+  return reply == "_\r\n" || reply == "$-1\r\n" || reply == "*-1\r\n";
+}
+
+// For run_in_span(), where the keys lie in several groups.
+namespace spanning {
+
+// ---- span_keys.cc: the command falls into commands for single keys ----
+Steps by_key(Span& span, const SpanCommand& c);
+Steps set_together(Span& span, const SpanCommand& c);
+Steps pop_first(Span& span, const SpanCommand& c);
+Steps read_streams(Span& span, const SpanCommand& c);
+
+// ---- span_values.cc: elements or values travel. A destination is written before its source is changed ----
+Steps move_element(Span& span, const SpanCommand& c);
+Steps move_member(Span& span, const SpanCommand& c);
+Steps move_value(Span& span, const SpanCommand& c);
+Steps sort_and_store(Span& span, const SpanCommand& c);
+
+// ---- span_combine.cc: the handler runs at the coordinator ----
+Steps combine(Span& span, const SpanCommand& c);
+
+// ---- span_script.cc ----
+Steps script(Span& span, const SpanCommand& c);
+
+}  // namespace spanning
+
+}  // namespace guccho::runtime

@@ -1,0 +1,200 @@
+// Commands on keys of several primaries that fall into commands for single keys.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+
+#include "node/commands/text.h"
+#include "node/resp/reply_reader.h"
+#include "node/runtime/router/commit/scratch.h"
+#include "node/runtime/router/transactions/span_commands.h"
+
+namespace guccho::runtime::spanning {
+namespace {
+
+// With more, one round first finds the keys that exist.
+constexpr size_t kMostBlindPops = 2;
+
+// The commands for each group's keys, and their replies.
+struct Shares {
+  struct Share {
+    Slot slot;
+    std::vector<std::string_view> words;
+    std::string reply = {};
+  };
+  std::map<size_t, Share> by_group;
+
+  // `width`: the arguments of the new command for each key. With `options` at its end, it counts its keys too.
+  Shares(Span& span, const SpanCommand& c, std::string_view name, size_t width, std::optional<Words> options = {}) {
+    for (size_t i = 0; i < c.keys.size(); ++i) {
+      Share& share = by_group.try_emplace(span.group_of(c.slot(i)), Share{c.slot(i), {name}}).first->second;
+      const Words words = c.args.subspan(c.keys[i].index, width);
+      share.words.insert(share.words.end(), words.begin(), words.end());
+    }
+    for (auto& [group, share] : by_group) {
+      std::vector<std::string_view> words = std::move(share.words);
+      const std::string count = std::to_string((words.size() - 1) / width);
+      if (options) words.insert(words.begin() + 1, count);
+      if (options) words.insert(words.end(), options->begin(), options->end());
+      span.add(share.slot, words, &share.reply);
+    }
+  }
+
+  // Empty: none.
+  std::string_view error() const {
+    const auto failed = std::ranges::find_if(by_group, [](const auto& s) { return is_error_reply(s.second.reply); });
+    return failed != by_group.end() ? std::string_view(failed->second.reply) : "";
+  }
+  int64_t sum() const {
+    int64_t total = 0;
+    for (const auto& [group, share] : by_group) total += resp::integer_of(share.reply);
+    return total;
+  }
+};
+
+bool lacks_value(const SpanCommand& c) {
+  if ((c.args.size() - 1) % static_cast<size_t>(c.spec.key_step) == 0) return false;
+  c.reply = fmt::format("-ERR wrong number of arguments for '{}' command\r\n", c.spec.name);
+  return true;
+}
+
+// Keys that follow each other in one group.
+struct KeyRun {
+  size_t first = 0;
+  size_t count = 0;
+  std::string exists = ":1\r\n";
+};
+
+std::vector<KeyRun> key_runs(Span& span, const SpanCommand& c) {
+  std::vector<KeyRun> runs;
+  for (size_t i = 0; i < c.keys.size(); ++i) {
+    if (i == 0 || span.group_of(c.slot(i)) != span.group_of(c.slot(i - 1))) runs.push_back({.first = i});
+    ++runs.back().count;
+  }
+  return runs;
+}
+
+// XREAD or XREADGROUP with one of its streams.
+std::vector<std::string_view> words_for_stream(const SpanCommand& c, size_t i) {
+  std::vector<std::string_view> words(c.args.begin(), c.args.begin() + c.keys.front().index);
+  words.push_back(c.key(i));
+  words.push_back(c.args[c.keys[i].index + c.keys.size()]);
+  return words;
+}
+
+// XREADGROUP delivers nothing if one of its streams is wrong. The first such stream gives the error. Empty: none is.
+Steps check_groups(Span& span, const SpanCommand& c, Scratch& scratch) {
+  const auto word =
+      std::ranges::find_if(c.args, [](std::string_view a) { return commands::equals_ignore_case("group", a); });
+  if (c.args.end() - word < 2) co_return;
+  std::vector<std::string> found(c.keys.size());
+  for (size_t i = 0; i < found.size(); ++i) {
+    const std::string_view words[] = {"XPENDING", c.key(i), word[1], "-", "+", "0"};
+    span.add(c.slot(i), words, &found[i]);
+  }
+  co_await span.flush();
+  for (size_t i = 0; i < found.size() && span.is_good(); ++i) {
+    const std::string_view id = words_for_stream(c, i).back();
+    const bool is_bad_id =
+        id == "$" || id == "+" || (id != ">" && is_error_reply(scratch.run({"XREAD", "STREAMS", "k", id})));
+    if (!is_bad_id && !is_error_reply(found[i])) continue;
+    // A shard that is down has answered already.
+    if (!is_bad_id && !found[i].starts_with("-NOGROUP")) co_return void(c.reply = found[i]);
+    span.add(c.slot(i), words_for_stream(c, i), &c.reply);
+    co_return co_await span.flush();
+  }
+}
+
+}  // namespace
+
+Steps by_key(Span& span, const SpanCommand& c) {
+  if (lacks_value(c)) co_return;
+  const Shares shares(span, c, c.args[0], static_cast<size_t>(c.spec.key_step));
+  co_await span.flush();
+  if (!shares.error().empty()) co_return void(c.reply = shares.error());
+  if (c.spec.fanout != commands::Fanout::kValues)
+    co_return void(c.reply = c.spec.fanout == commands::Fanout::kOk ? "+OK\r\n" : fmt::format(":{}\r\n", shares.sum()));
+  std::map<size_t, resp::Elements> values;
+  for (const auto& [group, share] : shares.by_group) values.emplace(group, share.reply);
+  c.reply = fmt::format("*{}\r\n", c.keys.size());
+  for (size_t i = 0; i < c.keys.size(); ++i) c.reply += values.at(span.group_of(c.slot(i))).next();
+}
+
+Steps set_together(Span& span, const SpanCommand& c) {
+  const bool has_options = c.spec.counts_keys();
+  if (!has_options && lacks_value(c)) co_return;
+  const Words options = c.args.subspan(std::min<size_t>(c.keys.back().index + 2, c.args.size()));
+  const auto has = [&](std::string_view word) {
+    return std::ranges::any_of(options,
+                               [&](std::string_view option) { return commands::equals_ignore_case(word, option); });
+  };
+  if (has_options) c.reply = Scratch(span.job, span.caller).run(c.args);
+  if (has_options && is_error_reply(c.reply)) co_return;
+  if (!has_options || has("nx") || has("xx")) {
+    const Shares existing(span, c, "EXISTS", 1);
+    co_await span.flush();
+    c.reply = existing.error().empty() ? ":0\r\n" : existing.error();
+    if (!existing.error().empty() || existing.sum() != (has("xx") ? std::ssize(c.keys) : 0)) co_return;
+  }
+  const Shares set(span, c, has_options ? "MSETEX" : "MSET", 2, has_options ? std::optional(options) : std::nullopt);
+  co_await span.flush();
+  c.reply = set.error().empty() ? ":1\r\n" : set.error();
+}
+
+Steps pop_first(Span& span, const SpanCommand& c) {
+  c.reply = Scratch(span.job, span.caller).run(c.args);
+  if (is_error_reply(c.reply)) co_return;
+  c.reply = span.version() == resp::Version::kResp3 ? "_\r\n" : "*-1\r\n";
+  const size_t begin = c.keys.front().index;
+  const auto keys_of = [&](const KeyRun& run) { return c.args.subspan(begin + run.first, run.count); };
+  std::vector<KeyRun> runs = key_runs(span, c);
+  if (runs.size() > kMostBlindPops) {
+    for (KeyRun& run : runs) {
+      std::vector<std::string_view> words{"EXISTS"};
+      words.insert(words.end(), keys_of(run).begin(), keys_of(run).end());
+      span.add(c.slot(run.first), words, &run.exists);
+    }
+    co_await span.flush();
+  }
+  for (const KeyRun& run : runs) {
+    if (is_error_reply(run.exists)) co_return void(c.reply = run.exists);
+    if (resp::integer_of(run.exists) == 0) continue;
+    const std::string count = std::to_string(run.count);
+    std::vector<std::string_view> words(c.args.begin(), c.args.end());
+    const auto keys = words.begin() + static_cast<ptrdiff_t>(begin);
+    words.insert(words.erase(keys, keys + std::ssize(c.keys)), keys_of(run).begin(), keys_of(run).end());
+    if (c.spec.counts_keys()) words[begin - 1] = count;
+    span.add(c.slot(run.first), words, &c.reply);
+    co_await span.flush();
+    if (!span.is_good() || !is_null_reply(c.reply)) co_return;
+  }
+}
+
+Steps read_streams(Span& span, const SpanCommand& c) {
+  Scratch scratch(span.job, span.caller);
+  const std::string error = scratch.run(c.args);
+  // An ID's error comes after those of earlier streams.
+  const bool is_balanced = c.keys.front().index + 2 * c.keys.size() == c.args.size();
+  const bool is_of_stream = is_balanced && (error.starts_with("-NOGROUP") || error.contains(" ID "));
+  if (is_error_reply(error) && !is_of_stream) co_return void(c.reply = error);
+  c.reply.clear();
+  if (c.spec.has(commands::kWrite)) co_await check_groups(span, c, scratch);
+  if (!c.reply.empty()) co_return;
+  std::vector<std::string> replies(c.keys.size());
+  for (size_t i = 0; i < replies.size(); ++i) span.add(c.slot(i), words_for_stream(c, i), &replies[i]);
+  co_await span.flush();
+  std::string streams;
+  size_t count = 0;
+  for (const std::string& reply : replies) {
+    if (is_error_reply(reply) || is_null_reply(reply) || reply.empty()) continue;
+    streams += std::string_view(reply).substr(reply.find('\n') + 1);
+    ++count;
+  }
+  // Entries that a group has delivered must reach the client, also if another shard is down.
+  const auto failed = std::ranges::find_if(replies, is_error_reply);
+  if (failed != replies.end() && (count == 0 || !c.spec.has(commands::kWrite))) co_return void(c.reply = *failed);
+  const char type = span.version() == resp::Version::kResp3 ? '%' : '*';
+  c.reply = count == 0 ? replies.front() : fmt::format("{}{}\r\n{}", type, count, streams);
+}
+
+}  // namespace guccho::runtime::spanning
