@@ -9,8 +9,8 @@ namespace guccho {
 std::string_view release_version();
 
 // The version of Redis whose commands and replies this server gives, as clients are told (HELLO, INFO).
-inline constexpr std::string_view kRedisVersion = "7.2.4";
-inline constexpr int kRedisVersionNumber = 0x070204;
+inline constexpr std::string_view kRedisVersion = "7.4.0";
+inline constexpr int kRedisVersionNumber = 0x070400;
 // The version of Valkey whose commands and formats it knows besides.
 inline constexpr std::string_view kValkeyVersion = "9.1.0";
 inline constexpr int kValkeyVersionNumber = 0x090100;

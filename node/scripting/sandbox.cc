@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <ctime>
 
+#include "node/base/random.h"
 #include "node/scripting/guards.h"
 #include "node/scripting/libraries.h"
 #include "node/scripting/settings.h"
@@ -223,7 +224,7 @@ int load(lua_State* lua) {
   return 2;
 }
 
-// ---- math.random: the 48-bit linear congruential generator of POSIX, from a fixed seed ----
+// ---- math.random: the 48-bit linear congruential generator of POSIX ----
 
 constexpr int32_t kRandomMax = 0x7fffffff;
 
@@ -235,7 +236,7 @@ uint64_t seeded(int32_t seed) {
   return (static_cast<uint64_t>(static_cast<uint32_t>(seed)) << 16) | 0x330e;
 }
 
-// Numbers go on from one script to the next, as in redis-server; each interpreter has its own.
+// Numbers go on from one script to the next, as in redis-server; each interpreter has its own random seed.
 int random(lua_State* lua) {
   uint64_t& state = random_state(lua);
   state = (state * 0x5deece66dull + 0xb) & 0xffffffffffffull;
@@ -334,7 +335,7 @@ void add_coroutine(lua_State* lua) {
 
 void add_math(lua_State* lua) {
   open(lua, LUA_MATHLIBNAME, luaopen_math);
-  *static_cast<uint64_t*>(lua_newuserdata(lua, sizeof(uint64_t))) = seeded(0);
+  *static_cast<uint64_t*>(lua_newuserdata(lua, sizeof(uint64_t))) = random_seed();
   lua_pushvalue(lua, -1);
   lua_pushcclosure(lua, random, 1);
   lua_setfield(lua, -3, "random");

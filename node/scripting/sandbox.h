@@ -1,5 +1,5 @@
 // What scripts see of Lua: the libraries that cannot reach outside, globals and library tables that cannot be changed,
-// and pseudo-random numbers that are the same after every start.
+// and pseudo-random numbers.
 //
 // Lua 5.1 has no read-only tables. A protected table is therefore a proxy: an empty table whose metatable finds fields
 // in the real one and refuses to take any. The functions that would see through that (next, pairs, rawset, getmetatable

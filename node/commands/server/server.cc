@@ -75,7 +75,7 @@ void config_get(Context& c) {
   c.reply.map(values.size());
   for (const auto& [name, value] : values) {
     c.reply.bulk(name);
-    c.reply.bulk(value);
+    c.reply.bulk(c.caller.router && name == "cluster-enabled" ? "no" : value);
   }
 }
 

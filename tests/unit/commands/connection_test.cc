@@ -30,7 +30,7 @@ TEST(Connection, Hello) {
   Node node;
   const Step steps[] = {
       {"HELLO",
-       "*14|$6|server|$5|redis|$7|version|$5|7.2.4|$5|proto|:2|$2|id|:3|$4|mode|$7|cluster|$4|role|$6|master|"
+       "*14|$6|server|$5|redis|$7|version|$5|7.4.0|$5|proto|:2|$2|id|:3|$4|mode|$7|cluster|$4|role|$6|master|"
        "$7|modules|*0|"},
       {"HELLO 4", "-NOPROTO unsupported protocol version|"},
       {"HELLO x", "-ERR Protocol version is not an integer or out of range|"},
@@ -39,7 +39,7 @@ TEST(Connection, Hello) {
       {"HELLO 2 AUTH a b", "-WRONGPASS invalid username-password pair or user is disabled.|"},
       {"HELLO 2 SETNAME \"a b\"", "-ERR Client names cannot contain spaces, newlines or special characters.|"},
       {"HELLO 3 SETNAME me",
-       "%7|$6|server|$5|redis|$7|version|$5|7.2.4|$5|proto|:3|$2|id|:3|$4|mode|$7|cluster|$4|role|$6|master|"
+       "%7|$6|server|$5|redis|$7|version|$5|7.4.0|$5|proto|:3|$2|id|:3|$4|mode|$7|cluster|$4|role|$6|master|"
        "$7|modules|*0|"},
       {"CLIENT GETNAME", "$2|me|"},
       {"RESET", "+RESET|"},

@@ -22,7 +22,7 @@ TEST(Server, AsksTheHost) {
       {"SLAVEOF a 1", "-ERR REPLICAOF not allowed in cluster mode.|"},
       {"PSYNC ? -1", ""},
       {"REPLCONF listening-port 1", ""},
-      {"LOLWUT", "$17|Redis ver. 7.2.4\n|"},
+      {"LOLWUT", "$17|Redis ver. 7.4.0\n|"},
       {"TIME", "*2|$10|1700000000|$2|42|"},
   };
   run_steps(node, steps);

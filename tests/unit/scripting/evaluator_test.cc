@@ -137,7 +137,7 @@ TEST(Evaluator, TheRedisTable) {
       {"return redis.log('a', 'x')", "-ERR First argument must be a number (log level)."},
       {"return redis.acl_check_cmd('nosuch')", "-ERR Invalid command passed to redis.acl_check_cmd()"},
       {"return {redis.acl_check_cmd('get', 'a'), redis.acl_check_cmd('no')}", "*2|:1|$-1|"},
-      {"return redis.REDIS_VERSION", "$5|7.2.4|"},
+      {"return redis.REDIS_VERSION", "$5|7.4.0|"},
       {"return redis.REDIS_VERSION_NUM", ":459268|"},
       {"return redis.replicate_commands()", ":1|"},
   });

@@ -6,6 +6,7 @@
 
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/fanout/procedures.h"
+#include "node/runtime/router/links/router_reply.h"
 
 namespace guccho::runtime::procedures {
 
@@ -62,6 +63,32 @@ std::vector<Call> for_primaries_without_slots(const Job& job) {
   return calls;
 }
 
+// Waits up to router-max-wait until each replica that answers has applied its primary's log as it is now.
+Steps await_replicas(Job& job) {
+  std::vector<Call> primaries;
+  std::vector<Call> replicas;
+  for (const cluster::NodeView& node : job.view().nodes) {
+    (node.is_primary() ? primaries : replicas)
+        .push_back({.message = {.request = encode({"CLUSTER", "ROUTER", "OFFSET"})},
+                    .purpose = Purpose::kQuestions,
+                    .node = node.id});
+  }
+  const auto lags = [&](const Call& replica) {
+    const cluster::NodeView* node = job.view().find(replica.node);
+    const auto primary = std::ranges::find(primaries, node != nullptr ? node->primary_id : NodeId(), &Call::node);
+    return primary != primaries.end() && primary->ok() && replica.ok() &&
+           bytes_behind(replica.reply, primary->reply) > 0;
+  };
+  if (replicas.empty()) co_return;
+  co_await job.at_nodes(primaries, kNodePatience);
+  for (job.renew_deadline(); !job.is_overdue();) {
+    co_await job.at_nodes(replicas, job.time_left());
+    std::erase_if(replicas, std::not_fn(lags));
+    if (replicas.empty()) co_return;
+    co_await job.sleep();
+  }
+}
+
 // The primaries that WAIT is about. All of them if the client has not written since they acknowledged everything.
 std::vector<NodeId> nodes_written_to(Job& job) {
   const Connection::Routed& routed = job.client->routed;
@@ -99,6 +126,8 @@ Steps write_to_all(Job& job) {
   co_await job.at_owners(calls);
   const auto done = std::ranges::count_if(calls, &Call::ok);
   if (done != 0) co_await job.at_nodes(others, kNodePatience);
+  // A replica runs its own copy of a function that has keys of several primaries.
+  if (done != 0 && job.spec->group == "scripting") co_await await_replicas(job);
   auto failed = std::ranges::find(calls, Call::State::kUnknown, &Call::state);
   if (failed == calls.end()) failed = std::ranges::find_if_not(calls, &Call::ok);
   if (failed == calls.end()) co_return job.answer(calls.front());

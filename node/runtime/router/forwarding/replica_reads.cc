@@ -3,21 +3,9 @@
 
 #include <algorithm>
 
-#include "node/resp/reply_reader.h"
+#include "node/runtime/router/links/router_reply.h"
 
 namespace guccho::runtime {
-
-namespace {
-
-// Both are replies of CLUSTER ROUTER OFFSET.
-bool has_applied(std::string_view of_replica, std::string_view of_primary) {
-  resp::Elements replica(of_replica);
-  resp::Elements primary(of_primary);
-  if (replica.next() != primary.next()) return false;
-  return resp::integer_of(replica.next()) >= resp::integer_of(primary.next());
-}
-
-}  // namespace
 
 const cluster::NodeView* ReplicaReads::replica_for(const Connection& c, Slot slot) const {
   const cluster::View& view = worker_.view();
@@ -100,7 +88,7 @@ Steps verify_replica(Job& job, ReplicaReads& reads) {
   for (int look = 0; look < kLooks && primary.ok(); ++look) {
     co_await job.at_node(replica, kLongest);
     if (!replica.ok()) break;
-    if (!has_applied(replica.reply, primary.reply)) continue;
+    if (bytes_behind(replica.reply, primary.reply) != 0) continue;
     reads.trust(*job.client, job.slot, replica.node, replica.generation);
     break;
   }

@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "node/commands/part.h"
+#include "node/resp/reply_reader.h"
 
 namespace guccho::runtime {
 namespace {
@@ -81,6 +82,13 @@ const cluster::NodeView* named_node(const cluster::View& view, const RefusalRepl
     if (at_address(node, host, refusal.port)) return &node;
   }
   return nullptr;
+}
+
+std::optional<int64_t> bytes_behind(std::string_view of_replica, std::string_view of_primary) {
+  resp::Elements replica(of_replica);
+  resp::Elements primary(of_primary);
+  if (replica.next() != primary.next()) return std::nullopt;
+  return std::max<int64_t>(resp::integer_of(primary.next()) - resp::integer_of(replica.next()), 0);
 }
 
 uint64_t client_id_in(std::string_view hello_reply) {

@@ -41,6 +41,9 @@ std::optional<Slot> locked_slot_in(std::string_view reply);
 const cluster::NodeView* named_node(const cluster::View& view, const RefusalReply& refusal,
                                     const cluster::NodeView* asked);
 
+// Compares two replies to CLUSTER ROUTER OFFSET. Returns nullopt if the replica follows another log.
+std::optional<int64_t> bytes_behind(std::string_view of_replica, std::string_view of_primary);
+
 // The client id in a reply to HELLO; 0 when there is none.
 uint64_t client_id_in(std::string_view hello_reply);
 

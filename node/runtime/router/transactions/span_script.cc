@@ -62,7 +62,6 @@ FoundScript find_script(const Job& job, const SpanCommand& c) {
 
 std::string_view refusal_of_script(const FoundScript& found) {
   if (!found.error.empty()) return found.error;
-  if (found.has(scripting::kNoCluster)) return "ERR Can not run script on cluster, 'no-cluster' flag is set.";
   const bool declares_writes = (found.flags & (scripting::kCompatible | scripting::kNoWrites)) == 0;
   return found.call.read_only && declares_writes ? "ERR Can not execute a script with write flag using *_ro command."
                                                  : "";

@@ -262,11 +262,7 @@ struct OwnState : Check {
     // Only the request for a lock is judged here. A later step must not wait for memory while it has the lock.
     const commands::Part& part = c.transaction.part;
     if (part && !node_.loading() && (d.queueing || part.need < commands::Part::Need::kWrite)) return Admitted::kPassed;
-    // A queued command takes memory, whatever it does later. A router sends each script as a transaction of its own.
-    const bool wrapped = c.transaction.queue.empty() && commands::checks_rights_itself(spec, d.args) &&
-                         (c.of_router || (!has_effect(spec.flags) && commands::is_script_call(spec)));
-    const uint32_t refused_for = d.queueing && !wrapped ? d.flags | commands::kDenyOom : d.flags;
-    if (const std::string_view error = uses_.node_checks.node_refusal(refused_for); !error.empty()) {
+    if (const std::string_view error = uses_.node_checks.node_refusal(d.flags); !error.empty()) {
       return refused(c, &spec, error);
     }
     // Of those with keys, their routing says where the primary is.
@@ -279,7 +275,14 @@ struct OwnState : Check {
         !worker_.view().cluster_ok) {
       return refused(c, &spec, "CLUSTERDOWN The cluster is down");
     }
-    return check_memory(c, d, refused_for);
+    return check_memory(c, d, d.queueing && is_long(c.transaction) ? d.flags | commands::kDenyOom : d.flags);
+  }
+
+  // A long queue needs room below the memory limit, whatever it does later. A short one may drain a full node.
+  static bool is_long(const commands::Transaction& transaction) {
+    constexpr size_t kBytesPerCommand = 128;
+    constexpr size_t kLongQueueBytes = size_t{16} << 10;
+    return transaction.queued_bytes + kBytesPerCommand * transaction.queue.size() > kLongQueueBytes;
   }
 
   Admitted check_memory(Connection& c, const Dispatch& d, uint32_t refused_for) const {

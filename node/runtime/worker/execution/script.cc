@@ -136,7 +136,7 @@ std::string_view ScriptRun::refusal() const {
     if (!is_stale()) return {};
     return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
   }
-  if ((flags_ & scripting::kNoCluster) != 0 && !has_all_slots()) {
+  if ((flags_ & scripting::kNoCluster) != 0 && !context_.caller.any_keys) {
     return "ERR Can not run script on cluster, 'no-cluster' flag is set.";
   }
   if (out_of_memory_ && (flags_ & (scripting::kAllowOom | scripting::kNoWrites)) == 0) {

@@ -61,7 +61,6 @@ class ScriptRun final : public scripting::ScriptHost {
   std::string why_not(const commands::CommandSpec* spec, std::span<const std::string_view> args) const;
   bool is_stale() const;
   // Whether its caller takes this node for a server without slots.
-  bool has_all_slots() const { return context_.caller.any_keys && worker_.routes().has_one_primary; }
   void note_undeclared(const Target& target);
   // Takes the node for itself. False: another script is doing so.
   bool reach();
