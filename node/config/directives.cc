@@ -114,7 +114,8 @@ constexpr Directive kDirectives[] = {
                                       "where the router port reads; nearest: at this node, else in its zone"),
     one_of<&Config::pipeline_order>(
         "pipeline-order", kPlain, "slot, wakeups, strict",
-        "which commands of a pipeline wait for earlier ones of other slots: none, those that can wake a client, or all"),
+        "which commands of a pipeline wait for earlier ones of other slots: "
+        "none, those that delete or can wake a client, or all"),
     text<&Config::unixsocket>("unixsocket", kImmutable, "path of a Unix socket to listen on, relative to dir"),
     special("unixsocketperm", Kind::kOctal, kImmutable, fields::read_file_mode, fields::print_file_mode,
             "file mode of the Unix socket; 0: as the umask says", 0, 0777),

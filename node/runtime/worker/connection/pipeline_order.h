@@ -23,8 +23,10 @@ class CommandsUnderWay {
   // A run of one command, such as a thousand RPUSH to different lists, does not wait for itself.
   bool precede(config::PipelineOrder order, const commands::CommandSpec& spec, std::optional<Slot> slot) const {
     if (order == config::PipelineOrder::kStrict) return all_.has_other_slot(slot);
-    return spec.wakes_clients && order == config::PipelineOrder::kWakeups && writes_.command != &spec &&
-           writes_.has_other_slot(slot);
+    if (order == config::PipelineOrder::kSlot || !(spec.may_release || spec.wakes_clients)) return false;
+    // A read under a lock must not see the next holder's write, so a release waits for reads too.
+    const Common& earlier = spec.may_release ? all_ : writes_;
+    return earlier.command != &spec && earlier.has_other_slot(slot);
   }
   // Messages of one channel keep their order, so a script that publishes waits for other scripts too.
   bool precede_publisher(config::PipelineOrder order, std::optional<Slot> slot) const {

@@ -181,6 +181,7 @@ constexpr CommandSpec kStreamRecords[] = {
         .flags = kWrite | kFast,
         .categories = kCatStream,
         .keys = kUpdateKey,
+        .traits = kAcknowledges,
         .since = "5.0.0",
         .group = "stream",
         .summary = "Marks a pending message as correctly processed, effectively removing it from the pending entries "
