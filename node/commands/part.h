@@ -86,6 +86,8 @@ inline constexpr std::string_view kLockEnded = "LOCKENDED The lock has ended wit
 inline constexpr std::string_view kPartRan = "PARTRAN The part has run, and its reply was not kept";
 // The refusal of a command on a router's shared link begins so. The slot follows.
 inline constexpr std::string_view kSlotLocked = "TRYAGAIN A transaction over several primaries holds slot ";
+// It follows kLockBusy or the slot, if the lock waits for a decider.
+inline constexpr std::string_view kInDoubt = ". It is in doubt: ";
 
 // Likewise for a script that was undone. The router runs it again, with locks.
 inline constexpr std::string_view kScriptSpans = "TRYAGAIN The script needs other slots than ";

@@ -101,10 +101,12 @@ Steps Span::attempt(const Body& body) {
 
 Steps Span::run(const Body& body) {
   constexpr uint32_t kMostAttempts = 16;
-  for (uint32_t attempts = 1;; ++attempts) {
+  for (uint32_t failures = 0;;) {
     co_await attempt(body);
     if (state_ != State::kRepeat) co_return;
-    if (job.is_abandoned() || attempts == kMostAttempts) {
+    // Conflicts end by themselves, since a later attempt locks all slots.
+    if (cause_ != Cause::kConflict || !tentative_) ++failures;
+    if (job.is_abandoned() || failures == kMostAttempts) {
       co_return give_up(cause_,
                         "TRYAGAIN The transaction over several primaries was undone again and again, and nothing was "
                         "written. The last reason: " +
@@ -112,7 +114,7 @@ Steps Span::run(const Body& body) {
     }
     job.renew_deadline();
     job.outlives_client = true;
-    if (cause_ == Cause::kLockLost && attempts > 1) co_await job.sleep();
+    if (cause_ == Cause::kLockLost && failures > 1) co_await job.sleep();
   }
 }
 

@@ -198,7 +198,8 @@ class Span {
   std::map<Slot, uint64_t> stored_bytes_;
   std::vector<std::string> copied_keys_;  // their copies come with the locks
   bool predicts_ = false;
-  uint32_t conflicts_ = 0;  // attempts that could not lock a further slot
+  uint32_t conflicts_ = 0;    // attempts that could not lock a further slot
+  uint32_t lost_places_ = 0;  // waits for a lock that timed out
 
   // Of one attempt.
   std::vector<Group> groups_;  // in the order of locking

@@ -14,14 +14,17 @@ constexpr size_t kMostSharedSlots = 32;
 constexpr size_t kMostMembers = 64;
 constexpr uint64_t kMostGroupBytes = uint64_t{256} << 10;
 constexpr Millis kLongestGroup{5};
+// On a slow machine the locks take longer than that, so a group may run for as long as it has waited, up to this.
+constexpr Millis kLongestSlowGroup{250};
 
 }  // namespace
 
 // Those who arrive meanwhile wait for the next group, since the span's clock is older than they are.
-Steps SpanGroups::run_members(Span& span, const Queue& queue) {
+Steps SpanGroups::run_members(Span& span, const Queue& queue, Instant asked) {
   for (Waiter* member : queue) member->state = Waiter::State::kWaits;
   const size_t count = span.is_tentative() ? std::min(queue.size(), kMostMembers) : 1;
-  const Instant end = monotonic_now() + kLongestGroup;
+  const Instant now = monotonic_now();
+  const Instant end = now + std::clamp(std::chrono::floor<Millis>(now - asked), kLongestGroup, kLongestSlowGroup);
   for (size_t i = 0; i < std::min(count, queue.size()); ++i) {
     queue[i]->state = Waiter::State::kTaken;
     span.use_later(span.caller.db, span.caller.resp);
@@ -47,6 +50,9 @@ void SpanGroups::end_members(const Span& span, Queue& queue) {
     for (const uint32_t node : span.wrote_at_) member.span.job.note_write_at(node);
     span.job.jobs.wake(member.span.job.id());
   }
+  for (Waiter* waiter : queue) {
+    if (span.is_good()) waiter->span.job.renew_deadline();
+  }
   if (!queue.empty()) span.job.jobs.wake(queue.front()->span.job.id());
 }
 
@@ -59,7 +65,7 @@ Steps SpanGroups::lead(Span& span, const Key& key, Queue& queue) {
   for (const auto& [slot, need] : needs) leaders_[slot].push_back(job.id());
   const Instant end = monotonic_now() + kLongestGroup;
   while (!std::ranges::all_of(needs, is_first) && monotonic_now() < end) co_await job.sleep();
-  const Span::Body all = [&queue](Span& shared) { return run_members(shared, queue); };
+  const Span::Body all = [&queue, asked = monotonic_now()](Span& shared) { return run_members(shared, queue, asked); };
   co_await span.run(all);
   end_members(span, queue);
   for (const auto& [slot, need] : needs) {

@@ -26,7 +26,7 @@ class SpanGroups {
   using Key = std::tuple<std::map<Slot, commands::Part::Need>, Database, resp::Version, const acl::User*>;
 
   Steps lead(Span& span, const Key& key, Queue& queue);
-  static Steps run_members(Span& span, const Queue& queue);
+  static Steps run_members(Span& span, const Queue& queue, Instant asked);
   static void end_members(const Span& span, Queue& queue);
 
   std::map<Key, Queue> queues_;

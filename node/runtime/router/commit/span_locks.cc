@@ -133,7 +133,10 @@ Steps Span::ask_for_locks(std::span<Group> groups, const Acquisition::Step& step
   std::vector<Call> calls;
   for (Group& group : groups)
     calls.push_back(call_about_lock(group, waits ? Part::Step::kLock : Part::Step::kTryLock, group.slots));
-  co_await job.at_nodes(calls, step.patience.value_or(job.time_left()));
+  // A wait that times out loses its place in the queue, so the next one is longer.
+  constexpr uint32_t kMostDoublings = 4;
+  const uint32_t doublings = waits ? std::min(lost_places_, kMostDoublings) : 0;
+  co_await job.at_nodes(calls, step.patience.value_or(job.time_left()) * (1 << doublings));
   answers.assign(calls.size(), Acquisition::Answer::kGranted);
   for (size_t i = 0; i < calls.size(); ++i) {
     const Call& call = calls[i];
@@ -144,10 +147,12 @@ Steps Span::ask_for_locks(std::span<Group> groups, const Acquisition::Step& step
     if (call.state != Call::State::kUnknown) forget_lock(groups[i]);
     const std::string_view error = resp::text_of(call.reply);
     answers[i] = error == commands::kLockBusy ? Acquisition::Answer::kBusy : Acquisition::Answer::kNotNow;
-    if (error == commands::kLockPaused) job.renew_deadline();
+    const bool has_lost_place = waits && call.state == Call::State::kUnknown;
+    lost_places_ += has_lost_place ? 1 : 0;
+    if (error == commands::kLockPaused || error == commands::kLockBusy || has_lost_place) job.renew_deadline();
     const bool says_why = read_refusal(call.reply).kind == RefusalKind::kNotNow;
     obstacle = says_why ? std::string(error) : call.route.failure(job.view());
-    if (waits && call.state == Call::State::kUnknown) obstacle = commands::kLockBusy;
+    if (has_lost_place) obstacle = commands::kLockBusy;
     if (call.state != Call::State::kDone || call.keys_apart) continue;
     give_up(Cause::kRefused, without_abort(error));
   }

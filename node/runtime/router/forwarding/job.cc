@@ -7,6 +7,7 @@
 
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/forwarding/client.h"
+#include "node/runtime/router/links/router_reply.h"
 #include "node/runtime/worker/connection/rights.h"
 
 namespace guccho::runtime {
@@ -113,6 +114,7 @@ bool Job::prepare_retry(Call& call) {
   if (call.state == Call::State::kUnknown && !call.message.writes) call.state = Call::State::kNotDone;
   if (call.state != Call::State::kRefused) return call.state != Call::State::kNotDone;
   if (call.is_exec && find_keys_apart(call)) return true;
+  if (is_contention(call.reply)) renew_deadline();
   const bool at_once = call.route.follow(view(), call.reply, call.node);
   if (!call.stops_at.empty() && call.reply.starts_with(call.stops_at)) return true;
   // The node closes the connection after these words: a command sent on it now would be lost with it.

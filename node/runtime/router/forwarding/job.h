@@ -114,7 +114,7 @@ class Job {
 
   // ---- asking ----
   // Each call goes to the owner of its slot, again and again until router-max-wait is over. One that is done, and a
-  // write that may be, are never sent again.
+  // write that may be, are never sent again. The wait for a lock does not count.
   Steps at_owners(std::span<Call> calls);
   Steps at_owner(Call& call) { return at_owners({&call, 1}); }
   // Each call goes once to its `node`, unless that is suspected.

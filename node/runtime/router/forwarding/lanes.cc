@@ -7,6 +7,7 @@
 #include "node/runtime/router/forwarding/client.h"
 #include "node/runtime/router/forwarding/job.h"
 #include "node/runtime/router/forwarding/replica_reads.h"
+#include "node/runtime/router/links/router_reply.h"
 #include "node/runtime/worker/connection/rights.h"
 
 namespace guccho::runtime {
@@ -20,6 +21,8 @@ constexpr size_t kKeptForwards = 4096;
 // In Connection::Routed::read_slots: the node keeps the reply to that read.
 constexpr uint16_t kKeptRead = 0x8000;
 constexpr uint32_t kReadsToKeep = 64;
+// In Load::at: a job runs a script with locks.
+constexpr uint32_t kAtSpan = UINT32_MAX;
 
 }  // namespace
 
@@ -163,12 +166,14 @@ Lanes::Attempt Lanes::try_span(Forward& f) {
   Load& load = loads_[f.route.slot().value];
   f.rests = false;
   if (load.count > 0) return Attempt::kWaits;
-  load = {.count = 1, .at = UINT32_MAX};
+  load = {.count = 1, .at = kAtSpan};
   const auto done = [this, &f](const Job::Errand& errand, std::string_view reply) {
     --loads_[f.route.slot().value].count;
     for (const uint32_t node : errand.wrote_at) {
       if (f.client != nullptr) note_write(*f.client, node);
     }
+    if (const auto lane = lanes_.find(f.route.slot().value); lane != lanes_.end())
+      lane->second.span_failed = read_refusal(reply).kind != RefusalKind::kNone;
     if (!reply.starts_with("-UNCERTAIN")) return executed(f, reply);
     if (f.probe) lanes_[f.route.slot().value].probing = false;
     fail(f, resp::text_of(reply));
@@ -202,6 +207,7 @@ void Lanes::replied(uint64_t ticket, std::string_view reply, std::string_view fi
   }
   f.rests = !f.spans && !f.route.follow(worker_.view(), outcome.reply(), from.node());
   park(f);
+  lanes_[slot.value].is_contended |= is_contention(outcome.reply());
   advance(slot, false);
 }
 
@@ -293,7 +299,13 @@ void Lanes::open_lane(Slot slot) {
 
 void Lanes::step() {
   std::vector<Slot> slots;
-  for (const auto& [slot, lane] : lanes_) slots.emplace_back(slot);
+  for (auto& [slot, lane] : lanes_) {
+    slots.emplace_back(slot);
+    // The time behind other transactions does not count.
+    const bool is_behind_span = loads_[slot].count != 0 && loads_[slot].at == kAtSpan && !lane.span_failed;
+    if (!std::exchange(lane.is_contended, false) && !is_behind_span) continue;
+    for (Forward* f : lane.waiting) f->deadline = upstreams_.now() + worker_.config().router_max_wait;
+  }
   const auto is_over = [now = upstreams_.now()](const Forward& f) { return f.client == nullptr || now >= f.deadline; };
   for (const Slot slot : slots) {
     for (Forward* f : take_out(slot, is_over)) {

@@ -86,6 +86,8 @@ class Lanes final : public Sender {
   struct Lane {
     std::deque<Forward*> waiting;
     bool probing = false;
+    bool is_contended = false;  // since the last tick, a node has refused a command for a lock
+    bool span_failed = false;   // the last script that ran with locks was refused
   };
   // How many commands of a slot are under way, and at which node.
   struct Load {

@@ -69,6 +69,11 @@ std::optional<Slot> locked_slot_in(std::string_view reply) {
   return std::nullopt;
 }
 
+bool is_contention(std::string_view reply) {
+  if (!reply.starts_with('-') || reply.contains(commands::kInDoubt)) return false;
+  return reply.substr(1).starts_with(commands::kSlotLocked) || reply.substr(1).starts_with(commands::kLockBusy);
+}
+
 const cluster::NodeView* named_node(const cluster::View& view, const RefusalReply& refusal,
                                     const cluster::NodeView* asked) {
   std::string_view host = refusal.host;

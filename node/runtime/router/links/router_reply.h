@@ -37,6 +37,9 @@ std::string_view without_abort(std::string_view error);
 // The slot of an error reply that begins with commands::kSlotLocked.
 std::optional<Slot> locked_slot_in(std::string_view reply);
 
+// Whether the reply is a refusal for a lock that will end by itself, unlike one that is in doubt.
+bool is_contention(std::string_view reply);
+
 // The node that a MOVED or ASK of `asked` names, by any of its addresses; null when the view has none such.
 const cluster::NodeView* named_node(const cluster::View& view, const RefusalReply& refusal,
                                     const cluster::NodeView* asked);

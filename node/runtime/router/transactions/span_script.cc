@@ -192,8 +192,9 @@ Steps script(Span& span, const SpanCommand& c) {
   if (const std::string_view error = refusal_of_script(found); !error.empty())
     co_return void(c.reply = error_reply_of(error));
   std::unique_ptr<ScriptFiber> fiber = span.fibers.take(job);
-  for (job.renew_deadline(); !fiber && (span.has_written() || !job.is_overdue()); fiber = span.fibers.take(job))
-    co_await job.sleep();
+  // Each running script ends within this time.
+  const Instant end = monotonic_now() + kLongestScript;
+  for (; !fiber && (span.has_written() || monotonic_now() < end); fiber = span.fibers.take(job)) co_await job.sleep();
   if (!fiber)
     co_return span.give_up(Span::Cause::kLimit,
                            "TRYAGAIN Too many scripts on keys of several primaries are running; nothing was written");

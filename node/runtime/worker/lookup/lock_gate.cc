@@ -81,7 +81,7 @@ Refusal LockGate::refusal_of(const locks::Request& request) {
     const locks::Lock* lock = table.doubtful_holder(request);
     if (lock == nullptr) return;
     const bool is_lost = lock->prepared->doubt == locks::Prepared::Doubt::kUnknown;
-    text += fmt::format(". It is in doubt: shard {} decides it, and {}", lock->prepared->decider.shard.view(),
+    text += fmt::format("{}shard {} decides it, and {}", commands::kInDoubt, lock->prepared->decider.shard.view(),
                         is_lost ? "has lost its data; see CLUSTER TRANSACTIONS" : "has not answered");
   });
   return {Refusal::Kind::kLocked, text};
