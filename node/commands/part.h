@@ -47,6 +47,11 @@ struct Part {
     kStore,  // writes that need memory
   };
 
+  // The details of other steps, which need RouteTable::isolates.
+  static constexpr std::string_view kWholePrimary = "all";  // of a lock: see locks/lock_table.h
+  // Of kPart: its changes are announced as the event whose class and name follow. Class 0 announces nothing.
+  static constexpr std::string_view kAsEvent = "event ";
+
   Step step = Step::kNone;
   Need need = Need::kRead;
   uint64_t lock = 0;
@@ -61,16 +66,13 @@ struct Part {
 
   explicit operator bool() const { return step != Step::kNone; }
   bool takes_lock() const { return step == Step::kTryLock || step == Step::kLock || step == Step::kFirstLock; }
+  bool takes_primary_lock() const { return takes_lock() && detail == kWholePrimary; }
   bool runs_commands() const {
     return step == Step::kPart || step == Step::kLastPart || step == Step::kConfirm || step == Step::kPrepare;
   }
   // Whether it may commit or undo the writes of a tentative lock.
   bool ends_lock() const { return step >= Step::kUnlock && step != Step::kPrepare && step != Step::kListPrepared; }
 };
-
-inline constexpr size_t kMostSpanningCommands = 100'000;
-inline constexpr std::string_view kTooManyCommands =
-    "CROSSSLOT A transaction over several primaries has at most 100000 commands";
 
 Part::Need need_of(uint32_t command_flags);
 uint32_t flags_of(Part::Need need);
@@ -81,6 +83,7 @@ std::optional<Part> parse_part(std::span<const std::string_view> words);
 // The errors of a part. Nothing of it has run now.
 inline constexpr std::string_view kLockBusy = "TRYAGAIN Another transaction over several primaries has the slots";
 inline constexpr std::string_view kLockPaused = "TRYAGAIN Clients are paused";
+inline constexpr std::string_view kSlotMoving = "TRYAGAIN A slot of the transaction is moving";
 inline constexpr std::string_view kLockUnknown = "NOLOCK This node does not know the lock";
 inline constexpr std::string_view kLockEnded = "LOCKENDED The lock has ended without its coordinator";
 inline constexpr std::string_view kPartRan = "PARTRAN The part has run, and its reply was not kept";

@@ -129,6 +129,7 @@ struct Config {
   RouterUncertain router_uncertain = RouterUncertain::kReply;
   bool router_retry_writes = true;
   bool router_span_primaries = true;
+  bool router_atomic_commands = true;
   Acknowledge acknowledge = Acknowledge::kPrimary;
   bool linearizable_reads = false;
   ReadFrom router_read_from = ReadFrom::kPrimary;

@@ -110,6 +110,9 @@ constexpr Directive kDirectives[] = {
         "after a failover, the router finds out which writes ran, and sends the others again"),
     yes_no<&Config::router_span_primaries>("router-span-primaries", kPlain,
                                            "a command, transaction or script may use keys of several primaries"),
+    yes_no<&Config::router_atomic_commands>(
+        "router-atomic-commands", kPlain,
+        "MSET, DEL, MGET, XREAD, and KEYS in a script are isolated between primaries; no is cheaper for a cache"),
     one_of<&Config::router_read_from>("router-read-from", kPlain, "primary, replica, nearest",
                                       "where the router port reads; nearest: at this node, else in its zone"),
     one_of<&Config::pipeline_order>(

@@ -53,7 +53,10 @@ bool LockTable::is_clear(const Request& request, Place place) const {
     if (found->second.reservation->origin != request.origin) return false;
     is_reserved = true;
   }
+  if (request.all && is_lock(request))
+    return !has_other_locks(request.lock) && (entries_.empty() || entries_.begin()->first >= place);
   if (request.all) return locks_.empty();
+  if (primary_lock() != 0 && !request.only_reads) return false;
   const auto has_earlier = [&](const std::set<Place>& places) {
     return is_lock(request) && !is_reserved && !places.empty() && *places.begin() < place;
   };
@@ -65,7 +68,7 @@ bool LockTable::is_clear(const Request& request, Place place) const {
 
 bool LockTable::is_held_long(const Request& request, Instant now) const {
   const auto is_old = [now](const auto& entry) { return now - entry.second.since >= kLinkPatience; };
-  if (request.all) return std::ranges::any_of(locks_, is_old);
+  if (request.all || primary_lock() != 0) return std::ranges::any_of(locks_, is_old);
   return std::ranges::any_of(request.slots, [&](Slot slot) {
     const auto holder = locks_.find(holder_of(slot));
     return holder != locks_.end() && is_old(*holder);
@@ -81,7 +84,8 @@ Verdict LockTable::admit(const Request& request, Instant now) {
   if (request.slots.empty() && !request.all) return Verdict::kGo;
   auto known = places_.find(request.waiter);
   const auto is_same = [&](const Request& old) {
-    return old.slots == request.slots && old.all == request.all && old.patient == request.patient;
+    return old.slots == request.slots && old.all == request.all && old.patient == request.patient &&
+           old.only_reads == request.only_reads;
   };
   if (known != places_.end() && !is_same(entries_[known->second].request)) {
     leave(request.waiter, now);
@@ -117,7 +121,7 @@ void LockTable::refuse_link(const Request& request, Instant now) {
   if (is_in_lane(request)) close(request.waiter.client, request.slots.front(), now);
   const Request stand_in{.waiter = stand_in_for(request), .slots = request.slots, .all = request.all};
   // Behind a script that was undone, the command waits for that script's lock, which must not wait for it.
-  const bool is_free = is_in_lane(request) && holder_of(request.slots.front()) == 0;
+  const bool is_free = is_in_lane(request) && holder_of(request.slots.front()) == 0 && primary_lock() == 0;
   if (!is_free && !places_.contains(stand_in.waiter)) {
     enqueue(stand_in, now);
     offer_turn(places_[stand_in.waiter], now);
@@ -176,6 +180,7 @@ void LockTable::leave(const Waiter& waiter, Instant now) {
   if (request.all) {
     for (const auto& [slot, state] : slots_) note_first(state);
   }
+  if (!for_all_.empty()) first.insert(*for_all_.begin());
   for (const Place place : first) offer_turn(place, now);
   busy_.set(!slots_.empty() || !entries_.empty());
 }
@@ -226,8 +231,15 @@ void LockTable::restore(LockId id, Lock lock) {
 
 void LockTable::extend(LockId id, std::span<const Slot> slots) {
   std::vector<Slot>& held = find(id)->slots;
-  for (const Slot slot : slots) state_of(slot).holder = id;
-  held.insert(held.end(), slots.begin(), slots.end());
+  for (const Slot slot : slots) {
+    if (std::exchange(state_of(slot).holder, id) != id) held.push_back(slot);
+  }
+}
+
+void LockTable::narrow(LockId id, Instant now) {
+  if (primary_lock() != id) return;
+  primary_lock_.set(0);
+  for (const auto& [place, entry] : entries_) offer_turn(place, now);
 }
 
 const Lock* LockTable::doubtful_holder(const Request& request) const {
@@ -270,6 +282,7 @@ void LockTable::release(LockId id, Instant now) {
     waiters.insert(state.waiters.begin(), state.waiters.end());
     tidy(slot);
   }
+  narrow(id, now);
   for (const Place place : waiters) offer_turn(place, now);
 }
 

@@ -6,6 +6,9 @@
 // A router's shared link must not stand still for one slot, so its command is refused after a short wait. The table
 // then refuses that link's later commands for the slot too, until reopen(): else they would overtake the refused one.
 //
+// A *primary lock* covers all slots of the node. It is shared with reads, and excludes writes and other locks. Its
+// holder also locks each slot that it uses, which keeps reads off its tentative writes.
+//
 // A *reservation* keeps a slot's elements for a blocked client of another node, until that client's router has fetched
 // one and has put its next client in line. Its holder never waits, so it is in no deadlock.
 #pragma once
@@ -36,11 +39,13 @@ struct Request {
   Kind kind = Kind::kCommand;
   Waiter waiter = {};
   std::vector<Slot> slots = {};  // ascending, each once
-  bool all = false;              // it may touch any slot
-  bool first = false;    // a further lock of a running transaction. The other waiters may be waiting for its end
-  bool patient = false;  // a blocked command, which also waits for a transaction in doubt
-  uint64_t origin = 0;   // the client that it is for, at any node
-  bool takes = true;     // false: it removes no element, so it passes a reservation
+  bool all = false;              // it may touch any slot, or asks for the primary lock
+  bool first = false;       // a further lock of a running transaction. The other waiters may be waiting for its end
+  bool patient = false;     // a blocked command, which also waits for a transaction in doubt
+  uint64_t origin = 0;      // the client that it is for, at any node
+  bool takes = true;        // false: it removes no element, so it passes a reservation
+  bool only_reads = false;  // it passes a primary lock
+  LockId lock = 0;          // that it asks for, or widens to a primary lock
 };
 
 struct Reservation {
@@ -64,7 +69,9 @@ class LockTable {
   // ---- any thread, at any time ----
   bool is_idle() const { return !busy_.get(); }
   // False: a command on this slot may run without a question.
-  bool is_marked(Slot slot) const { return marks_[slot.value].get(); }
+  bool is_marked(Slot slot) const { return marks_[slot.value].get() || primary_lock() != 0; }
+  // 0: none.
+  LockId primary_lock() const { return primary_lock_.get(); }
 
   // With kGo, the command must run, or the lock be added, before another lock can be added for its slots.
   Verdict admit(const Request& request, Instant now);
@@ -87,8 +94,13 @@ class LockTable {
   bool add(LockId id, Lock lock);
   // For a lock that the log or a snapshot has.
   void restore(LockId id, Lock lock);
-  // The lock exists, and nobody holds the slots.
+  // The lock exists, and no other lock holds the slots.
   void extend(LockId id, std::span<const Slot> slots);
+  bool has_other_locks(LockId id) const { return locks_.size() != locks_.count(id); }
+  // The lock exists, and is the only one.
+  void widen(LockId id) { primary_lock_.set(id); }
+  // The lock keeps only its slots.
+  void narrow(LockId id, Instant now);
   Lock* find(LockId id);
   // 0: none.
   LockId holder_of(Slot slot) const;
@@ -143,6 +155,7 @@ class LockTable {
   std::set<LockId> ended_;
   std::deque<LockId> ended_order_;
   Relaxed<bool> busy_;
+  Relaxed<LockId> primary_lock_;
   std::array<Relaxed<bool>, kSlotCount> marks_;
 };
 

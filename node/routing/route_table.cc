@@ -28,6 +28,7 @@ void note_members(RouteTable& routes, const cluster::View& view) {
     if (!node.has(bus::kFlagHandshake)) routes.is_alone = false;
     if (node.version.lacks_claims()) routes.keeps_outcomes = false;
     if (node.version.lacks_healing()) routes.commits = false;
+    if (node.version.is_known() && !node.version.knows_histories()) routes.isolates = false;
     if (!node.is_older()) continue;
     routes.has_older = true;
     routes.needs_one_slot[i] = true;

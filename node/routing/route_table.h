@@ -21,6 +21,7 @@ struct RouteTable {
   bool has_older = false;        // see NodeView::is_older
   bool keeps_outcomes = true;    // no member is known to lack the outcomes of forwarded writes
   bool commits = true;           // ... nor the commit of transactions over several primaries
+  bool isolates = true;          // ... nor primary locks, the options of a step, and the ages of commits
   // By node: it or one of its replicas is older, and cannot apply a command with keys of several slots.
   std::vector<bool> needs_one_slot;
   // One slot of each primary that owns some, ascending.

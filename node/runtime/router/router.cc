@@ -93,7 +93,7 @@ Forwarder::Way Router::choose(Connection& c, const CommandSpec& spec, std::span<
   if (target.spans_primaries && may_span()) {
     target = {.slot = target.slot, .reach = target.reach, .elsewhere = true, .spans_primaries = true};
   }
-  const bool fits_span = reads_all_keys(spec) && may_span() && worker_.routes().commits;
+  const bool fits_span = may_span_all_keys(spec, worker_.routes()) && may_span();
   const bool needs_all =
       spec.scope == Scope::kOnePrimary || (queueing && spec.scope == Scope::kAllShards && !fits_span);
   if (needs_all && !worker_.routes().has_one_primary && !worker_.routes().shard_slots.empty()) {

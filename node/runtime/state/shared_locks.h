@@ -33,6 +33,7 @@ class SharedLocks {
 
   bool is_idle() const { return state_.table.is_idle(); }
   bool is_marked(Slot slot) const { return state_.table.is_marked(slot); }
+  locks::LockId primary_lock() const { return state_.table.primary_lock(); }
 
   // Calls `work(State&)` under the mutex, and returns its result.
   template <class Work>

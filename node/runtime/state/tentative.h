@@ -10,7 +10,7 @@
 
 namespace guccho::runtime {
 
-// Of a journal, and of the requests for the log, at one node.
+// Of a trial's journal, and of the requests for the log, at one node.
 inline constexpr size_t kMostTentativeBytes = size_t{256} << 20;
 inline constexpr std::string_view kNoRoomForJournal =
     "OOM The transaction over several primaries needs more than 256 MB at one of them, or more memory than that node "
@@ -37,7 +37,12 @@ struct Tentative {
   explicit Tentative(Of its_owner)
       : of(its_owner),
         journal(of == Of::kLock ? store::Journal::WhenFull::kThrow : store::Journal::WhenFull::kGiveUp,
-                [](size_t bytes, size_t more) { return bytes + more <= kMostTentativeBytes && has_room_for(more); }) {}
+                of == Of::kLock ? fits_lock : fits_trial) {}
+
+  static bool fits_lock(size_t /*bytes*/, size_t more) { return has_room_for(more); }
+  static bool fits_trial(size_t bytes, size_t more) {
+    return bytes + more <= kMostTentativeBytes && has_room_for(more);
+  }
 
   void add(Effect effect) {
     effect_bytes += sizeof effect + effect.name.size() + effect.text.size();

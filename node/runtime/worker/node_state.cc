@@ -44,11 +44,13 @@ std::shared_ptr<const cluster::View> NodeState::view() const {
 
 SlotSet NodeState::locked_slots() {
   SlotSet slots;
-  locks.with([&slots](const locks::LockTable& table) {
+  const bool covers_all = locks.with([&slots](const locks::LockTable& table) {
     for (const auto& [id, lock] : table.locks()) {
       for (const Slot slot : lock.slots) slots.insert(slot);
     }
+    return table.primary_lock() != 0;
   });
+  if (covers_all) slots |= routes.current().first->owned;
   return slots;
 }
 

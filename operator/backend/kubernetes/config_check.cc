@@ -18,7 +18,7 @@ namespace guccho::ops::kubernetes {
 namespace {
 
 // Directives that nodes of an earlier release refuse, each with the release that added it.
-constexpr std::array<std::pair<const char*, const char*>, 10> kLaterDirectives = {
+constexpr std::array<std::pair<const char*, const char*>, 11> kLaterDirectives = {
     {{"await-data", "0.2.0"},
      {"router-retry-writes", "0.2.0"},
      {"router-span-primaries", "0.2.0"},
@@ -27,6 +27,7 @@ constexpr std::array<std::pair<const char*, const char*>, 10> kLaterDirectives =
      {"cluster-announce-machine", "0.3.0"},
      {"cluster-voters", "0.3.0"},
      {"pipeline-order", "0.3.0"},
+     {"router-atomic-commands", "0.4.0"},
      {"set-aside-copies", "0.4.0"},
      {"set-aside-max-age", "0.4.0"}}};
 

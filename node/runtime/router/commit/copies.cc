@@ -14,6 +14,8 @@ namespace {
 // A round trip costs less than to run a longer command twice.
 constexpr size_t kLongestPredicted = size_t{32} << 10;
 constexpr size_t kMostCopyBytes = size_t{32} << 20;
+constexpr size_t kBytesPerName = 64;
+constexpr size_t kUncheckedNameBytes = size_t{256} << 10;
 
 // Subcommands, such as OBJECT ENCODING, tell how the owner stores a value.
 bool depends_only_on_values(const commands::CommandSpec& spec) {
@@ -46,6 +48,32 @@ void Copies::take(std::span<const std::string> keys, std::string_view reply) {
   }
 }
 
+void Copies::note_existing(std::string_view keys) {
+  resp::Elements names(keys);
+  const size_t bytes = std::min(keys.size() + kBytesPerName * names.left(), kMostCopyBytes);
+  if (is_memory_short() || (bytes > kUncheckedNameBytes && !has_room_for(2 * bytes))) return;
+  while (names.left() != 0 && existing_bytes_ < kMostCopyBytes) {
+    const auto [name, is_new] = existing_.emplace(resp::text_of(names.next()));
+    if (is_new) existing_bytes_ += name->size() + kBytesPerName;
+  }
+}
+
+// Any write may remove its keys. Returns the reply if the command deletes only keys that were known to exist.
+std::optional<std::string> Copies::forget_existing(const commands::CommandSpec& spec,
+                                                   std::span<const std::string_view> args, Database db) {
+  if (existing_.empty() || !spec.has(commands::kWrite)) return std::nullopt;
+  size_t count = 0;
+  for (const commands::KeyPosition& key : keys_) {
+    const auto found = existing_.find(args[key.index]);
+    if (found == existing_.end()) continue;
+    existing_bytes_ -= found->size() + kBytesPerName;
+    existing_.erase(found);
+    ++count;
+  }
+  const bool deletes = spec.deletes_keys() && spec.scope == commands::Scope::kEachKey && db == scratch_.caller.db;
+  return deletes && count == keys_.size() ? std::optional(":" + std::to_string(count) + "\r\n") : std::nullopt;
+}
+
 bool Copies::prepare(std::string_view key, bool is_replaced) {
   const auto found = known_.find(key);
   if (found == known_.end()) return is_replaced;
@@ -60,9 +88,10 @@ std::optional<std::string> Copies::run(const commands::CommandSpec& spec, std::s
                                        Database db, resp::Version version) {
   if (spec.keys.empty() || !commands::find_keys(spec, args, keys_)) keys_.clear();
   if (keys_.empty()) return std::nullopt;
+  std::optional<std::string> deleted = forget_existing(spec, args, db);
   const bool is_blind = replaces_blindly(spec, args.size(), keys_.front());
-  if (db == scratch_.caller.db && depends_only_on_values(spec) && resp::request_bytes(args) <= kLongestPredicted &&
-      scratch_.bytes() <= kMostCopyBytes && !is_memory_short() &&
+  if (!deleted && db == scratch_.caller.db && depends_only_on_values(spec) &&
+      resp::request_bytes(args) <= kLongestPredicted && scratch_.bytes() <= kMostCopyBytes && !is_memory_short() &&
       std::ranges::all_of(keys_,
                           [&](const commands::KeyPosition& key) { return prepare(args[key.index], is_blind); })) {
     scratch_.caller.resp = version;
@@ -74,7 +103,7 @@ std::optional<std::string> Copies::run(const commands::CommandSpec& spec, std::s
     if (const auto found = known_.find(args[key.index]); found != known_.end()) known_.erase(found);
     scratch_.erase(args[key.index]);
   }
-  return std::nullopt;
+  return deleted;
 }
 
 }  // namespace guccho::runtime

@@ -2,6 +2,7 @@
 // Nothing in it is replicated, announced or counted.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -12,6 +13,11 @@
 #include "node/store/keyspace.h"
 
 namespace guccho::runtime {
+
+struct KeyEvent {
+  uint32_t event_class = 0;
+  std::string name;
+};
 
 class Scratch final : private commands::EffectSink {
  public:
@@ -31,13 +37,13 @@ class Scratch final : private commands::EffectSink {
   std::string run(std::span<const std::string_view> words);
   std::string run(std::initializer_list<std::string_view> words) { return run(std::span(words.begin(), words.size())); }
   // Of the last command.
-  const std::set<std::string>& changed_keys() const { return changed_; }
+  const std::map<std::string, KeyEvent>& changed_keys() const { return changed_; }
   const std::set<std::string>& missed_keys() const { return missed_; }
   std::optional<Millis> timeout() const { return timeout_; }
 
  private:
-  void key_changed(Slot /*slot*/, std::string_view key, uint32_t /*event_class*/, std::string_view /*event*/) override {
-    changed_.emplace(key);
+  void key_changed(Slot /*slot*/, std::string_view key, uint32_t event_class, std::string_view event) override {
+    changed_[std::string(key)] = {event_class, std::string(event)};
   }
   void block(const commands::Context& /*context*/, const commands::Block& block) override { timeout_ = block.timeout; }
   scripting::Evaluator& evaluator() override;
@@ -60,7 +66,7 @@ class Scratch final : private commands::EffectSink {
   ScriptInspector& scripts_;
   std::unique_ptr<store::Keyspace> data_;  // all keys count as slot 0
   resp::Buffer out_;
-  std::set<std::string> changed_;
+  std::map<std::string, KeyEvent> changed_;
   std::set<std::string> missed_;
   std::optional<Millis> timeout_;
 };

@@ -29,6 +29,7 @@ void Span::need(const commands::CommandSpec& spec, Words args) {
   }
   // Any lock serves for a message, but it must allow effects.
   if (keys.empty() && (has_effect(flags) || reads_all_keys(spec))) need(job.slot, flags);
+  wants_all_ |= clears_all_keys(spec) || (reads_all_keys(spec) && isolates_commands(job.worker));
   // Each command of these depends on the reply to the last one.
   if (commands::is_script_call(spec) || spec.split_move != nullptr) {
     predicts_ = true;
@@ -59,6 +60,7 @@ void Span::reset() {
   pending_kind_ = wanted_;
   state_ = State::kGood;
   extensions_ = 0;
+  covered_slots_ = 0;
   locked_ = tentative_ = written_ = reply_lost_ = false;
 }
 
@@ -178,6 +180,10 @@ void Span::add(Slot slot, Words words, std::string* reply) {
   group.is_awaited |= reply != nullptr;
   if (!copies_ || db() != caller.db) return;
   for (const commands::KeyPosition& key : copies_->keys()) group.to_copy.emplace_back(words[key.index]);
+}
+
+void Span::note_listed(std::string_view keys) {
+  if (copies_ && holds_all() && db() == caller.db) copies_->note_existing(keys);
 }
 
 bool Span::Group::is_full() const {

@@ -23,6 +23,15 @@ namespace guccho::runtime {
 
 using Words = std::span<const std::string_view>;
 
+inline bool may_span_primaries(const WorkerState& worker) {
+  return worker.config().router_span_primaries && worker.routes().keeps_outcomes;
+}
+
+// Whether single commands take part in the locks: see the directive router-atomic-commands.
+inline bool isolates_commands(const WorkerState& worker) {
+  return worker.config().router_atomic_commands && worker.config().router_span_primaries && worker.routes().isolates;
+}
+
 class Span {
  public:
   enum class State : uint8_t {
@@ -63,6 +72,14 @@ class Span {
   bool is_tentative() const { return tentative_; }
   // Locks the slots of these keys too, unless that takes a long wait. See holds(). The next attempt locks them first.
   Steps extend(Words keys);
+  // Takes the primary lock of each owner, or ends the attempt. The next attempt takes those locks first. Further slots
+  // then need no round trip.
+  Steps extend_to_all();
+  // False: extend_to_all() would fail for an older member, or for a shard that is down.
+  bool can_lock_all() const;
+  bool holds_all() const { return covered_slots_ == kSlotCount; }
+  // KEYS or SCAN has listed these keys, which tells the reply to their deletion.
+  void note_listed(std::string_view keys);
   bool holds(Slot slot) const { return group_of_.contains(slot); }
   bool holds_at(const NodeId& node, Slot slot) const { return holds(slot) && groups_[group_of_.at(slot)].node == node; }
   bool holds_at(const NodeId& node) const;
@@ -81,6 +98,8 @@ class Span {
   // Commands whose replies the copies have told may stay behind.
   Steps flush() { return tentative_ ? send_steps(false) : send_parts(false); }
   Steps flush_all() { return tentative_ ? send_steps(true) : send_parts(false); }
+  // As flush_all(). The owners announce the changes of RESTORE and DEL as this event, or with class 0 not at all.
+  Steps flush_as_event(uint32_t event_class, std::string_view event);
   // Whether enough commands wait for one step. An owner's other clients run between steps.
   bool is_full() const;
   // For the commands that are added from now on.
@@ -117,6 +136,9 @@ class Span {
   static constexpr std::string_view kNoRoomAtCoordinator =
       "OOM A value does not fit the memory limit of the node that you are connected to; nothing was written";
 
+  static constexpr std::string_view kSlotsUncovered =
+      "CLUSTERDOWN This needs all keys, and not all slots have an owner";
+
   // What becomes of the owner's reply to a command.
   struct Awaited {
     std::string* place = nullptr;
@@ -137,6 +159,7 @@ class Span {
 
     // Of a tentative lock.
     uint64_t lineage = 0;
+    int64_t covered_slots = 0;  // by its primary lock
     UnixMillis asked_at = {};
     Millis clock_skew{0};
     std::string write_refusal = {};
@@ -167,17 +190,21 @@ class Span {
   void take_grant(Group& group, const Call& call);
   Steps ask_for_locks(std::span<Group> groups, const locks::Acquisition::Step& step,
                       std::vector<locks::Acquisition::Answer>& answers, std::string& obstacle);
-  Steps extend_tentative(Words keys);
+  bool covers_wanted_slots();
   void take_copies(const Group& group, std::string_view reply);
   void unlock(Group& group);
   void forget_lock(Group& group);
+
+  // span_extend.cc
+  std::optional<size_t> group_at_owner(Slot slot);
+  Steps extend_tentative(Words keys);
 
   // span_commit.cc
   static void ask_for_copies(const Group& group, Part& part, Message& message);
   Call call_of_step(Group& group, Part::Step step, std::string detail = {});
   void note_failure(const Call& call);
   bool take_replies(Group& group, const Call& call);
-  Steps send_steps(bool all);
+  Steps send_steps(bool all, std::string detail = {});
   Steps send_round(locks::Commit& course, const locks::Decider& decider, const std::vector<Slot>& writers);
   Steps ask_decider(locks::Commit& course, const locks::Decider& decider);
   Steps tell_decision(const locks::Commit& course);
@@ -198,6 +225,7 @@ class Span {
   std::map<Slot, uint64_t> stored_bytes_;
   std::vector<std::string> copied_keys_;  // their copies come with the locks
   bool predicts_ = false;
+  bool wants_all_ = false;    // each lock is a primary lock
   uint32_t conflicts_ = 0;    // attempts that could not lock a further slot
   uint32_t lost_places_ = 0;  // waits for a lock that timed out
 
@@ -210,6 +238,7 @@ class Span {
   UnixMillis clock_{};
   std::vector<uint32_t> wrote_at_;  // see Connection::Routed
   uint32_t extensions_ = 0;
+  int64_t covered_slots_ = 0;
   State state_ = State::kGood;
   Cause cause_ = Cause::kLockLost;
   std::string failure_;

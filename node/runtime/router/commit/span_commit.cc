@@ -76,7 +76,7 @@ bool Span::take_replies(Group& group, const Call& call) {
   return holds;
 }
 
-Steps Span::send_steps(bool all) {
+Steps Span::send_steps(bool all, std::string detail) {
   std::vector<Group*> due;
   std::vector<Call> calls;
   all = all || is_full();  // the owners then work side by side
@@ -84,12 +84,16 @@ Steps Span::send_steps(bool all) {
     if (!is_good()) group.clear_pending();
     if (group.replies.empty() || !(all || group.is_awaited)) continue;
     due.push_back(&group);
-    calls.push_back(call_of_step(group, Part::Step::kPart));
+    calls.push_back(call_of_step(group, Part::Step::kPart, detail));
   }
   if (calls.empty()) co_return;
   job.renew_deadline();
   co_await job.at_nodes(calls, kLongestStep);
   for (size_t i = 0; i < calls.size(); ++i) take_replies(*due[i], calls[i]);
+}
+
+Steps Span::flush_as_event(uint32_t event_class, std::string_view event) {
+  return tentative_ ? send_steps(true, fmt::format("{}{} {}", Part::kAsEvent, event_class, event)) : flush_all();
 }
 
 Steps Span::send_round(Commit& course, const locks::Decider& decider, const std::vector<Slot>& writers) {

@@ -33,6 +33,10 @@ Steps send_unlock(Job& job) {
 
 // A shard keeps its ID through a failover, so all coordinators lock in one order.
 bool Span::form_groups(std::string& obstacle) {
+  wants_all_ = wants_all_ && job.worker.routes().isolates;
+  if (wants_all_) {
+    for (const Slot slot : job.worker.routes().shard_slots) need(slot, 0);
+  }
   const bool writes = std::ranges::any_of(needs_, [](const auto& entry) { return entry.second != Part::Need::kRead; });
   std::map<std::pair<NodeId, NodeId>, Group> by_shard;
   for (const auto& [slot, need] : needs_) {
@@ -82,6 +86,7 @@ Call Span::call_about_lock(Group& group, Part::Step step, std::span<const Slot> 
   Part part = part_for(group, step, is_new ? group.need : std::min(group.need, Part::Need::kKeep));
   part.bytes = is_new && !written_ ? group.bytes : 0;
   part.number = is_new ? 0 : 1;
+  if (wants_all_) part.detail = Part::kWholePrimary;
   ask_for_copies(group, part, call.message);
   call.message.open_with(part);
   return call;
@@ -100,13 +105,21 @@ void Span::take_grant(Group& group, const Call& call) {
   }
   const std::string_view copies = grant.next();
   // Release 0.3.0 tells no time. A lock keeps the skew of its first grant, so that its time stands still.
-  if (grant.left() != 0 && group.asked_at != UnixMillis()) {
-    const UnixMillis theirs{Millis(resp::integer_of(grant.next()))};
+  if (const std::string_view time = grant.next(); !time.empty() && group.asked_at != UnixMillis()) {
+    const UnixMillis theirs{Millis(resp::integer_of(time))};
     const UnixMillis now = wall_now();
     const bool differs = std::chrono::abs(proven_skew(theirs, std::exchange(group.asked_at, {}), now)) > kIgnoredSkew;
     group.clock_skew = differs ? theirs - now : Millis(0);
   }
+  group.covered_slots = resp::integer_of(grant.next());
   take_copies(group, copies);
+}
+
+// This node may not know of a new primary yet. No slot leaves a locked primary, so the owners' counts show that.
+bool Span::covers_wanted_slots() {
+  covered_slots_ = 0;
+  for (const Group& group : groups_) covered_slots_ += group.covered_slots;
+  return !wants_all_ || holds_all();
 }
 
 // This node would judge the expiry of a copy by its own clock.
@@ -174,7 +187,11 @@ Steps Span::lock() {
       Acquisition course(groups_.size(), pauses);
       for (; is_good() && course.step().kind != Acquisition::Step::Kind::kPause; course.advance(answers)) {
         const Acquisition::Step step = course.step();
-        if (step.kind == Acquisition::Step::Kind::kHeld) co_return note_all_held();
+        if (step.kind == Acquisition::Step::Kind::kHeld) {
+          if (covers_wanted_slots()) co_return note_all_held();
+          obstacle = kSlotsUncovered;
+          break;
+        }
         const std::span<Group> rest = std::span(groups_).subspan(step.keeps);
         for (Group& group : rest) unlock(group);
         if (step.kind == Acquisition::Step::Kind::kWait) {
@@ -194,60 +211,6 @@ Steps Span::lock() {
     }
     if (is_good()) co_await job.sleep();
   }
-}
-
-Steps Span::extend(Words keys) {
-  if (is_good() && tentative_) co_return co_await extend_tentative(keys);
-  for (const std::string_view key : keys) {
-    if (is_good() && !holds(key_slot(key))) co_await extend_final(key_slot(key));
-  }
-}
-
-// These locks are out of order, so a wait could be part of a cycle. A young attempt begins again instead, and an older
-// one waits for a limited time.
-Steps Span::extend_tentative(Words keys) {
-  constexpr uint32_t kYoungExtensions = 8;
-  constexpr uint32_t kMostConflicts = 6;
-  constexpr Millis kFirstWait{40};
-  const Part::Need kept = std::min(groups_.front().need, Part::Need::kKeep);
-  std::map<size_t, std::vector<Slot>> further;
-  for (Group& group : groups_) group.to_copy.clear();
-  for (const std::string_view key : keys) {
-    const Slot slot = key_slot(key);
-    if (holds(slot)) continue;
-    need(slot, commands::flags_of(kept));
-    const cluster::NodeView* owner = Route(slot).next_node(job.view());
-    if (owner == nullptr || !job.worker.routes().commits)
-      co_return repeat(Cause::kLockLost, Route(slot).failure(job.view()));
-    const auto at = static_cast<size_t>(std::ranges::find(groups_, owner->id, &Group::node) - groups_.begin());
-    if (at == groups_.size())
-      groups_.push_back({.slots = {}, .node = owner->id, .shard = owner->shard_id, .need = kept});
-    groups_[at].slots.push_back(slot);
-    if (copies_) groups_[at].to_copy.emplace_back(key);
-    group_of_[slot] = at;
-    further[at].push_back(slot);
-  }
-  const bool waits = ++extensions_ > kYoungExtensions || conflicts_ > 1;
-  std::vector<Call> calls;
-  for (const auto& [at, slots] : further) calls.push_back(call_about_lock(groups_[at], Part::Step::kTryLock, slots));
-  co_await job.at_nodes(calls, job.worker.config().router_max_wait);
-  Call* call = calls.data();
-  for (const auto& [at, slots] : further) {
-    Group& group = groups_[at];
-    const bool is_busy = resp::text_of(call->reply) == commands::kLockBusy;
-    if (is_busy && waits && is_good()) {
-      if (group.slots.size() == slots.size()) forget_lock(group);
-      *call = call_about_lock(group, Part::Step::kFirstLock, slots);
-      co_await job.at_node(*call, kFirstWait * (1 << conflicts_) + Millis(job.jobs.random().below(kFirstWait.count())));
-    }
-    if (is_busy && !call->ok()) repeat(Cause::kConflict, commands::kLockBusy);
-    call->ok() ? take_grant(group, *call) : note_failure(*call);
-    group.to_copy.clear();
-    ++call;
-  }
-  if (is_good() || cause_ != Cause::kConflict || ++conflicts_ < kMostConflicts) co_return;
-  // Its keys differ each time, so only the locks of all slots let it end.
-  for (Slot slot; slot.value < kSlotCount; ++slot.value) need(slot, commands::flags_of(kept));
 }
 
 }  // namespace guccho::runtime

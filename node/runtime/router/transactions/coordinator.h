@@ -22,8 +22,4 @@ struct Coordinator {
   }
 };
 
-inline bool may_span_primaries(const WorkerState& worker) {
-  return worker.config().router_span_primaries && worker.routes().keeps_outcomes;
-}
-
 }  // namespace guccho::runtime

@@ -186,7 +186,6 @@ Steps run_watched(Span& span, RemoteWatches& watches, bool& hold, const Span::Bo
 Steps exec_across(Job& job, Coordinator& coordinator, RemoteWatches watches) {
   const ExecJob& exec = *job.exec;
   job.worker.stats().commands[job.spec->id].cross_slot.add();
-  if (exec.queue.size() > commands::kMostSpanningCommands) co_return job.fail(exec_abort(commands::kTooManyCommands));
   job.worker.stats().router_spans.add();
   Span span(job, coordinator.fibers);
   for (const commands::WatchedKey& key : exec.watched) span.need(key_slot(key.name), 0);

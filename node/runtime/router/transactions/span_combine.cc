@@ -42,7 +42,7 @@ Gathered take_big_sets(Gathered& values, std::string_view bound) {
 }
 
 Steps load(Span& span, const SpanCommand& c, Gathered& values, Scratch& scratch) {
-  co_await gather(span, c, values, scratch.bytes());
+  co_await gather(span, c, values);
   if (has_failed(span, c, c.reply)) co_return;
   for (auto& [key, value] : values) {
     if (value.exists() &&
@@ -108,12 +108,13 @@ Steps load_pattern_keys(Span& span, const SpanCommand& c, Scratch& scratch) {
 Steps store_results(Span& span, const SpanCommand& c, Scratch& scratch) {
   std::string written;
   std::string expiry;
-  for (const std::string& key : std::set(scratch.changed_keys())) {
+  const std::map<std::string, KeyEvent> changes = scratch.changed_keys();
+  for (const auto& [key, event] : changes) {
     const Dumped result{.payload = scratch.run({"DUMP", key}), .expiry = scratch.run({"PEXPIRETIME", key})};
     if (has_failed(span, c, result.payload)) co_return;
-    result.exists()
-        ? span.add(key_slot(key), restore_words(key, result, span.clock_skew(key_slot(key)), expiry), &written)
-        : span.add({"DEL", key}, &written);
+    std::vector<std::string_view> words{"DEL", key};
+    if (result.exists()) words = restore_words(key, result, span.clock_skew(key_slot(key)), expiry);
+    co_await add_as_event(span, words, event, &written);
     co_await span.flush();
     if (has_failed(span, c, written)) co_return;
   }

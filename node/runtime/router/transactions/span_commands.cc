@@ -6,9 +6,7 @@
 
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
-#include "node/resp/reply_reader.h"
 #include "node/routing/cross_slot.h"
-#include "node/runtime/router/fanout/procedures.h"
 
 namespace guccho::runtime {
 namespace {
@@ -19,23 +17,6 @@ Steps refuse_keys_apart(Span& /*span*/, const SpanCommand& c) {
   co_return void(c.reply = "-" +
                            routing::cross_slot_advice(c.key(0), c.key(c.keys.size() - 1), routing::Apart::kPrimaries) +
                            "\r\n");
-}
-
-// It takes no locks, and sees the span's earlier writes.
-Steps read_all_keys(Span& span, const SpanCommand& c) {
-  co_await span.flush_all();
-  Job& job = span.job;
-  const auto done = [&job, &c](const Job::Errand& /*errand*/, std::string_view answer) {
-    c.reply = answer;
-    job.jobs.wake(job.id());
-  };
-  c.reply.clear();
-  Job& errand = job.jobs.start(procedures::of_fanout(c.spec.fanout), nullptr, 0);
-  errand.set_command(c.spec, c.args, Slot());
-  errand.errand = Job::Errand{.caller = {.resp = span.version(), .db = span.db()}, .done = done};
-  while (c.reply.empty()) co_await job.sleep();
-  if (span.is_tentative() && is_error_reply(c.reply) && !c.reply.starts_with("-ERR"))
-    span.give_up(Span::Cause::kRefused, resp::text_of(c.reply));
 }
 
 // An owner does not know that a script calls, for which BY gives a set a fixed order.
@@ -89,13 +70,18 @@ Steps run_in_span(Span& span, const SpanCommand& command) {
   if (span.is_tentative() && command.spec.spanning == commands::Spanning::kScript)
     co_return co_await spanning::script(span, command);
   co_await span.use(span.db(), span.version());
-  if (reads_all_keys(command.spec)) co_return co_await read_all_keys(span, command);
+  if (reads_all_keys(command.spec)) co_return co_await spanning::read_all_keys(span, command);
+  if (clears_all_keys(command.spec)) co_return co_await spanning::clear_all_keys(span, command);
   if (span.is_tentative() && sorts_on_copies(span, command)) co_return co_await spanning::combine(span, command);
   const Slot first = command.keys.empty() ? span.any_slot() : command.slot(0);
   const auto is_with_first = [&](const commands::KeyPosition& key) {
     return span.group_of(key_slot(command.args[key.index])) == span.group_of(first);
   };
   if (std::ranges::all_of(command.keys, is_with_first)) co_return span.add(first, command.args, &command.reply);
+  // Only RESTORE can stand for the event of STORE.
+  if (span.is_tentative() && command.spec.spanning == commands::Spanning::kSort &&
+      span.job.worker.config().notify_keyspace_events != 0)
+    co_return co_await spanning::combine(span, command);
   co_await spanning_way_of(command.spec)(span, command);
 }
 

@@ -52,6 +52,10 @@ Steps sort_and_store(Span& span, const SpanCommand& c);
 // ---- span_combine.cc: the handler runs at the coordinator ----
 Steps combine(Span& span, const SpanCommand& c);
 
+// ---- span_all_keys.cc: commands without keys that concern each primary ----
+Steps read_all_keys(Span& span, const SpanCommand& c);
+Steps clear_all_keys(Span& span, const SpanCommand& c);
+
 // ---- span_script.cc ----
 Steps script(Span& span, const SpanCommand& c);
 

@@ -1,8 +1,6 @@
 // Measures and dumps values.
 #include "node/runtime/router/transactions/span_gather.h"
 
-#include <fmt/core.h>
-
 #include <algorithm>
 
 #include "node/base/memory_limit.h"
@@ -32,6 +30,15 @@ bool has_failed(Span& span, const SpanCommand& c, std::string_view reply) {
   return !span.is_good() || is_error;
 }
 
+// An event costs a step of its own, so the span sends none that nobody publishes.
+Steps add_as_event(Span& span, Words words, const KeyEvent& event, std::string* reply) {
+  const bool is_published =
+      (span.job.worker.config().notify_keyspace_events & (event.event_class | config::kNotifyGeneric)) != 0;
+  if (is_published) co_await span.flush_all();
+  span.add(key_slot(words[1]), words, reply);
+  if (is_published) co_await span.flush_as_event(event.event_class, event.name);
+}
+
 Steps measure(Span& span, const SpanCommand& c, Gathered& values) {
   c.reply.clear();
   for (auto& [key, value] : values) {
@@ -47,23 +54,17 @@ Steps measure(Span& span, const SpanCommand& c, Gathered& values) {
   }
 }
 
-void check_size(Span& span, const SpanCommand& c, const Gathered& values, uint64_t beside) {
-  constexpr uint64_t kMostGathered = uint64_t{64} << 20;
+void check_size(Span& span, const SpanCommand& c, const Gathered& values) {
   uint64_t bytes = 0;
   for (const auto& [key, value] : values) bytes += value.bytes;
-  if (bytes + beside > kMostGathered) {
-    has_failed(span, c,
-               fmt::format("-CROSSSLOT The keys are on several primaries, and their values of {} MB are above the "
-                           "limit of {} MB for one command. Give the keys one hash tag\r\n",
-                           ((bytes + beside) >> 20) + 1, kMostGathered >> 20));
-  } else if (!has_room_for(4 * bytes)) {
+  if (!has_room_for(4 * bytes)) {
     has_failed(span, c,
                "-OOM the values of these keys do not fit the memory limit of the node that you are connected to\r\n");
   }
 }
 
-Steps gather(Span& span, const SpanCommand& c, Gathered& values, uint64_t beside) {
-  check_size(span, c, values, beside);
+Steps gather(Span& span, const SpanCommand& c, Gathered& values) {
+  check_size(span, c, values);
   if (has_failed(span, c, c.reply)) co_return;
   for (auto& [key, value] : values) {
     span.add({"DUMP", key}, &value.payload);

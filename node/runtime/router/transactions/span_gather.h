@@ -1,4 +1,4 @@
-// Brings whole values to the coordinator, within a limit.
+// Brings whole values to the coordinator, within its memory limit.
 #pragma once
 
 #include <map>
@@ -28,11 +28,13 @@ std::vector<std::string_view> restore_words(std::string_view key, const Dumped& 
 // Returns whether the command is over, with that error as its reply.
 bool has_failed(Span& span, const SpanCommand& c, std::string_view reply);
 
+// Adds a RESTORE or DEL that stands for another command, whose keyspace event its owner announces.
+Steps add_as_event(Span& span, Words words, const KeyEvent& event, std::string* reply);
+
 // For each of these, an error is the command's reply.
 Steps measure(Span& span, const SpanCommand& c, Gathered& values);
-// `beside`: the bytes that the command has gathered before.
-void check_size(Span& span, const SpanCommand& c, const Gathered& values, uint64_t beside = 0);
+void check_size(Span& span, const SpanCommand& c, const Gathered& values);
 // The values have been measured.
-Steps gather(Span& span, const SpanCommand& c, Gathered& values, uint64_t beside = 0);
+Steps gather(Span& span, const SpanCommand& c, Gathered& values);
 
 }  // namespace guccho::runtime::spanning

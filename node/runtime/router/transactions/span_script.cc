@@ -18,6 +18,8 @@ using commands::ScriptCall;
 constexpr Millis kLongestScript = locks::kLongestLock / 2;
 // After so long, the worker's other clients have a turn.
 constexpr Millis kScriptTurn{2};
+// A script that has needed further slots so often takes whole primaries.
+constexpr uint32_t kExtensionsToLockAll = 64;
 
 struct FoundScript {
   ScriptCall call;
@@ -103,12 +105,14 @@ class ScriptDriver {
   const Instant began_ = monotonic_now();
   Instant next_look_ = began_ + kScriptTurn;
   scripting::BusyScriptPtr busy_;
+  uint32_t extensions_ = 0;
   bool has_written_ = false;
   bool needs_memory_ = false;
 };
 
 Steps ScriptDriver::ask_all_primaries(const commands::CommandSpec& spec, Words args, std::string& reply) {
-  if (!reads_all_keys(spec)) co_return refuse(routing::kNeedsOnePrimary, reply);
+  if (!reads_all_keys(spec) && !may_span_all_keys(spec, span_.job.worker.routes()))
+    co_return refuse(routing::kNeedsOnePrimary, reply);
   found_.habits->note_spanning();
   const SpanCommand command(spec, args, reply);
   co_await run_in_span(span_, command);
@@ -121,6 +125,7 @@ Steps ScriptDriver::lock_keys(const SpanCommand& command) {
   }
   if (keys.empty()) co_return;
   found_.habits->note_spanning();
+  if (++extensions_ == kExtensionsToLockAll && span_.can_lock_all()) co_await span_.extend_to_all();
   co_await span_.extend(keys);
   if (span_.is_good() && std::ranges::all_of(keys, [this](std::string_view key) { return span_.holds(key_slot(key)); }))
     co_return;

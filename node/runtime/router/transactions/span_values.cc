@@ -84,12 +84,15 @@ Steps move_value(Span& span, const SpanCommand& c) {
   if (!target.replaces) words.pop_back();
   std::string restored;
   co_await span.use(target.db, span.version());
-  span.add(c.slot(1), words, &restored);
+  const KeyEvent arrival{config::kNotifyGeneric, copies ? "copy_to" : "rename_to"};
+  co_await add_as_event(span, words, arrival, &restored);
   co_await span.flush();
   co_await span.use(home, span.version());
   if (restored.starts_with("-BUSYKEY")) co_return void(c.reply = ":0\r\n");
   if (has_failed(span, c, restored)) co_return;
-  if (!copies) span.add({"DEL", c.key(0)}, nullptr);
+  const KeyEvent departure{config::kNotifyGeneric, "rename_from"};
+  words = {"DEL", c.key(0)};
+  if (!copies) co_await add_as_event(span, words, departure, nullptr);
   c.reply = always_replaces(c.spec) ? "+OK\r\n" : ":1\r\n";
 }
 

@@ -39,6 +39,16 @@ inline bool reads_all_keys(const commands::CommandSpec& spec) {
   return spec.scope == commands::Scope::kAllShards && spec.has(commands::kReadonly);
 }
 
+// FLUSHDB or FLUSHALL.
+inline bool clears_all_keys(const commands::CommandSpec& spec) {
+  return spec.effect == commands::ShardEffect::kClearsDatabase || spec.effect == commands::ShardEffect::kClearsAll;
+}
+
+// Whether a command about all keys can be a part of a transaction over several primaries.
+inline bool may_span_all_keys(const commands::CommandSpec& spec, const RouteTable& routes) {
+  return reads_all_keys(spec) ? routes.commits : clears_all_keys(spec) && routes.isolates;
+}
+
 // Collects keys. It keeps views of them.
 class KeySurvey {
  public:

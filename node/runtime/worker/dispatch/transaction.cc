@@ -81,10 +81,7 @@ Refusal Transactions::refusal_of_spanning(Connection& c, const Target& target) {
     const auto& owners = worker_.view().slots->owner;
     t.spans_primaries |= target.spans_primaries || owners[t.first_slot->value] != owners[target.slot->value];
   }
-  if (!t.spans_primaries) return {};
-  if (uses_.router->may_span()) {
-    return Refusal::other(t.queue.size() > commands::kMostSpanningCommands ? commands::kTooManyCommands : "");
-  }
+  if (!t.spans_primaries || uses_.router->may_span()) return {};
   const Target whole = plan_exec(c).target;
   t.spans_primaries = whole.spans_primaries;
   return whole.spans_primaries ? whole.refusal : Refusal();

@@ -99,7 +99,10 @@ void Executor::key_missed(Slot, std::string_view key) {
 }
 
 bool Executor::keeps_expired() const {
-  return !node_.may_drop_keys(worker_.now());
+  // Time stands still for the holder of a primary lock, so other clients' reads must leave it its keys.
+  const Tentative* own = worker_.running().tentative;
+  const bool is_holder = own != nullptr && own->of == Tentative::Of::kLock;
+  return !node_.may_drop_keys(worker_.now()) || (node_.locks.primary_lock() != 0 && !is_holder);
 }
 
 void Executor::replacing_databases(Database a, Database b) {

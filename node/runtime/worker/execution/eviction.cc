@@ -167,7 +167,7 @@ void Eviction::evict_until(store::EvictionPolicy policy, uint64_t end) {
     if (node_.workers.data_memory() <= limit()) return;
     if (!databases_.free_step(kFreedAtOnce)) {
       const auto victim = sample_victim(policy);
-      if (!victim) return;
+      if (!victim || node_.locks.primary_lock() != 0) return;
       if (node_.locks.is_held(victim->slot)) {
         if (nanos_now() > end) return ask_to_evict();
         continue;

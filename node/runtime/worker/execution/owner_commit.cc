@@ -128,6 +128,8 @@ std::string_view OwnerSteps::prepare(const Part& part, Tentative& tentative) {
   const std::optional<locks::Decider> decider = locks::take_decider(detail);
   if (!decider) return kMalformedStep;
   if (const std::string_view refusal = write_refusal(); !refusal.empty()) return refusal;
+  // The transaction has all its locks, and a doubt about it must block only the slots that it has used.
+  node_.locks.with([&](locks::LockTable& table) { table.narrow(part.lock, monotonic_now()); });
   return carry_out(part.lock, [&](const Participant& participant) {
     return participant.prepare(part.lock, *decider, std::move(tentative.writes));
   });

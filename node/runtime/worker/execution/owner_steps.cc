@@ -5,6 +5,7 @@
 
 #include "node/base/clock.h"
 #include "node/base/random.h"
+#include "node/commands/numbers.h"
 #include "node/rdb/dump.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/worker/execution/trial.h"
@@ -13,7 +14,22 @@ namespace guccho::runtime {
 
 using commands::Part;
 
+namespace {
+
+void rename_events(std::span<Tentative::Effect> effects, const Part& part) {
+  const std::string_view event = std::string_view(part.detail).substr(Part::kAsEvent.size());
+  const size_t blank = event.find(' ');
+  for (Tentative::Effect& effect : effects) {
+    if (effect.kind != Tentative::Effect::Kind::kChange || effect.event_class != config::kNotifyGeneric) continue;
+    effect.event_class = static_cast<uint32_t>(commands::parse_integer(event.substr(0, blank)).value_or(0));
+    effect.text = event.substr(blank + 1);
+  }
+}
+
+}  // namespace
+
 void OwnerSteps::plan(const Part& part, bool has_keys, const std::function<void(uint16_t)>& needs) {
+  for (uint16_t i = 0; part.takes_primary_lock() && i < node_.workers.size(); ++i) needs(i);
   if (node_.workers.size() == 1 || (has_keys && !part.ends_lock())) return;
   node_.locks.with([&](locks::LockTable& table) {
     const locks::Lock* lock = table.find(part.lock);
@@ -59,7 +75,9 @@ std::string_view OwnerSteps::grant(SharedLocks::State& state, const Part& part, 
   if (part.number == 0 && monotonic_now() < state.drains_until) return commands::kLockPaused;
   if (const std::string_view obstacle = uses_.lock_gate.obstacle_to_lock(slots, writes); !obstacle.empty())
     return obstacle;
-  if (std::ranges::any_of(slots, [&](Slot slot) { return state.table.holder_of(slot) != 0; }))
+  if (part.takes_primary_lock() && node_.slot_hold.holds(worker_.now(), true)) return commands::kSlotMoving;
+  const auto is_held = [&](Slot slot) { return state.table.holder_of(slot) != 0; };
+  if (part.takes_primary_lock() ? state.table.has_other_locks(part.lock) : std::ranges::any_of(slots, is_held))
     return commands::kLockBusy;
   if (part.number != 0) {
     if (!state.tentative.contains(part.lock) || state.table.find(part.lock)->prepared) return commands::kLockEnded;
@@ -90,7 +108,8 @@ void OwnerSteps::log_lineage(SharedLocks::State& state) {
   state.participant.apply(record, now);
 }
 
-// The reply has the lineage, the refusals that a write and a write of new data would get, the copies, and the time.
+// The reply has the lineage, the refusals that a write and a write of new data would get, the copies, the time, and the
+// number of slots that a primary lock covers.
 std::string OwnerSteps::take_lock(const ExecJob& job, const commands::Caller& caller, resp::ReplyWriter& reply) {
   const bool writes = job.part.need != Part::Need::kRead;
   const std::vector<Slot> slots = uses_.lock_gate.request_of(caller, job.queue, {}, job.part).slots;
@@ -106,17 +125,19 @@ std::string OwnerSteps::take_lock(const ExecJob& job, const commands::Caller& ca
   uint64_t lineage = 0;
   const std::string_view error = node_.locks.with_state([&](SharedLocks::State& state) {
     const std::string_view refusal = grant(state, job.part, slots);
+    if (refusal.empty() && job.part.takes_primary_lock()) state.table.widen(job.part.lock);
     if (refusal.empty() && writes) log_lineage(state);
     lineage = state.participant.lineage();
     return refusal;
   });
   if (!error.empty()) return std::string(error);
-  reply.array(5);
+  reply.array(6);
   reply.integer(static_cast<int64_t>(lineage));
   reply.bulk(write_refusal());
   reply.bulk(no_memory);
   write_copies(job, caller.db, reply);
   reply.integer(wall_now().time_since_epoch().count());
+  reply.integer(job.part.takes_primary_lock() ? worker_.view().self().slot_count : 0);
   return {};
 }
 
@@ -179,6 +200,12 @@ std::string OwnerSteps::run_commands(const ExecJob& job, Tentative& tentative, c
 std::string OwnerSteps::run(const ExecJob& job, const commands::Caller& caller, resp::ReplyWriter& reply,
                             const std::function<void()>& run_queue) {
   const Part& part = job.part;
+  if (node_.locks.primary_lock() == part.lock) {
+    const std::vector<Slot> used = uses_.lock_gate.request_of(caller, job.queue, {}, Part()).slots;
+    node_.locks.with([&](locks::LockTable& table) {
+      if (table.primary_lock() == part.lock) table.extend(part.lock, used);
+    });
+  }
   Tentative* tentative = node_.locks.with_state([&](SharedLocks::State& state) {
     const auto found = state.tentative.find(part.lock);
     return found != state.tentative.end() && state.participant.begin_step(part.lock, part.number, monotonic_now())
@@ -188,7 +215,10 @@ std::string OwnerSteps::run(const ExecJob& job, const commands::Caller& caller, 
   if (tentative == nullptr) return std::string(commands::kLockEnded);
   if (part.step == Part::Step::kDecide) return std::string(decide(part));
   reply.array(2);
+  const size_t earlier_effects = tentative->effects.size();
   if (std::string error = run_commands(job, *tentative, reply.buffer(), run_queue); !error.empty()) return error;
+  if (part.detail.starts_with(Part::kAsEvent))
+    rename_events(std::span(tentative->effects).subspan(earlier_effects), part);
   write_copies(job, caller.db, reply);
   if (part.step == Part::Step::kPart) return {};
   return std::string(part.step == Part::Step::kConfirm ? confirm(part) : prepare(part, *tentative));

@@ -63,7 +63,7 @@ Target Locator::find_target(const commands::Caller& caller, std::span<const comm
     writes |= (uses_.script_inspector.effective_flags(*q.spec, args) & commands::kWrite) != 0;
     if (!caller.any_keys) continue;
     if (q.spec->scope == Scope::kAllShards || q.spec->scope == Scope::kOnePrimary)
-      survey.add_all_slots(reads_all_keys(*q.spec) && worker_.routes().commits);
+      survey.add_all_slots(may_span_all_keys(*q.spec, worker_.routes()));
     if (q.spec->scope == Scope::kAnyShard || commands::is_script_call(*q.spec)) survey.add_any_slot();
   }
   if (caller.any_keys) {

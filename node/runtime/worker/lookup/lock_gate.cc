@@ -8,6 +8,7 @@
 #include "node/base/clock.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/commands/text.h"
+#include "node/runtime/worker/core/exec_plan.h"
 
 namespace guccho::runtime {
 namespace {
@@ -46,7 +47,8 @@ locks::Request LockGate::request_of(const commands::Caller& caller, const comman
   locks::Request request{.kind = shares ? RequestKind::kSharedLink : RequestKind::kCommand,
                          .waiter = {caller.client_id, worker_.index()},
                          .origin = caller.origin(),
-                         .takes = !caller.peeks && !only_adds_or_reads(spec)};
+                         .takes = !caller.peeks && !only_adds_or_reads(spec),
+                         .only_reads = spec.has(commands::kReadonly) && !has_effect(spec.flags)};
   if (!caller.importing) add_command(request, caller, spec, args);
   sort_slots(request);
   return request;
@@ -59,6 +61,8 @@ locks::Request LockGate::request_of(const commands::Caller& caller, std::span<co
   if (caller.of_router && watched.empty()) request.kind = RequestKind::kSharedLink;
   if (part) request.kind = part.step == commands::Part::Step::kTryLock ? RequestKind::kTryLock : RequestKind::kLock;
   request.first = part.step == commands::Part::Step::kFirstLock;
+  request.all = part.takes_primary_lock();
+  request.lock = part.lock;
   for (const commands::QueuedCommand& q : queue) add_command(request, caller, *q.spec, views_of(q));
   for (const commands::WatchedKey& key : watched) request.slots.push_back(key_slot(key.name));
   sort_slots(request);
@@ -97,15 +101,16 @@ std::string_view LockGate::obstacle_to_lock(std::span<const Slot> slots, bool wr
     const cluster::SlotTable::Moving* moving = worker_.view().slots->migration_of(slot);
     return moving == nullptr || !moving->whole;
   };
-  return std::ranges::any_of(slots, is_moving) ? "TRYAGAIN A slot of the transaction is moving" : "";
+  return std::ranges::any_of(slots, is_moving) ? commands::kSlotMoving : "";
 }
 
 bool LockGate::is_locked_against(const commands::Caller& caller, const commands::CommandSpec& spec,
                                  std::span<const std::string_view> args) {
   if (node_.locks.is_idle() || !worker_.routes().is_primary) return false;
-  const std::vector<Slot> slots = request_of(caller, spec, args).slots;
+  const locks::Request request = request_of(caller, spec, args);
+  if (node_.locks.primary_lock() != 0 && !request.only_reads) return true;
   return node_.locks.with([&](const locks::LockTable& table) {
-    return std::ranges::any_of(slots,
+    return std::ranges::any_of(request.slots,
                                [&](Slot s) { return table.holder_of(s) != 0 && table.holder_of(s) != caller.lock; });
   });
 }
