@@ -51,6 +51,8 @@ struct Part {
   static constexpr std::string_view kWholePrimary = "all";  // of a lock: see locks/lock_table.h
   // Of kPart: its changes are announced as the event whose class and name follow. Class 0 announces nothing.
   static constexpr std::string_view kAsEvent = "event ";
+  // Of the last kPart: its commands run only at the commit, so they need no journal. They must not be able to fail.
+  static constexpr std::string_view kDeferred = "deferred";
 
   Step step = Step::kNone;
   Need need = Need::kRead;

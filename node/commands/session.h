@@ -52,6 +52,7 @@ struct Caller {
   bool router = false;        // came in on the router port
   bool of_router = false;     // see Session
   bool peeks = false;         // see Session
+  bool wants_ages = false;    // see Session
   bool tls = false;           // with the next two: which address of another node it is told
   bool ipv6 = false;
   uint16_t listener = 0;
@@ -173,6 +174,9 @@ struct Session {
   bool trusted_router = false;
   // Its BLPOP and BZPOPMIN take nothing, and answer when one of their keys exists (CLUSTER ROUTER PEEK).
   bool peeks = false;
+  // After a recent commit in their slots, its MGET, EXISTS and TOUCH answer with a map of one pair: the commit's age in
+  // microseconds, and the reply (CLUSTER ROUTER AGES, locks/commit_times.h).
+  bool wants_ages = false;
   RoutedClient routed_for;  // for the next command or transaction only
   // The source of a move (CLUSTER IMPORTSLOTS OPEN). It writes to the slots that arrive, and to no others. Its writes
   // are applied as those of a primary are on a replica, and its node has applied the limits and rights of clients.

@@ -151,6 +151,7 @@ Node::ViewChange Node::change_view(std::shared_ptr<const cluster::View> view) {
   return {.apply =
               [this, swap, view, fresh] {
                 if (!(state_.locked_slots() -= fresh->owned).empty()) state_.undo_all_tentative();
+                state_.locks.commit_times.note_new_slots(monotonic_now());
                 swap();
                 for (auto& w : state_.workers.all()) w->refresh_routes();
                 state_.log_epoch(*view);

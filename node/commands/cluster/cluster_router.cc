@@ -4,6 +4,7 @@
 //   NUMBER             from the next request on, the replies to writes are kept; answers lineage, session and shard
 //   OUTCOMES lineage session number   the replies that were kept from that request on (runtime/outcome_commands.cc)
 //   PEEK               the connection's blocking pops take nothing (Session::peeks)
+//   AGES               the connection's reads tell of recent commits (Session::wants_ages)
 //   FOR client [TRACK | WAITED ms]   the next command or transaction is that client's (RoutedClient)
 //   INVALIDATE client [ALL | KEYS key...]   passes an invalidation on; answers whether the client is here
 //   REOPEN slot        the connection has no command for that slot under way (locks/lock_table.h)
@@ -112,8 +113,8 @@ void handlers::cluster_router(Context& c) {
       return c.reply.error("NOPERM only for routers that may replicate");
     return c.argc() == 3 ? c.host.replicas.number_requests(c) : c.host.replicas.tell_outcomes(c);
   }
-  if (is("peek", 0) && c.session->of_router) {
-    c.session->peeks = true;
+  if ((is("peek", 0) || is("ages", 0)) && c.session->of_router) {
+    (is("peek", 0) ? c.session->peeks : c.session->wants_ages) = true;
     return c.reply.ok();
   }
   if (c.session->of_router && c.argc() > 3) {

@@ -63,7 +63,7 @@ Router::Router(Worker& worker)
 
 // Empty: it goes into a lane if it has keys, and else runs here.
 Procedure Router::procedure_of(const CommandSpec& spec, std::span<const std::string_view> args, Reach reach) {
-  if (spec.scope == Scope::kEachKey) return reach == Reach::kSlot ? nullptr : procedures::each_key;
+  if (spec.scope == Scope::kEachKey) return reach == Reach::kSlot ? nullptr : with_state(procedures::each_key, coordinator_);
   if (spec.scope == Scope::kKeys) {
     if (spec.has(commands::kBlocking)) return with_state(procedures::blocking, coordinator_);
     if (spec.role == commands::Role::kWatch) return with_state(procedures::watch, coordinator_);

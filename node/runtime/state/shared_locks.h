@@ -8,6 +8,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "node/locks/commit_times.h"
 #include "node/locks/lock_table.h"
 #include "node/locks/participant.h"
 #include "node/runtime/state/tentative.h"
@@ -75,6 +76,7 @@ class SharedLocks {
 
   // Somebody waits for State::unnamed_at.
   std::atomic<bool> wants_survey{false};
+  locks::CommitTimes commit_times;
 
  private:
   const std::function<void(const locks::Waiter&)> wake_;

@@ -51,7 +51,8 @@ struct Tentative {
 
   const Of of;
   store::Journal journal;
-  std::string writes;  // see locks/writes.h
+  std::string writes;                // see locks/writes.h
+  bool has_deferred_writes = false;  // some have not run (Part::kDeferred)
   std::vector<Effect> effects;
   size_t effect_bytes = 0;
   CountedMemory memory{MemoryUse::kRouter};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/commands/scripts/scripting.h"
+#include "node/resp/reply_reader.h"
 #include "node/runtime/worker/core/proxy_exec.h"
 
 namespace guccho::runtime {
@@ -61,7 +62,7 @@ void Span::reset() {
   state_ = State::kGood;
   extensions_ = 0;
   covered_slots_ = 0;
-  locked_ = tentative_ = written_ = reply_lost_ = false;
+  cannot_lock_ = locked_ = tentative_ = written_ = reply_lost_ = false;
 }
 
 void Span::give_up(Cause cause, std::string_view error) {
@@ -161,7 +162,13 @@ bool Span::may_copy(size_t bytes) {
   return false;
 }
 
-void Span::add(Slot slot, Words words, std::string* reply) {
+void Span::Awaited::take(std::string_view reply) const {
+  if (place == nullptr || (is_sum && place->starts_with('-'))) return;
+  if (!is_sum || !reply.starts_with(':')) return void(*place = reply);
+  *place = ":" + std::to_string(resp::integer_of(*place) + resp::integer_of(reply)) + "\r\n";
+}
+
+void Span::add_command(Slot slot, Words words, Awaited awaited) {
   if (!may_copy(resp::request_bytes(words))) return;
   Group& group = groups_[group_of(slot)];
   const commands::CommandSpec& spec = *commands::resolve(words);
@@ -173,11 +180,10 @@ void Span::add(Slot slot, Words words, std::string* reply) {
   group.publishes |= spec.has(commands::kPubsub) && has_effect(spec.flags);
   if (std::optional<std::string> predicted = copies_ ? copies_->run(spec, words, db(), version()) : std::nullopt) {
     group.replies.push_back({.predicted = has_effect(spec.flags) ? *predicted : ""});
-    if (reply != nullptr) *reply = std::move(*predicted);
-    return;
+    return awaited.take(*predicted);
   }
-  group.replies.push_back({.place = reply});
-  group.is_awaited |= reply != nullptr;
+  group.is_awaited |= awaited.place != nullptr;
+  group.replies.push_back(std::move(awaited));
   if (!copies_ || db() != caller.db) return;
   for (const commands::KeyPosition& key : copies_->keys()) group.to_copy.emplace_back(words[key.index]);
 }

@@ -51,6 +51,8 @@ class Span {
   const commands::Caller caller;
   bool in_exec = false;
   bool in_script = false;
+  // The command can run without locks, so the span fails at once if it finds cannot_lock().
+  bool has_fallback = false;
   // Set while a key is reserved for the job's client (peeks.h). The span calls it before it waits for a lock.
   std::function<void()> end_turn;
 
@@ -91,15 +93,21 @@ class Span {
   commands::Part check_of_watch() const;
 
   // `reply` is written by the next flush() at the latest, and must stay where it is until then. It may be null.
-  void add(Slot slot, Words words, std::string* reply);
+  void add(Slot slot, Words words, std::string* reply) { add_command(slot, words, {.place = reply}); }
   void add(std::initializer_list<std::string_view> words, std::string* reply) {
     add(key_slot(words.begin()[1]), Words(words.begin(), words.size()), reply);
+  }
+  // Adds the integer reply to the integer reply in `sum`, by the next flush() at the latest.
+  void add_to_sum(Slot slot, Words words, std::string& sum) {
+    add_command(slot, words, {.place = &sum, .is_sum = true});
   }
   // Commands whose replies the copies have told may stay behind.
   Steps flush() { return tentative_ ? send_steps(false) : send_parts(false); }
   Steps flush_all() { return tentative_ ? send_steps(true) : send_parts(false); }
   // As flush_all(). The owners announce the changes of RESTORE and DEL as this event, or with class 0 not at all.
   Steps flush_as_event(uint32_t event_class, std::string_view event);
+  // As flush_all(). The commands run at the commit and get no replies, and no others may follow.
+  Steps flush_deferred() { return tentative_ ? send_steps(true, std::string(Part::kDeferred)) : flush_all(); }
   // Whether enough commands wait for one step. An owner's other clients run between steps.
   bool is_full() const;
   // For the commands that are added from now on.
@@ -126,6 +134,8 @@ class Span {
   bool has_written() const { return written_; }
   // The error for the client.
   const std::string& failure() const { return failure_; }
+  // A slot moves key by key, or the nodes' user lacks the right to take locks. Only with `has_fallback`.
+  bool cannot_lock() const { return cannot_lock_; }
   // Whether an owner refused it, as it refuses an EXEC.
   bool was_refused() const { return cause_ == Cause::kRefused && !written_; }
 
@@ -143,6 +153,9 @@ class Span {
   struct Awaited {
     std::string* place = nullptr;
     std::string predicted = {};  // it must be this, unless this is empty
+    bool is_sum = false;
+
+    void take(std::string_view reply) const;
   };
   // The slots of one owner.
   struct Group {
@@ -177,6 +190,7 @@ class Span {
   Steps attempt(const Body& body);
   // False: this node has no room to pass a command or a reply on, and the transaction has ended.
   bool may_copy(size_t bytes);
+  void add_command(Slot slot, Words words, Awaited awaited);
   void reset();
   void repeat(Cause cause, std::string_view error);
   void count_attempt() const;
@@ -242,6 +256,7 @@ class Span {
   State state_ = State::kGood;
   Cause cause_ = Cause::kLockLost;
   std::string failure_;
+  bool cannot_lock_ = false;
   bool locked_ = false;
   bool tentative_ = false;
 

@@ -60,10 +60,10 @@ bool Span::take_replies(Group& group, const Call& call) {
   bool holds = call.ok() && may_copy(call.reply.size());
   resp::Elements parts(holds ? std::string_view(call.reply) : "");
   resp::Elements replies(parts.next());
-  for (const auto& [place, predicted] : group.replies) {
+  for (const Awaited& awaited : group.replies) {
     const std::string_view reply = replies.next();
-    if (place != nullptr) *place = reply;
-    holds = holds && (predicted.empty() || predicted == reply);
+    awaited.take(reply);
+    holds = holds && (awaited.predicted.empty() || awaited.predicted == reply);
   }
   if (holds) take_copies(group, parts.next());
   group.clear_pending();

@@ -29,6 +29,12 @@ Steps send_unlock(Job& job) {
   co_await job.at_owner(call);
 }
 
+bool forbids_locks(const Call& refused) {
+  if (read_refusal(refused.reply).kind == RefusalKind::kAsk) return true;
+  return refused.state == Call::State::kDone &&
+         (!refused.marked || without_abort(resp::text_of(refused.reply)).starts_with("NOPERM"));
+}
+
 }  // namespace
 
 // A shard keeps its ID through a failover, so all coordinators lock in one order.
@@ -166,7 +172,8 @@ Steps Span::ask_for_locks(std::span<Group> groups, const Acquisition::Step& step
     const bool says_why = read_refusal(call.reply).kind == RefusalKind::kNotNow;
     obstacle = says_why ? std::string(error) : call.route.failure(job.view());
     if (has_lost_place) obstacle = commands::kLockBusy;
-    if (call.state != Call::State::kDone || call.keys_apart) continue;
+    cannot_lock_ |= has_fallback && forbids_locks(call);
+    if (!cannot_lock_ && (call.state != Call::State::kDone || call.keys_apart)) continue;
     give_up(Cause::kRefused, without_abort(error));
   }
 }

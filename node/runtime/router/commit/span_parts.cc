@@ -45,9 +45,7 @@ Call Span::call_of_part(Group& group, bool last) {
 }
 
 void Span::answer_all(Group& group, std::string_view reply) {
-  for (const auto& [place, predicted] : group.replies) {
-    if (place != nullptr) *place = reply;
-  }
+  for (const Awaited& awaited : group.replies) awaited.take(reply);
 }
 
 bool Span::take_result(Group& group, const Call& call, bool last) {
@@ -61,10 +59,7 @@ bool Span::take_result(Group& group, const Call& call, bool last) {
   const bool fails_alone = is_too_big && group.replies.size() == 1 && group.replies.front().place != nullptr;
   if (call.ok()) {
     resp::Elements replies(call.reply);
-    for (const auto& [place, predicted] : group.replies) {
-      const std::string_view reply = replies.next();
-      if (place != nullptr) *place = reply;
-    }
+    for (const Awaited& awaited : group.replies) awaited.take(replies.next());
   } else if (has_run) {
     reply_lost_ = true;
     answer_all(group, "-" + std::string(kReplyLost) + "\r\n");

@@ -72,7 +72,8 @@ std::string Job::run_here(const commands::CommandSpec& command, std::span<const 
 
 void Job::send(Call& call, const cluster::NodeView& node) {
   UpstreamKind kind{.purpose = call.purpose};
-  const bool is_clients = call.purpose == Purpose::kCommands || call.purpose == Purpose::kReplicaReads;
+  const bool is_clients = call.purpose == Purpose::kCommands || call.purpose == Purpose::kReplicaReads ||
+                          call.purpose == Purpose::kAgedReads;
   if (client != nullptr && is_clients) kind = {call.purpose, client->resp, client->db};
   // A command that waits for a script's lock must not hold up that script's errand.
   if (errand && is_clients) kind = {Purpose::kQuestions, errand->caller.resp, errand->caller.db};

@@ -97,6 +97,7 @@ void Upstream::greet(const cluster::NodeView& node, bool is_self) {
   if (kind_.db != Database()) say(Greeting::kRequired, {"SELECT", std::to_string(kind_.db.value)});
   if (kind_.purpose == Purpose::kReplicaReads) say(Greeting::kRequired, {"READONLY"});
   if (kind_.purpose == Purpose::kPeeks) say(Greeting::kRequired, {"CLUSTER", "ROUTER", "PEEK"});
+  if (kind_.purpose == Purpose::kAgedReads) say(Greeting::kOptional, {"CLUSTER", "ROUTER", "AGES"});
   numbering_ = Numbering::kNotAsked;
   if (wants_numbers()) say(Greeting::kNumber, {"CLUSTER", "ROUTER", "NUMBER"});
 }
@@ -339,7 +340,8 @@ void Upstream::take_greeting(std::string_view reply) {
   } else if (step == Greeting::kId && reply.starts_with("-NOPERM")) {
     if (!marked_)
       log::warning("The router may not ask node {} for its ID (grant its user +cluster|myid): {}", node_.view(), text);
-  } else if (reply.starts_with('-') && !(step == Greeting::kId && marked_)) {
+  } else if (reply.starts_with('-') && !(step == Greeting::kId && marked_) &&
+             (step != Greeting::kOptional || reply.starts_with("-BUSY") || reply.starts_with("-LOADING"))) {
     log::warning("Node {} refuses the router's connection: {}", node_.view(), text);
     std::string refusal(text);
     lose(step == Greeting::kId ? kRetryPause : kGreetingPause);  // BUSY and LOADING end by themselves

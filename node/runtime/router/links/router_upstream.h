@@ -30,6 +30,7 @@ enum class Purpose : uint8_t {
   kCommands,
   kQuestions,  // that must not wait behind paused writes
   kReplicaReads,
+  kAgedReads,  // see Session::wants_ages
   // Of transactions over several primaries. A request for a lock may wait for memory, and a part must not wait behind
   // it.
   kLocks,
@@ -114,7 +115,7 @@ class Upstream final : public EventHandler {
 
  private:
   enum class State : uint8_t { kClosed, kConnecting, kOpen };
-  enum class Greeting : uint8_t { kRequired, kHello, kMark, kId, kNumber };
+  enum class Greeting : uint8_t { kRequired, kOptional, kHello, kMark, kId, kNumber };
   enum class Numbering : uint8_t { kNotAsked, kAtReplica, kRefused, kOn };
   struct UnderWay {
     Sender* sender = nullptr;

@@ -15,11 +15,8 @@ namespace {
 // Runs the command once. A failure is its reply.
 Steps run_once(SpanGroups& groups, Span& span, const SpanCommand& command, bool locks) {
   const Span::Body body = [&command](Span& its_span) { return run_in_span(its_span, command); };
-  if (locks) {
-    co_await groups.run(span, body);
-  } else {
-    co_await span.run_unlocked(body);
-  }
+  if (locks) co_await groups.run(span, body);
+  if (!locks || span.cannot_lock()) co_await span.run_unlocked(body);
   if (!span.is_good()) command.reply = "-" + span.failure() + "\r\n";
 }
 
@@ -121,13 +118,19 @@ std::vector<std::string_view> with_one_key(const SpanCommand& c, std::string_vie
   return words;
 }
 
-// As on one server, the key that has woken a client serves it. Its other keys may be reserved for other clients.
+// A pop changes one key, so it needs no lock.
+bool takes_locks(const Job& job) {
+  return job.spec->split_move != nullptr ||
+         (job.spec->spanning == commands::Spanning::kStreams && isolates_commands(job.worker));
+}
+
+// As on one server, the key that has woken a pop serves it. Its other keys may be reserved for other clients.
 Steps take_turn(SpanGroups& groups, Span& span, const SpanCommand& command, Peeks::Wait& wait) {
   Job& job = span.job;
   const commands::RoutedClient before = job.routed_for;
   job.routed_for.id = span.caller.client_id;
   span.end_turn = [&wait] { wait.end_turn(); };
-  if (command.spec.split_move != nullptr) {
+  if (takes_locks(job)) {
     co_await run_once(groups, span, command, true);
   } else {
     const std::vector<std::string_view> words = with_one_key(command, *wait.reserved_key());
@@ -151,7 +154,6 @@ Steps across(Job& job, Coordinator& coordinator) {
   answer_with(job, reply);
 }
 
-// A pop changes one key, so it needs no lock.
 Steps blocking_across(Job& job, Coordinator& coordinator) {
   job.jobs.end_blocking(job);
   job.worker.stats().commands[job.spec->id].cross_slot.add();
@@ -160,11 +162,11 @@ Steps blocking_across(Job& job, Coordinator& coordinator) {
   co_await pin_stream_positions(job, failed);
   if (failed) co_return;
   const Instant began = job.upstreams.now();
-  const bool moves = job.spec->split_move != nullptr;
   std::string reply;
   const SpanCommand command(*job.spec, job.args, reply);
   Span span(job, coordinator.fibers);
   span.need(*job.spec, job.args);
+  span.has_fallback = job.spec->split_move == nullptr;
   std::vector<std::string> ids;
   std::optional<Peeks::Wait> wait;
   for (;;) {
@@ -172,7 +174,7 @@ Steps blocking_across(Job& job, Coordinator& coordinator) {
     if (wait && wait->reserved_key()) {
       co_await take_turn(coordinator.groups, span, command, *wait);
     } else {
-      co_await run_once(coordinator.groups, span, command, moves);
+      co_await run_once(coordinator.groups, span, command, takes_locks(job));
     }
     const std::optional<Millis> timeout = is_null_reply(reply) ? timeout_of(span, command) : std::nullopt;
     if (!timeout || job.client == nullptr) co_return answer_with(job, reply);

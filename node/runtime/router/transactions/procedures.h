@@ -8,13 +8,15 @@ namespace guccho::runtime::procedures {
 // ---- on_keys.cc ----
 // The command as it is, at the owner of its first key.
 Steps whole(Job& job, Coordinator& coordinator);
-// MGET and its kin: one message for each node.
-Steps each_key(Job& job);
 // BLPOP and its kin.
 Steps blocking(Job& job, Coordinator& coordinator);
 // XREAD's "$", and "+" at an empty stream, mean another entry each time that the command is sent. This puts the ID of
 // the stream's last entry in their place. It leaves other commands as they are. `failed`: the job has its answer.
 Steps pin_stream_positions(Job& job, bool& failed);
+
+// ---- on_each_key.cc ----
+// MGET and its kin.
+Steps each_key(Job& job, Coordinator& coordinator);
 
 // ---- on_spans.cc: as whole() and blocking(), for keys of several primaries ----
 Steps across(Job& job, Coordinator& coordinator);

@@ -39,6 +39,8 @@ namespace spanning {
 
 // ---- span_keys.cc: the command falls into commands for single keys ----
 Steps by_key(Span& span, const SpanCommand& c);
+// A DEL or UNLINK that is the span's only command. It takes more steps than by_key(), but no memory for the old values.
+Steps delete_at_commit(Span& span, const SpanCommand& c);
 Steps set_together(Span& span, const SpanCommand& c);
 Steps pop_first(Span& span, const SpanCommand& c);
 Steps read_streams(Span& span, const SpanCommand& c);

@@ -15,39 +15,41 @@ namespace {
 // With more, one round first finds the keys that exist.
 constexpr size_t kMostBlindPops = 2;
 
-// The commands for each group's keys, and their replies.
-struct Shares {
-  struct Share {
-    Slot slot;
-    std::vector<std::string_view> words;
-    std::string reply = {};
-  };
-  std::map<size_t, Share> by_group;
+// One command for each group. `width`: its arguments for each key.
+std::map<size_t, std::vector<std::string_view>> split_by_group(Span& span, const SpanCommand& c, std::string_view name,
+                                                               size_t width) {
+  std::map<size_t, std::vector<std::string_view>> commands;
+  for (size_t i = 0; i < c.keys.size(); ++i) {
+    std::vector<std::string_view>& words = commands.try_emplace(span.group_of(c.slot(i)), 1, name).first->second;
+    const Words own = c.args.subspan(c.keys[i].index, width);
+    words.insert(words.end(), own.begin(), own.end());
+  }
+  return commands;
+}
 
-  // `width`: the arguments of the new command for each key. With `options` at its end, it counts its keys too.
+// Adds the commands of split_by_group(), and holds their replies.
+struct Shares {
+  std::map<size_t, std::string> by_group;
+
+  // With `options` at its end, a command counts its keys too.
   Shares(Span& span, const SpanCommand& c, std::string_view name, size_t width, std::optional<Words> options = {}) {
-    for (size_t i = 0; i < c.keys.size(); ++i) {
-      Share& share = by_group.try_emplace(span.group_of(c.slot(i)), Share{c.slot(i), {name}}).first->second;
-      const Words words = c.args.subspan(c.keys[i].index, width);
-      share.words.insert(share.words.end(), words.begin(), words.end());
-    }
-    for (auto& [group, share] : by_group) {
-      std::vector<std::string_view> words = std::move(share.words);
+    for (auto& [group, words] : split_by_group(span, c, name, width)) {
+      const Slot slot = key_slot(words[1]);
       const std::string count = std::to_string((words.size() - 1) / width);
       if (options) words.insert(words.begin() + 1, count);
       if (options) words.insert(words.end(), options->begin(), options->end());
-      span.add(share.slot, words, &share.reply);
+      span.add(slot, words, &by_group[group]);
     }
   }
 
   // Empty: none.
   std::string_view error() const {
-    const auto failed = std::ranges::find_if(by_group, [](const auto& s) { return is_error_reply(s.second.reply); });
-    return failed != by_group.end() ? std::string_view(failed->second.reply) : "";
+    const auto failed = std::ranges::find_if(by_group, [](const auto& s) { return is_error_reply(s.second); });
+    return failed != by_group.end() ? std::string_view(failed->second) : "";
   }
   int64_t sum() const {
     int64_t total = 0;
-    for (const auto& [group, share] : by_group) total += resp::integer_of(share.reply);
+    for (const auto& [group, reply] : by_group) total += resp::integer_of(reply);
     return total;
   }
 };
@@ -109,15 +111,39 @@ Steps check_groups(Span& span, const SpanCommand& c, Scratch& scratch) {
 
 Steps by_key(Span& span, const SpanCommand& c) {
   if (lacks_value(c)) co_return;
-  const Shares shares(span, c, c.args[0], static_cast<size_t>(c.spec.key_step));
+  const auto width = static_cast<size_t>(c.spec.key_step);
+  // These commands go with the next step. A tentative MSET can fail only together with its transaction.
+  if (c.spec.fanout != commands::Fanout::kValues && (span.is_tentative() || c.spec.fanout != commands::Fanout::kOk)) {
+    const bool counts = c.spec.fanout != commands::Fanout::kOk;
+    c.reply = counts ? ":0\r\n" : "+OK\r\n";
+    for (const auto& [group, words] : split_by_group(span, c, c.args[0], width))
+      counts ? span.add_to_sum(key_slot(words[1]), words, c.reply) : span.add(key_slot(words[1]), words, nullptr);
+    co_return;
+  }
+  const Shares shares(span, c, c.args[0], width);
   co_await span.flush();
   if (!shares.error().empty()) co_return void(c.reply = shares.error());
-  if (c.spec.fanout != commands::Fanout::kValues)
-    co_return void(c.reply = c.spec.fanout == commands::Fanout::kOk ? "+OK\r\n" : fmt::format(":{}\r\n", shares.sum()));
+  if (c.spec.fanout == commands::Fanout::kOk) co_return void(c.reply = "+OK\r\n");
   std::map<size_t, resp::Elements> values;
-  for (const auto& [group, share] : shares.by_group) values.emplace(group, share.reply);
+  for (const auto& [group, reply] : shares.by_group) values.emplace(group, reply);
   c.reply = fmt::format("*{}\r\n", c.keys.size());
   for (size_t i = 0; i < c.keys.size(); ++i) c.reply += values.at(span.group_of(c.slot(i))).next();
+}
+
+Steps delete_at_commit(Span& span, const SpanCommand& c) {
+  c.reply = ":0\r\n";
+  auto by_group = split_by_group(span, c, "EXISTS", 1);
+  for (auto& [group, words] : by_group) {
+    std::sort(words.begin() + 1, words.end());
+    words.erase(std::unique(words.begin() + 1, words.end()), words.end());
+    span.add_to_sum(key_slot(words[1]), words, c.reply);
+  }
+  co_await span.flush();
+  for (auto& [group, words] : by_group) {
+    words[0] = c.args[0];
+    span.add(key_slot(words[1]), words, nullptr);
+  }
+  co_await span.flush_deferred();
 }
 
 Steps set_together(Span& span, const SpanCommand& c) {

@@ -21,6 +21,7 @@ commands::Caller caller_of(const Connection& c) {
           .router = c.router,
           .of_router = c.of_router,
           .peeks = c.peeks,
+          .wants_ages = c.wants_ages,
           .tls = c.tls,
           .ipv6 = c.ipv6,
           .listener = c.listener,

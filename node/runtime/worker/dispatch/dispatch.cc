@@ -144,7 +144,7 @@ Dispatched Dispatcher::run_dispatched(Connection& c, const Dispatch& d) {
         (d.flags & commands::kWrite) == 0 && node_.member_gate.is_active() && node_.lacks_replicas(worker_.config());
     c.durability.wrote |= has_effect(d.flags) && uses_.node_checks.disk_refusal().empty() && !lacks_members &&
                           worker_.routes().is_primary;
-    if (target.reach != commands::Reach::kSlot && spec.scope != commands::Scope::kEachKey) {
+    if (target.reach != commands::Reach::kSlot && spec.scope != commands::Scope::kEachKey && !c.transaction.part) {
       worker_.stats().commands[spec.id].cross_slot.add();
     }
   }

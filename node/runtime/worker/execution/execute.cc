@@ -26,6 +26,16 @@ bool must_not_grow(const CommandSpec& spec, const commands::Caller& caller) {
   return spec.has(commands::kDenyOom) && !caller.from_primary && is_memory_full();
 }
 
+// See Session::wants_ages.
+void write_commit_age(const locks::CommitTimes& times, const CommandSpec& spec, std::span<const std::string_view> args,
+                      resp::ReplyWriter& reply) {
+  if (spec.scope != commands::Scope::kEachKey) return;
+  if (const std::optional<Micros> age = times.age_for(args.subspan(1), monotonic_now())) {
+    reply.raw("%1\r\n");
+    reply.integer(age->count());
+  }
+}
+
 // Printable text stays as it is. Quotes and other bytes are escaped, as MONITOR and redis-cli show arguments.
 void append_escaped(std::string& out, std::string_view bytes) {
   constexpr char kHex[] = "0123456789abcdef";
@@ -83,6 +93,8 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
       worker_.stats().memory_refusals.add();
       writer.error(kNoRoomToWrite);
     } else {
+      if (caller.wants_ages) [[unlikely]]
+        write_commit_age(node_.locks.commit_times, spec, args, writer);
       spec.handler(context);
     }
   } catch (const ReplyTooLarge& reply) {

@@ -86,20 +86,21 @@ std::string_view OwnerSteps::carry_out(locks::LockId id, const std::function<Rul
     const auto is_here = [this](Slot slot) { return node_.workers.owner_of(slot) == worker_.index(); };
     if (!node_.exclusive.inside() && !std::ranges::all_of(lock->slots, is_here))
       return "TRYAGAIN The lock has further slots now";
+    if (ruling.writes == Ruling::Writes::kCommit) node_.locks.commit_times.note_commit(lock->slots, monotonic_now());
     if (lock->prepared) prepared = lock->prepared->writes;
     if (auto found = state.tentative.extract(id)) tentative = std::move(found.mapped());
     return {};
   });
   if (!error.empty() || !ruling.record) return error;
   worker_.log_batch().begin_unit(LogBatch::Wrap::kIfSeveral);
-  if (ruling.writes == Ruling::Writes::kCommit && tentative) {
+  const bool commits = ruling.writes == Ruling::Writes::kCommit;
+  if (commits && tentative && !tentative->has_deferred_writes) {
     locks::for_each_write(prepared ? *prepared : tentative->writes,
                           [this](Database db, auto request) { log(db, request); });
     uses_.executor.commit(*tentative);
-  } else if (ruling.writes == Ruling::Writes::kCommit) {
-    redo(*prepared);
-  } else if (tentative) {
-    node_.undo(*tentative);
+  } else {
+    if (tentative) node_.undo(*tentative);
+    if (commits) redo(prepared ? *prepared : tentative->writes);
   }
   if (ruling.is_logged)
     log(Database(), std::array<std::string_view, 2>{"PING", locks::print_commit_record(*ruling.record)});

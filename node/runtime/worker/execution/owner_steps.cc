@@ -6,6 +6,7 @@
 #include "node/base/clock.h"
 #include "node/base/random.h"
 #include "node/commands/numbers.h"
+#include "node/locks/writes.h"
 #include "node/rdb/dump.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/worker/execution/trial.h"
@@ -24,6 +25,13 @@ void rename_events(std::span<Tentative::Effect> effects, const Part& part) {
     effect.event_class = static_cast<uint32_t>(commands::parse_integer(event.substr(0, blank)).value_or(0));
     effect.text = event.substr(blank + 1);
   }
+}
+
+std::string defer_writes(const ExecJob& job, Database db, Tentative& tentative) {
+  if (tentative.writes.size() + job.part.bytes > kMostTentativeBytes) return std::string(kNoRoomForJournal);
+  for (const commands::QueuedCommand& q : job.queue) locks::append_write(tentative.writes, db, views_of(q));
+  tentative.has_deferred_writes = true;
+  return {};
 }
 
 }  // namespace
@@ -214,6 +222,7 @@ std::string OwnerSteps::run(const ExecJob& job, const commands::Caller& caller, 
   });
   if (tentative == nullptr) return std::string(commands::kLockEnded);
   if (part.step == Part::Step::kDecide) return std::string(decide(part));
+  if (part.detail == Part::kDeferred) return defer_writes(job, caller.db, *tentative);
   reply.array(2);
   const size_t earlier_effects = tentative->effects.size();
   if (std::string error = run_commands(job, *tentative, reply.buffer(), run_queue); !error.empty()) return error;

@@ -100,9 +100,13 @@ Refusal Locator::route_in_slot(const commands::Caller& caller, std::span<const s
 Refusal Locator::route_keys(const commands::Caller& caller, std::span<const std::string_view> keys, uint32_t flags) {
   if (keys.empty()) return {};
   if (caller.reach == commands::Reach::kSlot) return route_in_slot(caller, keys, flags);
-  const auto is_served = [&](const std::string_view& key) { return !route_in_slot(caller, {&key, 1}, flags); };
-  return std::ranges::all_of(keys, is_served) ? Refusal()
-                                              : Refusal::of(*worker_.routes().view, routing::TryAgain{}, {});
+  for (const std::string_view& key : keys) {
+    Refusal refusal = route_in_slot(caller, {&key, 1}, flags);
+    // ASK tells a coordinator that the slot moves key by key, and cannot be locked.
+    if (caller.lock != 0 && refusal.text.starts_with("ASK ")) return refusal;
+    if (refusal) return Refusal::of(*worker_.routes().view, routing::TryAgain{}, {});
+  }
+  return {};
 }
 
 void Locator::collect_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args,
