@@ -189,7 +189,7 @@ def memory(_):
 def over_primaries(options, rows):
     with servers_of(3, 1) as servers, contextlib.ExitStack() as stack:
         before = []
-        if options.before and "one_primary" in rows:
+        if options.before and {"one_primary", "ten_keys"} & set(rows):
             former = Kind(GUCCHO.name, os.path.abspath(f"{options.before}/guccho-node"), GUCCHO.directives)
             before = stack.enter_context(servers_of(3, 1, kinds=[former] * 6))
         Transactions(options, servers, before).run(rows)
@@ -202,7 +202,7 @@ def main():
                         help="`transactions` stands for all the rows after it")
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--scale", type=float, default=1.0, help="of the keys that SCAN walks, of jobs and of transactions")
-    parser.add_argument("--before", metavar="DIR", help="a folder with the guccho-node of a former build, for one_primary")
+    parser.add_argument("--before", metavar="DIR", help="a folder with the guccho-node of a former build, for two rows")
     options = parser.parse_args()
     if options.before and not os.access(f"{options.before}/guccho-node", os.X_OK):
         parser.error(f"there is no program {options.before}/guccho-node")

@@ -41,6 +41,19 @@ class Primaries(RouterCase):
             self.expect(False, ("SET", FAR, "data"), command)
         self.expect(False, ("LPUSH", FAR, 1), ("RPUSH", FAR, 1), ("RPUSH", NEAR, 1))
 
+    def test_a_release_follows_earlier_writes_and_reads(self):
+        for take, earlier, release in ((("SET", NEAR, 1), ("SET", FAR, 1), ("DEL", NEAR)),
+                                       (("SET", NEAR, 1), ("GET", FAR), ("GETDEL", NEAR)),
+                                       (("ZADD", NEAR, 1, "me"), ("INCR", FAR), ("ZREM", NEAR, "me"))):
+            self.client.call(*take)
+            self.far.freeze()
+            try:
+                self.client.send(encode(*earlier) + encode(*release))
+                hold(lambda: self.near.call("EXISTS", NEAR), 0.1, f"{release} waits")
+            finally:
+                self.far.thaw()
+            self.assertIn([self.client.read() for _ in range(2)][1], (1, b"1"))
+
     def test_other_commands_and_runs_of_one_command_do_not_wait(self):
         self.expect(True, ("SET", FAR, 1), ("GET", FAR), ("SET", NEAR, 1))
         self.expect(True, ("RPUSH", FAR, 1), ("HSET", NEAR, "field", 1))

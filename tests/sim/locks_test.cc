@@ -1,6 +1,7 @@
 // The locks of transactions over several primaries: many seeds, and the rules that no seed reaches.
 #include <gtest/gtest.h>
 
+#include "node/locks/commit_times.h"
 #include "node/locks/record.h"
 #include "tests/sim/lock_world.h"
 
@@ -35,6 +36,47 @@ TEST(LockSimulation, NobodyWaitsInACycleOrStarves) {
 
 TEST(LockSimulation, AllGoOnBesideFrozenCoordinatorsAndLateRequests) {
   play_lock_seeds(true);
+}
+
+TEST(LockQueue, APrimaryLockTakesItsTurnAndIsSharedWithReads) {
+  using locks::Verdict;
+  const auto table = std::make_unique<locks::LockTable>();
+  const locks::Request whole{
+      .kind = locks::Request::Kind::kLock, .waiter = {1}, .slots = {Slot(0)}, .all = true, .lock = 8};
+  const locks::Request earlier{.waiter = {2}, .slots = {Slot(1)}};
+  const locks::Request later{.kind = locks::Request::Kind::kLock, .waiter = {3}, .slots = {Slot(2)}};
+  table->add(7, {.coordinator = {}, .slots = {Slot(1)}});
+  for (const locks::Request& request : {earlier, whole, later})
+    EXPECT_EQ(table->admit(request, Instant()), Verdict::kWait);
+  table->release(7, Instant());
+  for (const locks::Request& request : {earlier, whole}) {
+    EXPECT_EQ(table->take_woken(), std::vector{request.waiter});
+    EXPECT_EQ(table->admit(request, Instant()), Verdict::kGo);
+  }
+  table->add(8, {.coordinator = {}, .slots = {Slot(0)}});
+  table->widen(8);
+  table->take_woken();
+  EXPECT_EQ(table->admit(later, Instant()), Verdict::kWait);
+  EXPECT_EQ(table->admit(earlier, Instant()), Verdict::kWait);
+  EXPECT_EQ(table->admit({.waiter = {4}, .slots = {Slot(1)}, .only_reads = true}, Instant()), Verdict::kGo);
+  EXPECT_EQ(table->admit({.waiter = {4}, .slots = {Slot(0)}, .only_reads = true}, Instant()), Verdict::kWait);
+  table->narrow(8, Instant());
+  EXPECT_EQ(table->take_woken(), (std::vector{later.waiter, earlier.waiter}));
+}
+
+TEST(CommitTimes, OnlyACommitWithinTheReadCounts) {
+  using locks::CommitTimes;
+  const auto times = std::make_unique<CommitTimes>();
+  const Instant commit{std::chrono::hours(1)};
+  const std::array<std::string_view, 2> keys = {"a", "b"};
+  times->note_commit(std::array{key_slot("b")}, commit);
+  EXPECT_EQ(times->age_for(keys, commit + Millis(5)), Millis(5));
+  EXPECT_EQ(times->age_for(std::span(keys).first(1), commit + Millis(5)), std::nullopt);
+  times->note_new_slots(commit + Millis(4));
+  EXPECT_EQ(times->age_for(std::span(keys).first(1), commit + Millis(5)), Millis(1));
+  EXPECT_TRUE(CommitTimes::precedes_read(Millis(5), Millis(3)));
+  EXPECT_FALSE(CommitTimes::precedes_read(Millis(5), Millis(5)));
+  EXPECT_FALSE(CommitTimes::precedes_read(std::nullopt, CommitTimes::kOldestTold));
 }
 
 TEST(LockQueue, AFurtherLockOfARunningTransactionGoesFirst) {

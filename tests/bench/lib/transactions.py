@@ -20,9 +20,10 @@ from .multi import multi_micros, multi_rate
 
 TEN_CALLS = "for i = 1, 5 do redis.call('INCR', KEYS[1]) redis.call('INCR', KEYS[2]) end"
 SETEX_ALL = "for _, key in ipairs(KEYS) do redis.call('SETEX', key, 3600, 'value') end return #KEYS"
+PURGE = "local n = 0 for _, key in ipairs(redis.call('KEYS', KEYS[1] .. '*')) do n = n + redis.call('DEL', key) end return n"
 BULLMQ = Path(__file__).with_name("bullmq.mjs")
 TIMEOUT_SECONDS = 120
-ROWS = ("shared_multi", "shared_script", "long_script", "bullmq", "sinter", "span_multi", "one_primary")
+ROWS = ("shared_multi", "shared_script", "long_script", "bullmq", "purge", "sinter", "span_multi", "ten_keys", "one_primary")
 
 
 def at_most(bound: float) -> Goal:
@@ -105,6 +106,43 @@ class Transactions:
             return float(done.stdout.split()[-1]) * 1e3
 
         yield self._ratio("bullmq", at_most(3), "ms", {"no tag": lambda: millis("bull"), "a tag": lambda: millis("{bull}")})
+        yield self._untagged_cpu("bullmq_cpu", at_most(4),
+                                 lambda prefix: cpu_micros(pids(self._servers), 1, lambda: millis(prefix)))
+
+    def _untagged_cpu(self, name: str, goal: Goal, micros: Callable[[str], float]) -> Result:
+        return self._ratio(name, goal, "ms of CPU", {"no tag": lambda: micros("q") / 1e3, "a tag": lambda: micros("{q}") / 1e3})
+
+    def purge(self) -> Iterator[Result]:
+        count = self._scaled(50_000)
+
+        def micros(prefix: str) -> float:
+            load(self._port, [*(("SET", f"{prefix}:{number}", 1) for number in range(count)), ("WAIT", 1, 0)])
+            with Connection(self._port, timeout=TIMEOUT_SECONDS) as client:
+                def delete() -> None:
+                    if (replies := client.pipeline([("EVAL", PURGE, 1, prefix), ("WAIT", 1, 0)])) != [count, 1]:
+                        raise BenchmarkFailed(replies)
+                return cpu_micros(pids(self._servers), 1, delete)
+
+        yield self._untagged_cpu("purge", at_most(5), micros)
+
+    def ten_keys(self) -> Iterator[Result]:
+        """Against `router-atomic-commands no`, and that against the build of --before."""
+        count = self._scaled(10_000)
+
+        def micros(servers: Sequence[Server], command: list[object], atomic: str) -> float:
+            if atomic:
+                load(self._port, [("CONFIG", "SET", "router-atomic-commands", atomic)])
+            return cpu_micros(pids(servers), count, lambda: benchmark(servers[5].router_port, command, pipeline=1,
+                                                                      operations=count, keys=100_000))
+
+        for name, goal, values in (("mget", 1.15, []), ("mset", 3, ["x" * 16]), ("del", 3, [])):
+            command: list[object] = [name, *["key:__rand_int__", *values] * 10]
+            atomic, cheap = (functools.partial(micros, self._servers, command, mode) for mode in ("yes", "no"))
+            yield self._ratio(f"{name}_10", at_most(goal), "µs of CPU", {"atomic": atomic, "not atomic": cheap})
+            if self._before:
+                yield self._ratio(f"{name}_10_cache", at_most(1.05), "µs of CPU",
+                                  {"not atomic": cheap, BEFORE: functools.partial(micros, self._before, command, "")})
+        load(self._port, [("CONFIG", "SET", "router-atomic-commands", "yes")])
 
     def sinter(self) -> Iterator[Result]:
         load(self._port, [("SADD", A, "member:1", "stranger"),

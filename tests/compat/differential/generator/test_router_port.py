@@ -32,7 +32,7 @@ UNDER_FAULTS = {
 }
 # What a cluster of several primaries refuses. This list may only shrink.
 REFUSALS = {
-    rb"^-(CROSSSLOT|ERR SWAPDB) .*one primary": "SWAPDB, and writes to all data in MULTI or a script",
+    rb"^-(CROSSSLOT|ERR SWAPDB) .*one primary": "SWAPDB, and WAIT or a change of functions in MULTI",
 }
 
 
