@@ -10,6 +10,27 @@
 #include "node/resp/writer.h"
 
 namespace guccho::persistence {
+namespace {
+
+struct OpenPart {
+  files::Readable file;
+  int64_t offset;
+};
+
+// The parts from the one that has `fork`. Returns nullopt if a listed file is gone.
+std::optional<std::vector<OpenPart>> open_parts(const AofNames& aof, const Manifest& manifest, int64_t fork) {
+  std::vector<OpenPart> parts;
+  for (const Manifest::Entry& entry : manifest.parts) {
+    Result<files::Readable> file = files::open_for_reading(aof.path(entry.name));
+    if (!file) return std::nullopt;
+    const std::optional<Mark> mark = read_mark_line(*file);
+    if (!mark || mark->offset <= fork) parts.clear();
+    if (mark) parts.push_back({std::move(*file), mark->offset});
+  }
+  return parts;
+}
+
+}  // namespace
 
 void TailFile::command(uint64_t /*position*/, std::span<const std::string_view> args) {
   if (commands::is_log_note(args)) return;
@@ -46,22 +67,18 @@ Result<bool> TailFile::take_from(const oplog::ReplicationLog& log, int64_t fork)
 }
 
 Result<bool> TailFile::take_from(const AofNames& aof, int64_t fork) {
-  const Result<std::optional<Manifest>> manifest = read_manifest(aof);
-  if (!manifest || !*manifest) return false;
-  struct Part {
-    files::Readable file;
-    int64_t offset;
-  };
-  // A rewrite may remove the files meanwhile, so they are all opened first.
-  std::vector<Part> parts;
-  for (const Manifest::Entry& entry : (*manifest)->parts) {
-    Result<files::Readable> file = files::open_for_reading(aof.path(entry.name));
-    const std::optional<Mark> mark = file ? read_mark_line(*file) : std::nullopt;
-    if (!mark || mark->offset <= fork) parts.clear();
-    if (mark) parts.push_back({std::move(*file), mark->offset});
+  // The writer replaces an empty part at each change of the mark, and a rewrite replaces all. It removes a file only
+  // after a new manifest is in place.
+  constexpr int kMostManifests = 8;
+  std::optional<std::vector<OpenPart>> parts;
+  for (int reads = 0; !parts && reads < kMostManifests; ++reads) {
+    const Result<std::optional<Manifest>> manifest = read_manifest(aof);
+    if (!manifest || !*manifest) return false;
+    between_();
+    parts = open_parts(aof, **manifest, fork);
   }
-  if (parts.empty() || parts.front().offset > fork) return false;
-  for (const Part& part : parts) {
+  if (!parts || parts->empty() || parts->front().offset > fork) return false;
+  for (const OpenPart& part : *parts) {
     const Result<Replayed> copied = replay_from(part.file, std::max<int64_t>(fork - part.offset, 0), *this);
     if (!copied) return fail(copied.error().text);
   }

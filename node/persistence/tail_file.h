@@ -16,7 +16,7 @@ namespace guccho::persistence {
 
 class TailFile final : private dataset::LoadTarget {
  public:
-  // `between` is called after each chunk that was read.
+  // `between` is called after each manifest or chunk that was read.
   TailFile(files::Disk& disk, const std::string& directory, std::function<void()> between)
       : file_(disk, directory, "temp-tail"), between_(std::move(between)) {}
 
