@@ -50,6 +50,7 @@ struct Block {
   Millis timeout{0};                       // 0: for ever
   bool null_array = true;                  // answered when the time is up: a null array, else a null
   bool when_gone = false;                  // run again also when a key is deleted or becomes another type (XREADGROUP)
+  bool polls = false;                      // run again also `hz` times a second, since time alone may serve it
   // What runs again, if it is not the request as it was sent: with what it meant by the moment of its first run made
   // explicit (XREAD's $). As many arguments.
   std::span<const std::string_view> request = {};

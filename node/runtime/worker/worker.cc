@@ -326,6 +326,7 @@ void Worker::periodic() {
   node_.host.watch_files();
   if (!node_.loading()) eviction_.watch_memory();
   defragmenter_.watch_fragmentation();
+  blocked_.touch_polled();
   watches_.sweep(kSweepBudget);
   tracker_.trim_table();
   router_->step();

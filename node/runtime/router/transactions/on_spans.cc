@@ -81,7 +81,10 @@ Steps find_positions(Span& span, const SpanCommand& c, bool stands_in_line, std:
 std::vector<std::string_view> peek_command(const SpanCommand& c, bool stands_in_line) {
   if (c.spec.spanning != commands::Spanning::kStreams) return {c.spec.group == "list" ? "BLPOP" : "BZPOPMIN"};
   if (!stands_in_line) return {"XREAD", "COUNT", "1", "BLOCK", Peeks::kMillis, "STREAMS"};
-  return {"XREADGROUP", "GROUP", *stream_option(c, "group"), "peek", "BLOCK", Peeks::kMillis, "STREAMS"};
+  std::vector<std::string_view> words{"XREADGROUP",   "GROUP",  *stream_option(c, "group"), "peek", "BLOCK",
+                                      Peeks::kMillis, "STREAMS"};
+  if (const std::string_view* idle = stream_option(c, "claim")) words.insert(words.end() - 1, {"CLAIM", *idle});
+  return words;
 }
 
 // One for each owner. `ids` is empty unless the keys are streams.

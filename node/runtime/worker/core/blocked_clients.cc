@@ -21,6 +21,7 @@ BlockedClients::Ticket BlockedClients::add(BlockedCommand command) {
     if (command.when_gone && k.when_gone++ == 0) ++keys_when_gone_;
   }
   if (command.deadline != 0) deadlines_.emplace(command.deadline, ticket);
+  if (command.polls) polling_.insert(ticket);
   clients_[command.place.client] = ticket;
   waiting_.emplace(ticket, std::move(command));
   return ticket;
@@ -46,6 +47,7 @@ BlockedCommand BlockedClients::remove(Ticket ticket) {
     if (it->second.waiters.empty()) keys_.erase(it);
   }
   if (command.deadline != 0) deadlines_.erase({command.deadline, ticket});
+  polling_.erase(ticket);
   clients_.erase(command.place.client);
   if (command.is_stand_in || command.caller.peeks) --uncounted_;
   return command;
@@ -75,6 +77,12 @@ void BlockedClients::touch(std::string_view key) {
 void BlockedClients::touch_all() {
   for (auto& [name, key] : keys_) {
     if (!std::exchange(key.ready, true)) ready_.push_back(name);
+  }
+}
+
+void BlockedClients::touch_polled() {
+  for (const Ticket ticket : polling_) {
+    for (const std::string& key : waiting_.at(ticket).keys) touch(key);
   }
 }
 

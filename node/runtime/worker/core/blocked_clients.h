@@ -47,6 +47,7 @@ struct BlockedCommand {
   store::Type type{};
   bool null_array = true;
   bool when_gone = false;
+  bool polls = false;
   // Its keys are of several workers. It waits at its connection's worker, and a stand-in without arguments and deadline
   // waits at each of the others.
   bool needs_section = false;
@@ -86,6 +87,8 @@ class BlockedClients {
   void touch(std::string_view key);
   // All keys may have.
   void touch_all();
+  // See commands::Block::polls.
+  void touch_polled();
   bool has_ready() const { return !ready_.empty(); }
   // The key that was touched first; has_ready() must be true.
   std::string take_ready();
@@ -117,6 +120,7 @@ class BlockedClients {
   std::unordered_set<uint64_t> ended_;
   std::unordered_map<std::string, Key, store::NameHash, std::equal_to<>> keys_;
   std::set<std::pair<uint64_t, Ticket>> deadlines_;
+  std::set<Ticket> polling_;
   std::vector<std::string> ready_;
   size_t first_ready_ = 0;  // of ready_, those before it were taken
 };

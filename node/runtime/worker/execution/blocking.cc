@@ -114,6 +114,7 @@ void Blocking::place_stand_ins(BlockedCommand& command) {
                                         .keys = std::move(keys[i]),
                                         .type = command.type,
                                         .when_gone = command.when_gone,
+                                        .polls = command.polls,
                                         .needs_section = true,
                                         .is_stand_in = true,
                                         .since = command.since});
@@ -158,6 +159,7 @@ void Blocking::block(const commands::Context& context, const commands::Block& bl
   command.type = block.type;
   command.null_array = block.null_array;
   command.when_gone = block.when_gone;
+  command.polls = block.polls;
   command.since = nanos_now();
   // A deadline further away than the clock reaches is none.
   constexpr uint64_t kNanosPerMilli = 1'000'000;

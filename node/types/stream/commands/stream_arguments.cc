@@ -259,8 +259,8 @@ void no_such_group(Context& c, std::string_view key, std::string_view group, std
   c.reply.error(text);
 }
 
-void reply_stream_entry(resp::ReplyWriter& reply, const store::StreamEntry& entry) {
-  reply.array(2);
+void reply_stream_entry(resp::ReplyWriter& reply, const store::StreamEntry& entry, size_t more) {
+  reply.array(2 + more);
   reply_stream_id(reply, entry.id);
   reply.array(entry.field_count() * 2);
   entry.for_each_field([&reply](const store::ListpackElement& field, const store::ListpackElement& value) {

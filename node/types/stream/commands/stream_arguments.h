@@ -73,7 +73,8 @@ bool is_stream_or_missing(Context& c, const store::Entry* entry);
 void no_such_group(Context& c, std::string_view key, std::string_view group, std::string_view rest = {});
 
 // [id, [field, value, ...]]
-void reply_stream_entry(resp::ReplyWriter& reply, const store::StreamEntry& entry);
+// The caller adds `more` elements to the entry's array.
+void reply_stream_entry(resp::ReplyWriter& reply, const store::StreamEntry& entry, size_t more = 0);
 // An array of entries, at most `count` (0: any number).
 void reply_stream_range(resp::ReplyWriter& reply, const store::Stream& stream, const store::StreamId& first,
                         const store::StreamId& last, store::StreamWalk::Direction direction, uint64_t count);

@@ -32,6 +32,7 @@ constexpr StreamId kUndelivered = StreamId::max();
 struct Options {
   std::optional<Millis> block;
   uint64_t count = 0;  // 0: any number
+  std::optional<Millis> claim;  // the least idle time of the pending entries that it takes over
   bool no_ack = false;
   std::string_view group;
   std::string_view consumer;
@@ -48,7 +49,17 @@ struct Source {
   StreamGroup* group = nullptr;
 };
 
-// BLOCK, COUNT and STREAMS, and for XREADGROUP also GROUP and NOACK. False after an error reply.
+// Returns nullopt after replying with an error.
+std::optional<Millis> read_claim(Context& c, bool grouped, std::string_view text) {
+  const std::optional<int64_t> idle = parse_integer(text);
+  if (grouped && idle >= 0) return Millis(*idle);
+  c.reply.error(!grouped ? "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead."
+                : idle   ? "ERR min-idle-time must be a positive integer"
+                         : "ERR min-idle-time is not an integer or out of range");
+  return std::nullopt;
+}
+
+// BLOCK, COUNT and STREAMS, and for XREADGROUP also GROUP, CLAIM and NOACK. False after an error reply.
 bool read_options(Context& c, bool grouped, Options& options) {
   for (size_t i = 1; i < c.argc(); ++i) {
     const std::string_view option = c.arg(i);
@@ -60,6 +71,9 @@ bool read_options(Context& c, bool grouped, Options& options) {
       const auto count = read_integer(c, c.arg(++i));
       if (!count) return false;
       options.count = static_cast<uint64_t>(std::max<int64_t>(*count, 0));
+    } else if (more >= 1 && equals_ignore_case("claim", option)) {
+      options.claim = read_claim(c, grouped, c.arg(++i));
+      if (!options.claim) return false;
     } else if (more >= 1 && equals_ignore_case("streams", option)) {
       options.streams_at = i + 1;
       options.streams = more / 2;
@@ -165,7 +179,8 @@ void block(Context& c, const Options& options, std::span<const Source> sources) 
                    .type = store::Type::kStream,
                    .timeout = *options.block,
                    .null_array = true,
-                   .when_gone = options.has_group};
+                   .when_gone = options.has_group,
+                   .polls = options.claim.has_value()};
   if (options.has_group) return c.block(wait);
   RewrittenRequest request(c.args);
   std::vector<StreamIdText> texts(sources.size());
@@ -179,14 +194,33 @@ void block(Context& c, const Options& options, std::span<const Source> sources) 
 
 // ---- XREADGROUP ----
 
+// The pending entries that CLAIM takes, with the longest idle time first. Deleted entries stay pending, as in Redis.
+std::vector<std::pair<UnixMillis, StreamId>> find_idle(const Context& c, const Options& options, const Source& source) {
+  std::vector<std::pair<UnixMillis, StreamId>> heap;
+  if (!options.claim || source.after != kUndelivered) return heap;
+  for (auto at = source.group->pending().at_or_after(StreamId::min()); at; at.next()) {
+    const std::pair<UnixMillis, StreamId> found(StreamGroup::entry(at)->delivered, at.id());
+    const bool is_full = options.count != 0 && heap.size() == options.count;
+    if (c.now - found.first < *options.claim || (is_full && heap.front() < found)) continue;
+    if (StreamEntry entry; !StreamWalk(*source.stream, at.id(), at.id()).next(entry)) continue;
+    heap.push_back(found);
+    std::ranges::push_heap(heap);
+    if (!is_full) continue;
+    std::ranges::pop_heap(heap);
+    heap.pop_back();
+  }
+  std::ranges::sort_heap(heap);
+  return heap;
+}
+
 class GroupRead {
  public:
   GroupRead(Context& c, const Options& options, Source& source, StreamConsumer& consumer, Stream& stream,
             SlabAllocator& alloc)
       : c_(c), options_(options), source_(source), consumer_(consumer), stream_(stream), alloc_(alloc) {}
 
-  // What the group was not given yet.
-  void read_new() {
+  // The entries of find_idle(), and then what the group was not given yet.
+  void read_new(std::span<const std::pair<UnixMillis, StreamId>> idle) {
     StreamGroup& group = *source_.group;
     StreamId from = group.last_id;
     from.increment();
@@ -194,9 +228,10 @@ class GroupRead {
     StreamWalk walk(stream_, from, StreamId::max());
     StreamEntry entry;
     uint64_t found = 0;
+    for (; found < idle.size() && wants_more(found, mark); ++found) claim(idle[found].second);
     while (wants_more(found, mark) && walk.next(entry)) {
       stream_.advance(group, entry.id);
-      reply_stream_entry(c_.reply, entry);
+      reply_entry(entry, {.delivered = c_.now});
       if (!options_.no_ack) deliver(entry.id);
       ++found;
     }
@@ -241,11 +276,28 @@ class GroupRead {
     return fits(c_, next_question_);
   }
 
+  // With CLAIM, the idle time and the earlier deliveries follow the fields.
+  void reply_entry(const StreamEntry& entry, const PendingEntry& before) {
+    reply_stream_entry(c_.reply, entry, options_.claim ? 2 : 0);
+    if (!options_.claim) return;
+    c_.reply.integer((c_.now - before.delivered).count());
+    c_.reply.integer(static_cast<int64_t>(before.deliveries));
+  }
+
+  void claim(const StreamId& id) {
+    const PendingEntry before = *source_.group->find(id);
+    StreamWalk walk(stream_, id, id);
+    StreamEntry entry;
+    walk.next(entry);
+    reply_entry(entry, before);
+    deliver(id, before.deliveries + 1);
+  }
+
   // The id may be pending already, when XGROUP SETID took the group back: then it changes hands.
-  void deliver(const StreamId& id) {
+  void deliver(const StreamId& id, uint64_t deliveries = 1) {
     PendingEntry& pending = *source_.group->assign(id, &consumer_, alloc_);
     pending.delivered = c_.now;
-    pending.deliveries = 1;
+    pending.deliveries = deliveries;
     consumer_.active = c_.now;
     replicate_claim(c_, source_.key.bytes, *source_.group, id, pending);
   }
@@ -268,17 +320,19 @@ bool serve(Context& c, const Options& options, Source& source) {
   return source.stream.change([&](Stream& stream, SlabAllocator& alloc) {
     StreamConsumer* consumer = touch_consumer(c, source.key, *source.group, options.consumer, alloc);
     const bool history = source.after != kUndelivered;
-    if (!history && !has_new(source)) return false;
+    const auto idle = find_idle(c, options, source);
+    if (!history && !has_new(source) && idle.empty()) return false;
     reply_stream_name(c, source.key.bytes);
     store::journal_group(source.group->name(), source.group);
     GroupRead read(c, options, source, *consumer, stream, alloc);
-    history ? read.read_history() : read.read_new();
+    history ? read.read_history() : read.read_new(idle);
     return true;
   });
 }
 
 void peek(Context& c, const Options& options, std::span<const Source> sources) {
-  const auto first = std::ranges::find_if(sources, has_new);
+  const auto serves = [&](const Source& source) { return has_new(source) || !find_idle(c, options, source).empty(); };
+  const auto first = std::ranges::find_if(sources, serves);
   if (first != sources.end() && c.answer_peek({&first->key.bytes, 1})) return;
   options.block && c.may_block() ? block(c, options, sources) : c.reply.null_array();
 }

@@ -392,7 +392,8 @@ constexpr CommandSpec kStreamRecords[] = {
                       "other side when XREADGROUP blocks, XADD will pay the O(N) time in order to serve the N clients "
                       "blocked on the stream getting new data.",
         .arguments = "group_consumer/block=GROUP{group/string consumer/string} count/integer=COUNT? "
-                     "milliseconds/integer=BLOCK? noack/pure-token=NOACK? streams/block=STREAMS{key/key#0* id/string*}",
+                     "milliseconds/integer=BLOCK? min-idle-time/integer=CLAIM? noack/pure-token=NOACK? "
+                     "streams/block=STREAMS{key/key#0* id/string*}",
     },
     {
         .name = "xrevrange",
