@@ -149,6 +149,7 @@ struct Session {
   std::string name;          // CLIENT SETNAME
   std::string library_name;  // CLIENT SETINFO
   std::string library_version;
+  std::string sentinel_name;  // of the primary that it has last asked SENTINEL for
   std::shared_ptr<const acl::User> user;  // null: not a client of ours, may do everything
   std::string address;                    // "ip:port" of the client
   std::string local_address;
@@ -158,6 +159,7 @@ struct Session {
   ReplyMode reply_mode = ReplyMode::kOn;
   bool sent_anyhow = false;  // the command that runs answered by messages, which CLIENT REPLY does not hold back
   bool authenticated = false;
+  bool gave_sentinel_password = false;  // see connection/sentinel.h
   bool readonly = false;
   bool asking = false;  // for the next command only
   bool no_evict = false;

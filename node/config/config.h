@@ -130,6 +130,10 @@ struct Config {
   bool router_retry_writes = true;
   bool router_span_primaries = true;
   bool router_atomic_commands = true;
+  std::string sentinel_names = "mymaster";
+  std::string sentinel_host;
+  uint16_t sentinel_port = 0;
+  std::string sentinel_password;
   Acknowledge acknowledge = Acknowledge::kPrimary;
   bool linearizable_reads = false;
   ReadFrom router_read_from = ReadFrom::kPrimary;

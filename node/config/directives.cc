@@ -119,6 +119,12 @@ constexpr Directive kDirectives[] = {
         "pipeline-order", kPlain, "slot, wakeups, strict",
         "which commands of a pipeline wait for earlier ones of other slots: "
         "none, those that delete or can wake a client, or all"),
+    text<&Config::sentinel_names>("sentinel-names", kPlain, "the names that SENTINEL MASTERS lists, with commas between"),
+    text<&Config::sentinel_host>("sentinel-host", kPlain, "host that clients of Sentinel are told; empty: the socket's"),
+    number<&Config::sentinel_port>("sentinel-port", kPlain, 0, kPort,
+                                   "port that clients of Sentinel are told; 0: the socket's"),
+    text<&Config::sentinel_password>("sentinel-password", kSensitive,
+                                     "a password that allows only Sentinel's commands; nopass: they need none"),
     text<&Config::unixsocket>("unixsocket", kImmutable, "path of a Unix socket to listen on, relative to dir"),
     special("unixsocketperm", Kind::kOctal, kImmutable, fields::read_file_mode, fields::print_file_mode,
             "file mode of the Unix socket; 0: as the umask says", 0, 0777),

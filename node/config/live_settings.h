@@ -40,6 +40,9 @@ struct TlsIdentity {
 enum class BusTls : uint8_t { kAccepted, kDialled, kRequired };
 
 // A further port for clients.
+// In the AddressBook, it stands for a host name at a listener whose one address leads to all nodes.
+inline constexpr const char* kAllNodes = "*";
+
 struct ListenerPort {
   uint16_t port = 0;
   bool router = false;

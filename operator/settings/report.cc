@@ -80,7 +80,7 @@ std::set<int> shards_without_address(const SettingsRecord& stored, const Setting
   std::set<int> out;
   for (const auto& [port, nodes] : stored.live.addresses) {
     for (const auto& [place, host_name] : sources.host_names) {
-      if (!nodes.contains(host_name)) out.insert(place.shard);
+      if (!nodes.contains(host_name) && !nodes.contains(config::kAllNodes)) out.insert(place.shard);
     }
   }
   return out;

@@ -5,6 +5,7 @@
 #include "node/cluster/view.h"
 #include "node/commands/connection/client_text.h"
 #include "node/commands/connection/handlers.h"
+#include "node/commands/connection/sentinel.h"
 #include "node/commands/connection/subscriptions.h"
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
@@ -19,6 +20,10 @@ constexpr std::string_view kWrongPassword = "WRONGPASS invalid username-password
 // Logs in, or leaves the connection as it was.
 bool authenticate(Context& c, std::string_view user, std::string_view password) {
   acl::UserRef known = c.host.acl.users()->authenticate(user, password);
+  if (known == nullptr && c.session->router && is_sentinel_password(c.config, password)) {
+    c.session->gave_sentinel_password = true;
+    return true;
+  }
   if (known == nullptr) {
     c.host.acl.note_denial(*c.session, {.reason = acl::Denial::kAuth,
                                     .context = c.caller.in_exec ? acl::LogContext::kMulti : acl::LogContext::kTopLevel,
@@ -120,7 +125,8 @@ void echo(Context& c) {
 
 void auth(Context& c) {
   if (c.argc() > 3) return c.syntax_error();
-  if (c.argc() == 2 && c.host.acl.users()->default_user()->no_password()) {
+  if (c.argc() == 2 && c.host.acl.users()->default_user()->no_password() &&
+      !(c.session->router && is_sentinel_password(c.config, c.arg(1)))) {
     return c.reply.error(
         "ERR AUTH <password> called without any password configured for the default user. Are you sure your "
         "configuration is correct?");
@@ -134,7 +140,7 @@ void hello(Context& c) {
   HelloOptions o;
   if (!parse_hello(c, o)) return;
   if (o.has_login && !authenticate(c, o.user, o.password)) return c.reply.error(kWrongPassword);
-  if (!c.session->authenticated) {
+  if (!c.session->authenticated && !is_sentinel_guest(*c.session, c.config)) {
     return c.reply.error(
         "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> "
         "<pass> option can be used to authenticate the client and select the RESP protocol version at the same time");
@@ -161,7 +167,7 @@ void reset(Context& c) {
   s.resp = resp::Version::kResp2;
   s.reply_mode = ReplyMode::kOn;
   s.maintenance = Maintenance::kOff;
-  s.readonly = s.asking = s.no_evict = s.no_touch = false;
+  s.readonly = s.asking = s.no_evict = s.no_touch = s.gave_sentinel_password = false;
   c.reply.simple("RESET");
 }
 

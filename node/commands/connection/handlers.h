@@ -50,6 +50,7 @@ void pubsub_shardnumsub(Context& c);
 void punsubscribe(Context& c);
 void quit(Context& c);
 void reset(Context& c);
+void sentinel(Context& c);
 void spublish(Context& c);
 void ssubscribe(Context& c);
 void subscribe(Context& c);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "node/commands/connection/handlers.h"
+#include "node/commands/connection/sentinel.h"
 #include "node/commands/permission.h"
 #include "node/commands/text.h"
 #include "node/routing/cross_slot.h"
@@ -190,7 +191,7 @@ Procedure Router::preparation(const Connection& c, const CommandSpec& spec, std:
     const bool is_counted = receivers_asked(c.id, args[1]) || worker_.node().bus_outbox.is_informed(upstreams_.now());
     return is_counted ? nullptr : with_state(procedures::count_receivers, receivers_);
   }
-  const bool subscribes = spec.preparation == Preparation::kOpenRelay;
+  const bool subscribes = spec.preparation == Preparation::kOpenRelay && c.authenticated;
   return subscribes && !Relay::topics_of(spec, args).empty() ? with_state(procedures::open_relay, relay_) : nullptr;
 }
 
@@ -420,7 +421,7 @@ void Router::step() {
   const bool inquiry_ended = upstreams_.inquiries().take_ended();
   if (upstreams_.now() < next_tick_ && view.version == seen_view_ && !inquiry_ended) return;
   next_tick_ = upstreams_.now() + kTick;
-  seen_view_ = view.version;
+  if (std::exchange(seen_view_, view.version) != view.version) tell_sentinel_clients(view);
   upstreams_.check();
   jobs_.step();
   lanes_.step();
@@ -433,6 +434,16 @@ void Router::step() {
            jobs_.of_client(entry.first) == nullptr;
   });
   if (worker_.index() == 0 && worker_.config().router_port != 0) script_copier_.step(view);
+}
+
+// Some of them keep the address of a node that is gone until they hear of another one.
+void Router::tell_sentinel_clients(const cluster::View& view) {
+  const auto reachable = static_cast<size_t>(std::ranges::count_if(view.nodes, is_reachable));
+  if (std::exchange(reachable_nodes_, reachable) <= reachable) return;
+  for (const auto& [id, c] : worker_.connections().all()) {
+    const std::string message = commands::switch_message(*c, worker_.config(), view);
+    if (!message.empty()) c->push_message(message);
+  }
 }
 
 }  // namespace guccho::runtime

@@ -72,6 +72,7 @@ class Router final : public Forwarder {
   Way enter_lane(Connection& c, const commands::CommandSpec& spec, std::optional<Slot> slot);
   bool plan_scripts(const Connection& c, const commands::CommandSpec& spec, std::span<const std::string_view> args,
                     Target& target);
+  void tell_sentinel_clients(const cluster::View& view);
   void forward(Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
                std::span<const std::string_view> args, const Target& target, bool reads_count);
   Job& start(const Procedure& procedure, Connection& c, uint64_t sequence, const commands::CommandSpec& spec,
@@ -101,6 +102,7 @@ class Router final : public Forwarder {
 
   Upstream* chosen_replica_ = nullptr;  // by choose(), for take()
   uint64_t seen_view_ = 0;
+  size_t reachable_nodes_ = 0;  // in that view
   Instant next_tick_{};
 };
 

@@ -228,13 +228,14 @@ class SourceReader {
       const auto [hosts, port] = addresses_of(listener, place);
       if (!listener.host.empty()) out.names.push_back(for_place(listener.host, cluster_, place));
       out.names.insert(out.names.end(), hosts.begin(), hosts.end());
+      const std::string node = place ? out_.host_names.at(*place) : config::kAllNodes;
       if (hosts.empty()) {
-        if (place) out.nodes_to_come.insert(out_.host_names.at(*place));
+        out.nodes_to_come.insert(node);
         note_pending(listener, place);
         continue;
       }
       if (!out.first) out.first = {hosts.front(), port};
-      if (place) out.nodes[out_.host_names.at(*place)] = {hosts.front(), port};
+      out.nodes[node] = {hosts.front(), port};
     }
     return out;
   }

@@ -102,6 +102,10 @@ class Outside(ClusterCase):
             self.wait_settled(6, seconds=240)
             for load in loads:
                 load.goes_on()
+        host, port = self.listener("plain")
+        asking = self.start("redis-cli", "-h", host, "-p", str(port), "--tls", "--cacert", str(self.authority), "--user", "app",
+                            "SENTINEL", "get-master-addr-by-name", "mymaster")
+        self.assertEqual(asking.communicate(timeout=60)[0].split(), [host, str(port)])
         for load in loads:
             self.expect_clean(load, GAP)
         for name, program in programs.items():

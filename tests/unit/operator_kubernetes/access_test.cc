@@ -131,6 +131,15 @@ TEST(Access, AUsernameStaysWithItsRedisUserAndPassesOnNoPassword) {
   EXPECT_THAT(scene.advanced.record.live.users.at("Cart_1").hashes, testing::ElementsAre(testing::Ne(hash)));
 }
 
+TEST(Access, NodesLearnTheOneAddressOfARouterListener) {
+  LiveScene scene;
+  scene.cluster.spec.listeners = {{.name = "out", .type = "LoadBalancer"}};
+  ASSERT_TRUE(scene.settles_to([&] { return scene.exists(kube::kServices, "shop-out"); }));
+  scene.edit(kube::kServices, "shop-out", R"({"status": {"loadBalancer": {"ingress": [{"hostname": "lb.example"}]}}})");
+  const AddressBook wanted = {{6381, {{config::kAllNodes, {"lb.example", 6380}}}}};
+  EXPECT_TRUE(scene.settles_to([&] { return scene.advanced.record.live.addresses == wanted; }));
+}
+
 TEST(Access, AListenersServicesFollowTheSpec) {
   LiveScene scene;
   scene.cluster.spec.listeners = {{.name = "out",

@@ -7,6 +7,7 @@
 #include "node/runtime/worker/dispatch/admission.h"
 
 #include "node/base/log.h"
+#include "node/commands/connection/sentinel.h"
 #include "node/commands/permission.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/commands/text.h"
@@ -57,7 +58,10 @@ struct Login : Check {
   bool applies(const Connection& c, const CommandSpec& /*spec*/, Slot /*slot*/) const { return !c.authenticated; }
   Admitted run(Connection& c, const Dispatch& d) const {
     if (c.authenticated || d.spec.has(commands::kNoAuth)) return Admitted::kPassed;
-    if (node_.users.password_required()) return refused(c, &d.spec, "NOAUTH Authentication required.");
+    if (node_.users.password_required()) {
+      const bool may = d.spec.has(commands::kForSentinelClients) && commands::is_sentinel_guest(c, worker_.config());
+      return may ? Admitted::kPassed : refused(c, &d.spec, "NOAUTH Authentication required.");
+    }
     c.authenticated = true;
     return Admitted::kPassed;
   }
@@ -70,7 +74,9 @@ struct Rights : Check {
   Admitted run(Connection& c, const Dispatch& d) const {
     if (c.transaction.active && d.spec.has(commands::kNoMulti))
       return refused(c, &d.spec, "ERR Command not allowed inside a transaction");
-    const bool may = c.user->unrestricted() || is_import(c, d.spec) || is_permitted(c, d.spec, d.args);
+    // A guest of Sentinel is not the default user, and Login has judged it.
+    const bool may =
+        c.user->unrestricted() || !c.authenticated || is_import(c, d.spec) || is_permitted(c, d.spec, d.args);
     return may ? Admitted::kPassed : Admitted::kRefused;
   }
 };

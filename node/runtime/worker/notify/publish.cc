@@ -70,11 +70,11 @@ StringMap<LocalSubscriptions::Receivers>& of_kind(LocalSubscriptions& s, Subscri
   return s.shard_channels;
 }
 
-void remove_from(StringMap<LocalSubscriptions::Receivers>& map, std::string_view name, Connection& c) {
+bool remove_from(StringMap<LocalSubscriptions::Receivers>& map, std::string_view name, Connection& c) {
   const auto it = map.find(name);
-  if (it == map.end()) return;
-  it->second.erase(&c);
+  if (it == map.end() || it->second.erase(&c) == 0) return false;
   if (it->second.empty()) map.erase(it);
+  return true;
 }
 
 // The shard of a node is named by its primary.
@@ -88,14 +88,19 @@ const NodeId& shard_of(const cluster::NodeView& n) {
 
 void PubSub::subscribed(Connection& c, SubscriptionKind kind, std::string_view name) {
   if (c.kind == SessionKind::kNormal) c.kind = SessionKind::kPubsub;
+  // A guest of Sentinel must get no message, and take little memory.
+  if (!c.authenticated) {
+    constexpr size_t kMostOfGuest = 32;
+    if (c.subscriptions->channels.size() + c.subscriptions->patterns.size() > kMostOfGuest) c.close_soon();
+    return;
+  }
   of_kind(subscriptions_, kind)[std::string(name)].insert(&c);
   change(c, kind, name, 1);
 }
 
 void PubSub::unsubscribed(Connection& c, SubscriptionKind kind, std::string_view name) {
   if (c.kind == SessionKind::kPubsub && c.subscriptions->empty()) c.kind = SessionKind::kNormal;
-  remove_from(of_kind(subscriptions_, kind), name, c);
-  change(c, kind, name, -1);
+  if (remove_from(of_kind(subscriptions_, kind), name, c)) change(c, kind, name, -1);
 }
 
 void PubSub::change(Connection& c, SubscriptionKind kind, std::string_view name, int64_t by) {

@@ -1,23 +1,44 @@
 // Lettuce and Jedis behind a balancer; ../../suites/maintenance.py describes the program.
+import io.lettuce.core.RedisURI;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
+import java.util.HashSet;
 import java.util.function.BiConsumer;
 import redis.clients.jedis.ConnectionPoolConfig;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisPubSub;
 import redis.clients.jedis.RedisClient;
-import redis.clients.jedis.exceptions.JedisConnectionException;
+import redis.clients.jedis.RedisSentinelClient;
+import redis.clients.jedis.UnifiedJedis;
+import redis.clients.jedis.exceptions.JedisException;
 
 public class Client {
   static final int PORT = Integer.parseInt(System.getenv("REDIS_PORT"));
+  static final String SENTINELS = System.getenv("SENTINEL_PORTS");
+  static final String PASSWORD = System.getenv("REDIS_PASSWORD");
+  static final String SENTINEL_PASSWORD = System.getenv("SENTINEL_PASSWORD");
   static String name;
 
   static io.lettuce.core.RedisClient lettuce() {
-    return io.lettuce.core.RedisClient.create("redis://127.0.0.1:" + PORT);
+    if (SENTINELS == null) return io.lettuce.core.RedisClient.create("redis://127.0.0.1:" + PORT);
+    var uri = RedisURI.builder().withSentinelMasterId("mymaster").withPassword(PASSWORD.toCharArray());
+    for (var port : SENTINELS.split(" ")) {
+      var sentinel = RedisURI.Builder.redis("127.0.0.1", Integer.parseInt(port));
+      if (SENTINEL_PASSWORD != null) sentinel.withPassword(SENTINEL_PASSWORD.toCharArray());
+      uri.withSentinel(sentinel.build());
+    }
+    return io.lettuce.core.RedisClient.create(uri.build());
   }
 
-  static RedisClient jedis() {
+  static UnifiedJedis jedis() {
     var pool = new ConnectionPoolConfig();
     pool.setTestOnBorrow(true);
-    return RedisClient.builder().hostAndPort("127.0.0.1", PORT).poolConfig(pool).build();
+    if (SENTINELS == null) return RedisClient.builder().hostAndPort("127.0.0.1", PORT).poolConfig(pool).build();
+    var sentinels = new HashSet<HostAndPort>();
+    for (var port : SENTINELS.split(" ")) sentinels.add(new HostAndPort("127.0.0.1", Integer.parseInt(port)));
+    return RedisSentinelClient.builder().masterName("mymaster").sentinels(sentinels).poolConfig(pool)
+        .clientConfig(DefaultJedisClientConfig.builder().password(PASSWORD).build())
+        .sentinelClientConfig(DefaultJedisClientConfig.builder().password(SENTINEL_PASSWORD).build()).build();
   }
 
   // Returns a function that sets a key and publishes its name.
@@ -67,7 +88,7 @@ public class Client {
         client.subscribe(new JedisPubSub() {
           @Override public void onMessage(String channel, String message) { hear(message); }
         }, name);
-      } catch (JedisConnectionException error) {
+      } catch (JedisException error) {
         System.out.println("subscriber " + error);
       }
     }

@@ -7,6 +7,9 @@ const name = process.argv[2];
 const port = Number(process.env.REDIS_PORT);
 
 async function connect() {
+  const { SENTINEL_PORTS: ports, REDIS_PASSWORD: password, SENTINEL_PASSWORD: sentinelPassword } = process.env;
+  const sentinels = ports?.split(" ").map((each) => ({ host: "127.0.0.1", port: Number(each) }));
+  if (sentinels) return new Redis({ sentinels, name: "mymaster", password, sentinelPassword }).on("error", () => {});
   if (name === "ioredis") return new Redis(port, "127.0.0.1");
   // Without a listener for "error", a closed connection ends the process.
   return createClient({ url: `redis://127.0.0.1:${port}`, maintEndpointType: "none" }).on("error", () => {}).connect();

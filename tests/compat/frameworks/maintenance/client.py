@@ -12,6 +12,9 @@ NAME, PORT = sys.argv[1], int(os.environ["REDIS_PORT"])
 
 
 def connect():
+    if ports := os.environ.get("SENTINEL_PORTS"):
+        return redis.Sentinel([("127.0.0.1", int(port)) for port in ports.split()], password=os.environ["REDIS_PASSWORD"],
+                              sentinel_kwargs={"password": os.environ.get("SENTINEL_PASSWORD")}).master_for("mymaster")
     if NAME == "redis-py-from_url":
         return redis.from_url(f"redis://127.0.0.1:{PORT}")
     return redis.Redis(host="127.0.0.1", port=PORT)

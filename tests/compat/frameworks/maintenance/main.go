@@ -5,12 +5,21 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 )
 
 func connect() *redis.Client {
+	var sentinels []string
+	for _, port := range strings.Fields(os.Getenv("SENTINEL_PORTS")) {
+		sentinels = append(sentinels, "127.0.0.1:"+port)
+	}
+	if sentinels != nil {
+		return redis.NewFailoverClient(&redis.FailoverOptions{MasterName: "mymaster", SentinelAddrs: sentinels,
+			Password: os.Getenv("REDIS_PASSWORD"), SentinelPassword: os.Getenv("SENTINEL_PASSWORD")})
+	}
 	return redis.NewClient(&redis.Options{Addr: "127.0.0.1:" + os.Getenv("REDIS_PORT")})
 }
 
