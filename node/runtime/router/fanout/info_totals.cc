@@ -24,10 +24,17 @@ enum class Total : uint8_t {
 };
 
 constexpr std::pair<std::string_view, Total> kTotals[] = {
+    {"acl_access_denied_auth", Total::kSum},
+    {"acl_access_denied_channel", Total::kSum},
+    {"acl_access_denied_cmd", Total::kSum},
+    {"acl_access_denied_key", Total::kSum},
     {"aof_last_bgrewrite_status", Total::kWorst},
     {"aof_last_write_status", Total::kWorst},
     {"aof_rewrite_in_progress", Total::kLargest},
     {"aof_rewrite_scheduled", Total::kLargest},
+    {"client_output_buffer_limit_disconnections", Total::kSum},
+    {"client_query_buffer_limit_disconnections", Total::kSum},
+    {"evicted_clients", Total::kSum},
     {"evicted_keys", Total::kSumOfPrimaries},
     {"expired_fields", Total::kSumOfPrimaries},
     {"expired_keys", Total::kSumOfPrimaries},
@@ -35,10 +42,12 @@ constexpr std::pair<std::string_view, Total> kTotals[] = {
     {"instantaneous_ops_per_sec", Total::kSumOfPrimaries},
     {"keyspace_hits", Total::kSum},
     {"keyspace_misses", Total::kSum},
+    {"lazyfree_pending_objects", Total::kSumOfPrimaries},
     {"rdb_bgsave_in_progress", Total::kLargest},
     {"rdb_changes_since_last_save", Total::kSumOfPrimaries},
     {"rdb_last_bgsave_status", Total::kWorst},
     {"rdb_last_save_time", Total::kSmallest},
+    {"rejected_connections", Total::kSum},
     {"total_commands_processed", Total::kSumOfPrimaries},
 };
 
