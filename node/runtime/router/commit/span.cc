@@ -17,7 +17,8 @@ Span::Span(Job& its_job, ScriptFibers& its_fibers)
       rights_(caller.user ? proxy_exec_request(*caller.user) : "") {}
 
 void Span::need(Slot slot, uint32_t command_flags) {
-  needs_[slot] = std::max(needs_[slot], commands::need_of(command_flags));
+  Part::Need& known = needs_[slot];
+  known = std::max(known, commands::need_of(command_flags));
 }
 
 void Span::need(const commands::CommandSpec& spec, Words args) {

@@ -100,6 +100,8 @@ Steps Span::send_round(Commit& course, const locks::Decider& decider, const std:
   using enum Commit::Message;
   std::vector<size_t> asked;
   std::vector<Call> calls;
+  asked.reserve(groups_.size());
+  calls.reserve(groups_.size());
   for (size_t i = 0; i < groups_.size(); ++i) {
     Group& group = groups_[i];
     const Commit::Message message = course.message_to(i);
@@ -142,6 +144,7 @@ Steps Span::ask_decider(Commit& course, const locks::Decider& decider) {
 // The client waits for the finish, so that its next command finds the writes in all logs, and the messages sent.
 Steps Span::tell_decision(const Commit& course) {
   std::vector<Call> calls;
+  calls.reserve(groups_.size());
   for (size_t i = 0; i < groups_.size(); ++i) {
     Group& group = groups_[i];
     if (course.message_to(i) == Commit::Message::kAbort) unlock(group);

@@ -61,17 +61,17 @@ void SpanGroups::end_members(const Span& span, Queue& queue) {
 Steps SpanGroups::lead(Span& span, const Key& key, Queue& queue) {
   Job& job = span.job;
   const auto& needs = std::get<0>(key);
-  const auto is_first = [&](const auto& need) { return leaders_[need.first].front() == job.id(); };
-  for (const auto& [slot, need] : needs) leaders_[slot].push_back(job.id());
+  const auto is_first = [&](const auto& need) { return leaders_[need.first.value].front() == job.id(); };
+  for (const auto& [slot, need] : needs) leaders_[slot.value].push_back(job.id());
   const Instant end = monotonic_now() + kLongestGroup;
   while (!std::ranges::all_of(needs, is_first) && monotonic_now() < end) co_await job.sleep();
   const Span::Body all = [&queue, asked = monotonic_now()](Span& shared) { return run_members(shared, queue, asked); };
   co_await span.run(all);
   end_members(span, queue);
   for (const auto& [slot, need] : needs) {
-    std::vector<uint64_t>& jobs = leaders_[slot];
+    std::vector<uint64_t>& jobs = leaders_[slot.value];
     std::erase(jobs, job.id());
-    jobs.empty() ? void(leaders_.erase(slot)) : job.jobs.wake(jobs.front());
+    jobs.empty() ? void(leaders_.erase(slot.value)) : job.jobs.wake(jobs.front());
   }
 }
 

@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <tuple>
+#include <unordered_map>
 
 #include "node/runtime/router/commit/span.h"
 
@@ -30,7 +31,7 @@ class SpanGroups {
   static void end_members(const Span& span, Queue& queue);
 
   std::map<Key, Queue> queues_;
-  std::map<Slot, std::vector<uint64_t>> leaders_;  // their jobs, in the order of arrival
+  std::unordered_map<uint16_t, std::vector<uint64_t>> leaders_;  // by slot: their jobs, in the order of arrival
 };
 
 }  // namespace guccho::runtime

@@ -60,6 +60,7 @@ bool Span::form_groups(std::string& obstacle) {
     group.need = std::max({group.need, need, writes ? Part::Need::kKeep : Part::Need::kRead});
   }
   groups_.clear();
+  groups_.reserve(by_shard.size());
   group_of_.clear();
   for (auto& [shard, group] : by_shard) {
     for (const Slot slot : group.slots) group_of_[slot] = groups_.size();
@@ -150,6 +151,7 @@ Steps Span::ask_for_locks(std::span<Group> groups, const Acquisition::Step& step
                           std::vector<Acquisition::Answer>& answers, std::string& obstacle) {
   const bool waits = step.kind == Acquisition::Step::Kind::kWait;
   std::vector<Call> calls;
+  calls.reserve(groups.size());
   for (Group& group : groups)
     calls.push_back(call_about_lock(group, waits ? Part::Step::kLock : Part::Step::kTryLock, group.slots));
   // A wait that times out loses its place in the queue, so the next one is longer.
