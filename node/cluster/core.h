@@ -106,7 +106,7 @@ struct Core : CoreState {
   Presence presence{{config, step, nodes, self, failures, electorate, service, acceptor, voters, messenger,
       heartbeats}};
   Reliefs reliefs{{config, step, saves, self, data, manual, service, roster_checks, copy_age, siblings, failovers}};
-  PortProbes port_probes{{config, step, nodes, self, voters, timing, messenger, reliefs}};
+  PortProbes port_probes{{config, step, nodes, self, members, voters, timing, messenger, reliefs}};
   Availability availability{{config, step, nodes, self, slots, data, service, voters, timing}};
   ShardWaits shard_waits{{config, step, self, election, members, service, acceptor, voters}};
 

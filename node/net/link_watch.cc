@@ -29,7 +29,10 @@ bool is_dropped(int fd, Millis node_timeout) {
   // One probe may be on its way.
   const bool is_unanswered = info.tcpi_retransmits > 0 || info.tcpi_probes > 1;
   const Millis silence(std::min(info.tcpi_last_ack_recv, info.tcpi_last_data_recv));
-  return is_unanswered && silence >= 2 * probe_period(node_timeout);
+  // A peer that gets none of our packets repeats its own, so it is not silent. The timeout doubles with each attempt.
+  const bool has_backed_off =
+      info.tcpi_retransmits >= 3 && std::chrono::microseconds(info.tcpi_rto) >= 2 * probe_period(node_timeout);
+  return has_backed_off || (is_unanswered && silence >= 2 * probe_period(node_timeout));
 }
 
 }  // namespace guccho::net

@@ -29,15 +29,22 @@ class UnansweringPrimary(RouterCase):
         firewall.drop([f"--dport {port}" for port in ports])
         return time.monotonic()
 
-    def test_all_its_ports_are_closed(self):
+    def expect_takeover_beside_a_write(self, closes_bus):
         self.form(acknowledge="replica")
         until(lambda: "Members of this shard" in self.primary.log(), 10, "the replica is in sync")
         with self.primary.connect() as local:
             own_port = local.call("CLIENT", "INFO").split()[1].rpartition(b":")[2].decode()
-            began = self.close_ports(self.primary.port + 10000, f"{self.primary.port} ! --sport {own_port}")
+            bus = [self.primary.port + 10000] if closes_bus else []
+            began = self.close_ports(*bus, f"{self.primary.port} ! --sport {own_port}")
             # This write stays unacknowledged, and must not cost the replica its place in the roster.
             local.send(b"SET {%s}x 1\r\n" % KEY.encode())
             self.expect_takeover(began)
+
+    def test_all_its_ports_are_closed(self):
+        self.expect_takeover_beside_a_write(closes_bus=True)
+
+    def test_its_client_port_is_closed_while_a_write_waits_for_the_replica(self):
+        self.expect_takeover_beside_a_write(closes_bus=False)
 
     def test_only_its_client_port_is_closed(self):
         self.form()

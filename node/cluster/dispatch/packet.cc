@@ -201,6 +201,8 @@ void Packets::on_health_note(Node& sender, const HealthNote& note) {
       return port_probes_.on_probe_request(sender, note);
     case HealthNote::Kind::kPortClosed:
       return port_probes_.on_port_closed(sender, note);
+    case HealthNote::Kind::kPortOpen:
+      return port_probes_.on_port_open();
   }
 }
 

@@ -9,16 +9,6 @@
 #include "node/cluster/state/node_facts.h"
 
 namespace guccho::cluster {
-namespace {
-
-// The kernel repeats a lost SYN after a second.
-constexpr Millis kShortestProbe{1200};
-
-}  // namespace
-
-Millis PortProbes::probe_timeout() const {
-  return std::max(config_.node_timeout, kShortestProbe);
-}
 
 LinkId PortProbes::connect_to_port(const Node& node) {
   const LinkId link = nodes_.reserve_link();
@@ -28,9 +18,9 @@ LinkId PortProbes::connect_to_port(const Node& node) {
 
 void PortProbes::begin_probe(const Node& primary, const Node& replica) {
   if (primary.ip.empty() || std::ranges::count(probes_, replica.id, &PortProbe::replica) != 0) return;
-  PortProbe probe{.primary = primary.id, .replica = replica.id, .until = step_.now + probe_timeout()};
+  PortProbe probe{.primary = primary.id, .replica = replica.id, .until = step_.now + timing_.probe_timeout()};
   probe.to_primary = connect_to_port(primary);
-  probe.replica_answers = &replica == self_;
+  probe.replica_answers = &replica == self_ || &replica == &primary;
   if (!probe.replica_answers) probe.to_replica = connect_to_port(replica);
   probes_.push_back(probe);
 }
@@ -41,14 +31,20 @@ void PortProbes::end_probe(const PortProbe& probe) {
     if (link.value != 0) step_.act(CloseLink{.link = link});
   }
   Node* replica = nodes_.find(probe.replica);
-  if (probe.primary_answers || !probe.replica_answers || replica == nullptr) return;
+  if (replica == nullptr) return;
+  if (probe.replica == probe.primary) {
+    if (probe.primary_answers)
+      messenger_.send_note(*replica, {.kind = HealthNote::Kind::kPortOpen, .about = probe.primary});
+    return;
+  }
+  if (probe.primary_answers || !probe.replica_answers) return;
   const HealthNote note{.kind = HealthNote::Kind::kPortClosed, .about = probe.primary};
   replica == self_ ? on_port_closed(*self_, note) : messenger_.send_note(*replica, note);
 }
 
 void PortProbes::ask_judges(Node& primary) {
   if (step_.now < counts_until_) return;
-  counts_until_ = step_.now + probe_timeout() + config_.node_timeout / 2;
+  counts_until_ = step_.now + timing_.probe_timeout() + config_.node_timeout / 2;
   reporters_.clear();
   for (Node* n : nodes_) {
     if (n == &primary || !voters_.is_judge(*n)) continue;
@@ -77,7 +73,12 @@ void PortProbes::on_port_fails(const HealthNote& note) {
 }
 
 void PortProbes::on_probe_request(const Node& sender, const HealthNote& note) {
-  if (sender.primary != nullptr && sender.primary->id == note.about) begin_probe(*sender.primary, sender);
+  const Node& primary = sender.primary != nullptr ? *sender.primary : sender;
+  if (primary.id == note.about) begin_probe(primary, sender);
+}
+
+void PortProbes::on_port_open() {
+  if (members_.port_check_until) members_.port_check_until = step_.now;
 }
 
 void PortProbes::on_port_closed(const Node& judge, const HealthNote& note) {

@@ -12,6 +12,7 @@
 #include "node/cluster/quorum/voters.h"
 #include "node/cluster/state/membership.h"
 #include "node/cluster/state/node.h"
+#include "node/cluster/state/service_state.h"
 #include "node/cluster/state/step_context.h"
 
 namespace guccho::cluster {
@@ -19,7 +20,7 @@ namespace guccho::cluster {
 // This judge tries the client ports of a primary and of its replica.
 struct PortProbe {
   NodeId primary;
-  NodeId replica;
+  NodeId replica;  // the primary again if that has asked about its own port
   Instant until{};
   // Zero once the attempt has ended.
   LinkId to_primary = {};
@@ -33,6 +34,7 @@ struct PortProbesUses {
   StepContext& step_;
   Membership& nodes_;
   Node* const self_;
+  MemberState& members_;
   const Voters& voters_;
   const BusTiming& timing_;
   Messenger& messenger_;
@@ -47,13 +49,13 @@ class PortProbes : private PortProbesUses {
   void on_port_fails(const HealthNote& note);
   void on_probe_request(const Node& sender, const HealthNote& note);
   void on_port_closed(const Node& judge, const HealthNote& note);
+  void on_port_open();
   // After each event.
   void review();
   void on_event(const LinkEstablished& e);
   void on_event(const LinkFailed& e);
 
  private:
-  Millis probe_timeout() const;
   LinkId connect_to_port(const Node& node);
   void begin_probe(const Node& primary, const Node& replica);
   void end_probe(const PortProbe& probe);

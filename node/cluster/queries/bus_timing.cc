@@ -80,4 +80,9 @@ Millis BusTiming::handshake_timeout() const {
   return std::max(config_.node_timeout, Millis{1000});
 }
 
+Millis BusTiming::probe_timeout() const {
+  constexpr Millis kShortestProbe{1200};  // the kernel repeats a lost SYN after a second
+  return std::max(config_.node_timeout, kShortestProbe);
+}
+
 }  // namespace guccho::cluster

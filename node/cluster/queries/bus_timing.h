@@ -32,6 +32,8 @@ class BusTiming : private BusTimingUses {
   // The time that a peer has for its answer. It is the node timeout, except while a large cluster forms or is
   // overloaded.
   Millis peer_timeout() const;
+  // How long a judge tries to connect to a client port.
+  Millis probe_timeout() const;
   Micros repeat_period(Millis shortest) const;  // of a request that has no answer yet
   // The silence after which the node is suspected. It is at most peer_timeout().
   Millis silence_timeout(const Node& n) const;

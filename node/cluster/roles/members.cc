@@ -99,6 +99,28 @@ bool InSyncReplicas::voters_get_through() {
   return false;
 }
 
+// Returns false if no judge can answer.
+bool InSyncReplicas::ask_judges_about_port() {
+  bool has_asked = false;
+  for (Node* n : nodes_) {
+    if (n == self_ || !is_reachable(*n) || !n->version.knows_health_notes()) continue;
+    if (n->primary == self_) messenger_.send_note(*n, {.kind = HealthNote::Kind::kPortFails, .about = self_->id});
+    if (!voters_.is_judge(*n)) continue;
+    messenger_.send_note(*n, {.kind = HealthNote::Kind::kProbePorts, .about = self_->id});
+    has_asked = true;
+  }
+  return has_asked;
+}
+
+// A replica also falls behind if this primary's client port is closed, and must then stay electable. So the replica
+// stays until a judge has reached the port, or until the time for a takeover is over.
+bool InSyncReplicas::has_checked_port() {
+  std::optional<Instant>& until = members_.port_check_until;
+  if (!until)
+    until = step_.now + (ask_judges_about_port() ? timing_.probe_timeout() + config_.node_timeout : Millis(0));
+  return step_.now >= *until;
+}
+
 bool InSyncReplicas::drops_running_replica(const bus::Roster& roster,
                                            const std::vector<bus::Roster::Entry>& members) const {
   return std::ranges::any_of(roster.members, [&](const bus::Roster::Entry& member) {
@@ -111,9 +133,11 @@ void InSyncReplicas::update_roster() {
   MemberState& m = members_;
   std::vector<bus::Roster::Entry> members = wanted_members();
   const bus::Roster* roster = acceptor_.rosters().binding(self_->id);
+  const bool drops = m.proposed && roster != nullptr && drops_running_replica(*roster, members);
+  if (!drops) m.port_check_until.reset();
   if (m.proposed && roster != nullptr && roster->members == members) return;
   if (!saves_.can_save() || (!m.proposed && gathers_members(members)) || !reaches_majority()) return;
-  if (m.proposed && roster != nullptr && drops_running_replica(*roster, members) && !voters_get_through()) return;
+  if (drops && !(has_checked_port() && voters_get_through())) return;
   for (Awaited& a : m.awaited) a.listed |= std::ranges::count(members, a.member) != 0;
   m.proposed = true;
   rosters_.propose_roster(true, std::move(members));

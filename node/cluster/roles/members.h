@@ -54,6 +54,8 @@ class InSyncReplicas : private InSyncReplicasUses {
   bool gathers_members(const std::vector<bus::Roster::Entry>& members);
   bool reaches_majority();
   bool voters_get_through();
+  bool ask_judges_about_port();
+  bool has_checked_port();
   bool drops_running_replica(const bus::Roster& roster, const std::vector<bus::Roster::Entry>& members) const;
   void update_roster();
   void take_confirmation();

@@ -46,6 +46,7 @@ struct MemberState {
   ReplOffset newer_mark;
   Instant marked_at{};
   Instant query_at{};
+  std::optional<Instant> port_check_until = {};  // set while a running replica is about to be dropped
   std::vector<NodeId> confirmed_members;
 };
 
