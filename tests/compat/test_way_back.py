@@ -1,9 +1,12 @@
 """A cluster over three zones rolls from the last release to this build and back, without an operator and under load."""
 
 import itertools
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from compat import last_release
+from compat.differential.generator.orders import OrderSearch
+from compat.differential.generator.test_concurrent import ConcurrentCase
 from integration.lib import zones
 from integration.lib.bank import Bank
 from integration.lib.marks import slow
@@ -16,21 +19,56 @@ from integration.test_rollout import Counter
 from integration.test_zones import ZoneCase
 
 
+def released_kind():
+    return Kind("guccho", str(last_release.tree() / last_release.BINARIES / "guccho-node"), {})
+
+
+def restart_as(kind, server, cluster):
+    server.terminate()
+    server.kind = kind
+    server.start()
+    wait_members(cluster)
+
+
+@slow
+class UnderRandomCommands(ConcurrentCase):
+    def expect_an_order(self, beside_last_release):
+        operations = self.play_round(beside_last_release)
+        self.assertIsNotNone(operations, "a command got UNCERTAIN")
+        self.assertFalse(OrderSearch(self.model, operations).failure())
+
+    def roll(self, cluster, kind):
+        for server in reversed(cluster.servers):
+            self.clients = [self.player(other.router_port) for other in cluster.servers if other is not server][1:]
+            with ThreadPoolExecutor(1) as pool:
+                restart = pool.submit(restart_as, kind, server, cluster)
+                while not restart.done():
+                    self.expect_an_order(beside_last_release=True)
+                restart.result()
+
+    def test_one_order_explains_all_replies(self):
+        cluster = self.form(kinds=[released_kind()] * 6, acknowledge="replica", linearizable_reads="yes")
+        wait_members(cluster)
+        self.roll(cluster, GUCCHO)
+        until(lambda: all(b"guccho-0.3.0" not in server.call("CLUSTER", "INFO") for server in cluster.servers), 30,
+              "each node knows of the upgrade")
+        for _ in range(30):
+            self.expect_an_order(beside_last_release=False)
+        self.roll(cluster, released_kind())
+
+
 @slow
 class WayBack(ZoneCase):
     def setUp(self):
         super().setUp()
-        self.old = Kind("guccho", str(last_release.tree() / last_release.BINARIES / "guccho-node"), {})
+        self.old = released_kind()
         self.form(zones.spread(routed_cluster(3, 1, kinds=[self.old] * 6, io_threads=1, acknowledge="replica", appendonly="yes")))
         wait_members(self.nodes)
 
     def roll(self, kind, before_each=lambda: None):
         for server in reversed(self.nodes.servers):
             before_each()
-            server.terminate()
-            server.kind = kind
-            server.start()
-            wait_members(self.nodes)
+            restart_as(kind, server, self.nodes)
 
     def commits(self):
         return sum(int(server.info("guccho")["transaction_commits"]) for server in self.nodes.servers)

@@ -36,6 +36,7 @@ class Program:
     version: str
     requirements: str
     tests: str = "tests"
+    conftest: str = ""  # A file beside this one, if the archive lacks the fixtures.
 
     def fetched(self) -> tuple[Path, Path]:
         """Returns the folder of the sources, and a Python that has the requirements."""
@@ -56,6 +57,8 @@ PROGRAMS = {
                          "freezefrog==0.4.1 pytz==2025.2 psutil==7.2.2"),
     # Its other files need no server, or a conftest.py that the archive lacks.
     "spinach": Program("spinach", "0.0.25", "redis==6.4.0 blinker==1.9.0", "tests/test_redis_brokers.py"),
+    "pottery": Program("pottery", "3.0.1", "redis==6.4.0 pytest-asyncio==0.26.0",
+                       "--asyncio-mode=auto --ignore=tests/test_doctests.py tests", "pottery_fixtures.py"),
 }
 
 
@@ -81,6 +84,8 @@ def run_suite(name: str, kind: Kind, not_run: list[str]) -> Path:
         # The plugin lies in the copy, so that no other module of ours can hide one of the program.
         copy = shutil.copytree(sources, Path(folder, "sources"))
         shutil.copy(Path(__file__).with_name("pytest_plugin.py"), copy)
+        if program.conftest:
+            shutil.copy(Path(__file__).with_name(program.conftest), Path(copy, "conftest.py"))
         environment = dict(os.environ, PATH=f"{python.parent}:{os.environ['PATH']}", TMPDIR=folder,
                            GUCCHO_NOT_RUN="\n".join(not_run), GUCCHO_RESULTS=str(results))
         fetch.run(*ISOLATED, sys.executable, "-B", "-m", "compat.suites.default_port", kind.name, str(copy),

@@ -20,6 +20,14 @@ def prepare(only=None):
     return maintenance.prepare(only or LIBRARIES)
 
 
+def log_in_always(server):
+    def connect(plain=server.connect, **options):
+        connection = plain(**options)
+        connection.call("AUTH", PASSWORD)
+        return connection
+    server.connect = connect
+
+
 def with_three_nodes(cluster, _cleanup):
     ports = " ".join(str(server.router_port) for server in cluster.servers[:3])
     return {"SENTINEL_PORTS": ports, "SENTINEL_PASSWORD": SENTINEL_PASSWORD}
@@ -49,6 +57,7 @@ def play(commands, arrange):
         cluster = routed_cluster(3, 1, io_threads=2, shutdown_linger=maintenance.LINGER, requirepass=PASSWORD,
                                  masterauth=PASSWORD, sentinel_password=SENTINEL_PASSWORD)
         for server in cluster.servers:
+            log_in_always(server)
             open_pages(server, cleanup.callback)
         cleanup.callback(cluster.remove)
         environment = {"REDIS_PORT": "0", "REDIS_PASSWORD": PASSWORD, **arrange(cluster.start().form(), cleanup)}

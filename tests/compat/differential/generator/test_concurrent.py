@@ -100,6 +100,12 @@ class Rounds:
             return alone(units.Step(step.name, [b"EVAL", units.PCALL, b"0", *step.words], compare=step.compare))
         return alone(step)
 
+    def of_last_release(self, kind):
+        """That release isolates these commands only inside MULTI."""
+        step = self.step(kind)
+        needs_multi = may_block(step) or step.name in KEY_BY_KEY | {"mset", "del", "unlink", "xread", "xreadgroup"}
+        return in_multi([step, self.step(kind)]) if needs_multi or self.rng.random() < 0.3 else alone(step)
+
     def spanning(self, kind):
         """Each write has keys of all primaries, so MGET and EXISTS must show one moment."""
         if self.rng.random() < 0.2:
@@ -153,8 +159,7 @@ class Faults(Background):
         self.move(self.cluster.owner_of(16383), first)
 
 
-@slow
-class Concurrent(RouterCase):
+class ConcurrentCase(RouterCase):
     def setUp(self):
         super().setUp()
         self.enterContext(mock.patch.multiple(values, TAGS=TAGS, KEYS_OF_A_TYPE=1, OTHER_SLOT=0.9, WRONG_TYPE=0.0))
@@ -173,11 +178,12 @@ class Concurrent(RouterCase):
         self.clients = [self.player(cluster.servers[number].router_port) for number in (0, 1, 3, 4)]
         return cluster
 
-    def play_round(self):
+    def play_round(self, beside_last_release=False):
         """Returns the operations that have run, or None if the outcome of one is unknown."""
         rounds, first = self.rounds, self.clients[0]
-        all_span = rounds.rng.random() < 0.25
-        kind, make = ("num", rounds.spanning) if all_span else (rounds.rng.choice(values.TYPES), rounds.mixed)
+        all_span = rounds.rng.random() < 0.25 and not beside_last_release
+        mixed = rounds.of_last_release if beside_last_release else rounds.mixed
+        kind, make = ("num", rounds.spanning) if all_span else (rounds.rng.choice(values.TYPES), mixed)
         until(lambda: first.ask(b"EVAL", PURGE, b"0").startswith(b":"), 60, "the cluster is empty")
         played = play(first, [in_multi([rounds.step(kind) for _ in range(20)])])
         for own in self.pool.map(play, self.clients, [[make(kind) for _ in range(4)] for _ in self.clients]):
@@ -188,6 +194,9 @@ class Concurrent(RouterCase):
         played = [operation for operation in played if not NOT_RUN.match(operation.reply)]
         return played if all_span else [part for operation in played for part in key_by_key(operation)]
 
+
+@slow
+class Concurrent(ConcurrentCase):
     def test_one_order_explains_all_replies_through_moves_and_failovers(self):
         cluster = self.form(acknowledge="replica", linearizable_reads="yes")
         wait_members(cluster)
