@@ -22,10 +22,10 @@ constexpr ScopeRow kScopes[] = {
     {Scope::kKeys, "At its keys",
      "The primary that has the keys runs the command. For keys of several primaries, see the command's row."},
     {Scope::kEachKey, "Over the cluster: key by key",
-     "Each primary gets its keys in one command. That is atomic within a primary, and not between primaries."},
+     "Each primary gets its keys in one command. A write is atomic, and a read never shows half of a transaction."},
     {Scope::kAllShards, "Over the cluster: all primaries",
-     "The router joins the answers of all primaries. Inside MULTI or a script, only the reads among these work with "
-     "several primaries."},
+     "The router joins the answers of all primaries. Inside MULTI or a script, those that walk over keys lock "
+     "whole primaries."},
     {Scope::kAnyShard, "Over the cluster: any primary", "One primary answers, since all have the same."},
     {Scope::kAllNodes, "Over the cluster: all nodes",
      "Primaries and replicas take part. Inside MULTI or a script, one node answers."},
@@ -52,28 +52,28 @@ std::string_view meaning_of(Spanning spanning) {
     case Spanning::kNever:
       break;
     case Spanning::kByKey:
-      return "Atomic inside MULTI or a script.";
+      return "Never half done, and never shows half of another command.";
     case Spanning::kSetTogether:
       return "Atomic.";
     case Spanning::kPop:
       return "Tries the keys in their order. A blocking pop takes no lock.";
     case Spanning::kStreams:
-      return "Reads each stream at its primary, without a lock.";
+      return "Atomic. A blocked read holds no lock.";
     case Spanning::kElement:
       return "Atomic. Pushes first, then pops.";
     case Spanning::kMember:
       return "Atomic. Adds first, then removes.";
     case Spanning::kValue:
-      return "Atomic, up to 64 MB.";
+      return "Atomic. Copies the value.";
     case Spanning::kSort:
-      return "Atomic, up to 64 MB with the keys of its patterns.";
+      return "Atomic, with the keys of its patterns.";
     case Spanning::kCombine:
-      return "Atomic. Brings up to 64 MB of values together.";
+      return "Atomic. Brings the values together.";
     case Spanning::kIntersect:
     case Spanning::kSubtract:
-      return "Atomic. Looks the members of a small set up in a big one, or else brings up to 64 MB together.";
+      return "Atomic. Looks the members of a small set up in a big one, or else brings the values together.";
     case Spanning::kScript:
-      return "Isolated. Each of its commands takes a round trip.";
+      return "Isolated. A command whose reply is not known yet takes a round trip.";
     case Spanning::kTransaction:
       return "Isolated, and all or nothing.";
   }
