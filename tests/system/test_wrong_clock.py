@@ -51,10 +51,10 @@ class WrongClock(RouterCase):
         until(lambda: "ClockSkew" in str(source.call("CLUSTER", "GETSLOTMIGRATIONS")), 10, "the move fails")
         self.assert_lives_a_minute(source, FIRST)
 
-    def test_a_move_is_refused_if_the_target_does_not_tell_its_time(self):
+    def test_a_move_compares_clocks_without_the_right_to_time(self):
         source, _, wrong = self.cluster_with(120)
         source.call("SET", FIRST, 1, "EX", 60)
         wrong.call("ACL", "SETUSER", "default", "-time")
         source.call("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 0, 100, "NODE", wrong.node_id())
-        until(lambda: "grant masteruser +time" in str(source.call("CLUSTER", "GETSLOTMIGRATIONS")), 10, "the move fails")
+        until(lambda: "ClockSkew" in str(source.call("CLUSTER", "GETSLOTMIGRATIONS")), 10, "the move fails")
         self.assert_lives_a_minute(source, FIRST)

@@ -22,6 +22,7 @@
 #include "node/commands/host.h"
 #include "node/commands/numbers.h"
 #include "node/commands/permission.h"
+#include "node/commands/server/handlers.h"
 #include "node/commands/text.h"
 #include "node/scripting/script_cache.h"
 
@@ -130,6 +131,7 @@ void handlers::cluster_router(Context& c) {
                                                                                                                  : 0);
   }
   if (is("used", 0)) return reply_used_locks(c);
+  if (is("time", 0)) return handlers::time(c);
   if (is("offset", 0)) return reply_offset(c);
   if (is("patterns", 0)) return reply_names(c, c.host.messages.pattern_names());
   if (is("receivers", 1)) return c.reply.integer(static_cast<int64_t>(c.host.messages.receivers(c.arg(3))));
