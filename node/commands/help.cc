@@ -9,7 +9,7 @@ namespace guccho::commands {
 namespace {
 
 std::string container_name(const Context& c) {
-  std::string name(c.spec.parent->name);
+  std::string name(c.spec.parent != nullptr ? c.spec.parent->name : c.spec.name);
   for (char& letter : name) letter = to_upper(letter);
   return name;
 }

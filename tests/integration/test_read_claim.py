@@ -20,7 +20,8 @@ class ReadClaim(RouterCase):
         for number, minutes in ((1, 2), (2, 9), (3, 5), (4, 3)):
             self.client.call("XCLAIM", A, "group", "first", 0, number, "IDLE", 60_000 * minutes, "JUSTID")
         self.client.call("XDEL", A, 2)
-        for options, expected in ((("COUNT", 2), [(b"3-0", 5, 1), (b"4-0", 3, 1)]), (("NOACK",), [(b"1-0", 2, 1), (b"6-0", 0, 0)])):
+        for options, expected in ((("COUNT", 2), [(b"3-0", 5, 1), (b"4-0", 3, 1)]),
+                                  (("NOACK",), [(b"1-0", 2, 1), (b"6-0", 0, 0)])):
             ((_, entries),) = self.read("second", "CLAIM", 60_000, *options)
             self.assertEqual([(name, idle // 60_000, count) for name, _, idle, count in entries], expected)
         self.assertIsNone(self.read("second", "CLAIM", 60_000))

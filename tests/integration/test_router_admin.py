@@ -91,8 +91,7 @@ class TwoShards(RouterCase):
         for client in (self.client, self.raw(self.servers[1])):
             self.assertEqual(client.pipeline([(*script, "DBSIZE"), (*script, "KEYS", "b*")]), [2, [b"b"]])
             self.assertIn(client.call(*script, "RANDOMKEY"), (b"a", b"b"))
-            for word in ("FLUSHDB", "FLUSHALL"):
-                self.assertRegex(str(client.ask(*script, word)), "^CROSSSLOT .* one primary")
+            self.assertRegex(str(client.ask(*script, "SWAPDB", 0, 1)), "^CROSSSLOT .* one primary")
         self.client.call("SET", "{a}1", 1)
         self.assertEqual(self.client.call(*script, "KEYS", "{a}*"), [b"{a}1"])
         self.assertEqual(self.client.call(*script, "SCAN", 0, "MATCH", "{a}*", "COUNT", 100000), [b"0", [b"{a}1"]])

@@ -39,7 +39,8 @@ class Scopes(RouterCase):
     def test_every_command_goes_where_the_table_says(self):
         rows = [line.split("\t") for line in subprocess.check_output(Path(BINARIES, "scope_table"), text=True).splitlines()]
         scopes = {name: row[0] for row in rows for name in row[2].split()}
-        servers = self.routed(3, 1, cluster_node_timeout=15000).servers
+        # The last steps of a commit follow its reply, and would count for the next command.
+        servers = self.routed(3, 1, cluster_node_timeout=15000, router_atomic_commands="no").servers
         arities = {each[0].decode(): each[1] for command in servers[0].call("COMMAND") for each in command[9] or [command]}
         self.assertEqual(arities.keys() - scopes.keys(), set())
         watchers = {number: self.enterContext(servers[number].connect()) for number in (0, 1, 2, 4, 5)}

@@ -43,7 +43,13 @@ class SentinelClients(RouterCase):
         self.assertRegex(str(guest.ask(*ADDRESS)), "^NOAUTH")
         self.assertEqual(self.admin.call("PUBSUB", "NUMSUB", "news"), [b"news", 0])
 
+    def test_other_subcommands_are_refused(self):
+        for words in (["FAILOVER", "shop"], ["MASTER"], [""]):
+            self.assertRegex(str(self.admin.ask("SENTINEL", *words)), "^ERR unknown subcommand .* Try SENTINEL HELP")
+        self.assertIn("MYID", self.admin.call("SENTINEL", "HELP"))
+
     def test_a_listening_client_hears_of_a_living_node_when_another_one_dies(self):
+        self.admin.call("MSET", "a", 1, "b", 2)  # so this router has seen both nodes
         self.admin.pipeline([ADDRESS, ("SUBSCRIBE", "+switch-master")])
         self.second.kill()
         address = f"127.0.0.1 {self.first.router_port}"

@@ -78,9 +78,9 @@ class AnyKey(RouterCase):
     def test_an_own_error_commits_and_a_refusal_does_not(self):
         both = "redis.call('INCR', KEYS[1]); redis.call('INCR', ARGV[1]); "
         self.assertRegex(str(self.other.ask("EVAL", both + "redis.call('LPOP', KEYS[1])", 1, A, B)), "^WRONGTYPE")
-        self.assertRegex(str(self.other.ask("EVAL", both + "redis.pcall('FLUSHALL')", 1, A, B)), "^CROSSSLOT")
-        flushing = ("EVAL", "redis.call('FLUSHDB')", 0)
-        self.assertRegex(str(transaction(self.client, flushing, ("INCR", B))), "^EXECABORT .*CROSSSLOT")
+        self.assertRegex(str(self.other.ask("EVAL", both + "redis.pcall('SWAPDB', 0, 1)", 1, A, B)), "^CROSSSLOT")
+        swapping = ("EVAL", "redis.call('SWAPDB', 0, 1)", 0)
+        self.assertRegex(str(transaction(self.client, swapping, ("INCR", B))), "^EXECABORT .*CROSSSLOT")
         for directive, error in (("min-replicas-to-write", "^NOREPLICAS"), ("maxmemory", "^OOM")):
             self.second.call("CONFIG", "SET", directive, 1)
             self.assertRegex(str(self.other.ask("EVAL", both, 1, A, B)), error)
@@ -128,7 +128,7 @@ class AnyKey(RouterCase):
         self.assertEqual(self.aborts("misprediction"), 1)
 
     def test_a_refused_member_of_a_group_fails_alone(self):
-        script = ("redis.call('INCR', KEYS[1]); if ARGV[1] == '0' then redis.call('FLUSHALL') end "
+        script = ("redis.call('INCR', KEYS[1]); if ARGV[1] == '0' then redis.call('SWAPDB', 0, 1) end "
                   "return redis.call('INCR', KEYS[2])")
         clients = [self.raw(self.third) for _ in range(16)]
         for number, client in enumerate(clients):

@@ -5,6 +5,7 @@ import time
 
 from integration.lib import resp
 from integration.lib.background import Background
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase, move_slots
 from integration.lib.slots import slot_of
 from integration.lib.spans import BESIDE_A, A, B, C, counter, transaction
@@ -81,13 +82,14 @@ class Transactions(SpanCase):
         self.assertEqual([self.client.call("TTL", key) > 90 for key in (A, B)], [True, True])
         self.assertRegex(str(self.client.ask(*setting, "EX", 0)), "invalid expire time")
 
-    def test_the_limits(self):
+    @slow
+    def test_many_commands_and_a_big_value(self):
+        self.client = self.raw(self.third, timeout=120)
         self.client.send(resp.encode("MULTI") + resp.encode("INCR", A) + resp.encode("INCR", B) * 100_000 + resp.encode("EXEC"))
-        self.assertRegex(str([self.client.read() for _ in range(100_002)][-1]), "^CROSSSLOT .* at most 100000 commands")
-        self.assertRegex(str(self.client.read()), "^EXECABORT")
-        self.client.call("SETRANGE", A, 65 << 20, "x")
-        for command in (("RENAME", A, B), ("BITOP", "NOT", B, A)):
-            self.assertRegex(str(self.client.ask(*command)), "^CROSSSLOT .* above the limit of 64 MB")
+        self.assertEqual([self.client.read() for _ in range(100_003)][-1], [1, *range(1, 100_001)])
+        self.client.call("SETRANGE", B, 65 << 20, "x")
+        self.client.call("RENAME", B, A)
+        self.assertEqual(self.client.call("STRLEN", A), (65 << 20) + 1)
         self.assertEqual(self.client.pipeline([("EXISTS", A), ("EXISTS", B)]), [1, 0])
 
     def test_a_directive_keeps_the_refusal(self):

@@ -1,6 +1,6 @@
 """Where we answer otherwise than redis-server 7.0 on purpose. Each entry must still be a difference, or the test fails."""
 
-# (title of the case, the step as written, why). redis-server is 7.0; we report 7.2 and have its texts.
+# (title of the case, the step as written, why). redis-server is 7.0; we have the texts of 7.2 and later.
 DELIBERATE = [
     ("CONFIG GET", "CONFIG GET databases", "redis-server says 16 in a cluster, where it has one"),
     ("CONFIG SET of numbers", "CONFIG SET cluster-node-timeout 0", "a timeout of 0 would fail every node at once"),
@@ -28,6 +28,8 @@ DELIBERATE = [
     ("ACL DRYRUN", "ACL DRYRUN u get b", "the text of 7.2, which names the user"),
     ("ACL DRYRUN", "ACL DRYRUN u incr a", "the text of 7.2, which names the user"),
     ("ACL DRYRUN", "ACL DRYRUN u mset a v b v2", "the text of 7.2, which names the user"),
+    ("the records of the stream commands", "deep COMMAND DOCS xreadgroup", "CLAIM came with 8.4"),
+    ("Queueing is refused for want of memory", "GET {t}a", "as in Redis 8.8, a full node queues reads and deletions"),
     ("XSETID", "XSETID s 7", "7.2 knows that a deleted entry had a greater id"),
     ("XSETID", "XSETID s 5-1", "7.2 knows that a deleted entry had a greater id"),
     ("XREAD", "XREAD STREAMS s 0 1", "the text of 7.2"),

@@ -138,17 +138,17 @@ TEST(Evaluator, TheRedisTable) {
       {"return redis.acl_check_cmd('nosuch')", "-ERR Invalid command passed to redis.acl_check_cmd()"},
       {"return {redis.acl_check_cmd('get', 'a'), redis.acl_check_cmd('no')}", "*2|:1|$-1|"},
       {"return redis.REDIS_VERSION", "$5|7.4.0|"},
-      {"return redis.REDIS_VERSION_NUM", ":459268|"},
+      {"return redis.REDIS_VERSION_NUM", ":459776|"},
       {"return redis.replicate_commands()", ":1|"},
   });
 }
 
-TEST(Evaluator, RandomNumbersAreTheSameAfterEveryStart) {
+TEST(Evaluator, RandomNumbersRepeatOnlyWithASeed) {
   Scripts scripts;
-  const char* body = "return {math.random(10), tostring(math.random()), math.random(5, 7)}";
-  EXPECT_EQ(scripts.run(body), "*3|:2|$16|0.74990198051087|:5|");
-  EXPECT_NE(scripts.run(body), "*3|:2|$16|0.74990198051087|:5|");
-  EXPECT_EQ(Scripts().run(body), "*3|:2|$16|0.74990198051087|:5|");
+  const char* body = "return {tostring(math.random()), tostring(math.random())}";
+  const std::string first = scripts.run(body);
+  EXPECT_NE(scripts.run(body), first);
+  EXPECT_NE(Scripts().run(body), first);
   EXPECT_EQ(scripts.run("math.randomseed(5) return {math.random(10), tostring(math.random()), math.random(5, 7)}"),
             "*3|:6|$16|0.27285430173988|:7|");
   EXPECT_EQ(scripts.run("return math.random(0)"),
