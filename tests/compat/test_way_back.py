@@ -40,13 +40,13 @@ class UnderRandomCommands(ConcurrentCase):
     def roll(self, cluster, kind):
         for server in reversed(cluster.servers):
             self.clients = [self.player(other.router_port) for other in cluster.servers if other is not server][1:]
-            with ThreadPoolExecutor(1) as pool:
-                restart = pool.submit(restart_as, kind, server, cluster)
-                while not restart.done():
-                    self.expect_an_order(beside_last_release=True)
-                restart.result()
+            restart = self.restarter.submit(restart_as, kind, server, cluster)
+            while not restart.done():
+                self.expect_an_order(beside_last_release=True)
+            restart.result()
 
     def test_one_order_explains_all_replies(self):
+        self.restarter = self.enterContext(ThreadPoolExecutor(1))  # a node ends with the thread that has started it
         cluster = self.form(kinds=[released_kind()] * 6, acknowledge="replica", linearizable_reads="yes")
         wait_members(cluster)
         self.roll(cluster, GUCCHO)
