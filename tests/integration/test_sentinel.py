@@ -34,14 +34,14 @@ class SentinelClients(RouterCase):
         self.assertRegex(str(guest.ask("AUTH", "wrong")), "^WRONGPASS")
         self.assertRegex(str(guest.ask(*ADDRESS)), "^NOAUTH")
         guest.call("HELLO", 3, "AUTH", "default", "separate")
-        for command in ("GET a", "PUBLISH news 1", "SSUBSCRIBE news", "CLIENT LIST", "MULTI", "INFO"):
+        for command in ("GET a", "PUBLISH news 1", "SUBSCRIBE news", "SSUBSCRIBE +news", "CLIENT LIST", "MULTI", "INFO"):
             self.assertRegex(str(guest.ask(*command.split())), "^NOAUTH", command)
-        guest.pipeline([("SUBSCRIBE", "news"), ("PSUBSCRIBE", "*")])
-        self.assertEqual(self.admin.call("PUBLISH", "news", "secret"), 0)
+        guest.pipeline([("SUBSCRIBE", "+news"), ("PSUBSCRIBE", "*")])
+        self.assertEqual(self.admin.call("PUBLISH", "+news", "secret"), 0)
         self.assertEqual(guest.call("PING"), "PONG")
         guest.call("RESET")
         self.assertRegex(str(guest.ask(*ADDRESS)), "^NOAUTH")
-        self.assertEqual(self.admin.call("PUBSUB", "NUMSUB", "news"), [b"news", 0])
+        self.assertEqual(self.admin.call("PUBSUB", "NUMSUB", "+news"), [b"+news", 0])
 
     def test_other_subcommands_are_refused(self):
         for words in (["FAILOVER", "shop"], ["MASTER"], [""]):

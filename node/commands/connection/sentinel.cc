@@ -115,6 +115,14 @@ bool is_sentinel_guest(const Session& session, const config::Config& config) {
          (session.gave_sentinel_password || config.sentinel_password == kNoSentinelPassword);
 }
 
+// An ordinary subscriber that lacks the password must get an error, and not silence.
+bool may_guest_send(const CommandSpec& spec, std::span<const std::string_view> args) {
+  const auto is_event = [](std::string_view name) {
+    return name == "*" || name.starts_with('+') || name.starts_with('-');
+  };
+  return spec.has(kForSentinelClients) && (spec.group != "pubsub" || std::ranges::all_of(args.subspan(1), is_event));
+}
+
 std::string switch_message(const Session& session, const config::Config& config, const cluster::View& view) {
   if (session.sentinel_name.empty() || !session.subscriptions ||
       !session.subscriptions->channels.contains(kSwitchChannel))

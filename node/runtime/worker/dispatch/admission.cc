@@ -59,7 +59,7 @@ struct Login : Check {
   Admitted run(Connection& c, const Dispatch& d) const {
     if (c.authenticated || d.spec.has(commands::kNoAuth)) return Admitted::kPassed;
     if (node_.users.password_required()) {
-      const bool may = d.spec.has(commands::kForSentinelClients) && commands::is_sentinel_guest(c, worker_.config());
+      const bool may = commands::may_guest_send(d.spec, d.args) && commands::is_sentinel_guest(c, worker_.config());
       return may ? Admitted::kPassed : refused(c, &d.spec, "NOAUTH Authentication required.");
     }
     c.authenticated = true;
