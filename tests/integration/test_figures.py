@@ -270,7 +270,8 @@ class Figures(Case):
             link.pipeline([("CLUSTER", "ROUTER", "HELLO"), ("MULTI", "TRYLOCK", 1, 0, "READ", entry.node_id(), 0),
                            ("EXISTS", "c"), ("EXEC",)])
         self.client(entry.directives["router-port"]).ask("COPY", "c", "a")
-        self.client(entry.directives["router-port"]).ask("EVAL", "redis.call('DEL', KEYS[1]) redis.call('FLUSHDB')", 2, "c", "a")
+        self.client(entry.directives["router-port"]).ask("EVAL", "redis.call('DEL', KEYS[1]) redis.call('SWAPDB', 0, 1)",
+                                                         2, "c", "a")
         # While the decider is paused, it keeps its decision, and the owner is in doubt.
         decider, name = cluster.servers[2], entry.node_id()
         locks = itertools.count(2)

@@ -43,12 +43,14 @@ class WholeCommands(ThreePrimaries):
 
     @slow
     def test_a_deletion_needs_no_room_for_the_old_values(self):
-        keys = [f"{{{B}}}{number}" for number in range(8000)]
-        self.client.pipeline([("SET", key, "x" * 10000) for key in (A, *keys)])
+        """Every fourth key stays, so the deletion frees no page for its journal."""
+        keys = [f"{{{B}}}{number}" for number in range(40000)]
+        self.client.pipeline([("SET", key, "x" * 2000) for key in (A, *keys)])
         self.second.call("CONFIG", "SET", "memory-limit", "128mb")
+        del keys[::4]
         self.assertRegex(str(transaction(self.client, ("DEL", A, *keys))), "OOM")
-        self.assertEqual(self.client.call("DEL", A, C, *keys, A), 8001)
-        self.assertEqual(self.client.call("DBSIZE"), 0)
+        self.assertEqual(self.client.call("DEL", A, C, *keys, A), 30001)
+        self.assertEqual(self.client.call("DBSIZE"), 10000)
 
     def test_a_read_takes_no_locks_long_after_a_commit(self):
         self.client.call("MSET", A, 1, B, 2)

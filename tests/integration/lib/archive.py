@@ -61,7 +61,7 @@ class Archive:
         since, run = time.time(), self.runs[-1]
 
         def has_caught_up() -> bool:
-            assert run.process.poll() is None, self.notes()
+            assert run.process.poll() is None, (run.process.returncode, self.notes())
             return any(seconds_of(line["checkpoint"]) > since for line in run.lines[-3:] if "checkpoint" in line)
         try:
             until(has_caught_up, seconds, "the archive has a checkpoint of now")
