@@ -49,7 +49,6 @@ class SentinelClients(RouterCase):
         self.assertIn("MYID", self.admin.call("SENTINEL", "HELP"))
 
     def test_a_listening_client_hears_of_a_living_node_when_another_one_dies(self):
-        self.admin.call("MSET", "a", 1, "b", 2)  # so this router has seen both nodes
         self.admin.pipeline([ADDRESS, ("SUBSCRIBE", "+switch-master")])
         self.second.kill()
         address = f"127.0.0.1 {self.first.router_port}"

@@ -436,10 +436,18 @@ void Router::step() {
   if (worker_.index() == 0 && worker_.config().router_port != 0) script_copier_.step(view);
 }
 
-// Some of them keep the address of a node that is gone until they hear of another one.
+// Some of them keep the address of a node that is gone until they hear of another one. A node may end before any view
+// has shown its link, so the lost nodes are compared and not the reachable ones.
 void Router::tell_sentinel_clients(const cluster::View& view) {
-  const auto reachable = static_cast<size_t>(std::ranges::count_if(view.nodes, is_reachable));
-  if (std::exchange(reachable_nodes_, reachable) <= reachable) return;
+  std::vector<std::pair<NodeId, bool>> lost;
+  for (const cluster::NodeView& node : view.nodes) {
+    if (!is_reachable(node) && !node.has(bus::kFlagHandshake))
+      lost.emplace_back(node.id, node.has(bus::kFlagPfail | bus::kFlagFail));
+  }
+  std::ranges::sort(lost);
+  const bool has_news = std::exchange(known_nodes_, view.nodes.size()) > view.nodes.size() || !std::ranges::includes(lost_nodes_, lost);
+  lost_nodes_ = std::move(lost);
+  if (!has_news) return;
   for (const auto& [id, c] : worker_.connections().all()) {
     const std::string message = commands::switch_message(*c, worker_.config(), view);
     if (!message.empty()) c->push_message(message);
