@@ -19,6 +19,8 @@ void Outcomes::lead(uint64_t epoch, uint64_t slots) {
   if (!std::exchange(leads_, true)) {
     first_own_ = next_session_ = std::max(next_session_, epoch << 32 | 1U);
     unlisted_below_ = std::min(unlisted_below_, first_own_);
+    // The predecessor may have lost slots in an election, and have ended before it learned of that.
+    if (slots_ != slots) drop_replies();
   }
   if (std::exchange(slots_, slots) == slots) return;
   sessions_.erase(sessions_.begin(), sessions_.lower_bound(first_own_));
@@ -28,6 +30,8 @@ void Outcomes::lead(uint64_t epoch, uint64_t slots) {
 
 void Outcomes::drop_replies() {
   while (!chunks_.empty()) drop_oldest_chunk();
+  want_summary();
+  reset_due_ = summary_due_;
 }
 
 uint64_t Outcomes::open_session() {
@@ -103,8 +107,13 @@ void Outcomes::drop_oldest_chunk() {
 }
 
 std::string Outcomes::take_summary() {
-  summary_due_ = false;
   std::string out(kSummaryPrefix);
+  // A summary without a lineage makes the replicas drop their replies too. The real summary stays due.
+  if (std::exchange(reset_due_, false)) {
+    put_number(out, 0);
+    return out;
+  }
+  summary_due_ = false;
   for (const uint64_t number : {lineage_, slots_, unlisted_below_}) put_number(out, number);
   for (const auto& [id, session] : sessions_) {
     put_number(out, id);

@@ -64,7 +64,7 @@ class Outcomes {
   }
 
   // ---- at a replica ----
-  void follow() { leads_ = summary_due_ = false; }
+  void follow() { leads_ = summary_due_ = reset_due_ = false; }
   void take_batch(const BatchRecord& record);
   void read_summary(std::string_view text);
   // The data was replaced.
@@ -101,6 +101,7 @@ class Outcomes {
   uint64_t next_session_ = 1;
   uint64_t closings_ = 0;
   bool summary_due_ = false;
+  bool reset_due_ = false;
 };
 
 }  // namespace guccho::outcomes

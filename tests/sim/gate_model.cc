@@ -58,7 +58,7 @@ void GateModel::report(cluster::ReplicationStatus& status) {
 }
 
 void GateModel::append_summary() {
-  if (outcomes_->is_summary_due() && self_.data.may_append()) self_.data.append_note(outcomes_->take_summary());
+  while (outcomes_->is_summary_due() && self_.data.may_append()) self_.data.append_note(outcomes_->take_summary());
 }
 
 void GateModel::take_stream(int64_t after, const Position& to) {

@@ -82,6 +82,25 @@ TEST_F(Shard, APrimaryThatHasLostSlotsVouchesForNoReply) {
   EXPECT_EQ(ask(primary).unknown_up_to, 1U);
 }
 
+TEST_F(Shard, TheReplicasOfSuchAPrimaryDropItsRepliesToo) {
+  summarize();
+  write(1, ":1\r\n");
+  primary.drop_replies();
+  while (primary.is_summary_due()) summarize();
+  write(2, ":2\r\n");
+  replica.lead(2, kSlots);
+  ASSERT_EQ(ask(replica).found.size(), 1U);
+  EXPECT_EQ(ask(replica).found[0].number, 2U);
+  EXPECT_EQ(ask(replica).unknown_up_to, 1U);
+}
+
+TEST_F(Shard, ASuccessorVouchesForNoReplyIfItsPrimaryHadLostSlotsUnawares) {
+  summarize();
+  write(1, ":1\r\n");
+  replica.lead(2, kSlots - 1);
+  EXPECT_TRUE(ask(replica).found.empty());
+}
+
 TEST_F(Shard, RepliesThatMadeRoomAreUnknown) {
   primary.set_capacity(2 * Outcomes::kChunkBytes);
   for (uint64_t number = 1; number <= 5; ++number) write(number, std::string(40'000, 'x'));
