@@ -236,6 +236,7 @@ void Packets::on_event(const MessageReceived& e) {
     if (sender->link_open) sender->link_since = step_.now;
     return;
   }
+  if (e.link != sender->link) answers_.on_inbound_message(*sender, e.link);
   // An epoch without its slots would lend its weight to slots that the sender has given away. And a winner whose
   // announcement was lost would seem to have its new epoch as a replica, so that no news of its slots would count.
   const bool is_primary = sender->is_primary() || ((h.flags & bus::kFlagPrimary) != 0 && h.slots != nullptr);

@@ -1,6 +1,6 @@
 // Judges a peer by its answers, beside the silence that failure.cc measures. See docs/internals/health.md.
 //
-// A peer that sends PINGs but answers none is suspected. And the first node that misses a primary's answer makes all
+// A peer that sends but answers no PING is suspected. And the first node that misses a primary's answer makes all
 // judges ask at once, so their timeouts end together.
 #include "node/cluster/peers/answers.h"
 
@@ -58,9 +58,19 @@ void Answers::on_late_answer(const HealthNote& note) {
   if (Node* n = nodes_.find(note.about)) ask_now(*n, note.delay);
 }
 
-// The sender is warned one timeout before it is suspected, so that it stops serving before it can be replaced.
 void Answers::on_ping_of_member(Node& sender, LinkId link) {
   if (std::exchange(sender.lacks_our_answer, false)) step_.changed(Urgency::kTick);
+  check_only_sends(sender, link);
+}
+
+// Gossip can postpone a node's PINGs for seconds, while its other messages keep it from being silent.
+void Answers::on_inbound_message(Node& sender, LinkId link) {
+  if (sender.ping_sent && step_.now - std::max(*sender.ping_sent, sender.pinged_at) > timing_.peer_timeout() / 4)
+    check_only_sends(sender, link);
+}
+
+// The sender is warned one timeout before it is suspected, so that it stops serving before it can be replaced.
+void Answers::check_only_sends(Node& sender, LinkId link) {
   const Millis timeout = timing_.peer_timeout();
   const bool has_paused = step_.now - std::exchange(sender.pinged_at, step_.now) > timeout;
   if (!sender.ping_sent || !sender.is_guccho()) return;

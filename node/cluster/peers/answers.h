@@ -39,9 +39,11 @@ class Answers : private AnswersUses {
   void spread_late_answer(Node& n);
   void on_late_answer(const HealthNote& note);
   void on_ping_of_member(Node& sender, LinkId link);
+  void on_inbound_message(Node& sender, LinkId link);
   void on_no_answer(Node& sender);
 
  private:
+  void check_only_sends(Node& sender, LinkId link);
   void ask_now(Node& node, Micros delay);
 };
 

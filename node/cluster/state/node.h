@@ -86,7 +86,7 @@ struct Node {
   // For answers.cc and port_probes.cc.
   bool is_known_late = false;               // the judges have been asked about its outstanding answer
   bool lacks_our_answer = false;            // by its own word, so it may vote against this node
-  Instant pinged_at{};                      // its last PING to this node
+  Instant pinged_at{};                      // its last PING to this node, or a message that stood for one
   std::optional<Instant> only_sends_since;  // its first PING since this node began to wait for an answer
   Instant heard_inbound{};                  // its last message on a link that it opened
   Instant port_failed_at{};

@@ -35,6 +35,18 @@ TEST(Health, APrimaryThatOnlySendsStopsServingAndIsReplaced) {
   EXPECT_TRUE(f.run_until([&] { return f.all_ok() && f.view(0).self().is_replica(); }));
 }
 
+TEST(Health, OtherMessagesDoNotHideThatAPrimaryOnlySends) {
+  for (int phase = 0; phase < 2000; phase += 100) {
+    Fabric f;
+    ASSERT_TRUE(f.form(3, 1));
+    f.run(Millis(phase));
+    f.peers[0].closed_ports = {kClientPort, kBusPort};
+    for (const Instant end = f.now + Millis(4000); f.now < end; f.run(Millis(100)))
+      f.step(0, PublishToCluster{.channel = "news", .message = "text"});
+    EXPECT_TRUE(is_replaced(f)) << phase;
+  }
+}
+
 TEST(Health, AFrozenPrimaryIsReplacedSoonAfterTheTimeoutAndNeverBefore) {
   std::vector<Micros> times;
   for (int phase = 0; phase < 600; phase += 60) {
