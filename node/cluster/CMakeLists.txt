@@ -12,7 +12,7 @@ guccho_library(guccho_cluster
           peers/links.cc
           roles/arrival.cc roles/generations.cc roles/lost_writes.cc roles/manual_failover.cc roles/members.cc
           roles/ownership.cc roles/recovery.cc roles/replica_migration.cc roles/restart_check.cc roles/role_changes.cc
-          roles/roots.cc roles/roster.cc roles/shard_moves.cc roles/whole_slots.cc
+          roles/roots.cc roles/roster.cc roles/shard_moves.cc roles/twin_writes.cc roles/whole_slots.cc
           decisions/chosen_voters.cc decisions/claims.cc decisions/election.cc decisions/election_timing.cc
           decisions/electorate.cc decisions/epochs.cc decisions/failovers.cc decisions/forgotten_votes.cc
           decisions/list_adoption.cc decisions/next_list.cc decisions/reelection.cc decisions/voting.cc

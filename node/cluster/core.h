@@ -59,6 +59,7 @@ struct Core : CoreState {
 
   // roles
   LostWrites lost_writes{{config, step, saves, self, own, data, roster_checks, copies}};
+  TwinWrites twin_writes{{step, self, own, messenger, lost_writes}};
   Roots roots{{step, saves, nodes, self, own, data, moves, voters, move_checks, copies}};
   MoveNews move_news{{step, saves, nodes, self, slots, own, moves, messenger, heartbeats}};
   ManualFailovers manual_failovers{{config, step, nodes, self, own, data, manual, heartbeats}};
@@ -111,14 +112,14 @@ struct Core : CoreState {
   ShardWaits shard_waits{{config, step, self, election, members, service, acceptor, voters}};
 
   // dispatch
-  GossipIntake gossip{{step, saves, nodes, self, own, data, voters, heartbeats, suspicions, links, roots, rosters,
-      recovery, list_adoption}};
+  GossipIntake gossip{{step, saves, nodes, self, own, data, voters, heartbeats, suspicions, links, twin_writes,
+      roots, rosters, recovery, list_adoption}};
   ClaimMessages claim_messages{{step, self, acceptor, voters, messenger, heartbeats, rosters, arrivals, ownership,
       elections, reelection, claims, epochs}};
   Packets packets{{step, saves, nodes, self, slots, bus, acceptor, timing, copy_age, fitness, messenger, heartbeats,
-      suspicions, answers, links, admission, handshakes, incarnations, flat_bus, move_news, manual_failovers, rosters,
-      ownership, list_agreement, voting, elections, reelection, claims, epochs, reliefs, port_probes, gossip,
-      claim_messages}};
+      suspicions, answers, links, admission, handshakes, incarnations, flat_bus, twin_writes, move_news,
+      manual_failovers, rosters, ownership, list_agreement, voting, elections, reelection, claims, epochs, reliefs,
+      port_probes, gossip, claim_messages}};
   PeerTicks peer_ticks{{config, step, nodes, self, timing, heartbeats, suspicions, answers, links, admission,
       handshakes}};
   Reports reports{{config, step, saves, nodes, self, slots, failures, own, electorate, lists, data, moves, manual,

@@ -10,6 +10,7 @@
 #include "node/cluster/roles/recovery.h"
 #include "node/cluster/roles/roots.h"
 #include "node/cluster/roles/roster.h"
+#include "node/cluster/roles/twin_writes.h"
 #include "node/cluster/state/local_data.h"
 #include "node/cluster/state/membership.h"
 #include "node/cluster/state/node.h"
@@ -29,6 +30,7 @@ struct GossipIntakeUses {
   Heartbeats& heartbeats_;
   Suspicions& suspicions_;
   Links& links_;
+  TwinWrites& twin_writes_;
   Roots& roots_;
   Rosters& rosters_;
   Recovery& recovery_;

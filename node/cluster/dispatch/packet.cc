@@ -203,6 +203,8 @@ void Packets::on_health_note(Node& sender, const HealthNote& note) {
       return port_probes_.on_port_closed(sender, note);
     case HealthNote::Kind::kPortOpen:
       return port_probes_.on_port_open();
+    case HealthNote::Kind::kTwinWrote:
+      return twin_writes_.on_twin_wrote(note);
   }
 }
 

@@ -29,6 +29,7 @@
 #include "node/cluster/roles/ownership.h"
 #include "node/cluster/roles/roster.h"
 #include "node/cluster/roles/shard_moves.h"
+#include "node/cluster/roles/twin_writes.h"
 #include "node/cluster/state/bus_state.h"
 #include "node/cluster/state/membership.h"
 #include "node/cluster/state/node.h"
@@ -58,6 +59,7 @@ struct PacketsUses {
   Handshakes& handshakes_;
   Incarnations& incarnations_;
   FlatBus& flat_bus_;
+  TwinWrites& twin_writes_;
   MoveNews& move_news_;
   ManualFailovers& manual_failovers_;
   Rosters& rosters_;

@@ -19,6 +19,7 @@ struct HealthNote {
     kProbePorts = 5,  // to judges: try the client ports of the sender and of the primary `about`
     kPortClosed = 6,  // the result: the receiver's port answers, and that of `about` does not
     kPortOpen = 7,    // the result for a primary that has asked about itself
+    kTwinWrote = 8,   // to `about`: `delay` ago, another process with its ID had writes that it lacks
   };
   Kind kind = Kind::kLateAnswer;
   NodeId about;

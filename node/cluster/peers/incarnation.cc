@@ -12,6 +12,10 @@ namespace {
 void take_incarnation(Node& node, uint32_t incarnation) {
   if (std::exchange(node.incarnation, incarnation) == incarnation) return;
   node.answered_on_link.reset();
+  if (node.told.root.name != TimelineName()) {
+    node.former_copy = std::move(node.told.copy);
+    node.former_told_at = node.told_at;
+  }
   node.told = {};
 }
 

@@ -115,6 +115,8 @@ struct Node {
   bus::ShardRoot root;  // of a primary (roots.cc)
   // For incarnation.cc.
   uint32_t incarnation = 0;
+  timelines::TimelineHistory former_copy;  // of an earlier incarnation that was a primary (twin_writes.cc)
+  Instant former_told_at{};
   std::optional<Instant> answered_on_link;  // when that incarnation last answered on the present link
   std::optional<Instant> rejected_us_at;
   bus::OwnHeader own;                    // as last heard and meant: by which list it votes

@@ -79,6 +79,23 @@ void start_a_copy(KeyedCluster& cluster) {
   expect_all_served(cluster, "original_undisturbed");
 }
 
+// The replica is down, so only the other shards' nodes see the copy's writes.
+void replace_a_frozen_primary_for_a_while(KeyedCluster& cluster) {
+  const Nodes nodes = form(cluster);
+  KeyedNode& original = *nodes.front();
+  nodes[nodes.size() / 2]->stop(false);
+  cluster.run_for(3s);
+  original.freeze();
+  KeyedNode& copy = start_node(cluster, original.settings(), original.snapshot_of_volume());
+  cluster.run_for(15s);
+  const bool has_written = !(copy.data().keys() - original.data().keys()).empty();
+  copy.stop(false);
+  original.thaw();
+  cluster.run_for(5s);
+  if (has_written == (original.view()->loss.kind != cluster::DataLoss::Kind::kNone)) return;
+  cluster.broken(has_written ? "loss_is_reported" : "no_false_alarm", "the original has returned after its copy");
+}
+
 void move_a_volume(KeyedCluster& cluster) {
   const Nodes nodes = form(cluster);
   KeyedNode& original = *nodes[cluster.rng.below(nodes.size())];
@@ -107,7 +124,8 @@ void meet_another_cluster(KeyedCluster& cluster) {
 }  // namespace
 
 void play_identities(KeyedCluster& cluster, uint64_t seed) {
-  constexpr void (*kExecutions[])(KeyedCluster&) = {start_a_copy, move_a_volume, meet_another_cluster};
+  constexpr void (*kExecutions[])(KeyedCluster&) = {start_a_copy, move_a_volume, meet_another_cluster,
+                                                    replace_a_frozen_primary_for_a_while};
   cluster.write_every(50ms);
   kExecutions[seed % std::size(kExecutions)](cluster);
 }
