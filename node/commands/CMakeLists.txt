@@ -13,7 +13,7 @@ guccho_library(guccho_commands
           server/acl.cc server/acl_records.cc server/arguments.cc server/command_log.cc server/debug.cc
           server/introspection.cc server/introspection_records.cc server/latency.cc server/memory.cc
           server/memory_records.cc server/persistence.cc server/persistence_records.cc server/server.cc
-          server/server_records.cc
+          server/server_records.cc server/hot_keys.cc server/hot_keys_records.cc server/hot_keys_start.cc
   DEPS guccho_base guccho_slots guccho_resp guccho_store guccho_config guccho_cluster guccho_routing guccho_acl
-       guccho_rdb guccho_scripting)
+       guccho_hotkeys guccho_rdb guccho_scripting)
 guccho_group_by_folder(guccho_commands)

@@ -29,6 +29,10 @@ namespace guccho::cluster {
 struct View;
 }  // namespace guccho::cluster
 
+namespace guccho::hotkeys {
+class HotKeys;
+}
+
 namespace guccho::store {
 class Keyspace;
 }
@@ -236,6 +240,7 @@ class DiagnosticsHost {
   virtual void release_free_memory() = 0;
   // Since CONFIG RESETSTAT, or since the slot came here; zeros while cluster-slot-stats-enabled was off.
   virtual SlotUsage slot_usage(Slot slot) const = 0;
+  virtual hotkeys::HotKeys& hot_keys() = 0;
 };
 
 // The keyspaces of all workers.

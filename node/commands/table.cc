@@ -66,8 +66,8 @@ class Table {
   Table() {
     Families families = records_of_all_types();
     families.insert(families.end(), {records::acl(), records::cluster(), records::connection(), records::databases(),
-                                     records::generic(), records::introspection(), records::memory(),
-                                     records::migrate(), records::persistence(), records::pubsub(),
+                                     records::generic(), records::hot_keys(), records::introspection(),
+                                     records::memory(), records::migrate(), records::persistence(), records::pubsub(),
                                      records::scripting(), records::server(), records::transaction()});
     size_t total = 0;
     for (const auto family : families) {

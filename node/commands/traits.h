@@ -60,6 +60,8 @@ enum class Fanout : uint8_t {
   kUnblockClient,
   kReadLog,
   kCountLog,
+  kHotKeySession,
+  kTopKeys,
   kSetConfig,
   kCountKeys,
   kListKeys,

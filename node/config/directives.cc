@@ -115,12 +115,13 @@ constexpr Directive kDirectives[] = {
         "MSET, DEL, MGET, XREAD, and KEYS in a script are isolated between primaries; no is cheaper for a cache"),
     one_of<&Config::router_read_from>("router-read-from", kPlain, "primary, replica, nearest",
                                       "where the router port reads; nearest: at this node, else in its zone"),
-    one_of<&Config::pipeline_order>(
-        "pipeline-order", kPlain, "slot, wakeups, strict",
-        "which commands of a pipeline wait for earlier ones of other slots: "
-        "none, those that delete or can wake a client, or all"),
-    text<&Config::sentinel_names>("sentinel-names", kPlain, "the names that SENTINEL MASTERS lists, with commas between"),
-    text<&Config::sentinel_host>("sentinel-host", kPlain, "host that clients of Sentinel are told; empty: the socket's"),
+    one_of<&Config::pipeline_order>("pipeline-order", kPlain, "slot, wakeups, strict",
+                                    "which commands of a pipeline wait for earlier ones of other slots: "
+                                    "none, those that delete or can wake a client, or all"),
+    text<&Config::sentinel_names>("sentinel-names", kPlain,
+                                  "the names that SENTINEL MASTERS lists, with commas between"),
+    text<&Config::sentinel_host>("sentinel-host", kPlain,
+                                 "host that clients of Sentinel are told; empty: the socket's"),
     number<&Config::sentinel_port>("sentinel-port", kPlain, 0, kPort,
                                    "port that clients of Sentinel are told; 0: the socket's"),
     text<&Config::sentinel_password>("sentinel-password", kSensitive,
@@ -453,6 +454,8 @@ constexpr Directive kDirectives[] = {
                                                     "requests with large replies kept"),
     number<&Config::latency_monitor_threshold>("latency-monitor-threshold", kPlain, 0, kInt,
                                                "milliseconds from which LATENCY records an event; 0: off"),
+    number<&Config::metrics_key_names>("metrics-key-names", kPlain, 0, 16,
+                                       "hot and big keys that each of their metrics names; 0: none"),
     yes_no<&Config::latency_tracking>("latency-tracking", kPlain, "latency percentiles for each command"),
     special("latency-tracking-info-percentiles", Kind::kList, kManyArguments, fields::read_percentiles,
             fields::print_percentiles, "percentiles shown by INFO latencystats"),

@@ -56,6 +56,10 @@ Value node_info(const Snapshot& s) {
       {{{"node_id", s.cluster.node_id}, {"shard_id", s.cluster.shard_id}, {"version", s.server.version}}, 1}};
 }
 
+Value node_role(const Snapshot& s) {
+  return std::vector<Sample>{{{{"role", s.replication.is_replica ? "replica" : "primary"}}, 1}};
+}
+
 Value cross_slot_commands(const Snapshot& s) {
   std::vector<Sample> samples;
   for (const CommandTotals& c : s.commands) {
@@ -66,6 +70,7 @@ Value cross_slot_commands(const Snapshot& s) {
 
 constexpr Metric kTable[] = {
     family("guccho_node_info", Type::kGauge, "Who the node is in its cluster, in labels", node_info),
+    family("guccho_node_role", Type::kGauge, "Always 1; the label role is primary or replica", node_role),
     gauge(kGuccho, "worker_threads", "guccho_worker_threads", "Worker threads", GUCCHO_READ(s.server.worker_threads)),
     family("guccho_clock_seconds", Type::kGauge, "The wall clock, since 1970. Subtract its timestamp() to see the skew",
            GUCCHO_READ(static_cast<double>(s.server.server_time_usec) / 1e6)),

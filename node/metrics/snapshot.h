@@ -330,7 +330,20 @@ struct TrackingPart {
   uint64_t clients = 0, keys = 0, items = 0, prefixes = 0;
 };
 
+struct ListedKey {
+  std::string name;
+  uint16_t database = 0;
+  uint64_t amount = 0;
+};
+
+// Each list has the greatest amount first.
+struct KeyListsPart {
+  size_t named = 0;  // the directive metrics-key-names
+  std::vector<ListedKey> calls, cpu_micros, net_bytes, memory_bytes;
+};
+
 struct Snapshot {
+  KeyListsPart key_lists;
   ServerPart server;
   TlsPart tls;
   PausePart pause;

@@ -157,12 +157,12 @@ void Replication::append_own(std::string_view request) {
 void Replication::append_summary() {
   const auto is_due = [](const auto& state) { return state.kept.is_summary_due(); };
   while (node_.outcomes().with(is_due) && may_append()) {
-  const std::string summary = node_.outcomes().with([](auto& state) { return state.kept.take_summary(); });
-  const std::string_view words[] = {"PING", summary};
-  resp::Buffer request;
-  resp::append_request(request, words);
-  append_own(request.view());
-}
+    const std::string summary = node_.outcomes().with([](auto& state) { return state.kept.take_summary(); });
+    const std::string_view words[] = {"PING", summary};
+    resp::Buffer request;
+    resp::append_request(request, words);
+    append_own(request.view());
+  }
 }
 
 void Replication::every_second() {

@@ -18,7 +18,7 @@ guccho_library(guccho_runtime
           worker/core/log_batch.cc worker/core/mailbox.cc worker/core/proxy_exec.cc worker/core/pubsub.cc
           worker/core/target.cc worker/core/tracking.cc worker/core/watch_table.cc worker/core/worker_state.cc
           worker/upkeep/defragment.cc worker/upkeep/expiry.cc worker/upkeep/memory_upkeep.cc worker/channels.cc
-          worker/nested_turn.cc worker/node_state.cc worker/worker.cc worker/workers.cc
+          worker/upkeep/key_lists.cc worker/nested_turn.cc worker/node_state.cc worker/worker.cc worker/workers.cc
           cluster_commands.cc data.cc diagnostics.cc exclusive.cc exec_requests.cc hand_over.cc host.cc huge_pages.cc
           listener.cc measure.cc memory_keeper.cc node.cc ports.cc outcome_commands.cc replica_commands.cc sessions.cc settings.cc
           lock_commands.cc shutdown.cc single_job.cc users.cc
@@ -30,6 +30,7 @@ guccho_library(guccho_runtime
           router/fanout/info_totals.cc router/fanout/on_channels.cc router/fanout/on_clients.cc router/fanout/on_info.cc
           router/fanout/on_logs.cc router/fanout/on_nodes.cc router/fanout/on_scan.cc router/fanout/on_scripts.cc
           router/fanout/on_settings.cc router/fanout/on_shards.cc router/fanout/procedures.cc router/fanout/script_copier.cc
+          router/fanout/on_hot_keys.cc
           router/commit/copies.cc router/commit/fiber.cc router/commit/lock_recovery.cc router/commit/scratch.cc
           router/commit/script_fiber.cc router/commit/script_fibers.cc router/commit/span.cc router/commit/span_commit.cc
           router/commit/span_extend.cc router/commit/span_groups.cc router/commit/span_locks.cc router/commit/span_parts.cc
@@ -43,6 +44,6 @@ guccho_library(guccho_runtime
           router/router.cc
   DEPS guccho_acl guccho_base guccho_bus guccho_cluster guccho_commands guccho_config guccho_dataset guccho_files
        guccho_locks guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
-       guccho_persistence guccho_pubsub guccho_rdb
+       guccho_hotkeys guccho_persistence guccho_pubsub guccho_rdb
        guccho_replication guccho_resp guccho_routing guccho_scripting guccho_slots guccho_store guccho_timelines)
 guccho_group_under(guccho_runtime worker router)

@@ -27,6 +27,10 @@ std::string Diagnostics::info(std::span<const std::string_view> sections, bool s
   return metrics::info(snapshot, sections);
 }
 
+hotkeys::HotKeys& Diagnostics::hot_keys() {
+  return state_.hot_keys;
+}
+
 void Diagnostics::reset_statistics() {
   writes_before_reset_.store(write_count());
   for (auto& w : state_.workers.all()) w->stats().reset();

@@ -36,6 +36,7 @@ class Diagnostics final : public commands::DiagnosticsHost {
   std::string allocator_report() const override;
   void release_free_memory() override;
   commands::SlotUsage slot_usage(Slot slot) const override;
+  hotkeys::HotKeys& hot_keys() override;
 
  private:
   // The greatest used memory that anybody was told of, and no less than now.

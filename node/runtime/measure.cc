@@ -104,6 +104,17 @@ metrics::ScriptsPart measure_scripts(const scripting::ScriptCache& cache, const 
   return out;
 }
 
+metrics::KeyListsPart measure_keys(const hotkeys::HotKeys& hot_keys, size_t named) {
+  const hotkeys::Rankings lists = hot_keys.top(std::max<size_t>(named, 1));
+  const auto listed = [&](hotkeys::Measure measure) {
+    std::vector<metrics::ListedKey> keys;
+    for (const hotkeys::RankedKey& key : lists[measure]) keys.push_back({key.name, key.database, key.amount});
+    return keys;
+  };
+  return {named, listed(hotkeys::kCalls), listed(hotkeys::kCpuMicros), listed(hotkeys::kNetBytes),
+          listed(hotkeys::kMemoryBytes)};
+}
+
 }  // namespace
 
 uint64_t Diagnostics::peak_memory() const {
@@ -192,6 +203,7 @@ metrics::Snapshot Diagnostics::measure() const {
   s.scripts = measure_scripts(state_.scripts, state_.functions);
   s.workers.function_memory += state_.functions.memory();
   s.transactions = measure_transactions(state_);
+  s.key_lists = measure_keys(state_.hot_keys, config->metrics_key_names);
   s.rates = rates_.part();
   measure_tls(state_.tls().get(), s.tls);
   s.pubsub = state_.directory.measure();

@@ -113,9 +113,9 @@ void GossipIntake::on_extensions(Node& sender, const bus::Extensions& x) {
     step_.changed(Urgency::kTick);
   }
   if (x.history) {
-roots_.on_history_info(sender, *x.history);
-twin_writes_.compare_with_former_process(sender);
-}
+    roots_.on_history_info(sender, *x.history);
+    twin_writes_.compare_with_former_process(sender);
+  }
   if (x.generation) {
     sender.placement = x.placement.value_or(bus::Placement());
     rosters_.compare_rosters(sender, *x.generation);

@@ -37,10 +37,9 @@ struct LoggedCommand {
 };
 
 // Asked after every command, so it only bounds the request's size. A threshold of -1 is above all amounts.
-inline bool may_be_logged(const config::Config& config, std::span<const std::string_view> args, CommandCost cost) {
+inline bool may_be_logged(const config::Config& config, size_t arguments, size_t argument_bytes, CommandCost cost) {
   constexpr size_t kMostFraming = 32;
-  size_t request_bytes = kMostFraming * args.size();
-  for (const std::string_view arg : args) request_bytes += arg.size();
+  const size_t request_bytes = kMostFraming * arguments + argument_bytes;
   return cost.micros >= static_cast<uint64_t>(config.slowlog_log_slower_than) ||
          request_bytes >= static_cast<uint64_t>(config.commandlog_request_larger_than) ||
          cost.reply_bytes >= static_cast<uint64_t>(config.commandlog_reply_larger_than);

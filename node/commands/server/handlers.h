@@ -7,6 +7,7 @@ namespace guccho::commands {
 
 namespace records {
 std::span<const CommandSpec> acl();
+std::span<const CommandSpec> hot_keys();
 std::span<const CommandSpec> introspection();
 std::span<const CommandSpec> memory();
 std::span<const CommandSpec> persistence();
@@ -48,6 +49,12 @@ void config_rewrite(Context& c);
 void config_set(Context& c);
 void debug(Context& c);
 void failover(Context& c);
+void hotkeys_get(Context& c);
+void hotkeys_help(Context& c);
+void hotkeys_reset(Context& c);
+void hotkeys_start(Context& c);
+void hotkeys_stop(Context& c);
+void hotkeys_top(Context& c);
 void info(Context& c);
 void lastsave(Context& c);
 void latency_doctor(Context& c);

@@ -445,7 +445,8 @@ void Router::tell_sentinel_clients(const cluster::View& view) {
       lost.emplace_back(node.id, node.has(bus::kFlagPfail | bus::kFlagFail));
   }
   std::ranges::sort(lost);
-  const bool has_news = std::exchange(known_nodes_, view.nodes.size()) > view.nodes.size() || !std::ranges::includes(lost_nodes_, lost);
+  const bool has_news =
+      std::exchange(known_nodes_, view.nodes.size()) > view.nodes.size() || !std::ranges::includes(lost_nodes_, lost);
   lost_nodes_ = std::move(lost);
   if (!has_news) return;
   for (const auto& [id, c] : worker_.connections().all()) {

@@ -102,7 +102,7 @@ class Router final : public Forwarder {
 
   Upstream* chosen_replica_ = nullptr;  // by choose(), for take()
   uint64_t seen_view_ = 0;
-  size_t known_nodes_ = 0;  // in that view
+  size_t known_nodes_ = 0;                           // in that view
   std::vector<std::pair<NodeId, bool>> lost_nodes_;  // sorted; true once the node is suspected
   Instant next_tick_{};
 };

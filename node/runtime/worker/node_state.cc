@@ -22,6 +22,7 @@ NodeState::NodeState(const config::Config& config, WorkerHost& node)
         worker.post([&worker, client = waiter.client] { worker.wake_at_lock(client); });
       }),
       users(default_users(config)),
+      hot_keys(config.io_threads),
       directory(static_cast<uint16_t>(config.io_threads)),
       relay_directory(static_cast<uint16_t>(config.io_threads)),
       log(config.io_threads + 1),

@@ -10,6 +10,7 @@
 #include "node/commands/intake.h"
 #include "node/commands/server/command_log.h"
 #include "node/config/config.h"
+#include "node/hotkeys/hot_keys.h"
 #include "node/net/tls.h"
 #include "node/oplog/log_history.h"
 #include "node/oplog/replication_log.h"
@@ -106,6 +107,7 @@ class NodeState {
   ClientCount clients;
   LatencyLog latency;
   commands::CommandLogs command_logs;
+  hotkeys::HotKeys hot_keys;
   SubscriptionDirectory directory;
   SubscriptionDirectory relay_directory;  // the subscriptions of other nodes' routers, which count as no subscribers
   // The subscribers of all other nodes, as those of one worker. A channel's name is its digest

@@ -335,6 +335,7 @@ void Worker::periodic() {
   clients_.look_after(once_a_second);
   stats_.watched_keys.set(watches_.size());
   count_data(*this);
+  key_lists_.step();
   scripts_.count_memory();
 }
 

@@ -59,6 +59,7 @@
 #include "node/runtime/worker/tasks/task_runner.h"
 #include "node/runtime/worker/upkeep/defragment.h"
 #include "node/runtime/worker/upkeep/expiry.h"
+#include "node/runtime/worker/upkeep/key_lists.h"
 #include "node/runtime/worker/upkeep/memory_upkeep.h"
 #include "node/store/keyspace.h"
 
@@ -212,6 +213,7 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   // upkeep/
   Expiry expiry_{*this, {executor_}};
   Defragmenter defragmenter_{*this};
+  KeyLists key_lists_{*this};
   MemoryUpkeep memory_upkeep_{*this, {connections_, memory_gate_, eviction_, held_, defragmenter_}};
   std::unique_ptr<Forwarder> router_;
 

@@ -15,6 +15,7 @@
 #include "node/commands/host.h"
 #include "node/commands/intake.h"
 #include "node/commands/scripts/scripting.h"
+#include "node/hotkeys/hot_keys.h"
 #include "node/scripting/catalog.h"
 #include "node/scripting/evaluator.h"
 #include "node/scripting/running.h"
@@ -87,6 +88,7 @@ struct FakeHost : ClusterHost, ConfigHost, DiagnosticsHost, DataHost, ClientsHos
   ReplicationStatus replication;
   std::vector<ClusterLink> links;
   CommandLogs logs;
+  hotkeys::HotKeys key_lists{1};
   LatencyMonitor latency;
   MemoryStatus memory;
   uint64_t random = 42;
@@ -127,6 +129,7 @@ struct FakeHost : ClusterHost, ConfigHost, DiagnosticsHost, DataHost, ClientsHos
   store::Keyspace& keyspace_of(Slot slot, Database = {}) override { return *all[slot.value % 2]; }
   uint64_t key_count() const override { return even.keys() + odd.keys(); }
   uint64_t keys_in_slot(Slot slot) const override { return all[slot.value % 2]->slot_keys(slot); }
+  hotkeys::HotKeys& hot_keys() override { return key_lists; }
   SlotUsage slot_usage(Slot slot) const override {
     return slot.value == 1 ? SlotUsage{.time = Micros(2), .bytes_in = 30, .bytes_out = 5} : SlotUsage();
   }

@@ -91,9 +91,7 @@ Steps count_command_log(Job& job) {
   if (own.starts_with('-')) co_return job.answer(own);
   std::vector<std::string_view> words = {job.args[0], "GET", "-1"};
   words.insert(words.end(), job.args.begin() + 2, job.args.end());
-  const std::string request = encode(words);
-  std::vector<Call> calls = for_other_nodes(job, request);
-  calls.push_back({.message = {.request = request}, .purpose = Purpose::kQuestions, .node = job.view().self().id});
+  std::vector<Call> calls = for_all_nodes(job, encode(words));
   co_await job.at_nodes(calls, kNodePatience);
   job.answer_integer(std::ssize(commands_of_clients(job, calls)));
 }

@@ -32,6 +32,12 @@ std::vector<Call> for_other_nodes(const Job& job, const std::string& request) {
   return calls;
 }
 
+std::vector<Call> for_all_nodes(const Job& job, const std::string& request) {
+  std::vector<Call> calls = for_other_nodes(job, request);
+  calls.push_back({.message = {.request = request}, .purpose = Purpose::kQuestions, .node = job.view().self().id});
+  return calls;
+}
+
 // This node comes last, since the command may change its password for the others, or end the client and so the job.
 Steps others_then_here(Job& job, std::vector<Call>& calls, std::optional<Millis> patience) {
   co_await job.at_nodes(calls, patience);

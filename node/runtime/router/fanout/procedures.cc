@@ -21,6 +21,10 @@ Procedure of_fanout(Fanout fanout) {
       return read_command_log;
     case Fanout::kCountLog:
       return count_command_log;
+    case Fanout::kHotKeySession:
+      return hot_key_session;
+    case Fanout::kTopKeys:
+      return top_keys;
     case Fanout::kSetConfig:
       return config_set;
     case Fanout::kCountKeys:

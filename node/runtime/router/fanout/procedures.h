@@ -26,6 +26,8 @@ Steps keys(Job& job);
 inline constexpr Millis kNodePatience{1000};
 // A question for each other member.
 std::vector<Call> for_other_nodes(const Job& job, const std::string& request);
+// Likewise with this node, which is asked over a link too.
+std::vector<Call> for_all_nodes(const Job& job, const std::string& request);
 // Sends the calls, then runs the client's command at this node and adds that as the last call.
 Steps others_then_here(Job& job, std::vector<Call>& calls, std::optional<Millis> patience);
 // The nodes whose calls are not ok(), each with the reason. Empty: none. A node without slots that the cluster agreed
@@ -58,6 +60,10 @@ bool names_clients_here(const Connection& c, const commands::CommandSpec& spec, 
 Steps read_command_log(Job& job);
 Steps count_command_log(Job& job);
 Steps acl_log(Job& job);
+
+// ---- on_hot_keys.cc ----
+Steps hot_key_session(Job& job);
+Steps top_keys(Job& job);
 
 // ---- on_info.cc ----
 Steps info(Job& job);

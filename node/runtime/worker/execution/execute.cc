@@ -126,7 +126,15 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
   const auto micros = static_cast<int64_t>((end - worker_.clock().command_start) / 1000);
   const commands::CommandCost cost{.micros = static_cast<uint64_t>(micros),
                                    .reply_bytes = out.size() - std::min(mark, out.size())};
-  if (commands::may_be_logged(worker_.config(), args, cost)) [[unlikely]]
+  size_t argument_bytes = 0;
+  for (const std::string_view arg : args) argument_bytes += arg.size();
+  // The time and the bytes of a script's commands are part of the script's own cost.
+  const hotkeys::Cost load =
+      caller.in_script ? hotkeys::Cost()
+                       : hotkeys::Cost{end - worker_.clock().command_start, argument_bytes + cost.reply_bytes};
+  if (!caller.from_primary && hot_keys_.count(load)) [[unlikely]]
+    sample_keys(spec, args, load, cost.reply_bytes);
+  if (commands::may_be_logged(worker_.config(), args.size(), argument_bytes, cost)) [[unlikely]]
     node_.command_logs.note(worker_.config(), spec, args, cost, worker_.now(), caller.client_id);
   const int64_t latency_threshold = worker_.config().latency_monitor_threshold.count();
   if (latency_threshold != 0 && micros >= latency_threshold * 1000) {
@@ -189,6 +197,23 @@ void Executor::count_slot_usage(const CommandSpec& spec, std::span<const std::st
   worker_.stats().slots.add(slot.value, {.nanos = nanos,
                                          .bytes_in = resp::request_bytes(args),
                                          .bytes_out = reply_bytes + replicated * node_.host.good_replicas()});
+}
+
+[[gnu::noinline]] void Executor::sample_keys(const CommandSpec& spec, std::span<const std::string_view> args,
+                                             hotkeys::Cost cost, size_t reply_bytes) {
+  constexpr size_t kMostKeptKeys = 1024;
+  sampled_keys_.clear();
+  if (!spec.keys.empty() && commands::find_keys(spec, args, key_scratch_)) {
+    for (const commands::KeyPosition& key : key_scratch_) {
+      if ((key.flags & commands::kKeyNotKey) == 0) sampled_keys_.push_back(args[key.index]);
+    }
+  }
+  hot_keys_.add(sampled_keys_, worker_.running().db.value, cost);
+  if (hot_keys_.is_in_session() && !worker_.running().in_script && !sampled_keys_.empty())
+    hot_keys_.add_to_session(sampled_keys_, {cost.nanos, resp::request_bytes(args) + reply_bytes}, worker_.now());
+  if (key_scratch_.capacity() <= kMostKeptKeys) return;
+  key_scratch_ = std::vector<commands::KeyPosition>();
+  sampled_keys_ = std::vector<std::string_view>();
 }
 
 // As monitors see a client.

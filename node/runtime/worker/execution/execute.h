@@ -105,11 +105,14 @@ class Executor final : public commands::EffectSink {
   void tell_move(std::span<const std::string_view> args);
   void count_slot_usage(const commands::CommandSpec& spec, std::span<const std::string_view> args, Slot slot,
                         uint64_t nanos, size_t reply_bytes, size_t log_mark);
+  void sample_keys(const commands::CommandSpec& spec, std::span<const std::string_view> args, hotkeys::Cost cost,
+                   size_t reply_bytes);
 
   WorkerState& worker_;
   NodeState& node_ = worker_.node();
   const Uses uses_;
   const commands::Host& commands_ = node_.host.commands();
+  hotkeys::Tracker& hot_keys_ = node_.hot_keys.tracker(worker_.index());
   BlockHandler* blocking_ = nullptr;
   ScriptHandler* scripts_ = nullptr;
   bool blocked_now_ = false;  // the handler that runs has called block()
@@ -118,6 +121,7 @@ class Executor final : public commands::EffectSink {
   std::string_view gap_bytes_;
   resp::Buffer apply_reply_;  // of commands of the primary's stream, looked at and forgotten
   std::vector<commands::KeyPosition> key_scratch_;
+  std::vector<std::string_view> sampled_keys_;
 };
 
 }  // namespace guccho::runtime

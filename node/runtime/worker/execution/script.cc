@@ -308,6 +308,7 @@ void ScriptRun::call(std::span<const std::string_view> args, resp::Version versi
     session->db = db_;
     caller.client_id = 0;
   }
+  worker_.clock().command_start = nanos_now();  // the time in Lua is the script's alone
   if (!uses_.executor.execute(*spec, args, slot, caller, session, reply)) {
     reply.clear();
     put_error(reply, version, "ERR This Redis command is not allowed from script");
