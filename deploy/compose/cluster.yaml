@@ -10,4 +10,5 @@ spec:
     limits: {memory: 256Mi}
   config:
     protected-mode: 'no'
+    metrics-key-names: '5'
   local: {host: ADDRESS, firstRouterPort: 7400, firstMetricsPort: 9121}

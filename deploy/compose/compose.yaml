@@ -8,7 +8,7 @@ services:
     pull_policy: build
     init: true
     # The nodes listen on the container's address, which is known only once it runs.
-    entrypoint: [sh, -c, 'sed "s/ADDRESS/$$(hostname -I | cut -d" " -f1)/" /etc/guccho/cluster.yaml >/tmp/cluster.yaml && exec guccho up -f /tmp/cluster.yaml']
+    entrypoint: [sh, -c, 'sed "s/ADDRESS/$$(hostname -I | cut -d" " -f1)/" /etc/guccho/cluster.yaml >/tmp/cluster.yaml && exec guccho up -f /tmp/cluster.yaml --metrics-port 9402']
     environment:
       XDG_STATE_HOME: /tmp
     tmpfs: [/tmp]

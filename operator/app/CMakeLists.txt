@@ -11,16 +11,17 @@ guccho_library(guccho_operator_app COLD
     status_json.cc table.cc up.cc
     kubectl.cc live_table.cc plugin.cc resource_file.cc terminal.cc transfer_options.cc
     archiver_process.cc local_archive.cc plugin_backups.cc plugin_job.cc plugin_options.cc
+    local_metrics.cc metrics_table.cc operator_metrics.cc top_screen.cc
   DEPS guccho_operator_engine guccho_operator_plan guccho_operator_local guccho_kubernetes_objects guccho_operator_nodes
-       guccho_time_argument CLI11::CLI11 nlohmann_json::nlohmann_json)
+       guccho_prometheus guccho_time_argument CLI11::CLI11 nlohmann_json::nlohmann_json)
 # The guccho command does not link this part, so a cluster on one machine needs no client of the Kubernetes API.
 guccho_library(guccho_operator_in_cluster COLD
-  SOURCES in_cluster.cc metrics_table.cc operator_metrics.cc
+  SOURCES in_cluster.cc
   DEPS guccho_operator_app guccho_operator_kubernetes guccho_prometheus)
 guccho_program_objects(guccho_command_main COLD
   SOURCES guccho.cc transfer_commands.cc transfer_screen.cc transfer_servers.cc
-          backup_commands.cc backup_listing.cc import_commands.cc restore_command.cc
-  DEPS guccho_operator_app guccho_transfer guccho_transfer_archive guccho_transfer_merge guccho_transfer_restore)
+          backup_commands.cc backup_listing.cc import_commands.cc restore_command.cc top_command.cc
+  DEPS guccho_operator_app guccho_transfer guccho_transfer_archive guccho_transfer_merge guccho_transfer_restore guccho_top)
 guccho_program(guccho guccho_command_main guccho_builtin_types)
 # kubectl finds its plugins by their names.
 add_custom_command(TARGET guccho POST_BUILD

@@ -102,6 +102,35 @@ Samples pod_end_times(const ClusterFigures& cluster) {
   return samples;
 }
 
+Samples seconds_out_of_sync(const ClusterFigures& cluster) {
+  Samples samples;
+  for (const auto& [place, since] : cluster.out_of_sync_since) {
+    const std::chrono::duration<double> time = cluster.planned_at - since.value_or(cluster.planned_at);
+    samples.push_back({{kubernetes::pod_name(cluster.name, place), std::to_string(place.shard)}, time.count()});
+  }
+  return samples;
+}
+
+Samples failing_backups(const ClusterFigures& cluster) {
+  if (!cluster.status) return {};
+  Samples samples;
+  const auto add_if_true = [&](std::string_view type, const std::string& backup) {
+    const Condition* condition = cluster.status->condition(type);
+    const bool is_true = condition != nullptr && condition->status == ConditionStatus::kTrue;
+    if (is_true) samples.push_back({{backup, condition->reason}, 1});
+    return is_true;
+  };
+  add_if_true("BackupFailing", cluster.failing_backup.empty() ? "schedule" : "RedisBackup/" + cluster.failing_backup);
+  // The condition waits for minutes, and `guccho up` does not have it.
+  const std::optional<ArchiveStatus>& archive = cluster.status->transfers.archive;
+  if (!add_if_true("ArchiveFailing", "archive") && archive) {
+    const bool store_fails = !archive->store_error.empty();
+    if (store_fails || archive->phase == ArchiveStatus::Phase::kBehind)
+      samples.push_back({{"archive", store_fails ? "StoreFails" : "Behind"}, 1});
+  }
+  return samples.empty() ? Samples{{{"", ""}, 0}} : samples;
+}
+
 }  // namespace
 
 std::span<const MetricRow> metrics_table() {
@@ -145,6 +174,11 @@ std::span<const MetricRow> metrics_table() {
       {"guccho_cluster_archive_gap_end_timestamp_seconds", kGauge, {},
        "When the archive's last gap ended, in seconds since 1970; 0 without a gap; absent without spec.backup.archive",
        gap_end_time},
+      {"guccho_backup_failing", kGauge, {"backup", "reason"},
+       "1 for a RedisBackup, the schedule or the archive while it fails; a single 0 if none does", failing_backups},
+      {"guccho_pod_out_of_sync_seconds", kGauge, {"pod", "shard"},
+       "How long this operator has seen the pod's node absent, silent or not in sync; 0 while it is well",
+       seconds_out_of_sync},
       {"guccho_pod_restarts_total", kCounter, {"pod"}, "Restarts of the pod's node", pod_restarts},
       {"guccho_pod_last_end_timestamp_seconds", kGauge, {"pod", "reason"},
        "When the pod's node last ended, in seconds since 1970, and why; 0 if the operator knows of no end",

@@ -32,6 +32,10 @@ struct ClusterFigures {
   std::optional<RedisClusterStatus> status;  // of the last plan
   std::map<InstanceId, LastEnd> last_ends;
   std::optional<Millis> checkpoint_age;
+  std::string failing_backup;
+  // Each place that the resource asks for or that has a node. Nullopt: its node serves or is in sync.
+  std::map<InstanceId, std::optional<Instant>> out_of_sync_since;
+  Instant planned_at;
 };
 
 struct OperatorFigures {

@@ -6,8 +6,10 @@
 
 #include <mutex>
 #include <type_traits>
+#include <utility>
 #include <variant>
 
+#include "node/base/clock.h"
 #include "node/base/encoding.h"
 #include "operator/app/metrics_table.h"
 
@@ -47,6 +49,23 @@ void start_at_zero(ClusterFigures& figures, std::type_identity<std::variant<Kind
   (figures.steps.try_emplace(std::string(name_of(Kinds{}))), ...);
 }
 
+void note_places(ClusterFigures& figures, const RedisClusterStatus& status, Instant now) {
+  auto before = std::exchange(figures.out_of_sync_since, {});
+  const auto note = [&](InstanceId place, bool is_in_sync) {
+    figures.out_of_sync_since[place] = is_in_sync ? std::nullopt : std::optional(before[place].value_or(now));
+  };
+  for (const NodeSummary& node : status.nodes) note(node.instance, false);
+  const ClusterFigures::Wanted wanted = figures.wanted.value_or(ClusterFigures::Wanted());
+  for (int shard = 0; shard < wanted.primaries; ++shard) {
+    for (int ordinal = 0; ordinal <= wanted.replicas; ++ordinal) note({shard, ordinal}, false);
+  }
+  // A place can list a former node beside its present one.
+  for (const NodeSummary& node : status.nodes) {
+    if (node.in_sync && !node.is_silent && !node.ended) note(node.instance, true);
+  }
+  figures.planned_at = now;
+}
+
 }  // namespace
 
 struct OperatorMetrics::State {
@@ -83,6 +102,8 @@ void OperatorMetrics::add_round(const ObjectKey& cluster, const Outcome& outcome
   figures.status = outcome.plan->status;
   figures.last_ends = outcome.plan->last_ends;
   figures.checkpoint_age = outcome.plan->checkpoint_age;
+  figures.failing_backup = outcome.plan->failing_backup;
+  note_places(figures, outcome.plan->status, monotonic_now());
 }
 
 std::string OperatorMetrics::text() const {

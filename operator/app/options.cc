@@ -20,6 +20,8 @@ constexpr const char* kFooter =
     "all keys with them unless spec.persistence keeps them on disk.\n"
     "Exit status: 0 done, 1 failed, 2 wrong usage or a file that is refused.";
 
+constexpr const char* kTopHelp = "a live screen of shards, commands, hot and big keys, slow commands and clients";
+
 std::string version_of(std::string_view program) {
   return fmt::format("{} {}", program, release_version());
 }
@@ -55,7 +57,8 @@ void add_in_cluster(CLI::App& command, InCluster& options) {
   add("--lease-namespace", options.lease_namespace, "where the Lease is that the leader holds (default: the pod's)",
       "NAME");
   add("--lease-name", options.lease_name, "its name", "NAME");
-  add("--metrics-port", options.metrics_port, "/metrics for Prometheus", "PORT");
+  add("--metrics-port", options.metrics_port,
+      "/metrics for Prometheus; the local backend serves it only if this is given", "PORT");
   add("--health-port", options.health_port, "/live and /ready", "PORT");
 }
 
@@ -104,11 +107,18 @@ struct Values {
   Down down;
   std::optional<Transfer::Verb> verb;
   Transfer transfer;
+  Top top;
 };
 
 void add_commands(CLI::App& app, Values& values) {
-  add_up(*app.add_subcommand("up", "run the operator in the foreground: make the cluster as described and keep it so"),
-         values.up);
+  auto* up =
+      app.add_subcommand("up", "run the operator in the foreground: make the cluster as described and keep it so");
+  add_up(*up, values.up);
+  up->add_option("--metrics-port", values.up.metrics_port,
+                 "the operator's /metrics, and the nodes as /targets, for Prometheus")
+      ->type_name("PORT");
+
+  add_top(*app.add_subcommand("top", kTopHelp), values.top);
 
   auto* status = app.add_subcommand("status", "show the cluster's nodes and conditions");
   add_where(*status, values.status.where);
@@ -153,6 +163,7 @@ Command chosen(const CLI::App& app, const Values& values) {
   if (values.verb) return transfer_of(*values.verb, values.transfer);
   if (app.got_subcommand("up")) return values.up;
   if (app.got_subcommand("status")) return values.status;
+  if (app.got_subcommand("top")) return values.top;
   if (app.got_subcommand("plan")) return values.plan;
   if (app.got_subcommand("scale")) return values.scale;
   if (app.got_subcommand("rebalance")) return values.rebalance;
@@ -187,6 +198,7 @@ Command parse_plugin(int argc, const char* const* argv) {
       ->required();
   add("restart", Plugin::Verb::kRestart, "restart all nodes, replicas first")->add_option("name", out.name, kCluster)->required();
   add("cli", Plugin::Verb::kCli, "redis-cli on the router port; its arguments follow --")->add_option("name", out.name, kCluster);
+  add_plugin_top(*add("top", Plugin::Verb::kTop, kTopHelp), out);
   add_plugin_backup(*add("backup", Plugin::Verb::kBackup, "make a backup and wait for it; list, verify or prune backups"), out);
   add_plugin_restore(*add("restore", Plugin::Verb::kRestore, "bring some keys back into a cluster that serves"), out);
   add_plugin_rewind(*add("rewind", Plugin::Verb::kRewind, "back a cluster up, then replace all its keys by earlier ones"), out);
@@ -243,6 +255,7 @@ std::variant<OperatorOptions, InCluster, Print> parse_guccho_operator(int argc, 
   InCluster in_cluster;
   add_in_cluster(app, in_cluster);
   if (auto print = parse(app, argc, argv)) return *print;
+  if (app.count("--metrics-port") != 0) options.up.metrics_port = in_cluster.metrics_port;
   if (backend == "local") return options;
   return in_cluster;
 }

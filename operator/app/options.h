@@ -21,6 +21,7 @@ struct Up {
   Where where;
   std::string file;  // empty: the resource of the state directory
   std::string node_program;
+  uint16_t metrics_port = 0;  // 0: none
 };
 struct StatusCommand {
   Where where;
@@ -58,7 +59,7 @@ struct Down {
 struct List {};
 // A command of `kubectl guccho`.
 struct Plugin {
-  enum class Verb { kStatus, kFailover, kRestart, kCli, kBackup, kRestore, kRewind };
+  enum class Verb { kStatus, kFailover, kRestart, kCli, kBackup, kRestore, kRewind, kTop };
   Verb verb = Verb::kStatus;
   std::string name;  // of a pod for kFailover, else of the RedisCluster; empty: the only one
   std::vector<std::string> kubectl_flags;
@@ -67,7 +68,7 @@ struct Plugin {
   std::string from_cluster;            // [NAMESPACE/]NAME, whose backups are read; empty: this cluster's
   std::string store_verb;              // of `guccho backup`: list, verify or prune; empty: a backup is made
   std::string image;                   // of a Job without a cluster; empty: the operator's
-  std::vector<std::string> job_flags;  // for the guccho command in the Job
+  std::vector<std::string> job_flags;  // for the guccho command in the Job or the pod
   bool skips_backup = false;           // before a rewind
 };
 // A server or a cluster, as the flags of one side name it.
@@ -125,12 +126,20 @@ struct Transfer {
   bool shift_ttl = false;
   bool all = false;
 };
+struct Top {
+  Where where;
+  Endpoint cluster;  // without a URI: the local one
+  bool once = false;
+  bool json = false;
+  double interval_seconds = 2;
+};
 // --help, --version, or a command line that is none: what to print, and the exit status.
 struct Print {
   std::string text;
   int exit_status = 0;
 };
-using Command = std::variant<Up, StatusCommand, PlanCommand, Scale, Rebalance, Kill, Down, List, Plugin, Transfer, Print>;
+using Command =
+    std::variant<Up, StatusCommand, PlanCommand, Scale, Rebalance, Kill, Down, List, Plugin, Transfer, Top, Print>;
 
 inline constexpr int kFailed = 1;
 inline constexpr int kBadUsage = 2;  // also a resource file that is refused

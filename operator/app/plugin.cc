@@ -1,4 +1,4 @@
-// The commands of `kubectl guccho`: status, failover, restart, cli. plugin_backups has the others.
+// The commands of `kubectl guccho`: status, failover, restart, cli, top. plugin_backups has the others.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -137,13 +137,17 @@ int ask_for_restart(const Kubectl& kubectl, const RedisCluster& cluster) {
   return 0;
 }
 
-int open_cli(const Kubectl& kubectl, const RedisCluster& cluster, Kubectl::Words arguments) {
+// Both `cli` and `top` run in a node's container, which has the password and the certificates.
+int open_cli(const Kubectl& kubectl, const RedisCluster& cluster, const Plugin& command) {
   const auto node = std::ranges::find_if(cluster.status.nodes,
                                          [](const NodeSummary& n) { return n.in_sync && !n.ended && !n.is_silent; });
   if (node == cluster.status.nodes.end()) return complain(cluster.key.name + " has no node that serves");
   Kubectl::Words flags = {"--stdin"};
   if (::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0) flags.emplace_back("--tty");
-  arguments.insert(arguments.begin(), {"-p", std::to_string(kubernetes::kRouterPort)});
+  const bool is_top = command.verb == Plugin::Verb::kTop;
+  Kubectl::Words arguments =
+      is_top ? Kubectl::Words{"--top"} : Kubectl::Words{"-p", std::to_string(kubernetes::kRouterPort)};
+  std::ranges::copy(is_top ? command.job_flags : command.arguments, std::back_inserter(arguments));
   return complain(kubectl.become(cli_in(pod_of(cluster, *node), flags, arguments)).text);
 }
 
@@ -162,7 +166,7 @@ int run(const Plugin& command) {
       command.verb == Plugin::Verb::kRewind)
     return run_with_store(kubectl, *cluster, command);
   return command.verb == Plugin::Verb::kRestart ? ask_for_restart(kubectl, *cluster)
-                                                : open_cli(kubectl, *cluster, command.arguments);
+                                                : open_cli(kubectl, *cluster, command);
 }
 
 }  // namespace guccho::ops::app

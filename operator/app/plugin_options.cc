@@ -58,6 +58,13 @@ bool has_job_flag(const Plugin& command, std::initializer_list<std::string_view>
 
 }  // namespace
 
+void add_plugin_top(CLI::App& command, Plugin& out) {
+  command.add_option("name", out.name, "the RedisCluster (default: the only one of the namespace)");
+  pass_switch_on(command, out, "--once", "print one screen, and exit");
+  pass_switch_on(command, out, "--json", "for programs, one object a line");
+  pass_on(command, out, "--interval", "SECONDS", "time between two looks (default: 2)");
+}
+
 void add_plugin_backup(CLI::App& command, Plugin& out) {
   command.add_option("name", out.name, "the RedisCluster (default: the only one of the namespace)");
   add_store_choice(command, out);
@@ -96,7 +103,7 @@ void add_plugin_rewind(CLI::App& command, Plugin& out) {
 
 std::string conflict_of_plugin_flags(const Plugin& command) {
   using enum Plugin::Verb;
-  if (command.verb != kBackup && command.verb != kRestore && command.verb != kRewind) return "";
+  if (command.verb != kBackup && command.verb != kRestore && command.verb != kRewind && command.verb != kTop) return "";
   if (!command.arguments.empty()) return "this command takes no arguments after --";
   if (command.verb == kRestore && !has_job_flag(command, {"--match=", "--db="}))
     return "restore needs --match or --db. To replace all keys, use `kubectl guccho rewind`";

@@ -9,6 +9,7 @@ class App;
 
 namespace guccho::ops::app {
 
+void add_plugin_top(CLI::App& command, Plugin& out);
 void add_plugin_backup(CLI::App& command, Plugin& out);
 void add_plugin_restore(CLI::App& command, Plugin& out);
 void add_plugin_rewind(CLI::App& command, Plugin& out);

@@ -19,8 +19,9 @@ int run(const Kill& command);
 int run(const Down& command);
 int run(const List& command);
 int run(const Plugin& command);
-// Only the guccho command links this one.
+// Only the guccho command links these two.
 int run(const Transfer& command);
+int run(const Top& command);
 int run(const Print& command);
 
 // As `up`, with a log instead of a table.

@@ -22,7 +22,7 @@ void add_tls(CLI::App& command, const std::string& prefix, const char* group, En
   add("sni", endpoint.server_name, "the name in its certificates (default: the host)", "NAME");
 }
 
-void add_cluster(CLI::App& command, const char* flag, Transfer& values) {
+void add_cluster(CLI::App& command, const char* flag, auto& values) {
   add_where(command, values.where);
   command.add_option(flag, values.cluster.uri, "any node of the cluster (default: the local cluster)")
       ->type_name("URI")
@@ -141,6 +141,20 @@ void add_retention(CLI::App& command, Transfer& values) {
 }
 
 }  // namespace
+
+void add_top(CLI::App& command, Top& values) {
+  add_cluster(command, "--from", values);
+  command.add_flag("--once", values.once, "print one screen, and exit");
+  command.add_flag("--json", values.json, "for programs, one object a line");
+  const auto check_interval = [](const std::string& text) {
+    const double seconds = std::strtod(text.c_str(), nullptr);
+    return seconds >= 0.2 && seconds <= 3600 ? "" : "it must be from 0.2 to 3600 seconds";
+  };
+  command.add_option("--interval", values.interval_seconds, "time between two looks (default: 2)")
+      ->type_name("SECONDS")
+      ->check(check_interval);
+  command.footer("A URI is redis://HOST[:PORT], or rediss:// for TLS. GUCCHO_USER and GUCCHO_PASSWORD give the login.");
+}
 
 void add_transfer_commands(CLI::App& app, Transfer& values, std::optional<Transfer::Verb>& verb) {
   using enum Transfer::Verb;

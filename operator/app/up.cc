@@ -12,6 +12,7 @@
 #include "node/base/log.h"
 #include "operator/app/archiver_process.h"
 #include "operator/app/local_archive.h"
+#include "operator/app/local_metrics.h"
 #include "operator/app/look.h"
 #include "operator/app/resource_file.h"
 #include "operator/app/run.h"
@@ -143,13 +144,22 @@ int operate(const Up& command, Screen& screen) {
   }
   const auto program = choose_node_program(*state, command.node_program);
   if (!program) return complain(program.error().text);
+  const sigset_t signals = block_ending_signals();  // inherited by the engine's threads, not by the nodes
+  OperatorMetrics figures;
+  figures.set_leading(true);
+  Result<std::unique_ptr<metrics::HttpPages>> pages;
+  if (command.metrics_port != 0) {
+    const RedisCluster cluster =
+        from_file ? from_file->cluster : state->resource().value_or(std::nullopt).value_or(RedisCluster());
+    pages = serve_local_metrics(*state, cluster.spec.local.host, command.metrics_port, figures);
+    if (!pages) return complain(pages.error().text);
+  }
   if (from_file) {
     if (auto applied = local::apply(*state, from_file->cluster); !applied) return complain(applied.error().text);
     if (auto written = local::write_users(*state, from_file->users); !written) return complain(written.error().text);
     if (auto written = write_store_flags(*state, from_file->store_flags); !written) return complain(written.error().text);
   }
 
-  const sigset_t signals = block_ending_signals();  // inherited by the engine's threads, not by the nodes
   News news;
   local::LocalStore store(*state);
   local::LocalBackend backend(*state, *program, [&](const Event& event) { news.add(event); });
@@ -160,8 +170,11 @@ int operate(const Up& command, Screen& screen) {
   if (auto resumed = backend.resume_all(); !resumed) return complain(resumed.error().text);
   // Here a status is a small file, and people look at it: twice a second is cheap.
   Engine engine({store, backend, *nodes, leadership, clock}, {.status_interval = Millis(500)},
-                [&](const ObjectKey&, const Outcome& outcome) {
+                [&](const ObjectKey& key, const Outcome& outcome) {
                   if (outcome.plan) news.set_status(outcome.plan->status);
+                  if (command.metrics_port == 0) return;
+                  const auto cluster = state->resource();
+                  figures.add_round(key, outcome, cluster && *cluster ? &(*cluster)->spec : nullptr);
                 });
   std::string why;
   {

@@ -240,7 +240,10 @@ void SettingsKeeper::continue_record(const Round& round, const Situation& situat
   if (advanced->record != *stored_) next_ = std::move(advanced->record);
   const std::optional<InstanceId> behind = first_without(observed, config::digest_of(stored_->live));
   if (behind) {
-    progress.pending = Wording(observed, round.cluster).place(*behind) + " has not confirmed the newest settings";
+    progress.awaits_silent_node = !observed.nodes.contains(*behind);
+    progress.pending = Wording(observed, round.cluster).place(*behind) +
+                       (progress.awaits_silent_node ? " does not answer, so its settings are unknown"
+                                                    : " has not confirmed the newest settings");
   } else if (next_ && (next_->live != stored_->live || next_->logins != stored_->logins ||
                        next_->publishes_tls != stored_->publishes_tls)) {
     progress.pending = "the nodes get new settings";
@@ -305,7 +308,9 @@ void recall_settings(const RedisCluster& cluster, Observed& observed) {
   observed.settings.status = status.live;
   if (!has_live_settings(cluster)) return;
   const Condition* progress = status.condition("Progressing");
-  if (progress != nullptr && progress->reason == "ApplyingSettings") observed.settings.pending = progress->message;
+  observed.settings.awaits_silent_node = progress != nullptr && progress->reason == "WaitingForNode";
+  if (observed.settings.awaits_silent_node || (progress != nullptr && progress->reason == "ApplyingSettings"))
+    observed.settings.pending = progress->message;
   if (status.observed_generation != cluster.generation) {
     observed.settings.pending = "no operator has looked at this spec yet";
     return;

@@ -160,6 +160,7 @@ struct TransferNews {
   std::optional<int64_t> lag_seconds;  // from the import's log, since nodes of 0.2.0 report none
   std::optional<std::string> proven_jobs;  // see TransfersStatus
   std::vector<Trouble> troubles;
+  std::string failing_backup = {};  // the RedisBackup that BackupFailing names
   friend bool operator==(const TransferNews&, const TransferNews&) = default;
 };
 

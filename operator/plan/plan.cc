@@ -86,6 +86,7 @@ Plan plan(const Observed& observed, const RedisCluster& desired, UnixMillis now)
     const std::string gap = describe_new_gap(picture.desired.status.transfers.archive, *archive);
     if (!gap.empty()) out.news.push_back({.warning = true, .reason = "ArchiveGap", .message = gap});
   }
+  if (observed.world.transfers) out.failing_backup = observed.world.transfers->failing_backup;
   out.roles = roles_of(picture);
   out.steps = std::move(draft.steps);
   out.holds = std::move(draft.holds);

@@ -26,6 +26,7 @@ struct RefusedMove {
 struct SettingsProgress {
   std::optional<LiveStatus> status;
   std::string pending;  // why they are not as the spec says yet; empty: they are, or a trouble says why not
+  bool awaits_silent_node = false;  // the cause of `pending`
   std::set<int> shards_without_address;
 };
 
@@ -62,6 +63,7 @@ struct Plan {
   std::map<InstanceId, Role> roles;  // of the nodes that answered
   std::map<InstanceId, LastEnd> last_ends;  // also of a restart that is under way
   std::optional<Millis> checkpoint_age;     // of the archive; it changes too often for the status
+  std::string failing_backup;               // see TransferNews
   Millis wait{};                     // when to look again if nothing wakes us
 };
 

@@ -200,7 +200,7 @@ Reason StatusMaker::progressing(bool formed, const std::optional<std::string>& u
     return make("ExtraReplica", fmt::format("shard {} has one more replica for a while", *memory_.extra_replica));
   }
   if (const std::string& settings = picture_.observed.settings.pending; !settings.empty()) {
-    return make("ApplyingSettings", settings);
+    return make(picture_.observed.settings.awaits_silent_node ? "WaitingForNode" : "ApplyingSettings", settings);
   }
   return running_transfer(picture_.desired, picture_.observed);
 }
@@ -364,10 +364,9 @@ std::optional<Hold> cross_slot_use(const Picture& picture) {
       names.insert(member.status->cross_slot_commands.begin(), member.status->cross_slot_commands.end());
   }
   if (names.empty()) return std::nullopt;
-  return Hold{"NeedOnePrimary",
-              fmt::format("clients send {} with keys of several slots; with more than one primary these take "
-                          "longer, and a few fail with CROSSSLOT (see guccho_cross_slot_commands_total)",
-                          fmt::join(names, ", "))};
+  return Hold{"InUse", fmt::format("clients send {} with keys of several slots; with more than one primary these take "
+                                   "longer, and a few fail with CROSSSLOT (see guccho_cross_slot_commands_total)",
+                                   fmt::join(names, ", "))};
 }
 
 std::optional<Hold> failing_files(const Picture& picture) {

@@ -51,6 +51,14 @@ TEST_F(OperatorPage, HasEveryRowOfTheTableAfterOneRound) {
   EXPECT_THAT(metrics_.text(), has("guccho_operator_steps_total", R"(,step="Forget")", "0"));
 }
 
+TEST_F(OperatorPage, NamesAFailingBackupAndAPodThatDoesNotExist) {
+  plan_.status.conditions.push_back({"BackupFailing", ConditionStatus::kTrue, "JobFails", "", {}});
+  plan_.failing_backup = "nightly";
+  round();
+  EXPECT_THAT(metrics_.text(), has("guccho_backup_failing", R"(,backup="RedisBackup/nightly",reason="JobFails")", "1"));
+  EXPECT_THAT(metrics_.text(), has("guccho_pod_out_of_sync_seconds", R"(,pod="shop-0-1",shard="0")", "0"));
+}
+
 TEST_F(OperatorPage, HasEachConditionWithItsPresentReasonOnly) {
   plan_.status.conditions.push_back({"NotKnownYet", ConditionStatus::kTrue, "First", "", {}});
   round();

@@ -139,8 +139,9 @@ void keep_schedules(Workshop& shop, const RedisCluster& cluster, const std::vect
     const bool is_newer = parse_time(string_at(*backup, {"metadata", "creationTimestamp"})).value_or(UnixMillis()) >
                           status.last_time.value_or(cluster.created);
     const bool has_failed = phase_of_backup(*backup) == "Failed" || phase_of_backup(*backup) == "Running";
-    if (is_newer && has_failed && !message.empty() && !is_restored_backup(*backup, &cluster))
-      trouble("JobFails", fmt::format("RedisBackup {}: {}", object_name(*backup), message));
+    if (!is_newer || !has_failed || message.empty() || is_restored_backup(*backup, &cluster)) continue;
+    news.failing_backup = object_name(*backup);
+    trouble("JobFails", fmt::format("RedisBackup {}: {}", news.failing_backup, message));
   }
   report_held(backups, news);
   std::ranges::reverse(news.troubles);  // the status shows the first of a type
