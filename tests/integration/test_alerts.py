@@ -4,6 +4,7 @@ dashboards agree with each other."""
 import json
 import re
 import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
@@ -211,3 +212,18 @@ class Alerts(unittest.TestCase):
             text = re.sub(r"(?m)^ *#.*", "", path.read_text())
             names = {name.removesuffix("_bucket") for name in re.findall(r"(?<![:\w])(?:guccho|redis)_\w+", text)}
             self.assertEqual([name for name in names if f"`{name}`" not in pages], [], path)
+
+    def test_each_alert_links_to_its_entry_and_to_a_panel(self):
+        for name, rule in re.findall(r"(?s)- alert: (\w+)(.*?)(?=- alert:|\Z)", RULES.read_text()):
+            self.assertIn(f"runbook_url: docs/kubernetes/alerts.md#{name.lower()}\n", rule)
+            board, number = re.search(r"dashboard_url: /d/guccho-(\w+)\?viewPanel=(\d+)", rule).groups()
+            panels = json.loads(Path(ROOT, f"deploy/grafana/{board}.json").read_text())["panels"]
+            self.assertIn(int(number), [panel["id"] for panel in panels if panel["type"] != "row"], name)
+
+    def test_the_dashboards_are_those_of_their_sources(self):
+        with tempfile.TemporaryDirectory() as folder:
+            subprocess.run([sys.executable, "-B", Path(ROOT, "deploy/dashboards/write_dashboards.py"), folder], check=True)
+            for path in Path(ROOT, "deploy/grafana").glob("*.json"):
+                self.assertTrue(path.read_text() == Path(folder, path.name).read_text(), "`./dev docs` writes them")
+                numbers = [panel["id"] for panel in json.loads(path.read_text())["panels"]]
+                self.assertCountEqual(numbers, set(numbers))

@@ -62,6 +62,9 @@ metrics:
     labels: {}
     # GucchoCertificateEnds fires when a certificate has less time left. Lower it if your issuer renews later.
     certificateHours: 336
+    # Each alert links to its panel and to its entry in the manual. Without these addresses, the links are relative.
+    grafanaUrl: ''
+    manualUrl: ''  # of the folder docs
   # Dashboards as ConfigMaps, as Grafana's sidecar finds them.
   dashboards:
     enabled: false

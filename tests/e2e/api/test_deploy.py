@@ -58,7 +58,7 @@ class Deploy(unittest.TestCase):
         self.assertEqual([each.count("targetLabel: rdc}") for each in monitors], [1, 1])
         for board in (first, second):
             self.assertNotRegex(" ".join(queries_in(json.loads(json.loads(board.split(".json:\n")[1])))), r"(?<!\$)\bcluster\b")
-        self.assertNotRegex(re.sub(r"#.*", "", rules), r"labels\.cluster|(?<![/\w])cluster(!?=|[,)])")
+        self.assertNotRegex(re.sub(r"#.*", "", rules), r"labels\.cluster|(?<![-/\w])cluster(!?=|[,)])")
         self.assertIn("-l guccho.io/cluster={{ $labels.rdc }}", rules)
 
     def test_the_chart_has_the_files_and_other_folders_link_to_them(self) -> None:
@@ -93,10 +93,17 @@ class Deploy(unittest.TestCase):
         cases = Path(__file__).with_name("alerts_test.yaml").read_text()
         for name in [line.split()[-1] for line in rules.read_text().splitlines() if "- alert:" in line]:
             self.assertIn(f"alertname: {name}\n", cases)
-        with tempfile.NamedTemporaryFile("w", suffix=".yaml") as file:
-            file.write(cases.replace("ALERTS", str(rules)))
-            file.flush()
-            run("promtool", "test", "rules", file.name)
+        # The cases leave the links out, which tests/integration/test_alerts.py checks.
+        with tempfile.TemporaryDirectory() as folder:
+            Path(folder, "rules.yaml").write_text(re.sub(r"(?m)^ +\w+_url: .*\n", "", rules.read_text()))
+            Path(folder, "cases.yaml").write_text(cases.replace("ALERTS", f"{folder}/rules.yaml"))
+            run("promtool", "test", "rules", f"{folder}/cases.yaml")
+
+    def test_the_links_of_alerts_get_the_given_addresses(self) -> None:
+        addresses = "metrics.prometheusRule.grafanaUrl=https://g.example/,metrics.prometheusRule.manualUrl=https://m.example/docs"
+        rendered = helm("template", "x", CHARTS / "guccho-operator", "--set", f"{EVERYTHING},{addresses}")
+        for link in ("dashboard_url: https://g.example/d/guccho-", "runbook_url: https://m.example/docs/kubernetes/alerts.md#"):
+            self.assertEqual(rendered.count(link), rendered.count("- alert: "))
 
     def test_dashboards_select_by_labels_and_a_chosen_data_source(self) -> None:
         for path in (DEPLOY / "grafana").glob("*.json"):

@@ -7,6 +7,7 @@ import re
 from e2e.lib.clusters import CHART, REQUESTS, SYSTEM, ClusterCase, helm
 from e2e.lib.kubectl import Object
 from e2e.lib.kubernetes import until
+from e2e.lib.manual import plugin
 from e2e.lib.monitoring import KINDS, Prometheus, definition
 
 EVERYTHING = "metrics.podMonitor.enabled=true,metrics.prometheusRule.enabled=true,metrics.dashboards.enabled=true"
@@ -50,6 +51,7 @@ class Watching(ClusterCase):
         self.wait_settled(6)
         self.apply({"apiVersion": "guccho.io/v1", "kind": "RedisBackup", "metadata": {"name": "now"},
                     "spec": {"clusterName": "shop", "storeName": "disk"}})
+        self.assertIn("ERR", plugin(self, "cli -- incrby counter many || true"))
         with self.load(), Prometheus(self.kubernetes, self.client(), SYSTEM) as prometheus:
             missing = sorted({*self.dashboard_queries(), *self.alerts(prometheus)})
             self.assertGreater(len(missing), 40)
@@ -68,6 +70,19 @@ class Watching(ClusterCase):
                 until(lambda: not problems(), 60, "every target is read, and every rule is evaluated")
             except AssertionError:
                 self.assertEqual(problems(), [])
+            roles = f'group by (shard, role) (guccho_node_role{{namespace="{self.namespace}"}})'
+            until(lambda: len(prometheus.query(roles)) == 6, 60, "each shard has both roles")
+            shards = json.loads(plugin(self, "top --once --json --interval 0.5"))["shards"]
+            self.assertCountEqual([shard["primary"][:-1] for shard in shards], ["shop-0-", "shop-1-", "shop-2-"])
+            self.expect_a_failing_backup_by_name(prometheus)
+
+    def expect_a_failing_backup_by_name(self, prometheus: Prometheus) -> None:
+        self.apply({"apiVersion": "guccho.io/v1", "kind": "RedisBackupStore", "metadata": {"name": "lost"},
+                    "spec": {"volume": {"claimName": "lost"}}},
+                   {"apiVersion": "guccho.io/v1", "kind": "RedisBackup", "metadata": {"name": "nightly"},
+                    "spec": {"clusterName": "shop", "storeName": "lost"}})
+        failing = f'guccho_backup_failing{{namespace="{self.namespace}", backup="RedisBackup/nightly"}} == 1'
+        until(lambda: prometheus.query(failing), 120, "the metric names the backup")
 
     def dashboard_queries(self) -> list[str]:
         boards = self.kubectl.items("configmaps", "--namespace", SYSTEM, "--selector", "grafana_dashboard=1")
@@ -89,10 +104,10 @@ class Watching(ClusterCase):
 
     def chosen(self, query: str) -> str:
         """With this test's cluster chosen in the dashboard."""
-        for variable, value in {"$namespace": self.namespace, "$cluster": "shop", "$pod": ".*",
-                                "$__rate_interval": "5s"}.items():
+        for variable, value in {"$namespace": self.namespace, "$cluster": "shop", "$pod": ".*", "$shard": ".*",
+                                "$__rate_interval": "5s", "$__interval": "1s", "$__range": "1m"}.items():
             query = query.replace(variable, value)
-        self.assertNotIn("$", query)
+        self.assertNotRegex(query, r"\$\D")
         return query
 
     def alerts(self, prometheus: Prometheus) -> list[str]:

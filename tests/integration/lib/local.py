@@ -52,6 +52,9 @@ class Node:
     def __repr__(self):
         return f"{self.place} {self.role} [{self.slots}] {self.state}"
 
+    def connect(self):
+        return resp.Connection(self.port)
+
     def call(self, *arguments):
         with resp.Connection(self.port, timeout=5.0) as connection:
             return connection.call(*arguments)

@@ -26,6 +26,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchoallpodsdown
+          dashboard_url: /d/guccho-cluster?viewPanel=63&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: no node answers'
           description: See `kubectl -n {{ $labels.namespace }} describe pods -l guccho.io/cluster={{ $labels.cluster }}`.
       - alert: GucchoClusterNotReady
@@ -36,6 +38,8 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchoclusternotready
+          dashboard_url: /d/guccho-cluster?viewPanel=50&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: >-
             {{ $labels.namespace }}/{{ $labels.cluster }} is not Ready
             {{- with printf `guccho_cluster_condition_reason{namespace=%q, cluster=%q, condition="Ready"}`
@@ -51,6 +55,8 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchoslotsnotserved
+          dashboard_url: /d/guccho-cluster?viewPanel=50&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: {{ $value }} slots are not served'
           description: *describe
       - alert: GucchoShardDown
@@ -60,6 +66,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchosharddown
+          dashboard_url: /d/guccho-cluster?viewPanel=50&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: shard {{ $labels.shard }} needs a person: {{ $labels.reason }}'
           description: >-
             Bring the missing nodes back. If they have stopped for good, and you accept the loss of their last writes:
@@ -68,6 +76,8 @@ groups:
         expr: max by (namespace, cluster) (guccho_cluster_condition{condition="DataLost"}) == 1
         labels: {severity: critical}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchodatalost
+          dashboard_url: /d/guccho-cluster?viewPanel=21&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a shard lost data, or may have'
           description: *describe
       - alert: GucchoFilesNotWritten
@@ -75,6 +85,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchofilesnotwritten
+          dashboard_url: /d/guccho-cluster?viewPanel=36&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.pod }} cannot write its files'
           description: See `kubectl -n {{ $labels.namespace }} logs {{ $labels.pod }}`.
       # A failover or a restart of the deciding shard leaves transactions in doubt for a short time.
@@ -83,6 +95,8 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchotransactionsindoubt
+          dashboard_url: /d/guccho-cluster?viewPanel=47&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.pod }} has transactions in doubt, and their slots are locked'
           description: See `kubectl -n {{ $labels.namespace }} exec {{ $labels.pod }} -- guccho-cli cluster transactions`.
 
@@ -98,6 +112,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchonoreplicainsync
+          dashboard_url: /d/guccho-cluster?viewPanel=13&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: {{ $value }} primaries have no replica in sync'
           description: *describe
       - alert: GucchoOneCopy
@@ -105,6 +121,8 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchoonecopy
+          dashboard_url: /d/guccho-cluster?viewPanel=42&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.pod }} acknowledges writes that only it has'
           description: *describe
       - alert: GucchoClusterDegraded
@@ -115,6 +133,8 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchoclusterdegraded
+          dashboard_url: /d/guccho-cluster?viewPanel=51&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: >-
             {{ $labels.namespace }}/{{ $labels.cluster }} is degraded
             {{- with printf `guccho_cluster_condition_reason{namespace=%q, cluster=%q, condition="Degraded"}`
@@ -125,12 +145,16 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchoforeignkeys
+          dashboard_url: /d/guccho-cluster?viewPanel=21&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a node holds keys that clients cannot reach'
           description: *describe
       - alert: GucchoCopySetAside
         expr: max by (namespace, cluster) (guccho_cluster_condition{condition="CopySetAside"}) == 1
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchocopysetaside
+          dashboard_url: /d/guccho-cluster?viewPanel=21&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a node has set keys aside that no primary had'
           description: *describe
       - alert: GucchoClockSkew
@@ -138,6 +162,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchoclockskew
+          dashboard_url: /d/guccho-cluster?viewPanel=21&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: the clocks of its nodes differ'
           description: *describe
       # A full node is healthy while it can evict. A node of an older release reports maxmemory alone.
@@ -152,6 +178,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchomemorynearlimit
+          dashboard_url: /d/guccho-cluster?viewPanel=56&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.pod }} uses {{ $value | humanizePercentage }} of its room for data'
           description: It will soon refuse writes. Add primaries, or raise spec.resources.limits.memory.
       - alert: GucchoPodOutOfMemory
@@ -159,6 +187,8 @@ groups:
           time() - max by (namespace, cluster, pod) (guccho_pod_last_end_timestamp_seconds{reason="OOMKilled"}) < 3600
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchopodoutofmemory
+          dashboard_url: /d/guccho-cluster?viewPanel=27&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}&var-pod={{ $labels.pod }}
           summary: '{{ $labels.namespace }}/{{ $labels.pod }} was killed for lack of memory'
           description: The cluster's dashboard shows the parts of its memory before that.
       - alert: GucchoPodRestartsOften
@@ -167,6 +197,8 @@ groups:
           unless on (namespace, pod) guccho_pod_last_end_timestamp_seconds{reason=~"Rollout|Moved|PodReplaced"}
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchopodrestartsoften
+          dashboard_url: /d/guccho-cluster?viewPanel=23&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.pod }} restarts again and again'
           description: See `kubectl -n {{ $labels.namespace }} logs --previous {{ $labels.pod }}`.
       # Nodes count planned hand-overs too. A failure shows as a node that crashed, or as a silent node that no planned
@@ -183,6 +215,8 @@ groups:
         for: 2m
         labels: {severity: info}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchofailover
+          dashboard_url: /d/guccho-cluster?viewPanel=63&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a primary failed, and its replica took over'
           description: *describe
       - alert: GucchoCertificateEnds
@@ -190,6 +224,8 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchocertificateends
+          dashboard_url: /d/guccho-cluster?viewPanel=68&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.pod }}: a certificate ends in {{ $value | humanizeDuration }}'
           description: Check that the operator runs and can update the cluster's Secrets.
 
@@ -200,6 +236,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchochangestalled
+          dashboard_url: /d/guccho-cluster?viewPanel=21&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: >-
             {{ $labels.namespace }}/{{ $labels.cluster }}: a change needs a person
             {{- with printf `guccho_cluster_condition_reason{namespace=%q, cluster=%q, condition="Stalled"}`
@@ -210,6 +248,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchodrainblocked
+          dashboard_url: /d/guccho-cluster?viewPanel=21&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }} keeps a machine from being drained'
           description: *describe
       - alert: GucchoChangeWithoutProgress
@@ -223,6 +263,8 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchochangewithoutprogress
+          dashboard_url: /d/guccho-cluster?viewPanel=21&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a change makes no progress'
           description: *describe
       - alert: GucchoSlotsMoveStuck
@@ -233,6 +275,8 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchoslotsmovestuck
+          dashboard_url: /d/guccho-cluster?viewPanel=6&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: {{ $value }} slots wait to be moved, and none moves'
           description: *describe
       - alert: GucchoClusterNotFormed
@@ -242,6 +286,8 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchoclusternotformed
+          dashboard_url: /d/guccho-cluster?viewPanel=21&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: the new cluster does not form'
           description: *describe
 
@@ -252,6 +298,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchobackuptooold
+          dashboard_url: /d/guccho-cluster?viewPanel=67&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: a scheduled backup is more than an hour late'
           description: See `kubectl -n {{ $labels.namespace }} get redisbackups -o wide`.
       # A schedule that names no time is never late.
@@ -260,6 +308,8 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchobackupfailing
+          dashboard_url: /d/guccho-cluster?viewPanel=51&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: backups fail or cannot start'
           description: *describe
       - alert: GucchoArchiveTooOld
@@ -267,12 +317,16 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchoarchivetooold
+          dashboard_url: /d/guccho-cluster?viewPanel=67&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: the archive is more than 5 minutes behind'
           description: *describe
       - alert: GucchoArchiveGap
         expr: time() - max by (namespace, cluster) (guccho_cluster_archive_gap_end_timestamp_seconds > 0) < 3600
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchoarchivegap
+          dashboard_url: /d/guccho-cluster?viewPanel=67&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: the archive got a gap in the last hour'
           description: *describe
       # The first copy has no age yet.
@@ -283,6 +337,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchocopytooold
+          dashboard_url: /d/guccho-operator?viewPanel=12
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }} is more than a minute behind the source that it follows'
           description: *describe
 
@@ -296,6 +352,8 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchooperatorwithoutleader
+          dashboard_url: /d/guccho-operator?viewPanel=1
           summary: No Guccho operator leads{{ with $labels.job }} in {{ . }}{{ end }}
           description: The clusters serve and elect new primaries. Changes, repairs and most alerts wait for an operator.
       - alert: GucchoOperatorFailing
@@ -305,6 +363,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchooperatorfailing
+          dashboard_url: /d/guccho-operator?viewPanel=7
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: each round of the operator fails'
           description: *describe
       - alert: GucchoNodesNotScraped
@@ -314,6 +374,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchonodesnotscraped
+          dashboard_url: /d/guccho-cluster?viewPanel=63&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: its nodes run, and Prometheus reads none of them'
           description: Check that spec.networkPolicy.metricsFrom, or another NetworkPolicy, admits Prometheus to port 9121.
       - alert: GucchoClusterNotWatched
@@ -324,5 +386,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchoclusternotwatched
+          dashboard_url: /d/guccho-operator?viewPanel=14
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }}: its nodes run, and no operator reports on it'
           description: Check the operator's watchNamespaces, and that Prometheus scrapes it with honorLabels.

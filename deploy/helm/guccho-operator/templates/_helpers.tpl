@@ -69,5 +69,5 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 
 {{- /* Rules or a dashboard, with another name for the label `cluster`. It takes a list of the text and that name. */}}
 {{- define "guccho.withClusterLabel" -}}
-{{- regexReplaceAll `([({]|, |\$labels\.)cluster(!?=|[,)}]| [|}])` (first .) (printf "${1}%s${2}" (last .)) }}
+{{- regexReplaceAll `([({\x60]|, |\$labels\.)cluster(!?=|[,)}\x60]| [|}])` (first .) (printf "${1}%s${2}" (last .)) }}
 {{- end }}

@@ -26,7 +26,7 @@ spec:
         - {action: labeldrop, regex: cluster}
       {{- end }}
 ---
-# The nodes of all clusters. Queries select by the labels namespace, cluster and pod.
+# The nodes of all clusters. Queries select by the labels namespace, cluster, shard and pod.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -52,6 +52,7 @@ spec:
       interval: {{ .interval }}
       relabelings:
         - {sourceLabels: [__meta_kubernetes_pod_label_guccho_io_cluster], targetLabel: {{ $clusterLabel }}}
+        - {sourceLabels: [__meta_kubernetes_pod_label_guccho_io_shard], targetLabel: shard}
 {{- end }}
 {{- end }}
 {{- with .Values.metrics.prometheusRule }}
@@ -71,6 +72,8 @@ spec:
   {{- $warning := printf "- time() < %d * 3600" (int .certificateHours) }}
   {{- $rules := $.Files.Get "files/alerts.yaml" }}
   {{- if .certificateHours }}{{ $rules = replace "- time() < 14 * 86400" $warning $rules }}{{ end }}
+  {{- with .grafanaUrl }}{{ $rules = replace "_url: /d/" (printf "_url: %s/d/" (trimSuffix "/" .)) $rules }}{{ end }}
+  {{- with .manualUrl }}{{ $rules = replace "_url: docs/" (printf "_url: %s/" (trimSuffix "/" .)) $rules }}{{ end }}
   {{- include "guccho.withClusterLabel" (list $rules $clusterLabel) | nindent 2 }}
 {{- end }}
 {{- end }}
