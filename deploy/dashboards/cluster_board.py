@@ -46,10 +46,11 @@ def hot_keys() -> list[Json]:
 
 def replication() -> list[Json]:
     state = narrowed(q.first_of("pod", {3: q.SILENT_PODS, 2: q.LAGGING_PODS, 0: q.SYNCED_REPLICAS, 1: every("redis_up")}))
+    trouble = f"sum_over_time(clamp_min(({state}) - 1, 0)[$__range:$__interval] @ end())"
     return [
         row(34, "Replication and failovers"),
-        Panel(63, "Nodes", "Twelve pods at most: first those that had trouble", 12, 8).timeline(
-            {"{{pod}}": leading(state, "pod", 12)},
+        Panel(63, "Nodes", "Twelve pods at most: first those with the longest trouble", 12, 8).timeline(
+            {"{{pod}}": f"({state}) and on (pod) topk(12, {trouble})"},
             words({"Replica": "blue", "Primary": "green", "Not in sync": "orange", "No answer": "red"})),
         Panel(21, "Conditions", "Those that a healthy cluster at rest does not have", 12, 8).timeline(
             {"{{condition}}: {{reason}}": f"max by (condition, reason) ({q.unusual_conditions(q.CLUSTER)})"}, {}),

@@ -52,7 +52,7 @@ def shard_table() -> Json:
         Column("Calls/s", f"sum by (shard) ({COMMANDS})", "short"),
         Column("Top key/s", HOTTEST_KEY, "short"),
         Column("CPU", f"max by (shard) ({q.CPU})", "percentunit", {"decimals": 0}, 62),
-    ], "State Shard")
+    ], "State")
 
 
 def problem_table() -> Json:
@@ -66,7 +66,7 @@ def problem_table() -> Json:
     kinds = words({"Node": "red", "Backup": "red", "Replica": "orange", "Cluster": "orange"})
     return Panel(51, "Problems", "Nodes, backups and conditions. `kubectl describe rdc` has the messages.", 7, 8).table([
         Column("Kind", q.first_of("subject, reason", cases), look=FILLED | kinds | {"custom.align": "left"}, width=75),
-        Column("Name", label="subject"), Column("Reason")], "Kind Name", "None")
+        Column("Name", label="subject"), Column("Reason")], "Kind", "None")
 
 
 def panels() -> list[Json]:

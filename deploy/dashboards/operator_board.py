@@ -30,7 +30,7 @@ def cluster_table() -> Json:
     return Panel(14, "Clusters", width=12, height=9).table([
         Column("Namespace"), Column("Name", look={"links": [link]}),
         Column("State", named(state), look=FILLED | words({"Not ready": "red", "Degraded": "orange", "Ready": "green"})),
-        Column("Shards", named(watched("guccho_cluster_shards"))), Column("Nodes missing", named(MISSING))], "State Name")
+        Column("Shards", named(watched("guccho_cluster_shards"))), Column("Nodes missing", named(MISSING))], "State")
 
 
 def board() -> Json:

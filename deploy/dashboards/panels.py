@@ -90,7 +90,7 @@ class Panel:
                           {"showValue": "never", "mergeValues": True, "legend": {"showLegend": "mappings" in look}})
 
     def table(self, columns: Sequence[Column], order: str, empty: str = "-") -> Json:
-        """The queries are joined by their common labels. `order` has titles of columns, with a leading minus for the
+        """The queries are joined by their common labels. `order` is a column's title, with a leading minus for the
         greatest value first."""
         queries = [column.query for column in columns if column.query]
 
@@ -106,11 +106,13 @@ class Panel:
 
         panel = self._json("table", [{"expr": query, "instant": True, "format": "table"} for query in queries],
                            {"noValue": empty, "custom": {"minWidth": 60}, **steps("text")},
-                           {"cellHeight": "sm", "sortBy": [{"displayName": each.lstrip("-"), "desc": each.startswith("-")}
-                                                           for each in order.split()]})
+                           {"cellHeight": "sm", "sortBy": [{"displayName": order.lstrip("-"), "desc": order.startswith("-")}]})
         titles = {source(column): column.title for column in columns}
         panel["transformations"] = [
-            {"id": "merge", "options": {}}, {"id": "filterFieldsByName", "options": {"include": {"names": list(titles)}}},
+            {"id": "merge", "options": {}},
+            {"id": "convertFieldType", "options": {"conversions": [{"targetField": "shard", "destinationType": "number"}]}},
+            {"id": "sortBy", "options": {"sort": [{"field": source(columns[0])}]}},
+            {"id": "filterFieldsByName", "options": {"include": {"names": list(titles)}}},
             {"id": "organize", "options": {"indexByName": {name: index for index, name in enumerate(titles)},
                                            "renameByName": titles, "excludeByName": {}}}]
         panel["fieldConfig"]["overrides"] = [
@@ -123,9 +125,9 @@ def row(number: int, title: str) -> Json:
             "gridPos": {"w": GRID_WIDTH, "h": 1}}
 
 
-def leading(query: str, labels: str, count: int = 6) -> str:
-    """The series with the greatest peaks of the shown time. topk() alone would choose again at each point."""
-    return f"({query}) and on ({labels}) topk({count}, max_over_time(({query})[$__range:$__interval] @ end()))"
+def leading(query: str, labels: str) -> str:
+    """The six series with the greatest peaks of the shown time. topk() alone would choose again at each point."""
+    return f"({query}) and on ({labels}) topk(6, max_over_time(({query})[$__range:$__interval] @ end()))"
 
 
 def variable(name: str, series: str, many: bool = False) -> Json:
