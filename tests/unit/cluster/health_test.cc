@@ -121,7 +121,7 @@ TEST(Health, NotesAreReadBackOrIgnored) {
   const HealthNote read = parse_health_note(body).value_or(HealthNote());
   EXPECT_TRUE(read.kind == note.kind && read.about == note.about && read.delay == note.delay);
   EXPECT_FALSE(parse_health_note({body.module_id + 1, body.type, body.payload}));
-  EXPECT_FALSE(parse_health_note({body.module_id, 8, body.payload}));
+  EXPECT_FALSE(parse_health_note({body.module_id, 200, body.payload}));
   for (const std::string& bad : {std::string(), note.about.str(), note.about.str() + " -1", std::string("x 1")}) {
     EXPECT_FALSE(parse_health_note({body.module_id, body.type, bad})) << bad;
   }
