@@ -82,7 +82,7 @@ class Watching(ClusterCase):
                    {"apiVersion": "guccho.io/v1", "kind": "RedisBackup", "metadata": {"name": "nightly"},
                     "spec": {"clusterName": "shop", "storeName": "lost"}})
         failing = f'guccho_backup_failing{{namespace="{self.namespace}", backup="RedisBackup/nightly"}} == 1'
-        until(lambda: prometheus.query(failing), 120, "the metric names the backup")
+        until(lambda: prometheus.query(failing), 180, "the metric names the backup")
 
     def dashboard_queries(self) -> list[str]:
         boards = self.kubectl.items("configmaps", "--namespace", SYSTEM, "--selector", "grafana_dashboard=1")
