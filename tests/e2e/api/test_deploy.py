@@ -81,6 +81,7 @@ class Deploy(unittest.TestCase):
         with ApiServer() as server:
             until(lambda: server.kubectl.get("namespace", "kube-node-lease"), 60, "the API server made its namespaces")
             server.kubectl("apply", "--server-side", "--filename", str(DEPLOY / "manifests" / "operator.yaml"))
+            server.kubectl.wait_for_kinds()
             cluster = helm("template", "shop", CHARTS / "redis-cluster")
             server.kubectl("create", "--dry-run=server", "--filename", "-", given=cluster)
             removed = server.kubectl("delete", "--filename", str(DEPLOY / "manifests" / "operator.yaml"),

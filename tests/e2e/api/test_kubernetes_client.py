@@ -6,7 +6,6 @@ import unittest
 from pathlib import Path
 
 from e2e.lib.api_server import ApiServer
-from e2e.lib.kubectl import until
 from integration.lib.server import BINARIES
 
 MANIFESTS = Path(__file__).resolve().parents[3] / "deploy" / "manifests"
@@ -16,7 +15,7 @@ class KubernetesClient(unittest.TestCase):
     def test_against_a_real_server(self) -> None:
         with ApiServer() as server:
             server.kubectl.apply(MANIFESTS / "crd")
-            until(lambda: server.kubectl("get", "redisclusters") or True, 30, "the API server knows the kind")
+            server.kubectl.wait_for_kinds()
             environment = {**os.environ, "GUCCHO_TEST_KUBECONFIG": str(server.kubeconfig)}
             run = subprocess.run([Path(BINARIES) / "operator_kubernetes_live_test"], env=environment, text=True,
                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False, timeout=300)

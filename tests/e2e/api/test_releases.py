@@ -39,6 +39,7 @@ class WithForeignDefinitions(ReleaseCase):
     def setUpClass(cls) -> None:
         super().setUpClass()
         cls.server.kubectl.apply(DEPLOY / "manifests" / "crd")
+        cls.server.kubectl.wait_for_kinds()
 
     def test_the_owner_of_a_namespace_installs_an_operator(self) -> None:
         self.server.kubectl("create", "namespace", "team")

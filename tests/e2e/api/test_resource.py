@@ -9,7 +9,6 @@ from typing import Any
 
 from e2e.lib import kstatus
 from e2e.lib.api_server import ApiServer
-from e2e.lib.kubectl import until
 
 ROOT = Path(__file__).resolve().parents[3]
 MANIFESTS = ROOT / "deploy" / "manifests"
@@ -24,7 +23,7 @@ class Resource(unittest.TestCase):
     def setUpClass(cls) -> None:
         cls.server = cls.enterClassContext(ApiServer())
         cls.server.kubectl.apply(MANIFESTS / "crd")
-        until(lambda: cls.server.kubectl("get", "redisclusters") or True, 30, "the API server knows the kind")
+        cls.server.kubectl.wait_for_kinds()
 
     def describe(self) -> str:
         return self.server.logs(30)

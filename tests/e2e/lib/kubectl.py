@@ -111,6 +111,11 @@ class Kubectl:
             listed = json.dumps({"apiVersion": "v1", "kind": "List", "items": given})
             self("apply", "--server-side", "--force-conflicts", *where, "--filename", "-", given=listed)
 
+    def wait_for_kinds(self) -> None:
+        """The API server lists the kind of a new CRD only a moment after it has taken the CRD."""
+        names = {each["metadata"]["name"] for each in self.items("crd")}
+        until(lambda: names <= set(self("api-resources", "--output=name").split()), 60, "the API server knows the kinds")
+
     def until(self, condition: Callable[[Object], Seen], seconds: float, what: str, *arguments: str) -> Seen:
         """Waits until the condition holds for what get(*arguments) returns."""
         return until(lambda: condition(self.get(*arguments)), seconds, what)
