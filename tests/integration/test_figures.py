@@ -46,7 +46,7 @@ class Figures(Case):
                 name = sample.partition("{")[0]
                 if name.endswith(("_seconds_count", "_usec_count")):
                     name = name.removesuffix("_count")
-                self.seen[name].add(sample if name.endswith("_info") else value)
+                self.seen[name].add(sample if name.endswith(("_info", "_role")) else value)
 
     def moves(self, server, *names, meanwhile=lambda: None):
         def moved():
@@ -155,6 +155,8 @@ class Figures(Case):
     def limits(self, cluster):
         server, big = cluster.servers[0], os.urandom(16 << 20)
         server.call("SET", "b", big)
+        self.moves(server, "guccho_big_key_bytes", "guccho_hot_key_calls_per_second", "guccho_hot_key_cpu_ratio",
+                   "guccho_hot_key_bytes_per_second", meanwhile=lambda: server.call("BITCOUNT", "b"))
         with server.connect() as admin, cluster.servers[1].connect() as subscriber:
             subscriber.call("SUBSCRIBE", "y")
             for name, limit, command, figure in (
