@@ -16,4 +16,8 @@ inline constexpr std::string_view kValkeyVersion = "9.1.0";
 inline constexpr int kValkeyVersionNumber = 0x090100;
 inline constexpr std::string_view kServerName = "guccho";
 
+// The module of Redis whose JSON commands we have.
+inline constexpr std::string_view kJsonModuleName = "ReJSON";
+inline constexpr int kJsonModuleVersion = 80000;
+
 }  // namespace guccho

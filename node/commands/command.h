@@ -68,6 +68,7 @@ enum Category : uint32_t {
   kCatConnection = 1u << 18,
   kCatTransaction = 1u << 19,
   kCatScripting = 1u << 20,
+  kCatJson = 1u << 21,
 };
 
 // Where a handler runs.
@@ -184,6 +185,8 @@ struct CommandSpec {
   }
   // The number of its keys precedes them.
   constexpr bool counts_keys() const { return !keys.empty() && keys[0].find == KeySpec::Find::kKeynum; }
+  // For Scope::kEachKey: how many arguments follow the last key and belong to all keys.
+  constexpr size_t shared_arguments() const { return static_cast<size_t>(-1 - last_key); }
   constexpr bool deletes_keys() const { return !keys.empty() && (keys[0].flags & kKeyRM) != 0; }
   // A whole value leaves its first key for its second.
   constexpr bool renames() const { return spanning == Spanning::kValue && (keys[0].flags & kKeyDelete) != 0; }

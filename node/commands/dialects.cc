@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "node/rdb/dump.h"
+#include "node/rdb/input.h"
+#include "node/rdb/modules.h"
 
 namespace guccho::commands {
 namespace {
@@ -18,10 +20,23 @@ std::string_view payload_in(std::span<const std::string_view> request) {
   return request.size() > kPayload && is_any_of(request[0], {"restore", "restore-asking"}) ? request[kPayload] : "";
 }
 
+bool is_of_module(std::string_view payload) {
+  return payload.starts_with(static_cast<char>(rdb::ValueType::kModule));
+}
+
+bool writes_json(std::span<const std::string_view> request) {
+  const std::string_view payload = payload_in(request);
+  if (is_of_module(payload)) return rdb::find_module_form(rdb::Input(payload.substr(1)).length()) != nullptr;
+  return equals_ignore_case("json.", request[0].substr(0, 5));
+}
+
 }  // namespace
 
-bool has_newer_words(std::span<const std::string_view> request) {
-  return is_any_of(request[0], {"hpexpireat", "hpersist", "hsetex"}) || rdb::is_newer(payload_in(request));
+std::optional<Feature> find_needed_feature(std::span<const std::string_view> request) {
+  if (writes_json(request)) return Feature::kJson;
+  if (is_any_of(request[0], {"hpexpireat", "hpersist", "hsetex"}) || rdb::is_newer(payload_in(request)))
+    return Feature::kFieldExpiry;
+  return std::nullopt;
 }
 
 bool is_about_slots(std::span<const std::string_view> request) {
@@ -44,11 +59,11 @@ std::vector<std::string_view> without_producer(std::span<const std::string_view>
   return {};
 }
 
-// Modules name their commands like JSON.SET. Redis' own module for vector sets does not.
+// Modules name their commands like BF.ADD. Redis' own module for vector sets does not.
 bool writes_module_data(std::span<const std::string_view> request) {
-  constexpr char kModulePayload = 7;
+  if (writes_json(request)) return false;
   return request[0].contains('.') || is_any_of(request[0], {"vadd", "vrem", "vsetattr"}) ||
-         payload_in(request).starts_with(kModulePayload);
+         is_of_module(payload_in(request));
 }
 
 }  // namespace guccho::commands

@@ -1,6 +1,9 @@
 // Where the replication streams of Redis, Valkey and Guccho differ. Most of these commands and options have no record.
 #pragma once
 
+#include <array>
+#include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -15,12 +18,16 @@ inline bool is_cluster_order(std::span<const std::string_view> request) {
   return is(0, "cluster") && request.size() > 2 && (is(1, "setslot") || is(1, "syncslots") || is(1, "failover"));
 }
 
-// Whether Redis 7.0 would refuse this request of our log.
-bool has_newer_words(std::span<const std::string_view> request);
+// What Redis 7.0 lacks, and what we cannot replicate in other words.
+enum class Feature : uint8_t { kFieldExpiry, kJson };
+inline constexpr std::array kAllFeatures = {Feature::kFieldExpiry, Feature::kJson};
+
+// What a replica must know to apply this request of our log.
+std::optional<Feature> find_needed_feature(std::span<const std::string_view> request);
 // The same, without a call for most requests.
-inline bool is_newer_than_redis_7(std::span<const std::string_view> request) {
+inline std::optional<Feature> needed_feature(std::span<const std::string_view> request) {
   constexpr size_t kShortestNewerName = 6;
-  return request[0].size() >= kShortestNewerName && has_newer_words(request);
+  return request[0].size() >= kShortestNewerName ? find_needed_feature(request) : std::nullopt;
 }
 
 // Any CLUSTER command, or Redis 8's deletion of the keys of slots that have left.
@@ -31,6 +38,7 @@ bool is_about_producers(std::span<const std::string_view> request);
 // Empty for any other request, and for an XADD without such names.
 std::vector<std::string_view> without_producer(std::span<const std::string_view> request);
 
+// JSON does not count, since we have it.
 bool writes_module_data(std::span<const std::string_view> request);
 
 }  // namespace guccho::commands

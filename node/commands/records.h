@@ -21,7 +21,7 @@ std::vector<std::string_view> arguments_from(std::span<const std::string_view> a
 
 constexpr bool is_command_name(std::string_view name) {
   for (const char c : name) {
-    if (!((c >= 'a' && c <= 'z') || c == '-' || c == '_')) return false;
+    if (!((c >= 'a' && c <= 'z') || c == '-' || c == '_' || c == '.')) return false;
   }
   return !name.empty();
 }

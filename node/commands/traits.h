@@ -34,6 +34,8 @@ enum class Spanning : uint8_t {
   kNever,  // it has at most one key, or is refused
   kByKey,
   kSetTogether,
+  kDryRunFirst,  // each primary first gets its share with kDryRunWord at the end, which tells the reply and writes
+                 // nothing
   kPop,
   kStreams,
   kElement,
@@ -46,6 +48,8 @@ enum class Spanning : uint8_t {
   kScript,
   kTransaction,
 };
+
+inline constexpr std::string_view kDryRunWord = "dryrun";
 
 // How the router asks several nodes and joins their replies.
 enum class Fanout : uint8_t {

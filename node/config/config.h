@@ -130,6 +130,7 @@ struct Config {
   bool router_retry_writes = true;
   bool router_span_primaries = true;
   bool router_atomic_commands = true;
+  bool json_commands = false;
   std::string sentinel_names = "mymaster";
   std::string sentinel_host;
   uint16_t sentinel_port = 0;

@@ -245,6 +245,7 @@ constexpr Directive kDirectives[] = {
            kManyArguments),
     unused("shutdown-on-sigterm", Kind::kString, "default", "SIGTERM hands the primary role over and stops", "",
            kManyArguments),
+    yes_no<&Config::json_commands>("json-commands", kPlain, "clients see and may run the JSON commands"),
     unused("enable-module-command", Kind::kEnum, "no", "there are no modules", "no, yes, local", kImmutable),
     unused("locale-collate", Kind::kString, "", "SORT compares by LC_COLLATE of the environment"),
 

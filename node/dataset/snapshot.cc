@@ -34,6 +34,7 @@ Summary Summary::of(Host& node) {
     summary.expiring_keys += keyspace->keys_with_expiry();
     summary.used_memory += keyspace->used_bytes();
     summary.timed_fields |= keyspace->timed_hashes() != 0;
+    summary.documents |= keyspace->documents() != 0;
   }
   return summary;
 }

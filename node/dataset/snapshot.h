@@ -10,6 +10,7 @@
 #include <string>
 
 #include "node/base/wakeup.h"
+#include "node/commands/dialects.h"
 #include "node/dataset/host.h"
 #include "node/dataset/pieces.h"
 #include "node/rdb/writer.h"
@@ -20,6 +21,7 @@ namespace guccho::dataset {
 struct Summary {
   // Inside the exclusive section.
   static Summary of(Host& node);
+  bool uses(commands::Feature feature) const { return feature == commands::Feature::kJson ? documents : timed_fields; }
   // Writes the head, with these fields behind the usual ones.
   void write(rdb::StreamWriter& writer, const rdb::AuxFields& more) const;
 
@@ -28,6 +30,7 @@ struct Summary {
   uint64_t expiring_keys = 0;
   uint64_t used_memory = 0;
   bool timed_fields = false;  // hashes have fields that expire
+  bool documents = false;
   IntakeMark intake = {};
   std::string checkpoints = {};
   std::vector<std::string> transactions = {};

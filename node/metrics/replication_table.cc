@@ -1,6 +1,7 @@
 // Registry rows about replication, the cluster and the keys.
 #include <fmt/core.h>
 
+#include "node/base/version.h"
 #include "node/metrics/tables.h"
 
 namespace guccho::metrics {
@@ -70,6 +71,12 @@ Value message_lines(const Snapshot& s, std::string_view suffix, uint64_t BusMess
     lines.emplace_back(fmt::format("cluster_stats_messages_{}_{}", m.type, suffix), std::to_string(m.*direction));
   }
   return lines;
+}
+
+Value module_lines(const Snapshot& s) {
+  if (!s.server.shows_json) return Lines();
+  return Lines{{"module", fmt::format("name={},ver={},api=1,filters=0,usedby=[],using=[],options=[]", kJsonModuleName,
+                                      kJsonModuleVersion)}};
 }
 
 Value keyspace_lines(const Snapshot& s) {
@@ -153,6 +160,8 @@ constexpr Metric kTable[] = {
     family("redis_slave_repl_offset", Type::kGauge, "Position that this replica applied",
            GUCCHO_READ(of_master(s, static_cast<double>(s.replication.replica_offset))), is_replica),
     family("redis_slave_info", Type::kGauge, "What the replica is, in labels", slave_info, is_replica),
+
+    info_only(Section::kModules, "module", module_lines),
 
     gauge(kCluster, "cluster_enabled", "redis_cluster_enabled", "1, but 0 in INFO on the router port",
           GUCCHO_READ(uint64_t{!s.standalone})),

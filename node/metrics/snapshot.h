@@ -26,6 +26,7 @@ struct ServerPart {
   std::string supervised = "no";
   std::string zone;
   std::vector<std::string> listeners;  // "name=tcp,bind=*,port=6379", printed as listener0, listener1, ...
+  bool shows_json = false;
   uint64_t process_id = 0;
   uint64_t tcp_port = 0;
   uint64_t server_time_usec = 0;

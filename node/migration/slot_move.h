@@ -50,6 +50,7 @@ class SlotMove {
   using Progress = Result<cluster::StepResult>;
 
   Status sort_slots();
+  Status check_documents();
   Status connect();
   Status compare_clocks();
   Status move_whole();

@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "node/rdb/codec.h"
+#include "node/rdb/modules.h"
 
 namespace guccho::rdb {
 
@@ -35,7 +36,7 @@ TypeTable make_type_table(bool of_valkey) {
   TypeTable table{};
   const auto add = [&](std::span<const TypeInfo> forms, const Codec* codec) {
     for (const TypeInfo& form : forms) {
-      if (form.type >= kFirstDisputedType && form.of_valkey != of_valkey) continue;
+      if (form.module_id != 0 || (form.type >= kFirstDisputedType && form.of_valkey != of_valkey)) continue;
       if (table[form.type].codec != nullptr) throw std::logic_error("two value types have one RDB type number");
       table[form.type] = form;
       table[form.type].codec = codec;
@@ -53,6 +54,16 @@ const TypeInfo* type_info(uint8_t type, int version) {
   static const TypeTable of_valkey = make_type_table(true);
   const TypeInfo& info = (version == kValkeyFormatVersion ? of_valkey : of_redis)[type];
   return info.name.empty() ? nullptr : &info;
+}
+
+const TypeInfo* find_module_form(uint64_t id) {
+  static const std::vector<const Codec*> codecs = all_codecs();
+  for (const Codec* codec : codecs) {
+    for (const TypeInfo& form : codec->forms()) {
+      if (id != 0 && form.module_id == id) return &form;
+    }
+  }
+  return nullptr;
 }
 
 }  // namespace guccho::rdb

@@ -68,6 +68,7 @@ enum class ValueType : uint8_t {
   kZset = 3,
   kHash = 4,
   kZset2 = 5,
+  kModule = 7,
   kHashZipmap = 9,
   kListZiplist = 10,
   kSetIntset = 11,
@@ -101,7 +102,7 @@ enum class Shape : uint8_t {
   kTimedString,  // the earliest expiry (u64), then one string
   kTriples,      // a count, then as many of: a string, a string, an expiry (i64)
   kNodes,        // a count, then as many pairs of a container (a length) and a string
-  kOwn,          // the type has a reader of its own; it begins with a count, then twice as many strings
+  kOwn,          // the type has a reader of its own; a stream begins with a count, then twice as many strings
 };
 
 class Codec;
@@ -113,6 +114,7 @@ struct TypeInfo {
   Shape shape;
   std::unique_ptr<ValueReader> (*make_reader)(ValueType) = nullptr;  // for Shape::kOwn
   bool of_valkey = false;                                            // the number means this only in Valkey's version
+  uint64_t module_id = 0;                                            // see module_form()
   const Codec* codec = nullptr;                                      // set by type_info()
 };
 

@@ -233,8 +233,7 @@ Status Reader::read_special(Input& in, Opcode opcode) {
 }
 
 Status Reader::start_value(uint8_t type) {
-  constexpr uint8_t kModuleValue = 7;
-  if (type == kModuleValue) {
+  if (type == static_cast<uint8_t>(ValueType::kModule)) {
     state_ = State::kModuleKey;
     return {};
   }
@@ -344,7 +343,7 @@ Status Reader::read_own(Input& in) {
   if (Status status = own_reader_->read(in); !status || !in.whole()) return status;
   if (!own_reader_->done()) return is_part_full(own_reader_->bytes()) ? deliver_part(own_reader_->take()) : Status{};
   state_ = State::kOpcode;
-  record_.value = own_reader_->take();
+  record_.value = std::exchange(own_reader_, nullptr)->take();
   return deliver();
 }
 

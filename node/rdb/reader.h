@@ -18,7 +18,7 @@ namespace guccho::rdb {
 
 // Data that only a Redis module can read.
 struct ModuleData {
-  std::string type;                // nine letters, such as "ReJSON-RL"
+  std::string type;                // nine letters, such as "MBbloom--"
   std::optional<std::string> key;  // nothing: data beside the keys, such as index definitions
 };
 

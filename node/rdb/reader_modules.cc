@@ -1,20 +1,17 @@
-// Passing over the data of Redis modules: a type's ID, then tagged fields up to an end tag.
+// Passing over the data of Redis modules, unless a codec claims it.
 #include <fmt/core.h>
 
 #include <algorithm>
 
+#include "node/rdb/modules.h"
 #include "node/rdb/reader.h"
 
 namespace guccho::rdb {
 namespace {
 
-enum class ModuleTag : uint64_t { kEnd, kSigned, kUnsigned, kFloat, kDouble, kString };
-
-// An ID has nine letters of six bits, and ten bits for the version.
 std::string module_type_name(uint64_t id) {
-  constexpr std::string_view kLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
   std::string name;
-  for (int shift = 58; shift >= 10; shift -= 6) name += kLetters[(id >> shift) & 63];
+  for (int shift = 58; shift >= 10; shift -= 6) name += kModuleLetters[(id >> shift) & 63];
   return name;
 }
 
@@ -37,6 +34,7 @@ Status RecordSink::module_data(const ModuleData& data) {
 }
 
 Status Reader::read_module_head(Input& in, bool has_key) {
+  const Input at_key = in;
   std::optional<std::string> key = has_key ? std::optional(in.string()) : std::nullopt;
   const uint64_t id = in.length();
   if (!has_key) {
@@ -44,6 +42,12 @@ Status Reader::read_module_head(Input& in, bool has_key) {
     in.length();  // whether it stands before or after the keys
   }
   if (!in.whole()) return {};
+  type_ = has_key ? find_module_form(id) : nullptr;
+  if (type_ != nullptr) {
+    in = at_key;
+    state_ = State::kKey;
+    return {};
+  }
   module_ = {.data = {module_type_name(id), std::move(key)}, .has_content = has_key};
   state_ = State::kModuleField;
   return {};

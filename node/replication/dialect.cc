@@ -11,13 +11,6 @@ bool is_at(const cluster::NodeView& n, std::string_view ip, uint16_t port) {
   return n.ip == ip && port != 0 && (n.tcp_port == port || n.tls_port == port);
 }
 
-}  // namespace
-
-bool is_older_member(const ReplicaHello& hello, std::string_view ip, const cluster::View& view) {
-  return std::ranges::any_of(view.nodes,
-                             [&](const auto& n) { return n.is_older() && is_at(n, ip, hello.listening_port); });
-}
-
 bool knows_field_expiry(const ReplicaHello& hello, std::string_view ip, const cluster::View& view,
                         const config::Config& config) {
   constexpr int kFirstValkey = 9;
@@ -28,6 +21,29 @@ bool knows_field_expiry(const ReplicaHello& hello, std::string_view ip, const cl
   // Earlier versions of ours tell nothing on this link.
   return std::ranges::any_of(
       view.nodes, [&](const cluster::NodeView& n) { return n.is_guccho() && is_at(n, ip, hello.listening_port); });
+}
+
+}  // namespace
+
+bool is_older_member(const ReplicaHello& hello, std::string_view ip, const cluster::View& view) {
+  return std::ranges::any_of(view.nodes,
+                             [&](const auto& n) { return n.is_older() && is_at(n, ip, hello.listening_port); });
+}
+
+std::vector<Feature> unknown_features(const ReplicaHello& hello, std::string_view ip, const cluster::View& view,
+                                      const config::Config& config) {
+  std::vector<Feature> unknown;
+  if (!knows_field_expiry(hello, ip, view, config)) unknown.push_back(Feature::kFieldExpiry);
+  // The JSON modules of other servers read some paths differently, so their copies could differ unnoticed.
+  if (!hello.rdb_only && !hello.can_json) unknown.push_back(Feature::kJson);
+  return unknown;
+}
+
+std::string_view refusal_for(Feature unknown) {
+  if (unknown == Feature::kJson)
+    return "JsonUnknown: there are JSON documents here, and the replica is not Guccho 0.4.0 or later";
+  return "FieldExpiryUnknown: hashes here have fields that expire, and the replica did not say that it knows them (for "
+         "Redis 7.4, set repl-assume-field-expiry)";
 }
 
 }  // namespace guccho::replication

@@ -1,6 +1,7 @@
 // What a replica understands. All replicas read one log, so commands go into it in the words of Redis 7.0: a newer
-// command or option is replicated as its result. Hash fields that expire have no such words. A replica that does not
-// know them is refused while there are any, since it would skip what it cannot apply and call itself in sync.
+// command or option is replicated as its result. Hash fields that expire and JSON documents have no such words. A
+// replica that does not know them is refused while there are any, since it would skip what it cannot apply and call
+// itself in sync.
 #pragma once
 
 #include <atomic>
@@ -16,10 +17,9 @@
 
 namespace guccho::replication {
 
-inline constexpr std::string_view kFieldExpiryRefusal =
-    "FieldExpiryUnknown: hashes here have fields that expire, and the replica did not say that it knows them (for "
-    "Redis "
-    "7.4, set repl-assume-field-expiry)";
+using commands::Feature;
+
+std::string_view refusal_for(Feature unknown);
 
 inline constexpr std::string_view kDatabasesRefusal =
     "DatabasesUnknown: other databases than 0 hold keys, and the replica is not Guccho or is an earlier version";
@@ -28,34 +28,45 @@ inline constexpr std::string_view kDatabasesRefusal =
 bool is_older_member(const ReplicaHello& hello, std::string_view ip, const cluster::View& view);
 
 // By what the replica at `ip` told; one that told nothing is taken for Redis 7.0.
-bool knows_field_expiry(const ReplicaHello& hello, std::string_view ip, const cluster::View& view,
-                        const config::Config& config);
+std::vector<Feature> unknown_features(const ReplicaHello& hello, std::string_view ip, const cluster::View& view,
+                                      const config::Config& config);
 
 // Our own replicas tell Valkey's version too, and the capability besides.
 inline rdb::Flavor flavor_of(const ReplicaHello& hello) {
   return hello.major_version != 0 && !hello.can_field_expiry ? rdb::Flavor::kValkey : rdb::Flavor::kRedis;
 }
 
-// Which part of the replication log Redis 7.0 understands.
+// For each feature, the part of the replication log that does not use it.
 class LogDialect {
  public:
   // Any thread, before the request is appended.
   void note(std::span<const std::string_view> request) {
-    if (commands::is_newer_than_redis_7(request)) oldest_from_.store(kNowhere);
+    const std::optional<Feature> feature = commands::needed_feature(request);
+    // A store for each request would make all workers share a cache line.
+    if (feature && unused_from(*feature).load() != kNowhere) unused_from(*feature).store(kNowhere);
   }
-  // Inside the exclusive section: at this position no field expires.
-  void note_plain_data(int64_t position) {
-    if (oldest_from_.load() == kNowhere) oldest_from_.store(position);
+  // Inside the exclusive section: at this position no data has the feature.
+  void note_unused(Feature feature, int64_t position) {
+    if (unused_from(feature).load() == kNowhere) unused_from(feature).store(position);
   }
-  // Whether that holds for all from `position` on. Ask after reading how far the log reaches.
-  bool is_oldest_from(int64_t position) const { return position >= oldest_from_.load(); }
+  // One of the features that the log may use from `position` on. Ask after reading how far the log reaches.
+  std::optional<Feature> find_used(std::span<const Feature> features, int64_t position) {
+    for (const Feature feature : features) {
+      if (position < unused_from(feature).load()) return feature;
+    }
+    return std::nullopt;
+  }
   // The log begins anew, at any position.
-  void restart() { oldest_from_.store(0); }
+  void restart() {
+    for (std::atomic<int64_t>& position : unused_from_) position.store(0);
+  }
 
  private:
   static constexpr int64_t kNowhere = INT64_MAX;
 
-  std::atomic<int64_t> oldest_from_{0};
+  std::atomic<int64_t>& unused_from(Feature feature) { return unused_from_[static_cast<size_t>(feature)]; }
+
+  std::array<std::atomic<int64_t>, commands::kAllFeatures.size()> unused_from_{};
 };
 
 }  // namespace guccho::replication

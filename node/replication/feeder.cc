@@ -35,14 +35,16 @@ bool Feeder::can_continue(const SyncRequest& request) const {
 }
 
 void Feeder::serve(ReplicaFeed& feed, const SyncRequest& request) {
-  feed.knows_field_expiry = knows_field_expiry(feed.hello, feed.ip, *node_.view(), *node_.config());
-  const auto timed = [](const store::Keyspace* k) { return k->timed_hashes() != 0; };
-  if (!feed.knows_field_expiry && std::ranges::any_of(node_.keyspaces(), timed)) return refuse_for_field_expiry(feed);
-  if (node_.uses_other_databases() && is_older_member(feed.hello, feed.ip, *node_.view())) {
-    feed.send("-NOMASTERLINK " + std::string(kDatabasesRefusal) + "\r\n");
-    return feed.fail(std::string(kDatabasesRefusal));
+  feed.unknown_features = unknown_features(feed.hello, feed.ip, *node_.view(), *node_.config());
+  for (const Feature feature : feed.unknown_features) {
+    const auto uses_it = [feature](const store::Keyspace* keyspace) {
+      return (feature == Feature::kJson ? keyspace->documents() : keyspace->timed_hashes()) != 0;
+    };
+    if (std::ranges::any_of(node_.keyspaces(), uses_it)) return refuse(feed, refusal_for(feature));
   }
-  if (can_continue(request) && (feed.knows_field_expiry || node_.log_dialect().is_oldest_from(request.offset - 1))) {
+  if (node_.uses_other_databases() && is_older_member(feed.hello, feed.ip, *node_.view()))
+    return refuse(feed, kDatabasesRefusal);
+  if (can_continue(request) && !node_.log_dialect().find_used(feed.unknown_features, request.offset - 1)) {
     ++counters_.partial_ok;
     log::notice("Partial resynchronization request from {}:{} accepted, from offset {}", feed.ip,
                 feed.hello.listening_port, request.offset);
@@ -65,9 +67,9 @@ void Feeder::serve(ReplicaFeed& feed, const SyncRequest& request) {
 }
 
 // With this code a replica keeps its data, logs the text, and asks again.
-void Feeder::refuse_for_field_expiry(ReplicaFeed& feed) {
-  feed.send("-NOMASTERLINK " + std::string(kFieldExpiryRefusal) + "\r\n");
-  feed.fail(std::string(kFieldExpiryRefusal));
+void Feeder::refuse(ReplicaFeed& feed, std::string_view reason) {
+  feed.send("-NOMASTERLINK " + std::string(reason) + "\r\n");
+  feed.fail(std::string(reason));
 }
 
 // One at a time; replicas that ask meanwhile wait for the next one, or come along when the cut is not made yet.
@@ -84,8 +86,9 @@ void Feeder::begin_transfer() {
   std::vector<ReplicaFeed*> waiting;
   for (const auto& f : feeds_) {
     if (f->dead || f->state != ReplicaFeed::State::kWaiting) continue;
-    if (full_sync_->has_timed_fields() && !f->knows_field_expiry) {
-      refuse_for_field_expiry(*f);
+    const auto used = std::ranges::find_if(f->unknown_features, [&](Feature each) { return full_sync_->uses(each); });
+    if (used != f->unknown_features.end()) {
+      refuse(*f, refusal_for(*used));
     } else if (full_sync_->suits(flavor_of(f->hello))) {
       waiting.push_back(f.get());
     }

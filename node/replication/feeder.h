@@ -65,7 +65,7 @@ class Feeder {
  private:
   void serve(ReplicaFeed& feed, const SyncRequest& request);
   bool can_continue(const SyncRequest& request) const;
-  static void refuse_for_field_expiry(ReplicaFeed& feed);
+  static void refuse(ReplicaFeed& feed, std::string_view reason);
   void begin_full_sync();
   void begin_transfer();
   int64_t needed_from() const;

@@ -49,7 +49,9 @@ class FullSync::Fanout final : public rdb::ByteSink {
 FullSync::FullSync(Host& node, Wakeup& news, rdb::Flavor flavor) : node_(node), flavor_(flavor) {
   const auto at_cut = [this](const dataset::Summary& summary) {
     const int64_t head = node_.replication_log().head();
-    if (!summary.timed_fields) node_.log_dialect().note_plain_data(head);
+    for (const Feature feature : commands::kAllFeatures) {
+      if (!summary.uses(feature)) node_.log_dialect().note_unused(feature, head);
+    }
     offset_.store(head, std::memory_order_release);
   };
   snapshot_ = std::make_shared<dataset::Snapshot>(rdb::WriteOptions{.flavor = flavor}, at_cut, news);

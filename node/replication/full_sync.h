@@ -31,9 +31,9 @@ class FullSync {
   // The cut happened: answers the replicas and begins the stream.
   void begin(std::vector<ReplicaFeed*> feeds, const std::string& replication_id);
   // After the cut: hashes have fields that expire.
-  bool has_timed_fields() const { return snapshot_->summary().timed_fields; }
+  bool uses(commands::Feature feature) const { return snapshot_->summary().uses(feature); }
   // After the cut: whether a replica that reads this form can load the snapshot.
-  bool suits(rdb::Flavor flavor) const { return flavor == flavor_ || !has_timed_fields(); }
+  bool suits(rdb::Flavor flavor) const { return flavor == flavor_ || !uses(commands::Feature::kFieldExpiry); }
   bool begun() const { return begun_; }
 
   enum class Progress : uint8_t { kMore, kDone, kFailed };

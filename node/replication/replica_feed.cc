@@ -213,8 +213,8 @@ bool ReplicaFeed::write_file() {
 }
 
 bool ReplicaFeed::write_log(int64_t committed) {
-  if (needs_log() && !knows_field_expiry && !thread_.node.log_dialect().is_oldest_from(position)) {
-    fail(std::string(kFieldExpiryRefusal));
+  if (const auto unknown = thread_.node.log_dialect().find_used(unknown_features, position); unknown && needs_log()) {
+    fail(std::string(refusal_for(*unknown)));
     return false;
   }
   if (state != State::kOnline) return true;

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "node/base/time.h"
+#include "node/commands/dialects.h"
 #include "node/commands/session.h"
 #include "node/files/spool.h"
 #include "node/net/output_limit.h"
@@ -80,7 +81,7 @@ class ReplicaFeed final : public EventHandler {
   Instant last_written{};  // when the socket last took bytes
   Instant last_close{};  // when an archiver was last seen near the end of the log
   net::OutputLimit<Instant> output_limit;
-  bool knows_field_expiry = false;
+  std::vector<commands::Feature> unknown_features;
   uint64_t boot = 0;  // of its last REPLCONF RECEIVED; 0: none
   bool dead = false;
   const uint64_t client_id;

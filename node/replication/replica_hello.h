@@ -17,6 +17,7 @@ struct ReplicaHello {
   bool rdb_only = false;        // wants the data set and not what follows (redis-cli --rdb)
   bool functions_only = false;  // ... and of that no keys (redis-cli --functions-rdb)
   bool can_field_expiry = false;
+  bool can_json = false;
   bool wants_history = false;
   bool is_archive = false;  // `guccho backup --follow`: it counts as no replica
   NodeId node;            // null: not told

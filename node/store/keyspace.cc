@@ -126,8 +126,13 @@ void Keyspace::count_expiry(Slot slot, size_t delta) {
 }
 
 void Keyspace::count_timed_hash(Slot slot, size_t delta) {
-  counters(slot).timed_hashes.add(delta);
-  total_.timed_hashes.add(delta);
+  counters(slot).timed_hashes.add(static_cast<uint32_t>(delta));
+  total_.timed_hashes.add(static_cast<uint32_t>(delta));
+}
+
+void Keyspace::count_document(Slot slot, uint32_t delta) {
+  counters(slot).documents.add(delta);
+  total_.documents.add(delta);
 }
 
 void Keyspace::note_bound(const KeyRef& key, int64_t millis) {
@@ -164,6 +169,7 @@ void Keyspace::attach(const KeyRef& key, Entry* entry, std::optional<UnixMillis>
   table(key.slot).insert(key.hash, entry, alloc_);
   count_key(key.slot, 1);
   if (entry->has_timed_fields()) count_timed_hash(key.slot, 1);
+  if (entry->type() == Type::kJson) count_document(key.slot, 1);
   if (expiry) {
     count_expiry(key.slot, 1);
     note_expiry(key, *expiry);
@@ -317,6 +323,7 @@ void Keyspace::detach(const KeyRef& key, Entry* entry) {
   count_key(key.slot, size_t(-1));
   if (entry->has_expiry()) count_expiry(key.slot, size_t(-1));
   if (entry->has_timed_fields()) count_timed_hash(key.slot, size_t(-1));
+  if (entry->type() == Type::kJson) count_document(key.slot, uint32_t(-1));
 }
 
 bool Keyspace::erase(const KeyRef& key) {

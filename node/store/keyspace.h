@@ -270,6 +270,9 @@ class Keyspace {
   // Hashes with fields that expire.
   size_t slot_timed_hashes(Slot slot) const { return counters(slot).timed_hashes.get(); }
   size_t timed_hashes() const { return total_.timed_hashes.get(); }
+  // JSON documents, which older peers cannot take.
+  size_t slot_documents(Slot slot) const { return counters(slot).documents.get(); }
+  size_t documents() const { return total_.documents.get(); }
   // Bytes taken from the allocator by data, tables and values waiting to be freed (used_memory_dataset and overhead).
   size_t used_bytes() const { return alloc_.used(); }
   // A little work for the two estimates that follow: some tables, some keys. Call it about ten times a second.
@@ -346,7 +349,8 @@ class Keyspace {
     Relaxed<size_t> keys;
     Relaxed<size_t> expires;
     Relaxed<size_t> bytes;
-    Relaxed<size_t> timed_hashes;
+    Relaxed<uint32_t> timed_hashes;
+    Relaxed<uint32_t> documents;
   };
   // What waits for free_step(); `resume` is where its drain goes on.
   struct DetachedSlot {
@@ -377,6 +381,7 @@ class Keyspace {
                         std::optional<UnixMillis> expiry);
   void count_key(Slot slot, size_t delta);
   void count_expiry(Slot slot, size_t delta);
+  void count_document(Slot slot, uint32_t delta);
   void note_expiry(const KeyRef& key, UnixMillis when) { note_bound(key, when.time_since_epoch().count()); }
   void note_bound(const KeyRef& key, int64_t millis);
   void note_fields(const KeyRef& key, const Entry& entry);

@@ -1,5 +1,5 @@
 # The value types. A new type needs its folder, and its name in this line.
-set(GUCCHO_TYPES string list set zset hash stream CACHE INTERNAL "")
+set(GUCCHO_TYPES string list set zset hash stream json CACHE INTERNAL "")
 
 # guccho_type_registry(NAME TYPES string ... [DEPS lib ...]): tells the store, RDB and the command table which types exist.
 # A program that uses one of these links one registry.
@@ -22,10 +22,14 @@ foreach(type ${GUCCHO_TYPES})
   list(APPEND definitions ${type}/type.cc)
 endforeach()
 
-guccho_library(guccho_values SOURCES ${values} DEPS guccho_store guccho_rdb)
+guccho_library(guccho_values SOURCES ${values} DEPS guccho_store guccho_rdb guccho_resp)
+# The packages' own targets define macros, with which the precompiled header would not fit.
+find_library(SIMDJSON_LIBRARY simdjson REQUIRED)
+find_library(RE2_LIBRARY re2 REQUIRED)
+target_link_libraries(guccho_values PRIVATE ${SIMDJSON_LIBRARY} ${RE2_LIBRARY})
 guccho_library(guccho_types SOURCES rebuilder.cc ${definitions} ${commands} DEPS guccho_values guccho_commands guccho_resp)
 guccho_group_by_folder(guccho_values)
 guccho_group_by_folder(guccho_types)
 set_source_files_properties(rebuilder.cc ${definitions} PROPERTIES UNITY_GROUP definitions)
-guccho_compile_apart(hash/hash_value.cc stream/commands/stream_claim.cc)
+guccho_compile_apart(hash/hash_value.cc json/stream_parser.cc stream/commands/stream_claim.cc)
 guccho_type_registry(guccho_builtin_types TYPES ${GUCCHO_TYPES})

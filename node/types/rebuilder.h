@@ -1,6 +1,6 @@
 // Turns keys into the commands that make them at another server, for slot moves, restores and imports. The target
 // passes the commands on to its replicas and its AOF, so they are commands of Redis 7.0, but for the expiries of hash
-// fields. No command for a big value is much longer than one element.
+// fields and for JSON. No command for a big value is much longer than one element.
 #pragma once
 
 #include <memory>

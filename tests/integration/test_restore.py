@@ -15,7 +15,7 @@ from integration.lib.transfer import FAR, Program, everything, expect_same, fill
 from integration.lib.transfer_case import TransferCase
 from integration.lib.wait import until
 
-JSON_TYPE = bytes.fromhex("8145e25238df912c03")
+JSON_TYPE = bytes.fromhex("8145e25238df912c02")  # a version that we do not read
 
 
 def text(value):
@@ -125,9 +125,9 @@ class Files(RestoreCase):
         key = b"\xfc" + FAR.to_bytes(8, "little") + b"\x07" + text(b"doc") + JSON_TYPE + b"\x05" + text(b"{}") + b"\0"
         self.expect_refused(rdb(key), '"doc" has the module type ReJSON-RL.*--skip-modules')
         self.expect_refused(rdb(index), "ReJSON-RL")
-        self.expect_refused(aof("JSON.SET doc . 1"), "JSON.SET")
+        self.expect_refused(aof("BF.ADD doc 1"), "BF.ADD")
         self.assertEqual(self.restore(rdb(unused, string(b"k"))).result(), {"outcome": "Restored", "id": "", "keys": 1})
-        content = rdb(unused, index, key, string(b"k")) + aof("JSON.SET doc . 1", "RENAME doc other")
+        content = rdb(unused, index, key, string(b"k")) + aof("BF.ADD doc 1", "RENAME doc other")
         result = self.restore(content, "--skip-modules").result()
         self.assertEqual([result[f"skippedModule{kind}"] for kind in ("Keys", "Records", "Commands")], [1, 1, 1])
         self.assertEqual((self.node.call("KEYS", "*"), self.node.call("TTL", "k")), ([b"k"], -1))

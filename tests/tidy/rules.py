@@ -114,7 +114,7 @@ IMPURE_BASE_HEADERS = ["node/base/clock.h", "node/base/descriptor.h", "node/base
                        "node/base/memory_limit.h", "node/base/wakeup.h"]
 
 # Libraries that only compute.
-PURE_LIBRARIES = ("fmt/", "openssl/crypto.h", "openssl/sha.h", "nlohmann/", "yaml-cpp/", "re2/", "xxhash.h")
+PURE_LIBRARIES = ("fmt/", "openssl/crypto.h", "openssl/sha.h", "nlohmann/", "yaml-cpp/", "re2/", "simdjson.h", "xxhash.h")
 
 # Standard headers that a pure folder does not include. Every other header that is not of the C++ standard library is
 # refused; <cstdio> is allowed for snprintf, and what it has for files is among the words below.
@@ -150,6 +150,7 @@ CONFINED = {
     "boost/": ["node/metrics", "operator/backend/kubernetes/api"],
     "openssl/": ["node/acl", "node/net", "node/scripting", "operator/settings", "operator/backend/kubernetes",
                  "operator/transfer/store"],
+    "simdjson.h": ["node/types"],
     "lua5.1/": ["node/scripting"],
     "yaml-cpp/": ["operator/model"],
 }

@@ -8,6 +8,7 @@
 #include "node/commands/connection/sentinel.h"
 #include "node/commands/connection/subscriptions.h"
 #include "node/commands/host.h"
+#include "node/commands/modules.h"
 #include "node/commands/numbers.h"
 #include "node/commands/ranges.h"
 #include "node/commands/text.h"
@@ -99,7 +100,7 @@ void reply_hello(Context& c) {
   reply.bulk("role");
   reply.bulk(c.is_primary || c.session->router ? "master" : "replica");
   reply.bulk("modules");
-  reply.array(0);
+  reply_modules(reply, c.config);
   if (zone.empty()) return;
   reply.bulk("availability_zone");
   reply.bulk(zone);

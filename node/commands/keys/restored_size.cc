@@ -44,6 +44,12 @@ uint64_t bytes_to_restore(std::string_view payload) {
   const auto version = static_cast<int>(rdb::Input(payload.substr(payload.size() - kFooterBytes)).little_endian(2));
   rdb::Input in(payload.substr(0, payload.size() - kFooterBytes));
   const rdb::TypeInfo* type = rdb::type_info(in.u8(), version);
+  if (type != nullptr && type->type == static_cast<uint8_t>(rdb::ValueType::kModule)) {
+    in.length();  // the module's ID
+    in.length();  // the tag of a document's string
+    // The text is parsed, packed and stored, and a big object has an index.
+    return payload.size() + 4 * pass_string(in);
+  }
   if (type == nullptr || type->shape == Shape::kUnsupported) return 0;
   if (type->shape == Shape::kTimedPairs || type->shape == Shape::kTimedString) in.take(8);
   const bool single = type->shape == Shape::kOneString || type->shape == Shape::kTimedString;

@@ -136,7 +136,8 @@ class FoundKeys {
   void operator()(const Entry& entry) {
     // A restore looks for the expired keys that it has written.
     if ((entry.expired(c_.now) && !c_.caller.from_primary) || !options_.matches(entry.key())) return;
-    if (options_.type && !equals_ignore_case(store::type_name(entry.type()), *options_.type)) return;
+    if (options_.type && !std::ranges::equal(store::type_name(entry.type()), *options_.type, {}, to_upper, to_upper))
+      return;
     c_.reply.bulk(entry.key());
     ++count_;
   }

@@ -7,6 +7,7 @@
 #include "node/commands/categories.h"
 #include "node/commands/context.h"
 #include "node/commands/help.h"
+#include "node/commands/modules.h"
 #include "node/commands/permission.h"
 #include "node/commands/room.h"
 #include "node/commands/server/arguments.h"
@@ -266,17 +267,29 @@ bool keys_of_request(Context& c, std::vector<KeyPosition>& keys) {
   return false;
 }
 
+size_t count_shown(const Context& c) {
+  return static_cast<size_t>(
+      std::ranges::count_if(all_commands(), [&](const CommandSpec& spec) { return !is_switched_off(spec, c.config); }));
+}
+
+const CommandSpec* find_shown(const Context& c, std::string_view name) {
+  const CommandSpec* spec = find_by_full_name(name);
+  return spec != nullptr && is_switched_off(*spec, c.config) ? nullptr : spec;
+}
+
 }  // namespace
 
 namespace handlers {
 
 void command(Context& c) {
-  c.reply.array(all_commands().size());
-  for (const CommandSpec& spec : all_commands()) reply_info(c.reply, spec);
+  c.reply.array(count_shown(c));
+  for (const CommandSpec& spec : all_commands()) {
+    if (!is_switched_off(spec, c.config)) reply_info(c.reply, spec);
+  }
 }
 
 void command_count(Context& c) {
-  c.reply.integer(static_cast<int64_t>(all_commands().size()));
+  c.reply.integer(static_cast<int64_t>(count_shown(c)));
 }
 
 void command_info(Context& c) {
@@ -284,7 +297,7 @@ void command_info(Context& c) {
   RoomMeter room(c);
   c.reply.array(c.argc() - 2);
   for (const std::string_view name : c.args.subspan(2)) {
-    const CommandSpec* spec = find_by_full_name(name);
+    const CommandSpec* spec = find_shown(c, name);
     const size_t before = c.reply.buffer().size();
     spec != nullptr ? reply_info(c.reply, *spec) : c.reply.null();
     if (!room.add(c.reply.buffer().size() - before)) return;
@@ -293,15 +306,17 @@ void command_info(Context& c) {
 
 void command_docs(Context& c) {
   if (c.argc() == 2) {
-    c.reply.map(all_commands().size());
-    for (const CommandSpec& spec : all_commands()) reply_docs(c.reply, spec);
+    c.reply.map(count_shown(c));
+    for (const CommandSpec& spec : all_commands()) {
+      if (!is_switched_off(spec, c.config)) reply_docs(c.reply, spec);
+    }
     return;
   }
   RoomMeter room(c);
   const size_t mark = c.reply.begin_deferred();
   size_t found = 0;
   for (const std::string_view name : c.args.subspan(2)) {
-    const CommandSpec* spec = find_by_full_name(name);
+    const CommandSpec* spec = find_shown(c, name);
     if (spec == nullptr) continue;
     const size_t before = c.reply.buffer().size();
     reply_docs(c.reply, *spec);
@@ -312,24 +327,22 @@ void command_docs(Context& c) {
 }
 
 void command_list(Context& c) {
-  if (c.argc() == 2) {
-    c.reply.array(command_id_count());
-    reply_matching(c.reply, all_commands(), [](const CommandSpec&) { return true; });
-    return;
+  if (c.argc() != 2 && (c.argc() != 5 || !equals_ignore_case("filterby", c.arg(2)))) return c.syntax_error();
+  std::string_view pattern = "*";
+  uint32_t categories = UINT32_MAX;
+  if (c.argc() == 5 && equals_ignore_case("pattern", c.arg(3))) {
+    pattern = c.arg(4);
+  } else if (c.argc() == 5 && equals_ignore_case("aclcat", c.arg(3))) {
+    categories = acl_catalog().category(c.arg(4));
+  } else if (c.argc() == 5) {
+    if (!equals_ignore_case("module", c.arg(3))) return c.syntax_error();
+    categories = c.arg(4) == kJsonModuleName ? uint32_t{kCatJson} : 0;
   }
-  if (c.argc() != 5 || !equals_ignore_case("filterby", c.arg(2))) return c.syntax_error();
   const size_t mark = c.reply.begin_deferred();
-  size_t count = 0;
-  if (equals_ignore_case("pattern", c.arg(3))) {
-    count = reply_matching(c.reply, all_commands(),
-                           [&](const CommandSpec& spec) { return glob_match(c.arg(4), spec.full_name, true); });
-  } else if (equals_ignore_case("aclcat", c.arg(3))) {
-    const uint32_t bit = acl_catalog().category(c.arg(4));
-    count =
-        reply_matching(c.reply, all_commands(), [&](const CommandSpec& spec) { return (spec.categories & bit) != 0; });
-  } else if (!equals_ignore_case("module", c.arg(3))) {  // there are no modules, so no command of one
-    return c.syntax_error();
-  }
+  const size_t count = reply_matching(c.reply, all_commands(), [&](const CommandSpec& spec) {
+    return (spec.categories & categories) != 0 && !is_switched_off(spec, c.config) &&
+           glob_match(pattern, spec.full_name, true);
+  });
   c.reply.end_array(mark, count);
 }
 

@@ -1,8 +1,9 @@
-// Commands about files, and about modules, of which there are none.
+// Commands about files, and about modules, which cannot be loaded.
 #include <string>
 
 #include "node/commands/help.h"
 #include "node/commands/host.h"
+#include "node/commands/modules.h"
 #include "node/commands/server/handlers.h"
 #include "node/commands/text.h"
 
@@ -55,7 +56,7 @@ void module_help(Context& c) {
 }
 
 void module_list(Context& c) {
-  c.reply.array(0);
+  reply_modules(c.reply, c.config);
 }
 
 void module_load(Context& c) {

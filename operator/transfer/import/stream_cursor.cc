@@ -52,7 +52,7 @@ void StreamCursor::include_reached_slots() {
 
 Result<Replay::Outcome> StreamCursor::replay(const commands::CommandSpec* spec, Arguments command, size_t bytes) {
   const bool skips_modules = copy_.order().skips_modules;
-  if (command[0].contains('.')) {
+  if (spec == nullptr && command[0].contains('.')) {
     if (!skips_modules) return module_refusal("the source has run " + quoted_key(command[0]));
     copy_.note_skipped({.commands = 1, .names = {std::string(command[0].substr(0, command[0].find('.')))}});
     return Replay::Outcome::kDone;

@@ -60,6 +60,7 @@ Census::Census(const SlotSet& slots, const std::optional<store::PackedLimits>& p
 
 Status Census::take(Slot slot, rdb::Record&& record) {
   const bool begins_key = record.first;
+  has_json_ |= record.image() != nullptr && record.image()->type() == store::Type::kJson;
   const uint64_t longest = longest_argument(record);
   const Result<uint64_t> bytes = packing_ ? measure_footprint(std::move(record), *packing_)
                                           : (begins_key ? record.key.size() : 0) + record.sizes().least_stored;
@@ -101,6 +102,7 @@ Need Census::need_of(const std::vector<const Census*>& counts, const SlotSet& sl
   Need need;
   for (const Census* count : counts) {
     need.databases = std::max<uint64_t>(need.databases, count->databases_);
+    need.json |= count->has_json_;
     slots.for_each([&](Slot slot) {
       const OfSlot& own = count->by_slot_[count->place_of_[slot.value]];
       need.keys += own.keys;

@@ -71,6 +71,7 @@ struct Need {
   uint64_t largest_key = 0;
   uint64_t longest_argument = 0;
   uint64_t databases = 0;
+  bool json = false;
 };
 
 // Keeps no key, only the needs of all.
@@ -106,6 +107,7 @@ class Census : public KeySink {
   std::vector<OfSlot> by_slot_;
   uint64_t key_bytes_ = 0;  // of the last key so far
   uint32_t databases_ = 0;
+  bool has_json_ = false;
 };
 
 // One whole RDB stream, in pieces. Its own errors begin with `name`.

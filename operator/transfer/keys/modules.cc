@@ -25,7 +25,7 @@ std::string SkippedModules::text() const {
 }
 
 std::unexpected<Error> module_refusal(const std::string& what) {
-  return fail(what + ", and Guccho has no modules. --skip-modules leaves such data out");
+  return fail(what + ", and Guccho lacks that module. --skip-modules leaves such data out");
 }
 
 }  // namespace guccho::transfer

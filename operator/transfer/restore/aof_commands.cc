@@ -69,6 +69,7 @@ Status AofCommands::check(Arguments command) {
     return {};
   }
   ++count_;
+  has_json_ |= commands::needed_feature(command) == commands::Feature::kJson;
   const commands::CommandSpec* spec = commands::resolve(command);
   // Replay judges these, in the rehearsal.
   if (spec == nullptr || !commands::arity_fits(*spec, command.size())) return {};
@@ -91,6 +92,7 @@ Status AofCommands::check(Arguments command) {
 }
 
 void AofCommands::raise(Need& need) const {
+  need.json |= has_json_;
   need.databases = std::max(need.databases, databases_);
   need.longest_argument = std::max(need.longest_argument, longest_argument_);
 }

@@ -48,6 +48,7 @@ class AofCommands {
   uint64_t databases_ = 0;
   uint64_t longest_argument_ = 0;
   bool is_of_partial_shard_ = false;
+  bool has_json_ = false;
   SkippedModules skipped_;
   std::vector<uint64_t> growth_ = std::vector<uint64_t>(kSlotCount);
   std::vector<commands::KeyPosition> keys_;

@@ -38,6 +38,7 @@ Status LogSurvey::add(Arguments command) {
                         commands::find_keys(*spec, command, keys_) && !keys_.empty();
   if (!has_keys && spec->effect == commands::ShardEffect::kNone) return {};
   ++commands_;
+  need_.json |= commands::needed_feature(command) == commands::Feature::kJson;
   for (const std::string_view word : command) need_.longest_argument = std::max(need_.longest_argument, word.size());
   changes_wanted_keys_ |= !has_keys;
   if (has_keys) add_keys(*spec, command);
@@ -87,6 +88,7 @@ void LogSurvey::finish() {
 }
 
 void LogSurvey::raise(Need& need) const {
+  need.json |= need_.json;
   need.databases = std::max(need.databases, need_.databases);
   need.longest_argument = std::max(need.longest_argument, need_.longest_argument);
 }

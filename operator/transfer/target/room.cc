@@ -45,6 +45,7 @@ uint64_t room_within_memory_limit(std::string_view info, bool may_exceed) {
 
 void read_memory_limits(std::string_view info, Room& room) {
   room.may_exceed_maxmemory = !info_field(info, "guccho_version").starts_with("0.2.");
+  room.lacks_json = !room.may_exceed_maxmemory || info_field(info, "guccho_version").starts_with("0.3.");
   room.maxmemory = info_count(info, "maxmemory");
   room.within_memory_limit = room_within_memory_limit(info, room.may_exceed_maxmemory);
   room.evicted_keys = info_count(info, "evicted_keys");
@@ -143,6 +144,8 @@ Need need_of(const Room& room, const std::vector<const Census*>& counts) {
 }
 
 Status check_room(const Room& room, const Need& need) {
+  if (need.json && room.lacks_json)
+    return fail(fmt::format("JsonUnknown: there are JSON documents, and {} is older than 0.4.0", room.name));
   if (need.databases > room.databases) {
     return fail(fmt::format("there are keys in database {}, and {} has only {} databases", need.databases - 1,
                             room.name, room.databases));

@@ -20,6 +20,7 @@ struct Room {
   uint64_t evicted_keys = 0;                    // so far
   std::optional<uint64_t> free = std::nullopt;  // beside its present data; nullopt: no limit
   bool evicts = false;
+  bool lacks_json = false;
 };
 
 // In the order of the shards. Without the right to INFO or CONFIG GET, it goes by the shard's description.

@@ -55,6 +55,8 @@ std::string_view meaning_of(Spanning spanning) {
       return "Never half done, and never shows half of another command.";
     case Spanning::kSetTogether:
       return "Atomic.";
+    case Spanning::kDryRunFirst:
+      return "Atomic. Each primary tries its share first.";
     case Spanning::kPop:
       return "Tries the keys in their order. A blocking pop takes no lock.";
     case Spanning::kStreams:

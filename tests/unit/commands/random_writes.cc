@@ -77,6 +77,12 @@ const std::vector<WriteFamily> kWriteFamilies = {
       "XREADGROUP GROUP g|h a|b|c COUNT %c ||NOACK STREAMS %k,>|%k,0|%k,%k,>,>",
       "XCLAIM %k g|h a|b|c 0 %e %e |FORCE |JUSTID|RETRYCOUNT,%n|IDLE,%t |LASTID,%c",
       "XAUTOCLAIM %k g|h a|b|c 0 %n |COUNT,3 |JUSTID"}},
+    {"JSON.MERGE %K $ %J",
+     {"JSON.SET %K $.list []", "JSON.ARRAPPEND %K $.list %j %j %j %j"},
+     {"JSON.SET|JSON.MERGE %k $|%p|%p|%p %j", "JSON.MSET %k %p %j %k $|%p %j", "JSON.DEL|JSON.FORGET|JSON.CLEAR %k %p",
+      "JSON.ARRAPPEND,%k,%p|JSON.ARRINSERT,%k,%p,%n %j |%j", "JSON.ARRPOP %k %p |%i", "JSON.ARRTRIM %k %p %n -1|%c",
+      "JSON.NUMINCRBY|JSON.NUMMULTBY|JSON.NUMPOWBY %k $.list..*|$.1[0] %n", "JSON.STRAPPEND %k $.list..*|$.1[2] \"s\"",
+      "JSON.TOGGLE %k $.list..*|$.1[1]"}},
 };
 
 std::vector<std::string_view> cut_at(char separator, std::string_view text) {
@@ -155,6 +161,12 @@ std::string RandomWrites::value_of(char placeholder) {
       return std::to_string(millis - 10 + rng_.below(200));
     case 's':  // a Unix time in seconds
       return std::to_string(millis / 1000 + rng_.below(3));
+    case 'J':  // a JSON object with one member
+      return "{\"" + value_of('E') + R"(":[1,true,")" + std::string(250, 'v') + "\"]}";
+    case 'j':  // a JSON value
+      return rng_.below(3) == 0 ? R"({"1":null,"2":[2.5,false]})" : "[2,\"" + value_of('v') + "\"]";
+    case 'p':  // a JSONPath
+      return rng_.below(3) == 0 ? "$." + value_of('e') : one_of(rng_, std::array{"$.list", "$.list[*]", "$.list..[0]"});
     default: {  // a value
       const size_t padding = rng_.below(50) == 0 ? 17000 : one_of(rng_, std::array<size_t, 6>{0, 0, 0, 1, 70, 300});
       return number(14) + std::string(padding, 'v');

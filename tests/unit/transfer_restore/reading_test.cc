@@ -11,7 +11,7 @@ namespace {
 using namespace std::string_literals;
 
 TEST(ModuleRecords, AreSkippedWhereverThePiecesEnd) {
-  const std::string id = "\x81\x45\xe2\x52\x38\xdf\x91\x2c\x03";
+  const std::string id = "\x81\x45\xe2\x52\x38\xdf\x91\x2c\x02";  // a version that we do not read
   const std::string fields =
       "\x01\x07\x03wxyz\x04stuvwxyz\x05\xc1xy\x05\xc3\x02\x09xy\x05\x80\0\0\x80\x01"s + std::string(0x8001, 'x') + '\0';
   const std::string file = "REDIS0010\xf7" + id + "\x02\x01\x02\0\x05\0\0\x07\x01j"s + id + fields + "\xf7" + id +

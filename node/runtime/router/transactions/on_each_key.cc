@@ -18,7 +18,9 @@ namespace {
 class Split {
  public:
   explicit Split(Job& job)
-      : job_(job), step_(static_cast<size_t>(job.spec->key_step)), part_of_((job.args.size() - 1) / step_) {
+      : job_(job),
+        step_(static_cast<size_t>(job.spec->key_step)),
+        part_of_((job.args.size() - 1 - job.spec->shared_arguments()) / step_) {
     // An older shard takes one slot at a time.
     const RouteTable& routes = job.worker.routes();
     calls_.reserve(routes.shard_slots.size());
@@ -103,15 +105,17 @@ class Split {
   void write_requests(size_t first) {
     first_new_ = first;
     const std::string_view name = job_.args[0];
+    const size_t shared = job_.spec->shared_arguments();
     for (size_t i = first; i < calls_.size(); ++i) {
       std::string& request = calls_[i].message.request;
       request.reserve((job_.request.size() / part_of_.size() + 1) * (parts_[i].keys + 1));
-      fmt::format_to(std::back_inserter(request), "*{}\r\n${}\r\n{}\r\n", 1 + parts_[i].keys * step_, name.size(),
-                     name);
+      fmt::format_to(std::back_inserter(request), "*{}\r\n${}\r\n{}\r\n", 1 + parts_[i].keys * step_ + shared,
+                     name.size(), name);
     }
     for (size_t i = 0; i < part_of_.size(); ++i) {
       if (part_of_[i] >= first) calls_[part_of_[i]].message.request += encoded(1 + i * step_, step_);
     }
+    for (Call& call : newest_calls()) call.message.request += encoded(job_.args.size() - shared, shared);
   }
 
   void answer_values() {

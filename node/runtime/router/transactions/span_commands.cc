@@ -33,6 +33,8 @@ SpanningWay spanning_way_of(const commands::CommandSpec& spec) {
       return spanning::by_key;
     case Spanning::kSetTogether:
       return spanning::set_together;
+    case Spanning::kDryRunFirst:
+      return spanning::dry_run_first;
     case Spanning::kPop:
       return spanning::pop_first;
     case Spanning::kStreams:

@@ -42,6 +42,7 @@ Steps by_key(Span& span, const SpanCommand& c);
 // A DEL or UNLINK that is the span's only command. It takes more steps than by_key(), but no memory for the old values.
 Steps delete_at_commit(Span& span, const SpanCommand& c);
 Steps set_together(Span& span, const SpanCommand& c);
+Steps dry_run_first(Span& span, const SpanCommand& c);
 Steps pop_first(Span& span, const SpanCommand& c);
 Steps read_streams(Span& span, const SpanCommand& c);
 

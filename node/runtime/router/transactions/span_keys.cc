@@ -31,13 +31,13 @@ std::map<size_t, std::vector<std::string_view>> split_by_group(Span& span, const
 struct Shares {
   std::map<size_t, std::string> by_group;
 
-  // With `options` at its end, a command counts its keys too.
-  Shares(Span& span, const SpanCommand& c, std::string_view name, size_t width, std::optional<Words> options = {}) {
+  // Each command ends with `options`. A command of the original's name counts its keys if the original does.
+  Shares(Span& span, const SpanCommand& c, std::string_view name, size_t width, Words options = {}) {
     for (auto& [group, words] : split_by_group(span, c, name, width)) {
       const Slot slot = key_slot(words[1]);
       const std::string count = std::to_string((words.size() - 1) / width);
-      if (options) words.insert(words.begin() + 1, count);
-      if (options) words.insert(words.end(), options->begin(), options->end());
+      if (name == c.args[0] && c.spec.counts_keys()) words.insert(words.begin() + 1, count);
+      words.insert(words.end(), options.begin(), options.end());
       span.add(slot, words, &by_group[group]);
     }
   }
@@ -120,7 +120,7 @@ Steps by_key(Span& span, const SpanCommand& c) {
       counts ? span.add_to_sum(key_slot(words[1]), words, c.reply) : span.add(key_slot(words[1]), words, nullptr);
     co_return;
   }
-  const Shares shares(span, c, c.args[0], width);
+  const Shares shares(span, c, c.args[0], width, c.args.last(c.spec.shared_arguments()));
   co_await span.flush();
   if (!shares.error().empty()) co_return void(c.reply = shares.error());
   if (c.spec.fanout == commands::Fanout::kOk) co_return void(c.reply = "+OK\r\n");
@@ -162,9 +162,28 @@ Steps set_together(Span& span, const SpanCommand& c) {
     c.reply = existing.error().empty() ? ":0\r\n" : existing.error();
     if (!existing.error().empty() || existing.sum() != (has("xx") ? std::ssize(c.keys) : 0)) co_return;
   }
-  const Shares set(span, c, has_options ? "MSETEX" : "MSET", 2, has_options ? std::optional(options) : std::nullopt);
+  const Shares set(span, c, has_options ? c.args[0] : "MSET", 2, options);
   co_await span.flush();
   c.reply = set.error().empty() ? ":1\r\n" : set.error();
+}
+
+Steps dry_run_first(Span& span, const SpanCommand& c) {
+  const auto width = static_cast<size_t>(c.spec.key_step);
+  const bool is_dry_run =
+      c.args.size() == 2 + width * c.keys.size() && commands::equals_ignore_case(commands::kDryRunWord, c.args.back());
+  if (!is_dry_run && lacks_value(c)) co_return;
+  const Shares tried(span, c, c.args[0], width, Words(&commands::kDryRunWord, 1));
+  co_await span.flush();
+  c.reply = "+OK\r\n";
+  for (size_t i = 0; i < c.keys.size() && !is_error_reply(c.reply); ++i) {
+    const std::string& reply = tried.by_group.at(span.group_of(c.slot(i)));
+    if (is_error_reply(reply) || is_null_reply(reply)) c.reply = reply;
+  }
+  if (is_dry_run || is_error_reply(c.reply) || !span.is_good()) co_return;
+  const Shares written(span, c, c.args[0], width);
+  co_await span.flush();
+  // Only a lack of memory can fail a share now.
+  if (span.is_good() && !written.error().empty()) span.give_up(Span::Cause::kLimit, resp::text_of(written.error()));
 }
 
 Steps pop_first(Span& span, const SpanCommand& c) {
