@@ -109,6 +109,7 @@ bool rdb_value(std::string_view input) {
 
 std::vector<std::string> rdb_value_seeds() {
   return {value('\x00', "string"),
+          "\x07\x81\x45\xe2\x52\x38\xdf\x91\x2c\x03\x05\x08[1.5,{}]\x00"s,
           "\x00\xc1\x2c\x01"s,
           value('\x0a', ziplist()),
           value('\x09', zipmap()),

@@ -13,6 +13,8 @@ std::span<const Target> targets() {
       {"backup_manifest", backup_manifest, backup_manifest_seeds},
       {"bus", bus, bus_seeds},
       {"hyperloglog", hyperloglog, hyperloglog_seeds},
+      {"json_path", json_path, json_path_seeds},
+      {"json_text", json_text, json_text_seeds},
       {"msgpack", msgpack, msgpack_seeds},
       {"nodes_conf", nodes_conf, nodes_conf_seeds},
       {"own_file", own_file, own_file_seeds},

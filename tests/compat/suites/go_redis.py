@@ -69,10 +69,10 @@ def execute(folder, program, environment, *options):
                           errors="replace")
 
 
-def ginkgo(folder, program, environment, exclusions, only):
+def ginkgo(folder, program, environment, exclusions, only, files=f"--ginkgo.skip-file=/({'|'.join(OTHER_FILES)})[a-z_]*_test.go"):
     report = os.path.join(folder, "report.json")
     options = ["-test.run=^TestGinkgoSuite$", f"--ginkgo.json-report={report}", "--ginkgo.no-color", "--ginkgo.succinct",
-               f"--ginkgo.timeout={SUITE_SECONDS}s", f"--ginkgo.skip-file=/({'|'.join(OTHER_FILES)})[a-z_]*_test.go"]
+               f"--ginkgo.timeout={SUITE_SECONDS}s", files]
     if exclusions.not_run:
         patterns = (re.escape(pattern).replace(r"\*", ".*").replace(r"\?", ".") for pattern in exclusions.not_run)
         options.append(f"--ginkgo.skip=({'|'.join(patterns)})$")

@@ -11,7 +11,7 @@ from integration.lib import ports
 from integration.lib.cluster import Cluster
 
 VERSION = "8.1.0"
-REQUIREMENTS = ["pytest==9.2.0", "pytest-asyncio==1.5.0", "pytest-timeout==2.4.0", "mock==5.2.0", "numpy==2.4.6"]
+REQUIREMENTS = ["pytest==9.2.0", "pytest-asyncio==1.5.0", "pytest-timeout==2.4.0", "mock==5.2.0", "numpy==2.4.6", "ujson==5.11.0"]
 # The files that talk to a cluster; each is there once more for asyncio. The others want modules, TLS of a certain
 # directory, sentinels, or no server at all.
 TOPICS = ["cache", "client", "cluster", "cluster_transaction", "command_parser", "command_policies", "commands", "encoding",
@@ -45,12 +45,12 @@ def files_of(topics):
             if os.path.exists(os.path.join(folder, path))]
 
 
-def run_files(port, files, but_marked, exclusions):
+def run_files(port, files, but_marked, exclusions, *options):
     folder, python = prepare()
     with tempfile.NamedTemporaryFile("r", suffix=".jsonl") as results:
         # Allocations are not traced: that makes the tests ten times as slow (pytest_plugin says how).
         command = [python, "-m", "pytest", "-p", "pytest_plugin", *files, "-m", f"not {but_marked} and not redismod",
-                   f"--redis-url=redis://localhost:{port}", f"--timeout={TEST_SECONDS}", "-q", "-W", "ignore"]
+                   f"--redis-url=redis://localhost:{port}", f"--timeout={TEST_SECONDS}", "-q", "-W", "ignore", *options]
         done = subprocess.run(
             command, cwd=folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
             errors="replace", env=dict(os.environ, PYTHONPATH=HERE, GUCCHO_NOT_RUN="\n".join(exclusions.not_run),

@@ -15,7 +15,8 @@ from integration.lib.wait import until
 FAR = 4_000_000_000_000
 LIBRARY = "#!lua name=kept\nredis.register_function('kept', function() return 7 end)"
 READ: dict[str, tuple[Any, ...]] = {"string": ("GET",), "hash": ("HGETALL",), "list": ("LRANGE", 0, -1), "set": ("SMEMBERS",),
-                                    "zset": ("ZRANGE", 0, -1, "WITHSCORES"), "stream": ("XRANGE", "-", "+")}
+                                    "zset": ("ZRANGE", 0, -1, "WITHSCORES"), "stream": ("XRANGE", "-", "+"),
+                                    "ReJSON-RL": ("JSON.GET",)}
 
 
 def uri(server: Server) -> str:

@@ -11,7 +11,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
-from compat.differential.generator import servers, units, valkey_grammar, values
+from compat.differential.generator import documents, servers, units, valkey_grammar, values
 from compat.differential.generator.orders import Operation, OrderSearch, split_replies
 from compat.differential.generator.player import Player
 from compat.differential.generator.replies import elements, is_error
@@ -30,11 +30,11 @@ KEY = re.compile(rb"\{.\}([a-z]+)0")
 # These show how a node stores a value, or are not about data.
 LEFT_OUT = re.compile(r"(object|memory|command|cluster|acl)\|.*|dump|pfdebug|keys|scan|clusterscan|migrate|restore-asking")
 # Between independent writes, these read key by key.
-KEY_BY_KEY = {"mget", "exists", "touch"}
+KEY_BY_KEY = {"mget", "exists", "touch", "json.mget"}
 NOT_RUN = re.compile(rb"-(EXECABORT .*: )?(CLUSTERDOWN|NOREPLICAS)")
 ALL_DATA = b"""local keys, all = redis.call('KEYS', '*'), {redis.call('DBSIZE')} table.sort(keys)
 local reads = {string = {'STRLEN'}, list = {'LRANGE', 0, -1}, set = {'SORT', 'ALPHA'}, zset = {'ZRANGE', 0, -1},
-               hash = {'HLEN'}, stream = {'XRANGE', '-', '+'}}
+               hash = {'HLEN'}, stream = {'XRANGE', '-', '+'}, ['ReJSON-RL'] = {'JSON.GET'}}
 for i, key in ipairs(keys) do
   local read = reads[redis.call('TYPE', key).ok]
   all[i + 1] = {key, redis.call(read[1], key, unpack(read, 2))}
@@ -76,6 +76,8 @@ class Rounds:
         self.names = set()
 
     def step(self, kind):
+        if kind == "json":
+            self.waiting[kind].append(documents.step(self.rng, [f"{{{tag}}}json0" for tag in TAGS]))
         while not self.waiting[kind]:
             for step in self.generator.single():
                 key = next(filter(None, map(KEY.fullmatch, step.words)), None)
@@ -85,8 +87,10 @@ class Rounds:
         return self.waiting[kind].popleft()
 
     def on_all_keys(self, name, kind):
-        values_of_key = [self.rng.randrange(100)] if name == "mset" else []
-        return units.plain(name, *(word for tag in TAGS for word in (f"{{{tag}}}{kind}0", *values_of_key)))
+        name = f"json.{name}" if kind == "json" and name in ("mset", "mget") else name
+        values_of_key = {"mset": [self.rng.randrange(100)], "json.mset": ["$", self.rng.randrange(100)]}.get(name, [])
+        return units.plain(name, *(word for tag in TAGS for word in (f"{{{tag}}}{kind}0", *values_of_key)),
+                           *(["$"] if name == "json.mget" else []))
 
     def mixed(self, kind):
         chance, step = self.rng.random(), self.step(kind)
@@ -164,7 +168,7 @@ class ConcurrentCase(RouterCase):
         super().setUp()
         self.enterContext(mock.patch.multiple(values, TAGS=TAGS, KEYS_OF_A_TYPE=1, OTHER_SLOT=0.9, WRONG_TYPE=0.0))
         self.enterContext(mock.patch.object(units, "SPOILT", 0))
-        model = self.server(cluster=False, io_threads=1)
+        model = self.server(cluster=False, io_threads=1, json_commands="yes")
         self.model, self.rounds = self.player(model.port), Rounds(servers.payloads(model))
         self.pool = self.enterContext(ThreadPoolExecutor(4))
 
@@ -175,6 +179,7 @@ class ConcurrentCase(RouterCase):
 
     def form(self, **directives):
         cluster = self.routed(3, 1, io_threads=2, cluster_node_timeout=3000, router_max_wait=25000, **directives)
+        self.has_json = "json_commands" in directives
         self.clients = [self.player(cluster.servers[number].router_port) for number in (0, 1, 3, 4)]
         return cluster
 
@@ -184,6 +189,8 @@ class ConcurrentCase(RouterCase):
         all_span = rounds.rng.random() < 0.25 and not beside_last_release
         mixed = rounds.of_last_release if beside_last_release else rounds.mixed
         kind, make = ("num", rounds.spanning) if all_span else (rounds.rng.choice(values.TYPES), mixed)
+        if self.has_json and rounds.rng.random() < 0.2:
+            kind = "json"
         until(lambda: first.ask(b"EVAL", PURGE, b"0").startswith(b":"), 60, "the cluster is empty")
         played = play(first, [in_multi([rounds.step(kind) for _ in range(20)])])
         for own in self.pool.map(play, self.clients, [[make(kind) for _ in range(4)] for _ in self.clients]):
@@ -198,7 +205,7 @@ class ConcurrentCase(RouterCase):
 @slow
 class Concurrent(ConcurrentCase):
     def test_one_order_explains_all_replies_through_moves_and_failovers(self):
-        cluster = self.form(acknowledge="replica", linearizable_reads="yes")
+        cluster = self.form(acknowledge="replica", linearizable_reads="yes", json_commands="yes")
         wait_members(cluster)
         checked, uncertain, end = 0, 0, time.monotonic() + SECONDS
         with Faults(cluster) as faults:
