@@ -24,7 +24,7 @@ def compact(value):
 
 
 DOCUMENT = compact({"id": 482913, "name": "Wireless headphones", "brand": "Example", "price": 129.99, "stock": 37, "active": True,
-                    "tags": ["audio", "wireless", "sale"], "size": {"width": 18.5, "height": 21}, "colour": "midnight blue"})
+                    "tags": ["audio", "wireless", "sale"], "size": {"width": 18.5, "height": 21}, "colour": "matte midnight blue"})
 JSON_SET, JSON_GET = ("JSON.SET", "doc:__rand_int__", "$", DOCUMENT), ("JSON.GET", "doc:__rand_int__", "$.price")
 SET, GET = ("SET", "key:__rand_int__", DOCUMENT), ("GET", "key:__rand_int__")
 
@@ -50,8 +50,8 @@ def fill(server, command, count=KEYS):
 
 def compare(title, rounds, *sides):
     """Each side is a server, a command, its number of operations, and its number of keys."""
-    cpu = [[measure(server, command, pipeline=16, operations=operations, keys=keys).cpu for server, command, operations, keys in sides]
-           for _ in range(rounds)]
+    cpu = [[measure(server, command, pipeline=16, operations=operations, keys=keys).cpu
+            for server, command, operations, keys in sides] for _ in range(rounds)]
     first, second = map(statistics.median, zip(*cpu, strict=True))
     print(f"{title}: {statistics.median(a / b for a, b in cpu):.2f}x ({first:.2f} and {second:.2f} µs)", flush=True)
 
@@ -87,7 +87,8 @@ def main():
             kvrocks = start_kvrocks(stack)
             fill(kvrocks, JSON_SET)
             for command in (JSON_GET, JSON_SET):
-                compare(f"CPU of {command[0]}, Kvrocks against ours", rounds, (kvrocks, command, 40_000, KEYS), (node, command, 400_000, KEYS))
+                compare(f"CPU of {command[0]}, Kvrocks against ours", rounds,
+                        (kvrocks, command, 40_000, KEYS), (node, command, 400_000, KEYS))
     compare_memory("small documents", DOCUMENT, 500_000)
     vector = [random.Random(n).gauss(0, 0.025) for n in range(1536)]
     compare_memory("1,536 numbers of 17 digits", compact(vector), 5000)

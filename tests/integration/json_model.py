@@ -35,7 +35,7 @@ def merged(value, patch):
 
 
 class Model:
-    """A place is the tuple of keys that leads to a value. Each `command_` method returns a request's words and its RESP3 reply."""
+    """A place is the tuple of keys that leads to a value. Each `command_` method returns a request and its RESP3 reply."""
 
     def __init__(self, key, seed):
         self.key, self.rng, self.holder = key, random.Random(seed), []
@@ -146,7 +146,8 @@ class Model:
         parent, name, value = self.at(place), self.rng.choice([*NAMES, str(self.rng.randrange(999))]), self.value(3)
         if is_new := isinstance(parent, dict) and name not in parent:
             parent[name] = value
-        return "SET", "$" + "".join(f"[{json.dumps(key)}]" for key in (*place[1:], name)), text(value), "NX", "OK" if is_new else None
+        path = "$" + "".join(f"[{json.dumps(key)}]" for key in (*place[1:], name))
+        return "SET", path, text(value), "NX", "OK" if is_new else None
 
     def command_merge(self):
         path, places = self.path(dict)
@@ -170,7 +171,8 @@ class Model:
 
     def command_compute(self):
         (path, places), factor, summand = self.path((int, float)), self.rng.choice([1, 1, -1, 2]), self.rng.choice([1, -64, 2.25])
-        results = self.each(places, [int, float], lambda place, old: self.put(place, old + summand if factor == 1 else old * factor))
+        results = self.each(places, [int, float],
+                            lambda place, old: self.put(place, old + summand if factor == 1 else old * factor))
         return ("NUMINCRBY", path, str(summand), results) if factor == 1 else ("NUMMULTBY", path, factor, results)
 
     def command_toggle(self):
@@ -180,11 +182,13 @@ class Model:
     def command_strappend(self):
         path, places = self.path(str)
         more = "ü\n" * self.rng.choice([0, 1, 400 if len(places) < 3 else 2])
-        return "STRAPPEND", path, text(more), self.each(places, [str], lambda place, old: len(self.put(place, old + more).encode()))
+        return "STRAPPEND", path, text(more), self.each(
+            places, [str], lambda place, old: len(self.put(place, old + more).encode()))
 
     def command_insert(self):
         path, places = self.path(list)
-        index, values = self.rng.choice([None, None, 0, 1, -1, 130]), [self.new_value(places) for _ in range(self.rng.randint(1, 3))]
+        index = self.rng.choice([None, None, 0, 1, -1, 130])
+        values = [self.new_value(places) for _ in range(self.rng.randint(1, 3))]
         words = ["ARRAPPEND", path] if index is None else ["ARRINSERT", path, index]
 
         def insert(_, items):
@@ -201,4 +205,5 @@ class Model:
 
     def command_arrtrim(self):
         (path, places), start, stop = self.path(list), self.rng.choice([0, 1, 40, -150]), self.rng.choice([1, 250, 999])
-        return "ARRTRIM", path, start, stop, self.each(places, [list], lambda place, old: len(self.put(place, old[start:stop + 1])))
+        return "ARRTRIM", path, start, stop, self.each(
+            places, [list], lambda place, old: len(self.put(place, old[start:stop + 1])))

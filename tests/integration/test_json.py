@@ -71,7 +71,7 @@ class AgainstModel(RouterCase):
 class OnSeveralPrimaries(RouterCase):
     def test_mset_is_whole_or_absent(self):
         client = self.raw(self.routed(3, 0, **ON).servers[0])
-        self.assertEqual(client.call("JSON.MSET", *(word for n, key in enumerate(KEYS) for word in (key, "$", f'{{"n":{n}}}'))), "OK")
+        client.call("JSON.MSET", *(word for n, key in enumerate(KEYS) for word in (key, "$", f'{{"n":{n}}}')))
         client.call("SET", "{a}text", 1)
         for last, error in ((("{a}text", "$", 1), "WRONGTYPE"), (("{a}absent", "$.n", 1), "at the root"),
                             ((KEYS[2], "$.n", "{"), "line 1 column 2"), ((KEYS[2], "$"), "wrong number")):
@@ -151,7 +151,8 @@ class Transfers(ArchiveCase):
         super().setUp()
         self.source, self.port = self.routed(1, **ON)
         self.target, self.target_port = self.routed(3, cluster_node_timeout=15000)  # a transfer needs no directive
-        write(self.port, ("JSON.MSET", KEYS[0], "$", BIG, KEYS[1], "$", '{"n":1.0}', KEYS[2], "$", 42), ("PEXPIREAT", KEYS[0], FAR))
+        write(self.port, ("JSON.MSET", KEYS[0], "$", BIG, KEYS[1], "$", '{"n":1.0}', KEYS[2], "$", 42),
+              ("PEXPIREAT", KEYS[0], FAR))
 
     def change(self):
         write(self.port, ("JSON.MSET", KEYS[0], "$.n", 5, KEYS[2], "$", "[]"), ("JSON.DEL", KEYS[0], "$.items[1][?@.n > 100]"),

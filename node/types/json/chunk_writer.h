@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "node/base/copy.h"
 #include "node/types/json/container.h"
 
 namespace guccho::json {
@@ -23,7 +24,7 @@ class ChunkWriter {
   void copy(Children elements) {
     for (const Element element : elements) {
       const Value value = element.value;
-      if (value.chunked() != nullptr || (value.is_container() && value.bytes().size() > Chunk::kMostBytes)) {
+      if (value.is_container() && needs_chunks(value)) {
         const Container::Reference reference = Container::make(memory_, value)->reference();
         add(element.packed_name(), {reference.data(), reference.size()});
       } else {
@@ -38,11 +39,18 @@ class ChunkWriter {
   }
 
  private:
+  static bool needs_chunks(Value container) {
+    return container.chunked() != nullptr || container.bytes().size() > Chunk::kMostBytes ||
+           container.count() > 2 * Chunk::kMostElements;
+  }
+
   void add(std::string_view name, std::string_view value) {
     const size_t bytes = name.size() + value.size();
     if (size_ + bytes > Chunk::kMostBytes / divisor_ || count_ == Chunk::kMostElements / divisor_) flush();
     const bool lies_alone = bytes > Chunk::kMostBytes;
-    std::ranges::copy(value, std::ranges::copy(name, lies_alone ? add_chunk(bytes, 1) : &open_[size_]).out);
+    char* place = lies_alone ? add_chunk(bytes, 1) : &open_[size_];
+    copy_bytes(name, place);
+    copy_bytes(value, place + name.size());
     if (lies_alone) return;
     size_ += bytes;
     ++count_;

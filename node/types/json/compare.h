@@ -4,13 +4,15 @@
 #include <algorithm>
 
 #include "node/types/json/budget.h"
+#include "node/types/json/chunk.h"
 #include "node/types/json/value.h"
 
 namespace guccho::json {
 
 // Steps depend only on a document's content, so a query fits the budget on all copies or on none.
 inline uint64_t steps_to_look_up(Value container) {
-  return 1 + std::min<uint32_t>(container.count(), 1024) / 8;
+  constexpr uint32_t kMostUnchunked = 4096;
+  return 1 + (container.count() <= kMostUnchunked ? container.count() : Chunk::kMostElements) / 4;
 }
 inline uint64_t steps_to_read(std::string_view text) {
   return 1 + text.size() / 32;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "node/base/copy.h"
 #include "node/types/json/chunk_writer.h"
 
 namespace guccho::json {
@@ -142,10 +143,11 @@ bool Container::splice_within(TreeMemory& memory, Chunk& chunk, uint32_t positio
   }
   if (size != chunk.size) {
     auto* bytes = static_cast<char*>(memory.slabs.allocate(size));
-    std::ranges::copy(after, std::ranges::copy(before, bytes).out + added.bytes.size());
+    copy_bytes(before, bytes);
+    copy_bytes(after, bytes + size - after.size());
     memory.slabs.free(std::exchange(chunk.bytes, bytes), std::exchange(chunk.size, static_cast<uint32_t>(size)));
   }
-  std::ranges::copy(added.bytes, chunk.bytes + before.size());
+  copy_bytes(added.bytes, chunk.bytes + before.size());
   if (std::exchange(chunk.count, count) != count) numbered_ = std::min(numbered_, chunk.index + 1);
   return true;
 }
@@ -181,7 +183,7 @@ void Container::replace_chunks(TreeMemory& memory, size_t begin, size_t end, std
   const auto at = [this](size_t index) { return chunks_.begin() + static_cast<ptrdiff_t>(index); };
   if (begin + fresh.size() < end) chunks_.erase(at(begin + fresh.size()), at(end));
   if (begin + fresh.size() > end) chunks_.insert(at(end), begin + fresh.size() - end, nullptr);
-  std::ranges::copy(fresh, at(begin));
+  std::copy(fresh.begin(), fresh.end(), at(begin));
   if (4 * chunks_.size() < chunks_.capacity()) chunks_.shrink_to_fit();
   numbered_ = std::min(numbered_, static_cast<uint32_t>(begin));
 }

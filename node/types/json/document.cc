@@ -1,6 +1,8 @@
 // Blocks, trees and their undo steps.
 #include "node/types/json/document.h"
 
+#include "node/base/copy.h"
+
 namespace guccho::json {
 
 void Document::assign(Value root) {
@@ -58,7 +60,7 @@ void Document::journal_inverse(const Splice& splice, Buffer& scratch) const {
   const Splice inverse{{}, splice.position, splice.added.count, {journal->copy(scratch.view()), splice.removed}};
   journal->add([inverse, unaligned = journal->copy(location)](store::Keyspace& keyspace, const store::KeyRef& key) {
     std::vector<uint32_t> positions(unaligned.size() / sizeof(uint32_t));
-    std::ranges::copy(unaligned, reinterpret_cast<char*>(positions.data()));
+    copy_bytes(unaligned, positions.data());
     Buffer own_scratch;
     Document(keyspace, key, keyspace.find(key))
         .splice({positions, inverse.position, inverse.removed, inverse.added}, own_scratch);

@@ -58,20 +58,21 @@ Expression PathParser::read_chain(Op op) {
   Expression chain{.op = op};
   do {
     chain.operands.push_back(op == Op::kOr ? read_chain(Op::kAnd) : read_condition());
-  } while (accept_token(op == Op::kOr ? "||" : "&&"));
+  } while (consume_token(op == Op::kOr ? "||" : "&&"));
   return std::move(chain.operands.size() == 1 ? chain.operands.front() : chain);
 }
 
 Expression PathParser::read_condition() {
-  const bool is_negated = accept_token("!");
-  if (accept_token("(")) {
+  const bool is_negated = consume_token("!");
+  if (consume_token("(")) {
     Expression inner = read_filter();
     expect(")");
     return is_negated ? with_operand(Op::kNot, std::move(inner)) : std::move(inner);
   }
   Expression left = read_operand();
   if (is_negated) return with_operand(Op::kNot, as_test(std::move(left)));
-  const auto* named = std::ranges::find_if(kComparisons, [this](const auto& each) { return accept_token(each.first); });
+  const auto* named =
+      std::ranges::find_if(kComparisons, [this](const auto& each) { return consume_token(each.first); });
   if (named == std::end(kComparisons)) return as_test(std::move(left));
   Expression comparison = with_operand(named->second, as_value(std::move(left)));
   comparison.operands.push_back(as_value(read_operand()));

@@ -82,17 +82,17 @@ std::string_view PathParser::take(size_t bytes) {
   return {};
 }
 
-bool PathParser::accept(std::string_view token) {
+bool PathParser::consume(std::string_view token) {
   return rest_.starts_with(token) && !take(token.size()).empty();
 }
 
-bool PathParser::accept_token(std::string_view token) {
+bool PathParser::consume_token(std::string_view token) {
   skip_blanks();
-  return accept(token);
+  return consume(token);
 }
 
 void PathParser::expect(std::string_view token) {
-  if (!accept_token(token)) refuse(fmt::format("expected '{}'", token));
+  if (!consume_token(token)) refuse(fmt::format("expected '{}'", token));
 }
 
 void PathParser::skip_blanks() {
@@ -107,8 +107,8 @@ void PathParser::refuse(std::string_view reason) {
 void PathParser::read_segments(std::vector<Selector>& query) {
   while (!rest_.empty()) {
     const std::string_view before_blanks = rest_;
-    if (accept_token(".") || peek() == '[') {
-      read_segment(query, accept("."));
+    if (consume_token(".") || peek() == '[') {
+      read_segment(query, consume("."));
     } else if (status_) {
       rest_ = before_blanks;
       return;
@@ -119,10 +119,10 @@ void PathParser::read_segments(std::vector<Selector>& query) {
 // The segment's dots have been read.
 void PathParser::read_segment(std::vector<Selector>& query, bool descends) {
   const size_t first = query.size();
-  if (accept("[")) {
+  if (consume("[")) {
     do {
       query.push_back(read_selector());
-    } while (accept_token(","));
+    } while (consume_token(","));
     expect("]");
   } else {
     query.push_back(read_shorthand());
@@ -132,7 +132,7 @@ void PathParser::read_segment(std::vector<Selector>& query, bool descends) {
 }
 
 Selector PathParser::read_shorthand() {
-  if (accept("*")) return {.type = Selector::Type::kWildcard};
+  if (consume("*")) return {.type = Selector::Type::kWildcard};
   const std::string_view name =
       take(static_cast<size_t>(std::ranges::find_if_not(rest_, is_name_byte) - rest_.begin()));
   if (name.empty()) refuse("expected a name or '*'");
@@ -141,14 +141,14 @@ Selector PathParser::read_shorthand() {
 
 Selector PathParser::read_selector() {
   using enum Selector::Type;
-  if (accept_token("*")) return {.type = kWildcard};
-  if (accept("?")) return {.type = kFilter, .filter = &path_.filters.emplace_front(read_filter())};
+  if (consume_token("*")) return {.type = kWildcard};
+  if (consume("?")) return {.type = kFilter, .filter = &path_.filters.emplace_front(read_filter())};
   if (peek() == '"' || peek() == '\'') return {.type = kName, .name = read_string()};
   Selector selector{.type = kIndex, .start = read_integer()};
-  if (accept_token(":")) {
+  if (consume_token(":")) {
     selector.type = kSlice;
     selector.end = read_integer();
-    if (accept_token(":")) selector.step = read_integer().value_or(1);
+    if (consume_token(":")) selector.step = read_integer().value_or(1);
   } else if (!selector.start) {
     refuse("expected an index, a quoted name, '*' or '?'");
   }

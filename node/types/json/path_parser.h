@@ -14,9 +14,9 @@ class PathParser {
   char peek() const { return rest_.empty() ? '\0' : rest_.front(); }
   size_t offset() const { return path_.text.size() - rest_.size(); }
   std::string_view take(size_t bytes);
-  bool accept(std::string_view token);
+  bool consume(std::string_view token);
   // These two skip blanks first.
-  bool accept_token(std::string_view token);
+  bool consume_token(std::string_view token);
   void expect(std::string_view token);
   void skip_blanks();
   void refuse(std::string_view reason);

@@ -24,7 +24,7 @@ size_t escaped_size(char byte) {
 }
 
 char* write_text(char* out, std::string_view text) {
-  return std::ranges::copy(text, out).out;
+  return std::copy(text.begin(), text.end(), out);
 }
 
 // The number is 0.DIGITS times ten to the power of `point`. Its text always has a point or an exponent.

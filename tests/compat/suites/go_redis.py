@@ -16,6 +16,7 @@ MODULE, VERSION = "github.com/redis/go-redis/v9", "v9.23.0"
 REDIS_VERSION = "7.2"  # newer commands are skipped
 # Specs about modules, sentinels, rings of plain servers, and TLS with the certificates of its containers.
 OTHER_FILES = ["search", "json", "timeseries", "probabilistic", "vectorset", "sentinel", "ring", "tls"]
+WITHOUT_OTHER_FILES = f"--ginkgo.skip-file=/({'|'.join(OTHER_FILES)})[a-z_]*_test.go"
 # Plain Go tests, beside Ginkgo's, that use a cluster.
 PLAIN_TESTS = "^TestClusterFullDuplex"
 SUITE_SECONDS = 1500
@@ -69,7 +70,7 @@ def execute(folder, program, environment, *options):
                           errors="replace")
 
 
-def ginkgo(folder, program, environment, exclusions, only, files=f"--ginkgo.skip-file=/({'|'.join(OTHER_FILES)})[a-z_]*_test.go"):
+def ginkgo(folder, program, environment, exclusions, only, files=WITHOUT_OTHER_FILES):
     report = os.path.join(folder, "report.json")
     options = ["-test.run=^TestGinkgoSuite$", f"--ginkgo.json-report={report}", "--ginkgo.no-color", "--ginkgo.succinct",
                f"--ginkgo.timeout={SUITE_SECONDS}s", files]

@@ -109,7 +109,8 @@ TEST_F(Json, LegacyPathsAndEffects) {
       {"JSON.NUMPOWBY d a[0] -1", "$3|0.5|"},
       {"JSON.NUMPOWBY d a[0] -2000", "-ERR result is not a number|"},
       {"EXPIRE d 100", ":1|"},
-      {"JSON.SET d $ []", "+OK|"},
+      {"JSON.SET d $ [] FPHA fp8", "-ERR syntax error|"},
+      {"JSON.SET d $ [] XX FPHA Fp32", "+OK|"},
       {"TTL d", ":100|"},
       {"JSON.DEBUG MEMORY d", ":3|"},
       {"TYPE d", "+ReJSON-RL|"},
@@ -135,6 +136,8 @@ TEST_F(Json, ALimitRefusesTheWholeCommand) {
   EXPECT_EQ(run({"JSON.GET", "d", "$['" + repeated("a", 80'000) + "']"}), "[]");
   stored("[" + repeated("0,", 9999) + "0]");
   EXPECT_TRUE(run({"JSON.SET", "d", "$[*]", '"' + repeated("a", 80'000) + '"'}).contains("at most 256 MiB"));
+  stored("[\"" + repeated("a", 80'000) + "\"]");
+  EXPECT_TRUE(run({"JSON.GET", "d", "$[" + repeated("0,", 9999) + "0]"}).contains("50 million steps"));
 }
 
 TEST_F(Json, RestoreReadsTextAndCbor) {

@@ -100,6 +100,12 @@ void Call::note_changes(const Document& document) {
     space.changes.push_back({document.key().bytes, opened_absent_key_});
 }
 
+bool Call::afford_whole_matches() {
+  constexpr size_t kBytesPerStep = 6;
+  const auto afford = [this](Value match) { return budget.spend(memory_of(match) / kBytesPerStep); };
+  return matches.size() <= 1 || std::ranges::all_of(matches.values(), afford);
+}
+
 void Call::refuse_arity() {
   refuse(fmt::format("wrong number of arguments for '{}' command", c.spec.full_name));
 }

@@ -58,6 +58,9 @@ class Call {
   // Call it after the changes of the document that was opened last.
   void note_changes(const Document& document);
 
+  // For a command that reads all of each match. Matches may overlap, so a small document can ask for endless work.
+  bool afford_whole_matches();
+
   void refuse(std::string_view text) { budget.fail("ERR", text); }
   void refuse_arity();
   void refuse_absent_key() { refuse("could not perform this operation on a key that doesn't exist"); }

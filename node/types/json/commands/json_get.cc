@@ -10,6 +10,7 @@ namespace {
 
 void print_matches(Call& call, Printer& out, bool only_first) {
   if (only_first) return call.matches.size() != 0 ? out.print(call.matches.values().front()) : call.refuse_path();
+  if (!call.afford_whole_matches()) return;
   out.open(Kind::kArray);
   for (const Value value : call.matches.values()) {
     out.begin_element();

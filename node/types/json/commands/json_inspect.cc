@@ -18,6 +18,7 @@ struct Inspection {
   Absence legacy_path = Absence::kError;
   size_t key_argument = 1;
   size_t most_arguments = 3;
+  bool reads_whole_matches = false;
 };
 
 void reply_absence(Call& call, Absence absence) {
@@ -38,6 +39,7 @@ void inspect(Call& call, const Inspection& how, const Write& write) {
   const std::span<const Value> values = call.matches.values();
   const auto has_right_kind = [&](Value value) { return !how.kind || value.kind() == how.kind; };
   if (!call.path.is_legacy) {
+    if (how.reads_whole_matches && !call.afford_whole_matches()) return;
     call.c.reply.array(values.size());
     for (const Value value : values) {
       if (call.may_reply(0)) has_right_kind(value) ? write(value) : call.c.reply.null();
@@ -101,16 +103,17 @@ void debug_help(Call& call) {
 }
 
 void debug_memory(Call& call) {
-  const Inspection how{
-      .key = Absence::kEmptyArray, .key_with_legacy_path = Absence::kZero, .key_argument = 2, .most_arguments = 4};
-  inspect(call, how, [&](Value value) {
-    const size_t bytes = memory_of(value);
-    if (call.budget.spend(bytes / 32)) call.c.reply.integer(static_cast<int64_t>(bytes));
-  });
+  const Inspection how{.key = Absence::kEmptyArray,
+                       .key_with_legacy_path = Absence::kZero,
+                       .key_argument = 2,
+                       .most_arguments = 4,
+                       .reads_whole_matches = true};
+  inspect(call, how, [&](Value value) { call.c.reply.integer(static_cast<int64_t>(memory_of(value))); });
 }
 
 void objkeys(Call& call) {
   inspect(call, {.kind = Kind::kObject, .legacy_path = Absence::kNull}, [&](Value object) {
+    if (!call.budget.spend(uint64_t{2} * object.count())) return;
     call.c.reply.array(object.count());
     for (const Element member : object.children()) reply_as_resp(call, Value(member.begin));
   });
@@ -122,7 +125,7 @@ void objlen(Call& call) {
 }
 
 void as_resp(Call& call) {
-  inspect(call, {.key = Absence::kNull}, [&](Value value) { reply_as_resp(call, value); });
+  inspect(call, {.key = Absence::kNull, .reads_whole_matches = true}, [&](Value value) { reply_as_resp(call, value); });
 }
 
 void string_length(Call& call) {

@@ -5,7 +5,8 @@ from collections.abc import Sequence
 
 from . import units
 
-PATTERNS = ["json.set KEY $ DOC", "json.set KEY PATH VALUE", "json.mset KEY $ DOC KEY $ DOC", "json.mset KEY PATH VALUE KEY PATH VALUE",
+PATTERNS = ["json.set KEY $ DOC", "json.set KEY PATH VALUE", "json.mset KEY $ DOC KEY $ DOC",
+            "json.mset KEY PATH VALUE KEY PATH VALUE",
             "json.merge KEY $ DOC", "json.get KEY PATH", "json.mget KEY KEY PATH", "json.del KEY PATH", "json.clear KEY PATH",
             "json.numincrby KEY $..* 1", "json.strappend KEY $..* \"s\"", "json.toggle KEY $..*", "json.arrappend KEY PATH VALUE",
             "json.arrinsert KEY PATH 1 VALUE", "json.arrpop KEY PATH 0", "json.arrtrim KEY PATH 1 -1", "json.resp KEY PATH",
