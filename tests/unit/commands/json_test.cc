@@ -48,6 +48,8 @@ TEST_F(Json, MembersKeepTheirOrderAndNumbersTheirForm) {
     EXPECT_EQ(stored(text), text);
   EXPECT_EQ(stored("\xef\xbb\xbf [1.50,\r\n 1E2, 100000000000000000000]\n"), "[1.5,100.0,1e20]");
   EXPECT_EQ(stored(R"({"a":1,"b":2,"a":3})"), R"({"a":3,"b":2})");
+  stored("18446744073709551615");
+  EXPECT_EQ(run({"JSON.RESP", "d"}), "18446744073709551615");
 }
 
 TEST_F(Json, BrokenInputNamesItsPositionAndChangesNothing) {

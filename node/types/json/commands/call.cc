@@ -118,6 +118,11 @@ void Call::refuse_path(std::string_view wanted_kind) {
                      wanted_kind.empty() ? "" : " or not ", wanted_kind));
 }
 
+void Call::reply_number(Value number) {
+  if (number.tag() == kUint64) return c.reply.big_number(std::to_string(number.field<uint64_t>()));
+  number.integer() ? c.reply.integer(*number.integer()) : c.reply.real(number.real());
+}
+
 void Call::frame_as_bulk(size_t start) {
   if (budget.failed()) return;
   Buffer& out = c.reply.buffer();

@@ -75,6 +75,7 @@ class Call {
     write(printer);
     frame_as_bulk(start);
   }
+  void reply_number(Value number);
   bool may_reply(size_t more) { return budget.allows_reply(c.reply.buffer().size() - reply_start_ + more); }
 
   commands::Context& c;

@@ -60,7 +60,7 @@ void reply_as_resp(Call& call, Value value) {
   if (value.kind() == Kind::kNull) return reply.null();
   if (value.kind() == Kind::kBoolean) return reply.simple(value.boolean() ? "true" : "false");
   if (value.kind() == Kind::kString) return reply.bulk(value.string());
-  if (value.is_number()) return value.integer() ? reply.integer(*value.integer()) : reply.real(value.real());
+  if (value.is_number()) return call.reply_number(value);
   const bool is_object = value.kind() == Kind::kObject;
   reply.array(1 + size_t{value.count()} * (is_object ? 2 : 1));
   reply.simple(is_object ? "{" : "[");

@@ -22,11 +22,7 @@ void pack_computed(Call& call, Buffer& out, Value left, Value right, Operation o
 }
 
 void reply_numbers(Call& call) {
-  resp::ReplyWriter& reply = call.c.reply;
-  if (reply.resp3()) {
-    return reply_all_results(
-        call, [&](Value number) { number.integer() ? reply.integer(*number.integer()) : reply.real(number.real()); });
-  }
+  if (call.c.reply.resp3()) return reply_all_results(call, [&](Value number) { call.reply_number(number); });
   if (call.path.is_legacy) return reply_texts(call, "a number");
   call.reply_text([&](Printer& out) {
     constexpr auto kPackedNull = static_cast<char>(kNull);
