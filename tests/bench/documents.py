@@ -24,7 +24,8 @@ def compact(value):
 
 
 DOCUMENT = compact({"id": 482913, "name": "Wireless headphones", "brand": "Example", "price": 129.99, "stock": 37, "active": True,
-                    "tags": ["audio", "wireless", "sale"], "size": {"width": 18.5, "height": 21}, "colour": "matte midnight blue"})
+                    "tags": ["audio", "wireless", "sale"], "size": {"width": 18.5, "height": 21},
+                    "colour": "matte midnight blue"})
 JSON_SET, JSON_GET = ("JSON.SET", "doc:__rand_int__", "$", DOCUMENT), ("JSON.GET", "doc:__rand_int__", "$.price")
 SET, GET = ("SET", "key:__rand_int__", DOCUMENT), ("GET", "key:__rand_int__")
 
