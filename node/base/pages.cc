@@ -71,6 +71,9 @@ void release_pages(void* memory, size_t size) {
   // Else the system would fill the hole again, to have its huge page back.
   auto* huge = reinterpret_cast<void*>(reinterpret_cast<uintptr_t>(memory) & ~(kHugePage - 1));
   ::madvise(huge, std::max(size, kHugePage), MADV_NOHUGEPAGE);
+  // This splits a huge page at once. After only a discard, the hole would leave the resident size but still count
+  // against the container's limit, and the kernel may end the process before it splits the page by itself.
+  ::madvise(memory, size, MADV_COLD);
   discard_pages(memory, size);
 }
 

@@ -45,6 +45,11 @@ class MemoryGroup:
         events = (self._folder / ("memory.events" if self._is_version_2 else "memory.oom_control")).read_text()
         return int(dict(line.split() for line in events.splitlines())["oom_kill"])
 
+    def anonymous_bytes(self) -> int:
+        """All anonymous memory that counts against the limit, also if no process has it mapped."""
+        counts = dict(line.split() for line in (self._folder / "memory.stat").read_text().splitlines())
+        return int(counts["active_anon"]) + int(counts["inactive_anon"])
+
     def remove(self) -> None:
         """Its processes have ended."""
         until(lambda: self._folder.rmdir() is None, 10, f"{self._folder} is removed")

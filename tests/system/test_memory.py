@@ -141,6 +141,15 @@ class OrdinaryDays(Limited):
                     reader.send(encode("GET", "hot"))
                 self.assertEqual({reader.read() for reader in readers}, {NOISE[:size]})
 
+    def test_holes_in_huge_pages_leave_the_containers_account(self):
+        server = self.node()
+        self.write(server, "key", 100_000, 900)
+        time.sleep(2)  # a background thread makes the huge pages
+        with server.connect() as connection:
+            for first in range(0, 100_000, 1000):
+                connection.call("DEL", *(f"key{number}" for number in range(first, first + 900)))
+        until(lambda: server.group.anonymous_bytes() < 50 * MIB, 5, "the container is charged only for the keys that are left")
+
     def test_an_aof_of_values_that_changed_in_size_loads(self):
         server = self.node(appendonly="yes", auto_aof_rewrite_percentage=0)
         for step, (count, size) in enumerate([(250_000, 900), (12_000, 10_000), (5, 16 * MIB)]):
