@@ -139,7 +139,9 @@ class Incidents(Case):
         store = Path(self.local.directory, "backups/default")
         store.rename(store.with_name("gone"))
         store.touch()
-        self.expect_first_row("Problems", Kind="Backup", Name="archive")
+        primary, key = self.primary_and_key(0, "archived")
+        with Repeated(primary, [("INCR", key)], 0.2):  # without writes, the archiver seldom uses its store
+            self.expect_first_row("Problems", Kind="Backup", Name="archive")
 
     def shard_down(self):
         primary = self.member(1, "primary")
