@@ -105,7 +105,7 @@ MOST_NAME_COMPARISONS = 15
 # but node/base, whose log and random sources they may not include.
 PURE = ["node/outcomes", "node/locks", "node/pubsub", "node/timelines",
         "node/memory", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing", "node/config",
-        "node/acl", "node/types", "operator/model", "operator/plan"]
+        "node/acl", "node/types", "node/search", "operator/model", "operator/plan"]
 # In node/types, the rule is for the values and their codecs only.
 NOT_VALUES = r"node/types/(\w+\.|\w+/type\.cc|\w+/commands/)"
 
@@ -114,7 +114,8 @@ IMPURE_BASE_HEADERS = ["node/base/clock.h", "node/base/descriptor.h", "node/base
                        "node/base/memory_limit.h", "node/base/wakeup.h"]
 
 # Libraries that only compute.
-PURE_LIBRARIES = ("fmt/", "openssl/crypto.h", "openssl/sha.h", "nlohmann/", "yaml-cpp/", "re2/", "simdjson.h", "xxhash.h")
+PURE_LIBRARIES = ("fmt/", "openssl/crypto.h", "openssl/sha.h", "nlohmann/", "yaml-cpp/", "re2/", "simdjson.h", "xxhash.h",
+                  "libstemmer.h", "utf8proc.h", "hwy/")
 
 # Standard headers that a pure folder does not include. Every other header that is not of the C++ standard library is
 # refused; <cstdio> is allowed for snprintf, and what it has for files is among the words below.
@@ -151,6 +152,9 @@ CONFINED = {
     "openssl/": ["node/acl", "node/net", "node/scripting", "operator/settings", "operator/backend/kubernetes",
                  "operator/transfer/store"],
     "simdjson.h": ["node/types"],
+    "libstemmer.h": ["node/search"],
+    "utf8proc.h": ["node/search"],
+    "hwy/": ["node/search"],
     "lua5.1/": ["node/scripting"],
     "yaml-cpp/": ["operator/model"],
 }
