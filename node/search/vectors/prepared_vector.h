@@ -1,0 +1,27 @@
+// A vector in the form that an index stores and compares.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <vector>
+
+namespace guccho::search {
+
+class PreparedVector {
+ public:
+  static constexpr size_t kAlignment = 64;
+
+  PreparedVector() = default;
+  explicit PreparedVector(size_t bytes) : lines_((bytes + kAlignment - 1) / kAlignment) {}
+
+  void* data() { return lines_.data(); }
+  const void* data() const { return lines_.data(); }
+
+ private:
+  struct alignas(kAlignment) Line {
+    std::array<std::byte, kAlignment> bytes;
+  };
+  std::vector<Line> lines_;
+};
+
+}  // namespace guccho::search
