@@ -9,6 +9,7 @@
 
 #include "node/base/encoding.h"
 #include "node/base/real.h"
+#include "node/search/schema/limits.h"
 
 namespace guccho::search {
 namespace {
@@ -63,6 +64,24 @@ std::string_view ArgumentReader::text() {
   return {};
 }
 
+std::string_view ArgumentReader::name() {
+  const std::string_view word = text();
+  if (!word.empty() && word.size() <= kMostNameBytes) return word;
+  reject(fmt::format("The name at position {} must have 1 to {} bytes", position_ - 1, kMostNameBytes));
+  return {};
+}
+
+size_t ArgumentReader::choice(Args keywords) {
+  const std::string_view word = text();
+  for (size_t i = 0; i < keywords.size(); ++i) {
+    if (same_word(word, keywords[i])) return i;
+  }
+  std::string reason = fmt::format("`{}` is none of", excerpt(word));
+  for (const std::string_view keyword : keywords) reason.append(" ").append(keyword);
+  reject_value(reason);
+  return 0;
+}
+
 int64_t ArgumentReader::integer(int64_t least, int64_t most) {
   const std::string_view word = text();
   const std::optional<int64_t> value = to_integer(word);
@@ -85,13 +104,12 @@ double ArgumentReader::real(double least, double most) {
 
 Args ArgumentReader::list(size_t most) {
   const size_t size = count(most);
-  const Args rest = args_.subspan(position_);
-  if (size > rest.size()) {
-    reject_value(fmt::format("Expected {} arguments, but {} provided", size, rest.size()));
+  if (size > rest().size()) {
+    reject_value(fmt::format("Expected {} arguments, but {} provided", size, rest().size()));
     return {};
   }
   position_ += size;
-  return rest.first(size);
+  return args_.subspan(position_ - size, size);
 }
 
 void ArgumentReader::reject(std::string text) {

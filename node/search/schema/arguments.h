@@ -23,12 +23,17 @@ class ArgumentReader {
 
   bool at_end() const { return position_ == args_.size(); }
   size_t position() const { return position_; }
+  Args rest() const { return args_.subspan(position_); }
   // Returns an empty text at the end.
   std::string_view peek() const { return at_end() ? std::string_view() : args_[position_]; }
   // Takes the next argument if it is `keyword`, in any case. `keyword` must outlive the reader.
   bool accept(std::string_view keyword);
 
   std::string_view text();
+  // A text of 1 to kMostNameBytes bytes.
+  std::string_view name();
+  // Returns the argument's place among `keywords`.
+  size_t choice(Args keywords);
   int64_t integer(int64_t least, int64_t most);
   size_t count(size_t most);
   double real(double least, double most);

@@ -1,0 +1,20 @@
+// The limits of a definition, beside those on the number of its fields.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+namespace guccho::search {
+
+inline constexpr size_t kMostNameBytes = 1024;  // of an index, a field, a path, a prefix or a stop word
+inline constexpr size_t kMostPrefixes = 1024;
+inline constexpr size_t kMostStopWords = 1024;
+inline constexpr uint32_t kMostDimensions = 32'768;
+inline constexpr uint32_t kLeastM = 2;
+inline constexpr uint32_t kMostM = 512;
+inline constexpr uint32_t kMostEfConstruction = 4096;
+inline constexpr uint32_t kMostEfRuntime = 100'000;
+inline constexpr double kMostEpsilon = 1000;
+inline constexpr double kMostWeight = 1e6;
+
+}  // namespace guccho::search
