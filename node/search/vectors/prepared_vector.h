@@ -11,8 +11,10 @@ class PreparedVector {
  public:
   static constexpr size_t kAlignment = 64;
 
+  static constexpr size_t padded(size_t bytes) { return (bytes + kAlignment - 1) / kAlignment * kAlignment; }
+
   PreparedVector() = default;
-  explicit PreparedVector(size_t bytes) : lines_((bytes + kAlignment - 1) / kAlignment) {}
+  explicit PreparedVector(size_t bytes) : lines_(padded(bytes) / kAlignment) {}
 
   void* data() { return lines_.data(); }
   const void* data() const { return lines_.data(); }
