@@ -37,6 +37,7 @@ class WireReader {
 
   bool failed() const { return failed_; }
   bool at_end() const { return rest_.empty(); }
+  std::string_view rest() const { return rest_; }
 
   uint64_t integer() {
     uint64_t value = 0;
