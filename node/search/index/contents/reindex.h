@@ -1,0 +1,11 @@
+// Brings the posting lists, the sorted codes and the totals from a document's old record to its new one.
+#pragma once
+
+#include "node/search/index/contents/contents.h"
+
+namespace guccho::search::indexing {
+
+// `before` is null for a new document, and `after` for a removed one.
+void reindex(Contents& contents, DocumentId id, const Record* before, const Record* after);
+
+}  // namespace guccho::search::indexing
