@@ -6,6 +6,15 @@ namespace {
 
 constexpr size_t kTwinsFilteredInWalk = 8;
 constexpr size_t kMostDocumentsWithSeveralVectors = 4 * Walk::kWidestBeam;
+constexpr size_t kMostWidening = 8;
+
+// k and ef count documents, but the beam holds vertices.
+size_t first_width(const Graph& graph, const NearestOptions& options) {
+  const Store& store = graph.store();
+  const size_t documents = std::max(options.k, options.ef > 0 ? options.ef : store.space().options().ef_runtime);
+  if (documents > Walk::kWidestBeam || store.documents() == 0) return documents;
+  return documents * std::min((store.vertices() - graph.retired()) / store.documents(), kMostWidening);
+}
 
 }  // namespace
 
@@ -14,7 +23,7 @@ GraphSearch::GraphSearch(const Graph& graph, const PreparedVector& query, const 
       store_(graph.store()),
       query_(query.data()),
       k_(options.k),
-      width_(std::max(k_, options.ef > 0 ? options.ef : store_.space().options().ef_runtime)),
+      width_(first_width(graph, options)),
       matches_(std::min(options.matches, store_.documents())),
       filter_cost_(options.filter_cost),
       pending_left_(graph.pending().size()),
@@ -28,16 +37,19 @@ GraphSearch::GraphSearch(const Graph& graph, const PreparedVector& query, const 
   }
 }
 
+size_t GraphSearch::vectors_of_scan() const {
+  return matches_ * store_.vertices() / std::max<size_t>(store_.documents(), 1);
+}
+
 // A walk computes about eight distances for each vertex of its beam, and more as the filter rejects more.
 bool GraphSearch::scan_is_cheaper() const {
   if (graph_.entry() == kNoVertex || matches_ <= kAlwaysScanned || width_ > Walk::kWidestBeam) return true;
-  return 8 * width_ * store_.documents() / matches_ > matches_;
+  return 8 * width_ * store_.documents() / matches_ > vectors_of_scan();
 }
 
 NearestSearch::Outcome GraphSearch::step(size_t& budget, const DocumentFilter& filter) {
   filter_ = &filter;
-  const size_t vectors_of_scan = matches_ * store_.vertices() / std::max<size_t>(store_.documents(), 1);
-  const size_t cost_limit = 2 * vectors_of_scan * (store_.space().cost() + filter_cost_);
+  const size_t cost_limit = 2 * vectors_of_scan() * (store_.space().cost() + filter_cost_);
   const size_t cost_before = cost_;
   while (phase_ < Phase::kDone && cost_ - cost_before < budget) {
     if (++cost_ > cost_limit || shortlist_.has_too_many_ties() || walk_.visited() > kMostVisits ||

@@ -22,6 +22,7 @@ class GraphSearch final : public NearestSearch {
   // Pending vertices come before the walk, so a vertex that is linked meanwhile is seen by one of the two.
   enum class Phase : uint8_t { kPending, kWalk, kCollect, kDone, kScan };
 
+  size_t vectors_of_scan() const;
   bool scan_is_cheaper() const;
   void scan_one_pending();
   void start_walk();
