@@ -6,7 +6,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "node/search/schema/wire.h"
+#include "node/search/request/markup.h"
+#include "node/search/schema/arguments.h"
 
 namespace guccho::search {
 
@@ -27,11 +28,19 @@ ContentReader::ContentReader(const SearchPlan& plan, KeyReader& keys)
       keys_(keys),
       reads_payload_(plan.with_payloads && !plan.definition->payload_field.empty()),
       reads_keys_(reads_payload_ || plan.whole_document ||
-                  std::ranges::any_of(plan.returned, [](const HitProperty& property) { return !property.distance; })) {}
+                  std::ranges::any_of(plan.returned, [](const HitProperty& property) { return !property.distance; })) {
+  const FieldMask marked = plan.markup.fields();
+  if (marked.none()) return;
+  finder_.emplace(*plan.definition, plan.query);
+  for (size_t i = 0; i < plan.definition->fields.size(); ++i) {
+    if (marked[i]) marked_fields_.push_back(i);
+  }
+}
 
-std::string ContentReader::read(std::string_view key, std::span<const double> distances, size_t most_bytes) {
+Result<std::string> ContentReader::read(std::string_view key, std::span<const double> distances, size_t most_bytes) {
   std::string content;
   WireWriter out(content);
+  markup_budget_ = {kMostMarkupCost};
   if (reads_keys_) keys_.open(key);
   const std::optional<LoadedValue> payload =
       reads_payload_ ? keys_.first(plan_.definition->payload_field) : std::nullopt;
@@ -39,18 +48,27 @@ std::string ContentReader::read(std::string_view key, std::span<const double> di
   if (payload) out.text(payload->text);
   for (const HitProperty& property : plan_.returned) {
     const std::optional<std::string> value = value_of(property, distances);
-    if (!value) continue;
-    out.text(property.name);
-    out.text(*value);
+    if (value) write_pair(out, property.name, property.identifier, *value);
     if (content.size() > most_bytes) return content;
   }
-  if (!plan_.whole_document) return content;
-  for (const auto& [name, value] : keys_.whole()) {
-    if (is_hidden(name)) continue;
-    out.text(name);
-    out.text(value);
+  if (plan_.whole_document) {
+    for (const auto& [name, value] : keys_.whole()) {
+      if (!is_hidden(name)) write_pair(out, name, name, value);
+    }
   }
+  if (markup_budget_.exhausted())
+    return fail(fmt::format("The text of `{}` is too long for HIGHLIGHT or SUMMARIZE with this query", excerpt(key)));
   return content;
+}
+
+void ContentReader::write_pair(WireWriter& out, std::string_view name, std::string_view identifier,
+                               std::string_view value) {
+  out.text(name);
+  for (const size_t field : marked_fields_) {
+    if (plan_.definition->fields[field].identifier == identifier)
+      return out.text(marked_up(value, finder_->find(value, field, markup_budget_), field, plan_.markup));
+  }
+  out.text(value);
 }
 
 std::optional<std::string> ContentReader::value_of(const HitProperty& property, std::span<const double> distances) {

@@ -2,6 +2,8 @@
 #pragma once
 
 #include "node/search/request/search_plan.h"
+#include "node/search/request/word_finder.h"
+#include "node/search/schema/wire.h"
 
 namespace guccho::search {
 
@@ -20,9 +22,14 @@ class ContentReader {
 
   bool reads_keys() const { return reads_keys_; }
   // Returns the encoded content. It stops early once that exceeds `most_bytes`.
-  std::string read(std::string_view key, std::span<const double> distances, size_t most_bytes);
+  Result<std::string> read(std::string_view key, std::span<const double> distances, size_t most_bytes);
+  // What the last read() spent on HIGHLIGHT and SUMMARIZE.
+  size_t markup_cost() const { return kMostMarkupCost - markup_budget_.left; }
 
  private:
+  static constexpr size_t kMostMarkupCost = 750'000;  // for one hit, which a step cannot divide
+
+  void write_pair(WireWriter& out, std::string_view name, std::string_view identifier, std::string_view value);
   std::optional<std::string> value_of(const HitProperty& property, std::span<const double> distances);
   bool is_hidden(std::string_view name) const;
 
@@ -30,6 +37,9 @@ class ContentReader {
   KeyReader& keys_;
   bool reads_payload_;
   bool reads_keys_;
+  std::vector<size_t> marked_fields_;
+  std::optional<WordFinder> finder_;
+  indexing::Budget markup_budget_;
 };
 
 }  // namespace guccho::search

@@ -117,18 +117,20 @@ SearchCollector::Kept& SearchCollector::make_room(std::string_view key) {
 }
 
 Status SearchCollector::end_step() {
-  size_t bytes_read = 0;
+  size_t cost = 0;
   for (Kept* kept : unread_) {
+    Result<std::string> content = contents_.read(kept->hit.key, kept->distances, kMostBytes);
+    if (!content) return std::unexpected(content.error());
     bytes_ -= kept->bytes();
-    kept->content = contents_.read(kept->hit.key, kept->distances, kMostBytes);
+    kept->content = std::move(*content);
     kept->hit.content = kept->content;
     kept->is_unread = false;
     bytes_ += kept->bytes();
-    bytes_read += kept->content.size();
+    cost += cost_of_reading(kept->content.size()) + contents_.markup_cost();
     if (bytes_ > kMostBytes)
       return fail(fmt::format("The hits exceed {} bytes: use a smaller LIMIT, or RETURN fewer fields", kMostBytes));
   }
-  if (!unread_.empty()) read_cost_ = cost_of_reading(bytes_read / unread_.size());
+  if (!unread_.empty()) read_cost_ = cost / unread_.size();
   unread_.clear();
   return {};
 }

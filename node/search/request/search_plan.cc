@@ -52,9 +52,9 @@ class SearchPlanner {
       plan_.with_sort_keys = true;
     } else if (args_.accept("RETURN")) {
       returned_ = args_.list(kMostReturnArguments);
-    } else if (args_.accept("HIGHLIGHT") || args_.accept("SUMMARIZE") || args_.accept("FORMAT")) {
+    } else if (args_.accept("FORMAT")) {
       args_.reject_unsupported();
-    } else {
+    } else if (!read_markup_option(args_, *plan_.definition, plan_.markup)) {
       return args_.accept("WITHCOUNT") || args_.accept("WITHOUTCOUNT");  // All matches are counted in any case.
     }
     return true;
@@ -128,6 +128,8 @@ class SearchPlanner {
   void resolve_content() {
     if (returned_ && returned_->empty()) plan_.with_content = false;
     if (!plan_.with_content) return;
+    if (plan_.markup.fields().any() && is_json() && (!returned_ || plan_.json_arrays))
+      args_.reject("HIGHLIGHT and SUMMARIZE on JSON need RETURN, and dialect 1 or 2");
     if (returned_) return resolve_returned();
     for (const std::string& name : plan_.query.distance_names) plan_.returned.push_back(property(name));
     if (plan_.sort && plan_.sort->field) plan_.returned.push_back(*plan_.sort);

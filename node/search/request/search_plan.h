@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/search/query/query.h"
+#include "node/search/request/markup_options.h"
 #include "node/search/request/request.h"
 
 namespace guccho::search {
@@ -34,6 +35,7 @@ struct SearchPlan {
   std::vector<HitProperty> returned;
   bool whole_document = false;  // it follows `returned`
   bool json_arrays = false;     // from dialect 3 on
+  MarkupOptions markup;
 
   // Whether the k nearest are chosen first, and then sorted in another order.
   bool reorders_neighbours() const {
