@@ -1,6 +1,8 @@
 // The distance kernels. Highway compiles this file once for each instruction set.
 #include "node/search/vectors/distance.h"
 
+#include "node/base/prefetch.h"
+
 // Further targets would take seconds to compile, and memory limits the speed of these already.
 #define HWY_DISABLED_TARGETS (~(HWY_AVX3 | HWY_AVX2 | HWY_NEON | HWY_BASELINE_TARGETS))
 #define HWY_TARGET_INCLUDE "node/search/vectors/distance.cc"
@@ -20,7 +22,7 @@ struct Summation {
   using Sum = hn::Vec<Tag>;
 
   static HWY_INLINE Sum add_line(Sum sum, const T* a, const T* b, const T* next) {
-    __builtin_prefetch(next, 0, 2);
+    prefetch(next);
 #pragma GCC unroll 4
     for (size_t i = 0; i < kLine; i += hn::Lanes(Tag())) {
       const Sum x = hn::LoadU(Tag(), a + i);
