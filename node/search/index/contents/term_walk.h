@@ -16,9 +16,12 @@ struct TermWalk {
     budget.spend(2 * kLookupCost);
     auto cursor = dictionary.lower_bound(name);
     if (!cursor.at_end() && dictionary[*cursor].name() != name) next_document = 0;
+    auto ahead = cursor;
+    prefetch_terms(dictionary, ahead, 8);
     for (; !cursor.at_end() && dictionary[*cursor].name().starts_with(prefix); cursor.next()) {
       const Term& term = dictionary[*cursor];
-      budget.spend(kCacheMissCost);
+      prefetch_terms(dictionary, ahead, 1);
+      budget.spend(2 * kCacheMissCost);
       const bool finished = !wants(*cursor) || step_in(term, budget, visit);
       if (finished) next_document = 0;
       if (!budget.exhausted()) continue;
@@ -40,6 +43,11 @@ struct TermWalk {
       budget.spend(1);
     } while (!budget.exhausted());
     return false;
+  }
+
+ private:
+  static void prefetch_terms(const Dictionary& dictionary, SortedSet<TermId>::Cursor& cursor, size_t count) {
+    for (; count > 0 && !cursor.at_end(); --count, cursor.next()) prefetch(&dictionary[*cursor]);
   }
 };
 
