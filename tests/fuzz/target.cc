@@ -27,6 +27,7 @@ std::span<const Target> targets() {
       {"resp_request", resp_request, resp_request_seeds},
       {"s3_reply", s3_reply, s3_reply_seeds},
       {"script_head", script_head, script_head_seeds},
+      {"search_query", search_query, search_query_seeds},
       {"structs", structs, structs_seeds},
   };
   return kTargets;
