@@ -16,9 +16,9 @@ bool read_boolean(QueryScanner& in) {
 
 }  // namespace
 
-bool accept_attributes(QueryScanner& in) {
+bool consume_attributes(QueryScanner& in) {
   const size_t start = in.offset();
-  if (in.accept("=>") && in.accept("{")) return true;
+  if (in.consume("=>") && in.consume("{")) return true;
   in.rewind(start);
   return false;
 }

@@ -6,18 +6,18 @@
 namespace guccho::search {
 
 // Takes `=>{` if it comes next.
-bool accept_attributes(QueryScanner& in);
+bool consume_attributes(QueryScanner& in);
 
 // Reads up to the closing brace. `read_value(name)` reads one value, or returns false for an unknown name.
 void read_attributes(QueryScanner& in, const auto& read_value) {
   do {
-    if (in.accept("}")) return;
+    if (in.consume("}")) return;
     in.expect("$");
     const size_t start = in.offset();
     const std::string name = in.word();
     in.expect(":");
     if (!read_value(name)) in.reject_at(start, "Invalid attribute");
-  } while (in.accept(";"));
+  } while (in.consume(";"));
   in.expect("}");
 }
 

@@ -55,7 +55,7 @@ class QueryParser {
     Query query;
     in_.skip_separators();
     if (!in_.at_end()) query.root = expression().value_or(Clause());
-    if (in_.accept("=>")) query.knn = vectors_.knn();
+    if (in_.consume("=>")) query.knn = vectors_.knn();
     in_.skip_separators();
     if (!in_.at_end()) in_.reject_syntax();
     if (in_.error()) return fail(*in_.error());
@@ -77,14 +77,14 @@ class QueryParser {
     std::vector<Clause> children;
     do {
       append_operand(children, in_.in_dialect_1() ? words() : sequence(Until::kEnd));
-    } while (accept_bar(until));
+    } while (consume_bar(until));
     return joined<Union>(std::move(children));
   }
 
-  bool accept_bar(Until until) {
+  bool consume_bar(Until until) {
     in_.skip_separators();
     const size_t start = in_.offset();
-    if (in_.take("|") && (until != Until::kField || !in_.accept("@"))) return true;
+    if (in_.take("|") && (until != Until::kField || !in_.consume("@"))) return true;
     in_.rewind(start);
     return false;
   }
@@ -119,7 +119,7 @@ class QueryParser {
     ++depth_;
     Operand clause = bare_operand();
     --depth_;
-    while (accept_attributes(in_)) {
+    while (consume_attributes(in_)) {
       Clause absent;
       attributes(clause ? *clause : absent);
     }
@@ -142,21 +142,21 @@ class QueryParser {
     if (!in_.at_word() && in_.take("-")) return wrapped<Negation>(signed_operand());
     if (in_.take("~")) return wrapped<Optional>(signed_operand());
     if ((!scope_.is_named || in_.in_dialect_1()) && in_.take("@")) return field_clause();
-    if (accept_ismissing()) return read_missing_clause(in_, definition_);
-    if (accept_lone_star()) return Clause{MatchAll()};
+    if (consume_ismissing()) return read_missing_clause(in_, definition_);
+    if (consume_lone_star()) return Clause{MatchAll()};
     return in_.at_quote() ? phrase() : word();
   }
 
   Operand signed_operand() { return in_.in_dialect_1() ? sequence(Until::kSign) : operand(); }
 
-  bool accept_ismissing() {
+  bool consume_ismissing() {
     const size_t start = in_.offset();
-    if (in_.accept_keyword("ismissing") && in_.accept("(")) return true;
+    if (in_.consume_keyword("ismissing") && in_.consume("(")) return true;
     in_.rewind(start);
     return false;
   }
 
-  bool accept_lone_star() {
+  bool consume_lone_star() {
     if (scope_.is_named || (in_.in_dialect_1() && depth_ > 1)) return false;
     const size_t start = in_.offset();
     if (in_.take("*") && !in_.at_word() && !in_.at_quote() && !in_.at("$") && !in_.at("*")) {
@@ -169,15 +169,15 @@ class QueryParser {
 
   Operand field_clause() {
     const FieldReference field = read_field_reference(in_, definition_);
-    if (in_.accept(":")) {
-      if (in_.accept("{")) return read_tags_clause(in_, definition_, field);
+    if (in_.consume(":")) {
+      if (in_.consume("{")) return read_tags_clause(in_, definition_, field);
       if (!in_.take("[")) return text_clause(text_field(field));
-      return in_.accept_keyword("VECTOR_RANGE") ? vectors_.range(field) : read_range_clause(in_, definition_, field);
+      return in_.consume_keyword("VECTOR_RANGE") ? vectors_.range(field) : read_range_clause(in_, definition_, field);
     }
     if (in_.at("|")) {
       FieldMask fields = text_field(field);
-      while (in_.accept("|")) {
-        in_.accept("@");
+      while (in_.consume("|")) {
+        in_.consume("@");
         fields |= text_field(read_field_reference(in_, definition_));
       }
       in_.expect(":");

@@ -62,7 +62,7 @@ std::vector<Pattern> read_tag_patterns(QueryScanner& in) {
     in.skip_blanks();
     in.count_term();
     if (std::optional<Pattern> pattern = read_pattern(in, read_tag_text)) patterns.push_back(std::move(*pattern));
-  } while (in.accept("|"));
+  } while (in.consume("|"));
   in.expect("}");
   return patterns;
 }

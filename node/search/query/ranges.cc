@@ -16,7 +16,7 @@ constexpr std::pair<std::string_view, double> kMetresPerUnit[] = {
 
 // A sign may stand before a parameter, whose value may have one too.
 std::string read_signed_value(QueryScanner& in) {
-  const bool negated = in.accept("-");
+  const bool negated = in.consume("-");
   if (!negated) in.take("+");
   const std::string_view value = in.value();
   if (!negated) return std::string(value);
@@ -59,9 +59,9 @@ Result<Clause> geo_clause(size_t field, Args values) {
 std::vector<std::string> read_range_values(QueryScanner& in) {
   std::vector<std::string> values;
   while (values.size() < kMostRangeValues) {
-    values.emplace_back(in.accept("(") ? "(" : "");
+    values.emplace_back(in.consume("(") ? "(" : "");
     values.back() += read_signed_value(in);
-    if (in.accept("]")) return values;
+    if (in.consume("]")) return values;
     in.take(",");
   }
   in.reject_syntax();
@@ -70,7 +70,7 @@ std::vector<std::string> read_range_values(QueryScanner& in) {
 
 Clause read_comparison(QueryScanner& in, size_t field) {
   NumericRange range{field};
-  if (in.accept(">")) {
+  if (in.consume(">")) {
     range.min_exclusive = !in.take("=");
     range.min = read_compared_number(in);
   } else if (in.take("<")) {

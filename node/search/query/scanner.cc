@@ -101,12 +101,12 @@ void QueryScanner::skip_separators() {
   }
 }
 
-bool QueryScanner::accept(std::string_view symbol) {
+bool QueryScanner::consume(std::string_view symbol) {
   skip_blanks();
   return take(symbol);
 }
 
-bool QueryScanner::accept_keyword(std::string_view keyword) {
+bool QueryScanner::consume_keyword(std::string_view keyword) {
   skip_blanks();
   if (!same_word(text_.substr(offset_, word_end() - offset_), keyword)) return false;
   offset_ += keyword.size();
@@ -114,7 +114,7 @@ bool QueryScanner::accept_keyword(std::string_view keyword) {
 }
 
 void QueryScanner::expect(std::string_view symbol) {
-  if (!accept(symbol)) reject_syntax();
+  if (!consume(symbol)) reject_syntax();
 }
 
 std::string_view QueryScanner::value() {

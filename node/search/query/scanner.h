@@ -37,8 +37,8 @@ class QueryScanner {
   void skip_separators();
 
   // These skip white space first.
-  bool accept(std::string_view symbol);
-  bool accept_keyword(std::string_view keyword);
+  bool consume(std::string_view symbol);
+  bool consume_keyword(std::string_view keyword);
   void expect(std::string_view symbol);
   // An argument in square brackets or of an attribute: a parameter, or the text up to white space.
   std::string_view value();

@@ -15,7 +15,7 @@ namespace guccho::search {
 Knn VectorParser::knn() {
   Knn knn;
   in_.expect("[");
-  if (!in_.accept_keyword("KNN")) in_.reject_syntax();
+  if (!in_.consume_keyword("KNN")) in_.reject_syntax();
   knn.k = in_.integer("KNN", 0, kMostNeighbours);
   if (in_.in_dialect_1()) in_.reject_value("KNN needs DIALECT 2");
   in_.expect("@");
@@ -25,11 +25,11 @@ Knn VectorParser::knn() {
   knn.vector = vector(knn.field);
 
   std::string distance_name = fmt::format("__{}_score", definition_.fields[knn.field].name);
-  while (!in_.error() && !in_.accept("]")) {
+  while (!in_.error() && !in_.consume("]")) {
     const size_t start = in_.offset();
     if (!knn_option(in_.word(), knn, distance_name)) in_.reject_at(start, "Invalid option");
   }
-  if (accept_attributes(in_))
+  if (consume_attributes(in_))
     read_attributes(in_, [&](std::string_view name) { return knn_option(name, knn, distance_name); });
   knn.distance_place = add_distance_name(std::move(distance_name));
   return knn;

@@ -20,7 +20,7 @@ FieldMask read_marked_fields(ArgumentReader& args, const Definition& definition)
     args.reject("Cannot use HIGHLIGHT or SUMMARIZE on an index with NOOFFSETS or NOHL");
   FieldMask texts;
   for (size_t i = 0; i < definition.fields.size(); ++i) texts[i] = definition.fields[i].type == FieldType::kText;
-  if (!args.accept("FIELDS")) return texts;
+  if (!args.consume("FIELDS")) return texts;
   FieldMask named;
   for (const std::string_view name : args.list(Definition::kMostTextFields)) {
     const std::optional<size_t> field = definition.find(name);
@@ -35,11 +35,11 @@ FieldMask read_marked_fields(ArgumentReader& args, const Definition& definition)
 
 void read_summary_options(ArgumentReader& args, MarkupOptions& options) {
   while (true) {
-    if (args.accept("FRAGS")) {
+    if (args.consume("FRAGS")) {
       options.fragments = static_cast<size_t>(args.integer(1, INT32_MAX));
-    } else if (args.accept("LEN")) {
+    } else if (args.consume("LEN")) {
       options.fragment_words = static_cast<size_t>(args.integer(1, INT32_MAX));
-    } else if (args.accept("SEPARATOR")) {
+    } else if (args.consume("SEPARATOR")) {
       options.separator = read_mark(args);
     } else {
       return;
@@ -50,16 +50,16 @@ void read_summary_options(ArgumentReader& args, MarkupOptions& options) {
 }  // namespace
 
 bool read_markup_option(ArgumentReader& args, const Definition& definition, MarkupOptions& options) {
-  if (args.accept("SUMMARIZE")) {
+  if (args.consume("SUMMARIZE")) {
     if (options.summarized.any()) args.reject_value("It is given twice");
     options.summarized = read_marked_fields(args, definition);
     read_summary_options(args, options);
     return true;
   }
-  if (!args.accept("HIGHLIGHT")) return false;
+  if (!args.consume("HIGHLIGHT")) return false;
   if (options.highlighted.any()) args.reject_value("It is given twice");
   options.highlighted = read_marked_fields(args, definition);
-  if (args.accept("TAGS")) {
+  if (args.consume("TAGS")) {
     options.open_tag = read_mark(args);
     options.close_tag = read_mark(args);
   }

@@ -18,16 +18,16 @@ constexpr Keywords<Scorer, 7> kScorers{{"BM25STD", "BM25", "TFIDF", "TFIDF.DOCNO
 }  // namespace
 
 bool QueryOptions::read(ArgumentReader& args) {
-  if (args.accept("PARAMS")) {
+  if (args.consume("PARAMS")) {
     read_parameters(args);
-  } else if (args.accept("DIALECT")) {
+  } else if (args.consume("DIALECT")) {
     parser_.dialect = static_cast<int>(args.integer(1, kNewestDialect));
-  } else if (args.accept("TIMEOUT")) {
+  } else if (args.consume("TIMEOUT")) {
     timeout_ = Millis(args.integer(0, INT32_MAX));
-  } else if (args.accept("INKEYS")) {
+  } else if (args.consume("INKEYS")) {
     const Args keys = args.list(kMostInKeys);
     settings_.in_keys.emplace(keys.begin(), keys.end());
-  } else if (args.accept("EXPANDER") || args.accept("PAYLOAD") || args.accept("EXPLAINSCORE")) {
+  } else if (args.consume("EXPANDER") || args.consume("PAYLOAD") || args.consume("EXPLAINSCORE")) {
     args.reject_unsupported();
   } else {
     return read_text_option(args);
@@ -36,20 +36,20 @@ bool QueryOptions::read(ArgumentReader& args) {
 }
 
 bool QueryOptions::read_text_option(ArgumentReader& args) {
-  if (args.accept("VERBATIM")) {
+  if (args.consume("VERBATIM")) {
     settings_.verbatim = true;
-  } else if (args.accept("NOSTOPWORDS")) {
+  } else if (args.consume("NOSTOPWORDS")) {
     parser_.keep_stop_words = true;
-  } else if (args.accept("INORDER")) {
+  } else if (args.consume("INORDER")) {
     settings_.in_order = true;
-  } else if (args.accept("SLOP")) {
+  } else if (args.consume("SLOP")) {
     const int64_t slop = args.integer(-1, INT32_MAX);
     settings_.slop = slop < 0 ? std::nullopt : std::optional(static_cast<uint32_t>(slop));
-  } else if (args.accept("INFIELDS")) {
+  } else if (args.consume("INFIELDS")) {
     in_fields_ = args.list(Definition::kMostFields);
-  } else if (args.accept("SCORER")) {
+  } else if (args.consume("SCORER")) {
     settings_.scorer = kScorers.read(args);
-  } else if (args.accept("LANGUAGE")) {
+  } else if (args.consume("LANGUAGE")) {
     settings_.language = fold_case(args.name());
     if (!is_known_language(settings_.language))
       args.reject(fmt::format("No such language `{}`", excerpt(settings_.language)));

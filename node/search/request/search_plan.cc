@@ -42,34 +42,34 @@ class SearchPlanner {
   bool is_json() const { return plan_.definition->key_type == KeyType::kJson; }
 
   bool read_reply_option() {
-    if (args_.accept("NOCONTENT")) {
+    if (args_.consume("NOCONTENT")) {
       plan_.with_content = false;
-    } else if (args_.accept("WITHSCORES")) {
+    } else if (args_.consume("WITHSCORES")) {
       plan_.with_scores = true;
-    } else if (args_.accept("WITHPAYLOADS")) {
+    } else if (args_.consume("WITHPAYLOADS")) {
       plan_.with_payloads = true;
-    } else if (args_.accept("WITHSORTKEYS")) {
+    } else if (args_.consume("WITHSORTKEYS")) {
       plan_.with_sort_keys = true;
-    } else if (args_.accept("RETURN")) {
+    } else if (args_.consume("RETURN")) {
       returned_ = args_.list(kMostReturnArguments);
-    } else if (args_.accept("FORMAT")) {
+    } else if (args_.consume("FORMAT")) {
       args_.reject_unsupported();
     } else if (!read_markup_option(args_, *plan_.definition, plan_.markup)) {
-      return args_.accept("WITHCOUNT") || args_.accept("WITHOUTCOUNT");  // All matches are counted in any case.
+      return args_.consume("WITHCOUNT") || args_.consume("WITHOUTCOUNT");  // All matches are counted in any case.
     }
     return true;
   }
 
   bool read_selection_option() {
-    if (args_.accept("SORTBY")) {
+    if (args_.consume("SORTBY")) {
       if (sort_name_) args_.reject("Multiple SORTBY steps are not allowed");
       sort_name_ = args_.name();
-      plan_.descending = !args_.accept("ASC") && args_.accept("DESC");
-    } else if (args_.accept("LIMIT")) {
+      plan_.descending = !args_.consume("ASC") && args_.consume("DESC");
+    } else if (args_.consume("LIMIT")) {
       read_limit();
-    } else if (args_.accept("FILTER")) {
+    } else if (args_.consume("FILTER")) {
       read_filter(FieldType::kNumeric, 2, numeric_clause);
-    } else if (args_.accept("GEOFILTER")) {
+    } else if (args_.consume("GEOFILTER")) {
       read_filter(FieldType::kGeo, 4, geo_clause);
     } else {
       return false;
@@ -142,7 +142,7 @@ class SearchPlanner {
     ArgumentReader list(*returned_);
     while (!list.at_end()) {
       const std::string_view source = list.name();
-      const std::string_view name = list.accept("AS") ? list.name() : source;
+      const std::string_view name = list.consume("AS") ? list.name() : source;
       HitProperty returned = property(source);
       returned.name = name;
       const bool can_exist = !is_json() || returned.field || returned.distance || source.starts_with('$');

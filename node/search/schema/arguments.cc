@@ -51,7 +51,7 @@ std::string real_text(double value) {
   return std::string(print_real(value, scratch));
 }
 
-bool ArgumentReader::accept(std::string_view keyword) {
+bool ArgumentReader::consume(std::string_view keyword) {
   if (at_end() || !same_word(peek(), keyword)) return false;
   keyword_ = keyword;
   ++position_;

@@ -16,7 +16,7 @@ std::optional<int64_t> to_integer(std::string_view text);
 std::string real_text(double value);
 
 // The first error ends the reading: at_end() is then true, and values are empty or the least allowed. So a caller
-// checks status() once, after its loop. An error about a value names the keyword that accept() took last.
+// checks status() once, after its loop. An error about a value names the keyword that consume() took last.
 class ArgumentReader {
  public:
   explicit ArgumentReader(Args args) : args_(args) {}
@@ -27,7 +27,8 @@ class ArgumentReader {
   // Returns an empty text at the end.
   std::string_view peek() const { return at_end() ? std::string_view() : args_[position_]; }
   // Takes the next argument if it is `keyword`, in any case. `keyword` must outlive the reader.
-  bool accept(std::string_view keyword);
+  bool consume(std::string_view keyword);
+  bool accept(std::string_view keyword) { return consume(keyword); }
 
   std::string_view text();
   // A text of 1 to kMostNameBytes bytes.

@@ -28,28 +28,28 @@ std::vector<std::string> read_short_texts(ArgumentReader& args, size_t most) {
 
 void read_index_option(ArgumentReader& args, Definition& definition) {
   for (const IndexFlag& flag : kIndexFlags) {
-    if (!args.accept(flag.name)) continue;
+    if (!args.consume(flag.name)) continue;
     definition.*flag.member = true;
     return;
   }
-  if (args.accept("ON")) {
+  if (args.consume("ON")) {
     definition.key_type = kKeyTypes.read(args);
-  } else if (args.accept("PREFIX")) {
+  } else if (args.consume("PREFIX")) {
     definition.prefixes = read_short_texts(args, kMostPrefixes);
-  } else if (args.accept("STOPWORDS")) {
+  } else if (args.consume("STOPWORDS")) {
     definition.stop_words = read_short_texts(args, kMostStopWords);
-  } else if (args.accept("LANGUAGE")) {
+  } else if (args.consume("LANGUAGE")) {
     definition.language = fold_case(args.name());
     if (!is_known_language(definition.language))
       args.reject(fmt::format("Invalid language `{}`", excerpt(definition.language)));
-  } else if (args.accept("SCORE")) {
+  } else if (args.consume("SCORE")) {
     definition.score = args.real(0, 1);
-  } else if (args.accept("SCORE_FIELD")) {
+  } else if (args.consume("SCORE_FIELD")) {
     definition.score_field = args.name();
-  } else if (args.accept("PAYLOAD_FIELD")) {
+  } else if (args.consume("PAYLOAD_FIELD")) {
     definition.payload_field = args.name();
-  } else if (args.accept("TEMPORARY") || args.accept("SKIPINITIALSCAN") || args.accept("FILTER") ||
-             args.accept("LANGUAGE_FIELD")) {
+  } else if (args.consume("TEMPORARY") || args.consume("SKIPINITIALSCAN") || args.consume("FILTER") ||
+             args.consume("LANGUAGE_FIELD")) {
     args.reject_unsupported();
   } else {
     args.reject_unknown();
@@ -84,7 +84,7 @@ Result<Definition> parse_definition(Args args) {
   ArgumentReader reader(args);
   Definition definition;
   definition.name = reader.name();
-  while (!reader.failed() && !reader.accept("SCHEMA")) {
+  while (!reader.failed() && !reader.consume("SCHEMA")) {
     if (reader.at_end()) return fail("No schema found");
     read_index_option(reader, definition);
   }

@@ -10,13 +10,13 @@ namespace guccho::search {
 namespace {
 
 bool read_graph_option(ArgumentReader& args, VectorOptions& vector) {
-  if (args.accept("M")) {
+  if (args.consume("M")) {
     vector.m = static_cast<uint32_t>(args.integer(kLeastM, kMostM));
-  } else if (args.accept("EF_CONSTRUCTION")) {
+  } else if (args.consume("EF_CONSTRUCTION")) {
     vector.ef_construction = static_cast<uint32_t>(args.integer(1, kMostEfConstruction));
-  } else if (args.accept("EF_RUNTIME")) {
+  } else if (args.consume("EF_RUNTIME")) {
     vector.ef_runtime = static_cast<uint32_t>(args.integer(1, kMostEfRuntime));
-  } else if (args.accept("EPSILON")) {
+  } else if (args.consume("EPSILON")) {
     vector.epsilon = args.real(0, kMostEpsilon);
   } else {
     return false;
@@ -26,22 +26,22 @@ bool read_graph_option(ArgumentReader& args, VectorOptions& vector) {
 
 VectorOptions read_vector_options(ArgumentReader& args) {
   VectorOptions vector;
-  if (args.accept("SVS-VAMANA")) args.reject_unsupported();
+  if (args.consume("SVS-VAMANA")) args.reject_unsupported();
   vector.algorithm = kAlgorithms.read(args);
   const size_t count = args.count(args.rest().size());
   if (count % 2 != 0) args.reject_value("Expected pairs of a name and a value");
   bool has_type = false;
   bool has_metric = false;
   for (size_t i = 0; i < count && !args.failed(); i += 2) {
-    if (args.accept("TYPE")) {
+    if (args.consume("TYPE")) {
       vector.type = kElementTypes.read(args);
       has_type = true;
-    } else if (args.accept("DISTANCE_METRIC")) {
+    } else if (args.consume("DISTANCE_METRIC")) {
       vector.metric = kMetrics.read(args);
       has_metric = true;
-    } else if (args.accept("DIM")) {
+    } else if (args.consume("DIM")) {
       vector.dimensions = static_cast<uint32_t>(args.integer(1, kMostDimensions));
-    } else if (args.accept("INITIAL_CAP") || args.accept("BLOCK_SIZE")) {
+    } else if (args.consume("INITIAL_CAP") || args.consume("BLOCK_SIZE")) {
       args.count(SIZE_MAX);  // An index grows in small blocks, so it needs no hint.
     } else if (vector.algorithm != Algorithm::kHnsw || !read_graph_option(args, vector)) {
       args.reject_unknown();
@@ -62,15 +62,15 @@ bool starts_field(Args rest) {
 
 bool read_field_option(ArgumentReader& args, Field& field) {
   for (const FieldFlag& flag : kFieldFlags) {
-    if ((flag.types & type_bit(field.type)) == 0 || !args.accept(flag.name)) continue;
+    if ((flag.types & type_bit(field.type)) == 0 || !args.consume(flag.name)) continue;
     field.*flag.member = true;
     return true;
   }
-  if (field.type == FieldType::kText && args.accept("WEIGHT")) {
+  if (field.type == FieldType::kText && args.consume("WEIGHT")) {
     field.weight = args.real(0, kMostWeight);
-  } else if (field.type == FieldType::kText && args.accept("PHONETIC")) {
+  } else if (field.type == FieldType::kText && args.consume("PHONETIC")) {
     args.reject_unsupported();
-  } else if (field.type == FieldType::kTag && args.accept("SEPARATOR")) {
+  } else if (field.type == FieldType::kTag && args.consume("SEPARATOR")) {
     const std::string_view separator = args.text();
     if (separator.size() > 1) args.reject_value("Tag separator must be a single character");
     field.separator = separator.empty() ? std::nullopt : std::optional(separator.front());
@@ -81,9 +81,9 @@ bool read_field_option(ArgumentReader& args, Field& field) {
 }
 
 FieldType read_field_type(ArgumentReader& args, std::string_view field_name) {
-  if (args.accept("GEOSHAPE")) args.reject_unsupported();
+  if (args.consume("GEOSHAPE")) args.reject_unsupported();
   const std::optional<FieldType> type = kFieldTypes.find(args.peek());
-  if (type && args.accept(kFieldTypes[*type])) return *type;
+  if (type && args.consume(kFieldTypes[*type])) return *type;
   args.reject(fmt::format("Invalid field type for field `{}` at position {}", excerpt(field_name), args.position()));
   return FieldType::kText;
 }
@@ -110,7 +110,7 @@ void append_vector_arguments(const VectorOptions& vector, std::vector<std::strin
 Field read_field(ArgumentReader& args, KeyType key_type) {
   Field field;
   field.identifier = args.name();
-  field.name = args.accept("AS") ? args.name() : field.identifier;
+  field.name = args.consume("AS") ? args.name() : field.identifier;
   // starts_field() would not recognize the canonical form of such a field.
   if (same_word(field.name, "AS") && !same_word(field.identifier, "AS")) args.reject_value("An alias cannot be `AS`");
   field.type = read_field_type(args, field.name);
