@@ -17,7 +17,8 @@ PatternCondition::PatternCondition(Evaluation& evaluation, size_t space, std::ve
 size_t PatternCondition::test_cost() const {
   const Contents& contents = evaluation_.contents;
   const size_t terms_per_document = 1 + contents.dictionary.postings() / (1 + contents.records.size());
-  return terms_per_document * kCacheMissCost;
+  // A test reads the record, and for each term its entry and its name.
+  return (1 + terms_per_document) * 2 * kCacheMissCost;
 }
 
 bool PatternCondition::gather_step(Budget& budget) {

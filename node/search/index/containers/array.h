@@ -31,7 +31,7 @@ class Array {
   }
   void append(Memory& memory, std::span<const T> items) {
     if (size_ + items.size() > capacity_) reallocate(memory, size_ + items.size());
-    std::ranges::copy(items, end());
+    std::copy(items.begin(), items.end(), end());
     size_ += static_cast<uint32_t>(items.size());
   }
   void erase(Memory& memory, size_t place) {

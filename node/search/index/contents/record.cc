@@ -12,7 +12,7 @@ Record* Record::create(Memory& memory, const RecordHeader& header, Slot slot,
   auto* next_end = reinterpret_cast<uint32_t*>(record + 1);
   size_t end = table_end(sections.size());
   for (const std::string_view section : sections) {
-    std::ranges::copy(section, reinterpret_cast<char*>(record) + aligned(end));
+    std::copy(section.begin(), section.end(), reinterpret_cast<char*>(record) + aligned(end));
     end = aligned(end) + section.size();
     *next_end++ = static_cast<uint32_t>(end);
   }

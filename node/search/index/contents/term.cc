@@ -8,7 +8,7 @@ namespace guccho::search::indexing {
 Term* Term::create(Memory& memory, std::string_view name) {
   auto* term = new (memory.allocate(sizeof(Term) + name.size(), alignof(Term))) Term;
   term->name_size_ = static_cast<uint32_t>(name.size());
-  std::ranges::copy(name, reinterpret_cast<char*>(term + 1));
+  std::copy(name.begin(), name.end(), reinterpret_cast<char*>(term + 1));
   return term;
 }
 
