@@ -73,7 +73,7 @@ class Moments final : public Accumulator {
 class Extremum final : public Accumulator {
  public:
   explicit Extremum(const Reducer& reducer)
-      : column_(reducer.column), is_min_(reducer.kind == Reducer::Kind::kMin), best_(is_min_ ? INFINITY : -INFINITY) {}
+      : column_(reducer.column), is_min_(reducer.kind == Reducer::Kind::kMin), best_(is_min_ ? HUGE_VAL : -HUGE_VAL) {}
 
   void add(const Row& row, Work&) override { offer(row.values[column_].to_number().value_or(NAN)); }
   void save(WireWriter& out) const override { out.real(best_); }
