@@ -31,7 +31,7 @@ def run_python(port, protocol, exclusions):
 def run(kind, exclusions, only=None):
     results = {}
     with contextlib.ExitStack() as stack:
-        alone, cluster = Server(kind, cluster=False, json_commands="yes"), routed_cluster(3, 1, json_commands="yes")
+        alone, cluster = Server(kind, cluster=False), routed_cluster(3, 1)
         stack.callback(alone.remove)
         stack.callback(cluster.remove)
         # redis-py's suite would take the other port of a node alone for a cluster, by its cluster_enabled:1.

@@ -46,15 +46,18 @@ def files_of(topics):
 
 
 def run_files(port, files, but_marked, exclusions, *options):
-    folder, python = prepare()
+    return run_pytest(*prepare(), exclusions, *files, "-m", f"not {but_marked} and not redismod",
+                      f"--redis-url=redis://localhost:{port}", *options)
+
+
+def run_pytest(folder, python, exclusions, *arguments, **environment):
     with tempfile.NamedTemporaryFile("r", suffix=".jsonl") as results:
         # Allocations are not traced: that makes the tests ten times as slow (pytest_plugin says how).
-        command = [python, "-m", "pytest", "-p", "pytest_plugin", *files, "-m", f"not {but_marked} and not redismod",
-                   f"--redis-url=redis://localhost:{port}", f"--timeout={TEST_SECONDS}", "-q", "-W", "ignore", *options]
+        command = [python, "-m", "pytest", "-p", "pytest_plugin", f"--timeout={TEST_SECONDS}", "-q", "-W", "ignore", *arguments]
         done = subprocess.run(
             command, cwd=folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
             errors="replace", env=dict(os.environ, PYTHONPATH=HERE, GUCCHO_NOT_RUN="\n".join(exclusions.not_run),
-                                       GUCCHO_RESULTS=results.name))
+                                       GUCCHO_RESULTS=results.name, **environment))
         found = read(results)
         if done.returncode not in (0, 1):  # 1: some tests failed
             print(f"pytest ended with {done.returncode}:\n{done.stdout[-4000:]}")
