@@ -46,7 +46,7 @@ class ExpressionParser {
 
   void disjunction() {
     conjunction();
-    while (accept("||")) {
+    while (consume("||")) {
       branch([&] { emit_constant(Value::boolean(true)); }, [&] { conjunction(); });
       emit_call(truth_of, 1);
     }
@@ -54,7 +54,7 @@ class ExpressionParser {
 
   void conjunction() {
     binary(0);
-    while (accept("&&")) {
+    while (consume("&&")) {
       branch([&] { binary(0); }, [&] { emit_constant(Value::boolean(false)); });
       emit_call(truth_of, 1);
     }
@@ -77,10 +77,10 @@ class ExpressionParser {
   }
 
   void unary() {
-    const Implementation call = accept("!")   ? logical_not
-                                : accept("-") ? unary_minus
-                                : accept("+") ? unary_plus
-                                              : nullptr;
+    const Implementation call = consume("!")   ? logical_not
+                                : consume("-") ? unary_minus
+                                : consume("+") ? unary_plus
+                                               : nullptr;
     if (call == nullptr) return primary();
     binary(std::numeric_limits<int>::max());
     emit_call(call, 1);
@@ -89,11 +89,11 @@ class ExpressionParser {
   void primary() {
     if (peek().empty()) return reject_syntax();
     if (is_decimal_digit(rest_.front()) || rest_.front() == '.') return number();
-    if (accept("\"")) return quoted("\"");
-    if (accept("'")) return quoted("'");
-    if (accept("@")) return property(read_name());
-    if (accept("$")) return parameter(read_name());
-    if (!accept("(")) return word(read_name());
+    if (consume("\"")) return quoted("\"");
+    if (consume("'")) return quoted("'");
+    if (consume("@")) return property(read_name());
+    if (consume("$")) return parameter(read_name());
+    if (!consume("(")) return word(read_name());
     disjunction();
     expect(")");
   }
@@ -128,7 +128,7 @@ class ExpressionParser {
   void word(const std::string& name) {
     if (same_word(name, "null")) return emit_constant(Value::null());
     if (same_word(name, "inf")) return emit_constant(Value(INFINITY));
-    if (!accept("(")) return reject("Unknown symbol '" + excerpt(name) + "'");
+    if (!consume("(")) return reject("Unknown symbol '" + excerpt(name) + "'");
     if (same_word(name, "exists")) return exists_call();
     if (same_word(name, "case")) return case_call();
     if (same_word(name, "matched_terms")) return reject("matched_terms is not supported");
@@ -153,7 +153,7 @@ class ExpressionParser {
 
   void function_call(const Function& function) {
     size_t count = 0;
-    for (bool more = !peek().starts_with(')'); more; more = accept(",")) {
+    for (bool more = !peek().starts_with(')'); more; more = consume(",")) {
       disjunction();
       ++count;
     }
@@ -205,13 +205,13 @@ class ExpressionParser {
     rest_.remove_prefix(std::min(rest_.find_first_not_of(" \t\r\n"), rest_.size()));
     return rest_;
   }
-  bool accept(std::string_view token) {
+  bool consume(std::string_view token) {
     if (!peek().starts_with(token)) return false;
     rest_.remove_prefix(token.size());
     return true;
   }
   void expect(std::string_view token) {
-    if (!accept(token)) reject_syntax();
+    if (!consume(token)) reject_syntax();
   }
 
   size_t offset() const { return size_ - rest_.size(); }

@@ -88,7 +88,7 @@ class Planner final : Scope {
     ArgumentReader args(step.list);
     while (!args.at_end()) {
       const std::string_view path = without_at(args.name());
-      columns_.load(path, args.accept("AS") ? std::optional(args.name()) : std::nullopt);
+      columns_.load(path, args.consume("AS") ? std::optional(args.name()) : std::nullopt);
     }
     return args.status();
   }

@@ -41,7 +41,7 @@ void read_reducer_options(Reducer& reducer, ArgumentReader& args, Scope& scope) 
     reducer.most_values = args.count(kMostSampleSize);
   } else if (reducer.kind == Reducer::Kind::kFirstValue) {
     reducer.most_values = 1;
-    if (args.accept("BY")) reducer.by = read_sort_key(args, scope);
+    if (args.consume("BY")) reducer.by = read_sort_key(args, scope);
   }
 }
 
@@ -52,7 +52,7 @@ Result<Reducer> parse_reducer(std::string_view name, Args args, Scope& scope) {
   std::vector<std::string_view> words{name};
   for (const std::string_view word : args) words.push_back(word);
   ArgumentReader reader(words);
-  const auto* type = std::ranges::find_if(kReducerTypes, [&](const ReducerType& t) { return reader.accept(t.name); });
+  const auto* type = std::ranges::find_if(kReducerTypes, [&](const ReducerType& t) { return reader.consume(t.name); });
   if (type == std::end(kReducerTypes)) return fail("No such reducer `" + excerpt(name) + "`");
 
   Reducer reducer{.kind = type->kind, .make_accumulator = type->make_accumulator};

@@ -32,7 +32,7 @@ inline Column read_property(ArgumentReader& args, Scope& scope) {
 
 inline SortKey read_sort_key(ArgumentReader& args, Scope& scope) {
   const Column column = read_property(args, scope);
-  return {.column = column, .descending = !args.accept("ASC") && args.accept("DESC")};
+  return {.column = column, .descending = !args.consume("ASC") && args.consume("DESC")};
 }
 
 }  // namespace guccho::search::aggregate

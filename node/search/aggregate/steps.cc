@@ -16,26 +16,26 @@ constexpr std::string_view kRefusedOptions[] = {"WITHSCHEMA",   "WITHSCORES", "W
 constexpr size_t kMostRowNumber = INT64_MAX;  // An offset and a count can be added without overflow.
 
 std::optional<std::string_view> read_alias(ArgumentReader& args) {
-  if (!args.accept("AS")) return std::nullopt;
+  if (!args.consume("AS")) return std::nullopt;
   return args.name();
 }
 
 std::optional<Step> read_step(ArgumentReader& args) {
   using enum Step::Kind;
-  if (args.accept("LOAD")) {
-    return args.accept("*") ? Step{.kind = kLoadAll} : Step{.kind = kLoad, .list = args.list(3 * kMostLoads)};
+  if (args.consume("LOAD")) {
+    return args.consume("*") ? Step{.kind = kLoadAll} : Step{.kind = kLoad, .list = args.list(3 * kMostLoads)};
   }
-  if (args.accept("APPLY")) return Step{.kind = kApply, .text = args.text(), .alias = read_alias(args)};
-  if (args.accept("FILTER")) return Step{.kind = kFilter, .text = args.text()};
-  if (args.accept("GROUPBY")) return Step{.kind = kGroupBy, .list = args.list(kMostGroupKeys)};
-  if (args.accept("REDUCE")) {
+  if (args.consume("APPLY")) return Step{.kind = kApply, .text = args.text(), .alias = read_alias(args)};
+  if (args.consume("FILTER")) return Step{.kind = kFilter, .text = args.text()};
+  if (args.consume("GROUPBY")) return Step{.kind = kGroupBy, .list = args.list(kMostGroupKeys)};
+  if (args.consume("REDUCE")) {
     return Step{.kind = kReduce, .text = args.text(), .list = args.list(kMostLoads), .alias = read_alias(args)};
   }
-  if (args.accept("SORTBY")) {
+  if (args.consume("SORTBY")) {
     const Args keys = args.list(2 * kMostSortKeys);
-    return Step{.kind = kSortBy, .list = keys, .count = args.accept("MAX") ? args.count(kMostRowNumber) : 0};
+    return Step{.kind = kSortBy, .list = keys, .count = args.consume("MAX") ? args.count(kMostRowNumber) : 0};
   }
-  if (args.accept("LIMIT")) {
+  if (args.consume("LIMIT")) {
     return Step{.kind = kLimit, .offset = args.count(kMostRowNumber), .count = args.count(kMostRowNumber)};
   }
   return std::nullopt;
@@ -44,9 +44,9 @@ std::optional<Step> read_step(ArgumentReader& args) {
 CursorOptions read_cursor_options(ArgumentReader& args) {
   CursorOptions cursor;
   while (true) {
-    if (args.accept("COUNT")) {
+    if (args.consume("COUNT")) {
       cursor.count = args.integer(1, UINT32_MAX);
-    } else if (args.accept("MAXIDLE")) {
+    } else if (args.consume("MAXIDLE")) {
       // redis-py sends a fraction. As in Redis, the default is also the longest time.
       cursor.max_idle = std::min(CursorOptions().max_idle, Millis(std::llround(args.real(1, UINT32_MAX))));
     } else {
@@ -57,12 +57,12 @@ CursorOptions read_cursor_options(ArgumentReader& args) {
 
 void read_option(Statement& statement, ArgumentReader& args) {
   // A reply always has the exact count.
-  if (args.accept("WITHCOUNT") || args.accept("WITHOUTCOUNT")) return;
-  if (args.accept("ADDSCORES")) {
+  if (args.consume("WITHCOUNT") || args.consume("WITHOUTCOUNT")) return;
+  if (args.consume("ADDSCORES")) {
     statement.add_scores = true;
-  } else if (args.accept("WITHCURSOR")) {
+  } else if (args.consume("WITHCURSOR")) {
     statement.cursor = read_cursor_options(args);
-  } else if (std::ranges::any_of(kRefusedOptions, [&](std::string_view option) { return args.accept(option); })) {
+  } else if (std::ranges::any_of(kRefusedOptions, [&](std::string_view option) { return args.consume(option); })) {
     args.reject_unsupported();
   } else if (!statement.options.read(args)) {
     args.reject_unknown();

@@ -19,7 +19,7 @@ class TimeParser {
       } else if (kSpaces.contains(format[i])) {
         skip_spaces();
       } else {
-        require(accept({&format[i], 1}));
+        require(consume({&format[i], 1}));
       }
     }
     if (!fits_) return std::nullopt;
@@ -49,7 +49,7 @@ class TimeParser {
       case 'S': time_.second = read_number(2, 0, 60); break;
       case 'z': read_zone_offset(); break;
       case 'Z': read_name(kZoneNames); break;
-      default: require(letter == '%' && accept("%"));
+      default: require(letter == '%' && consume("%"));
     }
     // clang-format on
   }
@@ -66,22 +66,22 @@ class TimeParser {
 
   int read_name(std::span<const std::string_view> names) {
     for (int i = 0; i < std::ssize(names); ++i) {
-      if (accept(names[i]) || accept(names[i].substr(0, 3))) return i;
+      if (consume(names[i]) || consume(names[i].substr(0, 3))) return i;
     }
     fits_ = false;
     return 0;
   }
 
   void read_zone_offset() {
-    if (accept("Z")) return;
-    const bool west = accept("-");
-    require(west || accept("+"));
+    if (consume("Z")) return;
+    const bool west = consume("-");
+    require(west || consume("+"));
     const int hours = read_number(2, 0, 23);
-    accept(":");
+    consume(":");
     zone_minutes_ = (hours * 60 + read_number(2, 0, 59)) * (west ? -1 : 1);
   }
 
-  bool accept(std::string_view word) {
+  bool consume(std::string_view word) {
     if (!same_word(rest_.substr(0, word.size()), word)) return false;
     rest_.remove_prefix(word.size());
     return true;

@@ -28,7 +28,6 @@ class ArgumentReader {
   std::string_view peek() const { return at_end() ? std::string_view() : args_[position_]; }
   // Takes the next argument if it is `keyword`, in any case. `keyword` must outlive the reader.
   bool consume(std::string_view keyword);
-  bool accept(std::string_view keyword) { return consume(keyword); }
 
   std::string_view text();
   // A text of 1 to kMostNameBytes bytes.
