@@ -8,31 +8,24 @@ namespace {
 
 class GroupTable final : public Table {
  public:
-  explicit GroupTable(const Grouping& grouping) : grouping_(&grouping), keys_(grouping.keys.size()) {}
+  GroupTable(const Grouping& grouping, std::string* partial)
+      : grouping_(&grouping), partial_(partial), keys_(grouping.keys.size()) {}
 
   bool admit(Row&, Work&) const override { return true; }
   Status add(Row row, Work& work) override { return add_combinations(row, 0, work); }
 
-  bool should_save() const override { return bytes_ > kMostCollectedBytes; }
-
-  void save(WireWriter& out) override {
-    for (const auto& [rank, group] : groups_) {
-      out.integer(kRecordTag);
-      save_values(group.values, out);
-      for (const AccumulatorPtr& accumulator : group.accumulators) accumulator->save(out);
-    }
-    groups_.clear();
-    bytes_ = 0;
+  void save() override {
+    while (!groups_.empty()) save_group(groups_.begin());
   }
 
   bool merge(WireReader& in, Work& work) override {
     const std::optional<std::vector<Value>> keys = load_values(in, keys_.size());
     if (!keys) return false;
-    Group& group = group_of(*keys, work);
-    for (const AccumulatorPtr& accumulator : group.accumulators) {
+    const auto entry = group_of(*keys, work);
+    for (const AccumulatorPtr& accumulator : entry->second.accumulators) {
       if (!accumulator->merge(in, work)) return false;
     }
-    update_memory(group);
+    update_memory(entry);
     return true;
   }
 
@@ -60,7 +53,11 @@ class GroupTable final : public Table {
     size_t bytes = 0;
   };
 
+  using Groups = std::map<std::string, Group>;  // by rank; a tree grows without the pauses of rehashing
+
   static constexpr size_t kMostCollectedBytes = size_t{4} << 20;
+  // The merger reads a record in one step.
+  static constexpr size_t kMostCollectedGroupBytes = size_t{256} << 10;
   static constexpr size_t kReducerCost = 5;
 
   size_t access_cost() const { return Work::kTreeAccess + kReducerCost * grouping_->reducers.size(); }
@@ -79,40 +76,51 @@ class GroupTable final : public Table {
     return {};
   }
 
-  Status accumulate(Group& group, const Row& row, Work& work) {
-    for (const AccumulatorPtr& accumulator : group.accumulators) {
+  Status accumulate(Groups::iterator entry, const Row& row, Work& work) {
+    for (const AccumulatorPtr& accumulator : entry->second.accumulators) {
       accumulator->add(row, work);
       if (Status allowed = work.check_row(); !allowed) return allowed;
     }
-    update_memory(group);
+    update_memory(entry);
+    const bool too_big = bytes_ > kMostCollectedBytes || entry->second.bytes > kMostCollectedGroupBytes;
+    if (partial_ != nullptr && too_big) save_group(entry);
     return {};
   }
 
-  Group& group_of(const std::vector<Value>& keys, Work& work) {
+  void save_group(Groups::iterator entry) {
+    const Group& group = entry->second;
+    WireWriter out(*partial_);
+    out.integer(kRecordTag);
+    save_values(group.values, out);
+    for (const AccumulatorPtr& accumulator : group.accumulators) accumulator->save(out);
+    bytes_ -= group.bytes;
+    groups_.erase(entry);
+  }
+
+  Groups::iterator group_of(const std::vector<Value>& keys, Work& work) {
     rank_.clear();
     for (const Value& key : keys) key.append_sort_key(rank_);
     work.charge(access_cost());
     work.charge_bytes(rank_.size());
-    const auto [position, is_new] = groups_.try_emplace(rank_);
-    Group& group = position->second;
-    if (is_new) {
-      group.values = keys;
-      for (const Reducer& reducer : grouping_->reducers)
-        group.accumulators.push_back(reducer.make_accumulator(reducer));
-    }
-    return group;
+    const auto [entry, is_new] = groups_.try_emplace(rank_);
+    if (!is_new) return entry;
+    Group& group = entry->second;
+    group.values = keys;
+    for (const Reducer& reducer : grouping_->reducers) group.accumulators.push_back(reducer.make_accumulator(reducer));
+    return entry;
   }
 
-  // `group` is the last result of group_of().
-  void update_memory(Group& group) {
+  void update_memory(Groups::iterator entry) {
+    auto& [rank, group] = *entry;
     bytes_ -= group.bytes;
-    group.bytes = kMapNodeBytes + rank_.size() + sizeof(Group) + memory_of(group.values);
+    group.bytes = kMapNodeBytes + rank.size() + sizeof(Group) + memory_of(group.values);
     for (const AccumulatorPtr& accumulator : group.accumulators) group.bytes += accumulator->memory();
     bytes_ += group.bytes;
   }
 
   const Grouping* grouping_;
-  std::map<std::string, Group> groups_;  // by rank; a tree grows without the pauses of rehashing
+  std::string* partial_;
+  Groups groups_;
   size_t bytes_ = 0;
   // These buffers are reused for each row.
   std::vector<Value> keys_;
@@ -121,8 +129,8 @@ class GroupTable final : public Table {
 
 }  // namespace
 
-TablePtr make_group_table(const Grouping& grouping) {
-  return std::make_unique<GroupTable>(grouping);
+TablePtr make_group_table(const Grouping& grouping, std::string* partial) {
+  return std::make_unique<GroupTable>(grouping, partial);
 }
 
 }  // namespace guccho::search::aggregate

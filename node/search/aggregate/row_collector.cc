@@ -6,25 +6,22 @@
 namespace guccho::search::aggregate {
 
 RowCollector::RowCollector(const Plan& plan, const Index& index, KeyReader& reader)
-    : plan_(&plan), index_(&index), reader_(&reader), table_(make_table(plan.stages.front())) {
+    : plan_(&plan), index_(&index), reader_(&reader), table_(make_table(plan.stages.front(), &partial_)) {
   WireWriter(partial_).integer(kPartialFormat);
 }
 
 size_t RowCollector::add(const Match& match) {
   constexpr size_t kRowCost = 5;
   Work work;
+  const size_t saved_before = partial_.size();
   if (status_) status_ = collect(match, work);
-  if (table_->should_save()) {
-    work.charge_bytes(table_->memory());
-    WireWriter out(partial_);
-    table_->save(out);
-  }
+  work.charge_bytes(partial_.size() - saved_before);
   return kRowCost + plan_->stages.front().width + work.spent();
 }
 
 std::string RowCollector::take_partial() {
+  table_->save();
   WireWriter out(partial_);
-  table_->save(out);
   out.integer(kEndTag);
   out.integer(entered_);
   return std::move(partial_);

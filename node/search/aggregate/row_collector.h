@@ -9,6 +9,7 @@ namespace guccho::search::aggregate {
 class RowCollector final : public Collector {
  public:
   RowCollector(const Plan& plan, const Index& index, KeyReader& reader);
+  RowCollector(RowCollector&&) = delete;  // The table points at `partial_`.
 
   size_t add(const Match& match) override;
   Status end_step() override { return status_; }
@@ -21,8 +22,8 @@ class RowCollector final : public Collector {
   const Plan* plan_;
   const Index* index_;
   KeyReader* reader_;
-  TablePtr table_;
   std::string partial_;
+  TablePtr table_;
   uint64_t entered_ = 0;
   Status status_;
 };

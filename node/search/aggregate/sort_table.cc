@@ -8,8 +8,12 @@ namespace {
 
 class SortTable final : public Table {
  public:
-  SortTable(const Sorting& sorting, size_t width)
-      : keys_(sorting.keys), width_(width), capacity_(sorting.offset + sorting.count), to_skip_(sorting.offset) {}
+  SortTable(const Sorting& sorting, size_t width, std::string* partial)
+      : keys_(sorting.keys),
+        width_(width),
+        capacity_(sorting.offset + sorting.count),
+        to_skip_(sorting.offset),
+        partial_(partial) {}
 
   bool admit(Row& row, Work& work) const override {
     std::string prefix;
@@ -20,19 +24,16 @@ class SortTable final : public Table {
   }
 
   Status add(Row row, Work& work) override {
-    insert(std::move(row), work);
+    if (partial_ != nullptr && capacity_ > kMostCollectedRows) {
+      save_row(row);
+    } else {
+      insert(std::move(row), work);
+    }
     return {};
   }
 
-  bool should_save() const override { return capacity_ > kMostCollectedRows; }
-
-  void save(WireWriter& out) override {
-    while (!rows_.empty()) {
-      const Row row = remove(rows_.begin());
-      out.integer(kRecordTag);
-      out.text(row.rank);
-      save_values(row.values, out);
-    }
+  void save() override {
+    while (!rows_.empty()) save_row(remove(rows_.begin()));
   }
 
   bool merge(WireReader& in, Work& work) override {
@@ -63,6 +64,13 @@ class SortTable final : public Table {
 
   static size_t bytes_of(const Row& row) { return kMapNodeBytes + row.rank.size() + memory_of(row.values); }
 
+  void save_row(const Row& row) {
+    WireWriter out(*partial_);
+    out.integer(kRecordTag);
+    out.text(row.rank);
+    save_values(row.values, out);
+  }
+
   void insert(Row row, Work& work) {
     const size_t bytes = bytes_of(row);
     work.charge(Work::kTreeAccess);
@@ -82,14 +90,15 @@ class SortTable final : public Table {
   size_t width_;
   size_t capacity_;
   size_t to_skip_;
+  std::string* partial_;
   Rows rows_;
   size_t bytes_ = 0;
 };
 
 }  // namespace
 
-TablePtr make_sort_table(const Sorting& sorting, size_t width) {
-  return std::make_unique<SortTable>(sorting, width);
+TablePtr make_sort_table(const Sorting& sorting, size_t width, std::string* partial) {
+  return std::make_unique<SortTable>(sorting, width, partial);
 }
 
 }  // namespace guccho::search::aggregate

@@ -20,10 +20,8 @@ class Table {
   virtual bool admit(Row& row, Work& work) const = 0;
   virtual Status add(Row row, Work& work) = 0;
 
-  // A collector saves its table early, before that would take more than a few milliseconds.
-  virtual bool should_save() const = 0;
-  // Moves all contents into tagged records.
-  virtual void save(WireWriter& out) = 0;
+  // Appends all that is left in a collector's table to its partial result.
+  virtual void save() = 0;
   // Adds one record. Returns false for invalid bytes. The caller checks for a read past the end.
   virtual bool merge(WireReader& in, Work& work) = 0;
 
@@ -35,12 +33,14 @@ class Table {
 
 using TablePtr = std::unique_ptr<Table>;
 
-TablePtr make_sort_table(const Sorting& sorting, size_t width);
-TablePtr make_group_table(const Grouping& grouping);
+// `partial` is null in the merger. A collector's table stays small, so that save() takes only a few milliseconds, and
+// appends what does not fit to `partial` at once.
+TablePtr make_sort_table(const Sorting& sorting, size_t width, std::string* partial);
+TablePtr make_group_table(const Grouping& grouping, std::string* partial);
 
-inline TablePtr make_table(const Stage& stage) {
-  if (const auto* sorting = std::get_if<Sorting>(&stage.table)) return make_sort_table(*sorting, stage.width);
-  return make_group_table(std::get<Grouping>(stage.table));
+inline TablePtr make_table(const Stage& stage, std::string* partial = nullptr) {
+  if (const auto* sorting = std::get_if<Sorting>(&stage.table)) return make_sort_table(*sorting, stage.width, partial);
+  return make_group_table(std::get<Grouping>(stage.table), partial);
 }
 
 }  // namespace guccho::search::aggregate

@@ -49,7 +49,7 @@ TEST_F(AggregateMerge, ResultsDoNotDependOnTheDivision) {
   }
 }
 
-// With this many documents, a collector saves its table several times, and the result has several chunks.
+// With this many documents, a collector sends groups in pieces, and the result has several chunks.
 TEST_F(AggregateMerge, LargeResultsAgreeWithAModel) {
   fill(12'000);
   std::string sorted = "[12000";
