@@ -1,6 +1,7 @@
 # The node: one library a folder, in dependency order.
-foreach(part base memory slots timelines resp store bus cluster routing config machine acl hotkeys metrics rdb scripting commands types
-             net files oplog outcomes locks pubsub dataset replication migration persistence runtime admin supervise app)
+foreach(part base memory slots timelines resp store bus cluster routing config machine acl hotkeys metrics rdb scripting search commands
+             types indexer net files oplog outcomes locks pubsub dataset replication migration persistence runtime admin
+             supervise app)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})
   endif()

@@ -102,6 +102,25 @@ def router() -> list[Json]:
     ]
 
 
+def search() -> list[Json]:
+    def of_queries(metric: str) -> str:
+        series = every(metric, 'shard=~"$shard",pod=~"$pod",cmd=~"ft.search|ft.aggregate"')
+        return f"sum({rate(series)})"
+
+    queries = of_queries("redis_commands_total")
+    return [
+        row(90, "Search"),
+        Panel(91, "Queries a second", "A query is repeated when a slot changes its owner", 6).graph("short", {
+            "queries": queries, **{name: total_rate(f"guccho_search_{name}_total") for name in ("retries", "timeouts")}}),
+        Panel(92, "Mean time of a query", "It includes the wait for all shards", 6).graph(
+            "s", {"mean": f"{of_queries('redis_commands_duration_seconds_total')} / ({queries} > 0)"}, {"noValue": "No queries"}),
+        Panel(93, "Memory of indexes", width=6).graph("bytes", pods(chosen("guccho_search_memory_bytes"))),
+        Panel(94, "Unfinished indexing", "Queries wait for builds, fail without memory, and scan the vector backlog", 6).graph(
+            "short", {name.replace("_", " "): f"sum({chosen(f'guccho_search_{name}')})"
+                      for name in ("builds", "builds_without_memory", "vector_backlog")}, COUNTS),
+    ]
+
+
 def backups() -> list[Json]:
     return [
         row(35, "Backups and data files"),
@@ -155,5 +174,5 @@ def board() -> Json:
                  variable("pod", every("guccho_slots_owned", 'shard=~"$shard"'), many=True)]
     ends = {"name": "Ends of pods", "datasource": SOURCE, "enable": True, "iconColor": "orange", "expr": POD_ENDS, "step": "1m",
             "useValueForTime": True, "titleFormat": "{{pod}}", "textFormat": "{{reason}}"}
-    parts = (first_screen.panels, commands, hot_keys, replication, memory, router, backups, restarts, processes)
+    parts = (first_screen.panels, commands, hot_keys, replication, memory, router, search, backups, restarts, processes)
     return dashboard("cluster", variables, [panel for part in parts for panel in part()], [ends])

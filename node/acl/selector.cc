@@ -190,7 +190,9 @@ Verdict Selector::check(const Request& request) const {
     const auto reads_all = [](const KeyPattern& k) { return (k.access & kRead) != 0 && k.pattern == "*"; };
     if (request.reads_any_key && std::ranges::none_of(keys_, reads_all)) return {Denial::kKey};
     for (const Request::Key& key : request.keys) {
-      if (!allows_key(request.arguments[key.argument], key.access)) return {Denial::kKey, key.argument};
+      const std::string_view name = request.arguments[key.argument];
+      if (!(key.is_prefix ? allows_prefix(name, key.access) : allows_key(name, key.access)))
+        return {Denial::kKey, key.argument};
     }
   }
   if (!all_channels_) {
@@ -215,6 +217,14 @@ bool Selector::allows_command(const Request& request) const {
 bool Selector::allows_key(std::string_view key, uint8_t access) const {
   return std::any_of(keys_.begin(), keys_.end(),
                      [&](const KeyPattern& k) { return (k.access & access) == access && glob_match(k.pattern, key); });
+}
+
+// A pattern that ends with a wildcard and matches the prefix also matches each longer key.
+bool Selector::allows_prefix(std::string_view prefix, uint8_t access) const {
+  return std::ranges::any_of(keys_, [&](const KeyPattern& k) {
+    const bool is_open = k.pattern.ends_with('*') && !k.pattern.ends_with("\\*") && !k.pattern.contains('[');
+    return (k.access & access) == access && is_open && (k.pattern == "*" || glob_match(k.pattern, prefix));
+  });
 }
 
 // A pattern must be in the list as it is.

@@ -25,6 +25,7 @@ struct Request {
   struct Key {
     uint32_t argument;
     uint8_t access;  // of Access; kNone: only its existence, type or size
+    bool is_prefix = false;  // it stands for all keys that begin with it
   };
   struct Channel {
     uint32_t argument;
@@ -85,6 +86,7 @@ class Selector {
   void note_rule(std::string_view rule, bool allow);
   bool allows_command(const Request& request) const;
   bool allows_key(std::string_view key, uint8_t access) const;
+  bool allows_prefix(std::string_view prefix, uint8_t access) const;
 
   bool all_commands_ = false;     // no command was taken away since +@all
   bool future_commands_ = false;  // +@all came last of it and -@all: what the description starts with

@@ -1,6 +1,7 @@
 // The version of this release, and those of Redis and Valkey that it follows.
 #pragma once
 
+#include <array>
 #include <string_view>
 
 namespace guccho {
@@ -16,8 +17,13 @@ inline constexpr std::string_view kValkeyVersion = "9.1.0";
 inline constexpr int kValkeyVersionNumber = 0x090100;
 inline constexpr std::string_view kServerName = "guccho";
 
-// The module of Redis whose JSON commands we have.
-inline constexpr std::string_view kJsonModuleName = "ReJSON";
-inline constexpr int kJsonModuleVersion = 80000;
+// The modules of Redis whose commands we have. Clients look for them by these names.
+struct Module {
+  std::string_view name;
+  int version = 0;
+};
+inline constexpr Module kJsonModule{"ReJSON", 80000};
+inline constexpr Module kSearchModule{"search", 21020};
+inline constexpr std::array kModules = {kJsonModule, kSearchModule};
 
 }  // namespace guccho

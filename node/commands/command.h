@@ -69,6 +69,7 @@ enum Category : uint32_t {
   kCatTransaction = 1u << 19,
   kCatScripting = 1u << 20,
   kCatJson = 1u << 21,
+  kCatSearch = 1u << 22,
 };
 
 // Where a handler runs.
@@ -117,7 +118,8 @@ enum DocFlag : uint8_t { kDocDeprecated = 1u << 0, kDocSyscmd = 1u << 1 };
 
 struct CommandSpec {
   std::string_view name;      // lower case; a subcommand's own name without its container's
-  Handler handler = nullptr;  // null: a container whose subcommands do the work, or EXEC, WATCH (the executor's)
+  Handler handler =
+      nullptr;  // null: a container whose subcommands do the work, or EXEC, WATCH (the executor's), or FT.*
   int16_t arity = 0;          // arguments including the name(s); negative: at least
   uint32_t flags = 0;
   uint32_t categories = 0;  // in the records only those that do not follow from the flags; in the table all of them
@@ -134,6 +136,7 @@ struct CommandSpec {
   Spanning spanning = Spanning::kNever;
   Fanout fanout = Fanout::kByScope;
   Preparation preparation = Preparation::kNone;
+  SearchAction search = SearchAction::kNone;
   Role role = Role::kNone;
   ShardEffect effect = ShardEffect::kNone;
   std::optional<SubscriptionKind> subscribes = {};

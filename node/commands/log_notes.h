@@ -1,6 +1,7 @@
 // The commands of a replication log that are no writes.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -8,9 +9,20 @@
 
 namespace guccho::commands {
 
+// The index definitions (search::Catalog) are a field of RDB, and a PING in the log. Other servers skip both.
+inline constexpr std::string_view kCatalogField = "guccho-indexes";
+inline constexpr std::string_view kCatalogPing = "indexes ";
+
+inline std::optional<std::string_view> logged_catalog(std::span<const std::string_view> request) {
+  if (request.size() != 2 || !equals_ignore_case("ping", request[0]) || !request[1].starts_with(kCatalogPing))
+    return std::nullopt;
+  return request[1].substr(kCatalogPing.size());
+}
+
 // PING is the heartbeat and carries the log's own records. REPLCONF asks for an acknowledgement.
 inline bool is_log_note(std::span<const std::string_view> request) {
-  return request.empty() || equals_ignore_case("ping", request[0]) || equals_ignore_case("replconf", request[0]);
+  return request.empty() || (equals_ignore_case("ping", request[0]) && !logged_catalog(request)) ||
+         equals_ignore_case("replconf", request[0]);
 }
 
 }  // namespace guccho::commands

@@ -10,6 +10,7 @@
 #include "node/commands/connection/handlers.h"
 #include "node/commands/keys/handlers.h"
 #include "node/commands/scripts/handlers.h"
+#include "node/commands/search/handlers.h"
 #include "node/commands/server/handlers.h"
 #include "node/commands/text.h"
 #include "node/commands/type_commands.h"
@@ -65,10 +66,11 @@ class Table {
  public:
   Table() {
     Families families = records_of_all_types();
-    families.insert(families.end(), {records::acl(), records::cluster(), records::connection(), records::databases(),
-                                     records::generic(), records::hot_keys(), records::introspection(),
-                                     records::memory(), records::migrate(), records::persistence(), records::pubsub(),
-                                     records::scripting(), records::server(), records::transaction()});
+    families.insert(
+        families.end(),
+        {records::acl(), records::cluster(), records::connection(), records::databases(), records::generic(),
+         records::hot_keys(), records::introspection(), records::memory(), records::migrate(), records::persistence(),
+         records::pubsub(), records::scripting(), records::search(), records::server(), records::transaction()});
     size_t total = 0;
     for (const auto family : families) {
       commands_ += family.size();

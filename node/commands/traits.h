@@ -89,6 +89,24 @@ enum class Fanout : uint8_t {
 // What the router does before the command runs.
 enum class Preparation : uint8_t { kNone, kFetchScript, kCountReceivers, kOpenRelay };
 
+// An FT command has no handler. The router runs it over all shards, also for a client of the cluster port.
+enum class SearchAction : uint8_t {
+  kNone,
+  kCreate,
+  kAlter,
+  kDrop,
+  kAddAlias,
+  kUpdateAlias,
+  kDeleteAlias,
+  kList,
+  kDescribe,
+  kListTags,
+  kSearch,
+  kAggregate,
+  kReadCursor,
+  kDeleteCursor,
+};
+
 // A command's place in the protocol of a connection or of a replication stream.
 enum class Role : uint8_t {
   kNone,

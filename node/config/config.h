@@ -130,7 +130,8 @@ struct Config {
   bool router_retry_writes = true;
   bool router_span_primaries = true;
   bool router_atomic_commands = true;
-  bool json_commands = false;
+  Millis search_timeout{10'000};
+  int32_t search_default_dialect = 1;
   std::string sentinel_names = "mymaster";
   std::string sentinel_host;
   uint16_t sentinel_port = 0;

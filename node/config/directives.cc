@@ -245,7 +245,10 @@ constexpr Directive kDirectives[] = {
            kManyArguments),
     unused("shutdown-on-sigterm", Kind::kString, "default", "SIGTERM hands the primary role over and stops", "",
            kManyArguments),
-    yes_no<&Config::json_commands>("json-commands", kPlain, "clients see and may run the JSON commands"),
+    number<&Config::search_timeout>("search-timeout", kPlain, 1, 3'600'000,
+                                    "milliseconds after which a query without TIMEOUT fails"),
+    number<&Config::search_default_dialect>("search-default-dialect", kPlain, 1, 4,
+                                            "the dialect of a query without DIALECT"),
     unused("enable-module-command", Kind::kEnum, "no", "there are no modules", "no, yes, local", kImmutable),
     unused("locale-collate", Kind::kString, "", "SORT compares by LC_COLLATE of the environment"),
 

@@ -73,6 +73,8 @@ class Host {
   virtual uint64_t key_count() const = 0;
   virtual IntakeMark intake_mark() const = 0;
   virtual std::string checkpoints() const = 0;
+  // The index definitions, encoded. Empty: the cluster never had any.
+  virtual std::string index_catalog() const = 0;
   // Of the data up to the head of the replication log.
   virtual timelines::TimelineHistory timeline_history() const = 0;
   // The function libraries as RDB records.
@@ -91,9 +93,10 @@ class Host {
 
   // Undoes all tentative writes. Returns the records of the transactions that a snapshot must carry.
   virtual std::vector<std::string> cut_transactions() = 0;
-  // Erases all keys, function libraries and records of transactions, and the intake mark.
+  // Erases all keys, function libraries, index definitions and records of transactions, and the intake mark.
   virtual void clear_data() = 0;
   virtual Status load_library(std::string_view code) = 0;
+  virtual Status load_index_catalog(std::string_view encoded) = 0;
   virtual void set_intake_mark(const IntakeMark& mark) = 0;
   virtual void update_checkpoints(std::string_view notes) = 0;
 };

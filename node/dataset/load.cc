@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/commands/log_notes.h"
 #include "node/dataset/room.h"
 #include "node/files/disk.h"
 #include "node/locks/commit_record.h"
@@ -106,6 +107,7 @@ class TargetReader final : public FileReader {
   Status aux(std::string_view name, std::string_view value) override {
     if (name == kIntakeField) target_.intake_mark(IntakeMark::read(value));
     if (name == kCheckpointsField) target_.checkpoints(value);
+    if (name == commands::kCatalogField) return target_.index_catalog(value);
     return name == locks::kCommitField ? target_.commit_record(value) : Status();
   }
   Status make_room(uint64_t bytes) override { return target_.make_room(bytes); }
@@ -135,6 +137,7 @@ class SectionReader final : public FileReader {
   Status aux(std::string_view name, std::string_view value) override {
     if (name == kIntakeField) node_.set_intake_mark(IntakeMark::read(value));
     if (name == kCheckpointsField) node_.update_checkpoints(value);
+    if (name == commands::kCatalogField) return node_.load_index_catalog(value);
     return name == locks::kCommitField ? node_.take_commit_record(value) : Status();
   }
 

@@ -39,6 +39,12 @@ Status Loader::library(std::string_view code) {
   return loaded;
 }
 
+Status Loader::index_catalog(std::string_view encoded) {
+  Status loaded;
+  node_.run_exclusively([&] { loaded = node_.load_index_catalog(encoded); });
+  return loaded;
+}
+
 void Loader::intake_mark(const IntakeMark& mark) {
   node_.run_exclusively([&] { node_.set_intake_mark(mark); });
 }

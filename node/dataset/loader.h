@@ -27,6 +27,7 @@ class LoadTarget {
   virtual Status library(std::string_view code) = 0;
   virtual void intake_mark(const IntakeMark& /*mark*/) {}
   virtual void checkpoints(std::string_view /*notes*/) {}
+  virtual Status index_catalog(std::string_view /*encoded*/) { return {}; }
   virtual Status commit_record(std::string_view /*record*/) { return {}; }
   virtual void command(uint64_t position, std::span<const std::string_view> args) = 0;
   // After each part of a file. May wait. Fails when something earlier could not be applied, and names its offset.
@@ -52,6 +53,7 @@ class Loader final : public LoadTarget {
   Status library(std::string_view code) override;
   void intake_mark(const IntakeMark& mark) override;
   void checkpoints(std::string_view notes) override;
+  Status index_catalog(std::string_view encoded) override;
   Status commit_record(std::string_view record) override { return node_.take_commit_record(record); }
   void command(uint64_t position, std::span<const std::string_view> args) override { applier_.take(args, position); }
   Status pace() override;

@@ -7,6 +7,7 @@
 #include "node/base/clock.h"
 #include "node/base/growth.h"
 #include "node/base/version.h"
+#include "node/commands/log_notes.h"
 #include "node/locks/commit_record.h"
 #include "node/timelines/history_text.h"
 
@@ -28,6 +29,7 @@ Summary Summary::of(Host& node) {
   Summary summary{.functions = node.function_records(),
                   .intake = node.intake_mark(),
                   .checkpoints = node.checkpoints(),
+                  .index_catalog = node.index_catalog(),
                   .history = node.timeline_history()};
   for (const store::Keyspace* keyspace : node.keyspaces()) {
     summary.keys += keyspace->keys();
@@ -50,6 +52,7 @@ void Summary::write(rdb::StreamWriter& writer, const rdb::AuxFields& more) const
   fields.insert(fields.end(), more.begin(), more.end());
   // These may be long, and read_aux_fields() reads only the head of a file.
   for (const std::string& record : transactions) fields.emplace_back(locks::kCommitField, record);
+  if (!index_catalog.empty()) fields.emplace_back(commands::kCatalogField, index_catalog);
   writer.begin(fields, functions, keys, expiring_keys, timed_fields);
 }
 

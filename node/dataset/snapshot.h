@@ -33,6 +33,7 @@ struct Summary {
   bool documents = false;
   IntakeMark intake = {};
   std::string checkpoints = {};
+  std::string index_catalog = {};
   std::vector<std::string> transactions = {};
   timelines::TimelineHistory history = {};
 };

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/commands/dialects.h"
+#include "node/commands/log_notes.h"
 #include "node/commands/numbers.h"
 #include "node/commands/text.h"
 #include "node/locks/commit_record.h"
@@ -112,6 +113,11 @@ void StreamApplier::take_note(uint64_t position, std::string_view text) {
     if (!in_transaction_) apply_transaction();
     return;
   }
+  if (text.starts_with(commands::kCatalogPing)) {
+    queued_catalog_.emplace(position, text.substr(commands::kCatalogPing.size()));
+    if (!in_transaction_) apply_transaction();
+    return;
+  }
   if (!text.starts_with(kIntakePing)) return node_.note_receipt(text);
   apply_in_section();
   in_section([&] { node_.set_intake_mark(IntakeMark::read(text.substr(kIntakePing.size()))); });
@@ -158,6 +164,7 @@ void StreamApplier::clear_transaction() {
   transaction_.clear();
   queued_sizes_.clear();
   queued_checkpoints_.clear();
+  queued_catalog_.reset();
   queued_records_.clear();
   queued_bytes_.clear();
   if (queued_bytes_.capacity() <= kKeptBytes) return;
@@ -188,11 +195,13 @@ void StreamApplier::apply_transaction() {
   };
   Batch* batch = nullptr;
   // No snapshot may be cut between a transaction's writes and its checkpoints.
-  if (queued_bytes_.size() >= kLongCommand || !queued_checkpoints_.empty()) {
+  if (queued_bytes_.size() >= kLongCommand || !queued_checkpoints_.empty() || queued_catalog_) {
     apply_in_section();
     in_section([&] {
       for_each_command([&](const Command& command) { apply_now(command, args_); });
       node_.update_checkpoints(queued_checkpoints_);
+      const Status loaded = queued_catalog_ ? node_.load_index_catalog(queued_catalog_->second) : Status();
+      if (!loaded) refuse(queued_catalog_->first, "PING", loaded.error().text);
     });
   } else {
     for_each_command([&](const Command& command) {

@@ -85,6 +85,7 @@ class StreamApplier {
   std::vector<Queued> transaction_;
   resp::Buffer queued_bytes_;  // its arguments, one behind the other
   std::vector<size_t> queued_sizes_;
+  std::optional<std::pair<uint64_t, std::string>> queued_catalog_;  // with its position
   std::string queued_checkpoints_;
   std::vector<std::pair<uint64_t, std::string>> queued_records_;  // of commits, with their positions
   Database db_;

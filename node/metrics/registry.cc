@@ -8,8 +8,9 @@ namespace guccho::metrics {
 std::span<const Metric> registry() {
   static const std::vector<Metric> all = [] {
     std::vector<Metric> rows;
-    for (std::span<const Metric> part : {process_table(), memory_table(), persistence_table(), stats_table(),
-                                         replication_table(), newer_table(), guccho_table(), keys_table()}) {
+    for (std::span<const Metric> part :
+         {process_table(), memory_table(), persistence_table(), stats_table(), replication_table(), newer_table(),
+          guccho_table(), keys_table(), search_table()}) {
       rows.insert(rows.end(), part.begin(), part.end());
     }
     return rows;

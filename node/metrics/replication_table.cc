@@ -73,10 +73,12 @@ Value message_lines(const Snapshot& s, std::string_view suffix, uint64_t BusMess
   return lines;
 }
 
-Value module_lines(const Snapshot& s) {
-  if (!s.server.shows_json) return Lines();
-  return Lines{{"module", fmt::format("name={},ver={},api=1,filters=0,usedby=[],using=[],options=[]", kJsonModuleName,
-                                      kJsonModuleVersion)}};
+Value module_lines(const Snapshot& /*s*/) {
+  Lines lines;
+  for (const auto& [name, version] : guccho::kModules)
+    lines.push_back(
+        {"module", fmt::format("name={},ver={},api=1,filters=0,usedby=[],using=[],options=[]", name, version)});
+  return lines;
 }
 
 Value keyspace_lines(const Snapshot& s) {

@@ -26,7 +26,8 @@ struct ServerPart {
   std::string supervised = "no";
   std::string zone;
   std::vector<std::string> listeners;  // "name=tcp,bind=*,port=6379", printed as listener0, listener1, ...
-  bool shows_json = false;
+  uint64_t search_indexes = 0;
+  uint64_t search_cursors = 0;
   uint64_t process_id = 0;
   uint64_t tcp_port = 0;
   uint64_t server_time_usec = 0;
@@ -306,6 +307,8 @@ struct WorkerTotals {
   uint64_t client_buffer_bytes = 0;
   uint64_t keys = 0;
   uint64_t store_bytes = 0, store_payload_bytes = 0, lazyfree_pending = 0, lazyfreed_objects = 0;
+  uint64_t search_documents = 0, search_bytes = 0, search_vector_backlog = 0, search_builds = 0;
+  uint64_t search_builds_without_memory = 0, search_retries = 0, search_timeouts = 0;
 };
 
 struct PubsubPart {

@@ -125,6 +125,8 @@ struct alignas(kCacheLine) WorkerStats {
   Counter router_waits;      // commands that waited for a primary
   Counter router_timeouts;   // commands that waited in vain
   Counter router_uncertain;  // writes whose outcome was lost with their primary
+  Counter search_retries;
+  Counter search_timeouts;
 
   // The loop: one turn is from the return of epoll_wait to the next call of it.
   Counter loop_turns;
@@ -156,6 +158,11 @@ struct alignas(kCacheLine) WorkerStats {
   Counter eval_memory;          // of the interpreters for EVAL, and for functions
   Counter function_memory;
   Counter lazyfree_pending;
+  Counter search_documents;
+  Counter search_bytes;
+  Counter search_vector_backlog;
+  Counter search_builds;
+  Counter search_builds_without_memory;
   Counter lazyfreed_objects;
 
   // CONFIG RESETSTAT: counters go to 0, levels stay. Only inside the exclusive section, since it writes for the worker.

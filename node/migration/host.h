@@ -17,6 +17,7 @@
 #include "node/files/data_dir.h"
 #include "node/migration/leaving_keys.h"
 #include "node/net/tls.h"
+#include "node/search/catalog/catalog.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::migration {
@@ -45,6 +46,8 @@ class Worker {
   virtual void finish_unit() = 0;
   virtual int64_t append_log_batch() = 0;
 
+  // A running query still reads the keys of this slot.
+  virtual bool is_searched(Slot slot) const = 0;
   virtual bool has_client(uint64_t id) = 0;
   virtual void close_client(uint64_t id) = 0;
 };
@@ -75,6 +78,7 @@ class Host {
   // Of all databases.
   virtual uint64_t bytes_in_slot(Slot slot) const = 0;
   virtual uint64_t keys_in_slot(Slot slot) const = 0;
+  virtual search::CatalogPtr catalog() const = 0;
   virtual void log_grew() = 0;
   // Waits until the AOF, if there is one, has all that was written.
   virtual Status sync_aof() = 0;

@@ -312,9 +312,24 @@ SlotMove::Progress SlotMove::send(const Step& step) {
     if (monotonic_now() >= step.until) return waiting("a transaction over several primaries holds a slot");
     if (!pause_for(control_.stop, Micros(200))) return fail("this node stops");
   }
+  if (Status s = send_catalog(*target); !s) return std::unexpected(s.error());
   Progress progress = sender_->send(link_, step);
   if (progress && progress->blocked) (void)waiting("a big value waits for the end of a snapshot of the source");
   return progress;
+}
+
+// The definitions precede the first key, so the target indexes each key as it arrives.
+Status SlotMove::send_catalog(const cluster::NodeView& target) {
+  const search::CatalogPtr catalog = node_.catalog();
+  if (std::exchange(sent_catalog_, catalog->stamp()) == catalog->stamp()) return {};
+  if (target.version.is_known() && !target.version.knows_histories()) {
+    if (catalog->contents().indexes.empty()) return {};
+    return fail("IndexesUnknown: the cluster has indexes, and the target is older than 0.4.0");
+  }
+  Requests request = link_.spare();
+  request.add(Database(), {"CLUSTER", "SETINDEXES", catalog->encoded(), "FIRST"});
+  link_.send(std::move(request));
+  return {};
 }
 
 SlotMove::Progress SlotMove::confirm(const Step& step) {

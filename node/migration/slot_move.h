@@ -12,9 +12,11 @@
 #include "node/base/result.h"
 #include "node/cluster/move_protocol.h"
 #include "node/cluster/refusal.h"
+#include "node/cluster/view.h"
 #include "node/migration/move_log.h"
 #include "node/migration/old_switch.h"
 #include "node/migration/slot_sender.h"
+#include "node/search/catalog/catalog.h"
 
 namespace guccho::migration {
 
@@ -61,6 +63,7 @@ class SlotMove {
   Progress open(const Step& step);
   Progress wait_to_open(const Step& step, const std::string& reason);
   Progress send(const Step& step);
+  Status send_catalog(const cluster::NodeView& target);
   Progress confirm(const Step& step);
   Progress confirm_by_wait(const Step& step);
   Progress hand_over(const Step& step);
@@ -79,6 +82,7 @@ class SlotMove {
   OldSwitch old_switch_{node_, name_, whole_, control_.stop};
   PeerLink link_;
   std::optional<SlotSender> sender_;
+  search::CatalogStamp sent_catalog_;
   bool confirmed_ = false;  // by the voters; else the switch is the old one
   Step::Hold held_ = Step::Hold::kNone;
   bus::Claim claim_;

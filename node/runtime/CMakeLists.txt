@@ -19,11 +19,12 @@ guccho_library(guccho_runtime
           worker/core/target.cc worker/core/tracking.cc worker/core/watch_table.cc worker/core/worker_state.cc
           worker/upkeep/defragment.cc worker/upkeep/expiry.cc worker/upkeep/memory_upkeep.cc worker/channels.cc
           worker/upkeep/key_lists.cc worker/nested_turn.cc worker/node_state.cc worker/worker.cc worker/workers.cc
+          worker/upkeep/search_parts.cc worker/upkeep/searches.cc worker/node_search.cc
           cluster_commands.cc data.cc diagnostics.cc exclusive.cc exec_requests.cc hand_over.cc host.cc huge_pages.cc
           listener.cc measure.cc memory_keeper.cc node.cc ports.cc outcome_commands.cc replica_commands.cc sessions.cc settings.cc
           lock_commands.cc shutdown.cc single_job.cc users.cc
           control/cluster_config.cc control/control.cc control/control_link.cc control/control_wait.cc
-          control/control_publish.cc control/state_writer.cc state/bus_outbox.cc
+          control/control_publish.cc control/state_writer.cc state/bus_outbox.cc state/cursors.cc
           router/links/inquiries.cc router/links/message.cc router/links/route.cc router/links/router_reply.cc
           router/links/router_upstream.cc router/links/upstreams.cc
           router/forwarding/client.cc router/forwarding/job.cc router/forwarding/lanes.cc router/forwarding/replica_reads.cc
@@ -41,9 +42,11 @@ guccho_library(guccho_runtime
           router/transactions/span_keys.cc router/transactions/span_script.cc router/transactions/span_values.cc
           router/pubsub/procedures.cc router/pubsub/relay.cc router/pubsub/remote_redirects.cc
           router/pubsub/remote_tracking.cc
+          router/search/cluster_catalog.cc router/search/on_indexes.cc router/search/on_queries.cc router/search/procedures.cc
+          router/search/search_job.cc
           router/router.cc
   DEPS guccho_acl guccho_base guccho_bus guccho_cluster guccho_commands guccho_config guccho_dataset guccho_files
        guccho_locks guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
-       guccho_hotkeys guccho_persistence guccho_pubsub guccho_rdb
+       guccho_hotkeys guccho_persistence guccho_pubsub guccho_rdb guccho_search guccho_indexer
        guccho_replication guccho_resp guccho_routing guccho_scripting guccho_slots guccho_store guccho_timelines)
 guccho_group_under(guccho_runtime worker router)

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/base/log.h"
+#include "node/commands/log_notes.h"
 #include "node/migration/slot_moves.h"
 #include "node/replication/replication.h"
 #include "node/runtime/node.h"
@@ -90,6 +91,10 @@ void DataFiles::flush_and_log() {
     if (kept.kind != kPrepare) end.kind = kept.kind == kCommit ? kForget : kLineage;
     end.forgotten.push_back(kept.id);
     resp::append_request(records, std::array<std::string_view, 2>{"PING", locks::print_commit_record(end)});
+  }
+  if (state_.search.catalog()->stamp().version != 0) {
+    resp::append_request(records, std::array<std::string_view, 2>{"PING", commands::kCatalogPing});
+    state_.search.set_catalog(search::Catalog::empty());
   }
   if (!records.empty()) state_.log.append(0, records.view());
   state_.forget_transactions();

@@ -114,10 +114,18 @@ Status Host::load_library(std::string_view code) {
   return {};
 }
 
+Status Host::load_index_catalog(std::string_view encoded) {
+  Result<search::CatalogPtr> decoded = search::Catalog::decode(encoded);
+  if (!decoded) return std::unexpected(decoded.error());
+  state_.search.set_catalog(std::move(*decoded));
+  return {};
+}
+
 void Host::clear_data() {
   state_.forget_transactions();
   state_.workers.flush_all();
   state_.functions.flush();
+  state_.search.set_catalog(search::Catalog::empty());
   state_.intake.set_mark({});
 }
 

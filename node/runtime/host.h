@@ -85,6 +85,9 @@ class Host final : public migration::Host, public replication::Host, public pers
   IntakeMark intake_mark() const override;
   void set_intake_mark(const IntakeMark& mark) override;
   std::string checkpoints() const override;
+  search::CatalogPtr catalog() const override { return state_.search.catalog(); }
+  std::string index_catalog() const override { return catalog()->encoded(); }
+  Status load_index_catalog(std::string_view encoded) override;
   void update_checkpoints(std::string_view notes) override;
   void timeline_changed(const std::string& id) override;
   void aof_advanced() override;

@@ -180,7 +180,8 @@ metrics::Snapshot Diagnostics::measure() const {
   s.memory.account = state_.memory_keeper.account();
   s.memory.maxmemory = config->maxmemory;
   constexpr std::string_view kPolicy[] = {"maxmemory-policy"};
-  s.server.shows_json = config->json_commands;
+  s.server.search_indexes = state_.search.catalog()->contents().indexes.size();
+  s.server.search_cursors = state_.search.cursors().size();
   s.memory.maxmemory_policy = config::get(*config, kPolicy).front().second;
   s.memory.total_system = static_cast<uint64_t>(sysconf(_SC_PHYS_PAGES)) * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
   s.memory.allocator = "guccho-slab";

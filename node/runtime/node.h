@@ -150,7 +150,8 @@ class Node final : public WorkerHost, private commands::SystemHost {
                                  .scripts = state_.scripts,
                                  .functions = state_.functions,
                                  .busy_scripts = state_.busy_scripts,
-                                 .intake = state_.intake};
+                                 .intake = state_.intake,
+                                 .search = state_.search};
 };
 
 }  // namespace guccho::runtime

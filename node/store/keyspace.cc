@@ -335,7 +335,7 @@ bool Keyspace::erase(const KeyRef& key) {
   const bool taken = snapshot_ && snapshot_->keep_erased_entry(key, *entry);
   if (taken) {
     ++change_count_;
-    if (changes_) changes_->note(key.slot, key.bytes);
+    tell_observers(key);
   } else {
     before_change(key);
   }

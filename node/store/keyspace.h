@@ -28,6 +28,7 @@
 #include "node/store/entry.h"
 #include "node/store/journal.h"
 #include "node/store/key.h"
+#include "node/store/key_observer.h"
 #include "node/store/slab.h"
 #include "node/store/snapshot.h"
 #include "node/store/table.h"
@@ -249,6 +250,8 @@ class Keyspace {
     bool flushed = false;
   };
   Changes take_changes(size_t most = SIZE_MAX);
+  // Null: none.
+  void observe(KeyObserver* observer);
 
   // ---- copies of another node's keys ----
 
@@ -318,8 +321,8 @@ class Keyspace {
       journal_key(key);
     ++change_count_;
     if (snapshot_) before_change_slow(key);
-    if (changes_) [[unlikely]]
-      changes_->note(key.slot, key.bytes);
+    if (is_observed_) [[unlikely]]
+      tell_observers(key);
   }
   // After before_change(), before bytes of the external string at `data` are overwritten.
   void before_bytes_change(const void* data, size_t offset, size_t length);
@@ -375,6 +378,7 @@ class Keyspace {
   void put_back(const KeyRef& key, Entry* entry);
   void discard_kept(const KeyRef& key, Entry* entry);
 
+  void tell_observers(const KeyRef& key);
   void before_change_slow(const KeyRef& key);
   Entry* move_by_copy(Keyspace& source, const KeyRef& from, const KeyRef& to);
   Entry* allocate_entry(const KeyRef& key, Type type, uint8_t repr, size_t payload_size,
@@ -456,8 +460,10 @@ class Keyspace {
   Relaxed<size_t> snapshot_copies_;
   uint64_t change_count_ = 0;
   bool journaled_ = false;
+  bool is_observed_ = false;  // by changes_ or observer_
   std::unique_ptr<Snapshot> snapshot_;
   std::unique_ptr<ChangeLog> changes_;
+  KeyObserver* observer_ = nullptr;
   std::shared_ptr<const SlotSet> spared_;
   Relaxed<size_t> spared_keys_;
   Relaxed<size_t> spared_expires_;

@@ -51,6 +51,7 @@ void Keyspace::flush_slot(Slot slot) {
   const size_t slot_keys = counters_[index].keys.get();
   if (slot_keys == 0) return;
   if (changes_) changes_->note_flush(slot);
+  if (observer_ != nullptr) observer_->before_flush(slot);
   count_key(slot, -slot_keys);
   count_expiry(slot, -counters_[index].expires.get());
   count_timed_hash(slot, -counters_[index].timed_hashes.get());

@@ -15,7 +15,8 @@ guccho_library(guccho_transfer
           import/replay.cc import/takeover.cc
           import/admission.cc import/batch.cc import/checkpoint.cc import/followers.cc import/refill.cc import/rewind.cc
           import/source_checks.cc import/stream_cursor.cc target/claim_rules.cc
-  DEPS guccho_transfer_client guccho_transfer_store guccho_commands guccho_rdb guccho_types nlohmann_json::nlohmann_json)
+  DEPS guccho_transfer_client guccho_transfer_store guccho_commands guccho_rdb guccho_types guccho_search
+       nlohmann_json::nlohmann_json)
 add_subdirectory(archive)
 add_subdirectory(merge)
 add_subdirectory(restore)

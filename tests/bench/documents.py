@@ -31,7 +31,7 @@ SET, GET = ("SET", "key:__rand_int__", DOCUMENT), ("GET", "key:__rand_int__")
 
 
 def start_node(stack):
-    server = Server(cluster=False, io_threads=1, json_commands="yes")
+    server = Server(cluster=False, io_threads=1)
     stack.callback(server.remove)
     return server.start()
 

@@ -55,7 +55,7 @@ def wait_indexed(server: Server) -> None:
     while time.monotonic() < deadline:
         reply = server.call("FT.INFO", "index")
         info = dict(zip(reply[::2], reply[1::2], strict=True))
-        if int(info[b"indexing"]) == int(info[b"vector_backlog"]) == 0:
+        if int(info["indexing"]) == int(info["vector_backlog"]) == 0:
             return
         time.sleep(0.05)
     raise BenchmarkFailed("the index did not catch up with the writes")
@@ -135,7 +135,7 @@ class ImageIndex:
     def memory(self) -> tuple[float, float]:
         """The megabytes of the index, and the resident ones of the node."""
         info = self._server.call("FT.INFO", "index")
-        return float(info[info.index(b"total_index_memory_sz_mb") + 1]), self._server.resident_bytes() / 2**20
+        return float(info[info.index("total_index_memory_sz_mb") + 1]), self._server.resident_bytes() / 2**20
 
     def run(self, ef: int, pipeline: int = PIPELINE) -> Run:
         text = f"*=>[KNN {HITS} @v $q EF_RUNTIME {ef}]"

@@ -13,21 +13,34 @@ from integration.lib.wait import until
 
 @slow
 class LastRelease(TransferCase):
-    def with_document(self, primaries, replicas):
-        cluster = self.cluster(primaries, replicas, kinds=[GUCCHO, released_kind()], cluster_node_timeout=15000)
-        cluster.servers[0].call("CONFIG", "SET", "json-commands", "yes")
-        cluster.servers[0].call("JSON.SET", "b", "$", "[1]")
-        return cluster.servers
+    def mixed(self, primaries, replicas):
+        return self.cluster(primaries, replicas, kinds=[GUCCHO, released_kind()], cluster_node_timeout=15000).servers
+
+    def test_the_first_document_and_an_index_are_refused_beside_a_replica(self):
+        primary, _ = self.mixed(1, 1)
+        for command in ("JSON.SET", "JSON.MSET", "JSON.MERGE"):
+            self.assertIn("JsonUnknown", str(primary.ask(command, "b", "$", "[1]")))
+        self.assertIn("0.4.0", str(primary.ask("FT.CREATE", "i", "SCHEMA", "t", "TEXT")))
+        self.assertEqual([primary.call("DBSIZE"), primary.call("FT._LIST")], [0, []])
 
     def test_a_replica_is_refused_until_the_last_document_is_gone(self):
-        primary, replica = self.with_document(1, 1)
+        primary, replica = self.cluster(1, 0).servers[0], self.server(released_kind())
+        primary.call("JSON.SET", "b", "$", "[1]")
+        primary.call("FT.CREATE", "i", "SCHEMA", "t", "TEXT")
+        replica.call("CLUSTER", "MEET", "127.0.0.1", primary.port)
+        until(lambda: replica.ask("CLUSTER", "REPLICATE", primary.node_id()) == "OK", 30, "the replica knows its primary")
         until(lambda: "JsonUnknown" in replica.log(), 30, "the replica learns why it is refused")
         self.assertEqual(replica.info("replication")["master_link_status"], "down")
         primary.call("SET", "b", "plain")
-        until(lambda: replica.call("DBSIZE") == 1, 60, "the replica has the key")
+        until(lambda: replica.ask("DBSIZE") == 1, 60, "the replica has the key")
+        primary.call("FT.DROPINDEX", "i")
+        primary.call("SET", "c", "plain")
+        until(lambda: replica.ask("DBSIZE") == 2, 60, "the replica skips the record of the definitions")
 
     def test_a_move_and_a_restore_are_refused(self):
-        new, old = self.with_document(2, 0)
+        new, old = self.mixed(2, 0)
+        new.call("JSON.SET", "b", "$", "[1]")
+        self.assertIn("0.4.0", str(new.ask("FT.SEARCH", "i", "*")))
         try:
             moves.begin(new, old, slot_of("b"), slot_of("b"))
             outcome = moves.ended(new)

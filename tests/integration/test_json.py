@@ -17,7 +17,7 @@ from integration.lib.transfer import FAR, Program, everything, expect_same, uri
 from integration.lib.wait import until
 
 SEED = int(os.environ.get("GUCCHO_TEST_SEED", "1"))
-ON = {"json_commands": "yes", "cluster_node_timeout": 15000}
+CALM = {"cluster_node_timeout": 15000}
 KEYS = ("{b}doc", "{c}doc", "{a}doc")  # one for each of three primaries
 # It is walked, loaded and moved in parts.
 BIG = text({"by name": {f'"{n}': [n, None] for n in range(9000)}, "long": "é" * 70_000,
@@ -32,7 +32,7 @@ class AgainstModel(RouterCase):
             self.assertTrue(is_right, f"seed {SEED}: {request!r:.500} got {reply!r:.500}, not {wanted!r:.500}")
 
     def test_random_commands_on_a_primary_its_replica_and_its_files(self):
-        cluster = self.routed(1, 1, appendonly="yes", **ON)
+        cluster = self.routed(1, 1, appendonly="yes", **CALM)
         primary, replica = cluster.servers
         client = self.raw(primary, protocol=3)
         for number in range(40):
@@ -52,7 +52,7 @@ class AgainstModel(RouterCase):
         expect_same(everything(cluster.current_primaries()), wanted)
 
     def test_a_big_document_changes_while_its_slot_moves(self):
-        servers = self.routed(2, 0, router_max_wait=15000, **ON).servers
+        servers = self.routed(2, 0, router_max_wait=15000, **CALM).servers
         client, model = self.raw(servers[1], protocol=3), Model("{b}small", SEED)
         client.call(*model.reset()[0])
         client.call("JSON.SET", KEYS[0], "$", BIG)
@@ -70,7 +70,7 @@ class AgainstModel(RouterCase):
 
 class OnSeveralPrimaries(RouterCase):
     def test_mset_is_whole_or_absent(self):
-        client = self.raw(self.routed(3, 0, **ON).servers[0])
+        client = self.raw(self.routed(3, 0, **CALM).servers[0])
         client.call("JSON.MSET", *(word for n, key in enumerate(KEYS) for word in (key, "$", f'{{"n":{n}}}')))
         client.call("SET", "{a}text", 1)
         for last, error in ((("{a}text", "$", 1), "WRONGTYPE"), (("{a}absent", "$.n", 1), "at the root"),
@@ -86,7 +86,7 @@ class OnSeveralPrimaries(RouterCase):
         self.assertIn("offset 2", str(client.ask("JSON.MGET", *KEYS, "$[")))
 
     def test_a_script_that_runs_again_changes_a_big_document_once(self):
-        client = self.raw(self.routed(3, 0, **ON).servers[0])
+        client = self.raw(self.routed(3, 0, **CALM).servers[0])
         client.call("JSON.SET", KEYS[0], "$", BIG)
         script = """local item = redis.call('JSON.ARRPOP', KEYS[1], 'items', 1) redis.call('JSON.SET', ARGV[1], '$', item)"""
         client.call("EVAL", script, 1, KEYS[0], KEYS[1])
@@ -103,20 +103,8 @@ class OnOneNode(RouterCase):
                                           input="\n".join(line for line, _ in example))
         self.assertEqual(printed.strip().split("\n"), [reply for _, reply in example])
 
-    def test_the_directive_hides_the_commands_and_keeps_the_documents(self):
-        node = self.server(cluster=False, enable_debug_command="yes", **ON)
-        node.call("JSON.SET", "doc", "$", BIG)
-        self.assertIn("name=ReJSON", node.info("modules")["module"])
-        node.call("CONFIG", "SET", "json-commands", "no")
-        self.assertEqual([node.call("COMMAND", "INFO", "json.set"), node.call("MODULE", "LIST")], [[None], []])
-        for request in (("JSON.GET", "doc"), ("EVAL", "return redis.call('JSON.DEL', 'doc')", 0)):
-            self.assertIn("json-commands yes", str(node.ask(*request)))
-        node.call("DEBUG", "RELOAD")
-        node.call("CONFIG", "SET", "json-commands", "yes")
-        self.assertTrue(node.call("JSON.GET", "doc") == BIG)
-
     def test_rights_tracking_and_events(self):
-        node = self.server(cluster=False, notify_keyspace_events="Kd", **ON)
+        node = self.server(cluster=False, notify_keyspace_events="Kd", **CALM)
         node.call("JSON.SET", "doc", "$", '{"n":1}')
         node.call("ACL", "SETUSER", "reader", "on", ">pw", "~doc", "+@json", "-@write", "+client")
         with node.connect(protocol=3) as reader, node.connect() as listener:
@@ -130,14 +118,14 @@ class OnOneNode(RouterCase):
             self.assertEqual([reader.read(), listener.read()[2]], [[b"invalidate", [b"doc"]], b"json.numincrby"])
 
     def test_documents_are_evicted(self):
-        node = self.server(cluster=False, io_threads=1, maxmemory="8mb", maxmemory_policy="allkeys-lru", **ON)
+        node = self.server(cluster=False, io_threads=1, maxmemory="8mb", maxmemory_policy="allkeys-lru", **CALM)
         for number in range(30):
             node.call("JSON.SET", f"doc{number}", "$", BIG)
         until(lambda: int(node.info("memory")["used_memory"]) < 9 << 20, 20, "the node is within maxmemory")
         self.assertIn(node.call("DBSIZE"), range(3, 15))
 
     def test_a_small_request_cannot_exceed_the_memory_limit(self):
-        node = self.server(cluster=False, io_threads=1, memory_limit="96mb", **ON)
+        node = self.server(cluster=False, io_threads=1, memory_limit="96mb", **CALM)
         document, long = text([[0]] * 2000), "x" * 100_000
         node.call("JSON.SET", "doc", "$", document)
         for request in (("JSON.SET", "doc", "$[*]", text(long)), ("JSON.ARRAPPEND", "doc", "$[*]", text(long)),
@@ -149,8 +137,8 @@ class OnOneNode(RouterCase):
 class Transfers(ArchiveCase):
     def setUp(self):
         super().setUp()
-        self.source, self.port = self.routed(1, **ON)
-        self.target, self.target_port = self.routed(3, cluster_node_timeout=15000)  # a transfer needs no directive
+        self.source, self.port = self.routed(1, **CALM)
+        self.target, self.target_port = self.routed(3, **CALM)
         write(self.port, ("JSON.MSET", KEYS[0], "$", BIG, KEYS[1], "$", '{"n":1.0}', KEYS[2], "$", 42),
               ("PEXPIREAT", KEYS[0], FAR))
 
@@ -159,8 +147,6 @@ class Transfers(ArchiveCase):
               ("JSON.NUMINCRBY", KEYS[1], "$.n", 1), ("COPY", KEYS[0], "{a}copy"))
 
     def expect_copy(self):
-        for server in self.target.servers:
-            server.call("CONFIG", "SET", "json-commands", "yes")
         expect_same(everything(self.target.servers), everything(self.source.servers))
 
     def test_the_archive_into_another_shape_and_selected_keys(self):

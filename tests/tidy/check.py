@@ -148,7 +148,7 @@ def sources_are_built(tree):
              for source in sources}
     for name in tree.cpp():
         by_pattern = re.fullmatch(rf"{rules.TYPES}/(registry|\w+/(commands/)?\w+)\.cc", name)
-        if name.endswith(".cc") and name not in built and not by_pattern:
+        if name.endswith(".cc") and name not in built and not by_pattern and not name.startswith(rules.BUILT_WITHOUT_LIST):
             bad.append(f"{name}:1: no CMakeLists.txt builds it")
     return bad
 

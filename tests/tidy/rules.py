@@ -18,7 +18,9 @@ ALLOWED = {
     "node/rdb": ["node/base", "node/slots", "node/store"],
     "node/scripting": ["node/base", "node/resp", "node/config"],
     "node/commands": ["node/base", "node/slots", "node/resp", "node/store", "node/cluster", "node/routing", "node/config",
-                      "node/acl", "node/metrics", "node/rdb", "node/scripting", "node/timelines", "node/hotkeys"],
+                      "node/acl", "node/metrics", "node/rdb", "node/scripting", "node/timelines", "node/hotkeys", "node/search"],
+    "node/search": ["node/base", "node/slots", "node/resp", "node/store"],
+    "node/indexer": ["node/base", "node/slots", "node/resp", "node/store", "node/search", "node/types"],
     "node/types": ["node/base", "node/slots", "node/resp", "node/store", "node/config", "node/rdb", "node/commands"],
     "node/net": ["node/base", "node/config", "node/resp"],
     "node/files": ["node/base"],
@@ -34,14 +36,14 @@ ALLOWED = {
                          "node/outcomes", "node/locks", "node/timelines"],
     # With node/files, since it keeps the record of its last order on disk.
     "node/migration": ["node/base", "node/net", "node/files", "node/config", "node/resp", "node/slots", "node/store",
-                       "node/rdb", "node/cluster", "node/commands", "node/types", "node/dataset"],
+                       "node/rdb", "node/cluster", "node/commands", "node/types", "node/dataset", "node/search"],
     "node/persistence": ["node/base", "node/dataset", "node/oplog", "node/files", "node/config", "node/resp", "node/slots",
                          "node/rdb", "node/commands", "node/metrics", "node/timelines"],
     "node/runtime": ["node/base", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing",
                      "node/config", "node/acl", "node/metrics", "node/rdb", "node/scripting", "node/commands",
                      "node/machine", "node/net", "node/files", "node/oplog", "node/dataset", "node/replication",
                      "node/migration", "node/persistence", "node/memory", "node/outcomes", "node/locks", "node/pubsub",
-                     "node/timelines", "node/hotkeys"],
+                     "node/timelines", "node/hotkeys", "node/search", "node/indexer"],
     "node/admin": ["node/base", "node/files", "node/slots", "node/cluster", "node/config", "node/metrics", "node/timelines"],
     "node/supervise": ["node/base"],
     "node/app": ["node"],
@@ -59,7 +61,7 @@ ALLOWED = {
     "operator/transfer/client": ["node/base", "node/slots", "node/resp", "node/net"],
     "operator/transfer/store": ["node/base"],
     "operator/transfer": ["node/base", "node/slots", "node/resp", "node/store", "node/rdb", "node/commands",
-                          "node/types", "node/net", "operator/transfer/client", "operator/transfer/store"],
+                          "node/types", "node/net", "node/search", "operator/transfer/client", "operator/transfer/store"],
     "operator/transfer/archive": ["node/base", "node/commands", "operator/transfer", "operator/transfer/client",
                                   "operator/transfer/store"],
     "operator/transfer/merge": ["node/base", "node/store", "node/rdb", "node/types", "operator/transfer",
@@ -83,7 +85,7 @@ WALLS = {
 # The layers of a folder, from the lowest. A layer includes no higher one, and not the class that owns them all.
 LAYERS = {
     "node/runtime/worker": ["core", "lookup", "connection", "notify", "execution", "tasks", "dispatch", "upkeep"],
-    "node/runtime/router": ["links", "forwarding", "fanout", "commit", "transactions", "pubsub"],
+    "node/runtime/router": ["links", "forwarding", "fanout", "commit", "transactions", "pubsub", "search"],
     "node/cluster": ["state", "quorum", "queries", "messages", "peers", "roles", "decisions", "health", "dispatch"],
 }
 ABOVE_ALL_LAYERS = {"node/runtime/worker": ["worker.h", "nested_turn.h"], "node/runtime/router": ["router.h"],
@@ -96,6 +98,8 @@ USERS_OF_WHOLE_CORE = ["node/cluster/core.h", "node/cluster/member.cc", "node/cl
 
 # Only this folder tells value types apart. CMake builds all sources of its subfolders.
 TYPES = "node/types"
+# CMake builds all sources of these folders. The benchmark compiles its baseline itself, for the CPU at hand.
+BUILT_WITHOUT_LIST = ("node/search/", "tests/unit/search/", "tests/bench/search_baseline.cc")
 # These folders handle requests. They ask a command's record, and only their parsers compare a few names.
 USERS_OF_COMMANDS = ["node/dataset", "node/migration", "node/persistence", "node/replication", "node/routing", "node/runtime",
                      "node/scripting", "node/net", "operator/transfer"]
@@ -105,7 +109,7 @@ MOST_NAME_COMPARISONS = 15
 # but node/base, whose log and random sources they may not include.
 PURE = ["node/outcomes", "node/locks", "node/pubsub", "node/timelines",
         "node/memory", "node/slots", "node/resp", "node/store", "node/bus", "node/cluster", "node/routing", "node/config",
-        "node/acl", "node/types", "node/search", "operator/model", "operator/plan"]
+        "node/acl", "node/types", "node/search", "node/indexer", "operator/model", "operator/plan"]
 # In node/types, the rule is for the values and their codecs only.
 NOT_VALUES = r"node/types/(\w+\.|\w+/type\.cc|\w+/commands/)"
 

@@ -3,6 +3,7 @@
 #include "node/commands/cluster/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
+#include "node/commands/search/handlers.h"
 #include "node/commands/text.h"
 
 namespace guccho::commands::records {
@@ -185,6 +186,17 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .summary = "Remove a node from the nodes table",
         .complexity = "O(1)",
         .arguments = "node-id/string",
+    },
+    {
+        .name = "getindexes",
+        .handler = handlers::cluster_getindexes,
+        .arity = 2,
+        .flags = kReadonly | kAdmin | kNoScript,
+        .where = Where::kHome,
+        .since = "7.2.0",
+        .group = "cluster",
+        .summary = "An internal command that reads a shard's index definitions",
+        .complexity = "O(N) for N indexes",
     },
     {
         .name = "getkeysinslot",
@@ -415,6 +427,18 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .complexity = "O(1)",
     },
     {
+        .name = "search",
+        .handler = handlers::cluster_search,
+        .arity = 3,
+        .flags = kReadonly | kAdmin | kNoScript | kNoMulti | kSkipSlowlog,
+        .where = Where::kHome,
+        .since = "7.2.0",
+        .group = "cluster",
+        .summary = "An internal command that searches one shard",
+        .complexity = "O(N) for N matches",
+        .arguments = "question/string",
+    },
+    {
         .name = "set-config-epoch",
         .handler = handlers::cluster_set_config_epoch,
         .arity = 3,
@@ -425,6 +449,18 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .summary = "Set the configuration epoch in a new node",
         .complexity = "O(1)",
         .arguments = "config-epoch/integer",
+    },
+    {
+        .name = "setindexes",
+        .handler = handlers::cluster_setindexes,
+        .arity = -3,
+        .flags = kWrite | kAdmin | kNoScript | kNoMulti,
+        .where = Where::kExclusive,
+        .since = "7.2.0",
+        .group = "cluster",
+        .summary = "An internal command that replaces a shard's index definitions",
+        .complexity = "O(N) for N indexes",
+        .arguments = "catalog/string mode/string?",
     },
     {
         .name = "setslot",

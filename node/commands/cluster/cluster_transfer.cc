@@ -11,6 +11,7 @@
 #include "node/commands/host.h"
 #include "node/commands/intake.h"
 #include "node/commands/numbers.h"
+#include "node/commands/search/handlers.h"
 #include "node/commands/text.h"
 #include "node/store/keyspace.h"
 
@@ -204,6 +205,7 @@ void handlers::cluster_intake(Context& c) {
 
 void handlers::cluster_intakemark(Context& c) {
   if (c.argc() == 5 && equals_ignore_case("checkpoints", c.arg(3))) return write_checkpoints(c);
+  if (c.argc() == 4 && equals_ignore_case("indexes", c.arg(2))) return import_indexes(c, c.arg(3));
   if (c.caller.in_exec) return c.reply.error("ERR Command not allowed inside a transaction");
   const std::optional<IntakeMark> expected = IntakeMark::parse(c.arg(2));
   const std::optional<IntakeMark> wanted = IntakeMark::parse(c.arg(3));

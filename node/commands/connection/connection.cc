@@ -100,7 +100,7 @@ void reply_hello(Context& c) {
   reply.bulk("role");
   reply.bulk(c.is_primary || c.session->router ? "master" : "replica");
   reply.bulk("modules");
-  reply_modules(reply, c.config);
+  reply_modules(reply);
   if (zone.empty()) return;
   reply.bulk("availability_zone");
   reply.bulk(zone);

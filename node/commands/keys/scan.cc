@@ -14,6 +14,7 @@
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/scan_options.h"
+#include "node/commands/search/handlers.h"
 #include "node/commands/text.h"
 #include "node/routing/routing.h"
 #include "node/store/keyspace.h"
@@ -206,6 +207,7 @@ void flush(Context& c, std::span<store::Keyspace* const> keyspaces) {
     }
   }
   c.mark_dirty();
+  if (c.spec.effect == ShardEffect::kClearsAll || c.caller.db == Database()) drop_indexes_after_flush(c);
   c.reply.ok();
 }
 

@@ -5,7 +5,6 @@
 #include "node/commands/categories.h"
 #include "node/commands/help.h"
 #include "node/commands/host.h"
-#include "node/commands/modules.h"
 #include "node/commands/numbers.h"
 #include "node/commands/permission.h"
 #include "node/commands/server/handlers.h"
@@ -72,7 +71,7 @@ void reply_category(Context& c, uint32_t bit) {
   size_t count = 0;
   for (size_t id = 0; id < command_id_count(); ++id) {
     const CommandSpec& spec = command_by_id(static_cast<uint16_t>(id));
-    if ((spec.categories & bit) == 0 || is_switched_off(spec, c.config)) continue;
+    if ((spec.categories & bit) == 0) continue;
     c.reply.bulk(spec.full_name);
     ++count;
   }
@@ -141,10 +140,8 @@ void acl_whoami(Context& c) {
 void acl_cat(Context& c) {
   if (c.argc() > 3) return subcommand_syntax_error(c);
   if (c.argc() == 2) {
-    c.reply.array(std::size(kCategoryNames) - (c.config.json_commands ? 0 : 1));
-    for (const std::string_view name : kCategoryNames) {
-      if (c.config.json_commands || name != "@json") c.reply.bulk(name.substr(1));
-    }
+    c.reply.array(std::size(kCategoryNames));
+    for (const std::string_view name : kCategoryNames) c.reply.bulk(name.substr(1));
     return;
   }
   const uint32_t bit = acl_catalog().category(c.arg(2));

@@ -267,29 +267,17 @@ bool keys_of_request(Context& c, std::vector<KeyPosition>& keys) {
   return false;
 }
 
-size_t count_shown(const Context& c) {
-  return static_cast<size_t>(
-      std::ranges::count_if(all_commands(), [&](const CommandSpec& spec) { return !is_switched_off(spec, c.config); }));
-}
-
-const CommandSpec* find_shown(const Context& c, std::string_view name) {
-  const CommandSpec* spec = find_by_full_name(name);
-  return spec != nullptr && is_switched_off(*spec, c.config) ? nullptr : spec;
-}
-
 }  // namespace
 
 namespace handlers {
 
 void command(Context& c) {
-  c.reply.array(count_shown(c));
-  for (const CommandSpec& spec : all_commands()) {
-    if (!is_switched_off(spec, c.config)) reply_info(c.reply, spec);
-  }
+  c.reply.array(all_commands().size());
+  for (const CommandSpec& spec : all_commands()) reply_info(c.reply, spec);
 }
 
 void command_count(Context& c) {
-  c.reply.integer(static_cast<int64_t>(count_shown(c)));
+  c.reply.integer(static_cast<int64_t>(all_commands().size()));
 }
 
 void command_info(Context& c) {
@@ -297,7 +285,7 @@ void command_info(Context& c) {
   RoomMeter room(c);
   c.reply.array(c.argc() - 2);
   for (const std::string_view name : c.args.subspan(2)) {
-    const CommandSpec* spec = find_shown(c, name);
+    const CommandSpec* spec = find_by_full_name(name);
     const size_t before = c.reply.buffer().size();
     spec != nullptr ? reply_info(c.reply, *spec) : c.reply.null();
     if (!room.add(c.reply.buffer().size() - before)) return;
@@ -306,17 +294,15 @@ void command_info(Context& c) {
 
 void command_docs(Context& c) {
   if (c.argc() == 2) {
-    c.reply.map(count_shown(c));
-    for (const CommandSpec& spec : all_commands()) {
-      if (!is_switched_off(spec, c.config)) reply_docs(c.reply, spec);
-    }
+    c.reply.map(all_commands().size());
+    for (const CommandSpec& spec : all_commands()) reply_docs(c.reply, spec);
     return;
   }
   RoomMeter room(c);
   const size_t mark = c.reply.begin_deferred();
   size_t found = 0;
   for (const std::string_view name : c.args.subspan(2)) {
-    const CommandSpec* spec = find_shown(c, name);
+    const CommandSpec* spec = find_by_full_name(name);
     if (spec == nullptr) continue;
     const size_t before = c.reply.buffer().size();
     reply_docs(c.reply, *spec);
@@ -336,12 +322,12 @@ void command_list(Context& c) {
     categories = acl_catalog().category(c.arg(4));
   } else if (c.argc() == 5) {
     if (!equals_ignore_case("module", c.arg(3))) return c.syntax_error();
-    categories = c.arg(4) == kJsonModuleName ? uint32_t{kCatJson} : 0;
+    categories = c.arg(4) == kJsonModule.name ? uint32_t{kCatJson} : 0;
+    if (c.arg(4) == kSearchModule.name) categories = kCatSearch;
   }
   const size_t mark = c.reply.begin_deferred();
   const size_t count = reply_matching(c.reply, all_commands(), [&](const CommandSpec& spec) {
-    return (spec.categories & categories) != 0 && !is_switched_off(spec, c.config) &&
-           glob_match(pattern, spec.full_name, true);
+    return (spec.categories & categories) != 0 && glob_match(pattern, spec.full_name, true);
   });
   c.reply.end_array(mark, count);
 }

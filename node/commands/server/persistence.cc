@@ -56,7 +56,7 @@ void module_help(Context& c) {
 }
 
 void module_list(Context& c) {
-  reply_modules(c.reply, c.config);
+  reply_modules(c.reply);
 }
 
 void module_load(Context& c) {

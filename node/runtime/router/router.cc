@@ -9,6 +9,7 @@
 #include "node/commands/text.h"
 #include "node/routing/cross_slot.h"
 #include "node/runtime/router/forwarding/client.h"
+#include "node/runtime/router/search/procedures.h"
 #include "node/runtime/router/transactions/procedures.h"
 #include "node/runtime/worker/connection/rights.h"
 #include "node/runtime/worker/execution/trial.h"
@@ -71,6 +72,7 @@ Procedure Router::procedure_of(const CommandSpec& spec, std::span<const std::str
     if (reach == Reach::kSlot && !is_script_without_keys(spec, args)) return nullptr;
     return with_state(procedures::whole, coordinator_);
   }
+  if (spec.search != commands::SearchAction::kNone) return with_state(procedures::search_command, catalog_);
   if (Procedure own = procedures::of_fanout(spec.fanout)) return own;
   if (spec.scope == Scope::kAllShards) return procedures::write_to_all;
   if (spec.rule == ScopeRule::kOrder) return procedures::order;
@@ -293,7 +295,7 @@ void Router::take(Connection& c, const CommandSpec& spec, std::span<const std::s
 void Router::forward(Connection& c, uint64_t sequence, const CommandSpec& spec, std::span<const std::string_view> args,
                      const Target& target, bool reads_count) {
   Lanes::Extras extras{.replica = std::exchange(chosen_replica_, nullptr)};
-  if (c.tracking) tracking_.remember(c, spec, args, reads_count, extras.client);
+  if (c.tracking && c.router) tracking_.remember(c, spec, args, reads_count, extras.client);
   const Slot slot = target.slot.value_or(worker_.routes().home_slot.value_or(Slot()));
   if (const Procedure procedure = procedure_for(spec, args, target)) {
     start(procedure, c, sequence, spec, args, slot).routed_for = extras.client;
@@ -434,6 +436,7 @@ void Router::step() {
            jobs_.of_client(entry.first) == nullptr;
   });
   if (worker_.index() == 0 && worker_.config().router_port != 0) script_copier_.step(view);
+  if (worker_.index() == 0) catalog_.watch_shards(worker_, jobs_);
 }
 
 // Some of them keep the address of a node that is gone until they hear of another one. A node may end before any view

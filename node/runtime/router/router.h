@@ -15,6 +15,7 @@
 #include "node/runtime/router/forwarding/lanes.h"
 #include "node/runtime/router/pubsub/procedures.h"
 #include "node/runtime/router/pubsub/remote_redirects.h"
+#include "node/runtime/router/search/cluster_catalog.h"
 #include "node/runtime/router/transactions/coordinator.h"
 #include "node/runtime/worker/connection/forwarder.h"
 #include "node/runtime/worker/worker.h"
@@ -97,6 +98,8 @@ class Router final : public Forwarder {
   RemoteTracking tracking_{worker_, {worker_.script_inspector(), worker_.locator(), worker_.connections(), worker_.tracker()}};
   Relay relay_{worker_, upstreams_, {worker_.connections(), worker_.pubsub(), tracking_}, [this] { jobs_.wake_sleepers(); }};
   RemoteRedirects redirects_{jobs_};
+  // search/
+  ClusterCatalog catalog_;
   // The jobs use all other parts, so they end first.
   Jobs jobs_;
 

@@ -33,6 +33,7 @@
 #include "node/runtime/worker/channels.h"
 #include "node/runtime/worker/core/pubsub.h"
 #include "node/runtime/worker/host.h"
+#include "node/runtime/worker/node_search.h"
 #include "node/runtime/worker/workers.h"
 #include "node/scripting/catalog.h"
 #include "node/scripting/running.h"
@@ -99,6 +100,7 @@ class NodeState {
   SlotHold slot_hold;
   SharedLocks locks;
   commands::Intake intake;
+  NodeSearch search{*this};
   Fence fence;
   BusOutbox bus_outbox;
   ShutdownState shutdown;

@@ -169,7 +169,7 @@ Millis Worker::sleep_time(bool parked) {
       databases_.sum(&store::Keyspace::pending_frees) > 0 || (wants_section && !node_.busy_scripts.any())) {
     return Millis(0);
   }
-  Millis timeout = millis_until(next_periodic_, now);
+  Millis timeout = std::min(millis_until(next_periodic_, now), searches_.longest_sleep());
   if (!connections_.scheduled().empty()) timeout = std::min(timeout, kFlushDelay);
   if (expiry_.has_more() || snapshot_step_ || node_checks_.is_aof_congested() || eviction_.has_waiters() ||
       wants_section || memory_gate_.has_waiters() || held_.is_due() || node_checks_.has_waiting_publishers() ||
@@ -195,7 +195,8 @@ void Worker::turn(Millis longest_sleep) {
   uint64_t start = 0;
   bool woken = false;
   const Millis timeout = mailbox_.begin_sleep(std::min(longest_sleep, sleep_time(parks)));
-  const bool lends = count_ > 1 && timeout != Millis(0);
+  // A borrower's writes would wait for this worker's next turn to be indexed.
+  const bool lends = count_ > 1 && timeout != Millis(0) && !searches_.is_active();
   if (lends) sleep_lock_.set_asleep(true);
   // The handlers of sockets run inside wait_then().
   const int events = poller_.wait_then(timeout, [&] {
@@ -241,6 +242,7 @@ void Worker::turn(Millis longest_sleep) {
   tasks_.deliver_own_replies();
   if (!tracking_.changed.empty()) tracker_.send_broadcasts();
   commit_turn();
+  if (searches_.is_active()) searches_.turn();
   if (snapshot_step_) step_snapshot(start, events == 0 && !woken);
   for (const auto& keyspace : databases_.all()) {
     if (keyspace->has_filled_parts()) node_.huge_pages.add(keyspace->take_filled_parts());
@@ -335,6 +337,7 @@ void Worker::periodic() {
   clients_.look_after(once_a_second);
   stats_.watched_keys.set(watches_.size());
   count_data(*this);
+  searches_.count();
   key_lists_.step();
   scripts_.count_memory();
 }

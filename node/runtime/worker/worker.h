@@ -61,6 +61,7 @@
 #include "node/runtime/worker/upkeep/expiry.h"
 #include "node/runtime/worker/upkeep/key_lists.h"
 #include "node/runtime/worker/upkeep/memory_upkeep.h"
+#include "node/runtime/worker/upkeep/searches.h"
 #include "node/store/keyspace.h"
 
 namespace guccho::runtime {
@@ -107,6 +108,7 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   // This is a turn within the turn of a script, here or on another worker: posted work must leave the data alone.
   bool serves_busy() const override { return WorkerState::serves_busy(); }
   bool has_client(uint64_t id) override { return find_connection(id) != nullptr; }
+  bool is_searched(Slot slot) const override { return searches_.reads(slot); }
   void close_client(uint64_t id) override;
   void set_snapshot(std::function<dataset::SnapshotStep()> step) override { snapshot_step_ = std::move(step); }
   void watch_key(Database db, std::string_view key, const commands::WatchFlag& changed) override {
@@ -142,6 +144,7 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   HeldCommands& held() { return held_; }
   Clients& clients() { return clients_; }
   Defragmenter& defragmenter() { return defragmenter_; }
+  Searches& searches() { return searches_; }
   MemoryUpkeep& memory_upkeep() { return memory_upkeep_; }
 
  private:
@@ -214,6 +217,7 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   Expiry expiry_{*this, {executor_}};
   Defragmenter defragmenter_{*this};
   KeyLists key_lists_{*this};
+  Searches searches_{*this, {connections_}};
   MemoryUpkeep memory_upkeep_{*this, {connections_, memory_gate_, eviction_, held_, defragmenter_}};
   std::unique_ptr<Forwarder> router_;
 

@@ -116,7 +116,10 @@ uint64_t Workers::data_memory() const {
     return used - std::min(used, k.bytes_kept_for_snapshot());
   };
   uint64_t sum = size() * Worker::kBaseMemory;
-  for (const auto& w : workers_) sum += w->databases().sum(data);
+  for (const auto& w : workers_) {
+    const size_t used = w->databases().sum(data);
+    sum += used - std::min(used, w->searches().retired_bytes());
+  }
   return sum;
 }
 
@@ -129,8 +132,15 @@ uint64_t Workers::keys_in_slot(Slot slot, Database db) const {
   return keyspace != nullptr ? keyspace->slot_keys(slot) : 0;
 }
 
+// The slots of a worker share its indexes' memory in proportion to their keys' bytes.
 uint64_t Workers::bytes_in_slot(Slot slot) const {
-  return workers_[owner_of(slot)]->databases().sum([slot](const store::Keyspace& k) { return k.slot_bytes(slot); });
+  Worker& owner = at(owner_of(slot));
+  const uint64_t bytes = owner.databases().sum([slot](const store::Keyspace& k) { return k.slot_bytes(slot); });
+  const uint64_t of_indexes = owner.stats().search_bytes.value();
+  const uint64_t used = owner.stats().store_bytes.value();
+  if (of_indexes == 0 || used <= of_indexes) return bytes;
+  const double share = std::min(1.0, static_cast<double>(bytes) / static_cast<double>(used - of_indexes));
+  return bytes + static_cast<uint64_t>(share * static_cast<double>(of_indexes));
 }
 
 bool Workers::uses_other_databases() const {

@@ -48,7 +48,7 @@ class Workers final : public commands::DataHost {
   uint64_t keys_in_slot(Slot slot, Database db) const override;
   uint64_t keys_in_slot(Slot slot) const override;
   uint64_t used_memory() const;
-  // The same without values that only a snapshot keeps: no eviction could free them.
+  // The same without values that only a snapshot keeps and retired parts of indexes: no eviction could free them.
   uint64_t data_memory() const;
   // The slots that hold keys now.
   SlotSet non_empty_slots() const;

@@ -1,5 +1,6 @@
 // COUNT_DISTINCT, TOLIST, FIRST_VALUE and RANDOM_SAMPLE. Each ranks the values in its own way, keeps one value for each
 // rank, and drops the highest ranks beyond its capacity.
+#define XXH_INLINE_ALL
 #include <xxhash.h>
 
 #include <map>

@@ -90,6 +90,12 @@ size_t Index::backlog() const {
   return sum;
 }
 
+size_t Index::retired_bytes() const {
+  size_t sum = 0;
+  for (const auto& field : contents_->vectors) sum += field ? field->retired_bytes() : 0;
+  return sum;
+}
+
 // The longest backlog goes first, so that constant writes to one field do not starve another.
 void Index::work(size_t budget) {
   const auto backlog_of = [](const auto& field) { return field ? field->backlog() : 0; };

@@ -36,6 +36,8 @@ class Index {
 
   // The changes that the graphs of vector fields have yet to take in.
   size_t backlog() const;
+  // About how much memory work() will free.
+  size_t retired_bytes() const;
   void work(size_t budget);
 
   // Returns true while more is left to free. After the first call, the index can only be freed or destroyed.

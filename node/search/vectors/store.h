@@ -35,6 +35,7 @@ class Store {
     return blocks_[handle.id] != nullptr && vertex(handle.id).serial == handle.serial;
   }
 
+  size_t usual_vertex_bytes() const { return block_bytes(1); }
   size_t documents() const { return document_count_; }
   VertexId first_vertex(DocumentId id) const { return documents_.value_or_default(id).first_vertex; }
   // The document must have a vector.

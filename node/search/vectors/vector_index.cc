@@ -49,6 +49,10 @@ size_t VectorIndex::backlog() const {
   return graph_->pending().size() + graph_->retired() + (builder_ && builder_->is_unlinking() ? 1 : 0);
 }
 
+size_t VectorIndex::retired_bytes() const {
+  return graph_->retired() * store_->usual_vertex_bytes();
+}
+
 void VectorIndex::work(size_t& budget) {
   if (backlog() == 0) return;
   if (!builder_) builder_ = std::make_unique<vectors::Builder>(*graph_);

@@ -62,6 +62,8 @@ class VectorIndex {
 
   // The number of vectors that work() has yet to link or unlink.
   size_t backlog() const;
+  // About how much memory work() will free.
+  size_t retired_bytes() const;
   void work(size_t& budget);
 
   PreparedVector prepare(std::string_view raw_vector) const;

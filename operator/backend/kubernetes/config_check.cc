@@ -18,7 +18,7 @@ namespace guccho::ops::kubernetes {
 namespace {
 
 // Directives that nodes of an earlier release refuse, each with the release that added it.
-constexpr std::array<std::pair<const char*, const char*>, 17> kLaterDirectives = {
+constexpr std::array<std::pair<const char*, const char*>, 18> kLaterDirectives = {
     {{"await-data", "0.2.0"},
      {"router-retry-writes", "0.2.0"},
      {"router-span-primaries", "0.2.0"},
@@ -28,7 +28,8 @@ constexpr std::array<std::pair<const char*, const char*>, 17> kLaterDirectives =
      {"cluster-voters", "0.3.0"},
      {"pipeline-order", "0.3.0"},
      {"router-atomic-commands", "0.4.0"},
-     {"json-commands", "0.4.0"},
+     {"search-timeout", "0.4.0"},
+     {"search-default-dialect", "0.4.0"},
      {"metrics-key-names", "0.4.0"},
      {"sentinel-names", "0.4.0"},
      {"sentinel-host", "0.4.0"},

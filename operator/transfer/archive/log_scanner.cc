@@ -7,6 +7,7 @@
 #include <array>
 #include <ranges>
 
+#include "node/commands/log_notes.h"
 #include "operator/transfer/client/connection.h"
 
 namespace guccho::transfer {
@@ -50,8 +51,11 @@ bool LogScanner::take_header_byte(char byte) {
 }
 
 void LogScanner::end_word() {
-  if (std::exchange(at_.word, Word::kOther) == Word::kName) {
+  const Word word = std::exchange(at_.word, Word::kOther);
+  if (word == Word::kName) {
     note_command();
+  } else if (word == Word::kNote) {
+    if (word_.starts_with(commands::kCatalogPing)) last_write_ = offset_;
   } else {
     database_ = static_cast<uint64_t>(number_in(word_));
   }
@@ -67,6 +71,7 @@ void LogScanner::note_command() {
     last_spec_ = commands::resolve(std::array{std::string_view(word_).substr(0, word_.size() - 2)});
   }
   const Role role = role_of(last_spec_);
+  if (role == Role::kPing) at_.word = Word::kNote;
   if (role == Role::kPing || role == Role::kReplconf || role == Role::kMulti || role == Role::kExec) return;
   last_write_ = offset_;
   const ShardEffect effect = last_spec_ != nullptr ? last_spec_->effect : ShardEffect::kNone;

@@ -38,7 +38,7 @@ class LogScanner {
   std::vector<LoggedDeletions> take_deletions_before(int64_t offset);
 
  private:
-  enum class Word : uint8_t { kOther, kName, kDatabase };
+  enum class Word : uint8_t { kOther, kName, kDatabase, kNote };
 
   bool take_header_byte(char byte);
   void end_word();

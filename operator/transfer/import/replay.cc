@@ -7,6 +7,7 @@
 
 #include "node/commands/dialects.h"
 #include "node/commands/element_move.h"
+#include "node/commands/log_notes.h"
 #include "node/commands/text.h"
 #include "node/resp/reply_reader.h"
 #include "operator/transfer/import/batch.h"
@@ -94,6 +95,8 @@ Result<Replay::Outcome> Replay::apply_without_keys(const commands::CommandSpec& 
                                                    const SlotSet& slots) {
   if (spec.role == Role::kSelect) {
     db_ = Database(static_cast<uint16_t>(number_in(command[1])));
+  } else if (const std::optional<std::string_view> catalog = commands::logged_catalog(command)) {
+    direct_feed().add_indexes(*catalog);
   } else if (spec.role == Role::kPing) {
     const bool is_mark = command.size() == 2 && command[1].starts_with(kIntakePing);
     if (is_mark && IntakeMark::read(command[1].substr(kIntakePing.size())).is_partial())

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "node/resp/reply_reader.h"
+#include "operator/transfer/keys/dump.h"
 
 namespace guccho::transfer {
 
@@ -22,6 +23,9 @@ Status check_apart(const std::string& node, const std::string& history, const Cl
 }
 
 Result<SkippedModules> check_search_indexes(Connection& server, bool skips) {
+  const Result<std::optional<int64_t>> own = count_guccho_indexes(server);
+  if (!own) return error_of(own);
+  if (own->has_value()) return SkippedModules();  // the scan copies them
   const Result<std::string_view> listed = server.call({"FT._LIST"});
   if (!listed && is_reply(listed.error(), "ERR unknown")) return SkippedModules();
   if (!listed && !is_reply(listed.error(), "NOPERM") && !is_reply(listed.error(), "ERR")) return error_of(listed);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "node/base/clock.h"
+#include "node/commands/log_notes.h"
 #include "node/commands/text.h"
 
 namespace guccho::transfer {
@@ -72,7 +73,7 @@ Result<Replay::Outcome> StreamCursor::apply(const commands::CommandSpec* spec, A
   at_.db = replay_.database();
   if (spec != nullptr && spec->is_about_transaction()) {
     in_source_transaction_ = spec->role == commands::Role::kMulti;
-  } else if (may_change_data(spec)) {
+  } else if (may_change_data(spec) || commands::logged_catalog(command)) {
     at_.last_write = offset();
   }
   const int64_t queued = offset() - committed_;

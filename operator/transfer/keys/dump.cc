@@ -6,6 +6,7 @@
 #include <map>
 
 #include "node/base/clock.h"
+#include "node/commands/log_notes.h"
 #include "node/rdb/functions.h"
 #include "node/rdb/writer.h"
 #include "node/resp/reply_reader.h"
@@ -140,6 +141,19 @@ Status read_libraries(Connection& server, KeySink& sink, ScanRecorder* recorder)
   return status;
 }
 
+Status read_indexes(Connection& server, KeySink& sink, ScanRecorder* recorder) {
+  const Result<std::optional<int64_t>> count = count_guccho_indexes(server);
+  if (!count) return std::unexpected(count.error());
+  if (count->value_or(0) == 0) return {};
+  const Result<std::string_view> reply = server.call({"CLUSTER", "GETINDEXES"});
+  if (!reply) return fail(reply.error().text + ". Index definitions are read with the right +cluster|getindexes");
+  std::string field(1, static_cast<char>(rdb::Opcode::kAux));
+  rdb::append_string(field, commands::kCatalogField, false);
+  rdb::append_string(field, resp::text_of(*reply), false);
+  const Status recorded = record_to(recorder, field);
+  return recorded ? sink.aux(commands::kCatalogField, resp::text_of(*reply)) : recorded;
+}
+
 }  // namespace
 
 std::string ScanRecorder::header() const {
@@ -160,6 +174,13 @@ Status ScanRecorder::flush() {
   return buffer_.empty() ? Status() : take_(std::exchange(buffer_, {}));
 }
 
+Result<std::optional<int64_t>> count_guccho_indexes(Connection& server) {
+  const Result<std::string_view> info = server.call({"INFO", "guccho"});
+  if (!info && server.is_broken()) return std::unexpected(info.error());
+  const std::string_view count = info_field(info.value_or(""), "search_indexes");
+  return count.empty() ? std::nullopt : std::optional<int64_t>(number_in(count));
+}
+
 Status dump_key(Connection& server, std::string_view key, std::string_view name, KeySink& sink) {
   const Status asked = ask_for_key(server, key);
   return asked ? read_key(server, name, sink, nullptr) : asked;
@@ -168,6 +189,7 @@ Status dump_key(Connection& server, std::string_view key, std::string_view name,
 Status scan_keys(Connection& server, KeySink& sink, const std::function<void(size_t)>& advanced,
                  ScanRecorder* recorder) {
   if (Status read = sink.has_filter() ? Status() : read_libraries(server, sink, recorder); !read) return read;
+  if (Status read = sink.has_filter() ? Status() : read_indexes(server, sink, recorder); !read) return read;
   const auto databases = keys_by_database(server);
   if (!databases) return std::unexpected(databases.error());
   for (const auto& [database, keys] : *databases) {

@@ -29,8 +29,11 @@ class ScanRecorder {
   bool is_valkey_ = false;
 };
 
-// All keys of one server by SCAN, and its function libraries. A key may come twice. `advanced` gets each batch's size.
-// A sink with a filter gets no library.
+// Returns nullopt for another server, and for a release without search.
+Result<std::optional<int64_t>> count_guccho_indexes(Connection& server);
+
+// All keys of one server by SCAN, its function libraries and its index definitions. A key may come twice. `advanced`
+// gets each batch's size. A sink with a filter gets no library.
 Status scan_keys(Connection& server, KeySink& sink, const std::function<void(size_t)>& advanced,
                  ScanRecorder* recorder = nullptr);
 

@@ -5,8 +5,10 @@
 
 #include "node/base/intake_mark.h"
 #include "node/base/words.h"
+#include "node/commands/log_notes.h"
 #include "node/types/string/codec.h"
 #include "operator/transfer/client/connection.h"
+#include "operator/transfer/keys/indexes.h"
 
 namespace guccho::transfer {
 
@@ -38,6 +40,7 @@ Status KeySink::select(uint64_t database) {
 
 Status KeySink::aux(std::string_view name, std::string_view value) {
   if (name == "repl-stream-db") stream_database_ = Database(static_cast<uint16_t>(number_in(value)));
+  if (name == commands::kCatalogField) return take_indexes(value);
   if (name == "aof-base") is_base_of_aof_ = value == "1";
   is_partial_ = name == kIntakeField && IntakeMark::read(value).is_partial();
   if (!is_partial_) return {};
@@ -57,6 +60,13 @@ Status KeySink::module_data(const rdb::ModuleData& data) {
 
 Census::Census(const SlotSet& slots, const std::optional<store::PackedLimits>& packing)
     : KeySink(slots), packing_(packing), by_slot_(1) {}
+
+Status Census::take_indexes(std::string_view catalog) {
+  const Result<bool> any = has_indexes(catalog);
+  if (!any) return std::unexpected(any.error());
+  has_json_ |= *any;
+  return {};
+}
 
 Status Census::take(Slot slot, rdb::Record&& record) {
   const bool begins_key = record.first;

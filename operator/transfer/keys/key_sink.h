@@ -43,6 +43,7 @@ class KeySink : public rdb::RecordSink {
   Database stream_database() const { return stream_database_; }
 
  protected:
+  virtual Status take_indexes(std::string_view /*catalog*/) { return {}; }
   virtual Status take(Slot slot, rdb::Record&& record) = 0;
   virtual Status take_string(Slot slot, std::string_view key, std::string_view value, std::optional<UnixMillis> expiry);
   Database database() const { return database_; }
@@ -71,7 +72,7 @@ struct Need {
   uint64_t largest_key = 0;
   uint64_t longest_argument = 0;
   uint64_t databases = 0;
-  bool json = false;
+  bool json = false;  // documents or indexes
 };
 
 // Keeps no key, only the needs of all.
@@ -85,6 +86,7 @@ class Census : public KeySink {
   uint64_t keys_in(Slot slot) const { return by_slot_[place_of_[slot.value]].keys; }
 
  protected:
+  Status take_indexes(std::string_view catalog) override;
   Status take(Slot slot, rdb::Record&& record) override;
   Status take_string(Slot slot, std::string_view key, std::string_view value,
                      std::optional<UnixMillis> expiry) override;

@@ -7,9 +7,11 @@
 #include <algorithm>
 
 #include "node/commands/dialects.h"
+#include "node/commands/log_notes.h"
 #include "node/commands/room.h"
 #include "node/persistence/aof_reader.h"
 #include "operator/transfer/import/replay.h"
+#include "operator/transfer/keys/indexes.h"
 
 namespace guccho::transfer {
 namespace {
@@ -70,6 +72,7 @@ Status AofCommands::check(Arguments command) {
   }
   ++count_;
   has_json_ |= commands::needed_feature(command) == commands::Feature::kJson;
+  if (const auto catalog = commands::logged_catalog(command)) has_json_ |= has_indexes(*catalog).value_or(true);
   const commands::CommandSpec* spec = commands::resolve(command);
   // Replay judges these, in the rehearsal.
   if (spec == nullptr || !commands::arity_fits(*spec, command.size())) return {};

@@ -4,7 +4,9 @@
 #include <fmt/format.h>
 
 #include "node/commands/dialects.h"
+#include "node/commands/log_notes.h"
 #include "node/commands/room.h"
+#include "operator/transfer/keys/indexes.h"
 
 namespace guccho::transfer {
 namespace {
@@ -36,6 +38,7 @@ Status LogSurvey::add(Arguments command) {
   if (spec->effect == commands::ShardEffect::kSwapsDatabases && !can_swap_) needs_other_keys_ = links_all_ = true;
   const bool has_keys = !spec->has(commands::kPubsub) && !spec->keys.empty() &&
                         commands::find_keys(*spec, command, keys_) && !keys_.empty();
+  if (const auto catalog = commands::logged_catalog(command)) need_.json |= has_indexes(*catalog).value_or(true);
   if (!has_keys && spec->effect == commands::ShardEffect::kNone) return {};
   ++commands_;
   need_.json |= commands::needed_feature(command) == commands::Feature::kJson;

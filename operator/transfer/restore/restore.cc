@@ -141,6 +141,7 @@ class Restorer {
   Status erase(Feed& feed) const {
     feed.clear(all_slots());
     if (order_.replaces) feed.add_to_all(Words{"FUNCTION", "FLUSH"});
+    if (order_.replaces) feed.add_indexes("");
     return feed.settle();
   }
 

@@ -9,6 +9,7 @@
 #include "node/resp/parser.h"
 #include "node/resp/reply_reader.h"
 #include "node/resp/writer.h"
+#include "operator/transfer/keys/indexes.h"
 #include "operator/transfer/keys/key_sink.h"
 
 namespace guccho::transfer {
@@ -117,6 +118,12 @@ void Feed::add_to_all(Arguments request, std::string_view tolerated) {
                               ". It stays missing if the source's shards have that function in different libraries");
     }
   }
+}
+
+// Release 0.3.0 answers with a syntax error, which matters only if there are indexes.
+void Feed::add_indexes(std::string_view catalog) {
+  add_to_all(Words{"CLUSTER", "INTAKEMARK", "INDEXES", catalog},
+             has_indexes(catalog).value_or(true) ? "" : "ERR syntax error");
 }
 
 void Feed::send_if_full(Lane& lane) {

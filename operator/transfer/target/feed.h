@@ -38,6 +38,8 @@ class Feed {
   void add(Slot slot, Database db, Words request) { add(slot, db, Arguments(request.begin(), request.size())); }
   // `tolerated`: an error reply with this text counts as done.
   void add_to_all(Arguments request, std::string_view tolerated = {});
+  // Each primary keeps the newest of these catalogs. An empty one drops all index definitions.
+  void add_indexes(std::string_view catalog);
   // Deletes the keys of these slots, in one database or in all.
   void clear(const SlotSet& slots, std::optional<Database> db = std::nullopt);
   uint64_t count_keys(const SlotSet& slots);

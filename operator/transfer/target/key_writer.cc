@@ -8,6 +8,11 @@ Status KeyWriter::function(std::string_view code) {
   return feed_.status();
 }
 
+Status KeyWriter::take_indexes(std::string_view catalog) {
+  feed_.add_indexes(catalog);
+  return feed_.status();
+}
+
 // Our own snapshots have the keys of a slot in a row.
 void KeyWriter::go_to(Slot slot) {
   if (slot != slot_ || database() != db_) flush();

@@ -18,6 +18,7 @@ class KeyWriter final : public KeySink, private types::RequestSink, private type
   void flush() { rebuilder_.flush(); }
 
  private:
+  Status take_indexes(std::string_view catalog) override;
   Status take(Slot slot, rdb::Record&& record) override;
   Status take_string(Slot slot, std::string_view key, std::string_view value,
                      std::optional<UnixMillis> expiry) override;

@@ -145,7 +145,7 @@ Need need_of(const Room& room, const std::vector<const Census*>& counts) {
 
 Status check_room(const Room& room, const Need& need) {
   if (need.json && room.lacks_json)
-    return fail(fmt::format("JsonUnknown: there are JSON documents, and {} is older than 0.4.0", room.name));
+    return fail(fmt::format("JsonUnknown: there are JSON documents or indexes, and {} is older than 0.4.0", room.name));
   if (need.databases > room.databases) {
     return fail(fmt::format("there are keys in database {}, and {} has only {} databases", need.databases - 1,
                             room.name, room.databases));

@@ -15,6 +15,7 @@
 #include "node/commands/host.h"
 #include "node/commands/intake.h"
 #include "node/commands/scripts/scripting.h"
+#include "node/commands/search/host.h"
 #include "node/hotkeys/hot_keys.h"
 #include "node/scripting/catalog.h"
 #include "node/scripting/evaluator.h"
@@ -66,11 +67,29 @@ struct Recorder : EffectSink {
   void count_expired_fields(size_t fields) override { expired_fields += static_cast<int>(fields); }
 };
 
+struct FakeSearch : SearchHost {
+  search::CatalogPtr current = search::Catalog::empty();
+  search::CatalogPtr catalog() const override { return current; }
+  void set_catalog(search::CatalogPtr next) override { current = std::move(next); }
+  void answer(search::ParsedQuestion&&, search::CatalogStamp, Deferred) override {}
+};
+
 // Two keyspaces, as of a node with two workers: slots are even or odd.
-struct FakeHost : ClusterHost, ConfigHost, DiagnosticsHost, DataHost, ClientsHost, MessagesHost, ReplicationHost, FilesHost, ShutdownHost, UsersHost, SystemHost {
+struct FakeHost : ClusterHost,
+                  ConfigHost,
+                  DiagnosticsHost,
+                  DataHost,
+                  ClientsHost,
+                  MessagesHost,
+                  ReplicationHost,
+                  FilesHost,
+                  ShutdownHost,
+                  UsersHost,
+                  SystemHost {
   FakeHost();
   Host parts();
   Intake intake;
+  FakeSearch indexes;
   store::Keyspace even{0, 2};
   store::Keyspace odd{1, 2};
   std::vector<store::Keyspace*> all = {&even, &odd};

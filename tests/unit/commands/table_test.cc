@@ -179,7 +179,6 @@ TEST(Command, Info) {
       {"COMMAND FOO", "-ERR unknown subcommand 'FOO'. Try COMMAND HELP.|"},
   };
   run_steps(node, steps);
-  node.config.json_commands = true;
   EXPECT_EQ(node.run("COMMAND COUNT"), ":" + std::to_string(all_commands().size()) + "|");
   EXPECT_TRUE(node.run("COMMAND").starts_with("*" + std::to_string(all_commands().size()) + "|*10|"));
   const std::string docs = node.run("COMMAND DOCS set");

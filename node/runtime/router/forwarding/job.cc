@@ -19,7 +19,7 @@ constexpr std::string_view kUnblockedReply = "-UNBLOCKED client unblocked via CL
 constexpr std::string_view kClientClosed = "-ERR the client closed its connection\r\n";
 
 bool is_told_of_own_writes(const Connection& c) {
-  return c.tracking && !c.tracking->no_loop;
+  return c.router && c.tracking && !c.tracking->no_loop;
 }
 
 }  // namespace
@@ -189,7 +189,7 @@ Millis Job::time_left() const {
 }
 
 bool Job::is_overdue() const {
-  return upstreams.now() >= deadline_;
+  return upstreams.now() >= std::min(deadline_, patient_until_);
 }
 
 void Job::renew_deadline() {

@@ -134,6 +134,8 @@ class Job {
   bool is_overdue() const;
   Millis time_left() const;
   void renew_deadline();
+  // at_owners() gives up on reads at this time, even if their node is not suspected. Instant::max() lifts the limit.
+  void limit_reads(Instant until) { patient_until_ = until; }
 
   // ---- the end. The client's next commands run inside these ----
   void answer(std::string_view reply);

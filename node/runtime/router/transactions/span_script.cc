@@ -153,7 +153,7 @@ Steps ScriptDriver::serve(const ScriptFiber::Command& asked, std::string& reply)
   using commands::Scope;
   const commands::CommandSpec* spec = commands::resolve(asked.args);
   const bool read_only = found_.call.read_only || found_.has(scripting::kNoWrites);
-  std::string error = why_script_may_not(node_, span_.job.worker.config(), span_.caller, spec, asked.args, read_only);
+  std::string error = why_script_may_not(node_, span_.caller, spec, asked.args, read_only);
   if (error.empty() && spec->scope == Scope::kRefused) error = commands::kNoClusterSupport;
   if (error.empty() && !span_.is_tentative() && commands::has_patterns_beyond_slot(*spec, asked.args))
     error = routing::kNeedsOnePrimary;

@@ -8,7 +8,6 @@
 
 #include "node/base/log.h"
 #include "node/commands/connection/sentinel.h"
-#include "node/commands/modules.h"
 #include "node/commands/permission.h"
 #include "node/commands/scripts/scripting.h"
 #include "node/commands/text.h"
@@ -53,15 +52,6 @@ struct Check {
   WorkerState& worker_;
   NodeState& node_;
   const Admission::Uses& uses_;
-};
-
-struct SwitchedOff : Check {
-  bool applies(const Connection& c, const CommandSpec& spec, Slot /*slot*/) const {
-    return commands::is_switched_off(spec, worker_.config()) && !c.is_trusted();
-  }
-  Admitted run(Connection& c, const Dispatch& d) const {
-    return applies(c, d.spec, Slot()) ? refused(c, &d.spec, commands::kJsonIsOff) : Admitted::kPassed;
-  }
 };
 
 struct Login : Check {
@@ -247,7 +237,9 @@ struct Way : Check {
     }
 
     if (c.router && is_closed_to(c, spec)) return Admitted::kPassed;
-    if (c.router) {
+    if (spec.search != commands::SearchAction::kNone) {
+      d.plan.forward = true;
+    } else if (c.router) {
       const Forwarder::Way way = uses_.router->choose(c, spec, d.args, target, d.queueing);
       if (way == Forwarder::Way::kLater) return wait_for_outstanding();
       d.plan.forward = way == Forwarder::Way::kAway;
@@ -406,8 +398,8 @@ struct List {
   }
 };
 
-using All = List<Login, Rights, SwitchedOff, Flags, WriteLine, Pause, HeldSlots, BusyScript, OlderMembers, Intake, Way,
-                 OwnState, KindAndSection, Locks>;
+using All = List<Login, Rights, Flags, WriteLine, Pause, HeldSlots, BusyScript, OlderMembers, Intake, Way, OwnState,
+                 KindAndSection, Locks>;
 
 }  // namespace checks
 }  // namespace

@@ -124,7 +124,7 @@ void Clients::look_after(bool once_a_second) {
 // The connection is about to be forgotten: so is its command, wherever it waits.
 void Clients::leave_blocked(const Connection& c) {
   node_.host.client_gone(c.id, c.held() == Hold::kDeferred);
-  if (c.router) uses_.router->client_gone(c.id);
+  uses_.router->client_gone(c.id);
   uses_.tasks.cancel_blocked(c);
 }
 

@@ -42,7 +42,7 @@ bool NodeChecks::look_at_files() {
   } else if (disk_refusal_.empty()) {
     disk_refusal_ = node_.host.file_refusal();
   }
-  const bool congested = (trouble.congested || members_lag) && worker_.routes().is_primary;
+  const bool congested = (trouble.congested || members_lag || node_.search.is_behind()) && worker_.routes().is_primary;
   return std::exchange(aof_congested_, congested) && !congested;
 }
 

@@ -33,6 +33,7 @@ class NodeChecks {
   // The error for writes while the files fail; else empty.
   const std::string& disk_refusal() const { return disk_refusal_; }
   // The AOF, or a member of the shard, is so far behind that writes wait.
+  // Also true while the in-sync replicas or the search indexes are behind.
   bool is_aof_congested() const { return aof_congested_; }
   bool waits_for_bus(uint32_t flags);
   bool waits_for_receipts(pubsub::Ticket message);

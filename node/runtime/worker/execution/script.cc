@@ -13,7 +13,6 @@
 #include "node/base/clock.h"
 #include "node/base/log.h"
 #include "node/commands/host.h"
-#include "node/commands/modules.h"
 #include "node/commands/permission.h"
 #include "node/runtime/worker/connection/rights.h"
 #include "node/runtime/worker/execution/script_run.h"
@@ -200,11 +199,9 @@ scripting::Permission permission_to_call(const acl::User* user, std::span<const 
   return scripting::Permission::kDenied;
 }
 
-std::string why_script_may_not(NodeState& node, const config::Config& config, const commands::Caller& caller,
-                               const CommandSpec* spec, std::span<const std::string_view> args, bool read_only,
-                               bool is_stale) {
+std::string why_script_may_not(NodeState& node, const commands::Caller& caller, const CommandSpec* spec,
+                               std::span<const std::string_view> args, bool read_only, bool is_stale) {
   if (spec == nullptr) return "ERR Unknown Redis command called from script";
-  if (commands::is_switched_off(*spec, config) && !caller.from_primary) return std::string(commands::kJsonIsOff);
   if (!commands::arity_fits(*spec, args.size())) return "ERR Wrong number of args calling Redis command from script";
   if (spec->has(commands::kNoScript)) return "ERR This Redis command is not allowed from script";
   if (!spec->has(commands::kStale) && is_stale) return "ERR Can not execute the command on a stale replica";
@@ -216,8 +213,7 @@ std::string why_script_may_not(NodeState& node, const config::Config& config, co
 
 // The rules before the keys are looked at, in redis-server's order.
 std::string ScriptRun::why_not(const CommandSpec* spec, std::span<const std::string_view> args) const {
-  if (std::string why = why_script_may_not(node_, context_.config, context_.caller, spec, args, read_only_, is_stale());
-      !why.empty()) {
+  if (std::string why = why_script_may_not(node_, context_.caller, spec, args, read_only_, is_stale()); !why.empty()) {
     return why;
   }
   if (!from_primary_) {

@@ -28,9 +28,8 @@ class BusyServer {
 extern thread_local BusyServer* busy_server;
 
 // The rules of a script's commands that hold wherever it runs. `spec` is null for an unknown command. Empty: it may.
-std::string why_script_may_not(NodeState& node, const config::Config& config, const commands::Caller& caller,
-                               const commands::CommandSpec* spec, std::span<const std::string_view> args,
-                               bool read_only, bool is_stale = false);
+std::string why_script_may_not(NodeState& node, const commands::Caller& caller, const commands::CommandSpec* spec,
+                               std::span<const std::string_view> args, bool read_only, bool is_stale = false);
 // As in ScriptHost. `user` is null for one who may do everything.
 scripting::Permission permission_to_call(const acl::User* user, std::span<const std::string_view> args);
 void log_for_script(int level, std::string_view text);

@@ -168,7 +168,7 @@ class ConcurrentCase(RouterCase):
         super().setUp()
         self.enterContext(mock.patch.multiple(values, TAGS=TAGS, KEYS_OF_A_TYPE=1, OTHER_SLOT=0.9, WRONG_TYPE=0.0))
         self.enterContext(mock.patch.object(units, "SPOILT", 0))
-        model = self.server(cluster=False, io_threads=1, json_commands="yes")
+        model = self.server(cluster=False, io_threads=1)
         self.model, self.rounds = self.player(model.port), Rounds(servers.payloads(model))
         self.pool = self.enterContext(ThreadPoolExecutor(4))
 
@@ -177,9 +177,9 @@ class ConcurrentCase(RouterCase):
         self.addCleanup(player.close)
         return player
 
-    def form(self, **directives):
+    def form(self, has_json=False, **directives):
         cluster = self.routed(3, 1, io_threads=2, cluster_node_timeout=3000, router_max_wait=25000, **directives)
-        self.has_json = "json_commands" in directives
+        self.has_json = has_json
         self.clients = [self.player(cluster.servers[number].router_port) for number in (0, 1, 3, 4)]
         return cluster
 
@@ -205,7 +205,7 @@ class ConcurrentCase(RouterCase):
 @slow
 class Concurrent(ConcurrentCase):
     def test_one_order_explains_all_replies_through_moves_and_failovers(self):
-        cluster = self.form(acknowledge="replica", linearizable_reads="yes", json_commands="yes")
+        cluster = self.form(acknowledge="replica", linearizable_reads="yes", has_json=True)
         wait_members(cluster)
         checked, uncertain, end = 0, 0, time.monotonic() + SECONDS
         with Faults(cluster) as faults:

@@ -1,0 +1,26 @@
+// A shard's answer to a question, and the joining of all shards' answers.
+#pragma once
+
+#include <set>
+
+#include "node/search/schema/info.h"
+#include "node/slots/slots.h"
+
+namespace guccho::indexer {
+
+inline constexpr std::string_view kNoRoomForIndex = "OOM The index does not fit into the memory of a shard";
+inline constexpr std::string_view kTimeIsUp = "Timeout limit was reached";
+inline constexpr size_t kMostTagValues = 100'000;
+inline constexpr std::string_view kTooManyTagValues = "The field has more than 100000 tags; use FT.AGGREGATE";
+
+// A reply with the slots that were searched, and each worker's partial result.
+std::string encode_answer(const SlotSet& slots, std::span<const std::string> partials);
+// Returns all partial results, or nullopt unless each slot is in exactly one answer.
+std::optional<std::vector<std::string>> join_answers(std::span<const std::string_view> answers);
+
+std::string encode_figures(const search::IndexFigures& figures);
+search::IndexFigures join_figures(std::span<const std::string> partials);
+// The tags refer to the partial results.
+Result<std::set<std::string_view>> join_tags(std::span<const std::string> partials);
+
+}  // namespace guccho::indexer

@@ -1,0 +1,158 @@
+// The commands that change definitions and aliases.
+#include "node/indexer/answers.h"
+#include "node/indexer/json_paths.h"
+#include "node/indexer/stored_keys.h"
+#include "node/resp/reply_reader.h"
+#include "node/runtime/router/search/procedures.h"
+#include "node/search/catalog/changes.h"
+#include "node/search/schema/arguments.h"
+
+namespace guccho::runtime::procedures {
+namespace {
+
+using search::Catalog;
+using search::CatalogPtr;
+using search::Definition;
+
+Status check_definition(const SearchJob& search, const Result<Definition>& definition) {
+  if (!definition) return std::unexpected(definition.error());
+  // Such a replica would drop the definitions, and could not search after a failover.
+  if (!search.job.worker.routes().isolates) return fail("ERR Search needs Guccho 0.4.0 or later on all members");
+  const Status valid = indexer::check_paths(*definition);
+  return valid ? search.check_rights(*definition, acl::kRead) : valid;
+}
+
+// Waits until all shards have built the index. If one lacks the memory, `previous` is restored, or the index dropped.
+// After any other failure the definition holds, and the shards go on building.
+Steps await_build(SearchJob& search, const Definition& built, search::DefinitionPtr previous) {
+  if (!search.status) co_return;
+  search::Question question{.topic = search::Topic::kBuild, .args = {built.name}};
+  SearchJob::Answers answers;
+  co_await search.ask_shards(std::move(question), answers);
+  if (search.status || search.status.error().text != indexer::kNoRoomForIndex) {
+    search.status = {};
+    co_return search.reply.ok();
+  }
+  const ClusterCatalog::Change take_back = [&](const Catalog& catalog) -> Result<CatalogPtr> {
+    const search::DefinitionPtr current = catalog.find(built.name);
+    if (!current || arguments_of(*current) != arguments_of(built)) return fail("another client has changed the index");
+    return previous ? with_changed_index(catalog, *previous) : without_index(catalog, built.name);
+  };
+  Status undone;
+  co_await search.catalog.change(search.job, take_back, undone);
+  if (!undone) search.status.error().text += ", and the change could not be taken back: " + undone.error().text;
+}
+
+// Deletes one page of the index's documents. `found` gets the number of all its documents.
+Steps delete_page(SearchJob& search, std::string_view index, int64_t& found, int64_t& deleted) {
+  constexpr size_t kKeysAtOnce = 500;
+  std::array<std::string_view, 6> query = {index, "*", "NOCONTENT", "LIMIT", "0", "10000"};
+  Cursor result;
+  co_await search.run_query(query, false, result);
+  // A full node has room only for a short page.
+  if (!search.status && search.status.error().text == indexer::kNoRoomForResult) {
+    search.status = {};
+    query.back() = "100";
+    result.rows.reset();
+    co_await search.run_query(query, false, result);
+  }
+  if (search.status) search.status = search.check_rights(*result.definition, acl::kReadWrite);
+  if (!search.status) co_return;
+  resp::Buffer page;
+  resp::ReplyWriter writer(page, resp::Version::kResp2);
+  result.rows->write(writer, SIZE_MAX);
+  resp::Elements keys(page.view());
+  found = resp::integer_of(keys.next());
+  while (keys.left() != 0 && search.status) {
+    std::vector<Call> calls;
+    while (keys.left() != 0 && calls.size() < kKeysAtOnce) {
+      const std::string_view key = resp::text_of(keys.next());
+      calls.push_back({.message = {.request = encode({"UNLINK", key}), .writes = true}, .route = Route(key_slot(key))});
+    }
+    search.job.renew_deadline();
+    co_await search.job.at_owners(calls);
+    search.status = status_of(search.job, calls);
+    deleted += std::ssize(calls);
+  }
+}
+
+// The index goes last, so a client can repeat the command after an error.
+Steps delete_documents(SearchJob& search, std::string_view name) {
+  co_await search.catalog.refresh(search.job, search.status);
+  const search::DefinitionPtr definition = search.catalog.cached()->find(name);
+  if (!definition) co_return;
+  for (int64_t before = INT64_MAX; search.status;) {
+    int64_t found = 0;
+    int64_t deleted = 0;
+    co_await delete_page(search, definition->name, found, deleted);
+    if (!search.status || deleted >= found) co_return;
+    if (found >= std::exchange(before, found)) search.fail("ERR Documents are added faster than they are deleted");
+  }
+}
+
+// An unknown name passes, since the change itself has the error for it.
+Status check_rights_to(const SearchJob& search, const Catalog& catalog, std::string_view name) {
+  const search::DefinitionPtr definition = catalog.find(name);
+  return definition ? search.check_rights(*definition, acl::kRead) : Status();
+}
+
+}  // namespace
+
+Steps create_index(SearchJob& search) {
+  const Result<Definition> definition = search::parse_definition(search::Args(search.job.args).subspan(1));
+  search.status = check_definition(search, definition);
+  if (!search.status) co_return;
+  const ClusterCatalog::Change create = [&](const Catalog& catalog) { return with_new_index(catalog, *definition); };
+  co_await search.catalog.change(search.job, create, search.status);
+  co_await await_build(search, *definition, nullptr);
+}
+
+Steps alter_index(SearchJob& search) {
+  const search::Args args = search.job.args;
+  if (!search::same_word(args[2], "SCHEMA") || !search::same_word(args[3], "ADD"))
+    co_return search.fail("The index's name must be followed by SCHEMA ADD");
+  search::DefinitionPtr previous;
+  Definition altered;
+  const ClusterCatalog::Change alter = [&](const Catalog& catalog) -> Result<CatalogPtr> {
+    previous = catalog.find(args[1]);
+    if (!previous) return fail(std::string(search::kUnknownIndex));
+    Result<Definition> wider = with_fields(*previous, args.subspan(4));
+    if (Status valid = check_definition(search, wider); !valid) return std::unexpected(valid.error());
+    altered = std::move(*wider);
+    return with_changed_index(catalog, altered);
+  };
+  co_await search.catalog.change(search.job, alter, search.status);
+  co_await await_build(search, altered, previous);
+}
+
+Steps drop_index(SearchJob& search) {
+  const search::Args args = search.job.args;
+  // Older versions of redis-py send an empty argument in place of DD.
+  const bool deletes = args.size() > 2 && !args[2].empty();
+  if (args.size() > 3 || (deletes && !search::same_word(args[2], "DD")))
+    co_return search.fail("Unknown argument `" + search::excerpt(args.back()) + "`");
+  if (deletes) co_await delete_documents(search, args[1]);
+  const ClusterCatalog::Change drop = [&](const Catalog& catalog) -> Result<CatalogPtr> {
+    if (Status allowed = check_rights_to(search, catalog, args[1]); !allowed) return std::unexpected(allowed.error());
+    return without_index(catalog, args[1]);
+  };
+  co_await search.catalog.change(search.job, drop, search.status);
+  search.reply.ok();
+}
+
+Steps change_alias(SearchJob& search) {
+  const search::Args args = search.job.args;
+  const commands::SearchAction action = search.job.spec->search;
+  const ClusterCatalog::Change change = [&](const Catalog& catalog) -> Result<CatalogPtr> {
+    for (const std::string_view name : args.subspan(1)) {
+      if (Status allowed = check_rights_to(search, catalog, name); !allowed) return std::unexpected(allowed.error());
+    }
+    if (action == commands::SearchAction::kDeleteAlias) return without_alias(catalog, args[1]);
+    using enum search::ExistingAlias;
+    return with_alias(catalog, args[1], args[2], action == commands::SearchAction::kAddAlias ? kRefuse : kReplace);
+  };
+  co_await search.catalog.change(search.job, change, search.status);
+  search.reply.ok();
+}
+
+}  // namespace guccho::runtime::procedures

@@ -1,0 +1,77 @@
+// Chooses the procedure of an FT command, and gives the command its reply and its statistics.
+#include "node/runtime/router/search/procedures.h"
+
+#include "node/base/clock.h"
+#include "node/indexer/answers.h"
+
+namespace guccho::runtime::procedures {
+namespace {
+
+Steps procedure_of(SearchJob& search) {
+  using enum commands::SearchAction;
+  switch (search.job.spec->search) {
+    case kCreate:
+      return create_index(search);
+    case kAlter:
+      return alter_index(search);
+    case kDrop:
+      return drop_index(search);
+    case kAddAlias:
+    case kUpdateAlias:
+    case kDeleteAlias:
+      return change_alias(search);
+    case kDescribe:
+      return describe_index(search);
+    case kListTags:
+      return list_tags(search);
+    case kSearch:
+    case kAggregate:
+      return query_index(search);
+    case kReadCursor:
+    case kDeleteCursor:
+      return use_cursor(search);
+    case kList:
+    case kNone:
+      break;
+  }
+  return list_indexes(search);
+}
+
+// No worker executes the command itself, so its time includes the wait for the shards.
+void count_call(SearchJob& search, uint64_t client, uint64_t nanos) {
+  WorkerState& worker = search.job.worker;
+  const commands::CommandSpec& spec = *search.job.spec;
+  metrics::CommandStats& stats = worker.stats().commands[spec.id];
+  stats.record(nanos);
+  if (!search.status) stats.failed.add();
+  if (!search.status && search.status.error().text == indexer::kTimeIsUp) worker.stats().search_timeouts.add();
+  const commands::CommandCost cost{.micros = nanos / 1000, .reply_bytes = search.output.size()};
+  if (commands::may_be_logged(worker.config(), search.job.args.size(), search.job.request.size(), cost))
+    worker.node().command_logs.note(worker.config(), spec, search.job.args, cost, worker.now(), client);
+}
+
+}  // namespace
+
+Steps search_command(Job& job, ClusterCatalog& catalog) {
+  const uint64_t began = nanos_now();
+  const uint64_t client = job.client->id;
+  SearchJob search(job, catalog);
+  if (job.client->db == Database() || job.spec->search == commands::SearchAction::kList) {
+    job.outlives_client = job.spec->has(commands::kWrite);
+    co_await procedure_of(search);
+  } else {
+    search.fail("Cannot create or use an index on db != 0");
+  }
+  count_call(search, client, nanos_now() - began);
+  if (search.status) co_return job.answer(search.output.view());
+  const std::string& error = search.status.error().text;
+  const std::string_view code = std::string_view(error).substr(0, error.find(' '));
+  if (std::ranges::all_of(code, [](char letter) { return letter >= 'A' && letter <= 'Z'; })) co_return job.fail(error);
+  // Most errors of search have no code, and some begin with a user's text. That must not become a metric's label.
+  job.worker.stats().errors.record("ERR");
+  search.output.clear();
+  search.reply.error(error);
+  job.answer(search.output.view());
+}
+
+}  // namespace guccho::runtime::procedures

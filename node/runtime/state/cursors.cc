@@ -1,0 +1,44 @@
+// The IDs and the lifetime of cursors.
+#include "node/runtime/state/cursors.h"
+
+#include "node/base/crc.h"
+
+namespace guccho::runtime {
+
+uint64_t Cursors::make_id(const NodeId& node, uint64_t random) {
+  constexpr uint64_t kNodeNumbers = uint64_t{1} << 20;
+  return (1 + crc64(0, node.view()) % kNodeNumbers) << 32 | static_cast<uint32_t>(random);
+}
+
+bool Cursors::may_be_at(uint64_t id, const NodeId& node) {
+  return make_id(node, id) == id;
+}
+
+bool Cursors::put(uint64_t id, std::unique_ptr<Cursor> cursor, Instant now) {
+  cursor->memory.set(cursor->rows->memory());
+  const Instant until = now + cursor->options.max_idle;
+  const std::lock_guard lock(mutex_);
+  return kept_.size() < kMost && kept_.emplace(id, Kept{std::move(cursor), until}).second;
+}
+
+std::unique_ptr<Cursor> Cursors::take(uint64_t id, const search::Definition& definition) {
+  const std::lock_guard lock(mutex_);
+  const auto found = kept_.find(id);
+  if (found == kept_.end()) return nullptr;
+  // The reader's rights were checked for these prefixes.
+  const search::Definition& own = *found->second.cursor->definition;
+  if (own.name != definition.name || own.prefixes != definition.prefixes) return nullptr;
+  return std::move(kept_.extract(found).mapped().cursor);
+}
+
+void Cursors::drop_idle(Instant now) {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(kept_, [now](const auto& entry) { return entry.second.until < now; });
+}
+
+size_t Cursors::size() const {
+  const std::lock_guard lock(mutex_);
+  return kept_.size();
+}
+
+}  // namespace guccho::runtime

@@ -1,0 +1,45 @@
+// The results of FT.AGGREGATE that clients read in pages. They live in the memory of one node. Any thread.
+#pragma once
+
+#include <map>
+#include <mutex>
+
+#include "node/base/memory_limit.h"
+#include "node/base/types.h"
+#include "node/search/request/request.h"
+
+namespace guccho::runtime {
+
+struct Cursor {
+  search::DefinitionPtr definition;
+  search::RequestPtr request;
+  std::unique_ptr<search::Merger> rows;
+  search::CursorOptions options;
+  CountedMemory memory{MemoryUse::kRouter};
+};
+
+class Cursors {
+ public:
+  static constexpr size_t kMost = 1024;
+
+  // An ID names its node, since a client's next connection may reach another one. It stays below 2^53 for JavaScript.
+  static uint64_t make_id(const NodeId& node, uint64_t random);
+  static bool may_be_at(uint64_t id, const NodeId& node);
+
+  // Returns false if the node has too many cursors, or one of this ID.
+  bool put(uint64_t id, std::unique_ptr<Cursor> cursor, Instant now);
+  // Returns null unless the cursor is of this definition.
+  std::unique_ptr<Cursor> take(uint64_t id, const search::Definition& definition);
+  void drop_idle(Instant now);
+  size_t size() const;
+
+ private:
+  struct Kept {
+    std::unique_ptr<Cursor> cursor;
+    Instant until;
+  };
+  mutable std::mutex mutex_;
+  std::map<uint64_t, Kept> kept_;
+};
+
+}  // namespace guccho::runtime

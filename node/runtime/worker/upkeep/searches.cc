@@ -1,0 +1,115 @@
+// Keeps a worker's indexes in step with its keys, its catalog and its transactions.
+#include "node/runtime/worker/upkeep/searches.h"
+
+#include "node/base/clock.h"
+#include "node/locks/writes.h"
+
+namespace guccho::runtime {
+
+Searches::~Searches() {
+  if (keyspace_ != nullptr) keyspace_->observe(nullptr);
+}
+
+void Searches::before_change(const store::KeyRef& key) {
+  indexes_.note(key);
+  if (!parts_.empty() && !has_all_keys_of(key.slot)) note_lost_keys(key.slot);
+}
+
+void Searches::before_flush(Slot slot) {
+  indexes_.note_flush();
+  note_lost_keys(slot);
+}
+
+// SWAPDB can give database 0 another keyspace.
+void Searches::adopt_catalog() {
+  store::Keyspace& keyspace = worker_.databases()[Database()];
+  const uint64_t generation = node_.search.generation();
+  if (std::exchange(generation_, generation) == generation && keyspace_ == &keyspace) return;
+  const search::CatalogPtr catalog = node_.search.catalog();
+  catalog_ = catalog->stamp();
+  indexes_.adopt(*catalog, keyspace);
+  if (keyspace_ != nullptr) keyspace_->observe(nullptr);
+  keyspace_ = &keyspace;
+  if (!catalog->contents().indexes.empty()) keyspace.observe(this);
+}
+
+// A new lock has no writes before its first step. So a slot that is always locked is still indexed in between.
+void Searches::find_tentative_slots() {
+  tentative_.clear();
+  if (node_.locks.is_idle() || !worker_.routes().is_primary) return;
+  node_.locks.with([this](const locks::LockTable& table) {
+    for (const auto& [id, lock] : table.locks()) {
+      if (lock.part == 0 && !lock.prepared) continue;
+      for (const Slot slot : lock.slots) tentative_.insert(slot);
+    }
+  });
+}
+
+// After a failover or a snapshot's cut, prepared writes are only in their record. They may be acknowledged already.
+void Searches::note_unapplied_writes() {
+  if (node_.locks.is_idle()) return;
+  std::vector<std::shared_ptr<const std::string>> records;
+  node_.locks.with_state([&](const SharedLocks::State& state) {
+    for (const auto& [id, lock] : state.table.locks()) {
+      const auto run = state.tentative.find(id);
+      if (lock.prepared && (run == state.tentative.end() || run->second->has_deferred_writes))
+        records.push_back(lock.prepared->writes);
+    }
+  });
+  std::vector<commands::KeyPosition> keys;
+  for (const auto& writes : records) {
+    locks::for_each_write(*writes, [&](Database /*db*/, std::span<const std::string_view> args) {
+      const commands::CommandSpec* spec = commands::resolve(args);
+      if (spec == nullptr || !commands::find_keys(*spec, args, keys)) return;
+      for (const commands::KeyPosition& key : keys) {
+        if (const Slot slot = key_slot(args[key.index]); keyspace_->owns(slot)) indexes_.note({slot, args[key.index]});
+      }
+    });
+  }
+}
+
+// As for keys, maxmemory binds neither a replica nor a load.
+bool Searches::is_full() const {
+  const bool is_bound = worker_.routes().is_primary && !node_.loading();
+  const uint64_t limit = is_bound ? node_.memory_keeper.evict_to(worker_.config()) : 0;
+  return (limit != 0 && node_.workers.data_memory() > limit) || is_memory_full();
+}
+
+void Searches::ask_for_turn(search::Progress progress) {
+  if (progress == search::Progress::kDone) return;
+  longest_sleep_ = std::min(longest_sleep_, Millis(progress == search::Progress::kMore ? 0 : 1));
+}
+
+void Searches::turn() {
+  constexpr size_t kBackgroundBudget = 40'000;  // 0.4 ms
+  constexpr uint64_t kIndexingNanos = 2'000'000;
+  longest_sleep_ = Millis::max();
+  adopt_catalog();
+  find_tentative_slots();
+  if (std::ranges::any_of(parts_, [](const Part& part) { return !part.index; })) note_unapplied_writes();
+  const indexer::Turn turn{worker_.now(), tentative_, has_room_for};
+  const uint64_t end = nanos_now() + kIndexingNanos;
+  const bool is_behind = !indexes_.apply_notes(turn, [end] { return nanos_now() < end; });
+  if (std::exchange(is_behind_, is_behind) != is_behind) {
+    node_.search.count_behind(is_behind ? 1 : -1);
+    if (!is_behind) node_.workers.wake_all();
+  }
+  if (is_behind) ask_for_turn(search::Progress::kMore);
+  ask_for_turn(indexes_.work(kBackgroundBudget, turn, [this] { return is_full(); }));
+  retired_bytes_.set(indexes_.retired_bytes());
+  run_parts();
+  if (!is_active()) longest_sleep_ = Millis::max();
+}
+
+void Searches::count() {
+  const indexer::IndexSet::Totals totals = indexes_.totals();
+  metrics::WorkerStats& stats = worker_.stats();
+  stats.search_documents.set(totals.documents);
+  stats.search_bytes.set(totals.bytes);
+  stats.search_vector_backlog.set(totals.vector_backlog);
+  stats.search_builds.set(totals.building);
+  stats.search_builds_without_memory.set(totals.without_memory);
+  if (worker_.index() == 0) node_.search.cursors().drop_idle(monotonic_now());
+}
+
+}  // namespace guccho::runtime
