@@ -98,8 +98,8 @@ USERS_OF_WHOLE_CORE = ["node/cluster/core.h", "node/cluster/member.cc", "node/cl
 
 # Only this folder tells value types apart. CMake builds all sources of its subfolders.
 TYPES = "node/types"
-# CMake builds all sources of these folders. The benchmark compiles its baseline itself, for the CPU at hand.
-BUILT_WITHOUT_LIST = ("node/search/", "tests/unit/search/", "tests/bench/search_baseline.cc")
+# CMake builds all sources of these folders.
+BUILT_WITHOUT_LIST = ("node/search/", "tests/unit/search/")
 # These folders handle requests. They ask a command's record, and only their parsers compare a few names.
 USERS_OF_COMMANDS = ["node/dataset", "node/migration", "node/persistence", "node/replication", "node/routing", "node/runtime",
                      "node/scripting", "node/net", "operator/transfer"]

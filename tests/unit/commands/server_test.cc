@@ -167,10 +167,12 @@ TEST(Server, OrdersToWriteFiles) {
   EXPECT_EQ(node.host.calls, std::vector<std::string>{"save"});
 }
 
-TEST(Server, ModulesThatAreNotThere) {
+TEST(Server, ModulesAreListedAndCannotBeLoaded) {
   Node node;
   const Step steps[] = {
-      {"MODULE LIST", "*0|"},
+      {"MODULE LIST",
+       "*2|*8|$4|name|$6|ReJSON|$3|ver|:80000|$4|path|$0||$4|args|*0|"
+       "*8|$4|name|$6|search|$3|ver|:21020|$4|path|$0||$4|args|*0|"},
       {"MODULE LOAD x",
        "-ERR MODULE command not allowed. This server has no modules, whatever enable-module-command says.|"},
   };

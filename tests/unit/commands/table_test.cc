@@ -88,7 +88,7 @@ TEST(Table, IdsNameEachRecordOnce) {
       EXPECT_EQ(sub.parent, &spec);
       EXPECT_EQ(&command_by_id(sub.id), &sub);
     }
-    const bool executed_elsewhere = spec.name == "exec" || spec.name == "watch";
+    const bool executed_elsewhere = spec.name == "exec" || spec.name == "watch" || spec.search != SearchAction::kNone;
     const bool does_nothing = !spec.subcommands.empty() && spec.arity != -1;
     EXPECT_EQ(spec.handler == nullptr, does_nothing || executed_elsewhere) << spec.full_name;
   }

@@ -105,7 +105,11 @@ TEST(Info, ChoiceOfSections) {
   EXPECT_EQ(info_of(s, {"default"}), info_of(s, {}));
   EXPECT_THAT(headings(info_of(s, {"keyspace", "CPU", "foo", "cpu"})), ElementsAre("CPU", "Keyspace"));
   EXPECT_EQ(info_of(s, {"foo"}), "");
-  EXPECT_EQ(info_of(s, {"modules", "cluster"}), "# Modules\r\n\r\n# Cluster\r\ncluster_enabled:1\r\n");
+  EXPECT_EQ(info_of(s, {"modules", "cluster"}),
+            "# Modules\r\n"
+            "module:name=ReJSON,ver=80000,api=1,filters=0,usedby=[],using=[],options=[]\r\n"
+            "module:name=search,ver=21020,api=1,filters=0,usedby=[],using=[],options=[]\r\n"
+            "\r\n# Cluster\r\ncluster_enabled:1\r\n");
 }
 
 TEST(Info, Formats) {
