@@ -19,7 +19,8 @@ CHANGED = {
 MISSING = {}
 # What we have beyond 7.0. The first two are what our nodes ask of each other.
 NEWER = {"cluster|importslots", "cluster|router", "cluster|archive", "cluster|backup",
-         "cluster|intake", "cluster|intakemark", "cluster|transactions",
+         "cluster|intake", "cluster|intakemark", "cluster|transactions", "cluster|getindexes", "cluster|search",
+         "cluster|setindexes",
          "client|maint_notifications", "hotkeys|top", "sentinel",
          *(name for row in test_table.ROWS if "left_out" not in row for name in row.get("commands", "").split())}
 
@@ -65,7 +66,7 @@ class CommandTable(Case):
         ours = set(self.commands_of(self.server(GUCCHO)))
         theirs = set(self.commands_of(self.server(REDIS)))
         self.assertEqual(theirs - ours, set(MISSING))
-        self.assertEqual(ours - theirs, set(NEWER))
+        self.assertEqual({name for name in ours - theirs if not name.startswith(("json.", "ft."))}, set(NEWER))
 
     def test_every_command_that_both_have(self):
         ours = self.commands_of(self.server(GUCCHO))
@@ -83,7 +84,7 @@ class CommandTable(Case):
     def test_acl_cat(self):
         ours, theirs = self.server(GUCCHO), self.server(REDIS)
         both = set(self.commands_of(ours)) & set(self.commands_of(theirs))
-        self.assertEqual(ours.call("ACL", "CAT"), theirs.call("ACL", "CAT"))
+        self.assertEqual(ours.call("ACL", "CAT"), [*theirs.call("ACL", "CAT"), b"json", b"search"])
         for category in theirs.call("ACL", "CAT"):
             with self.subTest(category=category):
                 listed = [{name.decode() for name in server.call("ACL", "CAT", category)} & both

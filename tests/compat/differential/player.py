@@ -104,6 +104,9 @@ def filtered(name, data):
         return nearly(int(name[5:]), parse(data, 0)[0])
     tree, _ = parse(data, 0)
     if name == "types":
+        # HELLO ends with the list of modules, which is empty in 7.0. A unit test checks ours.
+        head, field, _ = data.partition(b"$7\r\nmodules\r\n")
+        tree = parse(head + field + b"*0\r\n", 0)[0] if field else tree
         return repr(shape(tree)).encode()
     if name == "deep":
         return repr(unordered(tree)).encode()
