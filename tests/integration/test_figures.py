@@ -27,6 +27,8 @@ ROW_OF_LINE = re.compile(r"(listener|slave)\d+|(cmdstat|errorstat|latency_percen
 # What this test cannot bring about.
 NOT_DRIVEN = {"uptime_in_days": "takes a day", "mem_kernel": "needs a control group",
               "shard_waits": "needs a lasting outage, which test_zones.py brings about",
+              "search_retries": "needs a slot that changes its owner between the answers of two shards",
+              "search_builds_without_memory": "FT.CREATE drops such an index before the next count",
               "set_aside_copies": "needs a lost copy, as in test_copies.py",
               "set_aside_tails": "needs a lost tail, as in test_copies.py"}
 
@@ -80,10 +82,22 @@ class Figures(Case):
         self.look(*cluster.living())
         self.data_files()
         self.memory_limit()
+        self.search()
         table = [line.split("\t") for line in subprocess.check_output(f"{BINARIES}/metrics_table", text=True).splitlines()]
         rows = [(name, why) for _, field, metric, _, why in table if field not in NOT_DRIVEN for name in (field, metric) if name]
         self.assertEqual([(name, why, list(self.seen[name])[:2]) for name, why in rows
                           if (len(self.seen[name]) > 1) == bool(why)], [])
+
+    def search(self):
+        server = Server(cluster=False, io_threads=1)
+        self.addCleanup(server.remove)
+        open_pages(server, self.addCleanup)
+        server.start().call("EVAL", "for i = 1, 100000 do redis.call('HSET', i, 'v', struct.pack('f', i), 't', i) end", 0)
+        create = "FT.CREATE i SCHEMA t TEXT v VECTOR HNSW 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2"
+        self.client(server.port, create.split(), *(("FT.ALTER", "i", "SCHEMA", "ADD", name, "TAG") for name in "ab"))
+        self.moves(server, "search_builds", "guccho_search_builds", "search_vector_backlog", "guccho_search_vector_backlog")
+        server.call("FT.AGGREGATE", "i", "1|2", "WITHCURSOR", "COUNT", 1, "TIMEOUT", 0)
+        self.moves(server, "search_timeouts", meanwhile=lambda: server.ask("FT.AGGREGATE", "i", "*", "LOAD", "*", "TIMEOUT", 1))
 
     def memory_limit(self):
         server = Server(cluster=False)

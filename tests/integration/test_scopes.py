@@ -21,6 +21,8 @@ ARGUMENTS = {
     "xread": "STREAMS a 0", "xreadgroup": "GROUP g c STREAMS a 0", "scan": "0 COUNT 100000", "wait": "0 1", "waitaof": "0 0 1",
     "config|set": "maxmemory-policy noeviction", "script|load": "return", "script|exists": SHA, "script|show": SHA,
     "swapdb": "0 1", "shutdown": "ABORT", "client|unblock": str(2**62), "commandlog|len": "slow",
+    "ft.create": "i SCHEMA t TEXT", "ft.alter": "unknown SCHEMA ADD t TEXT", "ft.cursor|del": "a 1", "ft.cursor|read": "a 1",
+    "json.mget": "a c $",
 }
 NOT_SENT = {"sync": "its reply is no RESP", "psync": "likewise", "exec": "it goes where the queued keys are",
             "info": "it is what this test asks the nodes with",
@@ -55,7 +57,11 @@ class Scopes(RouterCase):
             return statistics() == before
         until(is_quiet, 30, "the new nodes have copied each other's scripts")
 
-        for name in sorted(arities.keys() - NOT_SENT.keys(), key=lambda name: (name == "script|flush", name)):
+        # The owner of slot 0 checks all shards after a change of the indexes, which would count for the next command.
+        servers[0].call("FT.CREATE", *ARGUMENTS["ft.create"].split())
+        last = ("script|flush", "flushall", "flushdb")
+        until(is_quiet, 30, "all shards have the index")
+        for name in sorted(arities.keys() - NOT_SENT.keys(), key=lambda name: (name in last, name)):
             words = name.split("|")
             words += ARGUMENTS[name].split() if name in ARGUMENTS else ["a"] * (abs(arities[name]) - len(words))
             with self.subTest(name), resp.Connection(servers[3].router_port) as client:
