@@ -1,4 +1,4 @@
-// What the commands about indexes need of the node. Any thread.
+// The node's services for the commands about indexes. Any thread.
 #pragma once
 
 #include "node/commands/context.h"

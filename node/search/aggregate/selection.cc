@@ -94,7 +94,7 @@ class Selection final : public Accumulator {
   const Reducer* reducer_;
   std::map<std::string, Value> values_;
   size_t bytes_ = 0;
-  // What finish() has taken from `values_` so far.
+  // The values that finish() has taken from `values_` so far.
   std::vector<Value> list_;
   size_t count_ = 0;
 };

@@ -1,4 +1,4 @@
-// What the node of a client asks each shard about one index.
+// The request about one index that the node of a client sends to each shard.
 #pragma once
 
 #include "node/search/catalog/catalog.h"

@@ -1,4 +1,4 @@
-// What a query finds in the index of one worker, and what it may see there.
+// A query's matches in the index of one worker, and the documents that it may see there.
 #pragma once
 
 #include "node/search/schema/document.h"

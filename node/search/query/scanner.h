@@ -1,4 +1,4 @@
-// Reads the tokens of a query. What a character means depends on its place, so the parser asks for what it expects.
+// Reads the tokens of a query. A character's meaning depends on its place, so the parser names the next token.
 #pragma once
 
 #include "node/search/query/parser.h"

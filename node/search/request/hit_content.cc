@@ -1,4 +1,4 @@
-// What a hit shows of its key.
+// The content of a hit.
 #include "node/search/request/hit_content.h"
 
 #include <fmt/core.h>

@@ -1,4 +1,4 @@
-// What a hit shows of its key. It is encoded as 0, or 1 and a payload, and then pairs of a name and a value.
+// The content of a hit. It is encoded as 0, or 1 and a payload, and then pairs of a name and a value.
 #pragma once
 
 #include "node/search/request/search_plan.h"
@@ -23,7 +23,7 @@ class ContentReader {
   bool reads_keys() const { return reads_keys_; }
   // Returns the encoded content. It stops early once that exceeds `most_bytes`.
   Result<std::string> read(std::string_view key, std::span<const double> distances, size_t most_bytes);
-  // What the last read() spent on HIGHLIGHT and SUMMARIZE.
+  // The budget that the last read() spent on HIGHLIGHT and SUMMARIZE.
   size_t markup_cost() const { return kMostMarkupCost - markup_budget_.left; }
 
  private:

@@ -1,4 +1,4 @@
-// What FT.CREATE says about an index.
+// The definition of an index, as FT.CREATE gives it.
 #pragma once
 
 #include <cstdint>

@@ -13,7 +13,7 @@ class GatheringCondition : public Condition {
   bool complete() const { return complete_; }
   void gather(Budget& budget) { complete_ = gather_step(budget); }
 
-  // What one test costs without gathering.
+  // The cost of one test without gathering.
   virtual size_t test_cost() const = 0;
   virtual size_t bytes() const { return documents_.bytes(); }
 
