@@ -52,6 +52,8 @@ class Watching(ClusterCase):
         self.apply({"apiVersion": "guccho.io/v1", "kind": "RedisBackup", "metadata": {"name": "now"},
                     "spec": {"clusterName": "shop", "storeName": "disk"}})
         self.assertIn("ERR", plugin(self, "cli -- incrby counter many || true"))
+        self.assertIn("OK", plugin(self, "cli -- ft.create books prefix 1 book: schema title text"))
+        self.assertEqual(plugin(self, "cli -- ft.search books sea").strip(), "0")
         with self.load(), Prometheus(self.kubernetes, self.client(), SYSTEM) as prometheus:
             missing = sorted({*self.dashboard_queries(), *self.alerts(prometheus)})
             self.assertGreater(len(missing), 40)
