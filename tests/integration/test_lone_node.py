@@ -114,6 +114,13 @@ class LoneNode(RouterCase):
         until(lambda: second.call("DBSIZE") == 2, 20, "the replica has the keys")
         self.assertEqual((first.call("GET", "a"), first.cluster_info()["cluster_slots_ok"]), (b"1", "16384"))
 
+    def test_one_with_keys_lists_the_empty_node_that_has_met_it(self):
+        first, second = self.lone(), self.server()
+        first.call("SET", "a", 1)
+        second.call("CLUSTER", "MEET", "127.0.0.1", first.port)
+        until(lambda: second.node_id().encode() in first.call("CLUSTER", "NODES"), 10, "each knows the other")
+        self.assertNotIn("BothHoldData", first.log())
+
     def test_two_that_hold_data_refuse_each_other(self):
         for other in (self.lone(), self.cluster(1, 0).servers[0], self.cluster(1, 0, kinds=[REDIS]).servers[0]):
             other.call("SET", "a", "theirs")

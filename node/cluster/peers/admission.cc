@@ -24,8 +24,11 @@ bool Admission::uses_databases() const {
   return data_.other_databases || std::ranges::any_of(nodes_, [](const Node* n) { return n->own.has_databases; });
 }
 
-std::string_view Admission::admission_refusal(const bus::Header& h) const {
-  const bool has_data = h.cluster_ok || h.primary || (h.slots && !h.slots->empty()) || (h.own && h.own->has_data);
+std::string_view Admission::admission_refusal(const bus::Header& h, bool after_its_meet) const {
+  const bool has_other_shard = h.primary ? *h.primary != self_->id : h.slots != nullptr && !h.slots->empty();
+  // The answer to its MEET has told the sender of this node's slots, so knowing an owner proves nothing any more.
+  const bool has_data =
+      has_other_shard || (!after_its_meet && (h.cluster_ok || h.primary || (h.own && h.own->has_data)));
   if (has_keys_alone() && !data_.loaded) return "StillLoading: this node does not know yet whether it holds keys";
   if (has_keys_alone() && has_data) {
     return "BothHoldData: this node holds keys, and the other one holds keys or knows owners of slots. Empty one of "
@@ -103,9 +106,9 @@ void Admission::report_rival_cluster(std::string_view node) {
                   node));
 }
 
-bool Admission::admits(const bus::Header& h) {
+bool Admission::admits(const bus::Header& h, bool after_its_meet) {
   if (nodes_.find(h.sender) != nullptr) return true;
-  const std::string_view why = admission_refusal(h);
+  const std::string_view why = admission_refusal(h, after_its_meet);
   if (!why.empty() && std::exchange(last_refused_, h.sender) != h.sender) {
     step_.log(LogLevel::kWarning, fmt::format("Handshake with node {} refused. {}.", h.sender.view(), why));
   }

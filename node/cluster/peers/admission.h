@@ -47,13 +47,14 @@ class Admission : private AdmissionUses {
   // Whether the message comes from another cluster that has slots of this one. The log names the refusal.
   bool is_from_rival_cluster(const bus::Message& m);
   void report_rival_cluster(std::string_view node);
-  // Whether the sender may become a member. The log names a refusal.
-  bool admits(const bus::Header& h);
+  // Whether the sender may become a member. The log names a refusal. `after_its_meet`: this node has admitted the
+  // sender's MEET, and `h` ends the handshake that followed.
+  bool admits(const bus::Header& h, bool after_its_meet = false);
 
  private:
   bool has_keys_alone() const;
   bool uses_databases() const;
-  std::string_view admission_refusal(const bus::Header& h) const;
+  std::string_view admission_refusal(const bus::Header& h, bool after_its_meet) const;
 
   NodeId last_refused_;  // whose handshake the log told of last
 };

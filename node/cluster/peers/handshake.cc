@@ -127,7 +127,8 @@ bool Handshakes::on_handshake_pong(Node& node, const MessageReceived& e) {
     return false;
   }
   Node* known = nodes_.find(h.sender);
-  if (known == self_ || !admission_.admits(h)) {  // the former: somebody asked us to meet ourselves
+  const bool after_its_meet = !node.has(bus::kFlagMeet);
+  if (known == self_ || !admission_.admits(h, after_its_meet)) {  // the former: somebody asked us to meet ourselves
     links_.remove_node(node);
     return false;
   }
