@@ -42,7 +42,8 @@ void Selection::compare_once() {
     decide(chosen_);
     return;
   }
-  const double between = store_.space().distance(store_.vector(entry.id), store_.vector(chosen_[compared_++]));
+  const void* chosen = store_.vector(chosen_[compared_++]);
+  const double between = store_.space().distance(store_.vector(entry.id), chosen, chosen, entry.distance);
   // Vectors that differ only by rounding would otherwise spend all their edges on each other.
   if (between < entry.distance || (between == 0 && entry.distance == 0)) decide(rejected_);
 }
