@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "node/search/text/word_parts.h"
 #include "node/store/key.h"
 
 namespace guccho::indexer {
@@ -22,6 +23,11 @@ bool ends_word(unsigned char byte) {
 size_t estimate_growth(const search::Document& document) {
   std::vector<bool> seen(kHashBits);
   size_t bytes = 0;
+  const auto add_word = [&](std::string_view word) {
+    const size_t bit = store::hash_bytes(word) % kHashBits;
+    bytes += seen[bit] ? kBytesPerValue : kBytesPerTerm;
+    seen[bit] = true;
+  };
   for (const search::FieldValues& values : document.fields) {
     bytes += values.numbers.size() * kBytesPerValue + values.texts.size() * kBytesPerTerm;
     for (std::string_view rest : values.texts) {
@@ -30,9 +36,8 @@ size_t estimate_growth(const search::Document& document) {
         const std::string_view word(rest.begin(), std::ranges::find_if(rest, ends_word));
         rest.remove_prefix(std::min(rest.size(), word.size() + 1));
         if (word.empty()) continue;
-        const size_t bit = store::hash_bytes(word) % kHashBits;
-        bytes += seen[bit] ? kBytesPerValue : kBytesPerTerm;
-        seen[bit] = true;
+        add_word(word);
+        for (const std::string& part : search::plain_parts(word)) add_word(part);
       }
     }
   }

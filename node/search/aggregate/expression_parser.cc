@@ -62,7 +62,7 @@ class ExpressionParser {
 
   // Every recursion passes through this function.
   void binary(int least_precedence) {
-    if (++depth_ > kMostExpressionDepth) {
+    if (depth_++ > kMostExpressionDepth) {
       reject(fmt::format("Syntax error at offset {}: the expression has more than {} levels", offset(),
                          kMostExpressionDepth));
     }

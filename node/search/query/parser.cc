@@ -200,11 +200,29 @@ class QueryParser {
   }
 
   Operand word() {
+    const bool is_bare = in_.at_word();
+    const size_t start = in_.offset();
     std::optional<Pattern> pattern = read_word_pattern(in_);
     if (!pattern) return Clause();
     if (pattern->text.empty()) check_empty_is_indexed(in_, definition_, scope_.fields);
     if (pattern->kind == Pattern::Kind::kExact && is_stop_word(fold_case(pattern->text))) return std::nullopt;
+    const bool is_decimal = is_bare && in_.offset() - start == pattern->text.size() && pattern->text.contains('.') &&
+                            !pattern->text.starts_with('-');
+    if (is_decimal) return decimal(std::move(*pattern));
     return Clause{Word{std::move(*pattern), scope_.fields}};
+  }
+
+  // A query has 3.14 as one word. A document has two, unless its point is escaped.
+  Clause decimal(Pattern number) {
+    std::vector<Clause> digits;
+    for (std::string& part : split_words(number.text)) {
+      in_.count_term();
+      digits.push_back({Word{{.text = std::move(part)}, scope_.fields, true}});
+    }
+    Union forms;
+    forms.children.push_back({Word{std::move(number), scope_.fields}});
+    forms.children.push_back({Intersection{std::move(digits), 0, true}});
+    return Clause{std::move(forms)};
   }
 
   // A phrase of stop words matches nothing. Programs use a phrase as a filter, which must not let everything through.

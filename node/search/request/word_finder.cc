@@ -6,6 +6,7 @@
 #include "node/search/index/conditions/pattern.h"
 #include "node/search/text/fold.h"
 #include "node/search/text/tokenizer.h"
+#include "node/search/text/word_parts.h"
 
 namespace guccho::search {
 namespace {
@@ -34,7 +35,7 @@ void WordFinder::add_words(const Clause& clause, Stemmer* query_stemmer) {
   if (!word) return;
   Wanted wanted{{word->pattern.kind, fold_case(word->pattern.text), word->pattern.distance}, &word->fields};
   if (query_stemmer && !word->verbatim && word->pattern.kind == Pattern::Kind::kExact)
-    wanted.stem = query_stemmer->stem(wanted.pattern.text);
+    wanted.stem = query_stemmer->stem_of_query(wanted.pattern.text);
   wanted_.push_back(std::move(wanted));
 }
 
@@ -54,11 +55,17 @@ std::vector<TextWord> WordFinder::find(std::string_view text, size_t field, inde
 bool WordFinder::is_wanted(const std::string& word, size_t field, indexing::Budget& budget) {
   budget.spend(kFoldAndStemCost + wanted_.size());
   if (stop_words_.contains(word)) return false;
-  const bool is_stemmed = !definition_.fields[field].no_stem;
-  const std::string stem = is_stemmed ? stemmer_.stem(word) : "";
+  std::vector<std::string> stems;
+  if (!definition_.fields[field].no_stem) {
+    stems = plain_parts(word);
+    budget.spend(stems.size() * (kFoldAndStemCost + wanted_.size()));
+    stems.push_back(word);
+    for (std::string& stem : stems) stem = stemmer_.stem(stem);
+  }
   return std::ranges::any_of(wanted_, [&](const Wanted& wanted) {
     if (!wanted.fields->test(field) || budget.exhausted()) return false;
-    return (is_stemmed && wanted.stem == stem) || indexing::matches_pattern(wanted.pattern, word, budget);
+    return (wanted.stem && std::ranges::count(stems, *wanted.stem) != 0) ||
+           indexing::matches_pattern(wanted.pattern, word, budget);
   });
 }
 

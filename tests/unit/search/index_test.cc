@@ -56,6 +56,33 @@ TEST(SearchIndex, FindsWords) {
                      {"-run", "d"}});
 }
 
+TEST(SearchIndex, FindsWordsBetweenTypographicCharacters) {
+  TestIndex test("t TEXT raw TEXT NOSTEM");
+  test.put("a", {{"t", {"\ufeffRed\u00a0wines “quoted” John’s well—known pizza🍕"}}});
+  test.put("b", {{"t", {"Cafe\u0301 আমি বাংলা। 北京，天安门。"}}, {"raw", {"“exact”"}}});
+  test.put("c", {{"t", {"café quoted john \xff—half"}}});
+  expect_hits(test, {{"red wine", "a"},
+                     {"quoted", "ac"},
+                     {"“quoted”", "ac"},
+                     {"John's", "a"},
+                     {"John’s", "a"},
+                     {"known pizza", "a"},
+                     {"café", "bc"},
+                     {"cafe\u0301", "bc"},
+                     {"বাংলা 天安门", "b"},
+                     {"half", "c"},
+                     {"exact", ""},
+                     {"\"john\"", "c"}});  // a phrase tells the names john and john’s apart
+}
+
+TEST(SearchIndex, FindsDecimalNumbersInText) {
+  TestIndex test("t TEXT");
+  test.put("a", {{"t", {"version 3.14 at 10.0.0.1"}}});
+  test.put("b", {{"t", {"3\\.14"}}});
+  test.put("c", {{"t", {"14 or 3"}}});
+  expect_hits(test, {{"3.14", "ab"}, {"3\\.14", "b"}, {"version 3.14", "a"}, {"10.0.0.1", "a"}, {"3.1", ""}});
+}
+
 TEST(SearchIndex, FindsTagsNumbersAndPoints) {
   TestIndex test("t TAG INDEXEMPTY c TAG CASESENSITIVE n NUMERIC g GEO");
   test.put("a", {{"t", {" New York ,x"}}, {"c", {"Up"}}, {"n", {"-0"}}, {"g", {"179.999,10"}}});

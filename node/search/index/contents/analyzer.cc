@@ -5,6 +5,7 @@
 
 #include "node/search/text/fold.h"
 #include "node/search/text/tokenizer.h"
+#include "node/search/text/word_parts.h"
 
 namespace guccho::search::indexing {
 namespace {
@@ -31,7 +32,7 @@ class Analyzer {
     for (Occurrences rest = words_; !rest.empty();) {
       const Occurrences word = take_term(rest);
       analysis.top_frequency = std::max(analysis.top_frequency, frequency(word));
-      add_stem(word);
+      add_stems(word);
     }
     std::ranges::sort(others_, {}, kOrder);
     analysis.occurrences.resize(words_.size() + others_.size());
@@ -73,15 +74,18 @@ class Analyzer {
   }
 
   // A word that is its own stem needs no second term, since a query also looks for its stem among the words.
-  void add_stem(Occurrences word) {
-    const auto is_stemmed = [&](Occurrence use) { return stemmed_.test(use.text_field); };
+  void add_stems(Occurrences word) {
+    if (std::ranges::none_of(word, [&](Occurrence use) { return stemmed_.test(use.text_field); })) return;
     const std::string_view text = contents_.dictionary[word.front().term].text();
-    if (text.size() < kShortestStemmedWord || std::ranges::none_of(word, is_stemmed)) return;
-    const std::string stem = contents_.stemmer.stem(text);
-    if (stem == text) return;
+    for (const std::string& part : plain_parts(text)) add_stem(word, contents_.stemmer.stem(part));
+    if (text.size() < kShortestStemmedWord) return;
+    if (const std::string stem = contents_.stemmer.stem(text); stem != text) add_stem(word, stem);
+  }
+
+  void add_stem(Occurrences word, std::string_view stem) {
     const TermId id = term(kStemSpace, stem);
     for (const Occurrence use : word) {
-      if (is_stemmed(use)) others_.push_back({id, use.position, use.text_field});
+      if (stemmed_.test(use.text_field)) others_.push_back({id, use.position, use.text_field});
     }
   }
 

@@ -30,7 +30,7 @@ std::vector<WordExpander::Form> WordExpander::forms_of(const Word& word) {
   const TextFields stemmed = forms.front().fields & stemmed_;
   if (word.verbatim || stemmed.none()) return forms;
 
-  const std::string stem = (other_language_ ? *other_language_ : contents_.stemmer).stem(text);
+  const std::string stem = (other_language_ ? *other_language_ : contents_.stemmer).stem_of_query(text);
   forms.push_back({term_name(kStemSpace, stem), stemmed});
   if (stem != text) forms.push_back({term_name(kWordSpace, stem), stemmed});
   return forms;
