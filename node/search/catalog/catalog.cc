@@ -21,12 +21,13 @@ std::string encode_catalog(const Catalog::Contents& contents) {
     const std::vector<std::string> arguments = arguments_of(*definition);
     out.integer(arguments.size());
     for (const std::string& argument : arguments) out.text(argument);
-    out.integer(contents.kept_indexes.count(name));
+    out.integer(contents.kept_names.count(name));
   }
   out.integer(contents.aliases.size());
   for (const auto& [alias, name] : contents.aliases) {
     out.text(alias);
     out.text(name);
+    out.integer(contents.kept_names.count(alias));
   }
   return bytes;
 }
@@ -38,7 +39,7 @@ Status read_index(WireReader& in, Catalog::Contents& contents) {
   if (!parsed) return fail("a stored index definition is invalid: " + parsed.error().text);
   const auto definition = std::make_shared<const Definition>(std::move(*parsed));
   contents.indexes[definition->name] = definition;
-  if (in.integer() != 0) contents.kept_indexes.insert(definition->name);
+  if (in.integer() != 0) contents.kept_names.insert(definition->name);
   return {};
 }
 
@@ -66,6 +67,7 @@ Result<CatalogPtr> Catalog::decode(std::string_view bytes) {
   for (uint64_t left = in.integer(); left != 0 && !in.failed(); --left) {
     const std::string_view alias = in.text();
     contents.aliases.emplace(alias, in.text());
+    if (in.integer() != 0) contents.kept_names.emplace(alias);
   }
   if (in.failed() || !in.at_end() || contents.version == 0) return fail("the index definitions are malformed");
   return std::make_shared<const Catalog>(std::move(contents));

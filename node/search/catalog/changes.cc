@@ -66,14 +66,19 @@ CatalogPtr with_imported(const CatalogPtr& own, const Catalog& source, uint64_t 
   const bool is_first = old.intake_run != run;
   Catalog::Contents next = source.contents();
   next.intake_run = run;
-  next.kept_indexes.clear();
+  next.kept_names.clear();
+  const auto stays = [&](const std::string& name) {
+    return !source.find(name) && (is_first || old.kept_names.contains(name));
+  };
   for (const auto& [name, definition] : old.indexes) {
-    if (source.find(name) || (!is_first && !old.kept_indexes.contains(name))) continue;
+    if (!stays(name)) continue;
     next.indexes[name] = definition;
-    next.kept_indexes.insert(name);
+    next.kept_names.insert(name);
   }
   for (const auto& [alias, name] : old.aliases) {
-    if (next.kept_indexes.contains(name) && !source.find(alias)) next.aliases[alias] = name;
+    if (!stays(alias) || !next.indexes.contains(name)) continue;
+    next.aliases[alias] = name;
+    next.kept_names.insert(alias);
   }
   const CatalogPtr merged = std::make_shared<const Catalog>(std::move(next));
   return is_first || merged->stamp() > own->stamp() ? merged : own;

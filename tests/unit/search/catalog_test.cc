@@ -13,7 +13,7 @@ CatalogPtr with(const CatalogPtr& catalog, std::string_view name, std::string_vi
 
 TEST(Catalog, ReadsItsFirstFormat) {
   using namespace std::string_view_literals;
-  const CatalogPtr read = Catalog::decode("\1\7\0\1\4\1i\6SCHEMA\1n\3TAG\0\1\1a\1i"sv).value();
+  const CatalogPtr read = Catalog::decode("\1\7\0\1\4\1i\6SCHEMA\1n\3TAG\0\1\1a\1i\0"sv).value();
   EXPECT_EQ(read->stamp().version, 7U);
   EXPECT_EQ(read->find("a")->fields.at(0).type, FieldType::kTag);
 }
@@ -46,6 +46,24 @@ TEST(Catalog, ARestoreEndsAlikeInAnyOrderAndKeepsTheTargetsOtherIndexes) {
   EXPECT_EQ(restored->find("both")->fields.at(0).name, "source");
   EXPECT_TRUE(restored->find("a"));
   EXPECT_FALSE(restored->find("dropped"));
+}
+
+TEST(Catalog, AnImportKeepsTheTargetsAliasesAndFollowsThoseOfTheSource) {
+  const auto named = [](const CatalogPtr& catalog, std::string_view alias) {
+    return with_alias(*catalog, alias, "both", ExistingAlias::kRefuse).value();
+  };
+  CatalogPtr source = named(with(Catalog::empty(), "both"), "theirs");
+  CatalogPtr target = named(with(Catalog::empty(), "both"), "own");
+  const auto follow = [&] { target = Catalog::decode(with_imported(target, *source, 1)->encoded()).value(); };
+  follow();
+  EXPECT_TRUE(target->find("own") && target->find("theirs"));
+  source = without_alias(*source, "theirs").value();
+  follow();
+  EXPECT_TRUE(target->find("own"));
+  EXPECT_FALSE(target->find("theirs"));
+  source = without_index(*source, "both").value();
+  follow();
+  EXPECT_TRUE(target->contents().aliases.empty());
 }
 
 }  // namespace
