@@ -12,6 +12,8 @@ namespace guccho::commands {
 // The index definitions (search::Catalog) are a field of RDB, and a PING in the log. Other servers skip both.
 inline constexpr std::string_view kCatalogField = "guccho-indexes";
 inline constexpr std::string_view kCatalogPing = "indexes ";
+// This field (search::IndexSizes) follows the definitions.
+inline constexpr std::string_view kIndexSizesField = "guccho-index-sizes";
 
 inline std::optional<std::string_view> logged_catalog(std::span<const std::string_view> request) {
   if (request.size() != 2 || !equals_ignore_case("ping", request[0]) || !request[1].starts_with(kCatalogPing))

@@ -75,6 +75,8 @@ class Host {
   virtual std::string checkpoints() const = 0;
   // The index definitions, encoded. Empty: the cluster never had any.
   virtual std::string index_catalog() const = 0;
+  // The memory of each index, encoded. Only inside the exclusive section.
+  virtual std::string index_sizes() const = 0;
   // Of the data up to the head of the replication log.
   virtual timelines::TimelineHistory timeline_history() const = 0;
   // The function libraries as RDB records.

@@ -34,6 +34,7 @@ struct Summary {
   IntakeMark intake = {};
   std::string checkpoints = {};
   std::string index_catalog = {};
+  std::string index_sizes = {};
   std::vector<std::string> transactions = {};
   timelines::TimelineHistory history = {};
 };

@@ -5,6 +5,7 @@
 
 #include "node/indexer/live_index.h"
 #include "node/search/catalog/catalog.h"
+#include "node/search/catalog/index_sizes.h"
 #include "node/store/name_hash.h"
 
 namespace guccho::indexer {
@@ -50,6 +51,8 @@ class IndexSet {
     uint64_t without_memory = 0;
   };
   Totals totals() const;
+  // Without the memory that work() will free.
+  void add_sizes(search::IndexSizes& sizes) const;
 
  private:
   struct Note {

@@ -35,11 +35,6 @@ search::IndexFigures LiveIndex::figures() const {
           .last_error_key = last_error_key_};
 }
 
-bool LiveIndex::covers(std::string_view key) const {
-  return std::ranges::any_of(definition_->prefixes,
-                             [key](const std::string& prefix) { return key.starts_with(prefix); });
-}
-
 size_t LiveIndex::update(const store::KeyRef& key, const Turn& turn) {
   if (lacks_memory_) return 0;
   store::Entry* entry = keyspace_.find(key);

@@ -28,7 +28,7 @@ class LiveIndex {
   search::Index& index() { return index_; }
   size_t bytes() const { return memory_.used(); }
   search::IndexFigures figures() const;
-  bool covers(std::string_view key) const;
+  bool covers(std::string_view key) const { return definition_->covers(key); }
   void count_query() { ++queries_; }
 
   // Reads the key again. Returns the cost, in units of 10 ns.

@@ -46,8 +46,8 @@ class Worker {
   virtual void finish_unit() = 0;
   virtual int64_t append_log_batch() = 0;
 
-  // A running query still reads the keys of this slot.
-  virtual bool is_searched(Slot slot) const = 0;
+  // A running query still reads the keys of this slot, or the indexing is behind.
+  virtual bool search_delays_purge_of(Slot slot) const = 0;
   virtual bool has_client(uint64_t id) = 0;
   virtual void close_client(uint64_t id) = 0;
 };

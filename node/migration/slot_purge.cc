@@ -40,7 +40,7 @@ std::optional<bool> purge_turn(const Host& node, Worker& worker, std::vector<Slo
   if (!worker.view().self().is_primary()) slots.clear();
   if (!slots.empty() && (node.paused(worker.now(), true) || node.fenced())) return std::nullopt;
   for (size_t removed = 0; removed < kKeysPerVisit && !slots.empty();) {
-    if (is_foreign(worker, slots.back()) && worker.is_searched(slots.back())) return std::nullopt;
+    if (is_foreign(worker, slots.back()) && worker.search_delays_purge_of(slots.back())) return std::nullopt;
     const size_t keys = is_foreign(worker, slots.back()) ? purge_some(worker, slots.back()) : 0;
     if (keys == 0) slots.pop_back();
     removed += keys;

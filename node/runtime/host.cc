@@ -114,6 +114,12 @@ Status Host::load_library(std::string_view code) {
   return {};
 }
 
+std::string Host::index_sizes() const {
+  search::IndexSizes sizes;
+  for (const auto& each : state_.workers.all()) each->searches().add_sizes(sizes);
+  return search::encode_sizes(sizes);
+}
+
 Status Host::load_index_catalog(std::string_view encoded) {
   Result<search::CatalogPtr> decoded = search::Catalog::decode(encoded);
   if (!decoded) return std::unexpected(decoded.error());

@@ -87,6 +87,7 @@ class Host final : public migration::Host, public replication::Host, public pers
   std::string checkpoints() const override;
   search::CatalogPtr catalog() const override { return state_.search.catalog(); }
   std::string index_catalog() const override { return catalog()->encoded(); }
+  std::string index_sizes() const override;
   Status load_index_catalog(std::string_view encoded) override;
   void update_checkpoints(std::string_view notes) override;
   void timeline_changed(const std::string& id) override;

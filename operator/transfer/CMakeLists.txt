@@ -6,7 +6,7 @@ add_subdirectory(store)
 guccho_library(guccho_transfer
   SOURCES attempt.cc progress.cc shard.cc backups/choice.cc backups/lineage.cc backups/retention.cc
           keys/dump.cc keys/key_sink.cc keys/sync.cc
-          keys/footprint.cc keys/modules.cc target/rights.cc target/room.cc
+          keys/footprint.cc keys/index_footprint.cc keys/modules.cc target/rights.cc target/room.cc
           target/feed.cc target/key_writer.cc target/target.cc
           backups/backup.cc backups/catalog.cc backups/cut.cc backups/manifest.cc backups/prune.cc
           backups/chain.cc backups/chain_tips.cc backups/checkpoint_search.cc backups/coverage.cc

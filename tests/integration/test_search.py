@@ -117,6 +117,15 @@ class OnOneNode(Case):
         node.call("FT.DROPINDEX", "i", "DD")
         self.assertEqual(node.call("DBSIZE"), 0)
 
+    def test_the_cursors_of_an_index_end_with_it(self):
+        node = self.indexed()
+        node.call("FT.CREATE", "other", "SCHEMA", "n", "NUMERIC")
+        node.call("EVAL", FILL, 0, 3)
+        cursors = [node.call("FT.AGGREGATE", index, "*", "WITHCURSOR", "COUNT", 1)[1] for index in ("i", "other")]
+        node.call("FT.DROPINDEX", "i")
+        until(lambda: node.info()["search_cursors"] == "1", 10, "the cursor is freed")
+        self.assertEqual(node.call("FT.CURSOR", "READ", "other", cursors[1])[1], cursors[1])
+
     def test_the_errors_that_clients_match(self):
         node = self.indexed()
         for request, error in (("FT.INFO x", "Unknown index name"), ("FT.DROPINDEX x", "Unknown Index name"),
@@ -145,6 +154,23 @@ class Transfers(ArchiveCase):
             archive.restore(self.target, moment, "--replace").result()
             self.assertEqual(self.target.call("FT._LIST"), [model.index.encode()])
             model.check(self.target.ask)
+
+    def test_a_restore_whose_indexes_do_not_fit_deletes_nothing(self):
+        source, target, place = self.server(cluster=False), self.server(cluster=False), self.folder()
+        source.call("EVAL", FILL, 0, 10_000)
+        source.call("FT.CREATE", "words", "SCHEMA", "t", "TEXT")
+        source.call("HSET", "k:number", "t", 1)
+        source.call("FT.CREATE", "failing", "SCHEMA", "t", "NUMERIC")  # one document, and 10,000 failures
+        Program("backup", "--from", uri(source), "--to", place).result()
+        used, of_indexes = (int(source.info()[name]) for name in ("used_memory", "search_memory_bytes"))
+        target.call("SET", "own", 1)
+        target.call("CONFIG", "SET", "maxmemory", used - of_indexes // 2)
+        restore = ("restore", "--from", place, "--to", uri(target), "--replace")
+        self.assertIn("too small", Program(*restore).error())
+        self.assertEqual(target.call("KEYS", "*"), [b"own"])
+        target.call("CONFIG", "SET", "maxmemory", used + of_indexes // 4)
+        Program(*restore).result()
+        self.assertEqual(target.call("FT.SEARCH", "words", "all", "LIMIT", 0, 0), [10_000])
 
     def test_an_import_by_scan_keeps_the_targets_own_index(self):
         write(self.port, ("ACL", "SETUSER", "scanner", "on", "nopass", "~*", "+@all", "-psync", "-sync"))

@@ -4,6 +4,14 @@
 #include "node/base/crc.h"
 
 namespace guccho::runtime {
+namespace {
+
+// A reader's rights are checked for the prefixes of the present definition.
+bool is_cursor_of(const Cursor& cursor, const search::Definition& definition) {
+  return cursor.definition->name == definition.name && cursor.definition->prefixes == definition.prefixes;
+}
+
+}  // namespace
 
 uint64_t Cursors::make_id(const NodeId& node, uint64_t random) {
   constexpr uint64_t kNodeNumbers = uint64_t{1} << 20;
@@ -24,16 +32,19 @@ bool Cursors::put(uint64_t id, std::unique_ptr<Cursor> cursor, Instant now) {
 std::unique_ptr<Cursor> Cursors::take(uint64_t id, const search::Definition& definition) {
   const std::lock_guard lock(mutex_);
   const auto found = kept_.find(id);
-  if (found == kept_.end()) return nullptr;
-  // The reader's rights were checked for these prefixes.
-  const search::Definition& own = *found->second.cursor->definition;
-  if (own.name != definition.name || own.prefixes != definition.prefixes) return nullptr;
+  if (found == kept_.end() || !is_cursor_of(*found->second.cursor, definition)) return nullptr;
   return std::move(kept_.extract(found).mapped().cursor);
 }
 
-void Cursors::drop_idle(Instant now) {
+void Cursors::drop_unusable(Instant now, const search::Catalog& catalog) {
+  const auto has_lost_index = [&catalog](const Cursor& cursor) {
+    if (catalog.stamp() <= cursor.catalog) return false;
+    const search::DefinitionPtr definition = catalog.find(cursor.definition->name);
+    return !definition || !is_cursor_of(cursor, *definition);
+  };
   const std::lock_guard lock(mutex_);
-  std::erase_if(kept_, [now](const auto& entry) { return entry.second.until < now; });
+  std::erase_if(kept_,
+                [&](const auto& entry) { return entry.second.until < now || has_lost_index(*entry.second.cursor); });
 }
 
 size_t Cursors::size() const {

@@ -6,11 +6,13 @@
 
 #include "node/base/memory_limit.h"
 #include "node/base/types.h"
+#include "node/search/catalog/catalog.h"
 #include "node/search/request/request.h"
 
 namespace guccho::runtime {
 
 struct Cursor {
+  search::CatalogStamp catalog;
   search::DefinitionPtr definition;
   search::RequestPtr request;
   std::unique_ptr<search::Merger> rows;
@@ -30,7 +32,8 @@ class Cursors {
   bool put(uint64_t id, std::unique_ptr<Cursor> cursor, Instant now);
   // Returns null unless the cursor is of this definition.
   std::unique_ptr<Cursor> take(uint64_t id, const search::Definition& definition);
-  void drop_idle(Instant now);
+  // Drops idle cursors, and those whose index is gone. The node's catalog may be older than a cursor's.
+  void drop_unusable(Instant now, const search::Catalog& catalog);
   size_t size() const;
 
  private:

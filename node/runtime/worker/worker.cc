@@ -171,7 +171,7 @@ Millis Worker::sleep_time(bool parked) {
   }
   Millis timeout = std::min(millis_until(next_periodic_, now), searches_.longest_sleep());
   if (!connections_.scheduled().empty()) timeout = std::min(timeout, kFlushDelay);
-  if (expiry_.has_more() || snapshot_step_ || node_checks_.is_aof_congested() || eviction_.has_waiters() ||
+  if (expiry_.has_more() || snapshot_step_ || node_checks_.are_writes_throttled() || eviction_.has_waiters() ||
       wants_section || memory_gate_.has_waiters() || held_.is_due() || node_checks_.has_waiting_publishers() ||
       node_.pauses.end_of_backup_hold() != passed_hold_) {
     timeout = std::min(timeout, Millis(1));
@@ -229,7 +229,7 @@ void Worker::turn(Millis longest_sleep) {
   }
   // Clients that waited for a hand-over are sent on at once, since this node may be stopped next.
   if (waiting_.paused_clients() != 0 && !routes_->is_primary && !output_.was_fenced() &&
-      !node_checks_.is_aof_congested() && !node_.pauses.holds(clock_.now, true)) {
+      !node_checks_.are_writes_throttled() && !node_.pauses.holds(clock_.now, true)) {
     release_paused();
   }
   if (router_->active()) router_->step();

@@ -108,7 +108,7 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   // This is a turn within the turn of a script, here or on another worker: posted work must leave the data alone.
   bool serves_busy() const override { return WorkerState::serves_busy(); }
   bool has_client(uint64_t id) override { return find_connection(id) != nullptr; }
-  bool is_searched(Slot slot) const override { return searches_.reads(slot); }
+  bool search_delays_purge_of(Slot slot) const override { return searches_.delays_purge_of(slot); }
   void close_client(uint64_t id) override;
   void set_snapshot(std::function<dataset::SnapshotStep()> step) override { snapshot_step_ = std::move(step); }
   void watch_key(Database db, std::string_view key, const commands::WatchFlag& changed) override {

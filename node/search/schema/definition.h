@@ -1,6 +1,7 @@
 // The definition of an index, as FT.CREATE gives it.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -72,6 +73,9 @@ struct Definition {
       if (fields[i].name == field_name) return i;
     }
     return std::nullopt;
+  }
+  bool covers(std::string_view key) const {
+    return std::ranges::any_of(prefixes, [key](const std::string& prefix) { return key.starts_with(prefix); });
   }
 };
 

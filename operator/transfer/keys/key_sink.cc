@@ -8,7 +8,6 @@
 #include "node/commands/log_notes.h"
 #include "node/types/string/codec.h"
 #include "operator/transfer/client/connection.h"
-#include "operator/transfer/keys/indexes.h"
 
 namespace guccho::transfer {
 
@@ -41,6 +40,7 @@ Status KeySink::select(uint64_t database) {
 Status KeySink::aux(std::string_view name, std::string_view value) {
   if (name == "repl-stream-db") stream_database_ = Database(static_cast<uint16_t>(number_in(value)));
   if (name == commands::kCatalogField) return take_indexes(value);
+  if (name == commands::kIndexSizesField) take_index_sizes(value);
   if (name == "aof-base") is_base_of_aof_ = value == "1";
   is_partial_ = name == kIntakeField && IntakeMark::read(value).is_partial();
   if (!is_partial_) return {};
@@ -62,20 +62,28 @@ Census::Census(const SlotSet& slots, const std::optional<store::PackedLimits>& p
     : KeySink(slots), packing_(packing), by_slot_(1) {}
 
 Status Census::take_indexes(std::string_view catalog) {
-  const Result<bool> any = has_indexes(catalog);
-  if (!any) return std::unexpected(any.error());
-  has_json_ |= *any;
+  Result<search::CatalogPtr> decoded = search::Catalog::decode(catalog);
+  if (!decoded) return std::unexpected(decoded.error());
+  catalog_ = std::move(*decoded);
+  has_json_ |= !catalog_->contents().indexes.empty();
   return {};
+}
+
+// A restore of selected keys brings no definitions.
+void Census::take_index_sizes(std::string_view sizes) {
+  if (!has_filter()) indexes_ = IndexFootprint(*catalog_, search::decode_sizes(sizes));
 }
 
 Status Census::take(Slot slot, rdb::Record&& record) {
   const bool begins_key = record.first;
   has_json_ |= record.image() != nullptr && record.image()->type() == store::Type::kJson;
   const uint64_t longest = longest_argument(record);
+  const bool may_be_indexed = begins_key && record.image() != nullptr && database() == Database();
+  const uint64_t in_indexes = may_be_indexed ? indexes_.take_share(record.key, record.image()->type()) : 0;
   const Result<uint64_t> bytes = packing_ ? measure_footprint(std::move(record), *packing_)
                                           : (begins_key ? record.key.size() : 0) + record.sizes().least_stored;
   if (!bytes) return std::unexpected(bytes.error());
-  count(slot, begins_key, *bytes, longest);
+  count(slot, begins_key, *bytes + in_indexes, longest);
   return {};
 }
 

@@ -6,6 +6,7 @@
 #include "node/rdb/reader.h"
 #include "node/slots/slots.h"
 #include "operator/transfer/keys/footprint.h"
+#include "operator/transfer/keys/index_footprint.h"
 #include "operator/transfer/keys/modules.h"
 
 namespace guccho::transfer {
@@ -44,6 +45,7 @@ class KeySink : public rdb::RecordSink {
 
  protected:
   virtual Status take_indexes(std::string_view /*catalog*/) { return {}; }
+  virtual void take_index_sizes(std::string_view /*sizes*/) {}
   virtual Status take(Slot slot, rdb::Record&& record) = 0;
   virtual Status take_string(Slot slot, std::string_view key, std::string_view value, std::optional<UnixMillis> expiry);
   Database database() const { return database_; }
@@ -87,6 +89,7 @@ class Census : public KeySink {
 
  protected:
   Status take_indexes(std::string_view catalog) override;
+  void take_index_sizes(std::string_view sizes) override;
   Status take(Slot slot, rdb::Record&& record) override;
   Status take_string(Slot slot, std::string_view key, std::string_view value,
                      std::optional<UnixMillis> expiry) override;
@@ -104,6 +107,8 @@ class Census : public KeySink {
   void count(Slot slot, bool begins_key, uint64_t bytes, uint64_t longest);
 
   std::optional<store::PackedLimits> packing_;
+  search::CatalogPtr catalog_ = search::Catalog::empty();
+  IndexFootprint indexes_;
   // A file of one shard has few of the slots. All slots without keys share place 0.
   std::vector<uint16_t> place_of_ = std::vector<uint16_t>(kSlotCount);
   std::vector<OfSlot> by_slot_;

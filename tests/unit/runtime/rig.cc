@@ -63,7 +63,7 @@ Rig::Rig()
                                             rest_,        rest_,          rest_,
                                             rest_,        rest_,          node.command_logs,
                                             node.scripts, node.functions, node.busy_scripts,
-                                            node.intake, node.search} {
+                                            node.intake,  node.search} {
   node.workers.create([](Worker& each) { return std::make_unique<Router>(each); });
   node.set_loading(false);
   slots_.owner.fill(0);

@@ -54,6 +54,7 @@ Status SearchJob::parse(search::Question& question, Answers& answers) {
   const bool is_patient = timeout == Millis(0) || question.topic == search::Topic::kBuild;
   deadline_ = began_ + (is_patient ? kLongestQuery : std::min(timeout, kLongestQuery));
   job.limit_reads(deadline_);
+  answers.catalog = question.catalog;
   answers.question = std::move(*parsed);
   return {};
 }
@@ -132,6 +133,7 @@ Steps SearchJob::run_query(search::Args args, bool aggregates, Cursor& result) {
   Answers answers;
   co_await ask_shards(std::move(question), answers);
   if (!status) co_return;
+  result.catalog = answers.catalog;
   result.definition = answers.question.definition;
   result.request = answers.question.request;
   result.rows = result.request->merger(std::move(answers.partials));

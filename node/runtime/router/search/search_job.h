@@ -14,6 +14,7 @@ class SearchJob {
 
   // The answers of all workers of all shards.
   struct Answers {
+    search::CatalogStamp catalog;
     search::ParsedQuestion question;
     std::vector<std::string> partials;
   };

@@ -111,15 +111,15 @@ struct WriteLine : Check {
 struct Pause : Check {
   bool applies(const Connection& /*c*/, const CommandSpec& spec, Slot /*slot*/) const {
     return node_.pauses.holds(worker_.now(), has_effect(spec.flags)) ||
-           (has_effect(spec.flags) && uses_.node_checks.is_aof_congested()) || worker_.cannot_probe() ||
+           (has_effect(spec.flags) && uses_.node_checks.are_writes_throttled()) || worker_.cannot_probe() ||
            node_.fence.is_up();
   }
   Admitted run(Connection& c, const Dispatch& d) const {
     const CommandSpec& spec = d.spec;
     const bool effect = has_effect(d.flags);
-    const bool waits = node_.pauses.holds(worker_.now(), effect) || (uses_.node_checks.is_aof_congested() && effect) ||
-                       uses_.node_checks.waits_for_bus(d.flags | spec.flags) ||
-                       (worker_.cannot_probe() && uses_data(d));
+    const bool waits =
+        node_.pauses.holds(worker_.now(), effect) || (uses_.node_checks.are_writes_throttled() && effect) ||
+        uses_.node_checks.waits_for_bus(d.flags | spec.flags) || (worker_.cannot_probe() && uses_data(d));
     // A router's link carries the steps of many transactions, so each refuses for itself.
     const bool is_step = c.transaction.part.takes_lock() || c.transaction.part.tentative ||
                          (c.trusted_router && spec.role == Role::kMulti);

@@ -43,7 +43,7 @@ bool NodeChecks::look_at_files() {
     disk_refusal_ = node_.host.file_refusal();
   }
   const bool congested = (trouble.congested || members_lag || node_.search.is_behind()) && worker_.routes().is_primary;
-  return std::exchange(aof_congested_, congested) && !congested;
+  return std::exchange(writes_throttled_, congested) && !congested;
 }
 
 std::string_view NodeChecks::node_refusal(uint32_t flags) {

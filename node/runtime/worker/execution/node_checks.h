@@ -32,9 +32,8 @@ class NodeChecks {
   }
   // The error for writes while the files fail; else empty.
   const std::string& disk_refusal() const { return disk_refusal_; }
-  // The AOF, or a member of the shard, is so far behind that writes wait.
-  // Also true while the in-sync replicas or the search indexes are behind.
-  bool is_aof_congested() const { return aof_congested_; }
+  // The AOF, an in-sync replica or the search indexes are so far behind that writes wait.
+  bool are_writes_throttled() const { return writes_throttled_; }
   bool waits_for_bus(uint32_t flags);
   bool waits_for_receipts(pubsub::Ticket message);
   bool has_waiting_publishers() const { return has_waiting_publishers_; }
@@ -50,7 +49,7 @@ class NodeChecks {
   std::string disk_refusal_;
   std::string roster_refusal_;
   bool has_waiting_publishers_ = false;
-  bool aof_congested_ = false;
+  bool writes_throttled_ = false;
   bool memory_wait_ = false;
 };
 

@@ -127,7 +127,7 @@ std::string OwnerSteps::take_lock(const ExecJob& job, const commands::Caller& ca
   const std::string_view no_memory = writes ? uses_.node_checks.node_refusal(commands::kDenyOom) : "";
   if (writes && job.part.number == 0) {
     if (uses_.node_checks.waits_for_eviction()) return "TRYAGAIN The node is evicting keys";
-    if (uses_.node_checks.is_aof_congested() || uses_.node_checks.waits_for_bus(commands::kMayReplicate))
+    if (uses_.node_checks.are_writes_throttled() || uses_.node_checks.waits_for_bus(commands::kMayReplicate))
       return std::string(commands::kLockPaused);
   }
   uint64_t lineage = 0;

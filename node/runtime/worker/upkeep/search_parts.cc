@@ -27,7 +27,7 @@ void Searches::add(std::shared_ptr<ShardQuery> query) {
   longest_sleep_ = Millis(0);
 }
 
-bool Searches::reads(Slot slot) const {
+bool Searches::delays_purge_of(Slot slot) const {
   return is_behind_ ||
          std::ranges::any_of(parts_, [slot](const Part& part) { return part.query->order().slots.contains(slot); });
 }

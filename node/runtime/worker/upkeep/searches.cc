@@ -109,7 +109,7 @@ void Searches::count() {
   stats.search_vector_backlog.set(totals.vector_backlog);
   stats.search_builds.set(totals.building);
   stats.search_builds_without_memory.set(totals.without_memory);
-  if (worker_.index() == 0) node_.search.cursors().drop_idle(monotonic_now());
+  if (worker_.index() == 0) node_.search.cursors().drop_unusable(monotonic_now(), *node_.search.catalog());
 }
 
 }  // namespace guccho::runtime

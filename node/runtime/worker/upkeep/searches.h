@@ -28,8 +28,10 @@ class Searches final : private store::KeyObserver {
   void count();
   // Later turns free this memory, so eviction need not. Any thread.
   size_t retired_bytes() const { return retired_bytes_.get(); }
-  // The keys of a slot that has moved away must stay while a query or the indexing needs the worker.
-  bool reads(Slot slot) const;
+  void add_sizes(search::IndexSizes& sizes) const { indexes_.add_sizes(sizes); }
+  // The keys of a slot that has moved away stay while a query reads them. They also stay while the indexing is behind,
+  // since each deletion would add a note.
+  bool delays_purge_of(Slot slot) const;
 
  private:
   struct Part {
