@@ -29,7 +29,11 @@ find_package(OpenSSL REQUIRED)
 
 add_subdirectory(node)
 add_subdirectory(proto)
-add_subdirectory(operator)
+# With a sanitizer, the target "all" has of the operator only what other tests link. The target operator_tests has the rest.
+if(GUCCHO_SANITIZE)
+  set(GUCCHO_OPERATOR_ON_REQUEST EXCLUDE_FROM_ALL)
+endif()
+add_subdirectory(operator ${GUCCHO_OPERATOR_ON_REQUEST})
 if(GUCCHO_WITH_GRPC)
   include(GucchoPackage)
 endif()

@@ -1,4 +1,4 @@
-# Each tier of .ci/run as a job on Debian 12, and the quick tier on Debian 13 too. CONTRIBUTING.md says what each one runs.
+# Each tier of .ci/run and the tier "long" as a job on Debian 12, and the quick tier on Debian 13 too. See CONTRIBUTING.md.
 name: test
 
 on:
@@ -23,7 +23,7 @@ jobs:
       fail-fast: false
       matrix:
         debian: [12]
-        tier: [quick, asan, kubernetes-smoke, tsan, sim, whole-sim, kubernetes, system]
+        tier: [quick, asan, kubernetes-smoke, tsan, sim, whole-sim, kubernetes, system, long]
         include:
           - {debian: 13, tier: quick}
     env:

@@ -27,6 +27,17 @@ guccho_executable(commit_sim
   DEPS guccho_locks guccho_slots guccho_base fmt::fmt)
 target_compile_options(commit_sim PRIVATE ${GUCCHO_SIM_OPTIONS})
 
+# guccho_seeds(NAME FIRST LAST [REACH marks] COMMAND program option...): the test NAME plays the first third of these seeds.
+# The tier "long" plays all as long_NAME, and fails unless they reach those rare branches.
+function(guccho_seeds name first last)
+  cmake_parse_arguments(ARG "" "REACH" "COMMAND" ${ARGN})
+  math(EXPR third "${first} + (${last} - ${first}) / 3")
+  list(TRANSFORM ARG_REACH PREPEND "--reach;")
+  add_test(NAME ${name} COMMAND ${ARG_COMMAND} --seeds ${first}..${third} --jobs 2)
+  add_test(NAME long_${name} COMMAND ${ARG_COMMAND} --seeds ${first}..${last} --jobs 2 ${ARG_REACH})
+  set_tests_properties(${name} long_${name} PROPERTIES PROCESSORS 2 TIMEOUT 900)
+endfunction()
+
 # The mutants' copy of this folder builds only the two programs.
 if(NOT GUCCHO_SIM_ONLY)
   guccho_test(sim_test SOURCES sim_test.cc DEPS guccho_sim)
@@ -37,18 +48,18 @@ if(NOT GUCCHO_SIM_ONLY)
   # A sanitized build plays only the few seeds of sim_test.
   if(NOT GUCCHO_SANITIZE)
     add_test(NAME sim_100 COMMAND sim --seeds 1..100 --jobs 2)
-    add_test(NAME sim_500 COMMAND sim --seeds 101..500 --jobs 2 --reach only-sends,votes-remembered)  # the quick tier has the first 100
-    add_test(NAME sim_moves COMMAND sim --moves --seeds 1..1000 --jobs 2 --reach epoch-granted,claim-refused)
-    add_test(NAME sim_acknowledge COMMAND sim --acknowledge --seeds 1..1000 --jobs 2 --reach roster-blocked)
-    add_test(NAME sim_liveness COMMAND sim --liveness --seeds 1..1000 --jobs 2 --reach reelected,split-vote)
-    add_test(NAME sim_copies COMMAND sim --copies --seeds 1..280 --jobs 2 --reach files-outdated)
-    add_test(NAME sim_identities COMMAND sim --identities --seeds 1..150 --jobs 2 --reach duplicate)
-    add_test(NAME sim_zones_liveness COMMAND sim --zones --liveness --seeds 1..400 --jobs 2)
-    add_test(NAME sim_zones_acknowledge COMMAND sim --zones --acknowledge --seeds 1..120 --jobs 2)
-    add_test(NAME sim_flat COMMAND sim --flat --seeds 1..60 --jobs 2)
-    add_test(NAME sim_flat_moves COMMAND sim --flat --moves --seeds 1..150 --jobs 2)
-    add_test(NAME sim_flat_acknowledge COMMAND sim --flat --acknowledge --seeds 1..60 --jobs 2)
-    add_test(NAME sim_flat_liveness COMMAND sim --flat --liveness --seeds 1..200 --jobs 2)
+    guccho_seeds(sim_500 101 500 REACH only-sends,votes-remembered COMMAND sim)  # the quick tier has the first 100
+    guccho_seeds(sim_moves 1 1000 REACH epoch-granted,claim-refused COMMAND sim --moves)
+    guccho_seeds(sim_acknowledge 1 1000 REACH roster-blocked COMMAND sim --acknowledge)
+    guccho_seeds(sim_liveness 1 1000 REACH reelected,split-vote COMMAND sim --liveness)
+    guccho_seeds(sim_copies 1 280 REACH files-outdated COMMAND sim --copies)
+    guccho_seeds(sim_identities 1 150 REACH duplicate COMMAND sim --identities)
+    guccho_seeds(sim_zones_liveness 1 400 COMMAND sim --zones --liveness)
+    guccho_seeds(sim_zones_acknowledge 1 120 COMMAND sim --zones --acknowledge)
+    guccho_seeds(sim_flat 1 60 COMMAND sim --flat)
+    guccho_seeds(sim_flat_moves 1 150 COMMAND sim --flat --moves)
+    guccho_seeds(sim_flat_acknowledge 1 60 COMMAND sim --flat --acknowledge)
+    guccho_seeds(sim_flat_liveness 1 200 COMMAND sim --flat --liveness)
     add_test(NAME sim_cost COMMAND sim --cost --primaries 60 --replicas 1)
     add_test(NAME sim_plots COMMAND sim --plots --seeds 1..99 --jobs 2
              --reach candidate-gives-way,reelected-beside-move,stalls-relieved)
@@ -58,9 +69,8 @@ if(NOT GUCCHO_SIM_ONLY)
     add_test(NAME sim_replay COMMAND sim --seeds 1..20 --replay --jobs 2)
     add_test(NAME sim_commits COMMAND commit_sim --seeds 1..1000)
     add_test(NAME sim_mutants COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py)
-    set_tests_properties(sim_100 sim_500 sim_moves sim_acknowledge sim_plots sim_member_plots sim_old_switch sim_replay sim_mutants
-                         sim_copies sim_liveness sim_zones_liveness sim_zones_acknowledge sim_flat sim_flat_moves
-                         sim_flat_acknowledge sim_flat_liveness PROPERTIES PROCESSORS 2 TIMEOUT 900)
+    set_tests_properties(sim_100 sim_plots sim_member_plots sim_old_switch sim_replay sim_mutants
+                         PROPERTIES PROCESSORS 2 TIMEOUT 900)
     set_tests_properties(sim_mutants PROPERTIES TIMEOUT 5400)
   endif()
 endif()

@@ -26,6 +26,7 @@ SIMULATOR_BUILD = build("the simulator", "release", ["sim", "commit_sim"])
 WHOLE_BUILD = build("the simulator of the whole", "release", ["whole_sim"])
 API_TEST_BUILD = build("the API's test", "release", ["operator_kubernetes_live_test", "guccho-operator", "guccho-node"])
 ASAN_BUILD = build("asan", "asan", ["all"])
+ASAN_OPERATOR_BUILD = build("the operator's tests, asan", "asan", ["operator_tests"])
 TSAN_BUILD = build("tsan", "tsan", ["guccho-node", *THREADED_TESTS])
 
 VALKEY = Step("Valkey and redis-py", dev("deps valkey"), [PACKAGES])
@@ -45,8 +46,8 @@ CLUSTER = Step("Kubernetes of three nodes", [*_IN_OWN_CLUSTER, *dev("e2e again")
 
 # Stages that a filter looks in. They need no root and no sanitizer.
 
-SIMULATIONS = (r"^whole_|^sim_(\d+|moves|copies|identities|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|cost|"
-               r"old_switch|replay|mutants)$")
+SIMULATIONS = (r"^long_|^whole_|^sim_(\d+|moves|copies|identities|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|"
+               r"cost|old_switch|replay|mutants)$")
 TIDY = PythonTests(name="tidy", needs=[PACKAGES], folders=["tidy"])
 UNIT = CTests(name="unit tests", needs=[RELEASE_BUILD], folder="build/release", without=SIMULATIONS)
 SEEDS = CTests(name="simulator, 100 seeds", needs=[RELEASE_BUILD], folder="build/release", only="^sim_100$")
@@ -56,6 +57,7 @@ MORE_SEEDS = CTests(name="simulator, more seeds, moves and replay", needs=[SIMUL
                     only="^sim_(500|moves|copies|identities|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|"
                          "cost|old_switch|replay)$")
 WHOLE = CTests(name="simulator of the whole", needs=[WHOLE_BUILD], folder="build/release", only="^whole_")
+ALL_SEEDS = CTests(name="simulators, all seeds", needs=[SIMULATOR_BUILD, WHOLE_BUILD], folder="build/release", only="^long_")
 SLOW = PythonTests(name="slow integration", needs=[PROGRAMS_BUILD, VALKEY, CLIENTS, LAST_RELEASE],
                    folders=["compat", "integration"], marks=["slow"], jobs=5)
 MODEL = PythonTests(name="the acceptor's model", needs=[SYSTEM_PACKAGES], folders=["model"], needs_quiet=False)
@@ -101,7 +103,7 @@ TIERS = [
          left_to_others=["node/commands", *(str(path.relative_to(ROOT)) for path in sorted(ROOT.glob("node/types/*/commands")))]),
     Tier("asan", [
         CTests(name="unit tests, asan and ubsan", needs=[ASAN_BUILD], folder="build/asan", environment=ASAN,
-               without=f"{SWEEPS}|{NO_PAGES}"),
+               without=f"^operator_|{SWEEPS}|{NO_PAGES}"),
         PythonTests(name="nodes under asan and ubsan", needs=[ASAN_BUILD], folders=["integration"], environment=ASAN,
                     filters=[f".test_{name}."
                              for name in ("order", "router", "blocking", "scripts", "span_faults", "long_values")],
@@ -134,8 +136,15 @@ TIERS = [
         PythonTests(name="the files of a release", needs=[KUBERNETES, IMAGE], folders=["release"]),  # Helm is among the programs
     ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, *PRODUCT, "README.md",
                *(f"tests/{name}" for name in ("integration", "compat", "system", "release"))]),
+    # .ci/run has no time for these. The GitHub workflow runs them as a job beside the other tiers.
+    Tier("long", [
+        CTests(name="the operator's unit tests, asan", needs=[ASAN_OPERATOR_BUILD], folder="build/asan", environment=ASAN,
+               only="^operator_", without=SWEEPS),
+        ALL_SEEDS,
+    ]),
     Tier("by-hand", [
-        CTests(name="the operator's sweeps, asan", needs=[ASAN_BUILD], folder="build/asan", environment=ASAN, only=SWEEPS),
+        CTests(name="the operator's sweeps, asan", needs=[ASAN_BUILD, ASAN_OPERATOR_BUILD], folder="build/asan",
+               environment=ASAN, only=SWEEPS),
         MUTANTS,
         Command(name="the comparison's mutants", needs=[PACKAGES],
                 command=["/usr/bin/python3", "tests/compat/differential/mutants.py"]),

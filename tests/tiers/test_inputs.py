@@ -98,13 +98,13 @@ class Inputs(unittest.TestCase):
     def test_every_test_is_in_a_tier(self):
         folders = [path.name for path in (ROOT / "tests").iterdir() if path.is_dir()]
         unsanitized = [stage for tier in table.TIERS for stage in tier.stages
-                       if not {table.ASAN_BUILD, table.TSAN_BUILD} & set(stage.needs)]
+                       if not {table.ASAN_BUILD, table.ASAN_OPERATOR_BUILD, table.TSAN_BUILD} & set(stage.needs)]
         for everything in (PythonTests(name="", folders=folders), CTests(name="", folder=str(BUILD))):
             in_tiers = [name for stage in unsanitized if type(stage) is type(everything) for name in stage.tests()]
             self.assertEqual(sorted(in_tiers), sorted(everything.tests()))
 
     def test_each_step_and_stage_of_ci_has_a_budget(self):
-        stages = [stage for tier in table.TIERS if tier.name != "by-hand" for stage in tier.stages]
+        stages = [stage for tier in table.TIERS if tier.name not in ("long", "by-hand") for stage in tier.stages]
         names = {each.name for stage in stages for each in [stage, *steps_of(stage.needs)]}
         self.assertEqual(set(tomllib.loads(budgets.FILE.read_text())["cpu_seconds"]), names)
 

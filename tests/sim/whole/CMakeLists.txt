@@ -3,6 +3,7 @@ guccho_library(guccho_fake_world COLD
   SOURCES fake_leaders.cc fake_pods.cc fake_resize.cc fake_settings.cc fake_world.cc sim_node.cc sim_nodes.cc status_reader.cc
   DEPS guccho_operator_backend guccho_admin_orders guccho_sim)
 if(GUCCHO_SANITIZE)
+  set_target_properties(guccho_fake_world PROPERTIES EXCLUDE_FROM_ALL ON)  # see operator_tests
   return()
 endif()
 
@@ -29,7 +30,7 @@ guccho_executable(whole_sim COLD
   DEPS guccho_fake_world guccho_operator_engine guccho_released_core Threads::Threads)
 set_target_properties(whole_sim PROPERTIES EXCLUDE_FROM_ALL ON)
 
-add_test(NAME whole_seeds COMMAND whole_sim --seeds 1..1000 --jobs 2 --reach role-resumed,abandoned-list)
+guccho_seeds(whole_seeds 1 1000 REACH role-resumed,abandoned-list COMMAND whole_sim)
 # Each of the four seeds has another mode of persistence, and plays a quarter of the faults after each step.
 add_test(NAME whole_sweeps COMMAND whole_sim --sweep --seeds 1..4 --share 4 --jobs 2)
 # The only owner of slots is lost just after a scale-out has begun.
@@ -37,8 +38,7 @@ add_test(NAME whole_scale_out_without_owner COMMAND whole_sim --seed 3964)
 add_test(NAME whole_quota COMMAND whole_sim --change resize --fault quota --seeds 2..4 --share 4 --jobs 2)
 add_test(NAME whole_quota_each_change COMMAND whole_sim --fault quota --seed 1 --share 4 --jobs 2)
 add_test(NAME whole_never_starts COMMAND whole_sim --fault never-starts --seed 1 --share 4 --jobs 2)
-set_tests_properties(whole_seeds whole_sweeps whole_quota whole_quota_each_change whole_never_starts
-                     PROPERTIES PROCESSORS 2 TIMEOUT 900)
+set_tests_properties(whole_sweeps whole_quota whole_quota_each_change whole_never_starts PROPERTIES PROCESSORS 2 TIMEOUT 900)
 
 # whole_loss(NAME INVARIANT OPTIONS...): the simulator must find a known loss.
 function(whole_loss name invariant)
