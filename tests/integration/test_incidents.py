@@ -94,10 +94,13 @@ class Incidents(Case):
         self.expect(lambda: self.board.table("Problems"), lambda rows: not rows)
         by_role = "sum by (shard, role) (redis_db_keys * on (namespace, pod) group_left (role) guccho_node_role)"
         self.expect(lambda: self.board.query(by_role), lambda found: len(found) == 6)
-        self.expect(self.board.empty_panels, lambda titles: all(
-            title.startswith("Keys by") or "append-only" in title or title in {
-                "Problems", "Conditions", "Largest keys", "Copies that an OK stands for", "Last end of each pod",
-                "Resident memory against the limit"} for title in titles))
+        node = self.local.nodes()[0]
+        node.call("FT.CREATE", "books", "PREFIX", 1, "book:", "SCHEMA", "title", "TEXT")
+        with Repeated(node, [("FT.SEARCH", "books", "sea")], 0.2):
+            self.expect(self.board.empty_panels, lambda titles: all(
+                title.startswith("Keys by") or "append-only" in title or title in {
+                    "Problems", "Conditions", "Largest keys", "Copies that an OK stands for", "Last end of each pod",
+                    "Resident memory against the limit"} for title in titles))
 
     def hot_key(self):
         primary, key = self.primary_and_key(1, "cart")
