@@ -32,11 +32,7 @@ struct Summation {
     return sum;
   }
 
-  static HWY_INLINE double total(Sum s0, Sum s1, Sum s2, Sum s3) {
-    return hn::GetLane(hn::SumOfLanes(Tag(), hn::Add(hn::Add(s0, s1), hn::Add(s2, s3))));
-  }
-
-  static double run(const void* first, const void* second, const void* ahead, size_t bytes, double bound) {
+  static double run(const void* first, const void* second, const void* ahead, size_t bytes) {
     const auto* a = static_cast<const T*>(first);
     const auto* b = static_cast<const T*>(second);
     const auto* next = static_cast<const T*>(ahead);
@@ -49,10 +45,9 @@ struct Summation {
       s1 = add_line(s1, a + i + kLine, b + i + kLine, next + i + kLine);
       s2 = add_line(s2, a + i + 2 * kLine, b + i + 2 * kLine, next + i + 2 * kLine);
       s3 = add_line(s3, a + i + 3 * kLine, b + i + 3 * kLine, next + i + 3 * kLine);
-      if (kTerm == Term::kSquaredDifference && total(s0, s1, s2, s3) > bound) return total(s0, s1, s2, s3);
     }
     for (; i < count; i += kLine) s0 = add_line(s0, a + i, b + i, next + i);
-    return total(s0, s1, s2, s3);
+    return hn::GetLane(hn::SumOfLanes(Tag(), hn::Add(hn::Add(s0, s1), hn::Add(s2, s3))));
   }
 };
 

@@ -8,8 +8,7 @@ namespace guccho::search::vectors {
 enum class Term { kSquaredDifference, kProduct };
 
 // Sums a term over all pairs of elements, and prefetches the vector `next` meanwhile. `bytes` is a multiple of 64.
-// A sum of squares may end early, once it exceeds `bound`.
-using Kernel = double (*)(const void* a, const void* b, const void* next, size_t bytes, double bound);
+using Kernel = double (*)(const void* a, const void* b, const void* next, size_t bytes);
 
 // Returns the kernel for the widest instruction set of this CPU.
 Kernel choose_kernel(Term term, bool doubles);

@@ -42,8 +42,7 @@ void Selection::compare_once() {
     decide(chosen_);
     return;
   }
-  const void* chosen = store_.vector(chosen_[compared_++]);
-  const double between = store_.space().distance(store_.vector(entry.id), chosen, chosen, entry.distance);
+  const double between = store_.space().distance(store_.vector(entry.id), store_.vector(chosen_[compared_++]));
   // Vectors that differ only by rounding would otherwise spend all their edges on each other.
   if (between < entry.distance || (between == 0 && entry.distance == 0)) decide(rejected_);
 }

@@ -28,9 +28,8 @@ class Space {
   bool equal(const void* a, const void* b) const { return std::memcmp(a, b, bytes_) == 0; }
 
   double distance(const void* a, const void* b) const { return distance(a, b, b); }
-  // For a distance above `bound`, the result is any number above `bound`.
-  double distance(const void* a, const void* b, const void* next, double bound = HUGE_VAL) const {
-    const double sum = kernel_(a, b, next, bytes_, bound);
+  double distance(const void* a, const void* b, const void* next) const {
+    const double sum = kernel_(a, b, next, bytes_);
     if (options_.metric == Metric::kL2) return sum;
     if (std::isnan(sum)) return HUGE_VAL;  // products overflowed in both directions
     const double distance = has_doubles() ? 1 - sum : 1 - static_cast<float>(sum);

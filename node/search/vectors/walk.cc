@@ -42,7 +42,7 @@ size_t Walk::advance(const Filter& filter) {
   for (size_t i = 0; i < batch.size(); ++i) {
     const VertexId next = batch[std::min(i + 1, batch.size() - 1)];
     prefetch(&store_.vertex(batch[i]));
-    const double distance = space.distance(query_, store_.vector(batch[i]), store_.vector(next), radius());
+    const double distance = space.distance(query_, store_.vector(batch[i]), store_.vector(next));
     if (!beam_is_full() || distance < radius()) consider(batch[i], distance, filter);
   }
   return space.options().m + batch.size() * space.cost();

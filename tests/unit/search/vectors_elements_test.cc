@@ -23,24 +23,6 @@ double distance_between(ElementType type, Metric metric, const std::vector<doubl
   return space.distance(prepare(a).data(), prepare(b).data());
 }
 
-TEST(VectorElements, ADistanceIsExactUpToItsBound) {
-  constexpr uint32_t kDimensions = 1000;
-  const auto filled = [](const vectors::Space& space, double first, double last) {
-    std::string raw;
-    for (uint32_t i = 0; i < kDimensions; ++i) append_element(kFloat32, i < kDimensions / 2 ? first : last, raw);
-    return space.prepare(raw);
-  };
-  const vectors::Space l2({.type = kFloat32, .metric = Metric::kL2, .dimensions = kDimensions});
-  const PreparedVector zeros = filled(l2, 0, 0);
-  const PreparedVector ones = filled(l2, 1, 1);
-  EXPECT_EQ(l2.distance(zeros.data(), ones.data(), ones.data(), 1000), 1000);
-  for (const double bound : {0, 64, 960, 999})
-    EXPECT_GT(l2.distance(zeros.data(), ones.data(), ones.data(), bound), bound);
-  // Later products can take back what earlier ones have added.
-  const vectors::Space ip({.type = kFloat32, .metric = Metric::kInnerProduct, .dimensions = kDimensions});
-  EXPECT_EQ(ip.distance(ones.data(), filled(ip, 1, -1).data(), ones.data(), 2), 1);
-}
-
 TEST(VectorElements, RoundToTheNearestOrAreRefused) {
   const struct {
     ElementType type;
