@@ -27,7 +27,7 @@ guccho_executable(commit_sim
   DEPS guccho_locks guccho_slots guccho_base fmt::fmt)
 target_compile_options(commit_sim PRIVATE ${GUCCHO_SIM_OPTIONS})
 
-# guccho_seeds(NAME FIRST LAST [REACH marks] COMMAND program option...): the test NAME plays the first third of these seeds.
+# guccho_seeds(NAME FIRST LAST [REACH MARKS] COMMAND program option...): the test NAME plays the first third of these seeds.
 # The tier "long" plays all as long_NAME, and fails unless they reach those rare branches.
 function(guccho_seeds name first last)
   cmake_parse_arguments(ARG "" "REACH" "COMMAND" ${ARGN})

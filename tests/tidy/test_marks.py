@@ -13,7 +13,7 @@ class Core(unittest.TestCase):
     def test_a_run_must_reach_each_mark(self):
         marks = re.findall(r'"([a-z-]+)",', (ROOT / "node/cluster/marks.h").read_text())
         runs = "".join(path.read_text() for path in (ROOT / "tests/sim").rglob("CMakeLists.txt"))
-        demanded = ",".join(re.findall(r"--reach ([a-z,-]+)", runs))
+        demanded = ",".join(re.findall(r"(?:--reach|REACH) ([a-z,-]+)", runs))
         self.assertEqual(set(marks), set(demanded.split(",")))
 
     def test_two_rules_that_use_each_other_are_found(self):
