@@ -26,9 +26,11 @@ bool Admission::uses_databases() const {
 
 std::string_view Admission::admission_refusal(const bus::Header& h, bool after_its_meet) const {
   const bool has_other_shard = h.primary ? *h.primary != self_->id : h.slots != nullptr && !h.slots->empty();
-  // The answer to its MEET has told the sender of this node's slots, so knowing an owner proves nothing any more.
-  const bool has_data =
-      has_other_shard || (!after_its_meet && (h.cluster_ok || h.primary || (h.own && h.own->has_data)));
+  const bool knows_owners = h.cluster_ok || h.primary || (h.own && h.own->has_data);
+  // The answer to its MEET has told the sender of this node's slots. A node without slots got its keys after that MEET,
+  // and has not checked the sender yet.
+  const bool knows_this_node = after_its_meet && slots_.assigned() != 0;
+  const bool has_data = has_other_shard || (knows_owners && !knows_this_node);
   if (has_keys_alone() && !data_.loaded) return "StillLoading: this node does not know yet whether it holds keys";
   if (has_keys_alone() && has_data) {
     return "BothHoldData: this node holds keys, and the other one holds keys or knows owners of slots. Empty one of "
