@@ -126,6 +126,15 @@ class OnOneNode(Case):
         until(lambda: node.info()["search_cursors"] == "1", 10, "the cursor is freed")
         self.assertEqual(node.call("FT.CURSOR", "READ", "other", cursors[1])[1], cursors[1])
 
+    def test_pasted_text_is_found_and_highlighted_unless_the_query_is_verbatim(self):
+        node = self.indexed()
+        node.call("FT.ALTER", "i", "SCHEMA", "ADD", "t", "TEXT")
+        node.call("HSET", "k:a", "t", "dry “red” wines")
+        search = ("FT.SEARCH", "i", "dry\u00a0wine")
+        self.assertEqual(node.call(*search, "HIGHLIGHT")[2][1].decode(), "<b>dry</b> “red” <b>wines</b>")
+        self.assertEqual(node.call("FT.SEARCH", "i", "red", "HIGHLIGHT")[2][1].decode(), "dry <b>“red”</b> wines")
+        self.assertEqual(node.call("FT.SEARCH", "i", "dry\u00a0wines", "VERBATIM"), [0])
+
     def test_the_errors_that_clients_match(self):
         node = self.indexed()
         for request, error in (("FT.INFO x", "Unknown index name"), ("FT.DROPINDEX x", "Unknown Index name"),

@@ -10,6 +10,7 @@
 #include "node/search/text/fold.h"
 #include "node/search/text/stop_words.h"
 #include "node/search/text/tokenizer.h"
+#include "node/search/text/word_parts.h"
 
 namespace guccho::search {
 namespace {
@@ -36,6 +37,13 @@ Operand wrapped(Operand operand) {
   return Clause{std::move(wrapper)};
 }
 
+Clause either(Clause first, Clause second) {
+  Union forms;
+  forms.children.push_back(std::move(first));
+  forms.children.push_back(std::move(second));
+  return Clause{std::move(forms)};
+}
+
 // The dialects differ in precedence:
 //
 //   dialect 2                                        dialect 1
@@ -47,7 +55,11 @@ Operand wrapped(Operand operand) {
 class QueryParser {
  public:
   QueryParser(const Definition& definition, std::string_view text, const ParserOptions& options)
-      : definition_(definition), in_(text, options), vectors_(in_, definition), scope_{options.fields} {
+      : definition_(definition),
+        in_(text, options),
+        vectors_(in_, definition),
+        scope_{options.fields},
+        is_verbatim_(options.verbatim) {
     if (!options.keep_stop_words) stop_words_.emplace(definition);
   }
 
@@ -209,7 +221,27 @@ class QueryParser {
     const bool is_decimal = is_bare && in_.offset() - start == pattern->text.size() && pattern->text.contains('.') &&
                             !pattern->text.starts_with('-');
     if (is_decimal) return decimal(std::move(*pattern));
-    return Clause{Word{std::move(*pattern), scope_.fields}};
+    Operand parts = is_bare && pattern->kind == Pattern::Kind::kExact ? typographic_parts(pattern->text) : Operand();
+    Clause whole{Word{std::move(*pattern), scope_.fields}};
+    return parts ? either(std::move(whole), std::move(*parts)) : std::move(whole);
+  }
+
+  // Pasted text may join words by a no-break space or a dash. Like documents, queries are split there only for
+  // stemming.
+  Operand typographic_parts(std::string_view text) {
+    std::vector<std::string> parts = plain_parts(fold_case(text));
+    if (parts.size() < 2 || is_verbatim_) return std::nullopt;
+    FieldMask stemmed = scope_.fields;
+    for (size_t i = 0; i < definition_.fields.size(); ++i) {
+      if (definition_.fields[i].no_stem) stemmed.reset(i);
+    }
+    std::vector<Clause> children;
+    for (std::string& part : parts) {
+      in_.count_term();
+      if (in_.error()) break;
+      if (!is_stop_word(part)) children.push_back({Word{{.text = std::move(part)}, stemmed}});
+    }
+    return joined<Intersection>(std::move(children));
   }
 
   // A query has 3.14 as one word. A document has two, unless its point is escaped.
@@ -219,10 +251,7 @@ class QueryParser {
       in_.count_term();
       digits.push_back({Word{{.text = std::move(part)}, scope_.fields, true}});
     }
-    Union forms;
-    forms.children.push_back({Word{std::move(number), scope_.fields}});
-    forms.children.push_back({Intersection{std::move(digits), 0, true}});
-    return Clause{std::move(forms)};
+    return either({Word{std::move(number), scope_.fields}}, {Intersection{std::move(digits), 0, true}});
   }
 
   // A phrase of stop words matches nothing. Programs use a phrase as a filter, which must not let everything through.
@@ -252,6 +281,7 @@ class QueryParser {
   VectorParser vectors_;
   std::optional<StopWords> stop_words_;
   Scope scope_;
+  bool is_verbatim_;
   size_t depth_ = 0;
 };
 

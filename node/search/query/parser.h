@@ -21,6 +21,7 @@ struct ParserOptions {
   QueryParameters parameters;
   FieldMask fields = FieldMask().set();  // INFIELDS
   bool keep_stop_words = false;
+  bool verbatim = false;
 };
 
 // Fills `root`, `knn` and `distance_names`.

@@ -70,6 +70,7 @@ void QueryOptions::read_parameters(ArgumentReader& args) {
 
 Result<Query> QueryOptions::make_query(const Definition& definition, std::string_view text) const {
   ParserOptions options = parser_;
+  options.verbatim = settings_.verbatim;
   if (!in_fields_.empty()) options.fields.reset();
   for (const std::string_view name : in_fields_) {
     if (const std::optional<size_t> field = definition.find(name)) options.fields.set(*field);

@@ -75,6 +75,20 @@ TEST(SearchIndex, FindsWordsBetweenTypographicCharacters) {
                      {"\"john\"", "c"}});  // a phrase tells the names john and john’s apart
 }
 
+TEST(SearchIndex, SplitsTheWordsOfAQueryAtTypographicCharacters) {
+  TestIndex test("t TEXT raw TEXT NOSTEM");
+  test.put("a", {{"t", {"red wines of Spain"}}});
+  test.put("b", {{"t", {"red\u00a0wine"}}});
+  test.put("c", {{"t", {"red"}}, {"raw", {"red wine"}}});
+  test.put("d", {{"raw", {"red—wine"}}});
+  expect_hits(test, {{"Red\u00a0wine", "ab"},
+                     {"red—wine", "abd"},
+                     {"wine\u00a0of\u00a0spain", "a"},
+                     {"-red\u00a0wine", "cd"},
+                     {"\"red\u00a0wine\"", "b"},
+                     {"red\u00a0wi*", "b"}});
+}
+
 TEST(SearchIndex, FindsDecimalNumbersInText) {
   TestIndex test("t TEXT");
   test.put("a", {{"t", {"version 3.14 at 10.0.0.1"}}});
