@@ -170,3 +170,29 @@ class Definitions(SearchCase):
         self.raw(second).call("SET", "hash:string", 1)
         second.call("FT.DROPINDEX", "alias", "DD")
         self.assertEqual([self.raw(first).call("KEYS", "*"), first.call("FT._LIST")], [[b"hash:string"], []])
+
+    def test_shards_do_not_send_definitions_that_the_asking_node_has(self):
+        first, second = self.routed(2, 0, **CALM).servers
+        client = self.raw(first)
+        client.call("FT.CREATE", "wide", "SCHEMA", *(word for number in range(500) for word in (f"{number:0>100}", "TAG")))
+        size = len(second.call("CLUSTER", "GETINDEXES"))
+        before = int(second.info()["total_net_output_bytes"])
+        for _ in range(100):
+            self.assertEqual(client.call("FT._LIST"), [b"wide"])
+        self.assertLess(int(second.info()["total_net_output_bytes"]) - before, 10 * size)
+        second.call("FT.DROPINDEX", "wide")
+        self.assertEqual(client.call("FT._LIST"), [])
+
+
+class Logins(SearchCase):
+    def test_the_error_names_masteruser_and_the_rights_of_the_manual_suffice(self):
+        servers = self.routed(2, 0, user="nodes on >secret +@all ~*", **CALM | {"router_max_wait": 1000}).servers
+        clients = [self.enterContext(server.connect()) for server in servers]
+        for client in clients:
+            client.pipeline([("AUTH", "nodes", "secret"), ("ACL", "SETUSER", "default", "off"),
+                             ("CLIENT", "KILL", "USER", "default")])
+        until(lambda: "masteruser" in str(clients[0].ask("FT._LIST")), 20, "the error names the directive")
+        for client in clients:
+            client.call("CONFIG", "SET", "masteruser", "nodes", "masterauth", "secret", "router-max-wait", 10_000)
+        clients[0].call("FT.CREATE", "i", "SCHEMA", "t", "TEXT")
+        self.assertEqual(clients[1].call("FT.SEARCH", "i", "*"), [0])

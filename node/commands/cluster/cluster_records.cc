@@ -190,7 +190,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
     {
         .name = "getindexes",
         .handler = handlers::cluster_getindexes,
-        .arity = 2,
+        .arity = -2,
         .flags = kReadonly | kAdmin | kNoScript,
         .where = Where::kHome,
         .since = "7.2.0",

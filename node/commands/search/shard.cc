@@ -1,6 +1,6 @@
 // The commands that nodes send each other for search.
 //
-//   CLUSTER GETINDEXES                 this shard's catalog
+//   CLUSTER GETINDEXES [stamp]         this shard's catalog, or OK if it has that stamp
 //   CLUSTER SETINDEXES catalog         takes the catalog if it is newer
 //   CLUSTER SETINDEXES catalog NEXT    orders a change: only the owner of slot 0 takes it, and each version only once
 //   CLUSTER SETINDEXES catalog FIRST   a node without slots takes it even if it is older
@@ -37,7 +37,10 @@ bool orders_changes(const Context& c) {
 
 void handlers::cluster_getindexes(Context& c) {
   if (!c.is_primary && c.caller.of_router) return c.reply.error("TRYAGAIN This node is a replica");
-  c.reply.bulk(c.host.search.catalog()->encoded());
+  if (c.argc() > 3) return c.syntax_error();
+  const search::CatalogPtr catalog = c.host.search.catalog();
+  if (c.argc() == 3 && c.arg(2) == catalog->stamp().text()) return c.reply.ok();
+  c.reply.bulk(catalog->encoded());
 }
 
 void handlers::cluster_setindexes(Context& c) {

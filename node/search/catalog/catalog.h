@@ -13,6 +13,7 @@ namespace guccho::search {
 struct CatalogStamp {
   uint64_t version = 0;
   uint64_t digest = 0;
+  std::string text() const { return std::to_string(version) + '-' + std::to_string(digest); }
   friend auto operator<=>(const CatalogStamp&, const CatalogStamp&) = default;
 };
 

@@ -44,12 +44,14 @@ bool Route::follow(const cluster::View& view, std::string_view refusal, const No
 
 void Route::note_refused_connection(const cluster::View& view, const NodeId& node, std::string_view error) {
   if (error.empty()) return;
+  const bool is_about_login =
+      error.starts_with("NOAUTH") || error.starts_with("WRONGPASS") || error.starts_with("NOPERM");
   // Clients know the first text. They would take NOAUTH and its kin for news about their own connection.
   refusal_ =
       error.starts_with("ERR max number of clients")
           ? fmt::format("ERR max number of clients reached at {}; the command was not executed", name_of(view, node))
-          : fmt::format("CLUSTERDOWN The command was not executed, since {} refuses the router's connection: {}",
-                        name_of(view, node), error);
+          : fmt::format("CLUSTERDOWN The command was not executed, since {} refuses the router's connection: {}{}",
+                        name_of(view, node), error, is_about_login ? " (check masteruser and masterauth)" : "");
 }
 
 void Route::forget_redirections() {

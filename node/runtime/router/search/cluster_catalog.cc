@@ -21,12 +21,17 @@ Steps copy_catalog(Job& job, search::CatalogPtr catalog, std::vector<Call>& shar
   }
 }
 
-Result<search::CatalogPtr> newest_of(std::span<const Call> shards, const search::CatalogPtr& cached) {
+// A shard that has the catalog `known` does not send it.
+std::string_view catalog_in(const Call& call, const search::Catalog& known) {
+  return call.reply.starts_with('+') ? std::string_view(known.encoded()) : resp::text_of(call.reply);
+}
+
+Result<search::CatalogPtr> newest_of(std::span<const Call> shards, const search::CatalogPtr& known) {
   search::CatalogPtr newest = search::Catalog::empty();
   for (const Call& call : shards) {
-    const std::string_view bytes = resp::text_of(call.reply);
+    const std::string_view bytes = catalog_in(call, *known);
     if (bytes == newest->encoded()) continue;
-    const Result<search::CatalogPtr> other = bytes == cached->encoded() ? cached : search::Catalog::decode(bytes);
+    const Result<search::CatalogPtr> other = bytes == known->encoded() ? known : search::Catalog::decode(bytes);
     if (!other) return fail("ERR " + other.error().text);
     if ((*other)->stamp() > newest->stamp()) newest = *other;
   }
@@ -47,23 +52,27 @@ Status check_primaries(const Job& job) {
 Status status_of(const Job& job, std::span<const Call> calls) {
   const auto failed = std::ranges::find_if_not(calls, &Call::ok);
   if (failed == calls.end()) return {};
+  // That error says that the command has run, which is true only of this call.
+  if (failed->reply == kReplyTooLarge) return fail("OOM A shard's answer does not fit into the node's memory");
   const Status supported = check_primaries(job);
   return supported ? fail(job.failure(*failed)) : supported;
 }
 
 Steps ClusterCatalog::refresh(Job& job, Status& status) {
   if (!status) co_return;
-  std::vector<Call> shards = procedures::for_each_shard(job, {.request = encode({"CLUSTER", "GETINDEXES"})});
+  const search::CatalogPtr known = cached_;  // another job may replace it meanwhile
+  std::vector<Call> shards =
+      procedures::for_each_shard(job, {.request = encode({"CLUSTER", "GETINDEXES", known->stamp().text()})});
   for (Call& call : shards) call.purpose = Purpose::kQuestions;
   co_await job.at_owners(shards);
   status = status_of(job, shards);
   if (!status) co_return;
-  const Result<search::CatalogPtr> newest = newest_of(shards, cached_);
+  const Result<search::CatalogPtr> newest = newest_of(shards, known);
   if (!newest) {
     status = std::unexpected(newest.error());
     co_return;
   }
-  std::erase_if(shards, [&](const Call& call) { return resp::text_of(call.reply) == (*newest)->encoded(); });
+  std::erase_if(shards, [&](const Call& call) { return catalog_in(call, *known) == (*newest)->encoded(); });
   co_await copy_catalog(job, *newest, shards);
   status = status_of(job, shards);
   cached_ = *newest;
