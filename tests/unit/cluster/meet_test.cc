@@ -51,6 +51,34 @@ TEST(Meet, ANodeThatIsKilledJustAfterItsFirstHandshakeStaysAMember) {
   EXPECT_NE(f.view(1).find(f.id(0)), nullptr);
 }
 
+// The sender owns no slots, so only its knowledge of owners shows that its cluster may hold data.
+TEST(Meet, ANodeAloneRefusesAClusterIfKeysArriveDuringTheHandshake) {
+  for (const bool keys_arrive : {false, true}) {
+    Fabric f;
+    ASSERT_TRUE(f.form(3, 0));
+    const size_t sender = f.add();
+    ASSERT_EQ(f.request(0, meet(f, sender, NodeId())), "OK");
+    ASSERT_TRUE(f.run_until([&] { return f.view(sender).cluster_ok; }));
+    Config config;
+    config.may_be_lone = true;
+    const size_t alone = f.add(config);
+    f.run(Millis{1000});
+    // Gossip in the MEET would make the node a member at once.
+    bus::Message meet_message{.header = f.peers[sender].sent.back().header, .body = bus::PingBody()};
+    meet_message.header.type = bus::MessageType::kMeet;
+    f.step(alone, MessageReceived{.link = LinkId(LinkId::kInbound | 999),
+                                  .message = std::make_shared<bus::Message>(meet_message),
+                                  .remote_ip = f.peers[sender].ip,
+                                  .local_ip = f.peers[alone].ip});
+    DatasetStatus data;
+    if (keys_arrive) data.non_empty.insert(Slot(1));
+    f.step(alone, data);
+    f.run(Millis{5000});
+    EXPECT_EQ(f.logged(alone, "BothHoldData"), keys_arrive);
+    EXPECT_EQ(f.view(alone).find(f.id(sender)) == nullptr, keys_arrive);
+  }
+}
+
 TEST(MeetNamesANode, TheOneThatIsMeantJoins) {
   for (const bool redis : {false, true}) {
     Fabric f;

@@ -188,6 +188,8 @@ TEST(AggregateExpression, LimitsNestingAndWorkButNotChains) {
   for (const char* opening : {"(", "!", "2^", "abs(", "case("}) {
     EXPECT_THAT(outcome_of(repeated(opening, 10'000)), testing::HasSubstr("more than 64 levels"));
   }
+  EXPECT_EQ(outcome_of(repeated("(", 64) + "7" + repeated(")", 64)), "7");
+  EXPECT_THAT(outcome_of(repeated("(", 65) + "7" + repeated(")", 65)), testing::HasSubstr("more than 64 levels"));
   EXPECT_EQ(outcome_of(repeated("1+", 10'000) + "1"), "10001");
   EXPECT_EQ(outcome_of(repeated("@n==1||", 5'000) + "@n==7"), "1");
   EXPECT_THAT(outcome_of(repeated("strlen(@long)+", 8) + "1"), testing::HasSubstr("too much work"));
