@@ -8,7 +8,7 @@ namespace guccho::cluster {
 namespace {
 
 using Hold = MoveStep::Hold;
-using Kind = MoveStep::Kind;
+using StepKind = MoveStep::Kind;
 
 constexpr Millis kSlice{20};
 constexpr Millis kRest{1};
@@ -43,48 +43,48 @@ void MoveProtocol::advance(Instant now, const StepResult& result) {
 MoveStep MoveProtocol::next(Instant now, const StepResult& result) {
   const bool done = result.kind == StepResult::Kind::kDone;
   const bool failed = result.kind == StepResult::Kind::kFailed;
-  if (step_.kind < Kind::kHandOver && (failed || cancelled_)) return {.kind = Kind::kAbort};
+  if (step_.kind < StepKind::kHandOver && (failed || cancelled_)) return {.kind = StepKind::kAbort};
   switch (step_.kind) {
-    case Kind::kOpen:
+    case StepKind::kOpen:
       return done ? send_step(now) : MoveStep{.until = now + kPoll};
-    case Kind::kSend:
+    case StepKind::kSend:
       if (step_.hold != Hold::kAll) return after_send(now, result);
-      return done ? MoveStep{Kind::kPrepare, Hold::kAll, step_.until} : give_up_switch(now);
-    case Kind::kRest:
+      return done ? MoveStep{StepKind::kPrepare, Hold::kAll, step_.until} : give_up_switch(now);
+    case StepKind::kRest:
       return send_step(now);
-    case Kind::kSave:
+    case StepKind::kSave:
       saved_ = done;
       return send_step(now);
-    case Kind::kSync:
+    case StepKind::kSync:
       return after_sync(now, done);
-    case Kind::kPrepare:
+    case StepKind::kPrepare:
       // An offer that is late says little: the target may have lost its copy since.
       if (!done || now > step_.until + kPoll) return give_up_switch(now);
-      return {Kind::kHandOver, Hold::kAll, now + kVotersWait};
-    case Kind::kHandOver:
-      if (done || failed) return {.kind = done ? Kind::kFinish : Kind::kLeave};
-      return {Kind::kHandOver, Hold::kNone, now + kVotersWait};
-    case Kind::kFinish:
-    case Kind::kAbort:
-    case Kind::kLeave:
-    case Kind::kEnd:
+      return {StepKind::kHandOver, Hold::kAll, now + kVotersWait};
+    case StepKind::kHandOver:
+      if (done || failed) return {.kind = done ? StepKind::kFinish : StepKind::kLeave};
+      return {StepKind::kHandOver, Hold::kNone, now + kVotersWait};
+    case StepKind::kFinish:
+    case StepKind::kAbort:
+    case StepKind::kLeave:
+    case StepKind::kEnd:
       break;
   }
-  return {.kind = Kind::kEnd};
+  return {.kind = StepKind::kEnd};
 }
 
 MoveStep MoveProtocol::send_step(Instant now) const {
-  if (throttle_ == Micros(0)) return {Kind::kSend, Hold::kNone, now + kSlice};
-  return {Kind::kSend, Hold::kWrites, now + throttle_};
+  if (throttle_ == Micros(0)) return {StepKind::kSend, Hold::kNone, now + kSlice};
+  return {StepKind::kSend, Hold::kWrites, now + throttle_};
 }
 
 MoveStep MoveProtocol::after_send(Instant now, const StepResult& result) {
   pace(result);
-  if (result.scanned && !saved_) return {Kind::kSave, Hold::kNone, now + kSlice};
+  if (result.scanned && !saved_) return {StepKind::kSave, Hold::kNone, now + kSlice};
   if (result.scanned && !result.blocked && (replicas_lag_ || result.backlog <= kSmallBacklog)) {
-    return {Kind::kSync, Hold::kNone, now + kPoll};
+    return {StepKind::kSync, Hold::kNone, now + kPoll};
   }
-  return step_.hold == Hold::kWrites ? MoveStep{Kind::kRest, Hold::kNone, now + kRest} : send_step(now);
+  return step_.hold == Hold::kWrites ? MoveStep{StepKind::kRest, Hold::kNone, now + kRest} : send_step(now);
 }
 
 // Writers are not slowed down for a switch that has to wait anyway.
@@ -103,12 +103,12 @@ MoveStep MoveProtocol::after_sync(Instant now, bool done) {
   const bool lagged = std::exchange(replicas_lag_, !done);
   const auto took = std::chrono::duration_cast<Micros>(now - step_began_);
   if (!done || ((lagged || took > kQuickSync) && ++slow_syncs_ <= kSlowSyncs)) return send_step(now);
-  return {Kind::kSend, Hold::kAll, now + std::max(switch_time_, 2 * took)};
+  return {StepKind::kSend, Hold::kAll, now + std::max(switch_time_, 2 * took)};
 }
 
 MoveStep MoveProtocol::give_up_switch(Instant now) {
   switch_time_ = grown(switch_time_, 1, 50);
-  return {Kind::kRest, Hold::kNone, now + kRest};
+  return {StepKind::kRest, Hold::kNone, now + kRest};
 }
 
 }  // namespace guccho::cluster

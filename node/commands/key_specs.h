@@ -14,6 +14,10 @@ inline constexpr KeySpec kInsertKey[] = {{.flags = kKeyRW | kKeyInsert, .index =
 inline constexpr KeySpec kOverwriteKey[] = {{.flags = kKeyOW | kKeyUpdate, .index = 1}};
 inline constexpr KeySpec kCreateKey[] = {{.flags = kKeyOW | kKeyInsert, .index = 1}};
 inline constexpr KeySpec kTakeKey[] = {{.flags = kKeyRW | kKeyAccess | kKeyDelete, .index = 1}};
+inline constexpr KeySpec kShortenKey[] = {{.flags = kKeyRW | kKeyDelete, .index = 1}};
+// An element moves from the first key to the second.
+inline constexpr KeySpec kMoveKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyDelete, .index = 1},
+                                        {.flags = kKeyRW | kKeyInsert, .index = 2}};
 // One key, after a subcommand.
 inline constexpr KeySpec kProbeSecond[] = {{.flags = kKeyRO, .index = 2}};
 // All arguments.

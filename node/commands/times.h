@@ -6,6 +6,7 @@
 
 #include "node/base/time.h"
 #include "node/commands/context.h"
+#include "node/store/integer.h"
 
 namespace guccho::commands {
 
@@ -24,6 +25,11 @@ std::optional<UnixMillis> read_expiry(Context& c, const ExpiryArgument& argument
 std::optional<Millis> read_timeout(Context& c, std::string_view text);
 // The timeout of a blocking command: seconds, with a fraction or without, zero or more. Rounded up to a millisecond.
 std::optional<Millis> read_block_timeout(Context& c, std::string_view text);
+
+// Prints an expiry as the argument of a replicated command.
+inline std::string_view print_millis(UnixMillis when, store::IntText& scratch) {
+  return store::print_integer(when.time_since_epoch().count(), scratch);
+}
 
 // A time that has come: the key is deleted at once instead of being given a dead expiry. Only a primary decides so.
 inline bool already_expired(const Context& c, UnixMillis when) {

@@ -14,7 +14,7 @@ constexpr uint64_t kSecondsPerDay = 86400;
 double ratio(uint64_t a, uint64_t b) {
   return b == 0 ? 0 : static_cast<double>(a) / static_cast<double>(b);
 }
-double seconds(uint64_t micros) {
+double from_micros(uint64_t micros) {
   return static_cast<double>(micros) / 1e6;
 }
 int64_t difference(uint64_t a, uint64_t b) {
@@ -61,7 +61,7 @@ Value instance_info(const Snapshot& s) {
                               1}};
 }
 
-constexpr Metric kTable[] = {
+constexpr Metric kProcessMetrics[] = {
     family("redis_up", Type::kGauge, "The node answers", GUCCHO_READ(uint64_t{1})),
     family("redis_instance_info", Type::kGauge, "What the node is, in labels", instance_info),
     family("redis_start_time_seconds", Type::kGauge, "Start of the process, seconds since 1970",
@@ -193,22 +193,22 @@ constexpr Metric kTable[] = {
           GUCCHO_READ(s.workers.lazyfree_pending)),
     info_only(kMemory, "lazyfreed_objects", GUCCHO_READ(s.workers.lazyfreed_objects)),
 
-    counter(kCpu, "used_cpu_sys", "redis_cpu_sys_seconds_total", "Time in the kernel", GUCCHO_READ(seconds(s.cpu.sys)),
+    counter(kCpu, "used_cpu_sys", "redis_cpu_sys_seconds_total", "Time in the kernel", GUCCHO_READ(from_micros(s.cpu.sys)),
             Format::kSix),
     counter(kCpu, "used_cpu_user", "redis_cpu_user_seconds_total", "Time in the process",
-            GUCCHO_READ(seconds(s.cpu.user)), Format::kSix),
+            GUCCHO_READ(from_micros(s.cpu.user)), Format::kSix),
     counter(kCpu, "used_cpu_sys_children", "redis_cpu_sys_children_seconds_total", "The same of ended children",
-            GUCCHO_READ(seconds(s.cpu.sys_children)), Format::kSix),
+            GUCCHO_READ(from_micros(s.cpu.sys_children)), Format::kSix),
     counter(kCpu, "used_cpu_user_children", "redis_cpu_user_children_seconds_total", "The same of ended children",
-            GUCCHO_READ(seconds(s.cpu.user_children)), Format::kSix),
-    info_only(kCpu, "used_cpu_sys_main_thread", GUCCHO_READ(seconds(s.cpu.sys_main_thread)), Format::kSix),
-    info_only(kCpu, "used_cpu_user_main_thread", GUCCHO_READ(seconds(s.cpu.user_main_thread)), Format::kSix),
+            GUCCHO_READ(from_micros(s.cpu.user_children)), Format::kSix),
+    info_only(kCpu, "used_cpu_sys_main_thread", GUCCHO_READ(from_micros(s.cpu.sys_main_thread)), Format::kSix),
+    info_only(kCpu, "used_cpu_user_main_thread", GUCCHO_READ(from_micros(s.cpu.user_main_thread)), Format::kSix),
 };
 
 }  // namespace
 
 std::span<const Metric> process_table() {
-  return kTable;
+  return kProcessMetrics;
 }
 
 }  // namespace guccho::metrics

@@ -102,7 +102,7 @@ Value by_database(const Snapshot& s, uint64_t DatabasePart::*field, double unit 
   return samples;
 }
 
-constexpr Metric kTable[] = {
+constexpr Metric kReplicationMetrics[] = {
     info_only(kReplication, "role", GUCCHO_READ(s.replication.is_replica ? "slave" : "master")),
     info_only(kReplication, "master_host", GUCCHO_READ(s.replication.master_host), Format::kPlain, is_replica),
     info_only(kReplication, "master_port", GUCCHO_READ(s.replication.master_port), Format::kPlain, is_replica),
@@ -206,7 +206,7 @@ constexpr Metric kTable[] = {
 }  // namespace
 
 std::span<const Metric> replication_table() {
-  return kTable;
+  return kReplicationMetrics;
 }
 
 }  // namespace guccho::metrics

@@ -8,7 +8,7 @@ namespace {
 
 using enum Section;
 
-double seconds(uint64_t nanos) {
+double from_nanos(uint64_t nanos) {
   return static_cast<double>(nanos) / 1e9;
 }
 double micros(uint64_t nanos) {
@@ -88,7 +88,7 @@ bool tracks_latency(const Snapshot& s) {
   return s.latency_tracking;
 }
 
-constexpr Metric kTable[] = {
+constexpr Metric kStatsMetrics[] = {
     counter(kStats, "total_connections_received", "redis_connections_received_total", "Connections accepted",
             GUCCHO_READ(s.workers.connections_received)),
     counter(kStats, "total_commands_processed", "redis_commands_processed_total", "Commands executed",
@@ -186,7 +186,7 @@ constexpr Metric kTable[] = {
 
     family("redis_commands_total", Type::kCounter, "Calls of each command", GUCCHO_BY_COMMAND(c.calls)),
     family("redis_commands_duration_seconds_total", Type::kCounter, "Time spent in each command",
-           GUCCHO_BY_COMMAND(seconds(c.nanos))),
+           GUCCHO_BY_COMMAND(from_nanos(c.nanos))),
     family("redis_commands_rejected_calls_total", Type::kCounter, "Calls refused before execution",
            GUCCHO_BY_COMMAND(c.rejected)),
     family("redis_commands_failed_calls_total", Type::kCounter, "Calls that ended in an error",
@@ -199,7 +199,7 @@ constexpr Metric kTable[] = {
 }  // namespace
 
 std::span<const Metric> stats_table() {
-  return kTable;
+  return kStatsMetrics;
 }
 
 }  // namespace guccho::metrics

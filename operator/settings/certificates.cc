@@ -36,7 +36,7 @@ constexpr long kDaySeconds = 86'400;
 // Machines' clocks differ: a certificate is good from a little before it was made.
 constexpr long kEarlierSeconds = 3600;
 
-std::unexpected<Error> failure(const char* what) {
+std::unexpected<Error> openssl_failure(const char* what) {
   std::array<char, 256> text{};
   ERR_error_string_n(ERR_get_error(), text.data(), text.size());
   return fail(fmt::format("certificate: {}: {}", what, text.data()));
@@ -57,7 +57,7 @@ Result<KeyPair> in_pem(X509* certificate, EVP_PKEY* key) {
   const Bio key_text(BIO_new(BIO_s_mem()));
   if (PEM_write_bio_X509(certificate_text.get(), certificate) != 1 ||
       PEM_write_bio_PrivateKey(key_text.get(), key, nullptr, nullptr, 0, nullptr, nullptr) != 1) {
-    return failure("cannot write it");
+    return openssl_failure("cannot write it");
   }
   return KeyPair{contents(certificate_text.get()), contents(key_text.get())};
 }
@@ -153,7 +153,7 @@ Result<KeyPair> sign_authority(X509* own, EVP_PKEY* key) {
   if (!add_extension(own, own, NID_basic_constraints, "critical,CA:TRUE") ||
       !add_extension(own, own, NID_key_usage, "critical,keyCertSign,cRLSign") ||
       !add_extension(own, own, NID_subject_key_identifier, "hash") || X509_sign(own, key, EVP_sha256()) == 0) {
-    return failure("cannot sign it");
+    return openssl_failure("cannot sign it");
   }
   return in_pem(own, key);
 }
@@ -182,7 +182,7 @@ bool has_name(X509* certificate, std::string name) {
 Result<UnixMillis> time_in(const std::string& certificate, const ASN1_TIME* (*field)(const X509*)) {
   const Certificate read = read_certificate(certificate);
   tm time{};
-  if (!read || ASN1_TIME_to_tm(field(read.get()), &time) != 1) return failure("it cannot be read");
+  if (!read || ASN1_TIME_to_tm(field(read.get()), &time) != 1) return openssl_failure("it cannot be read");
   return UnixMillis(std::chrono::seconds(timegm(&time)));
 }
 
@@ -190,23 +190,24 @@ Result<UnixMillis> time_in(const std::string& certificate, const ASN1_TIME* (*fi
 
 Result<KeyPair> make_authority(const std::string& cluster_name, UnixMillis now) {
   const Key key(EVP_EC_gen("P-256"));
-  if (!key) return failure("cannot make a key");
+  if (!key) return openssl_failure("cannot make a key");
   // Two authorities overlap in a rotation, and some libraries find an issuer by its name alone.
   const Result<std::string> unique = make_password();
   if (!unique) return std::unexpected(unique.error());
   const std::string name =
       fmt::format("guccho {} {}", unique->substr(0, 8), cluster_name).substr(0, kLongestCommonName);
   const Certificate own = begin_certificate(key.get(), name, kAuthorityDays, now);
-  if (!own) return failure("cannot make it");
+  if (!own) return openssl_failure("cannot make it");
   return sign_authority(own.get(), key.get());
 }
 
 Result<KeyPair> renew_authority(const KeyPair& authority, UnixMillis now) {
   const Certificate old = read_certificate(authority.certificate);
   const Key key = read_key(authority.key);
-  if (!old || !key) return failure("the authority cannot be read");
+  if (!old || !key) return openssl_failure("the authority cannot be read");
   const Certificate own = begin_certificate(key.get(), "guccho", kAuthorityDays, now);
-  if (!own || X509_set_subject_name(own.get(), X509_get_subject_name(old.get())) != 1) return failure("cannot make it");
+  if (!own || X509_set_subject_name(own.get(), X509_get_subject_name(old.get())) != 1)
+    return openssl_failure("cannot make it");
   return sign_authority(own.get(), key.get());
 }
 
@@ -302,12 +303,12 @@ std::string serial_of(const std::string& certificate) {
 Result<KeyPair> make_certificate(const KeyPair& authority, const CertificateRequest& request, UnixMillis now) {
   const Certificate issuer = read_certificate(authority.certificate);
   const Key issuer_key = read_key(authority.key);
-  if (!issuer || !issuer_key) return failure("the authority cannot be read");
+  if (!issuer || !issuer_key) return openssl_failure("the authority cannot be read");
   const Key key(EVP_EC_gen("P-256"));
-  if (!key) return failure("cannot make a key");
+  if (!key) return openssl_failure("cannot make a key");
   const Certificate own =
       begin_certificate(key.get(), request.names.at(0).substr(0, kLongestCommonName), request.days, now);
-  if (!own) return failure("cannot make it");
+  if (!own) return openssl_failure("cannot make it");
   X509_set_issuer_name(own.get(), X509_get_subject_name(issuer.get()));
   const char* one_use = request.for_server ? "serverAuth" : "clientAuth";
   const char* uses = request.for_server && request.for_client ? "serverAuth,clientAuth" : one_use;
@@ -317,7 +318,7 @@ Result<KeyPair> make_certificate(const KeyPair& authority, const CertificateRequ
       !add_extension(own.get(), issuer.get(), NID_subject_alt_name, alternative_names(request.names)) ||
       !add_extension(own.get(), issuer.get(), NID_authority_key_identifier, "keyid") ||
       X509_sign(own.get(), issuer_key.get(), EVP_sha256()) == 0) {
-    return failure("cannot sign it");
+    return openssl_failure("cannot sign it");
   }
   return in_pem(own.get(), key.get());
 }
@@ -343,7 +344,7 @@ Result<std::string> make_password() {
   for (char& letter : out) {
     unsigned char byte = kEven;
     while (byte >= kEven) {
-      if (RAND_bytes(&byte, 1) != 1) return failure("no random numbers");
+      if (RAND_bytes(&byte, 1) != 1) return openssl_failure("no random numbers");
     }
     letter = kLetters[byte % kLetters.size()];
   }

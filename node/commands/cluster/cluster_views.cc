@@ -5,6 +5,7 @@
 #include "node/commands/cluster/cluster_request.h"
 #include "node/commands/cluster/handlers.h"
 #include "node/commands/host.h"
+#include "node/commands/reply_field.h"
 #include "node/routing/routing.h"
 
 namespace guccho::commands {
@@ -68,16 +69,6 @@ std::vector<NodeIndex> replicas_of(const View& view, NodeIndex primary) {
   }
   sort_by_id(view, out);
   return out;
-}
-
-void reply_field(resp::ReplyWriter& reply, std::string_view name, std::string_view value) {
-  reply.bulk(name);
-  reply.bulk(value);
-}
-
-void reply_field(resp::ReplyWriter& reply, std::string_view name, int64_t value) {
-  reply.bulk(name);
-  reply.integer(value);
 }
 
 void reply_endpoint(Context& c, const View& view, const routing::Endpoint& endpoint) {

@@ -9,6 +9,7 @@
 #include "node/commands/help.h"
 #include "node/commands/modules.h"
 #include "node/commands/permission.h"
+#include "node/commands/reply_field.h"
 #include "node/commands/room.h"
 #include "node/commands/server/arguments.h"
 #include "node/commands/server/handlers.h"
@@ -87,16 +88,6 @@ std::vector<std::string_view> split(std::string_view text, char separator) {
     text.remove_prefix(std::min(text.size(), part.size() + 1));
   }
   return parts;
-}
-
-void reply_field(resp::ReplyWriter& reply, std::string_view name, int64_t value) {
-  reply.bulk(name);
-  reply.integer(value);
-}
-
-void reply_field(resp::ReplyWriter& reply, std::string_view name, std::string_view value) {
-  reply.bulk(name);
-  reply.bulk(value);
 }
 
 void reply_begin_search(resp::ReplyWriter& reply, const KeySpec& key) {

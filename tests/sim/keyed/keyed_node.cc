@@ -11,7 +11,7 @@
 namespace guccho::sim {
 namespace {
 
-constexpr Millis kTickPeriod{100};
+constexpr Millis kUpkeepPeriod{100};
 constexpr uint64_t kTicksPerSync = 10;
 constexpr uint64_t kTicksPerPing = 100;
 constexpr Millis kLongestLoad{50};
@@ -24,7 +24,7 @@ KeyedNode::KeyedNode(KeyedCluster& cluster, int index, NodeClock clock)
 
 void KeyedNode::later(Micros delay, std::function<void()> action) {
   cluster_.after(delay, [this, run = incarnation(), action = std::move(action)] {
-    if (run == incarnation()) frozen() ? later(kTickPeriod, action) : action();
+    if (run == incarnation()) frozen() ? later(kUpkeepPeriod, action) : action();
   });
 }
 
@@ -49,17 +49,17 @@ void KeyedNode::start(const NodeSettings& settings) {
 
 void KeyedNode::finish_load() {
   if (view() == nullptr) return later(kLongestSync, [this] { finish_load(); });
-  using Outcome = cluster::DatasetLoaded::Outcome;
+  using LoadOutcome = cluster::DatasetLoaded::Outcome;
   const uint64_t generation = view()->self().generation.generation.value;
   const std::optional<StoredData>& found = volume.data;
   const bool is_current = found && generation != 0 && found->generation == generation;
-  Outcome outcome = is_current && found->is_complete ? Outcome::kComplete : Outcome::kPartial;
+  LoadOutcome outcome = is_current && found->is_complete ? LoadOutcome::kComplete : LoadOutcome::kPartial;
   if (found) {
     data_ = found->copy.snapshot();
     history_of_files_ = data_.history();
     data_.branch(cluster_.new_timeline());
   }
-  if (!found || (!is_current && data_.end() == ReplOffset())) outcome = Outcome::kNothing;
+  if (!found || (!is_current && data_.end() == ReplOffset())) outcome = LoadOutcome::kNothing;
   files.follow_memory();
   if (found && view()->self().is_replica()) link.reset(volume.kept_boot);
   is_loaded_ = true;
@@ -67,7 +67,7 @@ void KeyedNode::finish_load() {
   report();
   settle_foreign_keys();
   post(loaded);
-  later(cluster_.up_to(kTickPeriod), [this] { tick(); });
+  later(cluster_.up_to(kUpkeepPeriod), [this] { tick(); });
   cluster_.note_step(*this, "a load ends");
 }
 
@@ -291,7 +291,7 @@ void KeyedNode::set_aside(const KeySet& keys, bool is_tail) {
 // --- reports to the core ---
 
 void KeyedNode::tick() {
-  later(kTickPeriod, [this] { tick(); });
+  later(kUpkeepPeriod, [this] { tick(); });
   if (paused_until_ && local_now() >= *paused_until_) paused_until_.reset();
   if (++ticks_ % kTicksPerSync == 0) files.sync();
   const bool may_ping = view()->self().is_primary() && !view()->lacks_valid_data() && !is_paused();

@@ -11,7 +11,7 @@ namespace {
 
 constexpr Millis kShutdownTimeout{10'000};
 constexpr Millis kLeastWait{1000};
-constexpr Millis kLookEvery{20};
+constexpr Millis kStopPoll{20};
 
 class OrderlyStop : public std::enable_shared_from_this<OrderlyStop> {
  public:
@@ -32,7 +32,7 @@ class OrderlyStop : public std::enable_shared_from_this<OrderlyStop> {
   void wait(Instant until, const std::function<bool()>& is_over, const Action& then) {
     if (node_.incarnation() != run_) return;
     if (!node_.frozen() && (cluster_.now() >= until || is_over())) return then();
-    cluster_.after(kLookEvery, [self = shared_from_this(), until, is_over, then] { self->wait(until, is_over, then); });
+    cluster_.after(kStopPoll, [self = shared_from_this(), until, is_over, then] { self->wait(until, is_over, then); });
   }
 
   void hand_over(const Action& then) {

@@ -10,7 +10,7 @@ namespace guccho::sim {
 namespace {
 
 constexpr Millis kRetryPeriod{250};
-constexpr Millis kReplTimeout{60'000};
+constexpr Millis kLinkTimeout{60'000};
 constexpr Millis kLongestTransfer{150};
 constexpr Millis kLongestSyncLoad{100};
 constexpr Millis kUsualDelay{1};
@@ -78,7 +78,7 @@ void ReplicaLink::tick() {
   if (state_ == State::kConnecting && cluster_.now() >= next_attempt_) connect();
   if (state_ != State::kOnline) return;
   const bool drops_packets = peer_->host_silent() || !cluster_.reaches(*peer_, self_);
-  const Micros patience = drops_packets ? 2 * self_.node_timeout() : kReplTimeout;
+  const Micros patience = drops_packets ? 2 * self_.node_timeout() : kLinkTimeout;
   if (is_duplicate || cluster_.now() - last_io_ > patience || (!drops_packets && !is_intact())) return disconnect();
   pull();
 }

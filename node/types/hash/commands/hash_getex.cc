@@ -6,6 +6,7 @@
 #include "node/commands/numbers.h"
 #include "node/commands/room.h"
 #include "node/commands/text.h"
+#include "node/commands/times.h"
 #include "node/store/keyspace.h"
 #include "node/types/hash/commands/handlers.h"
 #include "node/types/hash/commands/hash_fields.h"
@@ -26,10 +27,6 @@ std::optional<ExpiryArgument> expiry_option(std::string_view word) {
   if (equals_ignore_case("exat", word)) return ExpiryArgument{.unit = TimeUnit::kSeconds, .absolute = true};
   if (equals_ignore_case("pxat", word)) return ExpiryArgument{.unit = TimeUnit::kMilliseconds, .absolute = true};
   return std::nullopt;
-}
-
-std::string_view print_millis(UnixMillis when, IntText& scratch) {
-  return store::print_integer(when.time_since_epoch().count(), scratch);
 }
 
 void reply_nulls(Context& c, size_t count) {

@@ -21,7 +21,7 @@ void reply_pair(Context& c, std::string_view field, std::string_view value, bool
   if (with_values) c.reply.bulk(value);
 }
 
-void reply_header(Context& c, size_t count, bool with_values) {
+void begin_fields(Context& c, size_t count, bool with_values) {
   c.reply.array(with_values && !c.reply.resp3() ? count * 2 : count);
 }
 
@@ -35,7 +35,7 @@ void reply_with_repetition(Context& c, const HashValue& hash, size_t count, bool
     return size;
   };
   if (!check_room_for_repeats(c, count, next_size)) return;
-  reply_header(c, count, with_values);
+  begin_fields(c, count, with_values);
   for (size_t i = 0; i < count; ++i) {
     hash.random(rng, [&](std::string_view field, std::string_view value) { reply_pair(c, field, value, with_values); });
   }
@@ -54,7 +54,7 @@ void reply_distinct(Context& c, const HashValue& hash, size_t count, bool with_v
   Rng rng(c.host.system.next_random());
   const size_t visible = hash.visible_size();
   const size_t wanted = std::min(count, visible);
-  reply_header(c, wanted, with_values);
+  begin_fields(c, wanted, with_values);
   // Where most fields are hidden, a draw is not cheap.
   const bool mostly_visible = visible >= hash.size() / 2;
   if (!hash.is_table() || !mostly_visible || !drawing_suits(wanted, visible)) {

@@ -7,7 +7,7 @@
 namespace guccho::json::handlers {
 namespace {
 
-enum class Condition : uint8_t { kAlways, kIfAbsent, kIfPresent };
+enum class Presence : uint8_t { kAlways, kIfAbsent, kIfPresent };
 
 // The first document would cut off a replica that lacks JSON, and leave all keys with one copy less.
 bool may_create(Call& call) {
@@ -38,14 +38,14 @@ bool has_matches(Call& call, const Document& document) {
 }
 
 // The key, the path and the value begin at `argument`. Returns whether the value was set.
-bool set_value(Call& call, size_t argument, Condition condition) {
+bool set_value(Call& call, size_t argument, Presence condition) {
   call.read_path(argument + 1);
   const std::optional<Value> value = call.read_value(argument + 2);
   std::optional<Document> document = call.open(argument);
   if (!document) return false;
   const bool is_root = call.path.query.empty();
   const bool is_present = is_root ? document->exists() : has_matches(call, *document);
-  if (condition == (is_present ? Condition::kIfAbsent : Condition::kIfPresent)) return false;
+  if (condition == (is_present ? Presence::kIfAbsent : Presence::kIfPresent)) return false;
   if (is_root) {
     if (!is_present && !may_create(call)) return false;
     call.editor.replace(*document, {}, *value);
@@ -112,10 +112,10 @@ void set(Call& call) {
   const auto is = [&](size_t i, std::string_view word) {
     return i < call.c.argc() && commands::equals_ignore_case(word, call.c.arg(i));
   };
-  Condition condition = Condition::kAlways;
+  Presence condition = Presence::kAlways;
   for (size_t i = 4; i < call.c.argc(); ++i) {
-    if (condition == Condition::kAlways && (is(i, "nx") || is(i, "xx"))) {
-      condition = is(i, "nx") ? Condition::kIfAbsent : Condition::kIfPresent;
+    if (condition == Presence::kAlways && (is(i, "nx") || is(i, "xx"))) {
+      condition = is(i, "nx") ? Presence::kIfAbsent : Presence::kIfPresent;
     } else if (is(i, "fpha") && (is(i + 1, "fp16") || is(i + 1, "bf16") || is(i + 1, "fp32") || is(i + 1, "fp64"))) {
       ++i;  // The option allows rounding, and we do not round.
     } else {
@@ -131,7 +131,7 @@ void mset(Call& call) {
   if (c.argc() % 3 != 1 && !is_dry_run) return call.refuse_arity();
   if (c.argc() > 4) call.editor.allow_rollback();
   bool has_set_all = true;
-  for (size_t i = 1; i + 2 < c.argc(); i += 3) has_set_all &= set_value(call, i, Condition::kAlways);
+  for (size_t i = 1; i + 2 < c.argc(); i += 3) has_set_all &= set_value(call, i, Presence::kAlways);
   if (is_dry_run) {
     call.editor.roll_back();
     call.space.changes.clear();

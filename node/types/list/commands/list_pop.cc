@@ -18,14 +18,14 @@ using store::KeyRef;
 using store::ListEnd;
 using store::ListView;
 
-struct PopRequest {
+struct ListPop {
   std::span<const std::string_view> keys;
   ListEnd end = ListEnd::kHead;
   std::optional<size_t> count;  // with one, the elements come in an array of their own
 };
 
 // True when a list was found and popped from, or an error answered. Replicated as an LPOP or RPOP of what was taken.
-bool pop_first_found(Context& c, const PopRequest& request) {
+bool pop_first_found(Context& c, const ListPop& request) {
   for (const std::string_view name : request.keys) {
     const KeyRef key = c.key_named(name);
     Entry* entry = c.find_for_write(key);
@@ -51,7 +51,7 @@ bool pop_first_found(Context& c, const PopRequest& request) {
   return false;
 }
 
-void pop_or_wait(Context& c, const PopRequest& request, Millis timeout) {
+void pop_list_or_wait(Context& c, const ListPop& request, Millis timeout) {
   if (c.caller.peeks ? c.answer_peek(request.keys) : pop_first_found(c, request)) return;
   if (!c.may_block()) return c.reply.null_array();
   c.block({.keys = request.keys, .type = store::Type::kList, .timeout = timeout});
@@ -59,11 +59,11 @@ void pop_or_wait(Context& c, const PopRequest& request, Millis timeout) {
 
 void pop_from_keys(Context& c, ListEnd end) {
   const auto timeout = read_block_timeout(c, c.arg(c.argc() - 1));
-  if (timeout) pop_or_wait(c, {.keys = c.args.subspan(1, c.argc() - 2), .end = end, .count = {}}, *timeout);
+  if (timeout) pop_list_or_wait(c, {.keys = c.args.subspan(1, c.argc() - 2), .end = end, .count = {}}, *timeout);
 }
 
 // numkeys key [key ...] LEFT|RIGHT [COUNT count] from argument `first` on; nothing after an error reply.
-std::optional<PopRequest> parse_request(Context& c, size_t first) {
+std::optional<ListPop> parse_request(Context& c, size_t first) {
   const auto number = read_at_least(c, c.arg(first), 1, "ERR numkeys should be greater than 0");
   if (!number) return std::nullopt;
   const auto keys = static_cast<size_t>(*number);
@@ -74,7 +74,7 @@ std::optional<PopRequest> parse_request(Context& c, size_t first) {
   const size_t where = first + 1 + keys;
   const auto end = read_end(c, c.arg(where));
   if (!end) return std::nullopt;
-  PopRequest request{.keys = c.args.subspan(first + 1, keys), .end = *end, .count = {}};
+  ListPop request{.keys = c.args.subspan(first + 1, keys), .end = *end, .count = {}};
   for (size_t i = where + 1; i < c.argc(); i += 2) {
     if (request.count || i + 1 == c.argc() || !equals_ignore_case("count", c.arg(i))) {
       c.syntax_error();
@@ -99,7 +99,7 @@ void blmpop(Context& c) {
   const auto request = parse_request(c, 2);
   if (!request) return;
   const auto timeout = read_block_timeout(c, c.arg(1));
-  if (timeout) pop_or_wait(c, *request, *timeout);
+  if (timeout) pop_list_or_wait(c, *request, *timeout);
 }
 
 void blpop(Context& c) {

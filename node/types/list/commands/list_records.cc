@@ -31,9 +31,6 @@ ElementMove split_rpoplpush(std::span<const std::string_view> args) {
   return split_list_move(args, false, true);
 }
 
-constexpr KeySpec kShortenKey[] = {{.flags = kKeyRW | kKeyDelete, .index = 1}};
-constexpr KeySpec kMoveKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyDelete, .index = 1},
-                                 {.flags = kKeyRW | kKeyInsert, .index = 2}};
 constexpr KeySpec kPopKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyDelete, .index = 1, .last = -2}};
 constexpr KeySpec kPopCounted[] = {
     {.flags = kKeyRW | kKeyAccess | kKeyDelete, .index = 1, .find = KeySpec::Find::kKeynum, .first_key = 1}};

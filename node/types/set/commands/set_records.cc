@@ -15,9 +15,6 @@ ElementMove split_smove(std::span<const std::string_view> args) {
           .named = args[3]};
 }
 
-constexpr KeySpec kShortenKey[] = {{.flags = kKeyRW | kKeyDelete, .index = 1}};
-constexpr KeySpec kMoveKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyDelete, .index = 1},
-                                 {.flags = kKeyRW | kKeyInsert, .index = 2}};
 constexpr KeySpec kCountedKeys[] = {
     {.flags = kKeyRO | kKeyAccess, .index = 1, .find = KeySpec::Find::kKeynum, .first_key = 1}};
 constexpr KeySpec kStoreKeys[] = {{.flags = kKeyOW | kKeyUpdate, .index = 1},

@@ -58,7 +58,7 @@ bool find_stream(Context& c, const KeyRef& key, bool make, Entry*& entry) {
 }
 
 // The group named by the third argument; null after an error reply.
-StreamGroup* find_group(Context& c, const StreamValue& stream) {
+StreamGroup* named_group(Context& c, const StreamValue& stream) {
   StreamGroup* group = stream->find_group(c.arg(3));
   if (group == nullptr) {
     c.reply.error("NOGROUP No such consumer group '" + std::string(c.arg(3)) + "' for key name '" +
@@ -108,7 +108,7 @@ void xgroup_setid(Context& c) {
   Entry* entry = nullptr;
   if (!find_stream(c, key, false, entry)) return;
   StreamValue stream(c.data(key), key, entry);
-  StreamGroup* group = find_group(c, stream);
+  StreamGroup* group = named_group(c, stream);
   if (group == nullptr) return;
   if (c.argc() != 5 && c.argc() != 7) return subcommand_syntax_error(c);
   const auto id = c.arg(4) == "$" ? stream->last_id : read_id(c, c.arg(4));
@@ -139,7 +139,7 @@ void xgroup_createconsumer(Context& c) {
   Entry* entry = nullptr;
   if (!find_stream(c, key, false, entry)) return;
   StreamValue stream(c.data(key), key, entry);
-  StreamGroup* group = find_group(c, stream);
+  StreamGroup* group = named_group(c, stream);
   if (group == nullptr) return;
   if (group->consumers().find(c.arg(4)) != nullptr) return c.reply.integer(0);
   stream.change([&](Stream&, SlabAllocator& alloc) { group->add_consumer(c.arg(4), c.now, alloc); });
@@ -152,7 +152,7 @@ void xgroup_delconsumer(Context& c) {
   Entry* entry = nullptr;
   if (!find_stream(c, key, false, entry)) return;
   StreamValue stream(c.data(key), key, entry);
-  StreamGroup* group = find_group(c, stream);
+  StreamGroup* group = named_group(c, stream);
   if (group == nullptr) return;
   StreamConsumer* consumer = group->consumers().find(c.arg(4));
   if (consumer == nullptr) return c.reply.integer(0);

@@ -70,7 +70,7 @@ std::optional<uint64_t> find_bit(std::string_view bytes, bool value, uint64_t fi
 }
 
 // A range given by two arguments, in bytes or bits; resolved to bits. An empty one has first > last.
-struct Range {
+struct BitRange {
   int64_t first = 0;
   int64_t last = -1;
   bool in_bits = false;
@@ -92,7 +92,7 @@ struct Range {
 };
 
 // BIT or BYTE; false after an error reply.
-bool read_unit(Context& c, std::string_view word, Range& range) {
+bool read_unit(Context& c, std::string_view word, BitRange& range) {
   range.in_bits = equals_ignore_case("bit", word);
   if (range.in_bits || equals_ignore_case("byte", word)) return true;
   c.syntax_error();
@@ -132,7 +132,7 @@ std::string fold_bytes(std::string out, std::span<const std::string_view> source
 }
 
 // `size` is that of the longest source.
-std::string combine(Operation operation, std::span<const std::string_view> sources, size_t size) {
+std::string combine_bits(Operation operation, std::span<const std::string_view> sources, size_t size) {
   const auto zeros = [size] { return std::string(size, '\0'); };
   const auto any_other = [&] { return fold_bytes(zeros(), sources.subspan(1), std::bit_or()); };
   const auto without = [](char a, char b) { return a & ~b; };
@@ -205,7 +205,7 @@ void getbit(Context& c) {
 }
 
 void bitcount(Context& c) {
-  Range range;
+  BitRange range;
   if (c.argc() > 5) return c.syntax_error();
   if (c.argc() >= 3 && !read_position(c, c.arg(2), range.first)) return;
   if (c.argc() >= 4 && !read_position(c, c.arg(3), range.last)) return;
@@ -225,7 +225,7 @@ void bitpos(Context& c) {
   const auto bit = parse_integer(c.arg(2));
   if (!bit) return c.not_an_integer();
   if (*bit != 0 && *bit != 1) return c.reply.error("ERR The bit argument must be 1 or 0.");
-  Range range;
+  BitRange range;
   if (c.argc() > 6) return c.syntax_error();
   if (c.argc() >= 4 && !read_position(c, c.arg(3), range.first)) return;
   if (c.argc() == 6 && !read_unit(c, c.arg(5), range)) return;
@@ -266,7 +266,7 @@ void bitop(Context& c) {
   }
   // The result is made and then stored. That of a newer operation also goes to the log, as a payload.
   if (!check_room(c, (*operation >= Operation::kOne ? 5 : 2) * size)) return;
-  const std::string result = combine(*operation, sources, size);
+  const std::string result = combine_bits(*operation, sources, size);
   const KeyRef target = c.key(2);
   const bool found = c.find_for_write(target) != nullptr;
   if (!result.empty()) {

@@ -29,10 +29,6 @@ bool is_string(const Entry* e) {
   return e->type() == store::Type::kString;
 }
 
-std::string_view print_millis(UnixMillis when, IntText& scratch) {
-  return store::print_integer(when.time_since_epoch().count(), scratch);
-}
-
 void reply_string(Context& c, const Entry& entry) {
   IntText scratch;
   c.reply.bulk(store::string_bytes(entry, scratch));

@@ -15,7 +15,7 @@ using store::Entry;
 using store::IntText;
 using store::KeyRef;
 
-void add(Context& c, int64_t increment) {
+void increment_by(Context& c, int64_t increment) {
   const KeyRef key = c.key(1);
   Entry* entry = c.find_for_write(key);
   int64_t number = 0;
@@ -37,16 +37,16 @@ void add(Context& c, int64_t increment) {
 }  // namespace
 
 void incr(Context& c) {
-  add(c, 1);
+  increment_by(c, 1);
 }
 void decr(Context& c) {
-  add(c, -1);
+  increment_by(c, -1);
 }
 
 void incrby(Context& c) {
   const std::optional<int64_t> increment = parse_integer(c.arg(2));
   if (!increment) return c.not_an_integer();
-  add(c, *increment);
+  increment_by(c, *increment);
 }
 
 void decrby(Context& c) {
@@ -54,7 +54,7 @@ void decrby(Context& c) {
   if (!decrement) return c.not_an_integer();
   // The one number without a negative.
   if (*decrement == std::numeric_limits<int64_t>::min()) return c.reply.error("ERR decrement would overflow");
-  add(c, -*decrement);
+  increment_by(c, -*decrement);
 }
 
 // Replicated as SET with the result, since floating point sums may differ between machines.

@@ -23,7 +23,7 @@ using store::Entry;
 using store::KeyRef;
 using store::ScoredMember;
 
-enum class Operation : uint8_t { kUnion, kIntersection, kDifference };
+enum class Algebra : uint8_t { kUnion, kIntersection, kDifference };
 enum class Aggregate : uint8_t { kSum, kMin, kMax };
 
 // For RoomMeter, which sees the memory that is taken already: the bytes by which one member makes the tables and lists
@@ -71,7 +71,7 @@ class Input {
 };
 
 struct CombineRequest {
-  Operation operation = Operation::kUnion;
+  Algebra operation = Algebra::kUnion;
   size_t count_at = 1;  // the argument with the number of keys
   bool store = false;   // into the key of argument 1
   bool count_only = false;
@@ -154,7 +154,7 @@ bool parse_aggregate(std::string_view word, Aggregate& aggregate) {
 // What follows the keys; false after an error reply.
 bool parse_combine_options(Context& c, CombineRequest& request) {
   const size_t keys = request.inputs.size();
-  const bool scored = request.operation != Operation::kDifference && !request.count_only;
+  const bool scored = request.operation != Algebra::kDifference && !request.count_only;
   for (size_t i = request.count_at + 1 + keys; i < c.argc();) {
     const std::string_view option = c.arg(i);
     const size_t left = c.argc() - i;
@@ -238,13 +238,13 @@ void reply_count(Context& c, const CombineRequest& request, RoomMeter& room) {
   if (!room.refused()) c.reply.integer(static_cast<int64_t>(count));
 }
 
-std::string_view stored_event(Operation operation) {
+std::string_view stored_event(Algebra operation) {
   switch (operation) {
-    case Operation::kUnion:
+    case Algebra::kUnion:
       return "zunionstore";
-    case Operation::kIntersection:
+    case Algebra::kIntersection:
       return "zinterstore";
-    case Operation::kDifference:
+    case Algebra::kDifference:
       break;
   }
   return "zdiffstore";
@@ -253,23 +253,23 @@ std::string_view stored_event(Operation operation) {
 void combine(Context& c, CombineRequest&& request) {
   if (!read_inputs(c, request) || !parse_combine_options(c, request)) return;
   // The smallest first, also because sums of floating point depend on the order; a difference has an order of its own.
-  if (request.operation != Operation::kDifference) {
+  if (request.operation != Algebra::kDifference) {
     std::ranges::stable_sort(request.inputs, {}, &Input::size);
   }
   RoomMeter room(c);
   if (request.count_only) return reply_count(c, request, room);
   Found found;
   switch (request.operation) {
-    case Operation::kUnion:
+    case Algebra::kUnion:
       unite(request, room, found);
       break;
-    case Operation::kIntersection:
+    case Algebra::kIntersection:
       intersect(request, room, [&](std::string_view member, double score) {
         found.push_back({score, member});
         return room.add(kFoundGrowth);
       });
       break;
-    case Operation::kDifference:
+    case Algebra::kDifference:
       subtract(request, room, found);
   }
   if (room.refused()) return;
@@ -283,25 +283,25 @@ void combine(Context& c, CombineRequest&& request) {
 namespace handlers {
 
 void zunion(Context& c) {
-  combine(c, {.operation = Operation::kUnion});
+  combine(c, {.operation = Algebra::kUnion});
 }
 void zinter(Context& c) {
-  combine(c, {.operation = Operation::kIntersection});
+  combine(c, {.operation = Algebra::kIntersection});
 }
 void zdiff(Context& c) {
-  combine(c, {.operation = Operation::kDifference});
+  combine(c, {.operation = Algebra::kDifference});
 }
 void zintercard(Context& c) {
-  combine(c, {.operation = Operation::kIntersection, .count_only = true});
+  combine(c, {.operation = Algebra::kIntersection, .count_only = true});
 }
 void zunionstore(Context& c) {
-  combine(c, {.operation = Operation::kUnion, .count_at = 2, .store = true});
+  combine(c, {.operation = Algebra::kUnion, .count_at = 2, .store = true});
 }
 void zinterstore(Context& c) {
-  combine(c, {.operation = Operation::kIntersection, .count_at = 2, .store = true});
+  combine(c, {.operation = Algebra::kIntersection, .count_at = 2, .store = true});
 }
 void zdiffstore(Context& c) {
-  combine(c, {.operation = Operation::kDifference, .count_at = 2, .store = true});
+  combine(c, {.operation = Algebra::kDifference, .count_at = 2, .store = true});
 }
 
 }  // namespace handlers
