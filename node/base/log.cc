@@ -129,7 +129,7 @@ void write(Level level, std::string_view text) {
     std::lock_guard lock(g_mutex);
     out = logger();
   }
-  out->info("{}", line_of(level, text));
+  out->log(spdlog::level::info, spdlog::string_view_t(line_of(level, text)));
 }
 
 void set_format(Format format, TimeFormat time_format) {

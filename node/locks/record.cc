@@ -26,7 +26,7 @@ void apply_lock(LockTable& table, LockId id, std::string_view rest, Instant now)
 
 std::string record_of_lock(LockId id, const Lock& lock) {
   std::string record = fmt::format("{}add {} {}", kRecordPrefix, id, lock.coordinator.view());
-  for (const Slot slot : lock.slots) fmt::format_to(std::back_inserter(record), " {}", slot.value);
+  for (const Slot slot : lock.slots) record += fmt::format(" {}", slot.value);
   return record;
 }
 

@@ -18,6 +18,10 @@ void Host::hold_slots(const SlotSet& slots, migration::HoldKind kind, Millis lon
   state_.slot_hold.begin(slots, kind, wall_now() + longest);
 }
 
+void Host::tell_core(cluster::Event event) {
+  state_.host.tell_core(std::move(event));
+}
+
 void Host::release_slots() {
   if (!state_.slot_hold.end()) return;
   for (const auto& worker : state_.workers.all()) {

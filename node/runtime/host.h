@@ -48,7 +48,7 @@ class Host final : public migration::Host, public replication::Host, public pers
   size_t replication_writer() const override { return state_.workers.size(); }
   void log_grew() override { state_.host.log_grew(); }
   Status sync_aof() override { return state_.host.sync_aof(); }
-  void tell_core(cluster::Event event) override { state_.host.tell_core(std::move(event)); }
+  void tell_core(cluster::Event event) override;
   void request_section(std::function<void()> work) override { state_.exclusive.request(std::move(work)); }
   uint64_t next_client_id() override { return state_.clients.next_id(); }
   void complete(commands::Deferred reply_to, std::string resp_bytes) override {

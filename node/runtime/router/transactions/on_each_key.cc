@@ -109,8 +109,8 @@ class Split {
     for (size_t i = first; i < calls_.size(); ++i) {
       std::string& request = calls_[i].message.request;
       request.reserve((job_.request.size() / part_of_.size() + 1) * (parts_[i].keys + 1));
-      fmt::format_to(std::back_inserter(request), "*{}\r\n${}\r\n{}\r\n", 1 + parts_[i].keys * step_ + shared,
-                     name.size(), name);
+      request += fmt::format("*{}\r\n${}\r\n", 1 + parts_[i].keys * step_ + shared, name.size());
+      request.append(name).append("\r\n");
     }
     for (size_t i = 0; i < part_of_.size(); ++i) {
       if (part_of_[i] >= first) calls_[part_of_[i]].message.request += encoded(1 + i * step_, step_);
