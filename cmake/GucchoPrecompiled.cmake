@@ -5,9 +5,10 @@ set(GUCCHO_HOT_HEADERS
   <algorithm> <array> <atomic> <bit> <charconv> <chrono> <cmath> <compare> <concepts> <condition_variable> <cstddef> <cstdint>
   <cstring> <deque> <expected> <functional> <initializer_list> <limits> <map> <memory> <mutex> <optional> <ranges> <set> <span>
   <string> <string_view> <thread> <tuple> <type_traits> <unordered_map> <unordered_set> <utility> <variant> <vector>
-  <fmt/format.h>)
-set(GUCCHO_COLD_HEADERS ${GUCCHO_HOT_HEADERS} <filesystem> <nlohmann/json.hpp>)
-set(GUCCHO_TEST_HEADERS ${GUCCHO_COLD_HEADERS} <gtest/gtest.h> <gmock/gmock.h>)
+  <filesystem> <future> <list> <memory_resource> <numeric> <sstream> <fmt/format.h>)
+set(GUCCHO_COLD_HEADERS ${GUCCHO_HOT_HEADERS} <nlohmann/json.hpp>)
+# nlohmann/json would cost each test most of a second, also one that does not use it.
+set(GUCCHO_TEST_HEADERS ${GUCCHO_HOT_HEADERS} <gtest/gtest.h> <gmock/gmock.h>)
 
 if(NOT GUCCHO_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
   function(guccho_precompiled_headers)

@@ -21,5 +21,5 @@ add_custom_command(
 # Not guccho_library: generated code is not held to our warnings. Include "guccho/admin/v1/admin.grpc.pb.h".
 add_library(guccho_admin_proto STATIC ${generated})
 target_include_directories(guccho_admin_proto SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
-target_compile_options(guccho_admin_proto PRIVATE $<$<CONFIG:RelWithDebInfo>:-Og>)  # it is cold code
+target_compile_options(guccho_admin_proto PRIVATE $<$<CONFIG:RelWithDebInfo>:-Og> ${GUCCHO_LATE_GARBAGE_COLLECTION})  # it is cold code
 target_link_libraries(guccho_admin_proto PUBLIC PkgConfig::GRPCPP protobuf::libprotobuf)

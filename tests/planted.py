@@ -11,6 +11,7 @@ import subprocess
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
+SMALL_GROUPS = "-DCMAKE_UNITY_BUILD_BATCH_SIZE=8"  # each mutant compiles the group of its file again
 
 
 class Failure(Exception):

@@ -21,4 +21,3 @@ guccho_library(guccho_cluster
           dispatch/proof_requests.cc dispatch/reports.cc dispatch/requests.cc dispatch/saving.cc dispatch/slot_requests.cc
           dispatch/snapshot.cc dispatch/step_check.cc
   DEPS guccho_base guccho_bus guccho_slots guccho_timelines)
-guccho_group_by_folder(guccho_cluster)

@@ -17,4 +17,3 @@ guccho_library(guccho_commands
           search/search_records.cc search/shard.cc
   DEPS guccho_base guccho_slots guccho_resp guccho_store guccho_config guccho_cluster guccho_routing guccho_acl
        guccho_hotkeys guccho_rdb guccho_scripting guccho_search)
-guccho_group_by_folder(guccho_commands)

@@ -12,4 +12,3 @@ if(GUCCHO_WITH_GRPC)
     SOURCES health.cc http_pages.cc prometheus.cc
     DEPS guccho_metrics prometheus-cpp::core Boost::headers)
 endif()
-guccho_compile_apart(process_table.cc replication_table.cc stats_table.cc)

@@ -49,4 +49,4 @@ guccho_library(guccho_runtime
        guccho_locks guccho_machine guccho_memory guccho_metrics guccho_migration guccho_net guccho_oplog guccho_outcomes
        guccho_hotkeys guccho_persistence guccho_pubsub guccho_rdb guccho_search guccho_indexer
        guccho_replication guccho_resp guccho_routing guccho_scripting guccho_slots guccho_store guccho_timelines)
-guccho_group_under(guccho_runtime worker router)
+guccho_group_under(guccho_runtime router)

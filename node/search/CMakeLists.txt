@@ -5,5 +5,4 @@ find_library(STEMMER_LIBRARY stemmer REQUIRED)
 find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
 find_library(HIGHWAY_LIBRARY hwy REQUIRED)
 target_link_libraries(guccho_search PRIVATE ${STEMMER_LIBRARY} ${UTF8PROC_LIBRARY} ${HIGHWAY_LIBRARY})
-guccho_group_under(guccho_search aggregate index vectors)
 guccho_compile_apart(vectors/distance.cc)  # Highway includes it once for each instruction set

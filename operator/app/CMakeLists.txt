@@ -22,7 +22,7 @@ guccho_program_objects(guccho_command_main COLD
   SOURCES guccho.cc transfer_commands.cc transfer_screen.cc transfer_servers.cc
           backup_commands.cc backup_listing.cc import_commands.cc restore_command.cc top_command.cc
   DEPS guccho_operator_app guccho_transfer guccho_transfer_archive guccho_transfer_merge guccho_transfer_restore guccho_top)
-guccho_program(guccho guccho_command_main guccho_builtin_types)
+guccho_program(guccho guccho_command_main guccho_builtin_types guccho_transfer guccho_transfer_restore guccho_log_scanner guccho_rdb)
 # kubectl finds its plugins by their names.
 add_custom_command(TARGET guccho POST_BUILD
   COMMAND ${CMAKE_COMMAND} -E create_symlink guccho $<TARGET_FILE_DIR:guccho>/kubectl-guccho)

@@ -16,7 +16,6 @@ guccho_library(guccho_sim
           keyed/data_copy.cc keyed/data_files.cc keyed/identities.cc keyed/key_mover.cc keyed/keyed_cluster.cc keyed/keyed_node.cc
           keyed/orderly_stop.cc keyed/replica_link.cc keyed/reply_gate.cc
   DEPS guccho_cluster guccho_outcomes guccho_bus guccho_slots guccho_timelines guccho_base fmt::fmt)
-guccho_group_by_folder(guccho_sim)
 target_compile_options(guccho_sim PRIVATE ${GUCCHO_SIM_OPTIONS})
 
 guccho_executable(sim SOURCES main.cc DEPS guccho_sim Threads::Threads)
@@ -26,6 +25,9 @@ guccho_executable(commit_sim
           commit/owner.cc commit/shard.cc commit/store.cc commit/upkeep.cc commit/world.cc
   DEPS guccho_locks guccho_slots guccho_base fmt::fmt)
 target_compile_options(commit_sim PRIVATE ${GUCCHO_SIM_OPTIONS})
+if(GUCCHO_SANITIZE)
+  set_target_properties(guccho_sim sim commit_sim PROPERTIES EXCLUDE_FROM_ALL ON)  # no test runs them there
+endif()
 
 # guccho_seeds(NAME FIRST LAST [REACH MARKS] COMMAND program option...): the test NAME plays the first third of these seeds.
 # The tier "long" plays all as long_NAME, and fails unless they reach those rare branches.
@@ -40,13 +42,13 @@ endfunction()
 
 # The mutants' copy of this folder builds only the two programs.
 if(NOT GUCCHO_SIM_ONLY)
-  guccho_test(sim_test SOURCES sim_test.cc DEPS guccho_sim)
   guccho_test(sim_locks_test SOURCES commit_record_test.cc doubt_test.cc lock_world.cc locks_test.cc
               DEPS guccho_locks guccho_slots guccho_base fmt::fmt)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_subdirectory(whole)
-  # A sanitized build plays only the few seeds of sim_test.
+  # A sanitized build plays only the few seeds of sim_locks_test.
   if(NOT GUCCHO_SANITIZE)
+    guccho_test(sim_test SOURCES sim_test.cc DEPS guccho_sim)
     add_test(NAME sim_100 COMMAND sim --seeds 1..100 --jobs 2)
     guccho_seeds(sim_500 101 500 REACH only-sends,votes-remembered COMMAND sim)  # the quick tier has the first 100
     guccho_seeds(sim_moves 1 1000 REACH epoch-granted,claim-refused COMMAND sim --moves)

@@ -55,7 +55,7 @@ def prepare(tree, jobs):
     planted.copy(tree, COPIED)
     (tree / "CMakeLists.txt").write_text(TOP)
     planted.configure(tree, "-S", tree, "-B", tree / "build/dev", "-G", "Ninja", "-DCMAKE_BUILD_TYPE=RelWithDebInfo",
-                      "-DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-O2", "-DCMAKE_UNITY_BUILD=ON")
+                      "-DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-O2", "-DCMAKE_UNITY_BUILD=ON", planted.SMALL_GROUPS)
     planted.build(tree, "build/dev", "sim", jobs)
 
 

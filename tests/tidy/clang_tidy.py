@@ -118,10 +118,11 @@ class ClangTidy:
         return len(batch) > 1 and False not in [self._check(file, [group]) for group in batch]
 
     def _precompile(self) -> None:
-        """clang cannot read the precompiled headers of g++. The one of the tests has all headers of the others."""
+        """clang cannot read the precompiled headers of g++. The one of the tests lacks only nlohmann/json."""
         source = next(file for file in self._options if file.match("guccho_test_headers.dir/cmake_pch.hxx.cxx"))
         options = [word for word in self._options[source] if "GTEST" not in word]  # sources of the product lack that macro
-        subprocess.run([self._compiler, *options, *PRECOMPILE, source.with_suffix(""), "-o", PRECOMPILED], check=True)
+        subprocess.run([self._compiler, *options, *PRECOMPILE, "-include", "nlohmann/json.hpp", source.with_suffix(""),
+                        "-o", PRECOMPILED], check=True)
 
     def _group_of(self, sources: list[str], options: list[str]) -> Group:
         text = "".join(Path(name).read_text() for name in sources)

@@ -20,7 +20,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 import planted  # noqa: E402
 
 COPIED = ["cmake", "node", "proto"]
-LEFT_OUT = ["add_subdirectory(operator)", "add_subdirectory(tests)", "include(GucchoPackage)"]  # of CMakeLists.txt
+LEFT_OUT = ("add_subdirectory(operator", "add_subdirectory(tests", "include(GucchoPackage")  # of CMakeLists.txt
 RUN_SECONDS = 600  # limit for one mutant's commands on a busy machine
 
 
@@ -29,9 +29,9 @@ def prepare(tree, jobs):
     for name in ("CMakePresets.json", "version.txt"):
         (tree / name).write_bytes((planted.ROOT / name).read_bytes())
     lines = (planted.ROOT / "CMakeLists.txt").read_text().splitlines()
-    kept = [line for line in lines if line.strip() not in LEFT_OUT]
+    kept = [line for line in lines if not line.strip().startswith(LEFT_OUT)]
     (tree / "CMakeLists.txt").write_text("\n".join(kept) + "\n")
-    planted.configure(tree, "--preset", "release")
+    planted.configure(tree, "--preset", "release", planted.SMALL_GROUPS)
     planted.build(tree, "build/release", "guccho-node", jobs)
     # Without a bug nothing may be found, or the mutants prove nothing.
     clean = play(tree, 20000)

@@ -1,1 +1,1 @@
-guccho_test(transfer_backups_test SOURCES histories_test.cc retention_test.cc DEPS guccho_transfer guccho_builtin_types)
+guccho_test(transfer_backups_test SOURCES histories_test.cc retention_test.cc DEPS guccho_transfer_backups guccho_builtin_types)
