@@ -17,11 +17,11 @@ VERSION = "0.3.0"
 COMMIT = "15e9b1bd2549e810d3185dca9bc05c88e7d6c95d"
 PROGRAMS = ("guccho", "guccho-node", "guccho-operator")
 BINARIES = "build/release/bin"
-# No test measures these programs, and without optimization they build in half the time. -w turns all warnings off, so
-# the release's -Werror cannot stop a compiler that is newer than the release.
+# No test measures these programs, and they build fastest with -Og, even faster than with -O0.
+# -w turns all warnings off, so the release's -Werror cannot stop a compiler that is newer than the release.
 # Its format strings were checked at its release. Without symbols, its image is small.
 OPTIONS = ["-DGUCCHO_BUILD_TESTS=OFF", "-DCMAKE_EXE_LINKER_FLAGS=-s",
-           "-DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-O0 -w -DFMT_CONSTEVAL= --param=ggc-min-heapsize=655360"]
+           "-DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-Og -w -DFMT_CONSTEVAL= --param=ggc-min-heapsize=655360"]
 
 
 def _folder() -> Path:

@@ -33,7 +33,7 @@ def python_sdist(package, version, requirements, into=SUITES):
         shutil.rmtree(folder, ignore_errors=True)
         os.makedirs(folder)
         run(sys.executable, "-m", "venv", os.path.join(folder, "venv"))
-        run(python, "-m", "pip", "install", "-q", f"{package}=={version}", *requirements)
+        run(python, "-m", "pip", "install", "-q", "--no-compile", f"{package}=={version}", *requirements)
         run(python, "-m", "pip", "download", "-q", "--no-deps", "--no-binary", package, "-d", folder, f"{package}=={version}")
         with tarfile.open(os.path.join(folder, f"{package}-{version}.tar.gz")) as archive:
             archive.extractall(folder)
