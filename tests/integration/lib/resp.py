@@ -81,7 +81,9 @@ class Connection:
 
     def read(self):
         """Reads one reply, decoded."""
-        return self.read_with_bytes()[0]
+        if self._at > len(self._buffer) // 2:  # a copy for each reply would dominate a long pipeline
+            self._buffer, self._at = self._buffer[self._at:], 0
+        return self._value()
 
     def read_with_bytes(self):
         """Reads one reply; returns it decoded and as it came."""

@@ -1,14 +1,10 @@
 """Key -> slot, for choosing keys: CRC16 (XMODEM) of the key or of its hash tag, modulo 16384."""
 
+import binascii
+
 
 def crc16(data):
-    crc = 0
-    for byte in data:
-        crc ^= byte << 8
-        for _ in range(8):
-            crc = (crc << 1) ^ 0x1021 if crc & 0x8000 else crc << 1
-        crc &= 0xFFFF
-    return crc
+    return binascii.crc_hqx(data, 0)
 
 
 def slot_of(key):
