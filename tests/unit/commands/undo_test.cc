@@ -19,6 +19,7 @@
 #include "tests/unit/commands/harness.h"
 #include "tests/unit/commands/random_writes.h"
 #include "tests/unit/rdb/support.h"
+#include "tests/unit/sampling.h"
 
 namespace guccho::commands::testing::undo {
 namespace {
@@ -386,7 +387,8 @@ void expect_all_writes_undone(const Coverage& coverage) {
 
 TEST(Undo, RandomTransactionsAreWholeOrAbsent) {
   const char* given = std::getenv("GUCCHO_UNDO_SEEDS");
-  const uint64_t seeds = given != nullptr ? std::stoull(given) : 20;
+  const uint64_t usual = sampling_step() == 1 ? 20 : 8;  // far fewer would not undo each kind of write
+  const uint64_t seeds = given != nullptr ? std::stoull(given) : usual;
   Coverage coverage;
   for (uint64_t seed = 1; seed <= seeds; ++seed) {
     SCOPED_TRACE(fmt::format("seed {}", seed));

@@ -11,6 +11,7 @@
 #include "node/persistence/rdb_file.h"
 #include "node/persistence/restore.h"
 #include "tests/unit/persistence/recorded_disk.h"
+#include "tests/unit/sampling.h"
 
 namespace guccho::persistence {
 namespace {
@@ -219,7 +220,7 @@ TEST(PowerCut, EveryStateLoadsWithAllThatWasPromised) {
 
 TEST(PowerCut, AlsoAfterAnyOneCallHasFailed) {
   size_t calls = 1;
-  for (size_t failing = 0; failing < calls; ++failing) {
+  for (size_t failing = 0; failing < calls; failing += sampling_step()) {
     calls = 0;
     const Life life([&](Kind, const std::string&) { return calls++ == failing ? Fate::kFails : Fate::kDone; });
     EXPECT_EQ(life.first_violation(1, failing), "") << "call " << failing << " failed";

@@ -20,6 +20,7 @@
 #include "node/types/string/string_value.h"
 #include "node/types/zset/zset_value.h"
 #include "tests/unit/rdb/support.h"
+#include "tests/unit/sampling.h"
 
 namespace guccho::rdb {
 namespace {
@@ -546,7 +547,7 @@ TEST(RdbTest, DamagedStreamsAreRefusedOrRead) {
   const std::string bytes = write_all(keyspace, {}, false);
   Rng rng(9);
   int refused = 0;
-  for (int i = 0; i < 1500; ++i) {
+  for (int i = 0; i < 1500; i += sampling_step()) {
     std::string damaged = bytes;
     for (uint64_t n = 1 + rng.below(4); n > 0; --n) {
       damaged[9 + rng.below(damaged.size() - 9)] = static_cast<char>(rng.next());
@@ -554,7 +555,7 @@ TEST(RdbTest, DamagedStreamsAreRefusedOrRead) {
     Loader loader;
     refused += !read_all(damaged, loader);
   }
-  EXPECT_GT(refused, 50);
+  EXPECT_GT(refused, 50 / sampling_step());
   for (int i = 0; i < 50000; ++i) {
     std::string noise = i % 2 ? "\x10\0\0\0\x0a\0\0\0\x02\0"s : "\x02"s;
     while (noise.size() < 16) noise.push_back(static_cast<char>(rng.below(4) ? rng.below(6) : rng.next()));
