@@ -6,8 +6,9 @@ wait for clusters. Prints one line a test, the reports of the failures, and "N p
 
 Those of tests/e2e need a Kubernetes: they run only with --under e2e or a folder in it (./dev e2e run). Those of
 tests/system and tests/release need root, and run only with --under. Files that say
-RUNS_ALONE = True, since they break what others use, come last and one after the other. A test that only missed a goal of
-time is measured once more after those, alone. The output has both figures, and the second one counts.
+RUNS_ALONE = True, since they break what others use, come last and one after the other. Long files say STARTS_FIRST = True,
+so that no processor idles while they end. A test that only missed a goal of time
+is measured once more after those, alone. The output has both figures, and the second one counts.
 """
 
 import argparse
@@ -152,6 +153,7 @@ class File:
     def __init__(self, path, choice):
         self.path, self.name = path, module_name(path)
         self.cause = "it did not run to its end"  # of a test without an outcome
+        self.starts_first = False
         try:
             module = load(path)
         except Exception as error:
@@ -159,6 +161,7 @@ class File:
             self.alone, self.tests, self.error = False, [self.name], traceback.format_exc()
         else:
             self.alone, self.error = getattr(module, "RUNS_ALONE", False), None
+            self.starts_first = getattr(module, "STARTS_FIRST", False)
             self.tests = [test.id() for test in choice.tests_of(module)]
 
 
@@ -273,6 +276,7 @@ def main():
     run = Run(arguments.seconds, arguments.record)
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, run.interrupt)
+    files.sort(key=lambda file: not file.starts_first)
     run.all_of([file for file in files if not file.alone], arguments.jobs)
     run.all_of([file for file in files if file.alone], 1)
     run.all_of(run.measure_again, 1)

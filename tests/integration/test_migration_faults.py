@@ -15,6 +15,7 @@ from integration.lib.server import GUCCHO
 from integration.lib.slots import names_in, slot_of
 from integration.lib.wait import until
 
+STARTS_FIRST = True
 SLOTS = (0, 999)  # that move
 KEYS = 36000
 BYTES_PER_SECOND = 700_000  # so that there is time for what happens meanwhile

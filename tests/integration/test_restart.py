@@ -10,6 +10,7 @@ from integration.lib.marks import slow
 from integration.lib.server import GUCCHO, REDIS, Server, kill_at_once
 from integration.lib.wait import hold, until
 
+STARTS_FIRST = True
 ROUNDS = int(os.environ.get("GUCCHO_RESTART_ROUNDS", "50"))
 RESTART_SECONDS = 0.2
 

@@ -10,6 +10,7 @@ from integration.lib.transfer import FAR, Program, everything, expect_same, run_
 from integration.lib.transfer_case import TransferCase
 from integration.lib.wait import until
 
+STARTS_FIRST = True
 POLICIES = ("noeviction", "allkeys-lru", "volatile-ttl", "allkeys-lfu", "volatile-lru", "allkeys-random", "volatile-lfu",
             "volatile-random")
 TYPES = ("string", "list", "set", "numbers", "zset", "hash", "timed hash", "stream")

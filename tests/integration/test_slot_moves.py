@@ -13,6 +13,7 @@ from integration.lib.server import GUCCHO, kill_at_once
 from integration.lib.slots import names_in, slot_of
 from integration.lib.wait import hold, until
 
+STARTS_FIRST = True
 TAG = "{b}"
 SLOT = slot_of(TAG)  # of the first of two primaries, as the next one
 OTHER = "{f}"

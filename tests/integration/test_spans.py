@@ -11,6 +11,7 @@ from integration.lib.slots import slot_of
 from integration.lib.spans import BESIDE_A, A, B, C, counter, transaction
 from integration.lib.wait import until
 
+STARTS_FIRST = True
 SWAP = "local a = redis.call('GET', KEYS[1]); redis.call('SET', KEYS[1], redis.call('GET', KEYS[2])); " \
        "return redis.call('SET', KEYS[2], a)"
 

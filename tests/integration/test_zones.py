@@ -7,6 +7,8 @@ from integration.lib.router import RouterCase
 from integration.lib.server import GUCCHO, VALKEY, Server, kill_at_once
 from integration.lib.wait import until
 
+STARTS_FIRST = True
+
 
 class ZoneCase(RouterCase):
     def form(self, cluster):

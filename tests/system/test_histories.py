@@ -24,6 +24,7 @@ from system.history_faults import Faults, Shard
 from system.history_load import Load
 from system.move_load import slot_of
 
+STARTS_FIRST = True
 SECONDS = length("GUCCHO_HISTORIES_SECONDS", 100, 600)
 SEED = int(os.environ.get("GUCCHO_HISTORIES_SEED", "1"))
 MODE = os.environ.get("GUCCHO_HISTORIES_MODE", "replica")

@@ -36,6 +36,7 @@ from system.fault_case import PATIENCE, listed
 from system.isolation import isolate
 from system.local_nodes import mark_servers
 
+STARTS_FIRST = True
 SECONDS = length("GUCCHO_MONEY_SECONDS", 90, 600)
 SEED = int(os.environ.get("GUCCHO_MONEY_SEED", "1"))
 CHOSEN = os.environ.get("GUCCHO_MONEY_FAULTS", "")

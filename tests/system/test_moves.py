@@ -20,6 +20,7 @@ from system.move_faults import Faults
 from system.move_journal import MOVE_BEGINS, contains, parse_ranges
 from system.move_load import Load, slot_of_key
 
+STARTS_FIRST = True
 SECONDS = length("GUCCHO_MOVES_SECONDS", 90, 600)
 SEED = int(os.environ.get("GUCCHO_MOVES_SEED", "1"))
 WITH_FAULTS = os.environ.get("GUCCHO_MOVES_FAULTS") != "0"

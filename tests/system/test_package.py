@@ -11,6 +11,7 @@ from pathlib import Path
 from integration.lib.server import ROOT
 from system.isolation import run
 
+STARTS_FIRST = True
 PACKAGE = "build/guccho.deb"
 READY = "until guccho status 2>/dev/null | grep -q ': Ready'; do sleep .2; done"
 NODES = "guccho status --json | grep incarnation"

@@ -55,8 +55,8 @@ INTEGRATION = PythonTests(name="comparison and integration", needs=[RELEASE_BUIL
                           folders=["compat", "integration", "tiers"], marks=["plain"], jobs=6)
 MORE_SEEDS = CTests(name="simulator, more seeds, moves and replay", needs=[SIMULATOR_BUILD], folder="build/release",
                     only="^sim_(500|moves|copies|identities|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|"
-                         "cost|old_switch|replay)$")
-WHOLE = CTests(name="simulator of the whole", needs=[WHOLE_BUILD], folder="build/release", only="^whole_")
+                         "cost|old_switch|replay)$", needs_quiet=False)
+WHOLE = CTests(name="simulator of the whole", needs=[WHOLE_BUILD], folder="build/release", only="^whole_", needs_quiet=False)
 ALL_SEEDS = CTests(name="simulators, all seeds", needs=[SIMULATOR_BUILD, WHOLE_BUILD], folder="build/release", only="^long_")
 SLOW = PythonTests(name="slow integration", needs=[PROGRAMS_BUILD, VALKEY, CLIENTS, LAST_RELEASE],
                    folders=["compat", "integration"], marks=["slow"], jobs=5)
@@ -92,7 +92,8 @@ TIERS = [
                    Command(name="lint", needs=[PACKAGES], command=dev("lint"), after_verdict=True)]),
     # The Kubernetes tiers come early, since they leave processors to the builds in the background.
     Tier("kubernetes-smoke", [
-        PythonTests(name="Kubernetes' API", needs=[API_TEST_BUILD, KUBERNETES], folders=["e2e/api"], needs_quiet=False),
+        PythonTests(name="Kubernetes' API", needs=[API_TEST_BUILD, KUBERNETES], folders=["e2e/api"], needs_quiet=False,
+                    environment={"GOGC": "400"}),  # each kubectl and API server then starts with less garbage collection
         on_the_cluster("Kubernetes, smoke", ["smoke"]),
     ]),
     Tier("kubernetes", [on_the_cluster("Kubernetes, clusters", ["plain"], LAST_RELEASE, CLIENTS)],
@@ -101,6 +102,19 @@ TIERS = [
                  "tests/integration/CMakeLists.txt", "tests/integration/tools"],
          # These tests send few kinds of commands. The smoke tier sends them too, and "system" moves slots and fails over.
          left_to_others=["node/commands", *(str(path.relative_to(ROOT)) for path in sorted(ROOT.glob("node/types/*/commands")))]),
+    # No real time passes in the simulators, so they run while those builds end.
+    Tier("sim", [MORE_SEEDS, MODEL],
+         inputs=[*EVERY_TIER, *PYTHON_HARNESS, "tests/sim", "tests/model",
+                 *(f"node/{name}"
+                   for name in ("CMakeLists.txt", "base", "slots", "timelines", "bus", "cluster", "outcomes", "locks"))]),
+    Tier("whole-sim", [WHOLE],
+         inputs=[*EVERY_TIER, "tests/sim", "tests/compat/__init__.py", "tests/compat/last_release.py",
+                 "deploy/helm/guccho-operator/files", "operator/CMakeLists.txt",
+                 *(f"operator/{name}" for name in ("model", "settings", "plan", "engine")),
+                 *(f"operator/backend/{name}"
+                   for name in ("CMakeLists.txt", "answer.h", "backend.h", "node_admin.h", "resources.h")),
+                 *(f"node/{name}" for name in ("CMakeLists.txt", "base", "slots", "timelines", "bus", "cluster", "outcomes",
+                                               "config", "acl", "admin"))]),
     Tier("asan", [
         CTests(name="unit tests, asan and ubsan", needs=[ASAN_BUILD], folder="build/asan", environment=ASAN,
                without=f"^operator_|{SWEEPS}|{NO_PAGES}"),
@@ -117,22 +131,10 @@ TIERS = [
                              "AnyKey.test_an_undone", "AnyKey.test_a_pipeline", "AnyKey.test_a_refused"]),
     ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, "node", "proto", "tests/tsan.supp", "tests/integration", "tests/unit/CMakeLists.txt",
                *(f"tests/unit/{name.removesuffix('_test')}" for name in THREADED_TESTS)]),
-    Tier("sim", [MORE_SEEDS, MODEL],
-         inputs=[*EVERY_TIER, *PYTHON_HARNESS, "tests/sim", "tests/model",
-                 *(f"node/{name}"
-                   for name in ("CMakeLists.txt", "base", "slots", "timelines", "bus", "cluster", "outcomes", "locks"))]),
-    Tier("whole-sim", [WHOLE],
-         inputs=[*EVERY_TIER, "tests/sim", "tests/compat/__init__.py", "tests/compat/last_release.py",
-                 "deploy/helm/guccho-operator/files", "operator/CMakeLists.txt",
-                 *(f"operator/{name}" for name in ("model", "settings", "plan", "engine")),
-                 *(f"operator/backend/{name}"
-                   for name in ("CMakeLists.txt", "answer.h", "backend.h", "node_admin.h", "resources.h")),
-                 *(f"node/{name}" for name in ("CMakeLists.txt", "base", "slots", "timelines", "bus", "cluster", "outcomes",
-                                               "config", "acl", "admin"))]),
     Tier("system", [
         SLOW,
         PythonTests(name="package, file system and soaks", needs=[SYSTEM_PACKAGES, HISTORY_CHECKER, DEBIAN_PACKAGE],
-                    folders=["system"], root=True),
+                    folders=["system"], root=True, jobs=4),
         PythonTests(name="the files of a release", needs=[KUBERNETES, IMAGE], folders=["release"]),  # Helm is among the programs
     ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, *PRODUCT, "README.md",
                *(f"tests/{name}" for name in ("integration", "compat", "system", "release"))]),

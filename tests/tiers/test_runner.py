@@ -254,6 +254,12 @@ class Runner(unittest.TestCase):
         self.assertEqual(sorted(self.listed_failures()), [
             "python: some.test_other", "python: some.test_some.Some.test_first", "python: some.test_some.Some.test_first_again"])
 
+    def test_a_long_file_starts_first(self):
+        self.write("tests/some/test_the_longest.py", f"{TESTS}\nSTARTS_FIRST = True\n")
+        done = subprocess.run([sys.executable, "-B", "tests/run.py", "--under=some", "--jobs=1", "test_first_again"],
+                              timeout=120, check=True, **self.options)
+        self.assertEqual(re.findall(r"ok +some\.(\w+)", done.stdout), ["test_the_longest", "test_some"])
+
     def test_a_stamp_spares_a_tier_until_an_input_changes(self):
         self.assertEqual(self.run_with("--changed", "deep"), DEEP)
         self.write("elsewhere.txt")

@@ -8,6 +8,7 @@ from e2e.lib.kubernetes import until
 from e2e.lib.rollouts import PodRecord, same_image_as
 from integration.lib import resp
 
+STARTS_FIRST = True
 GAP = 2.0
 NODES = "guccho.io/cluster=shop"
 SHAPE = {"primaries": 2, "replicasPerPrimary": 1}

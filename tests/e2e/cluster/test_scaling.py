@@ -2,6 +2,7 @@
 
 from e2e.lib.clusters import ClusterCase
 
+STARTS_FIRST = True
 GAP = 2.0
 
 

@@ -4,6 +4,7 @@ from e2e.lib.clusters import ClusterCase
 from e2e.lib.kubernetes import ROOT, until
 from e2e.lib.manual import type_lines, typed_lines
 
+STARTS_FIRST = True
 NUMBERS = range(1, 1001)
 
 

@@ -10,6 +10,7 @@ from e2e.lib.kubernetes import until
 from e2e.lib.manual import plugin
 from e2e.lib.monitoring import KINDS, Prometheus, definition
 
+STARTS_FIRST = True
 EVERYTHING = "metrics.podMonitor.enabled=true,metrics.prometheusRule.enabled=true,metrics.dashboards.enabled=true"
 THRESHOLD = re.compile(r"\s(?:==|!=|>=|<=|>|<)\s[\d.]+(?:\s\*\s[\d.]+)*")
 # Matchers on a state that a healthy cluster is not in, and on conditions that a status may leave out while they are False.

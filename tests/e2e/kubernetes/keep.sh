@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # What the first process of the cluster and those of its nodes have in common.
 
+export GOGC=400  # the programs of Kubernetes then spend less CPU time on garbage collection
+
 # keep PROGRAM LOG: runs it, and again a second after its end.
 keep() {
   while :; do
