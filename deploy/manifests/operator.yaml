@@ -1,6 +1,7 @@
 # The operator for `kubectl apply --server-side -f`, made from deploy/helm/guccho-operator by deploy/manifests/render.sh.
 # Put the image that your nodes can pull in place of guccho:0.4.0.
-# Kubernetes before 1.30 refuses the admission policy and its binding, and applies the rest.
+# This file needs Kubernetes 1.30, because it ends with the admission policy of spec.deletionProtection. On 1.28 and 1.29,
+# apply it without that policy: sed '/^apiVersion: admissionregistration/,$d' operator.yaml | kubectl apply --server-side -f -
 #
 # WARNING: a plain `kubectl delete -f` of this file deletes the CRDs, and with them EVERY RedisCluster and its keys.
 # This removes only the operator: kubectl delete -f operator.yaml -l app.kubernetes.io/name=guccho-operator

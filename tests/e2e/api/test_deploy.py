@@ -77,6 +77,15 @@ class Deploy(unittest.TestCase):
         self.assertEqual((DEPLOY / "manifests" / "operator.yaml").read_text(), made,
                          "deploy/manifests/render.sh >deploy/manifests/operator.yaml makes it anew")
 
+    def test_the_manual_leaves_out_only_what_kubernetes_1_28_lacks(self) -> None:
+        manifest = DEPLOY / "manifests" / "operator.yaml"
+        [script] = re.findall(r"sed '(.*)' operator.yaml", (DEPLOY.parent / "docs/kubernetes/install.md").read_text())
+        whole, kept = manifest.read_text(), run("sed", script, manifest)
+        self.assertIn(f"sed '{script}' operator.yaml", whole)
+        self.assertNotIn("\nkind: ValidatingAdmissionPolicy", kept)
+        self.assertEqual(re.findall(r"(?m)^kind: (.*)", whole.removeprefix(kept)),
+                         ["ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"])
+
     def test_an_api_server_takes_them(self) -> None:
         with ApiServer() as server:
             until(lambda: server.kubectl.get("namespace", "kube-node-lease"), 60, "the API server made its namespaces")
