@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """The engine beside redis-server: CPU per operation, memory, the longest turn of a worker's loop, two workers against one.
 Both servers in cluster mode, one worker, no persistence, 50 connections, in one run. README.md says what each row
-means. Progress goes to stderr, the table to stdout.
+means. The rows of memory also measure the newest Redis and Valkey, which `./dev deps peers` installs.
+Progress goes to stderr, the table to stdout.
 
   tests/bench/engine.py [--rows NAME...] [--rounds N] [--scale N] [--replicas 0|1|both] [--markdown]
 

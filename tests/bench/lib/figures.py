@@ -28,7 +28,7 @@ CHARTS = [
     Chart("big-values", "µs", "CPU time for one operation, big values",
           "Less is better. One worker, 50 connections, no persistence. Each panel has its own scale."),
     Chart("memory", "bytes", "Resident memory above the data itself",
-          "Less is better. Both servers run in cluster mode. Each panel has its own scale."),
+          "Less is better. All servers run in cluster mode. Each panel has its own scale."),
 ]
 
 

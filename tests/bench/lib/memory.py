@@ -1,21 +1,55 @@
-"""The rows of memory: growth of resident memory, in bytes a key or a member above the bytes of keys and values."""
+"""The rows of memory: growth of resident memory, in bytes a key or a member above the bytes of keys and values.
+Each row is measured on Guccho, on Redis 7.0, and on the newest Redis and Valkey if they are installed."""
 
+import contextlib
 import os
 import random
 import time
 
+from integration.lib.server import GUCCHO, REDIS
+
+from . import peers
 from .load import load, random_text
-from .pair import Pair, say
-from .table import Row
+from .pair import Node, say
+from .table import Row, number
 
 KEY_BYTES = VALUE_BYTES = 16
 STEPS = 10
 SETTLE_SECONDS = 30
+OURS, REDIS_7 = "Guccho", "Redis 7.0"
+
+
+def servers():
+    """Returns the kinds of server to measure, by their label."""
+    kinds = {OURS: GUCCHO, REDIS_7: REDIS}
+    for name in ("redis", "valkey"):
+        if peer := peers.find(name):
+            kinds[peer.label] = peer.kind
+        else:
+            say(f"The peer '{name}' is missing. `./dev deps peers` installs it, and needs micromamba.")
+    return kinds
+
+
+@contextlib.contextmanager
+def fresh_primary(kind):
+    node = Node(kind)
+    try:
+        yield node.primary
+    finally:
+        node.remove()
+
+
+def row_of(name, unit, target, figures, *notes):
+    """`figures` has a number for each label. Without a target, Guccho must match the smallest peer."""
+    others = {label: figure for label, figure in figures.items() if label != OURS}
+    newer = [f"{label}: {number(figure)}" for label, figure in others.items() if label != REDIS_7]
+    return Row(name, unit, min(others.values()) if target is None else target, figures[OURS], False, figures[REDIS_7],
+               figures[OURS], "; ".join([*newer, *notes]))
 
 
 def fill(server, keys, values, ttl=None):
     extra = ("EX", ttl) if ttl else ()
-    load(server.port, (("SET", key, value, *extra) for key, value in zip(keys, values)))
+    load(server.port, (("SET", key, value, *extra) for key, value in zip(keys, values, strict=True)))
 
 
 def worst_step(server, first, step, ttl):
@@ -65,32 +99,38 @@ def rewrite_half(server, keys):
     return payload
 
 
-def keys_rows(names, scale):
-    """key, key_ttl, empty_node, rewrite_half."""
+def measure_keys(kind, names, scale):
+    """Returns one server's figures by the name of their row. It skips the loads that no row in `names` needs."""
     first, step = int(1_000_000 * scale), int(100_000 * scale)
-    results = {"key": [], "empty_node": [], "rewrite_half": [], "key_ttl": []}
-    if names & {"key", "empty_node", "rewrite_half"}:
-        with Pair() as pair:
-            for server in pair.primaries:
-                empty = server.resident_bytes()
-                results["empty_node"].append(empty / 2**20)
-                if not names & {"key", "rewrite_half"}:
-                    continue
-                say(f"memory a key, {server.kind}")
-                worst, keys = worst_step(server, first, step, None)
-                results["key"].append(worst)
-                if "rewrite_half" in names:
-                    payload = rewrite_half(server, keys)
-                    results["rewrite_half"].append((settled(server) - empty - payload) / len(keys))
-    if "key_ttl" in names:
-        with Pair() as pair:
-            for server in pair.primaries:
-                say(f"memory a key with TTL, {server.kind}")
-                results["key_ttl"].append(worst_step(server, first, step, 1_000_000)[0])
-    for name, target, unit in (("key", 22, "B"), ("key_ttl", 30, "B"), ("rewrite_half", 30, "B"), ("empty_node", 30, "MB")):
-        if name in names and results[name]:
-            redis, ours = results[name]
-            yield Row(name, unit, target, ours, False, redis, ours)
+    figures = {}
+    for row, ttl in (("key", None), ("key_ttl", 1_000_000)):
+        rewrites = ttl is None and "rewrite_half" in names
+        if not rewrites and not names & {row, f"{row}_mean"}:
+            continue
+        say(f"memory of {row}, {kind}")
+        with fresh_primary(kind) as server:
+            empty = server.resident_bytes()
+            figures[row], keys = worst_step(server, first, step, ttl)
+            figures[f"{row}_mean"] = (settled(server) - empty) / len(keys) - KEY_BYTES - VALUE_BYTES
+            if rewrites:
+                payload = rewrite_half(server, keys)
+                figures["rewrite_half"] = (settled(server) - empty - payload) / len(keys)
+    if "empty_node" in names:
+        with fresh_primary(kind) as server:
+            figures["empty_node"] = settled(server) / 2**20
+    return figures
+
+
+# name: target, unit
+KEY_ROWS = {"key_mean": (22, "B"), "key_ttl_mean": (30, "B"), "key": (22, "B"), "key_ttl": (30, "B"),
+            "rewrite_half": (30, "B"), "empty_node": (30, "MB")}
+
+
+def keys_rows(kinds, names, scale):
+    measured = {label: measure_keys(kind, names, scale) for label, kind in kinds.items()}
+    for name, (target, unit) in KEY_ROWS.items():
+        if name in names:
+            yield row_of(name, unit, target, {label: figures[name] for label, figures in measured.items()})
 
 
 def zset_commands(index):
@@ -98,8 +138,8 @@ def zset_commands(index):
     return ["ZADD", f"z:{index:012}", *(part for member in members for part in (random.random(), member))]
 
 
-def hash_commands(index):
-    values = random_text(50, 16)
+def hash_commands(index, fields=50):
+    values = random_text(fields, 16)
     return ["HSET", f"h:{index:012}", *(part for at, value in enumerate(values) for part in (f"field:{at:02}", value))]
 
 
@@ -111,8 +151,10 @@ def list_commands(index):
     return ["RPUSH", f"l:{index:012}", *random_text(500, 16)]
 
 
-# name: command that makes one, how many are made, elements each, payload bytes an element, target (None: redis-server's)
+# name: command that makes one, how many are made, elements each, payload bytes an element, target (None: the smallest peer's)
 COLLECTIONS = {
+    # The whole hash is the element here, so its payload includes the key's name.
+    "hash_5": (lambda index: hash_commands(index, fields=5), 500_000, 1, 14 + 5 * (8 + 16), None),
     "zset_200": (zset_commands, 5_000, 200, 12 + 8, 36),
     "hash_50": (hash_commands, 20_000, 50, 8 + 16, None),
     "set_200": (set_commands, 5_000, 200, 12, None),
@@ -120,30 +162,29 @@ COLLECTIONS = {
 }
 
 
-def collection_rows(names, scale):
+def collection_rows(kinds, names, scale):
     """Bytes an element above its payload, by resident memory of many collections; MEMORY USAGE of one beside."""
     for name, (command, count, elements, payload, target) in COLLECTIONS.items():
         if name not in names:
             continue
         say(f"memory of {name}")
         count = max(500, int(count * scale))
-        found, usage = [], []
-        with Pair() as pair:
-            for server in pair.primaries:
+        found, usage = {}, {}
+        for label, kind in kinds.items():
+            with fresh_primary(kind) as server:
                 before = server.resident_bytes()
                 load(server.port, (command(index) for index in range(count)))
-                found.append((server.resident_bytes() - before) / count / elements - payload)
-                key = command(0)[1]
-                usage.append(server.call("MEMORY", "USAGE", key, "SAMPLES", 0) / elements - payload)
-        redis, ours = found
-        yield Row(name, "B", redis if target is None else target, ours, False, redis, ours,
-                  f"by MEMORY USAGE {usage[0]:.1f} : {usage[1]:.1f}")
+                found[label] = (server.resident_bytes() - before) / count / elements - payload
+                usage[label] = server.call("MEMORY", "USAGE", command(0)[1], "SAMPLES", 0) / elements - payload
+        yield row_of(name, "B", target, found, f"by MEMORY USAGE {usage[REDIS_7]:.1f} : {usage[OURS]:.1f}")
 
 
 def rows(names, scale):
-    names = set(names)
-    yield from keys_rows(names, scale)
-    yield from collection_rows(names, scale)
+    names = set(names) & set(NAMES)
+    if names:
+        kinds = servers()
+        yield from keys_rows(kinds, names, scale)
+        yield from collection_rows(kinds, names, scale)
 
 
-NAMES = ["key", "key_ttl", "rewrite_half", "empty_node", *COLLECTIONS]
+NAMES = [*KEY_ROWS, *COLLECTIONS]
