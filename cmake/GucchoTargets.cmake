@@ -56,6 +56,9 @@ function(guccho_group_under target)
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${folder})
   endforeach()
 endfunction()
+# ./dev names the sources that differ from HEAD. They leave their groups, so that the next edit compiles one file.
+set(GUCCHO_EDITED_SOURCES "" CACHE STRING "Sources that are compiled apart from their groups, relative to the checkout")
+list(TRANSFORM GUCCHO_EDITED_SOURCES PREPEND ${CMAKE_SOURCE_DIR}/ OUTPUT_VARIABLE GUCCHO_EDITED_PATHS)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 0 CACHE STRING "Sources in a group; 0 for all sources of a target")
 if(CMAKE_UNITY_BUILD)
   target_compile_options(guccho_flags INTERFACE -Wno-subobject-linkage)  # g++ takes the sources of a group for headers
@@ -70,7 +73,7 @@ function(guccho_limit_pointer_checks name)
   endif()
 endfunction()
 
-# Sets the level of optimization and the precompiled header of a target.
+# Sets a target's level of optimization, its precompiled header and the sources that leave its groups.
 function(guccho_set_options name is_cold)
   if(is_cold)
     target_link_libraries(${name} PRIVATE guccho_cold_flags)
@@ -79,6 +82,7 @@ function(guccho_set_options name is_cold)
     guccho_precompile(${name} guccho_hot_headers)
   endif()
   guccho_limit_pointer_checks(${name})
+  guccho_compile_apart(${GUCCHO_EDITED_PATHS})  # a source's properties count only in the folder that declares the target
 endfunction()
 
 function(guccho_archive name is_cold)
@@ -154,21 +158,4 @@ function(guccho_program name objects registry)
   list(TRANSFORM hot_objects REPLACE ".+" "$<TARGET_OBJECTS:\\0>")
   add_executable(${name} ${hot_objects})
   target_link_libraries(${name} PRIVATE ${ARGN} ${objects} ${registry})
-endfunction()
-
-# guccho_test(NAME SOURCES a_test.cc ... [DEPS lib ...] [PROPERTIES name value ...]): a GoogleTest binary. Each case is a ctest
-# entry, NAME.Suite.Case, with those properties. Cases run side by side, each in a process of its own.
-function(guccho_test name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;DEPS;PROPERTIES" ${ARGN})
-  add_executable(${name} ${ARG_SOURCES})
-  target_link_libraries(${name} PRIVATE guccho_cold_flags ${ARG_DEPS} GTest::gtest GTest::gmock GTest::gtest_main)
-  guccho_precompile(${name} guccho_test_headers)
-  if(GUCCHO_SANITIZE MATCHES address)
-    # This check of the test's own variables would take a sixth of the compiler's time.
-    target_compile_options(${name} PRIVATE -fno-sanitize-address-use-after-scope)
-  endif()
-  guccho_limit_pointer_checks(${name})
-  target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow>)  # see guccho_precompile
-  gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60 NO_PRETTY_TYPES NO_PRETTY_VALUES
-    PROPERTIES ${ARG_PROPERTIES})
 endfunction()

@@ -44,7 +44,8 @@ class Up(unittest.TestCase):
         project, here = os.path.join(directory, "project"), os.path.join(directory, "here")
         os.makedirs(here)
         os.makedirs(project)
-        shutil.copy(os.path.join(ROOT, "dev"), project)
+        for name in ("dev", "CMakePresets.json"):
+            shutil.copy(os.path.join(ROOT, name), project)
         program(os.path.join(project, "build", "release", "bin", "guccho"), SHOWS)
         for tool in ("cmake", "ninja"):  # nothing is built
             program(os.path.join(directory, "bin", tool), "#!/bin/sh\n")

@@ -29,50 +29,52 @@ if(GUCCHO_SANITIZE)
   set_target_properties(guccho_sim sim commit_sim PROPERTIES EXCLUDE_FROM_ALL ON)  # no test runs them there
 endif()
 
-# guccho_seeds(NAME FIRST LAST [REACH MARKS] COMMAND program option...): the test NAME plays the first third of these seeds.
-# The tier "long" plays all as long_NAME, and fails unless they reach those rare branches.
-function(guccho_seeds name first last)
+set(GUCCHO_SEED_OFFSET 0 CACHE STRING "What the random runs of the simulators add to their seeds; see ./dev test --seed")
+
+# guccho_seeds(NAME LABEL FIRST LAST [REACH MARKS] COMMAND program option...): the test NAME plays the first third of these
+# seeds. The tier "long" plays all as long_NAME, and fails unless they reach those rare branches.
+function(guccho_seeds name label first last)
   cmake_parse_arguments(ARG "" "REACH" "COMMAND" ${ARGN})
+  math(EXPR first "${first} + ${GUCCHO_SEED_OFFSET}")
+  math(EXPR last "${last} + ${GUCCHO_SEED_OFFSET}")
   math(EXPR third "${first} + (${last} - ${first}) / 3")
-  list(TRANSFORM ARG_REACH PREPEND "--reach;")
-  add_test(NAME ${name} COMMAND ${ARG_COMMAND} --seeds ${first}..${third} --jobs 2)
-  add_test(NAME long_${name} COMMAND ${ARG_COMMAND} --seeds ${first}..${last} --jobs 2 ${ARG_REACH})
-  set_tests_properties(${name} long_${name} PROPERTIES PROCESSORS 2 TIMEOUT 900)
+  if(ARG_REACH AND GUCCHO_SEED_OFFSET EQUAL 0)  # other seeds may miss a rare branch by chance
+    set(reach --reach ${ARG_REACH})
+  endif()
+  guccho_run(${name} ${label} COMMAND ${ARG_COMMAND} --seeds ${first}..${third} --jobs 2)
+  guccho_run(long_${name} long COMMAND ${ARG_COMMAND} --seeds ${first}..${last} --jobs 2 ${reach})
 endfunction()
 
 # The mutants' copy of this folder builds only the two programs.
 if(NOT GUCCHO_SIM_ONLY)
   guccho_test(sim_locks_test SOURCES commit_record_test.cc doubt_test.cc lock_world.cc locks_test.cc
               DEPS guccho_locks guccho_slots guccho_base fmt::fmt)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_subdirectory(whole)
   # A sanitized build plays only the few seeds of sim_locks_test.
   if(NOT GUCCHO_SANITIZE)
     guccho_test(sim_test SOURCES sim_test.cc DEPS guccho_sim)
-    add_test(NAME sim_100 COMMAND sim --seeds 1..100 --jobs 2)
-    guccho_seeds(sim_500 101 500 REACH only-sends,votes-remembered COMMAND sim)  # the quick tier has the first 100
-    guccho_seeds(sim_moves 1 1000 REACH epoch-granted,claim-refused COMMAND sim --moves)
-    guccho_seeds(sim_acknowledge 1 1000 REACH roster-blocked COMMAND sim --acknowledge)
-    guccho_seeds(sim_liveness 1 1000 REACH reelected,split-vote COMMAND sim --liveness)
-    guccho_seeds(sim_copies 1 280 REACH files-outdated COMMAND sim --copies)
-    guccho_seeds(sim_identities 1 150 REACH duplicate COMMAND sim --identities)
-    guccho_seeds(sim_zones_liveness 1 400 COMMAND sim --zones --liveness)
-    guccho_seeds(sim_zones_acknowledge 1 120 COMMAND sim --zones --acknowledge)
-    guccho_seeds(sim_flat 1 60 COMMAND sim --flat)
-    guccho_seeds(sim_flat_moves 1 150 COMMAND sim --flat --moves)
-    guccho_seeds(sim_flat_acknowledge 1 60 COMMAND sim --flat --acknowledge)
-    guccho_seeds(sim_flat_liveness 1 200 COMMAND sim --flat --liveness)
-    add_test(NAME sim_cost COMMAND sim --cost --primaries 60 --replicas 1)
-    add_test(NAME sim_plots COMMAND sim --plots --seeds 1..99 --jobs 2
-             --reach candidate-gives-way,reelected-beside-move,stalls-relieved)
-    add_test(NAME sim_member_plots COMMAND sim --acknowledge --plots --seeds 1..20 --jobs 2)
+    guccho_run(sim_100 simulator COMMAND sim --seeds 1..100 --jobs 2)
+    guccho_seeds(sim_500 sim 101 500 REACH only-sends,votes-remembered COMMAND sim)  # the quick tier has the first 100
+    guccho_seeds(sim_moves sim 1 1000 REACH epoch-granted,claim-refused COMMAND sim --moves)
+    guccho_seeds(sim_acknowledge sim 1 1000 REACH roster-blocked COMMAND sim --acknowledge)
+    guccho_seeds(sim_liveness sim 1 1000 REACH reelected,split-vote COMMAND sim --liveness)
+    guccho_seeds(sim_copies sim 1 280 REACH files-outdated COMMAND sim --copies)
+    guccho_seeds(sim_identities sim 1 150 REACH duplicate COMMAND sim --identities)
+    guccho_seeds(sim_zones_liveness sim 1 400 COMMAND sim --zones --liveness)
+    guccho_seeds(sim_zones_acknowledge sim 1 120 COMMAND sim --zones --acknowledge)
+    guccho_seeds(sim_flat sim 1 60 COMMAND sim --flat)
+    guccho_seeds(sim_flat_moves sim 1 150 COMMAND sim --flat --moves)
+    guccho_seeds(sim_flat_acknowledge sim 1 60 COMMAND sim --flat --acknowledge)
+    guccho_seeds(sim_flat_liveness sim 1 200 COMMAND sim --flat --liveness)
+    guccho_run(sim_cost sim COMMAND sim --cost --primaries 60 --replicas 1)
+    guccho_run(sim_plots sim COMMAND sim --plots --seeds 1..99 --jobs 2
+               --reach candidate-gives-way,reelected-beside-move,stalls-relieved)
+    guccho_run(sim_member_plots sim COMMAND sim --acknowledge --plots --seeds 1..20 --jobs 2)
     # The simulator finds the losses of the switch that clusters with older members still use.
-    add_test(NAME sim_old_switch COMMAND sim --moves --old-switch --seeds 1..200 --jobs 2 --expect move_keeps_acknowledged)
-    add_test(NAME sim_replay COMMAND sim --seeds 1..20 --replay --jobs 2)
-    add_test(NAME sim_commits COMMAND commit_sim --seeds 1..1000)
-    add_test(NAME sim_mutants COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py)
-    set_tests_properties(sim_100 sim_plots sim_member_plots sim_old_switch sim_replay sim_mutants
-                         PROPERTIES PROCESSORS 2 TIMEOUT 900)
+    guccho_run(sim_old_switch sim COMMAND sim --moves --old-switch --seeds 1..200 --jobs 2 --expect move_keeps_acknowledged)
+    guccho_run(sim_replay sim COMMAND sim --seeds 1..20 --replay --jobs 2)
+    guccho_run(sim_commits sim COMMAND commit_sim --seeds 1..1000)
+    guccho_run(sim_mutants mutants COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py)
     set_tests_properties(sim_mutants PROPERTIES TIMEOUT 5400)
   endif()
 endif()

@@ -4,7 +4,6 @@ That takes minutes, so a group that has passed leaves a stamp, and runs again on
 spends two seconds on the libraries' headers, so one run takes a batch of groups.
 """
 
-import json
 import os
 import re
 import shlex
@@ -14,6 +13,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
+from tidy import compile_commands
 from tiers import stamps
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -42,17 +42,6 @@ def passes(command: list[str], shows_failure: bool = True) -> bool:
     if done.returncode != 0 and shows_failure:
         print(done.stdout, flush=True)
     return done.returncode == 0
-
-
-def options_of(command: str) -> list[str]:
-    """The options of a command of g++ that clang needs, each as one word."""
-    command = re.sub(r" -(include|o|c|x) \S+| (-O|-W|-fP|--param=)\S+", "", command).replace(" -isystem ", " -isystem")
-    return [*shlex.split(command)[1:], *OWN_OPTIONS]
-
-
-def sources_of(file: Path) -> list[str]:
-    names = re.findall(r'#include "(.*)"', file.read_text()) if file.parent.name == "Unity" else [file]
-    return [os.path.relpath(name) for name in names]
 
 
 @dataclass(frozen=True)
@@ -87,8 +76,8 @@ class ClangTidy:
                          f"--header-filter=({'|'.join(map(re.escape, sorted(self._reported)))})$"]
         # The versions of these packages stand for the system's headers in a stamp.
         self._system = subprocess.check_output(["dpkg-query", "--show", program, "*-dev"], text=True)
-        self._options = {Path(entry["file"]): options_of(entry["command"])
-                         for entry in json.loads(Path("build/release/compile_commands.json").read_text())}
+        self._options = {file: [*options, *OWN_OPTIONS]
+                         for file, options in compile_commands.units_of(Path("build/release")).items()}
 
     def checks(self, files: list[str]) -> list[Callable[[], bool]]:
         """One check for each batch with some of these sources, and for each source that the build does not compile."""
@@ -96,7 +85,7 @@ class ClangTidy:
         left = {name for name in files if name.endswith(".cc")}
         groups = []
         for file, options in self._options.items():
-            if sources := [name for name in sources_of(file) if name in left]:
+            if sources := [name for name in map(os.path.relpath, compile_commands.sources_of(file)) if name in left]:
                 left -= set(sources)
                 groups.append(self._group_of(sources, options))
         batches = batches_of([group for group in groups if not group.stamp.exists()])

@@ -15,7 +15,7 @@ from pathlib import Path
 from tidy.clang_tidy import ROOT, WORK, ClangTidy, passes
 from tiers.progress import Progress
 
-TYPED_TESTS = re.compile(r"tests/tiers/(?!test_)")  # the runner is a program, so mypy checks it
+TYPED_TESTS = re.compile(r"tests/tiers/(?!test_|small_project)")  # the runner is a program, so mypy checks it
 
 
 def new_files() -> list[str]:

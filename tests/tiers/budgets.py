@@ -1,5 +1,6 @@
-"""The CPU seconds that each step and stage may take, scaled to the speed of this machine."""
+"""The time that each step and stage may take, scaled to the speed of this machine."""
 
+import os
 import random
 import time
 import tomllib
@@ -8,6 +9,7 @@ from pathlib import Path
 
 FILE = Path(".ci/budgets.toml")  # it is no input of a tier, so a new budget invalidates no stamp
 CALIBRATION_ROUNDS = 10
+CORES = 2  # the budgets are for this many, and more cores are not counted on
 
 
 def calibration_seconds() -> float:
@@ -26,6 +28,11 @@ class Budgets:
         table = tomllib.loads(path.read_text())
         self.scale: float = calibration_seconds() / table["calibration_seconds"]  # above 1 on a slower machine
         self._seconds: dict[str, int] = table["cpu_seconds"]
+        self._waiting_seconds: dict[str, int] = table["waiting_seconds"]
 
     def of(self, name: str) -> float | None:
+        """CPU seconds."""
         return self._seconds[name] * self.scale if name in self._seconds else None
+
+    def wall_seconds(self, name: str) -> float:
+        return (self.of(name) or 0) / min(CORES, len(os.sched_getaffinity(0))) + self._waiting_seconds.get(name, 0)

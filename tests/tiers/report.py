@@ -76,8 +76,11 @@ class Report:
     def failed(self) -> int:
         return len(self._outcomes) - self.passed() + len(self._broken)
 
-    def print_verdict(self, next_stage: str) -> None:
-        print(f"\n== verdict: {self.passed()} tests passed and {self.failed()} failed. Only {next_stage} follows.", flush=True)
+    def elapsed(self) -> float:
+        return time.monotonic() - self._begin
+
+    def timed_names(self) -> list[str]:
+        return [each.name for each in self._times]
 
     def _table_of_times(self, budgets: Budgets | None) -> list[str]:
         lines = ["  wall    CPU budget"]
@@ -86,7 +89,7 @@ class Report:
             warning = "  <- over its budget" if budget is not None and each.cpu > budget else ""
             lines.append(f"{_minutes(each.wall)} {_minutes(each.cpu)} {'' if budget is None else _minutes(budget):6}"
                          f"  {each.name}{warning}")
-        lines.append(f"{_minutes(time.monotonic() - self._begin)} {_minutes(_cpu_seconds())} {'':6}  in all")
+        lines.append(f"{_minutes(self.elapsed())} {_minutes(_cpu_seconds())} {'':6}  in all")
         if budgets:
             lines.append(f"The budgets are CPU time, multiplied by {budgets.scale:.2f} for the speed of this machine.")
         return lines
@@ -100,10 +103,10 @@ class Report:
         bad = collections.Counter((stage, each.name) for stage, each in self._outcomes if not each.passed)
         if repeated := [key for key, count in runs.items() if count > 1]:
             lines += ["", "== repeated", *(f"{runs[key] - bad[key]} of {runs[key]} passed  {key[1]}" for key in repeated)]
-        if self._remarks:
-            lines += ["", *self._remarks]
         if self.failed():
             lines += ["", "== failures; ./dev test --failed runs them again", *self._broken]
             last = {(stage, each.name): each.cause for stage, each in self._outcomes if not each.passed}
             lines += [causes.listed(stage, name, cause) for (stage, name), cause in last.items()]
+        if self._remarks:
+            lines += ["", *self._remarks]
         print(*lines, "", f"{self.passed()} passed, {self.failed()} failed", sep="\n", flush=True)

@@ -1,10 +1,9 @@
 """Runs tiers stage by stage. A failure stops only the stages that need the step that failed."""
 
 import os
-import re
 import subprocess
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -12,7 +11,7 @@ from . import stamps
 from .failures import Failures
 from .outcomes import Outcome, within
 from .report import Report
-from .stages import Stage, Tier, steps_of
+from .stages import Stage, Step, Tier, matches, steps_of
 from .steps import Steps
 
 
@@ -28,18 +27,11 @@ class Work:
     def chosen(self) -> list[str]:
         tests = self.stage.tests()
         if self.filters:
-            return [name for name in tests if any(_matches(part, name) for part in self.filters)]
+            return [name for name in tests if matches(self.filters, name)]
         # A failed test may have another name by now. Then the whole stage runs.
         if self.failed and all(any(within(name, whole) for name in tests) for whole in self.failed):
             return [name for name in tests if any(within(name, whole) for whole in self.failed)]
         return tests
-
-
-def _matches(part: str, name: str) -> bool:
-    try:
-        return part in name or re.search(part, name) is not None
-    except re.error:
-        return False
 
 
 def stamp_of(tier: Tier) -> stamps.Stamp:
@@ -47,28 +39,29 @@ def stamp_of(tier: Tier) -> stamps.Stamp:
 
 
 class Runner:
-    def __init__(self, report: Report, failures: Failures, repeat: int = 1) -> None:
-        self._report, self._failures, self._repeat = report, failures, repeat
+    """Call close() after the last run."""
+
+    def __init__(self, report: Report, failures: Failures, repeat: int = 1, leaves_stamps: bool = True) -> None:
+        self._report, self._failures, self._repeat, self._leaves_stamps = report, failures, repeat, leaves_stamps
         self._steps = Steps(report)
+
+    def close(self) -> None:
+        self._steps.end()
 
     def run_tiers(self, tiers: Sequence[Tier], full_length: bool) -> None:
         """A tier gets its stamp only here: when all of it passed in one run."""
-        before = {tier.name: stamp_of(tier) for tier in tiers if tier.inputs}
+        os.environ["GUCCHO_WHOLE_GROUPS"] = "1"  # a source that compiles alone may still conflict with its group
+        before = {tier.name: stamp_of(tier) for tier in tiers if tier.inputs and self._leaves_stamps}
         stages = [stage for tier in tiers for stage in tier.stages]
         for stage in stages:
             self._failures.expect(stage.name, full_length)
-        try:
-            self._steps.begin_beside([step for stage in stages for step in stage.needs])
-            for tier in tiers:
-                failed = self._report.failed()
-                for stage in tier.stages:
-                    if stage.after_verdict and stage is stages[-1]:
-                        self._report.print_verdict(stage.name)
-                    self._run(Work(stage, full_length))
-                if stamp := before.get(tier.name):
-                    self._settle(tier, stamp, passed=self._report.failed() == failed)
-        finally:
-            self._steps.end()
+        self._steps.begin_beside([step for stage in stages for step in stage.needs])
+        for tier in tiers:
+            failed = self._report.failed()
+            for stage in tier.stages:
+                self._run(Work(stage, full_length))
+            if stamp := before.get(tier.name):
+                self._settle(tier, stamp, passed=self._report.failed() == failed)
 
     def _settle(self, tier: Tier, stamp: stamps.Stamp, passed: bool) -> None:
         if not passed:
@@ -79,18 +72,21 @@ class Runner:
             self._report.remark(f"{tier.name}: no stamp, since its inputs changed during the run")
 
     def run_parts(self, parts: Sequence[Work]) -> None:
-        try:
-            for work in parts:
-                if not (work.filters and work.stage.lists_before_needs) or work.chosen():
-                    self._run(work)
-        finally:
-            self._steps.end()
+        for work in parts:
+            if not work.filters:
+                self._run(work)
+            elif self._has(work.stage, work.stage.needs_to_narrow) and (stage := work.stage.narrowed(work.filters)):
+                self._run(replace(work, stage=stage))
+
+    def _has(self, stage: Stage, needs: Sequence[Step]) -> bool:
+        if step := self._steps.first_failed(needs):
+            self._report.broken(stage.name, f'not run, since "{step.name}" failed')
+        return step is None
 
     def _run(self, work: Work) -> None:
         stage = work.stage
         self._steps.undo(but=steps_of(stage.needs))
-        if step := self._steps.first_failed(stage.needs):
-            self._report.broken(stage.name, f'not run, since "{step.name}" failed')
+        if not self._has(stage, stage.needs):
             return
         if stage.needs_quiet or work.full_length:
             self._steps.wait_for_background()

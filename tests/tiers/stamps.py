@@ -8,6 +8,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 UNUSED_SECONDS = 30 * 24 * 3600
+HASH_LENGTH = 32
 
 
 def cache() -> Path:
@@ -32,7 +33,7 @@ def tree_hash(root: Path, files: Iterable[str], *words: str) -> str:
         else:
             kind, content = "program" if path.stat().st_mode & 0o100 else "file", path.read_bytes()
         digest.update(os.fsencode(f"{kind} {len(content)} {name}\0") + content)
-    return digest.hexdigest()[:32]
+    return digest.hexdigest()[:HASH_LENGTH]
 
 
 class Stamp:
@@ -53,6 +54,11 @@ class Stamp:
 
     def remove(self) -> None:
         self.path.unlink(missing_ok=True)
+
+
+def last_valid(check: str) -> float:
+    """When one of the check's stamps was last left or used, in seconds since 1970; 0 if it has none."""
+    return max((path.stat().st_mtime for path in (cache() / "stamps").glob(f"{check}-{'?' * HASH_LENGTH}")), default=0)
 
 
 def drop_unused() -> None:

@@ -86,8 +86,9 @@ class Steps:
 
     def begin_beside(self, needs: Sequence[Step]) -> None:
         """Runs the needs of the steps that go into the background, and then starts those steps in their order."""
-        ready = [step for step in steps_of(needs) if step.beside and not self.first_failed(step.needs)]
-        self._beside = {step: self._background.add(step.command) for step in ready}
+        ready = [step for step in steps_of(needs)
+                 if step.beside and step not in self._beside and not self.first_failed(step.needs)]
+        self._beside |= {step: self._background.add(step.words()) for step in ready}
 
     def first_failed(self, needs: Sequence[Step]) -> Step | None:
         """Runs the steps that have not run yet, up to the first that fails."""
@@ -106,7 +107,7 @@ class Steps:
                     self._ended[step], times.cpu = ended.passed, ended.cpu_seconds
                     print(ended.text, flush=True)
                 else:
-                    self._ended[step] = succeeds(step.command)
+                    self._ended[step] = succeeds(step.words())
             if not self._ended[step]:
                 self._report.broken(step.name, "the step failed")
         return self._ended[step]

@@ -1,6 +1,8 @@
 """The tiers: the stages of each, the steps that those need, and the inputs that name its stamp."""
 
-from .stages import ROOT, Command, CTests, PythonTests, Stage, Step, Tier
+from typing import Any
+
+from .stages import ROOT, Command, CTests, PythonTests, Stage, Step, Tier, When
 
 
 def dev(words: str) -> list[str]:
@@ -10,14 +12,21 @@ def dev(words: str) -> list[str]:
 # Steps.
 
 PROGRAMS = ["guccho-node", "guccho-operator", "guccho"]
-TEST_TOOLS = ["node_admin", "metrics_table", "scope_table", "disk_faults"]
+TEST_TOOLS = ["node_admin", "metrics_table", "scope_table", "operator_tables", "disk_faults", "tally-node", "tally-guccho"]
 THREADED_TESTS = ["runtime_test", "oplog_test", "dataset_test", "replication_test"]
 
 PACKAGES = Step("packages", dev("deps test"))
 
 
 def build(name: str, preset: str, targets: list[str]) -> Step:
-    return Step(f"build {name}", [*dev("build"), preset, *targets], [PACKAGES], targets=targets, beside=preset != "release")
+    return Step(f"build {name}", dev(f"build {preset}"), [PACKAGES], targets=targets, beside=preset != "release")
+
+
+CONFIGURE = {preset: Step(f"configure {preset}", dev(f"build {preset} clangd"), [PACKAGES]) for preset in ("release", "asan", "tsan")}
+
+
+def ctests(name: str, label: str, *needs: Step, preset: str = "release", **options: Any) -> CTests:
+    return CTests(name=name, label=label, needs=needs, needs_to_narrow=[CONFIGURE[preset]], folder=f"build/{preset}", **options)
 
 
 RELEASE_BUILD = build("release", "release", ["all"])
@@ -32,9 +41,10 @@ TSAN_BUILD = build("tsan", "tsan", ["guccho-node", *THREADED_TESTS])
 VALKEY = Step("Valkey and redis-py", dev("deps valkey"), [PACKAGES])
 # A step in the background cannot ask for sudo's password, so its needs install its packages.
 SYSTEM_PACKAGES = Step("packages of the system tests", dev("deps system"), [PACKAGES])
-CLIENTS = Step("client programs", dev("deps clients"), [VALKEY, SYSTEM_PACKAGES], beside=True)
+CLIENTS = Step("client programs", dev("deps clients"), [VALKEY, SYSTEM_PACKAGES], beside=True,
+               sign=r"tests/compat/(clients|suites)/|tests/integration/lib/s3\.py|import .*\bREDIS_8\b")
 HISTORY_CHECKER = Step("the checker of histories", dev("deps checker"), [SYSTEM_PACKAGES])
-LAST_RELEASE = Step("the last release", dev("deps last-release"), [PACKAGES], beside=True)
+LAST_RELEASE = Step("the last release", dev("deps last-release"), [PACKAGES], beside=True, sign=r"last_release\.py")
 DEBIAN_PACKAGE = Step("Debian package", dev("package"), [PROGRAMS_BUILD])
 KUBERNETES = Step("Kubernetes' programs", dev("e2e build"), [PACKAGES])
 IMAGE = Step("image", dev("image"), [PROGRAMS_BUILD])
@@ -46,24 +56,20 @@ CLUSTER = Step("Kubernetes of three nodes", [*_IN_OWN_CLUSTER, *dev("e2e again")
 
 # Stages that a filter looks in. They need no root and no sanitizer.
 
-SIMULATIONS = (r"^long_|^whole_|^sim_(\d+|moves|copies|identities|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|"
-               r"cost|old_switch|replay|mutants)$")
 TIDY = PythonTests(name="tidy", needs=[PACKAGES], folders=["tidy"])
-UNIT = CTests(name="unit tests", needs=[RELEASE_BUILD], folder="build/release", without=SIMULATIONS)
-SEEDS = CTests(name="simulator, 100 seeds", needs=[RELEASE_BUILD], folder="build/release", only="^sim_100$")
-INTEGRATION = PythonTests(name="comparison and integration", needs=[RELEASE_BUILD, VALKEY],
-                          folders=["compat", "integration", "tiers"], marks=["plain"], jobs=6)
-MORE_SEEDS = CTests(name="simulator, more seeds, moves and replay", needs=[SIMULATOR_BUILD], folder="build/release",
-                    only="^sim_(500|moves|copies|identities|commits|(zones_)?(acknowledge|liveness)|(member_)?plots|flat.*|"
-                         "cost|old_switch|replay)$", needs_quiet=False)
-WHOLE = CTests(name="simulator of the whole", needs=[WHOLE_BUILD], folder="build/release", only="^whole_", needs_quiet=False)
-ALL_SEEDS = CTests(name="simulators, all seeds", needs=[SIMULATOR_BUILD, WHOLE_BUILD], folder="build/release", only="^long_")
+UNIT = ctests("unit tests", "unit", RELEASE_BUILD)
+SEEDS = ctests("simulator, 100 seeds", "simulator", RELEASE_BUILD)
+INTEGRATION = PythonTests(name="comparison and integration", needs=[RELEASE_BUILD, VALKEY], programs=[*PROGRAMS, *TEST_TOOLS],
+                          folders=["compat", "integration"], marks=["plain"], jobs=6)
+RUNNER = PythonTests(name="the runner of the tiers", needs=[RELEASE_BUILD], folders=["tiers"], needs_quiet=False)
+MORE_SEEDS = ctests("simulator, more seeds, moves and replay", "sim", SIMULATOR_BUILD, needs_quiet=False)
+WHOLE = ctests("simulator of the whole", "whole-sim", WHOLE_BUILD, needs_quiet=False)
+ALL_SEEDS = ctests("simulators, all seeds", "long", SIMULATOR_BUILD, WHOLE_BUILD)
 SLOW = PythonTests(name="slow integration", needs=[PROGRAMS_BUILD, VALKEY, CLIENTS, LAST_RELEASE],
-                   folders=["compat", "integration"], marks=["slow"], jobs=5)
+                   programs=[*PROGRAMS, *TEST_TOOLS], folders=["compat", "integration"], marks=["slow"], jobs=5)
 MODEL = PythonTests(name="the acceptor's model", needs=[SYSTEM_PACKAGES], folders=["model"], needs_quiet=False)
-MUTANTS = CTests(name="the simulator's mutants", needs=[SIMULATOR_BUILD], folder="build/release", only="^sim_mutants$")
 
-SEARCHED: list[Stage] = [TIDY, UNIT, SEEDS, INTEGRATION, MORE_SEEDS, WHOLE, SLOW, MUTANTS]
+SEARCHED: list[Stage] = [TIDY, UNIT, SEEDS, INTEGRATION, RUNNER, MORE_SEEDS, WHOLE, SLOW]
 
 # Environments of the sanitizers. A report ends the process, which fails its test.
 
@@ -83,74 +89,78 @@ def on_the_cluster(name: str, marks: list[str], *needs: Step) -> PythonTests:
 
 # Inputs. test_inputs.py holds them to the dependencies of the builds, and to the modules that the tests import.
 
-EVERY_TIER = ["dev", "CMakeLists.txt", "CMakePresets.json", "cmake", "version.txt", "tests/CMakeLists.txt", "tests/tiers"]
+EVERY_TIER = ["dev", "CMakeLists.txt", "CMakePresets.json", "cmake", "version.txt", "tests/CMakeLists.txt", "tests/tiers",
+              "tests/tidy/compile_commands.py"]
 PYTHON_HARNESS = ["tests/run.py", "tests/integration/__init__.py", "tests/integration/lib"]
 PRODUCT = ["node", "operator", "proto", "deploy", "Dockerfile"]
+# The simulators' libraries, and those that the simulator of the whole adds.
+CORE = [f"node/{name}" for name in ("CMakeLists.txt", "base", "slots", "timelines", "bus", "cluster", "outcomes", "locks")]
+SIMULATED_OPERATOR = [
+    "tests/compat/__init__.py", "tests/compat/last_release.py", "deploy/helm/guccho-operator/files",
+    *(f"operator/{name}" for name in ("CMakeLists.txt", "model", "settings", "plan", "engine")),
+    *(f"operator/backend/{name}" for name in ("CMakeLists.txt", "answer.h", "backend.h", "node_admin.h", "resources.h")),
+    *(f"node/{name}" for name in ("config", "acl", "admin"))]
+ALL_CPP = ["node", "operator", "proto", "deploy/helm/guccho-operator/files", "deploy/manifests", "tests/unit", "tests/sim",
+           "tests/fuzz", "tests/bench", "tests/compat", "tests/integration"]
 
 TIERS = [
-    Tier("quick", [TIDY, UNIT, SEEDS, INTEGRATION,
-                   Command(name="lint", needs=[PACKAGES], command=dev("lint"), after_verdict=True)]),
+    Tier("quick", When.GATE, [TIDY, UNIT, SEEDS, INTEGRATION]),
+    Tier("lint", When.GATE, [RUNNER, Command(name="lint", needs=[PACKAGES], command=dev("lint"), needs_quiet=False)]),
     # The Kubernetes tiers come early, since they leave processors to the builds in the background.
-    Tier("kubernetes-smoke", [
+    Tier("kubernetes-smoke", When.GATE, [
         PythonTests(name="Kubernetes' API", needs=[API_TEST_BUILD, KUBERNETES], folders=["e2e/api"], needs_quiet=False,
                     environment={"GOGC": "400"}),  # each kubectl and API server then starts with less garbage collection
         on_the_cluster("Kubernetes, smoke", ["smoke"]),
     ]),
-    Tier("kubernetes", [on_the_cluster("Kubernetes, clusters", ["plain"], LAST_RELEASE, CLIENTS)],
+    Tier("kubernetes", When.DUE, [on_the_cluster("Kubernetes, clusters", ["plain"], LAST_RELEASE, CLIENTS)],
          inputs=[*EVERY_TIER, *PYTHON_HARNESS, *PRODUCT, "tests/e2e", "tests/compat/__init__.py", "tests/compat/last_release.py",
                  "tests/compat/clients", "docs/kubernetes", "docs/tutorial.md",
                  "tests/integration/CMakeLists.txt", "tests/integration/tools"],
          # These tests send few kinds of commands. The smoke tier sends them too, and "system" moves slots and fails over.
          left_to_others=["node/commands", *(str(path.relative_to(ROOT)) for path in sorted(ROOT.glob("node/types/*/commands")))]),
     # No real time passes in the simulators, so they run while those builds end.
-    Tier("sim", [MORE_SEEDS, MODEL],
-         inputs=[*EVERY_TIER, *PYTHON_HARNESS, "tests/sim", "tests/model",
-                 *(f"node/{name}"
-                   for name in ("CMakeLists.txt", "base", "slots", "timelines", "bus", "cluster", "outcomes", "locks"))]),
-    Tier("whole-sim", [WHOLE],
-         inputs=[*EVERY_TIER, "tests/sim", "tests/compat/__init__.py", "tests/compat/last_release.py",
-                 "deploy/helm/guccho-operator/files", "operator/CMakeLists.txt",
-                 *(f"operator/{name}" for name in ("model", "settings", "plan", "engine")),
-                 *(f"operator/backend/{name}"
-                   for name in ("CMakeLists.txt", "answer.h", "backend.h", "node_admin.h", "resources.h")),
-                 *(f"node/{name}" for name in ("CMakeLists.txt", "base", "slots", "timelines", "bus", "cluster", "outcomes",
-                                               "config", "acl", "admin"))]),
-    Tier("asan", [
-        CTests(name="unit tests, asan and ubsan", needs=[ASAN_BUILD], folder="build/asan", environment=ASAN,
+    Tier("sim", When.GATE, [MORE_SEEDS, MODEL]),
+    Tier("whole-sim", When.DUE, [WHOLE], inputs=[*EVERY_TIER, "tests/sim", *CORE, *SIMULATED_OPERATOR]),
+    Tier("asan", When.DUE, [
+        ctests("unit tests, asan and ubsan", "unit", ASAN_BUILD, preset="asan", environment=ASAN,
                without=f"^operator_|{SWEEPS}|{NO_PAGES}"),
-        PythonTests(name="nodes under asan and ubsan", needs=[ASAN_BUILD], folders=["integration"], environment=ASAN,
+        PythonTests(name="nodes under asan and ubsan", needs=[ASAN_BUILD], programs=["guccho-node"], folders=["integration"],
                     filters=[f".test_{name}."
                              for name in ("order", "router", "blocking", "scripts", "span_faults", "long_values")],
-                    jobs=4),
-    ]),
-    Tier("tsan", [
-        CTests(name="unit tests, tsan", needs=[TSAN_BUILD], folder="build/tsan", environment=TSAN,
+                    environment=ASAN, jobs=4),
+    ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, *ALL_CPP]),
+    Tier("tsan", When.DUE, [
+        ctests("unit tests, tsan", "unit", TSAN_BUILD, preset="tsan", environment=TSAN,
                only=f"^({'|'.join(THREADED_TESTS)})[._]"),
-        PythonTests(name="nodes under tsan", needs=[TSAN_BUILD], folders=["integration"], environment=TSAN,
+        PythonTests(name="nodes under tsan", needs=[TSAN_BUILD], programs=["guccho-node"], folders=["integration"],
                     filters=["integration.test_order", "Aof.test_it_rewrites", "Aof.test_switched", "SeveralWorkers",
-                             "AnyKey.test_an_undone", "AnyKey.test_a_pipeline", "AnyKey.test_a_refused"]),
+                             "AnyKey.test_an_undone", "AnyKey.test_a_pipeline", "AnyKey.test_a_refused"], environment=TSAN),
     ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, "node", "proto", "tests/tsan.supp", "tests/integration", "tests/unit/CMakeLists.txt",
                *(f"tests/unit/{name.removesuffix('_test')}" for name in THREADED_TESTS)]),
-    Tier("system", [
+    Tier("system", When.DUE, [
         SLOW,
         PythonTests(name="package, file system and soaks", needs=[SYSTEM_PACKAGES, HISTORY_CHECKER, DEBIAN_PACKAGE],
                     folders=["system"], root=True, jobs=4),
         PythonTests(name="the files of a release", needs=[KUBERNETES, IMAGE], folders=["release"]),  # Helm is among the programs
     ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, *PRODUCT, "README.md",
                *(f"tests/{name}" for name in ("integration", "compat", "system", "release"))]),
-    # .ci/run has no time for these. The GitHub workflow runs them as a job beside the other tiers.
-    Tier("long", [
-        CTests(name="the operator's unit tests, asan", needs=[ASAN_OPERATOR_BUILD], folder="build/asan", environment=ASAN,
+    Tier("long", When.DUE, [
+        ctests("the operator's unit tests, asan", "unit", ASAN_OPERATOR_BUILD, preset="asan", environment=ASAN,
                only="^operator_", without=SWEEPS),
         ALL_SEEDS,
-    ]),
-    Tier("by-hand", [
-        CTests(name="the operator's sweeps, asan", needs=[ASAN_BUILD, ASAN_OPERATOR_BUILD], folder="build/asan",
-               environment=ASAN, only=SWEEPS),
-        MUTANTS,
+    ], inputs=[*EVERY_TIER, *ALL_CPP]),
+    Tier("mutants", When.NIGHTLY, [
+        ctests("the simulator's mutants", "mutants", CONFIGURE["release"]),
         Command(name="the comparison's mutants", needs=[PACKAGES],
                 command=["/usr/bin/python3", "tests/compat/differential/mutants.py"]),
-        Command(name="client suites", needs=[PACKAGES], command=dev("suites")),
-        on_the_cluster("Kubernetes, long tests and the harness", ["by-hand"], CLIENTS),
+    ]),
+    Tier("suites", When.NIGHTLY, [Command(name="client suites", needs=[PACKAGES], command=dev("suites"))]),
+    Tier("fuzz", When.NIGHTLY, [Command(name="three minutes of each fuzz target", needs=[PACKAGES], command=dev("fuzz all 180"))]),
+    Tier("extended", When.NIGHTLY, [
+        ctests("the operator's sweeps, asan", "unit", ASAN_BUILD, ASAN_OPERATOR_BUILD, preset="asan", environment=ASAN,
+               only=SWEEPS),
+        on_the_cluster("Kubernetes, long tests and the harness", ["extended"], CLIENTS),
+        # An edited source leaves its group, so each source must compile alone.
+        Command(name="each source alone", needs=[PACKAGES], command=dev("build dev")),
     ]),
 ]

@@ -1,16 +1,15 @@
 """The table of tiers against the project: a tier's inputs cover all that it builds and imports, and no test is left out."""
 
-import ast
 import contextlib
-import functools
 import os
+import re
 import subprocess
 import tomllib
 import unittest
 from pathlib import Path
 
-from tiers import budgets, stamps, table
-from tiers.stages import ROOT, CTests, PythonTests, steps_of
+from tiers import budgets, modules, schedule, seeds, stamps, table
+from tiers.stages import ROOT, CTests, PythonTests, When, steps_of
 
 BUILD = ROOT / "build/release"  # it has every target of the sanitizer builds too
 STAMPED = [tier for tier in table.TIERS if tier.inputs]
@@ -33,29 +32,6 @@ def built_from(targets):
     folders = {str(folder) for name in sources for folder in Path(name).parents}
     read_by_cmake = in_project(line.replace("|", "") for line in ninja("query", "build.ninja"))
     return sources | {name for name in read_by_cmake if str(Path(name).parent) in {*folders, "cmake"}}
-
-
-@functools.cache
-def imports_of(name):
-    """The project's files that this one imports, with the packages above them."""
-    package, modules = Path(name).relative_to("tests").parent.parts, set()
-    for node in ast.walk(ast.parse((ROOT / name).read_text())):
-        if isinstance(node, ast.Import):
-            modules |= {tuple(each.name.split(".")) for each in node.names}
-        elif isinstance(node, ast.ImportFrom):
-            above = package[:len(package) - node.level + 1] if node.level else ()
-            base = (*above, *(node.module.split(".") if node.module else ()))
-            modules |= {(*base, each.name) for each in node.names}
-    paths = {"/".join(["tests", *module[:length]]) for module in modules for length in range(1, len(module) + 1)}
-    return {path + ending for path in paths for ending in (".py", "/__init__.py")} & FILES
-
-
-def imported_by(tests):
-    found, pending = set(), {"tests/run.py", *(f"tests/{'/'.join(name.split('.')[:-2])}.py" for name in tests)}
-    while pending:
-        found |= pending
-        pending = {other for name in pending for other in imports_of(name)} - found
-    return found
 
 
 class Inputs(unittest.TestCase):
@@ -82,8 +58,8 @@ class Inputs(unittest.TestCase):
         pairs = [(tier, stage) for tier in STAMPED for stage in tier.stages if isinstance(stage, PythonTests)]
         for tier, stage in pairs:
             with self.subTest(stage.name):
-                files = imported_by(stage.tests())
-                self.assertIn("tests/integration/lib/marks.py", files)
+                files = modules.imported_by(stage.tests()) | {"tests/run.py"}
+                self.assertIn("tests/integration/lib/__init__.py", files)
                 self.expect_covered(tier, files)
 
     def test_each_input_counts_unless_it_is_left_to_others(self):
@@ -99,14 +75,30 @@ class Inputs(unittest.TestCase):
         folders = [path.name for path in (ROOT / "tests").iterdir() if path.is_dir()]
         unsanitized = [stage for tier in table.TIERS for stage in tier.stages
                        if not {table.ASAN_BUILD, table.ASAN_OPERATOR_BUILD, table.TSAN_BUILD} & set(stage.needs)]
-        for everything in (PythonTests(name="", folders=folders), CTests(name="", folder=str(BUILD))):
-            in_tiers = [name for stage in unsanitized if type(stage) is type(everything) for name in stage.tests()]
-            self.assertEqual(sorted(in_tiers), sorted(everything.tests()))
+        listed = subprocess.check_output(["ctest", "--test-dir", BUILD, "-C", "deep", "-N"], text=True)
+        # The tiers run the Python tests without CTest.
+        ctests = [name for name in re.findall(r"#\d+: (.*)", listed) if not re.fullmatch(r"servers|python\.\w+", name)]
+        for kind, everything in ((PythonTests, PythonTests(name="", folders=folders).tests()), (CTests, ctests)):
+            in_tiers = [name for stage in unsanitized if isinstance(stage, kind) for name in stage.tests()]
+            self.assertEqual(sorted(in_tiers), sorted(everything))
 
     def test_each_step_and_stage_of_ci_has_a_budget(self):
-        stages = [stage for tier in table.TIERS if tier.name not in ("long", "by-hand") for stage in tier.stages]
-        names = {each.name for stage in stages for each in [stage, *steps_of(stage.needs)]}
-        self.assertEqual(set(tomllib.loads(budgets.FILE.read_text())["cpu_seconds"]), names)
+        names = {name for tier in table.TIERS if tier.when is not When.NIGHTLY for name in schedule.work_of(tier)}
+        found = tomllib.loads(budgets.FILE.read_text())
+        self.assertEqual(set(found["cpu_seconds"]), names)
+        self.assertLessEqual(set(found["waiting_seconds"]), names)
+
+    def test_each_tier_that_ci_may_leave_out_has_inputs(self):
+        self.assertEqual(STAMPED, [tier for tier in table.TIERS if tier.when is When.DUE])
+
+    def test_the_workflows_name_their_tiers(self):
+        for file, tiers in (("nightly", table.TIERS), ("test", [tier for tier in table.TIERS if tier.when is not When.NIGHTLY])):
+            named = re.search(r"(?s)'\[(.*?)\]'", (ROOT / f".github/workflows/{file}.yml").read_text()).group(1)
+            self.assertCountEqual(re.findall(r'"(.*?)"', named), [tier.name for tier in tiers])
+
+    def test_a_seed_reaches_each_random_python_test(self):
+        text = "".join((ROOT / name).read_text() for name in FILES if re.fullmatch(r"tests/(?!tiers).*\.py", name))
+        self.assertEqual(set(re.findall(r'"(GUCCHO_\w+_SEED)"', text)), set(seeds.VARIABLES))
 
     def test_stages_have_names_of_their_own(self):
         """./dev test --failed finds them by name."""

@@ -1,89 +1,27 @@
-"""The runner on a small project of its own, with the real tests/run.py and the real ctest."""
+"""The runner on a small project of its own."""
 
-import os
 import re
 import shutil
 import signal
 import subprocess
 import sys
-import tempfile
-import unittest
-from pathlib import Path
 from unittest.mock import ANY
 
 from integration.lib.wait import until
-from tiers.stages import ROOT
+from tiers.small_project import COMMAND, DEEP, PROBE, QUICK, TESTS, SmallProject
 
-COPIED = ["tests/run.py", "tests/integration/__init__.py",
-          *(f"tests/integration/lib/{name}.py" for name in ("__init__", "marks", "goals"))]
-# Every step and test notes its name in `ran`, and fails while a file broken/NAME exists. With broken/NAME.once it fails once.
-PROBE = """#!/bin/sh
-cd "$(dirname "$0")"
-echo "$1" >>ran
-# A signal can reach a test before it knows this process, which then stays. So it must not hold the run's output open.
-if [ -e "hang/$1" ]; then exec >/dev/null 2>&1; fi
-while [ -e "hang/$1" ]; do sleep .05; done
-cat "broken/$1" 2>/dev/null
-! rm "broken/$1.once" 2>/dev/null && [ ! -e "broken/$1" ]
-"""
-TABLE = """
-from .stages import Command, CTests, PythonTests, Step, Tier
-
-CONFIGURE = Step("configure", ["sh", "-c", "./probe configure && cmake -B build -G Ninja >/dev/null"])
-DOWNLOAD = Step("download", ["./probe", "download"], beside=True)
-CLUSTER = Step("cluster", ["./probe", "up"], [DOWNLOAD], undo=["./probe", "down"])
-UNIT = CTests(name="unit", needs=[CONFIGURE], folder="build")
-PYTHON = PythonTests(name="python", folders=["some"], marks=["plain"])
-SLOW = PythonTests(name="slow", folders=["some"], marks=["slow"])
-SEARCHED = [UNIT, PYTHON, SLOW]
-TIERS = [Tier("quick", [UNIT, PYTHON]),
-         Tier("deep", [Command(name="e2e", needs=[CLUSTER], command=["./probe", "e2e"]), SLOW], inputs=["source"])]
-"""
 # The step in the background ends while the stage "waiting" runs.
 TABLE_WITH_COSTS = """
 import sys
-from .stages import Command, Step, Tier
+from .stages import Command, Step, Tier, When
 
 SPIN = "import time\\nwhile time.process_time() < 1: pass\\n"
 BUILD = Step("build", [sys.executable, "-c", SPIN + "open('built', 'w')"], beside=True)
 SEARCHED = []
-TIERS = [Tier("quick", [
+TIERS = [Tier("quick", When.GATE, [
     Command(name="waiting", command=["sh", "-c", "until [ -e built ]; do sleep .2; done; sleep .2"], needs_quiet=False),
     Command(name="spinning", needs=[BUILD], command=[sys.executable, "-c", SPIN]),
-    Command(name="lint", command=["false"], after_verdict=True)])]
-"""
-BUDGETS = """calibration_seconds = 0.05
-cpu_seconds = {build = 6000, spinning = 0}
-"""
-CMAKE = """cmake_minimum_required(VERSION 3.25)
-project(small NONE)
-enable_testing()
-foreach(name a.Case.One a.Case.OneMore b.Case.Two)
-  add_test(NAME ${name} COMMAND ${CMAKE_SOURCE_DIR}/probe ${name})
-endforeach()
-"""
-TESTS = """
-import os, subprocess, unittest
-from integration.lib.goals import expect_in_time
-from integration.lib.marks import slow
-
-class Some(unittest.TestCase):
-    def test_first(self):
-        if os.path.exists("broken/process"):
-            os._exit(0)
-        subprocess.run(["./probe", "first"], check=True)
-
-    def test_first_again(self):
-        subprocess.run(["./probe", "again"], check=True)
-
-    @slow
-    def test_goal(self):
-        self.addCleanup(lambda: open("cleaned", "w").close())
-        subprocess.run(["./probe", "goal"], check=True)
-        if os.path.exists("broken/once"):
-            os.remove("broken/once")
-            expect_in_time("it", 9, 1)
-        expect_in_time("it", 2.5 if os.path.exists("broken/time") else 0.5, 1)
+    Command(name="lint", command=["false"])])]
 """
 OTHER_TESTS = """import unittest
 
@@ -125,43 +63,9 @@ Expected equality of these values:
   3
 [  FAILED  ] Case.One (0 ms)
 """
-QUICK = ["a.Case.One", "a.Case.OneMore", "again", "b.Case.Two", "configure", "first"]
-DEEP = ["down", "download", "e2e", "goal", "up"]
-COMMAND = [sys.executable, "-B", "-m", "tiers"]
 
 
-class Runner(unittest.TestCase):
-    def setUp(self):
-        self.project = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="guccho-tiers-")))
-        # Other tests write into __pycache__ meanwhile.
-        shutil.copytree(ROOT / "tests/tiers", self.project / "tests/tiers", ignore=shutil.ignore_patterns("__pycache__"))
-        files = {"probe": PROBE, "tests/tiers/table.py": TABLE, "CMakeLists.txt": CMAKE, "tests/some/test_some.py": TESTS,
-                 "source/a.cc": "one", ".ci/budgets.toml": BUDGETS, **{name: (ROOT / name).read_text() for name in COPIED}}
-        for name, text in files.items():
-            self.write(name, text)
-        (self.project / "probe").chmod(0o755)
-        subprocess.run(["git", "init", "--quiet"], cwd=self.project, check=True)
-        self.options = {"cwd": self.project, "text": True, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT,
-                        "env": {**os.environ, "PYTHONPATH": "tests", "XDG_CACHE_HOME": str(self.project / "cache")}}
-
-    def write(self, name, text=""):
-        (self.project / name).parent.mkdir(parents=True, exist_ok=True)
-        (self.project / name).write_text(text)
-
-    def mend(self):
-        shutil.rmtree(self.project / "broken")
-
-    def ran(self):
-        return sorted((self.project / "ran").read_text().split())
-
-    def run_with(self, *words, status=0):
-        """Returns the names of the steps and tests that ran."""
-        self.write("ran")
-        done = subprocess.run([*COMMAND, *words], timeout=120, check=False, **self.options)
-        self.output = done.stdout
-        self.assertEqual(done.returncode, status, self.output)
-        return self.ran()
-
+class Runner(SmallProject):
     def listed_failures(self):
         return [line for line in self.list_with_causes() if not line.startswith(" ")]
 
@@ -204,7 +108,7 @@ class Runner(unittest.TestCase):
     def test_each_stage_has_its_own_cpu_time_beside_its_budget(self):
         self.write("tests/tiers/table.py", TABLE_WITH_COSTS)
         self.run_with(status=1)
-        self.assertRegex(self.output, r"(?s)== verdict: 2 tests passed and 0 failed.*== lint\n.*\n2 passed, 1 failed\n")
+        self.assertRegex(self.output, r"(?s)== lint\n.*\n2 passed, 1 failed\n")
         rows = {line[22:]: line[7:20].split() for line in self.output.partition("== time\n")[2].splitlines()}
         self.assertEqual(rows["waiting"], ["0:00"])
         self.assertEqual(rows["spinning  <- over its budget"], ["0:01", "0:00"])
@@ -320,5 +224,6 @@ class Runner(unittest.TestCase):
         self.assertRegex(self.output, r"(?s)it: 9.00 s.*measured once more.*it: 0.50 s")
 
     def test_wrong_options_are_refused_before_anything_runs(self):
-        for words in (["--repeat", "3"], ["--repeat", "0", "x"], ["--failed", "deep"], ["--changed", "deeep"], ["--fast"]):
+        for words in (["--repeat", "3"], ["--repeat", "0", "x"], ["--failed", "deep"], ["--changed", "deeep"], ["--fast"],
+                      ["ci", "deep"], ["--minutes", "5"], ["--seed", "0"], ["--seed", "2", "--changed"]):
             self.assertEqual(self.run_with(*words, status=2), [])

@@ -9,7 +9,7 @@ from e2e.lib.dialer import Dialer
 from e2e.lib.kubernetes import until
 from e2e.lib.metrics_adapter import metrics_adapter
 from integration.lib import resp
-from integration.lib.marks import by_hand
+from integration.lib.marks import extended
 
 RUNS_ALONE = True  # its adapter is a part of the API
 GAP = 2.0
@@ -27,7 +27,7 @@ def keys_of(mebibyte: int) -> list[str]:
     return [f"big:{mebibyte}:{number}" for number in range(KEYS_PER_MIB)]
 
 
-@by_hand
+@extended
 class Autoscaler(ClusterCase):
     def connect(self) -> resp.Connection:
         address, dial = self.address(), Dialer(self.password())

@@ -10,7 +10,7 @@ from e2e.lib.dialer import Dialer
 from e2e.lib.kubernetes import ready, until
 from e2e.lib.load import ClusterLoad, Load
 from e2e.lib.payments import ACCOUNTS, COUNTER, Payments
-from integration.lib.marks import by_hand
+from integration.lib.marks import extended
 from integration.lib.s3 import KEYS, RealS3
 
 RUNS_ALONE = True  # it drains a machine
@@ -18,7 +18,7 @@ NODES = "guccho.io/cluster=shop"
 GRACE_SECONDS = 15
 
 
-@by_hand
+@extended
 class Everything(ClusterCase):
     def add(self, kind: str, name: str, **spec: object) -> None:
         self.apply({"apiVersion": "guccho.io/v1", "kind": kind, "metadata": {"name": name}, "spec": spec})

@@ -9,7 +9,7 @@ from e2e.lib.kubectl import Object
 from e2e.lib.kubernetes import ready, until
 from e2e.lib.load import Load
 from integration.lib.goals import allowed, expect_in_time
-from integration.lib.marks import by_hand, length
+from integration.lib.marks import extended, length
 
 RUNS_ALONE = True  # it takes machines and the operator from all others
 
@@ -75,7 +75,7 @@ class Machines(ClusterCase):
         until(lambda: not ready(self.kubectl.get("node", machine)), 60, f"{machine} is missed")
 
 
-@by_hand
+@extended
 class Majority(ClusterCase):
     def test_it_is_replaced_when_its_machine_is_out_of_service_and_spread_when_there_is_room(self) -> None:
         spare = self.kubernetes.nodes()[0]

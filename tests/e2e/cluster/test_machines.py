@@ -6,13 +6,13 @@ from e2e.lib.case import Case
 from e2e.lib.kubernetes import ready, until
 from e2e.lib.pods import pod, sleeper
 from integration.lib import resp
-from integration.lib.marks import by_hand
+from integration.lib.marks import extended
 
 BACK_SECONDS = 240  # four, when nobody else uses the machine
 RUNS_ALONE = True  # it takes a node from all others
 
 
-@by_hand
+@extended
 class Machines(Case):
     def test_a_stopped_process_answers_again_when_it_goes_on(self) -> None:
         self.apply(pod("node"))

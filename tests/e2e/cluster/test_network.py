@@ -6,10 +6,10 @@ from e2e.kubernetes.instance import DNS_SECONDS
 from e2e.lib.case import Case
 from e2e.lib.kubernetes import until
 from e2e.lib.pods import pod, sleeper
-from integration.lib.marks import by_hand
+from integration.lib.marks import extended
 
 
-@by_hand
+@extended
 class Network(Case):
     def test_pods_on_all_nodes_are_reached_by_service_and_by_name(self) -> None:
         nodes = self.kubernetes.nodes()

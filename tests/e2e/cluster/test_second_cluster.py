@@ -7,7 +7,7 @@ from pathlib import Path
 from e2e.kubernetes import groups, processes
 from e2e.kubernetes.cluster import Cluster
 from e2e.lib.kubernetes import ROOT, shared
-from integration.lib.marks import by_hand
+from integration.lib.marks import extended
 
 RUNS_ALONE = True  # a machine of two processors has enough to do with it
 
@@ -28,7 +28,7 @@ def namespaces() -> set[str]:
     return found
 
 
-@by_hand
+@extended
 class SecondCluster(unittest.TestCase):
     def test_it_is_apart_and_leaves_nothing(self) -> None:
         first = shared()

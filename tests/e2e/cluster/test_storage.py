@@ -4,10 +4,10 @@ from e2e.lib.case import Case
 from e2e.lib.kubectl import Object
 from e2e.lib.kubernetes import until
 from e2e.lib.pods import sleeper
-from integration.lib.marks import by_hand
+from integration.lib.marks import extended
 
 
-@by_hand
+@extended
 class Storage(Case):
     def test_a_volume_keeps_its_data_grows_and_goes_with_its_claim(self) -> None:
         claim: Object = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "data"},

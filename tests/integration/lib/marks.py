@@ -5,7 +5,7 @@ A mark stands on a test or on its class. A test without one is "plain".
 
 import os
 
-MARKS = ("plain", "slow", "smoke", "by-hand")
+MARKS = ("plain", "slow", "smoke", "extended")
 FULL_LENGTH = os.environ.get("GUCCHO_TEST_FULL") == "1"  # ./dev test all sets it
 
 
@@ -18,7 +18,7 @@ def _marker(mark):
 
 slow = _marker("slow")  # ./dev test leaves it to the tier "system"
 smoke = _marker("smoke")  # of tests/e2e/cluster: every CI run has it
-by_hand = _marker("by-hand")  # of tests/e2e/cluster: only ./dev test all has it
+extended = _marker("extended")  # of tests/e2e/cluster: only the tier "extended" has it
 
 
 def mark_of(test):

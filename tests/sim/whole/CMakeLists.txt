@@ -30,19 +30,18 @@ guccho_executable(whole_sim COLD
   DEPS guccho_fake_world guccho_operator_engine guccho_released_core Threads::Threads)
 set_target_properties(whole_sim PROPERTIES EXCLUDE_FROM_ALL ON)
 
-guccho_seeds(whole_seeds 1 1000 REACH role-resumed,abandoned-list COMMAND whole_sim)
+guccho_seeds(whole_seeds whole-sim 1 1000 REACH role-resumed,abandoned-list COMMAND whole_sim)
 # Each of the four seeds has another mode of persistence, and plays a quarter of the faults after each step.
-add_test(NAME whole_sweeps COMMAND whole_sim --sweep --seeds 1..4 --share 4 --jobs 2)
+guccho_run(whole_sweeps whole-sim COMMAND whole_sim --sweep --seeds 1..4 --share 4 --jobs 2)
 # The only owner of slots is lost just after a scale-out has begun.
-add_test(NAME whole_scale_out_without_owner COMMAND whole_sim --seed 3964)
-add_test(NAME whole_quota COMMAND whole_sim --change resize --fault quota --seeds 2..4 --share 4 --jobs 2)
-add_test(NAME whole_quota_each_change COMMAND whole_sim --fault quota --seed 1 --share 4 --jobs 2)
-add_test(NAME whole_never_starts COMMAND whole_sim --fault never-starts --seed 1 --share 4 --jobs 2)
-set_tests_properties(whole_sweeps whole_quota whole_quota_each_change whole_never_starts PROPERTIES PROCESSORS 2 TIMEOUT 900)
+guccho_run(whole_scale_out_without_owner whole-sim COMMAND whole_sim --seed 3964)
+guccho_run(whole_quota whole-sim COMMAND whole_sim --change resize --fault quota --seeds 2..4 --share 4 --jobs 2)
+guccho_run(whole_quota_each_change whole-sim COMMAND whole_sim --fault quota --seed 1 --share 4 --jobs 2)
+guccho_run(whole_never_starts whole-sim COMMAND whole_sim --fault never-starts --seed 1 --share 4 --jobs 2)
 
 # whole_loss(NAME INVARIANT OPTIONS...): the simulator must find a known loss.
 function(whole_loss name invariant)
-  add_test(NAME whole_finds_${name} COMMAND whole_sim ${ARGN} --expect ${invariant})
+  guccho_run(whole_finds_${name} whole-sim COMMAND whole_sim ${ARGN} --expect ${invariant})
 endfunction()
 # These are losses of the last release.
 whole_loss(released_scale_in acknowledged_write_served --released --change scale-in --fault power-cut --seed 2)

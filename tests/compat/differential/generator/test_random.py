@@ -1,6 +1,7 @@
 """CI's part of the random comparison: fixed seeds, both protocols, with one worker and with three. What it plays must reach every
 command and option word; run.py plays more, and replays a seed."""
 
+import os
 import time
 
 from compat.differential.generator import campaign, servers, valkey
@@ -8,9 +9,10 @@ from compat.differential.generator.coverage import Coverage, LONG_RUN, LEAST_OF_
 from integration.lib.case import Case
 from integration.lib.marks import slow
 
-SEEDS = [101, 102, 103, 104]
+OTHER_SEED = int(os.environ.get("GUCCHO_TEST_SEED", "0"))
+SEEDS = range(101 + 4 * OTHER_SEED, 105 + 4 * OTHER_SEED)
 COMMANDS = 50_000  # of each seed
-WORKERS = {101: 1, 102: 1, 103: 3, 104: 3}
+WORKERS = dict(zip(SEEDS, [1, 1, 3, 3], strict=True))
 MOST_ERRORS = 0.30
 
 
@@ -33,7 +35,8 @@ class Random(Case):
         self.assertGreaterEqual(coverage.commands, len(SEEDS) * COMMANDS)
         self.assertLess(coverage.errors, MOST_ERRORS * coverage.commands)
         least = LEAST_OF_LONG_RUN * coverage.commands // LONG_RUN
-        self.assertEqual(coverage.below(targets, least), [], f"accepted fewer than {least} times")
+        if not OTHER_SEED:  # other seeds may miss a rare word by chance
+            self.assertEqual(coverage.below(targets, least), [], f"accepted fewer than {least} times")
 
     def play(self, redis, ours, seed, payloads, coverage):
         protocol = 2 + seed % 2
