@@ -1,4 +1,4 @@
-# Each tier of .ci/run and the tier "long" as a job on Debian 12, and the quick tier on Debian 13 too. See CONTRIBUTING.md.
+# Each tier that .ci/run knows as a job on Debian 12, and the quick tier on Debian 13 too. See CONTRIBUTING.md.
 name: test
 
 on:
@@ -6,6 +6,16 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      tiers:
+        description: The tiers, as a list in JSON. By default, those that .ci/run knows.
+        type: string
+      options:
+        description: The options of ./dev test. By default, --changed.
+        type: string
+      minutes:
+        description: The limit for the tests of one tier. By default, 65.
+        type: number
 
 permissions:
   contents: read
@@ -18,12 +28,14 @@ jobs:
   test:
     name: ${{ matrix.tier }}, Debian ${{ matrix.debian }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 80 # above the limit of the tests' step, so that the steps after it still run
+    timeout-minutes: ${{ inputs.minutes && 360 || 80 }} # above the limit of the tests' step, so that the steps after it still run
     strategy:
       fail-fast: false
       matrix:
         debian: [12]
-        tier: [quick, asan, kubernetes-smoke, tsan, sim, whole-sim, kubernetes, system, long]
+        tier: >-
+          ${{ fromJSON(inputs.tiers ||
+          '["quick", "lint", "kubernetes-smoke", "sim", "asan", "tsan", "whole-sim", "kubernetes", "system", "long"]') }}
         include:
           - {debian: 13, tier: quick}
     env:
@@ -59,19 +71,20 @@ jobs:
           key: guccho-${{ matrix.debian }}-${{ matrix.tier }}@${{ github.sha }}-${{ github.run_attempt }}
           restore-keys: guccho-${{ matrix.debian }}-${{ matrix.tier }}@
       - name: Run the tier
-        timeout-minutes: 65
-        run: mkdir -p build && ./dev test --changed ${{ matrix.tier }} 2>&1 | tee build/tier.log
+        timeout-minutes: ${{ inputs.minutes || 65 }}
+        run: mkdir -p build && ./dev test ${{ inputs.options || '--changed' }} ${{ matrix.tier }} 2>&1 | tee build/tier.log
       - if: ${{ always() && steps.cache.outcome == 'success' }}
         uses: actions/cache/save@v4
         with:
           path: ${{ env.CACHED }}
           key: ${{ steps.cache.outputs.cache-primary-key }}
-      - name: Collect the logs
+      - name: Collect the logs, and the inputs that the fuzzer found
         if: ${{ failure() || cancelled() }}
         run: |
           shopt -s nullglob
           # After a timeout, nodes may still write their logs. tar then exits with 1.
-          find build /tmp/guccho-* -xdev -type f -name '*.log' -print0 | tar --null -T - -czf logs.tar.gz || test -s logs.tar.gz
+          find build /tmp/guccho-* -xdev -type f \( -name '*.log' -o -path 'build/fuzz/found/*' \) -print0 |
+            tar --null -T - -czf logs.tar.gz || test -s logs.tar.gz
       - if: ${{ failure() || cancelled() }}
         uses: actions/upload-artifact@v4
         with:
