@@ -1,4 +1,4 @@
-"""The operator over real nodes: formation, the commands, and what happens while it is away (issue 3, "Done when" 8)."""
+"""The operator over real nodes: formation, the commands, and what happens while it is away."""
 
 import os
 import shutil

@@ -1,5 +1,4 @@
-"""The operator after the worst: proof of death in small clusters, all nodes killed at once, other ports (issue 3, "Done
-when" 6 and 9)."""
+"""The operator after the worst: proof of death in small clusters, all nodes killed at once, other ports."""
 
 import contextlib
 import os

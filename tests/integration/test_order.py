@@ -1,5 +1,5 @@
-"""Program order and the exclusive section (rules 3 and 4 of the design) on a node with three workers, where the slots of one
-pipeline belong to different threads."""
+"""The order of a connection's commands and replies, and the exclusive section. The node has three workers, so the slots of
+one pipeline belong to different threads."""
 
 import threading
 

@@ -1,5 +1,5 @@
-"""Bad input at the start: refused with one line that says what, where, and what to do (issue 3, "Bad input"); and on the
-sockets: dropped, without harm to others."""
+"""A node refuses bad input at its start with one line that says what is wrong, where, and what to do. It drops bad input
+on a socket without harm to other clients."""
 
 import os
 import re

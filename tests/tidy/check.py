@@ -245,6 +245,13 @@ def no_path_of_one_machine(tree):
     return _lines_matching(tree, rules.MACHINE_PATHS, "exists on one machine only")
 
 
+def nothing_cites_what_readers_lack(tree):
+    """A page may number its own rules. Any other file must name the page whose rule it cites."""
+    outside_pages = _lines_matching(tree, rules.CITATIONS_WITHOUT_PAGE, "name the page, or state the fact")
+    return [*_lines_matching(tree, rules.CITATIONS, "state the fact instead of citing"),
+            *(found for found in outside_pages if not found.partition(":")[0].endswith(".md"))]
+
+
 def markdown_links_resolve(tree: Tree) -> list[str]:
     return list(markdown.broken_links(tree.files, tree.text))
 
@@ -280,4 +287,4 @@ CHECKS = [includes_follow_the_rule, links_follow_the_rule, includes_are_linked, 
           third_party_headers_stay_confined, runtime_types_do_not_leak, only_one_file_prefetches, bytes_are_copied_as_blocks,
           files_say_what_they_are_for, nothing_is_marked_unfinished, no_path_of_one_machine, markdown_links_resolve,
           markdown_source_paths_exist, only_types_tell_types_apart, few_command_names_are_compared, layers_look_down,
-          core_has_no_tangle]
+          core_has_no_tangle, nothing_cites_what_readers_lack]

@@ -172,6 +172,10 @@ UNFINISHED = ["TO" "DO", "FIX" "ME", "XX" "X:"]
 MACHINE_PATHS = [r"/wor" r"k/\w", r"/far" r"m/\w", r"\.\./sha" r"red\b", r"\.libr" r"ary/", r"/roo" r"t/\w", r"/hom" r"e/\w",
                  r"proxy\.gol" r"ang\.org", r"registry\.npm" r"js\.org", r"deb\.deb" r"ian\.org", r"files\.python" r"hosted\.org"]
 
+# Citations of texts that are not in the project, in two parts for the same reason.
+CITATIONS = [r"\b[Ii]ssues? #?\d", r'"Done' r' when"', r"\bDESI" r"GN\.md"]
+CITATIONS_WITHOUT_PAGE = [r"\b(?:rules? \d|of the des" r"ign\b)(?!.*\.md\b)"]
+
 # Files that must say in their first line what they are for.
 SLASH_COMMENTS = (".cc", ".h", ".proto", ".go", ".mjs", ".js")
 SOURCE_SUFFIXES = SLASH_COMMENTS + (".py", ".sh", ".cmake")

@@ -346,7 +346,7 @@ TEST(ZsetValueTest, FreedInStepsOfAnySize) {
   }
 }
 
-// The target of the design: 36 bytes a member above member and score, in sets of 200 members of 12 bytes.
+// The target is 36 bytes a member above member and score, in sets of 200 members of 12 bytes.
 TEST(ZsetValueTest, MemoryOfAMember) {
   Keyspace keyspace(0, 1);
   Rng rng(11);
