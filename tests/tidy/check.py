@@ -3,6 +3,7 @@
 import os
 import re
 import subprocess
+import tempfile
 
 from tidy import markdown, rules, structure
 
@@ -12,8 +13,13 @@ class Tree:
 
     def __init__(self, root):
         self.root = root
-        listed = subprocess.run(["git", "-C", root, "ls-files", "-co", "--exclude-standard", "-z"], check=True,
-                                capture_output=True).stdout.decode()
+        with tempfile.TemporaryDirectory(prefix="guccho-tidy-") as empty:
+            git = ["git", "-C", root]
+            if not os.path.exists(os.path.join(root, ".git")):  # a source archive: an empty repository reads .gitignore
+                subprocess.run(["git", "init", "-q", empty], check=True)
+                git += [f"--git-dir={empty}/.git", "--work-tree=."]
+            listed = subprocess.run([*git, "ls-files", "-co", "--exclude-standard", "-z"], check=True,
+                                    capture_output=True).stdout.decode()
         self.files = sorted(name for name in listed.split("\0") if name and os.path.isfile(os.path.join(root, name)))
         self._texts = {}
 
