@@ -33,8 +33,6 @@ set_target_properties(whole_sim PROPERTIES EXCLUDE_FROM_ALL ON)
 guccho_seeds(whole_seeds whole-sim 1 1000 REACH role-resumed,abandoned-list COMMAND whole_sim)
 # Each of the four seeds has another mode of persistence, and plays a quarter of the faults after each step.
 guccho_run(whole_sweeps whole-sim COMMAND whole_sim --sweep --seeds 1..4 --share 4 --jobs 2)
-# The only owner of slots is lost just after a scale-out has begun.
-guccho_run(whole_scale_out_without_owner whole-sim COMMAND whole_sim --seed 3964)
 guccho_run(whole_quota whole-sim COMMAND whole_sim --change resize --fault quota --seeds 2..4 --share 4 --jobs 2)
 guccho_run(whole_quota_each_change whole-sim COMMAND whole_sim --fault quota --seed 1 --share 4 --jobs 2)
 guccho_run(whole_never_starts whole-sim COMMAND whole_sim --fault never-starts --seed 1 --share 4 --jobs 2)

@@ -176,6 +176,30 @@ TEST(ScaleOut, NoSlotsMoveToAShardWithAPodThatIsGoing) {
   }
 }
 
+// The lost node owns all slots in the views of the others. No member has a slot, so no member has one to give.
+TEST(ScaleOut, DoesNotEndWhileAReplacedNodeOwnsTheSlots) {
+  Scene s = growing(1, 2, 0);
+  s.remember();
+  ASSERT_EQ(s.desired.status.shards, 1);
+
+  s.replace({0, 0}, 9);
+  s.prove_end({0, 0}, Evidence::kProcessReaped);
+  peers_of(s.node({0, 0})) = {s.view_of({1, 0}), s.view({1, 0}, {0, 0})};
+  peers_of(s.node({1, 0})).push_back(s.view_of({0, 0}));
+  s.seen_failed({0, 0});
+  for (int round = 0; round < 3; ++round) {
+    s.remember();
+    EXPECT_EQ(s.desired.status.shards, 1) << "the new shard has no slots in round " << round;
+  }
+
+  s.forgotten({0, 0});
+  s.node({0, 0}).slots = {shard_range(0, 1)};
+  s.refresh_views();
+  divide(s);
+  EXPECT_THAT(sizes_of(s), ElementsAre(8192, 8192));
+  EXPECT_EQ(s.desired.status.shards, 2);
+}
+
 TEST(ScaleOut, MovesTheFewestAndEndsEven) {
   for (const auto& [from, to] : std::vector<std::pair<int, int>>{{1, 2}, {3, 4}, {3, 5}, {2, 7}}) {
     Scene s = growing(from, to);
