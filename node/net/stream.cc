@@ -28,6 +28,20 @@ bool is_ip(const std::string& host) {
   return host.contains(':') || host.find_first_not_of("0123456789.") == std::string::npos;
 }
 
+// A thread may choose TLS by one configuration, and then get the contexts of a later one that has no TLS. Its
+// connection then gets a context that has no certificate and trusts nobody, so the handshake fails.
+SSL* new_connection(SSL_CTX* context) {
+  // It is never freed, since threads may outlive the cleanup of OpenSSL.
+  static SSL_CTX* const refusing = [] {
+    SSL_CTX* made = SSL_CTX_new(TLS_method());
+    if (made != nullptr) SSL_CTX_set_verify(made, SSL_VERIFY_PEER, nullptr);
+    return made;
+  }();
+  SSL* ssl = SSL_new(context != nullptr ? context : refusing);
+  if (ssl == nullptr) throw std::bad_alloc();  // the stream must not go on in plain text
+  return ssl;
+}
+
 }  // namespace
 
 uint64_t failed_tls_handshakes() {
@@ -84,7 +98,7 @@ IoResult Stream::decide() {
 }
 
 void Stream::begin_as_server(SSL_CTX* context, config::TlsAuthClients auth) {
-  ssl_ = SSL_new(context);
+  ssl_ = new_connection(context);
   int verify = SSL_VERIFY_NONE;
   if (auth == config::TlsAuthClients::kYes) verify = SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT;
   if (auth == config::TlsAuthClients::kOptional) verify = SSL_VERIFY_PEER;
@@ -108,8 +122,7 @@ void Stream::begin_as_peer(Transport transport, const TlsContexts* contexts) {
 }
 
 void Stream::begin_as_client(SSL_CTX* context, const std::string& server_name) {
-  ssl_ = SSL_new(context);
-  if (ssl_ == nullptr) throw std::bad_alloc();  // the stream must not go on in plain text
+  ssl_ = new_connection(context);
   if (!server_name.empty() && !is_ip(server_name)) SSL_set_tlsext_host_name(ssl_, server_name.c_str());
   SSL_set_fd(ssl_, fd_);
   SSL_set_connect_state(ssl_);
