@@ -34,6 +34,12 @@ size_t most_unapplied() {
   return memory_limit() == 0 ? kMost : std::clamp<size_t>(memory_limit() / 64, kLeast, kMost);
 }
 
+// Compares the directives from which the handshake takes this replica's address.
+bool has_same_address(const config::Config& a, const config::Config& b) {
+  return a.port == b.port && a.tls_port == b.tls_port && a.replica_announce_port == b.replica_announce_port &&
+         a.replica_announce_ip == b.replica_announce_ip;
+}
+
 }  // namespace
 
 PrimaryLink::PrimaryLink(const ThreadContext& thread, Follower& follower, Feeder& feeder, NodeId primary)
@@ -46,7 +52,7 @@ PrimaryLink::PrimaryLink(const ThreadContext& thread, Follower& follower, Feeder
                [&follower](uint64_t, auto command, auto why) { follower.diverge(command, why); }},
               [this] { say_alive(); }),
       applier_(thread.node, dealer_, thread.node.replication_log().head()) {
-  refresh_address();
+  refresh_address(*thread.node.config());
 }
 
 PrimaryLink::~PrimaryLink() {
@@ -54,14 +60,13 @@ PrimaryLink::~PrimaryLink() {
   if (stream_.is_open()) thread_.poller.remove(stream_.fd());
 }
 
-void PrimaryLink::refresh_address() {
+void PrimaryLink::refresh_address(const config::Config& config) {
   const auto view = thread_.node.view();
   const cluster::NodeView* n = view->find(primary_);
   if (n == nullptr) return;
   // Without a login the port is 0, and the link waits until the primary announces a suitable one.
   const net::PeerLogin login =
-      net::peer_login(*thread_.node.config(), net::LinkPurpose::kReplication, {n->tcp_port, n->tls_port})
-          .value_or(net::PeerLogin());
+      net::peer_login(config, net::LinkPurpose::kReplication, {n->tcp_port, n->tls_port}).value_or(net::PeerLogin());
   if (n->ip == ip_ && login.port == port_ && login.transport == transport_) return;
   const bool moved = n->ip != ip_ || login.port != port_;
   ip_ = n->ip;
@@ -71,8 +76,13 @@ void PrimaryLink::refresh_address() {
   next_attempt_ = Instant();
 }
 
-void PrimaryLink::introduce_again() {
-  if (state_ != State::kIdle) disconnect("our port changed");
+// The link compares at each turn, so it finds a change whenever another thread publishes it. A full sync ends first.
+void PrimaryLink::follow_config() {
+  if (state_ != State::kOnline) return;
+  const auto config = thread_.node.config();
+  if (config::live_of(*config).links_tls != (transport_ == net::Transport::kNodeTls)) refresh_address(*config);
+  if (state_ != State::kOnline || has_same_address(*dial_config_, *config)) return;
+  disconnect("this replica's address changed");
   next_attempt_ = Instant();
 }
 
@@ -96,6 +106,8 @@ std::string_view PrimaryLink::role_state() const {
 
 void PrimaryLink::connect() {
   const auto config = thread_.node.config();
+  dial_config_ = config;
+  refresh_address(*config);
   next_attempt_ = monotonic_now() + kRetryPeriod;
   if (ip_.empty() || port_ == 0 || thread_.node.is_setting_copy_aside()) return;
   Result<int> fd = net::connect_tcp(ip_, port_, config->bind_source_addr);
@@ -328,15 +340,11 @@ void PrimaryLink::turn(Instant now) {
     reading_ = true;
     read();  // TLS may hold bytes of which no event tells
   }
-  const bool links_tls = config::live_of(*thread_.node.config()).links_tls;
-  if (state_ == State::kOnline && links_tls != (transport_ == net::Transport::kNodeTls)) refresh_address();
+  follow_config();
   // The primary must not take the receipts of a second process for those of its member.
   const bool is_duplicate = thread_.node.view()->down_reason == cluster::DownReason::kDuplicate;
   if (is_duplicate && state_ != State::kIdle) disconnect("another process runs under this node's ID");
-  if (state_ == State::kIdle && now >= next_attempt_ && !is_duplicate) {
-    refresh_address();
-    connect();
-  }
+  if (state_ == State::kIdle && now >= next_attempt_ && !is_duplicate) connect();
   review_stall(now);
   if (state_ == State::kOnline) acknowledge(now);
   if (state_ == State::kOnline) send_receipt();

@@ -23,6 +23,7 @@
 #include "node/base/time.h"
 #include "node/base/types.h"
 #include "node/commands/host.h"
+#include "node/config/config.h"
 #include "node/dataset/stream_applier.h"
 #include "node/net/poller.h"
 #include "node/net/psync.h"
@@ -50,9 +51,7 @@ class PrimaryLink final : public EventHandler {
   // Every turn of the thread: reconnects, acknowledges, notices silence, hands batches to workers that had no room.
   void turn(Instant now);
   // The newest addresses of the primary, from the view.
-  void refresh_address();
-  // Makes the link anew, since the handshake tells the primary our port.
-  void introduce_again();
+  void refresh_address(const config::Config& config);
   // Applies all that was cut into commands; blocks until the workers are done, so that data and log agree.
   void settle() { applier_.settle(); }
   // As settle(), with all that was received of the primary's stream; then ends the link.
@@ -84,6 +83,7 @@ class PrimaryLink final : public EventHandler {
   static constexpr size_t kKeptInput = size_t{1} << 20;
 
   void connect();
+  void follow_config();
   void disconnect(const std::string& why);
   void back_off(const std::string& why);
   void send_handshake();
@@ -125,6 +125,8 @@ class PrimaryLink final : public EventHandler {
   std::string ip_;
   uint16_t port_ = 0;
   net::Transport transport_ = net::Transport::kPlain;
+  // A connection takes its transport, its password and the address that it announces from this one configuration.
+  std::shared_ptr<const config::Config> dial_config_;
   net::Stream stream_;
   resp::Buffer in_;
   CountedMemory input_memory_{MemoryUse::kLoads};

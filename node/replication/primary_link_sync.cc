@@ -28,7 +28,7 @@ constexpr size_t kMostLine = 64 * 1024;  // of the handshake
 
 void PrimaryLink::send_handshake() {
   state_ = State::kHandshake;
-  const auto config = thread_.node.config();
+  const auto config = dial_config_;
   resp::Buffer b;
   const auto request = [&b](std::initializer_list<std::string_view> args) {
     resp::append_request(b, {args.begin(), args.size()});

@@ -197,7 +197,7 @@ void Replication::follow(NodeId primary) {
   for (const commands::Deferred& waiter : waiters_.take_all()) node_.end_wait_by_role(waiter);
   post([this, primary] {
     feeder_.give_up_cut();
-    if (link() && link()->primary() == primary) return link()->refresh_address();
+    if (link() && link()->primary() == primary) return link()->refresh_address(*node_.config());
     if (link()) link()->finish();
     log::notice("Following {}", primary.view());
     {
@@ -206,12 +206,6 @@ void Replication::follow(NodeId primary) {
     }
     follower_.begin_link(primary);
     publish_status();
-  });
-}
-
-void Replication::introduce_again() {
-  post([this] {
-    if (link()) link()->introduce_again();
   });
 }
 

@@ -47,8 +47,6 @@ class Replication {
   // A connection that asked to be fed: `unsent` are answers still owed to it, `unread` came behind the request.
   void adopt_replica(net::Stream stream, std::string unsent, std::string unread, ReplicaHello hello,
                      SyncRequest request, commands::Session session);
-  // Our own port changed: the primary must learn it.
-  void introduce_again();
   // The control thread: follow this node of the view from now on; again when its address changed. Those who wait for
   // acknowledgements are let go, since what they wrote is ours no more.
   void follow(NodeId primary);

@@ -10,7 +10,6 @@
 #include "node/config/edit.h"
 #include "node/config/live_settings.h"
 #include "node/net/sockets.h"
-#include "node/replication/replication.h"
 #include "node/runtime/control/control.h"
 #include "node/runtime/node.h"
 
@@ -142,16 +141,13 @@ Status Ports::reopen(const config::Config& old, const config::Config& fresh) {
     }
     serve(rebound);
   }
-  bool moved = false;
   for (const PortDirective& p : kPorts) {
     if (old.*p.port == fresh.*p.port) continue;
     stop_serving(p.kind);
     log::notice("{} is now {}", p.name, fresh.*p.port);
-    moved = true;
   }
   serve(opened);
   for (auto& listener : *outside) listeners_.emplace_back(std::move(listener))->start(state_.workers.at(0).poller());
-  if (moved) node_.replication().introduce_again();
   return {};
 }
 

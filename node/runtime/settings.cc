@@ -70,8 +70,7 @@ Status Settings::take_live_settings(const config::LiveSettings& settings, bool o
   if (!contexts) return fail(contexts.error().text);
   if (only_check) return {};
   if (Status s = node_.ports().reopen(*old, *fresh); !s) return s;
-  state_.set_tls(*contexts);
-  put_in_force(fresh);
+  put_in_force(fresh, *contexts);
   node_.users().replace(std::move(*users));
   if (settings.refuses_plaintext && !old->live->refuses_plaintext) close_plain_clients();
   log::notice("Live settings {} are in force", config::digest_of(settings));
@@ -107,13 +106,16 @@ Status Settings::config_set(std::span<const std::pair<std::string, std::string>>
     }
   }
   if (Status s = node_.ports().reopen(*old, *fresh); !s) return s;
-  state_.set_tls(contexts);
-  put_in_force(fresh);
+  put_in_force(fresh, contexts);
   return {};
 }
 
-void Settings::put_in_force(const std::shared_ptr<const config::Config>& config) {
+// The exclusive section parks only the workers, and other threads read the configuration at any time. So this function
+// publishes the certificates before the configuration that needs them, and tells other threads only after both.
+void Settings::put_in_force(const std::shared_ptr<const config::Config>& config,
+                            const std::shared_ptr<const net::TlsContexts>& contexts) {
   const auto old = state_.config();
+  state_.set_tls(contexts);
   state_.set_config(config);
   if (config->requirepass != old->requirepass) node_.users().set_requirepass(*config);
   for (auto& w : state_.workers.all()) w->set_config(config);

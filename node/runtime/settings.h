@@ -32,7 +32,8 @@ class Settings final : public commands::ConfigHost {
  private:
   Status check_change(const config::Config& old, const config::Config& fresh) const;
   void close_plain_clients();
-  void put_in_force(const std::shared_ptr<const config::Config>& config);
+  void put_in_force(const std::shared_ptr<const config::Config>& config,
+                    const std::shared_ptr<const net::TlsContexts>& contexts);
   // The configuration as CONFIG GET and CONFIG REWRITE show it.
   config::Config shown_config() const;
 
