@@ -12,7 +12,8 @@ def dev(words: str) -> list[str]:
 # Steps.
 
 PROGRAMS = ["guccho-node", "guccho-operator", "guccho"]
-TEST_TOOLS = ["node_admin", "metrics_table", "scope_table", "operator_tables", "disk_faults", "tally-node", "tally-guccho"]
+TEST_TOOLS = ["node_admin", "metrics_table", "scope_table", "operator_tables", "disk_faults", "thread_stalls", "tally-node",
+              "tally-guccho"]
 THREADED_TESTS = ["runtime_test", "oplog_test", "dataset_test", "replication_test"]
 
 PACKAGES = Step("packages", dev("deps test"))
