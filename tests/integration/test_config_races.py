@@ -60,6 +60,18 @@ class ConfigRaces(Case):
         replica.call("CONFIG", "SET", "replica-announce-ip", "127.0.0.2")
         self.expect_replica_at(primary, "127.0.0.2", port)
 
+    def test_a_primary_with_a_new_port_keeps_its_role(self):
+        """A replica that dials the old port has the voters probe it, so they must learn the new port before a heartbeat."""
+        cluster = self.cluster(2, 1, cluster_node_timeout=60000)
+        primary = cluster.servers[0]
+        port = ports.take()[0]
+        primary.call("CONFIG", "SET", "port", port)
+        primary.port = port
+        until(lambda: port in {node.port for node in primary.cluster_nodes()}, 20, "the cluster core has the new port")
+        primary.call("CLIENT", "KILL", "TYPE", "replica")
+        hold(lambda: primary.call("ROLE")[0] == b"master", 1, "the primary keeps its role")
+        self.expect_replica_at(primary, "127.0.0.1", cluster.servers[2].port)
+
     def test_a_new_router_port_leaves_the_link_to_the_primary(self):
         primary, replica = self.primary_and_replica()
         link = primary.call("CLIENT", "LIST", "TYPE", "replica").split()[0]

@@ -14,9 +14,19 @@ void Reports::on_event(const Fitness& e) {
 }
 
 void Reports::on_event(const ConfigChanged& e) {
+  const Announce& old = config_.announce;
+  const Announce& fresh = e.config.announce;
+  const bool has_moved = old.ip != fresh.ip || old.tcp_port != fresh.tcp_port || old.tls_port != fresh.tls_port ||
+                         old.bus_port != fresh.bus_port;
   config_ = e.config;
   nodes_.touch_all();
   handshakes_.apply_announce();
+  if (!has_moved) return;
+  // The old port is closed already, and judges that probe it would replace this primary. A peer takes a new address
+  // only from a PING.
+  for (Node* n : nodes_) {
+    if (n != self_ && !n->in_handshake()) heartbeats_.push_news(*n);
+  }
 }
 
 void Reports::on_event(const DatasetStatus& e) {
