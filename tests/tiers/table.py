@@ -58,7 +58,11 @@ CLUSTER = Step("Kubernetes of three nodes", [*_IN_OWN_CLUSTER, *dev("e2e again")
 # Stages that a filter looks in. They need no root and no sanitizer.
 
 TIDY = PythonTests(name="tidy", needs=[PACKAGES], folders=["tidy"])
-UNIT = ctests("unit tests", "unit", RELEASE_BUILD)
+UNIT = ctests("unit tests", "unit", RELEASE_BUILD, environment={"GUCCHO_TEST_SAMPLED": "1"})
+# These tests call sampling_step(), so the stage above plays a fifth of their rounds.
+SAMPLED = (r"\.(AnyShape|ArchiveHistories|PowerCut|Chaos|Seeds/Convergence)\.|"
+           r"\.(DamagedStreams|RandomTransactionsAre|TheLastGoodBackup)")
+ALL_ROUNDS = ctests("random unit tests, all rounds", "unit", RELEASE_BUILD, only=SAMPLED, needs_quiet=False)
 SEEDS = ctests("simulator, 100 seeds", "simulator", RELEASE_BUILD)
 INTEGRATION = PythonTests(name="comparison and integration", needs=[RELEASE_BUILD, VALKEY], programs=[*PROGRAMS, *TEST_TOOLS],
                           folders=["compat", "integration"], marks=["plain"], jobs=6)
@@ -76,6 +80,7 @@ SEARCHED: list[Stage] = [TIDY, UNIT, SEEDS, INTEGRATION, RUNNER, MORE_SEEDS, WHO
 
 ASAN = {"GUCCHO_TEST_BINARIES": f"{ROOT}/build/asan/bin",
         "GUCCHO_CHAOS_SEEDS": "3"}  # a seed takes seconds here; the release build plays all
+ASAN_ALL_ROUNDS = {**ASAN, "GUCCHO_TEST_FULL": "1"}
 # These play a change at each of its points, or 1,000 archives, which takes minutes under ASan. The release build runs them.
 SWEEPS = r"^operator_engine_test\.(Restart\.|Primaries\.(ADeathHalfWay|AnotherOperator|TakenBack))|\.ArchiveHistories\."
 NO_PAGES = r"\.DefragmentationGivesSparsePagesBack$"  # under ASan the slab allocator has no pages
@@ -116,11 +121,11 @@ TIERS = [
     Tier("kubernetes", When.DUE, [on_the_cluster("Kubernetes, clusters", ["plain"], LAST_RELEASE, CLIENTS)],
          inputs=[*EVERY_TIER, *PYTHON_HARNESS, *PRODUCT, "tests/e2e", "tests/compat/__init__.py", "tests/compat/last_release.py",
                  "tests/compat/clients", "docs/kubernetes", "docs/tutorial.md",
-                 "tests/integration/CMakeLists.txt", "tests/integration/tools"],
+                 "tests/integration/CMakeLists.txt", "tests/integration/tools", "tests/integration/tally"],
          # These tests send few kinds of commands. The smoke tier sends them too, and "system" moves slots and fails over.
          left_to_others=["node/commands", *(str(path.relative_to(ROOT)) for path in sorted(ROOT.glob("node/types/*/commands")))]),
     # No real time passes in the simulators, so they run while those builds end.
-    Tier("sim", When.GATE, [MORE_SEEDS, MODEL]),
+    Tier("sim", When.GATE, [MORE_SEEDS, ALL_ROUNDS, MODEL]),
     Tier("whole-sim", When.DUE, [WHOLE], inputs=[*EVERY_TIER, "tests/sim", *CORE, *SIMULATED_OPERATOR]),
     Tier("asan", When.DUE, [
         ctests("unit tests, asan and ubsan", "unit", ASAN_BUILD, preset="asan", environment=ASAN,
@@ -146,7 +151,7 @@ TIERS = [
     ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, *PRODUCT, "README.md",
                *(f"tests/{name}" for name in ("integration", "compat", "system", "release"))]),
     Tier("long", When.DUE, [
-        ctests("the operator's unit tests, asan", "unit", ASAN_OPERATOR_BUILD, preset="asan", environment=ASAN,
+        ctests("the operator's unit tests, asan", "unit", ASAN_OPERATOR_BUILD, preset="asan", environment=ASAN_ALL_ROUNDS,
                only="^operator_", without=SWEEPS),
         ALL_SEEDS,
     ], inputs=[*EVERY_TIER, *ALL_CPP]),
@@ -158,8 +163,8 @@ TIERS = [
     Tier("suites", When.NIGHTLY, [Command(name="client suites", needs=[PACKAGES], command=dev("suites"))]),
     Tier("fuzz", When.NIGHTLY, [Command(name="three minutes of each fuzz target", needs=[PACKAGES], command=dev("fuzz all 180"))]),
     Tier("extended", When.NIGHTLY, [
-        ctests("the operator's sweeps, asan", "unit", ASAN_BUILD, ASAN_OPERATOR_BUILD, preset="asan", environment=ASAN,
-               only=SWEEPS),
+        ctests("the operator's sweeps, asan", "unit", ASAN_BUILD, ASAN_OPERATOR_BUILD, preset="asan",
+               environment=ASAN_ALL_ROUNDS, only=SWEEPS),
         on_the_cluster("Kubernetes, long tests and the harness", ["extended"], CLIENTS),
         # An edited source leaves its group, so each source must compile alone.
         Command(name="each source alone", needs=[PACKAGES], command=dev("build dev")),

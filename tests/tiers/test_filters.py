@@ -33,8 +33,8 @@ class Filters(unittest.TestCase):
         self.assertIsNone(table.UNIT.narrowed(["test_wait"]))
 
     def test_a_python_test_needs_only_the_programs_that_its_modules_start(self):
-        self.assertEqual(self.needs(table.INTEGRATION, "test_wait.")[0], "build guccho-node")
-        self.assertEqual(self.needs(table.INTEGRATION, "test_scopes.")[0], "build guccho-node scope_table")
+        self.assertEqual(self.needs(table.INTEGRATION, "test_watch.")[0], "build guccho-node")
+        self.assertEqual(self.needs(table.SLOW, "test_scopes.")[0], "build guccho-node node_admin scope_table")
         self.assertIn("guccho-operator", self.needs(table.SLOW, "test_upgrade.")[0])
 
     def test_only_its_users_wait_for_the_last_release_and_the_client_programs(self):

@@ -8,7 +8,7 @@ import tomllib
 import unittest
 from pathlib import Path
 
-from tiers import budgets, modules, schedule, seeds, stamps, table
+from tiers import budgets, catalog, modules, schedule, seeds, stamps, table
 from tiers.stages import ROOT, CTests, PythonTests, When, steps_of
 
 BUILD = ROOT / "build/release"  # it has every target of the sanitizer builds too
@@ -74,13 +74,19 @@ class Inputs(unittest.TestCase):
     def test_every_test_is_in_a_tier(self):
         folders = [path.name for path in (ROOT / "tests").iterdir() if path.is_dir()]
         unsanitized = [stage for tier in table.TIERS for stage in tier.stages
-                       if not {table.ASAN_BUILD, table.ASAN_OPERATOR_BUILD, table.TSAN_BUILD} & set(stage.needs)]
+                       if not {table.ASAN_BUILD, table.ASAN_OPERATOR_BUILD, table.TSAN_BUILD} & set(stage.needs)
+                       and stage is not table.ALL_ROUNDS]
         listed = subprocess.check_output(["ctest", "--test-dir", BUILD, "-C", "deep", "-N"], text=True)
         # The tiers run the Python tests without CTest.
         ctests = [name for name in re.findall(r"#\d+: (.*)", listed) if not re.fullmatch(r"servers|python\.\w+", name)]
         for kind, everything in ((PythonTests, PythonTests(name="", folders=folders).tests()), (CTests, ctests)):
             in_tiers = [name for stage in unsanitized if isinstance(stage, kind) for name in stage.tests()]
             self.assertEqual(sorted(in_tiers), sorted(everything))
+
+    def test_each_program_with_sampled_tests_plays_all_their_rounds_somewhere(self):
+        sampled = {entry.name for entry in catalog.read(str(BUILD))
+                   if any("sampling_step()" in (ROOT / name).read_text() for name in entry.sources)}
+        self.assertEqual({name.partition(".")[0] for name in table.ALL_ROUNDS.tests()}, sampled)
 
     def test_each_step_and_stage_of_ci_has_a_budget(self):
         names = {name for tier in table.TIERS if tier.when is not When.NIGHTLY for name in schedule.work_of(tier)}

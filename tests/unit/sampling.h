@@ -1,4 +1,4 @@
-// Shortens the long random tests under ASan, where each round takes ten times as long or more.
+// Shortens the long random tests in the quick tier, and under ASan, where each round takes ten times as long or more.
 #pragma once
 
 #include <cstdlib>
@@ -6,13 +6,16 @@
 
 namespace guccho {
 
-// A test plays one of this many rounds. The release build plays all of them, and so does `./dev test all` under ASan.
+// A test plays one of this many rounds. The tier "sim" plays all of them, and so does `./dev test all` under ASan.
 inline int sampling_step() {
+  const auto is_set = [](const char* variable) {
+    const char* value = std::getenv(variable);
+    return value != nullptr && std::string_view(value) == "1";
+  };
 #ifdef __SANITIZE_ADDRESS__
-  const char* full_length = std::getenv("GUCCHO_TEST_FULL");
-  return full_length != nullptr && std::string_view(full_length) == "1" ? 1 : 5;
+  return is_set("GUCCHO_TEST_FULL") ? 1 : 5;
 #else
-  return 1;
+  return is_set("GUCCHO_TEST_SAMPLED") ? 5 : 1;
 #endif
 }
 

@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "tests/unit/operator_engine/driver.h"
+#include "tests/unit/sampling.h"
 
 namespace guccho::ops {
 namespace {
@@ -16,7 +17,7 @@ constexpr uint64_t kKeys = 100;
 // How many seeds; more with GUCCHO_CHAOS_SEEDS.
 uint64_t seeds() {
   const char* given = std::getenv("GUCCHO_CHAOS_SEEDS");
-  return given ? std::strtoull(given, nullptr, 10) : 40;
+  return given ? std::strtoull(given, nullptr, 10) : 40 / sampling_step();
 }
 
 struct Mode {

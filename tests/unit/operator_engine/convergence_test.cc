@@ -6,6 +6,7 @@
 #include <cstdlib>
 
 #include "tests/unit/operator_engine/driver.h"
+#include "tests/unit/sampling.h"
 
 namespace guccho::ops::convergence_test {
 namespace {
@@ -15,7 +16,7 @@ constexpr uint64_t kParts = 4;
 
 uint64_t seed_count() {
   const char* given = std::getenv("GUCCHO_CHAOS_SEEDS");  // NOLINT(concurrency-mt-unsafe): no other thread runs
-  return given != nullptr ? std::strtoull(given, nullptr, 10) : 200;
+  return given != nullptr ? std::strtoull(given, nullptr, 10) : 200 / sampling_step();
 }
 
 class Mishaps {

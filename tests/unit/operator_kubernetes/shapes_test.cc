@@ -11,6 +11,7 @@
 #include "operator/model/parse.h"
 #include "operator/model/yaml.h"
 #include "operator/plan/plan.h"
+#include "tests/unit/sampling.h"
 
 namespace guccho::ops::kubernetes {
 namespace {
@@ -107,13 +108,14 @@ TEST(AnyShape, InAnyFieldIsRefusedOrWorkedOn) {
   list_places(resource, json::json_pointer(), places);
   Rng rng(1);
   int taken = 0;
-  for (const json::json_pointer& place : places) {
+  for (size_t at = 0; at < places.size(); at += sampling_step()) {
+    const json::json_pointer& place = places[at];
     for (const json& shape : {edge_values().back(), json(INT32_MAX), json(INT64_MAX)}) {
       taken += try_shape(resource, place, shape);
     }
     for (int i = 0; i < 10; ++i) taken += try_shape(resource, place, any_shape(rng, i % 4));
   }
-  EXPECT_GT(taken, 200);
+  EXPECT_GT(taken, 200 / sampling_step());
 }
 
 }  // namespace

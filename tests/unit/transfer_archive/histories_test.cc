@@ -6,6 +6,7 @@
 #include "node/base/random.h"
 #include "operator/transfer/restore/shard_logs.h"
 #include "operator/transfer/restore/state_choice.h"
+#include "tests/unit/sampling.h"
 #include "tests/unit/transfer_archive/played_archiver.h"
 
 namespace guccho::transfer {
@@ -240,16 +241,16 @@ class ArchiveHistory {
 };
 
 TEST(ArchiveHistories, AStoredMomentStaysAndNoRestoreGivesAnother) {
-  constexpr uint64_t kSeeds = 1000;
+  const uint64_t seeds = 1000 / sampling_step();
   Reached reached;
-  for (uint64_t seed = 1; seed <= kSeeds && !HasFailure(); ++seed) {
+  for (uint64_t seed = 1; seed <= seeds && !HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
     ArchiveHistory(seed, reached).play();
   }
   if (HasFailure()) return;
-  EXPECT_GT(reached.restores, 5 * kSeeds);
+  EXPECT_GT(reached.restores, 5 * seeds);
   for (const size_t count : {reached.two_moments, reached.branches, reached.removed, reached.spared, reached.strangers})
-    EXPECT_GT(count, kSeeds / 5);
+    EXPECT_GT(count, seeds / 5);
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "node/base/random.h"
+#include "tests/unit/sampling.h"
 #include "tests/unit/transfer_backups/memory_store.h"
 
 namespace guccho::transfer {
@@ -157,21 +158,21 @@ TEST(Histories, ChainsThatBrokeOffPushNoLongOneOut) {
 
 TEST(Histories, TheLastGoodBackupAlwaysSurvives) {
 #ifdef __SANITIZE_ADDRESS__
-  constexpr uint64_t kSeeds = 20;
+  const uint64_t seeds = 20;
 #else
-  constexpr uint64_t kSeeds = 1000;
+  const uint64_t seeds = 1000 / sampling_step();
 #endif
   size_t removed = 0;
   size_t removed_chains = 0;
-  for (uint64_t seed = 1; seed <= kSeeds && !HasFailure(); ++seed) {
+  for (uint64_t seed = 1; seed <= seeds && !HasFailure(); ++seed) {
     SCOPED_TRACE(fmt::format("seed {}", seed));
     History history(seed);
     for (int step = 0; step < 30 && !HasFailure(); ++step) history.step();
     removed += history.removed();
     removed_chains += history.removed_chains();
   }
-  EXPECT_GT(removed, 2 * kSeeds) << "pruning that removes nothing would pass";
-  EXPECT_GT(removed_chains, kSeeds / 5);
+  EXPECT_GT(removed, 2 * seeds) << "pruning that removes nothing would pass";
+  EXPECT_GT(removed_chains, seeds / 5);
 }
 
 }  // namespace
