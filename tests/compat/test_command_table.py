@@ -30,6 +30,8 @@ def canonical(value):
     if isinstance(value, (set, frozenset)):
         return sorted(map(canonical, value), key=repr)
     if isinstance(value, dict):
+        if b"notes" in value:  # of a key specification: each server has its own words
+            value = {**value, b"notes": bool(value[b"notes"])}
         return {canonical(k) if not isinstance(k, bytes) else k: canonical(v) for k, v in value.items()}
     if isinstance(value, (list, tuple)):
         return [canonical(v) for v in value]

@@ -2,6 +2,7 @@
 
 import socket
 
+from compat.differential.prose import without_prose
 from compat.differential.scores import by_value, has_scores
 from integration.lib import resp
 from integration.lib.wait import until
@@ -52,7 +53,7 @@ class Player:
             if step.filter in ("scan", "scanpairs"):
                 return self._scan(connection, step)
             connection.send(resp.encode(*step.words))
-            reply = connection.read_with_bytes()[1]
+            reply = without_prose(step.words, connection.read_with_bytes()[1])
             return filtered(step.filter, by_value(reply) if has_scores(step.words[0]) else reply)
         except (EOFError, ConnectionResetError, BrokenPipeError):
             self._connections.pop(step.connection).close()

@@ -1,5 +1,6 @@
 """The main proof of command semantics: scripts of commands played to redis-server 7.0 and to us, in RESP2 and RESP3, replies
-compared byte for byte. The scripts lie in cases/; what differs on purpose in differences.py."""
+compared byte for byte. The scripts lie in cases/; what differs on purpose in differences.py. Of the texts that
+explain commands, only the places are compared (prose.py)."""
 
 import glob
 import os

@@ -212,11 +212,14 @@ TEST(Server, PasswordsOfHelloAreSecret) {
 
 TEST(Server, HelpTexts) {
   Node node;
-  EXPECT_TRUE(
-      node.run("CONFIG HELP").starts_with("*11|+CONFIG <subcommand> [<arg> [value] [opt] ...]. Subcommands are:|+GET"));
-  EXPECT_TRUE(node.run("CLUSTER HELP").ends_with("|+HELP|+    Prints this help.|"));
-  EXPECT_TRUE(node.run("COMMAND HELP").starts_with("*21|"));
-  EXPECT_TRUE(node.run("OBJECT HELP").starts_with("*15|"));
+  // A heading, then each form with its indented explanation, and HELP itself at the end.
+  for (const std::string name : {"CONFIG", "CLUSTER", "COMMAND", "OBJECT"}) {
+    const std::string help = node.run(name + " HELP");
+    const std::string heading = "|+" + name + " <subcommand> ";
+    EXPECT_EQ(help.substr(help.find('|'), heading.size()), heading);
+    EXPECT_EQ(help.find('|', help.rfind("|+HELP|+    ") + 7), help.size() - 1) << help;
+  }
+  EXPECT_NE(node.run("CONFIG HELP").find("|+GET <pattern>|+    "), std::string::npos);
   EXPECT_TRUE(node.run("DEBUG HELP").starts_with("-ERR DEBUG command not allowed."));
 }
 

@@ -170,17 +170,20 @@ TEST(Command, Info) {
        "*6|$7|lastkey|:0|$7|keystep|:1|$5|limit|:0|*0|$-1|"
        "*10|$14|config|rewrite|:2|*4|+admin|+noscript|+loading|+stale|:0|:0|:0|*3|+@admin|+@slow|+@dangerous|*0|*0|*"
        "0|"},
-      {"COMMAND DOCS getset nosuch",
-       "*2|$6|getset|*16|$7|summary|$54|Set the string value of a key and return its old value|$5|since|$5|1.0.0|"
-       "$5|group|$6|string|$10|complexity|$4|O(1)|$9|doc_flags|*1|+deprecated|$16|deprecated_since|$5|6.2.0|"
-       "$11|replaced_by|$30|`SET` with the `!GET` argument|$9|arguments|*2|*6|$4|name|$3|key|$4|type|$3|key|"
-       "$14|key_spec_index|:0|*4|$4|name|$5|value|$4|type|$6|string|"},
       {"COMMAND COUNT 2", "-ERR wrong number of arguments for 'command|count' command|"},
       {"COMMAND FOO", "-ERR unknown subcommand 'FOO'. Try COMMAND HELP.|"},
   };
   run_steps(node, steps);
   EXPECT_EQ(node.run("COMMAND COUNT"), ":" + std::to_string(all_commands().size()) + "|");
   EXPECT_TRUE(node.run("COMMAND").starts_with("*" + std::to_string(all_commands().size()) + "|*10|"));
+  const CommandSpec& getset = *find_command("getset");
+  const auto bulk = [](std::string_view text) { return "$" + std::to_string(text.size()) + "|" + std::string(text); };
+  EXPECT_EQ(node.run("COMMAND DOCS getset nosuch"),
+            "*2|$6|getset|*16|$7|summary|" + bulk(getset.summary) + "|$5|since|$5|1.0.0|$5|group|$6|string|" +
+                "$10|complexity|$4|O(1)|$9|doc_flags|*1|+deprecated|$16|deprecated_since|$5|6.2.0|$11|replaced_by|" +
+                bulk(getset.replaced_by) +
+                "|$9|arguments|*2|*6|$4|name|$3|key|$4|type|$3|key|$14|key_spec_index|:0|"
+                "*4|$4|name|$5|value|$4|type|$6|string|");
   const std::string docs = node.run("COMMAND DOCS set");
   EXPECT_NE(docs.find("*10|$4|name|$9|condition|$4|type|$5|oneof|$5|since|$6|2.6.12|$5|flags|*1|+optional|$9|arguments|"
                       "*6|*6|$4|name|$2|nx|$4|type|$10|pure-token|$5|token|$2|NX|"),

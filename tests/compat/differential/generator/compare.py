@@ -187,7 +187,7 @@ ABOUT_THE_SERVER = ["info", "role", "lolwut", "command", "command|count", "comma
                     "client|id", "client|info", "client|list", "command|help", "cluster|info", "cluster|help",
                     "cluster|nodes", "cluster|shards", "cluster|slots", "acl|cat", "acl|help", "acl|getuser", "acl|list", "pubsub|help",
                     "script|help", "function|help", "object|help", "xgroup|help", "xinfo|help", "function|stats", "cluster|links",
-                    "commandlog|get", "commandlog|len", "commandlog|help", "cluster|myshardid"]
+                    "commandlog|get", "commandlog|len", "commandlog|help", "cluster|myshardid", "module|help"]
 
 COMPARISONS = {
     **dict.fromkeys(ABOUT_THE_SERVER, same_kind),
