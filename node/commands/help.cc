@@ -18,10 +18,10 @@ std::string container_name(const Context& c) {
 
 void reply_help(Context& c, std::initializer_list<std::string_view> lines) {
   c.reply.array(lines.size() + 3);
-  c.reply.simple(container_name(c) + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:");
+  c.reply.simple(container_name(c) + " <subcommand> [<argument> ...] has these forms:");
   for (const std::string_view line : lines) c.reply.simple(line);
   c.reply.simple("HELP");
-  c.reply.simple("    Prints this help.");
+  c.reply.simple("    Shows this list.");
 }
 
 void subcommand_syntax_error(Context& c) {

@@ -1,5 +1,4 @@
-// The CLUSTER command and the cluster modes of a connection: the records of the command table. Facts as COMMAND and
-// COMMAND DOCS of Redis print them.
+// The CLUSTER command and the cluster modes of a connection: the records of the command table.
 #include "node/commands/cluster/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
@@ -22,8 +21,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Assign new hash slots to receiving node",
-        .complexity = "O(N) where N is the total number of hash slot arguments",
+        .summary = "Makes this node the owner of the named slots, which must have no owner yet.",
+        .complexity = "O(N) for N named slots",
         .arguments = "slot/integer*",
     },
     {
@@ -34,8 +33,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "7.0.0",
         .group = "cluster",
-        .summary = "Assign new hash slots to receiving node",
-        .complexity = "O(N) where N is the total number of the slots between the start slot and end slot arguments.",
+        .summary = "Makes this node the owner of whole ranges of slots, which must have no owner yet.",
+        .complexity = "O(N) for N slots in the ranges",
         .arguments = "start-slot_end-slot/block*{start-slot/integer end-slot/integer}",
     },
     {
@@ -47,8 +46,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .scope = Scope::kNode,
         .since = "7.2.0",
         .group = "cluster",
-        .summary = "An internal command for the checkpoints of a continuous archive",
-        .complexity = "O(N) where N is the number of nodes",
+        .summary = "Internal: lets an archiver report its progress, or wait until transactions release their locks.",
+        .complexity = "O(N) for N known nodes; DRAIN also waits for locks",
         .arguments = "step/string milliseconds/integer report/string?*",
     },
     {
@@ -60,8 +59,9 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .needs_all_slots = holds_for_backup,
         .since = "7.2.0",
         .group = "cluster",
-        .summary = "An internal command that holds writes for the cut of a backup",
-        .complexity = "O(N) where N is the number of slots",
+        .summary = "Internal: holds or releases this primary's writes, so that a backup can cut all shards at one "
+                   "moment.",
+        .complexity = "O(S) for the S slots of the cluster; HOLD also waits for locks",
         .arguments = "step/string milliseconds/integer?",
     },
     {
@@ -73,8 +73,9 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Advance the cluster config epoch",
-        .complexity = "O(1)",
+        .summary = "Gives this node the highest config epoch without a vote, unless it has it already. Refused with "
+                   "`acknowledge replica`.",
+        .complexity = "O(N) for N known nodes",
     },
     {
         .name = "cancelslotmigrations",
@@ -84,8 +85,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "9.0.0",
         .group = "cluster",
-        .summary = "Cancel all moves of hash slots from this node",
-        .complexity = "O(N) where N is the number of moves",
+        .summary = "Cancels the slot moves that this node is sending.",
+        .complexity = "O(N) for N running moves",
     },
     {
         .name = "count-failure-reports",
@@ -96,8 +97,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Return the number of failure reports active for a given node",
-        .complexity = "O(N) where N is the number of failure reports",
+        .summary = "Counts the peers that currently report a node as failing.",
+        .complexity = "O(N) for N reports about that node",
         .arguments = "node-id/string",
     },
     {
@@ -108,7 +109,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Return the number of local keys in the specified hash slot",
+        .summary = "Counts this node's keys of one slot in the selected database.",
         .complexity = "O(1)",
         .arguments = "slot/integer",
     },
@@ -120,8 +121,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Set hash slots as unbound in receiving node",
-        .complexity = "O(N) where N is the total number of hash slot arguments",
+        .summary = "Makes this node forget who owns the named slots.",
+        .complexity = "O(N) for N named slots",
         .arguments = "slot/integer*",
     },
     {
@@ -132,8 +133,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "7.0.0",
         .group = "cluster",
-        .summary = "Set hash slots as unbound in receiving node",
-        .complexity = "O(N) where N is the total number of the slots between the start slot and end slot arguments.",
+        .summary = "Makes this node forget who owns whole ranges of slots.",
+        .complexity = "O(N) for N slots in the ranges",
         .arguments = "start-slot_end-slot/block*{start-slot/integer end-slot/integer}",
     },
     {
@@ -144,8 +145,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Forces a replica to perform a manual failover of its master.",
-        .complexity = "O(1)",
+        .summary = "Starts a failover in which this replica takes over its primary's slots.",
+        .complexity = "O(1) to start; the failover goes on after the reply",
         .arguments = "options/oneof?{force/pure-token=FORCE takeover/pure-token=TAKEOVER} "
                      "accept-loss/pure-token=ACCEPT-LOSS?",
     },
@@ -160,7 +161,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .needs_all_slots = always,
         .since = "9.0.0",
         .group = "cluster",
-        .summary = "Delete the keys of a slot",
+        .summary = "Deletes one slot's keys from all databases. ASYNC and SYNC act alike.",
         .complexity = "O(N) for N keys in the slot",
         .arguments = "slot/integer mode/oneof?{async/pure-token=ASYNC sync/pure-token=SYNC}",
     },
@@ -172,8 +173,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Delete a node's own slots information",
-        .complexity = "O(1)",
+        .summary = "Gives up all slots that this node owns. The node must hold no keys.",
+        .complexity = "O(S) for the S slots of the cluster",
     },
     {
         .name = "forget",
@@ -183,8 +184,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Remove a node from the nodes table",
-        .complexity = "O(1)",
+        .summary = "Drops another node from this node's view, and ignores gossip about it for a while.",
+        .complexity = "O(S+N) for S slots and N known nodes",
         .arguments = "node-id/string",
     },
     {
@@ -195,8 +196,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "7.2.0",
         .group = "cluster",
-        .summary = "An internal command that reads a shard's index definitions",
-        .complexity = "O(N) for N indexes",
+        .summary = "Internal: returns this shard's catalog of search indexes.",
+        .complexity = "O(N) for a catalog of N bytes",
     },
     {
         .name = "getkeysinslot",
@@ -207,8 +208,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Return local key names in the specified hash slot",
-        .complexity = "O(log(N)) where N is the number of requested keys",
+        .summary = "Lists up to `count` of this node's keys of one slot in the selected database.",
+        .complexity = "O(N) for N keys in the reply",
         .arguments = "slot/integer count/integer",
     },
     {
@@ -219,8 +220,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "9.0.0",
         .group = "cluster",
-        .summary = "List the running and the recent moves of hash slots from and to this node",
-        .complexity = "O(N) where N is the number of listed moves",
+        .summary = "Describes the running and recent slot moves to and from this node.",
+        .complexity = "O(N) for N moves",
     },
     {
         .name = "help",
@@ -230,7 +231,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "5.0.0",
         .group = "cluster",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of CLUSTER.",
         .complexity = "O(1)",
     },
     {
@@ -241,8 +242,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "7.2.0",
         .group = "cluster",
-        .summary = "An internal command for moving whole hash slots to a node",
-        .complexity = "O(N) where N is the number of keys that were left behind in these slots",
+        .summary = "Internal: runs one step of a slot move at its target.",
+        .complexity = "O(N) for N slots in the move; some steps wait for replicas or the disk",
         .arguments = "step/string node-id/string token/string number/integer?*",
     },
     {
@@ -254,8 +255,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Provides info about Redis Cluster node state",
-        .complexity = "O(1)",
+        .summary = "Reports the cluster's health, size and epochs as this node sees them, with its bus counters.",
+        .complexity = "O(N) for N known nodes",
     },
     {
         .name = "intake",
@@ -266,8 +267,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .scope = Scope::kNode,
         .since = "7.2.0",
         .group = "cluster",
-        .summary = "An internal command for a restore or an import",
-        .complexity = "O(N) where N is the number of slots",
+        .summary = "Internal: lets a restore or an import inspect this shard, attach to it, and report its progress.",
+        .complexity = "O(S) for the S slots of the cluster",
         .arguments = "question/string argument/string?*",
     },
     {
@@ -278,8 +279,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kExclusive,
         .since = "7.2.0",
         .group = "cluster",
-        .summary = "An internal command that marks a shard for a restore or an import",
-        .complexity = "O(N) where N is the number of slots",
+        .summary = "Internal: sets or clears the mark that reserves this shard for a restore or an import.",
+        .complexity = "O(S+N) for S slots and N known nodes",
         .arguments = "expected/string mark/string empty/pure-token=EMPTY?",
     },
     {
@@ -290,8 +291,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Returns the hash slot of the specified key",
-        .complexity = "O(N) where N is the number of bytes in the key",
+        .summary = "Computes the slot to which a key name belongs.",
+        .complexity = "O(N) for a name of N bytes",
         .arguments = "key/string",
     },
     {
@@ -303,8 +304,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "7.0.0",
         .group = "cluster",
-        .summary = "Returns a list of all TCP links to and from peer nodes in cluster",
-        .complexity = "O(N) where N is the total number of Cluster nodes",
+        .summary = "Describes this node's open connections on the cluster bus.",
+        .complexity = "O(N) for N links",
     },
     {
         .name = "meet",
@@ -314,9 +315,9 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Force a node cluster to handshake with another node",
-        .complexity = "O(1)",
-        .history = "4.0.0 Added the optional `cluster_bus_port` argument.",
+        .summary = "Introduces this node to the node at an address, so that both end up in one cluster.",
+        .complexity = "O(N) for N known nodes; the handshake follows the reply",
+        .history = "4.0.0 Takes `cluster_bus_port`.",
         .arguments = "ip/string port/integer cluster_bus_port/integer@4.0.0?",
     },
     {
@@ -327,8 +328,9 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "9.0.0",
         .group = "cluster",
-        .summary = "Move hash slots with their keys from this node to other primaries",
-        .complexity = "O(N) where N is the number of slots. The keys move in the background",
+        .summary = "Starts to move whole slots, with their keys in all databases, from this primary to other Guccho "
+                   "primaries.",
+        .complexity = "O(N) for N named slots; the keys move after the reply",
         .arguments = "move/block*{slotsrange/pure-token=SLOTSRANGE range/block*{start-slot/integer end-slot/integer} "
                      "node-id/string=NODE}",
     },
@@ -340,7 +342,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Return the node id",
+        .summary = "Tells this node's ID.",
         .complexity = "O(1)",
     },
     {
@@ -351,7 +353,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "7.2.0",
         .group = "cluster",
-        .summary = "Returns the shard ID of a node.",
+        .summary = "Tells the ID that this node shares with the other nodes of its shard.",
         .complexity = "O(1)",
     },
     {
@@ -363,8 +365,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Get Cluster config for the node",
-        .complexity = "O(N) where N is the total number of Cluster nodes",
+        .summary = "Prints one line for each known node, with its address, role, epoch and slots.",
+        .complexity = "O(S+N) for S slots and N known nodes",
     },
     {
         .name = "replicas",
@@ -375,8 +377,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "5.0.0",
         .group = "cluster",
-        .summary = "List replica nodes of the specified master node",
-        .complexity = "O(1)",
+        .summary = "Prints the CLUSTER NODES line of each replica that follows a primary.",
+        .complexity = "O(N) for N known nodes",
         .arguments = "node-id/string",
     },
     {
@@ -387,8 +389,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Reconfigure a node as a replica of the specified master node",
-        .complexity = "O(1)",
+        .summary = "Makes this node follow a primary. With NO ONE, a replica becomes an empty primary.",
+        .complexity = "O(1) to start; the sync follows the reply",
         .arguments = "primary/oneof{node-id/string none/block@9.0.0{no/pure-token=NO one/pure-token=ONE}}",
     },
     {
@@ -399,8 +401,9 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Reset a Redis Cluster node",
-        .complexity = "O(N) where N is the number of known nodes. The command may execute a FLUSHALL as a side effect.",
+        .summary = "Makes this node forget its peers and all slots. A replica drops its data, and a primary must be "
+                   "empty.",
+        .complexity = "O(S+N) for S slots and N known nodes",
         .arguments = "hard_soft/oneof?{hard/pure-token=HARD soft/pure-token=SOFT}",
     },
     {
@@ -411,8 +414,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "7.2.0",
         .group = "cluster",
-        .summary = "An internal command for the router port of another node",
-        .complexity = "O(N) where N is the number of slots, patterns or scripts",
+        .summary = "Internal: carries the requests that another node's router makes for itself.",
+        .complexity = "Depends on the request; O(1) for most",
         .arguments = "question/string argument/string?*",
     },
     {
@@ -423,8 +426,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Forces the node to save cluster state on disk",
-        .complexity = "O(1)",
+        .summary = "Writes this node's view of the cluster to its nodes.conf now.",
+        .complexity = "O(S+N) for S slots and N known nodes, plus the wait for the disk",
     },
     {
         .name = "search",
@@ -434,8 +437,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "7.2.0",
         .group = "cluster",
-        .summary = "An internal command that searches one shard",
-        .complexity = "O(N) for N matches",
+        .summary = "Internal: answers this shard's part of a search query.",
+        .complexity = "As for the query, over the documents of this shard",
         .arguments = "question/string",
     },
     {
@@ -446,7 +449,7 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Set the configuration epoch in a new node",
+        .summary = "Gives a first config epoch to a node that has none and knows no peer.",
         .complexity = "O(1)",
         .arguments = "config-epoch/integer",
     },
@@ -458,8 +461,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kExclusive,
         .since = "7.2.0",
         .group = "cluster",
-        .summary = "An internal command that replaces a shard's index definitions",
-        .complexity = "O(N) for N indexes",
+        .summary = "Internal: offers this shard a newer catalog of search indexes.",
+        .complexity = "O(N) for a catalog of N bytes; indexing follows the reply",
         .arguments = "catalog/string mode/string?",
     },
     {
@@ -471,8 +474,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .needs_all_slots = always,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Bind a hash slot to a specific node",
-        .complexity = "O(1)",
+        .summary = "Opens, closes or assigns one slot during a move that goes key by key. TIMEOUT has no effect.",
+        .complexity = "O(S) for the S slots of the cluster",
         .arguments = "slot/integer subcommand/oneof{node-id/string=IMPORTING node-id/string=MIGRATING "
                      "node-id/string=NODE stable/pure-token=STABLE} timeout/integer=TIMEOUT@8.0.0?",
     },
@@ -485,8 +488,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "7.0.0",
         .group = "cluster",
-        .summary = "Get array of cluster slots to node mappings",
-        .complexity = "O(N) where N is the total number of cluster nodes",
+        .summary = "Describes each shard: its ranges of slots, its primary and its replicas.",
+        .complexity = "O(P*S + N log N) for P primaries, S slots and N known nodes",
     },
     {
         .name = "slaves",
@@ -500,8 +503,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .doc_flags = kDocDeprecated,
         .deprecated_since = "5.0.0",
         .replaced_by = "`CLUSTER REPLICAS`",
-        .summary = "List replica nodes of the specified master node",
-        .complexity = "O(1)",
+        .summary = "Older name of CLUSTER REPLICAS.",
+        .complexity = "O(N) for N known nodes",
         .arguments = "node-id/string",
     },
     {
@@ -513,9 +516,9 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .tips = "nondeterministic_output request_policy:all_shards",
         .since = "8.0.0",
         .group = "cluster",
-        .summary = "Statistics of the slots of this shard",
-        .complexity =
-            "O(N) where N is the total number of slots based on arguments. O(N*log(N)) with ORDERBY subcommand.",
+        .summary = "Reports the keys in each slot of this shard, and with `cluster-slot-stats-enabled` its CPU time "
+                   "and traffic.",
+        .complexity = "O(N) for a range of N slots; ORDERBY sorts all slots of the shard",
         .arguments = "filter/oneof{slotsrange/block=SLOTSRANGE{start-slot/integer end-slot/integer} "
                      "orderby/block=ORDERBY{metric/string limit/integer=LIMIT? "
                      "order/oneof?{asc/pure-token=ASC desc/pure-token=DESC}}}",
@@ -532,10 +535,10 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .doc_flags = kDocDeprecated,
         .deprecated_since = "7.0.0",
         .replaced_by = "`CLUSTER SHARDS`",
-        .summary = "Get array of Cluster slot to node mappings",
-        .complexity = "O(N) where N is the total number of Cluster nodes",
-        .history = "4.0.0 Added node IDs.\n"
-                   "7.0.0 Added additional networking metadata field.",
+        .summary = "Lists each range of slots with the addresses of its primary and its available replicas.",
+        .complexity = "O(S + R*N) for S slots, R ranges and N known nodes",
+        .history = "4.0.0 Each node comes with its ID.\n"
+                   "7.0.0 Each node comes with a map of its other addresses.",
     },
     {
         .name = "transactions",
@@ -545,8 +548,8 @@ constexpr CommandSpec kClusterSubcommands[] = {
         .where = Where::kHome,
         .since = "7.2.0",
         .group = "cluster",
-        .summary = "Lists the transactions over several primaries that are in doubt, or decides one",
-        .complexity = "O(N) where N is the number of locked slots",
+        .summary = "Lists the distributed transactions that are in doubt at this node, or commits or aborts one.",
+        .complexity = "O(N) for N open transactions",
         .arguments = "decision/string? id/integer?",
     },
 };
@@ -563,7 +566,7 @@ constexpr CommandSpec kClusterRecords[] = {
         .role = Role::kAsking,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Sent by cluster clients after an -ASK redirect",
+        .summary = "Lets the connection's next command use a slot that this node is still importing.",
         .complexity = "O(1)",
     },
     {
@@ -574,8 +577,8 @@ constexpr CommandSpec kClusterRecords[] = {
         .scope = Scope::kRefused,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "A container for cluster commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that inspect and change the cluster.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "readonly",
@@ -587,7 +590,7 @@ constexpr CommandSpec kClusterRecords[] = {
         .scope = Scope::kConnection,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Enables read queries for a connection to a cluster replica node",
+        .summary = "Lets this connection read from a replica instead of being redirected to the primary.",
         .complexity = "O(1)",
     },
     {
@@ -600,7 +603,7 @@ constexpr CommandSpec kClusterRecords[] = {
         .scope = Scope::kConnection,
         .since = "3.0.0",
         .group = "cluster",
-        .summary = "Disables read queries for a connection to a cluster replica node",
+        .summary = "Ends READONLY, so that a replica redirects this connection's reads again.",
         .complexity = "O(1)",
     },
 };

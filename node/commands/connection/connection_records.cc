@@ -1,5 +1,4 @@
-// Connections: PING, HELLO, AUTH, CLIENT and their like: the records of the command table. Facts as COMMAND and COMMAND
-// DOCS of Redis print them.
+// Connections: PING, HELLO, AUTH, CLIENT and their like: the records of the command table.
 #include "node/commands/connection/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
@@ -30,7 +29,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .scope = Scope::kConnection,
         .since = "6.0.0",
         .group = "connection",
-        .summary = "Instruct the server about tracking or not keys in the next request",
+        .summary = "Decides whether the keys that the next command reads are tracked, in the modes OPTIN and OPTOUT.",
         .complexity = "O(1)",
         .arguments = "mode/oneof{yes/pure-token=YES no/pure-token=NO}",
     },
@@ -44,8 +43,8 @@ constexpr CommandSpec kClientSubcommands[] = {
         .scope = Scope::kConnection,
         .since = "8.0.0",
         .group = "connection",
-        .summary = "Say what the client can do",
-        .complexity = "O(1)",
+        .summary = "Notes the capability `redirect` for the filters of CLIENT LIST and KILL. It has no other effect.",
+        .complexity = "O(N) for N capabilities",
         .arguments = "capability/string*",
     },
     {
@@ -58,7 +57,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .scope = Scope::kConnection,
         .since = "2.6.9",
         .group = "connection",
-        .summary = "Get the current connection name",
+        .summary = "Tells the name that this connection was given, or null.",
         .complexity = "O(1)",
     },
     {
@@ -71,7 +70,8 @@ constexpr CommandSpec kClientSubcommands[] = {
         .scope = Scope::kConnection,
         .since = "6.0.0",
         .group = "connection",
-        .summary = "Get tracking notifications redirection client ID if any",
+        .summary = "Tells which connection gets this one's invalidations: its ID, 0 for itself, or -1 without "
+                   "tracking.",
         .complexity = "O(1)",
     },
     {
@@ -83,7 +83,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .where = Where::kHome,
         .since = "5.0.0",
         .group = "connection",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of CLIENT.",
         .complexity = "O(1)",
     },
     {
@@ -96,7 +96,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .scope = Scope::kConnection,
         .since = "5.0.0",
         .group = "connection",
-        .summary = "Returns the client ID for the current connection",
+        .summary = "Tells the number that identifies this connection on this node.",
         .complexity = "O(1)",
     },
     {
@@ -109,7 +109,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .scope = Scope::kConnection,
         .since = "8.1.0",
         .group = "connection",
-        .summary = "Refuses ON, since there is no import mode",
+        .summary = "Accepts OFF without effect, and refuses ON: Guccho has no import mode.",
         .complexity = "O(1)",
         .arguments = "enabled/oneof{on/pure-token=ON off/pure-token=OFF}",
     },
@@ -124,7 +124,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "6.2.0",
         .group = "connection",
-        .summary = "Returns information about the current client connection.",
+        .summary = "Describes this connection in one line of the CLIENT LIST format.",
         .complexity = "O(1)",
     },
     {
@@ -139,13 +139,13 @@ constexpr CommandSpec kClientSubcommands[] = {
         .fanout = Fanout::kKillClients,
         .since = "2.4.0",
         .group = "connection",
-        .summary = "Kill the connection of a client",
-        .complexity = "O(N) where N is the number of client connections",
-        .history = "2.8.12 Added new filter format.\n"
-                   "2.8.12 `ID` option.\n"
-                   "3.2.0 Added `master` type in for `TYPE` option.\n"
-                   "5.0.0 Replaced `slave` `TYPE` with `replica`. `slave` still supported for backward compatibility.\n"
-                   "6.2.0 `LADDR` option.",
+        .summary = "Closes the connection from an address, or all connections that pass the filters.",
+        .complexity = "O(N) for N open connections",
+        .history = "2.8.12 Takes filters as pairs of name and value.\n"
+                   "2.8.12 Takes the filter `ID`.\n"
+                   "3.2.0 `TYPE` takes `master`.\n"
+                   "5.0.0 `TYPE` takes `replica`, which means the same as `slave`.\n"
+                   "6.2.0 Takes the filter `LADDR`.",
         .arguments = "filter/oneof{ip:port/string!2.8.12 new-format/oneof*{" GUCCHO_CLIENT_FILTERS "}}",
     },
     {
@@ -160,14 +160,14 @@ constexpr CommandSpec kClientSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "2.4.0",
         .group = "connection",
-        .summary = "Get the list of client connections",
-        .complexity = "O(N) where N is the number of client connections",
-        .history = "2.8.12 Added unique client `id` field.\n"
-                   "5.0.0 Added optional `TYPE` filter.\n"
-                   "6.0.0 Added `user` field.\n"
-                   "6.2.0 Added `argv-mem`, `tot-mem`, `laddr` and `redir` fields and the optional `ID` filter.\n"
-                   "7.0.0 Added `resp`, `multi-mem`, `rbs` and `rbp` fields.\n"
-                   "7.0.3 Added `ssub` field.",
+        .summary = "Describes each connection that passes the filters, one per line.",
+        .complexity = "O(N log N) for N open connections",
+        .history = "2.8.12 Each line has `id`.\n"
+                   "5.0.0 Takes the filter `TYPE`.\n"
+                   "6.0.0 Each line has `user`.\n"
+                   "6.2.0 Takes the filter `ID`. Each line has `argv-mem`, `laddr`, `redir` and `tot-mem`.\n"
+                   "7.0.0 Each line has `multi-mem`, `rbp`, `rbs` and `resp`.\n"
+                   "7.0.3 Each line has `ssub`.",
         .arguments = GUCCHO_CLIENT_FILTERS,
     },
     {
@@ -181,7 +181,8 @@ constexpr CommandSpec kClientSubcommands[] = {
         .scope = Scope::kConnection,
         .since = "7.2.0",
         .group = "connection",
-        .summary = "Ask to be told before the node stops",
+        .summary = "Asks for a push message before this node goes away for maintenance. Needs RESP3 and the router "
+                   "port.",
         .complexity = "O(1)",
         .arguments = "enabled/oneof{on/pure-token=ON off/pure-token=OFF} type/string=MOVING-ENDPOINT-TYPE?",
     },
@@ -195,7 +196,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .scope = Scope::kConnection,
         .since = "7.0.0",
         .group = "connection",
-        .summary = "Set client eviction mode for the current connection",
+        .summary = "Exempts this connection from being closed when clients use too much memory, or ends that.",
         .complexity = "O(1)",
         .arguments = "enabled/oneof{on/pure-token=ON off/pure-token=OFF}",
     },
@@ -209,7 +210,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .scope = Scope::kConnection,
         .since = "7.2.0",
         .group = "connection",
-        .summary = "Controls whether commands sent by the client affect the LRU/LFU of accessed keys.",
+        .summary = "Keeps this connection's commands from counting as accesses for LRU and LFU eviction, or ends that.",
         .complexity = "O(1)",
         .arguments = "enabled/oneof{on/pure-token=ON off/pure-token=OFF}",
     },
@@ -224,9 +225,9 @@ constexpr CommandSpec kClientSubcommands[] = {
         .rule = ScopeRule::kOrder,
         .since = "2.9.50",
         .group = "connection",
-        .summary = "Stop processing commands from clients for some time",
+        .summary = "Holds back all commands of clients, or only their writes, for some milliseconds.",
         .complexity = "O(1)",
-        .history = "6.2.0 `CLIENT PAUSE WRITE` mode added along with the `mode` option.",
+        .history = "6.2.0 Takes a `mode`: `WRITE` or `ALL`.",
         .arguments = "timeout/integer mode/oneof@6.2.0?{write/pure-token=WRITE all/pure-token=ALL}",
     },
     {
@@ -239,7 +240,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .scope = Scope::kConnection,
         .since = "3.2.0",
         .group = "connection",
-        .summary = "Instruct the server whether to reply to commands",
+        .summary = "Turns this connection's replies on or off, or drops only the next one.",
         .complexity = "O(1)",
         .arguments = "on_off_skip/oneof{on/pure-token=ON off/pure-token=OFF skip/pure-token=SKIP}",
     },
@@ -255,7 +256,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .tips = "request_policy:all_nodes response_policy:all_succeeded",
         .since = "7.2.0",
         .group = "connection",
-        .summary = "Sets information specific to the client or connection.",
+        .summary = "Records the client library's name or version for CLIENT LIST.",
         .complexity = "O(1)",
         .arguments = "attr/oneof{libname/string=LIB-NAME libver/string=LIB-VER}",
     },
@@ -270,7 +271,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .traits = kForSentinelClients,
         .since = "2.6.9",
         .group = "connection",
-        .summary = "Set the current connection name",
+        .summary = "Gives this connection a name for CLIENT LIST and the command logs.",
         .complexity = "O(1)",
         .arguments = "connection-name/string",
     },
@@ -285,8 +286,8 @@ constexpr CommandSpec kClientSubcommands[] = {
         .preparation = Preparation::kOpenRelay,
         .since = "6.0.0",
         .group = "connection",
-        .summary = "Enable or disable server assisted client side caching support",
-        .complexity = "O(1). Some options may introduce additional complexity.",
+        .summary = "Starts or stops the invalidation messages with which a client keeps its cache current.",
+        .complexity = "O(1); with prefixes, each one is compared with the connection's others",
         .arguments =
             "status/oneof{on/pure-token=ON off/pure-token=OFF} client-id/integer=REDIRECT? prefix/string=PREFIX?*+ "
             "bcast/pure-token=BCAST? optin/pure-token=OPTIN? optout/pure-token=OPTOUT? noloop/pure-token=NOLOOP?",
@@ -301,8 +302,8 @@ constexpr CommandSpec kClientSubcommands[] = {
         .scope = Scope::kConnection,
         .since = "6.2.0",
         .group = "connection",
-        .summary = "Return information about server assisted client side caching for the current connection",
-        .complexity = "O(1)",
+        .summary = "Reports this connection's tracking flags, redirection and prefixes.",
+        .complexity = "O(N) for N prefixes",
     },
     {
         .name = "unblock",
@@ -316,8 +317,8 @@ constexpr CommandSpec kClientSubcommands[] = {
         .fanout = Fanout::kUnblockClient,
         .since = "5.0.0",
         .group = "connection",
-        .summary = "Unblock a client blocked in a blocking command from a different connection",
-        .complexity = "O(log N) where N is the number of client connections",
+        .summary = "Ends another connection's wait in a blocking command, as a timeout or with an error.",
+        .complexity = "O(W) for W workers, plus the keys that the connection waits for",
         .arguments = "client-id/integer timeout_error/oneof?{timeout/pure-token=TIMEOUT error/pure-token=ERROR}",
     },
     {
@@ -331,8 +332,8 @@ constexpr CommandSpec kClientSubcommands[] = {
         .rule = ScopeRule::kOrder,
         .since = "6.2.0",
         .group = "connection",
-        .summary = "Resume processing of clients that were paused",
-        .complexity = "O(N) Where N is the number of paused clients",
+        .summary = "Ends a CLIENT PAUSE before its time is over.",
+        .complexity = "O(N) for N connections that were held back",
     },
 };
 
@@ -347,9 +348,9 @@ constexpr CommandSpec kConnectionRecords[] = {
         .scope = Scope::kConnection,
         .since = "1.0.0",
         .group = "connection",
-        .summary = "Authenticate to the server",
-        .complexity = "O(N) where N is the number of passwords defined for the user",
-        .history = "6.0.0 Added ACL style (username and password).",
+        .summary = "Logs this connection in as a user, or as `default` if only a password is given.",
+        .complexity = "O(N) for a user with N passwords",
+        .history = "6.0.0 Takes a `username`.",
         .arguments = "username/string@6.0.0? password/string",
     },
     {
@@ -361,8 +362,8 @@ constexpr CommandSpec kConnectionRecords[] = {
         .traits = kKeepsCaching,
         .since = "2.4.0",
         .group = "connection",
-        .summary = "A container for client connection commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that inspect and control connections.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "echo",
@@ -374,8 +375,8 @@ constexpr CommandSpec kConnectionRecords[] = {
         .scope = Scope::kConnection,
         .since = "1.0.0",
         .group = "connection",
-        .summary = "Echo the given string",
-        .complexity = "O(1)",
+        .summary = "Replies with its argument.",
+        .complexity = "O(N) for a message of N bytes",
         .arguments = "message/string",
     },
     {
@@ -388,10 +389,9 @@ constexpr CommandSpec kConnectionRecords[] = {
         .scope = Scope::kConnection,
         .since = "6.0.0",
         .group = "connection",
-        .summary = "Handshake with Redis",
+        .summary = "Chooses RESP2 or RESP3 and describes the server. It can also log in and name the connection.",
         .complexity = "O(1)",
-        .history = "6.2.0 `protover` made optional; when called without arguments the command reports the current "
-                   "connection's context.",
+        .history = "6.2.0 Without `protover`, it keeps the protocol and only reports.",
         .arguments = "arguments/block?{protover/integer username_password/block=AUTH?{username/string password/string} "
                      "clientname/string=SETNAME?}",
     },
@@ -408,7 +408,7 @@ constexpr CommandSpec kConnectionRecords[] = {
         .tips = "request_policy:all_shards response_policy:all_succeeded",
         .since = "1.0.0",
         .group = "connection",
-        .summary = "Ping the server",
+        .summary = "Replies with PONG or with its argument, to show that the node responds.",
         .complexity = "O(1)",
         .arguments = "message/string?",
     },
@@ -423,7 +423,7 @@ constexpr CommandSpec kConnectionRecords[] = {
         .traits = kForSubscribers | kNeverQueued,
         .since = "1.0.0",
         .group = "connection",
-        .summary = "Close the connection",
+        .summary = "Asks the node to close this connection after the reply.",
         .complexity = "O(1)",
     },
     {
@@ -437,8 +437,9 @@ constexpr CommandSpec kConnectionRecords[] = {
         .traits = kForSubscribers | kNeverQueued,
         .since = "6.2.0",
         .group = "connection",
-        .summary = "Reset the connection",
-        .complexity = "O(1)",
+        .summary = "Makes this connection like a new one: no transaction, subscription, tracking, name or login, and "
+                   "database 0.",
+        .complexity = "O(N) for N subscriptions, watched keys and queued commands",
     },
     {
         .name = "sentinel",
@@ -451,8 +452,8 @@ constexpr CommandSpec kConnectionRecords[] = {
         .traits = kForSentinelClients,
         .since = "2.8.4",
         .group = "connection",
-        .summary = "Tell a client of Sentinel the address of the router port",
-        .complexity = "O(1)",
+        .summary = "Answers a Sentinel client's questions with the router port's address. Refused on the cluster port.",
+        .complexity = "O(1); MASTERS is O(N) for N configured names",
         .arguments = "question/string name/string?",
     },
 };

@@ -145,14 +145,16 @@ void pubsub_numpat(Context& c) {
 }
 
 void pubsub_help(Context& c) {
-  reply_help(c,
-             {"CHANNELS [<pattern>]", "    Return the currently active channels matching a <pattern> (default: '*').",
-              "NUMPAT", "    Return number of subscriptions to patterns.", "NUMSUB [<channel> ...]",
-              "    Return the number of subscribers for the specified channels, excluding",
-              "    pattern subscriptions(default: no channels).", "SHARDCHANNELS [<pattern>]",
-              "    Return the currently active shard level channels matching a <pattern> (default: '*').",
-              "SHARDNUMSUB [<shardchannel> ...]",
-              "    Return the number of subscribers for the specified shard level channel(s)"});
+  reply_help(c, {"CHANNELS [<pattern>]",
+                 "    Lists the channels that have subscribers, or those of them that match.",
+                 "NUMPAT",
+                 "    Counts the distinct patterns that have subscribers.",
+                 "NUMSUB [<channel> ...]",
+                 "    Counts each channel's subscribers, leaving out those of patterns.",
+                 "SHARDCHANNELS [<pattern>]",
+                 "    Lists the shard channels that have subscribers, or those of them that match.",
+                 "SHARDNUMSUB [<shardchannel> ...]",
+                 "    Counts each shard channel's subscribers."});
 }
 
 }  // namespace handlers

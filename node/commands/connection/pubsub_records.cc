@@ -1,4 +1,4 @@
-// Pub/sub: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// Pub/sub: the records of the command table.
 #include "node/commands/connection/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
@@ -22,9 +22,8 @@ constexpr CommandSpec kPubsubSubcommands[] = {
         .fanout = Fanout::kListChannels,
         .since = "2.8.0",
         .group = "pubsub",
-        .summary = "List active channels",
-        .complexity = "O(N) where N is the number of active channels, and assuming constant time pattern matching "
-                      "(relatively short channels and patterns)",
+        .summary = "Lists the channels that have subscribers, or those of them that match a pattern.",
+        .complexity = "O(N) for N channels with subscribers",
         .arguments = "pattern/pattern?",
     },
     {
@@ -36,7 +35,7 @@ constexpr CommandSpec kPubsubSubcommands[] = {
         .scope = Scope::kNode,
         .since = "6.2.0",
         .group = "pubsub",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of PUBSUB.",
         .complexity = "O(1)",
     },
     {
@@ -48,8 +47,8 @@ constexpr CommandSpec kPubsubSubcommands[] = {
         .fanout = Fanout::kCountPatterns,
         .since = "2.8.0",
         .group = "pubsub",
-        .summary = "Get the count of unique patterns pattern subscriptions",
-        .complexity = "O(1)",
+        .summary = "Counts the distinct patterns that have subscribers.",
+        .complexity = "O(1); O(N) for N patterns after one of them changed",
     },
     {
         .name = "numsub",
@@ -60,8 +59,8 @@ constexpr CommandSpec kPubsubSubcommands[] = {
         .fanout = Fanout::kCountSubscribers,
         .since = "2.8.0",
         .group = "pubsub",
-        .summary = "Get the count of subscribers for channels",
-        .complexity = "O(N) for the NUMSUB subcommand, where N is the number of requested channels",
+        .summary = "Counts the subscribers of each named channel, leaving out those of patterns.",
+        .complexity = "O(N) for N named channels",
         .arguments = "channel/string?*",
     },
     {
@@ -73,10 +72,8 @@ constexpr CommandSpec kPubsubSubcommands[] = {
         .fanout = Fanout::kListChannels,
         .since = "7.0.0",
         .group = "pubsub",
-        .summary = "List active shard channels",
-        .complexity =
-            "O(N) where N is the number of active shard channels, and assuming constant time pattern matching "
-            "(relatively short shard channels).",
+        .summary = "Lists the shard channels that have subscribers, or those of them that match a pattern.",
+        .complexity = "O(N) for N shard channels with subscribers",
         .arguments = "pattern/pattern?",
     },
     {
@@ -88,8 +85,8 @@ constexpr CommandSpec kPubsubSubcommands[] = {
         .fanout = Fanout::kCountSubscribers,
         .since = "7.0.0",
         .group = "pubsub",
-        .summary = "Get the count of subscribers for shard channels",
-        .complexity = "O(N) for the SHARDNUMSUB subcommand, where N is the number of requested shard channels",
+        .summary = "Counts the subscribers of each named shard channel.",
+        .complexity = "O(N) for N named channels",
         .arguments = "shardchannel/string?*",
     },
 };
@@ -107,8 +104,8 @@ constexpr CommandSpec kPubsubRecords[] = {
         .traits = kForSubscribers | kNeedsBus | kLocalInExec | kForSentinelClients,
         .since = "2.0.0",
         .group = "pubsub",
-        .summary = "Listen for messages published to channels matching the given patterns",
-        .complexity = "O(N) where N is the number of patterns the client is already subscribed to.",
+        .summary = "Subscribes this connection to every channel whose name matches one of the glob patterns.",
+        .complexity = "O(log P) for each pattern, with P patterns on this node",
         .arguments = "pattern/block*{pattern/pattern}",
     },
     {
@@ -122,9 +119,8 @@ constexpr CommandSpec kPubsubRecords[] = {
         .traits = kNeedsBus,
         .since = "2.0.0",
         .group = "pubsub",
-        .summary = "Post a message to a channel",
-        .complexity = "O(N+M) where N is the number of clients subscribed to the receiving channel and M is the total "
-                      "number of subscribed patterns (by any client).",
+        .summary = "Sends a message to a channel's subscribers on all nodes.",
+        .complexity = "O(R+P) for R receivers and P subscribed patterns",
         .arguments = "channel/string message/string",
     },
     {
@@ -135,8 +131,8 @@ constexpr CommandSpec kPubsubRecords[] = {
         .scope = Scope::kAllNodes,
         .since = "2.8.0",
         .group = "pubsub",
-        .summary = "A container for Pub/Sub commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that show who subscribes to what.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "punsubscribe",
@@ -148,10 +144,8 @@ constexpr CommandSpec kPubsubRecords[] = {
         .traits = kForSubscribers | kForSentinelClients,
         .since = "2.0.0",
         .group = "pubsub",
-        .summary = "Stop listening for messages posted to channels matching the given patterns",
-        .complexity =
-            "O(N+M) where N is the number of patterns the client is already subscribed and M is the number of "
-            "total patterns subscribed in the system (by any client).",
+        .summary = "Ends this connection's subscriptions to the named patterns, or to all patterns.",
+        .complexity = "O(log P) for each pattern, with P patterns on this node",
         .arguments = "pattern/pattern?*",
     },
     {
@@ -164,8 +158,8 @@ constexpr CommandSpec kPubsubRecords[] = {
         .fanout = Fanout::kShardMessage,
         .since = "7.0.0",
         .group = "pubsub",
-        .summary = "Post a message to a shard channel",
-        .complexity = "O(N) where N is the number of clients subscribed to the receiving shard channel.",
+        .summary = "Sends a message to a shard channel's subscribers, through the shard that owns the channel's slot.",
+        .complexity = "O(R+N) for R receivers and N nodes in the shard",
         .arguments = "shardchannel/string message/string",
     },
     {
@@ -181,8 +175,8 @@ constexpr CommandSpec kPubsubRecords[] = {
         .traits = kForSubscribers | kLocalInExec,
         .since = "7.0.0",
         .group = "pubsub",
-        .summary = "Listen for messages published to the given shard channels",
-        .complexity = "O(N) where N is the number of shard channels to subscribe to.",
+        .summary = "Subscribes this connection to shard channels, whose names map to slots as keys do.",
+        .complexity = "O(log C) for each channel, with C subscriptions on this connection",
         .arguments = "shardchannel/string*",
     },
     {
@@ -197,8 +191,8 @@ constexpr CommandSpec kPubsubRecords[] = {
         .traits = kForSubscribers | kNeedsBus | kLocalInExec | kForSentinelClients,
         .since = "2.0.0",
         .group = "pubsub",
-        .summary = "Listen for messages published to the given channels",
-        .complexity = "O(N) where N is the number of channels to subscribe to.",
+        .summary = "Subscribes this connection to the named channels.",
+        .complexity = "O(log C) for each channel, with C subscriptions on this connection",
         .arguments = "channel/string*",
     },
     {
@@ -212,8 +206,8 @@ constexpr CommandSpec kPubsubRecords[] = {
         .traits = kForSubscribers,
         .since = "7.0.0",
         .group = "pubsub",
-        .summary = "Stop listening for messages posted to the given shard channels",
-        .complexity = "O(N) where N is the number of clients already subscribed to a shard channel.",
+        .summary = "Ends this connection's subscriptions to the named shard channels, or to all of them.",
+        .complexity = "O(log C) for each channel, with C subscriptions on this connection",
         .arguments = "shardchannel/string?*",
     },
     {
@@ -226,8 +220,8 @@ constexpr CommandSpec kPubsubRecords[] = {
         .traits = kForSubscribers | kForSentinelClients,
         .since = "2.0.0",
         .group = "pubsub",
-        .summary = "Stop listening for messages posted to the given channels",
-        .complexity = "O(N) where N is the number of clients already subscribed to a channel.",
+        .summary = "Ends this connection's subscriptions to the named channels, or to all of them.",
+        .complexity = "O(log C) for each channel, with C subscriptions on this connection",
         .arguments = "channel/string?*",
     },
 };

@@ -159,9 +159,10 @@ void handlers::sentinel(Context& c) {
   if (is("sentinels", 1)) return answers.sentinels();
   if (is("myid", 0)) return c.reply.bulk(c.host.cluster.my_id().view());
   if (!is("help", 0)) return subcommand_syntax_error(c);
-  reply_help(c, {"GET-MASTER-ADDR-BY-NAME <name>", "    Return the address of the router port.",
+  reply_help(c, {"GET-MASTER-ADDR-BY-NAME <name>", "    Tells the router port's address, whatever the name.",
                  "MASTERS | MASTER <name> | REPLICAS <name> | SENTINELS <name>",
-                 "    Describe that address in each role.", "MYID", "    Return the ID of this node."});
+                 "    Describes the router port in each of these roles, as Sentinel clients expect.", "MYID",
+                 "    Tells this node's ID."});
 }
 
 }  // namespace guccho::commands

@@ -1,4 +1,4 @@
-// Transactions: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// Transactions: the records of the command table.
 #include "node/commands/connection/handlers.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
@@ -18,8 +18,8 @@ constexpr CommandSpec kTransactionRecords[] = {
         .role = Role::kDiscard,
         .since = "2.0.0",
         .group = "transactions",
-        .summary = "Discard all commands issued after MULTI",
-        .complexity = "O(N), when N is the number of queued commands",
+        .summary = "Drops the commands queued since MULTI, and forgets the watched keys.",
+        .complexity = "O(N) for N queued commands and watched keys",
     },
     {
         .name = "exec",
@@ -32,8 +32,8 @@ constexpr CommandSpec kTransactionRecords[] = {
         .role = Role::kExec,
         .since = "1.2.0",
         .group = "transactions",
-        .summary = "Execute all commands issued after MULTI",
-        .complexity = "Depends on commands in the transaction",
+        .summary = "Runs the commands queued since MULTI as one atomic step, unless a watched key has changed.",
+        .complexity = "The sum of the queued commands' costs",
     },
     {
         .name = "multi",
@@ -46,7 +46,7 @@ constexpr CommandSpec kTransactionRecords[] = {
         .role = Role::kMulti,
         .since = "1.2.0",
         .group = "transactions",
-        .summary = "Mark the start of a transaction block",
+        .summary = "Begins a transaction: the commands that follow are queued until EXEC.",
         .complexity = "O(1)",
     },
     {
@@ -60,8 +60,8 @@ constexpr CommandSpec kTransactionRecords[] = {
         .role = Role::kUnwatch,
         .since = "2.2.0",
         .group = "transactions",
-        .summary = "Forget about all watched keys",
-        .complexity = "O(1)",
+        .summary = "Stops watching every key that this connection watches.",
+        .complexity = "O(N) for N watched keys",
     },
     {
         .name = "watch",
@@ -73,8 +73,8 @@ constexpr CommandSpec kTransactionRecords[] = {
         .role = Role::kWatch,
         .since = "2.2.0",
         .group = "transactions",
-        .summary = "Watch the given keys to determine execution of the MULTI/EXEC block",
-        .complexity = "O(1) for every key.",
+        .summary = "Makes the next EXEC run nothing if one of these keys changes before it.",
+        .complexity = "O(N) for N named keys",
         .arguments = "key/key#0*",
     },
 };

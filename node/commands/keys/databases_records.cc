@@ -1,4 +1,4 @@
-// Commands about whole databases: the records of the command table. Facts as COMMAND DOCS of Redis prints them.
+// Commands about whole databases: the records of the command table.
 #include "node/commands/keys/handlers.h"
 #include "node/commands/records.h"
 
@@ -17,8 +17,8 @@ constexpr CommandSpec kDatabasesRecords[] = {
         .tips = "nondeterministic_output request_policy:special response_policy:special",
         .since = "9.1.0",
         .group = "cluster",
-        .summary = "Walk over the keys of the cluster, with a cursor that is redirected like a key",
-        .complexity = "O(N) for N keys in all",
+        .summary = "Returns the next page of the whole cluster's keys, with a cursor that clients route like a key.",
+        .complexity = "O(C) for a COUNT of C, plus the empty slots that it passes",
         .arguments = "cursor/string pattern/pattern=MATCH? count/integer=COUNT? type/string=TYPE? slot/integer=SLOT?",
     },
     {
@@ -33,8 +33,8 @@ constexpr CommandSpec kDatabasesRecords[] = {
         .tips = "request_policy:all_shards response_policy:agg_sum",
         .since = "1.0.0",
         .group = "server",
-        .summary = "Return the number of keys in the selected database",
-        .complexity = "O(1)",
+        .summary = "Counts the selected database's keys: this node's, or on the router port those of all primaries.",
+        .complexity = "O(W) for W workers; the router port sums over all slots",
     },
     {
         .name = "flushall",
@@ -49,10 +49,11 @@ constexpr CommandSpec kDatabasesRecords[] = {
         .tips = "request_policy:all_shards response_policy:all_succeeded",
         .since = "1.0.0",
         .group = "server",
-        .summary = "Remove all keys from all databases",
-        .complexity = "O(N) where N is the total number of keys in all databases",
-        .history = "4.0.0 Added the `ASYNC` flushing mode modifier.\n"
-                   "6.2.0 Added the `SYNC` flushing mode modifier.",
+        .summary = "Deletes the keys of every database, and drops the search indexes. On the router port it reaches "
+                   "all primaries.",
+        .complexity = "O(N) for N keys; with ASYNC, O(S) for S slots, and the memory is freed after the reply",
+        .history = "4.0.0 Takes `ASYNC`.\n"
+                   "6.2.0 Takes `SYNC`.",
         .arguments = "async/oneof?{async/pure-token=ASYNC@4.0.0 sync/pure-token=SYNC@6.2.0}",
     },
     {
@@ -68,10 +69,11 @@ constexpr CommandSpec kDatabasesRecords[] = {
         .tips = "request_policy:all_shards response_policy:all_succeeded",
         .since = "1.0.0",
         .group = "server",
-        .summary = "Remove all keys from the current database",
-        .complexity = "O(N) where N is the number of keys in the selected database",
-        .history = "4.0.0 Added the `ASYNC` flushing mode modifier.\n"
-                   "6.2.0 Added the `SYNC` flushing mode modifier.",
+        .summary = "Deletes the selected database's keys, and in database 0 the search indexes. On the router port it "
+                   "reaches all primaries.",
+        .complexity = "O(N) for N keys; with ASYNC, O(S) for S slots, and the memory is freed after the reply",
+        .history = "4.0.0 Takes `ASYNC`.\n"
+                   "6.2.0 Takes `SYNC`.",
         .arguments = "async/oneof?{async/pure-token=ASYNC@4.0.0 sync/pure-token=SYNC@6.2.0}",
     },
     {
@@ -86,7 +88,7 @@ constexpr CommandSpec kDatabasesRecords[] = {
         .named_databases = arguments_from<1>,
         .since = "1.0.0",
         .group = "connection",
-        .summary = "Change the selected database for the current connection",
+        .summary = "Switches this connection to another numbered database. It works in a cluster too.",
         .complexity = "O(1)",
         .arguments = "index/integer",
     },
@@ -103,8 +105,8 @@ constexpr CommandSpec kDatabasesRecords[] = {
         .needs_all_slots = always,
         .since = "4.0.0",
         .group = "server",
-        .summary = "Swaps two Redis databases",
-        .complexity = "O(N) where N is the count of clients watching or blocking on keys from both databases.",
+        .summary = "Exchanges the contents of two databases. Refused in a cluster with several primaries.",
+        .complexity = "Independent of the number of keys; grows with the watched keys and blocked clients",
         .arguments = "index1/integer index2/integer",
     },
 };

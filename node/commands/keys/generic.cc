@@ -128,13 +128,16 @@ void object_freq(Context& c) {
 }
 
 void object_help(Context& c) {
-  reply_help(c, {"ENCODING <key>", "    Return the kind of internal representation used in order to store the value",
-                 "    associated with a <key>.", "FREQ <key>",
-                 "    Return the access frequency index of the <key>. The returned integer is",
-                 "    proportional to the logarithm of the recent access frequency of the key.", "IDLETIME <key>",
-                 "    Return the idle time of the <key>, that is the approximated number of",
-                 "    seconds elapsed since the last access to the key.", "REFCOUNT <key>",
-                 "    Return the number of references of the value associated with the specified", "    <key>."});
+  reply_help(c, {"ENCODING <key>",
+                 "    Names the form in which the key's value is stored.",
+                 "FREQ <key>",
+                 "    Tells the key's LFU counter, which grows with the logarithm of its accesses.",
+                 "    Needs an LFU `maxmemory-policy`.",
+                 "IDLETIME <key>",
+                 "    Tells how many seconds ago the key was last used. Refused under an LFU",
+                 "    `maxmemory-policy`.",
+                 "REFCOUNT <key>",
+                 "    Replies 1 if the key exists, because Guccho shares no values between keys."});
 }
 
 // In EXEC and scripts nothing can wait: there it answers how many replicas have everything by now.

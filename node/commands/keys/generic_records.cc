@@ -1,4 +1,4 @@
-// Keys of any type: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// Keys of any type: the records of the command table.
 #include "node/commands/key_specs.h"
 #include "node/commands/keys/handlers.h"
 #include "node/commands/records.h"
@@ -33,7 +33,7 @@ constexpr CommandSpec kObjectSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "2.2.3",
         .group = "generic",
-        .summary = "Inspect the internal encoding of a Redis object",
+        .summary = "Names the form in which a key's value is stored.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -47,7 +47,7 @@ constexpr CommandSpec kObjectSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "4.0.0",
         .group = "generic",
-        .summary = "Get the logarithmic access frequency counter of a Redis object",
+        .summary = "Tells a key's LFU counter. Needs an LFU `maxmemory-policy`.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -60,7 +60,7 @@ constexpr CommandSpec kObjectSubcommands[] = {
         .where = Where::kHome,
         .since = "6.2.0",
         .group = "generic",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of OBJECT.",
         .complexity = "O(1)",
     },
     {
@@ -73,7 +73,7 @@ constexpr CommandSpec kObjectSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "2.2.3",
         .group = "generic",
-        .summary = "Get the time since a Redis object was last accessed",
+        .summary = "Tells how many seconds ago a key was last used. Refused under an LFU `maxmemory-policy`.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -87,7 +87,7 @@ constexpr CommandSpec kObjectSubcommands[] = {
         .tips = "nondeterministic_output",
         .since = "2.2.3",
         .group = "generic",
-        .summary = "Get the number of references to the value of the key",
+        .summary = "Replies 1 for any key that exists, because Guccho shares no values between keys.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -105,8 +105,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .named_databases = databases_of_copy,
         .since = "6.2.0",
         .group = "generic",
-        .summary = "Copy a key",
-        .complexity = "O(N) worst case for collections, where N is the number of nested items. O(1) for string values.",
+        .summary = "Duplicates a key's value and expiry under another name, or in another database.",
+        .complexity = "O(N) for a value of N bytes",
         .arguments = "source/key#0 destination/key#1 destination-db/integer=DB? replace/pure-token=REPLACE?",
     },
     {
@@ -122,11 +122,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .tips = "request_policy:multi_shard response_policy:agg_sum",
         .since = "1.0.0",
         .group = "generic",
-        .summary = "Delete a key",
-        .complexity =
-            "O(N) where N is the number of keys that will be removed. When a key to remove holds a value other than a "
-            "string, the individual complexity for this key is O(M) where M is the number of elements in the list, "
-            "set, sorted set or hash. Removing a single key that holds a string value is O(1).",
+        .summary = "Deletes the named keys, and counts those that existed.",
+        .complexity = "O(N) for N named keys; large values are freed after the reply",
         .arguments = "key/key#0*",
     },
     {
@@ -139,10 +136,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .tips = "nondeterministic_output",
         .since = "2.6.0",
         .group = "generic",
-        .summary = "Return a serialized version of the value stored at the specified key.",
-        .complexity = "O(1) to access the key and additional O(N*M) to serialize it, where N is the number of Redis "
-                      "objects composing the value and M their average size. For small string values the time "
-                      "complexity is thus O(1)+O(1*M) where M is small, so simply O(1).",
+        .summary = "Encodes a key's value in the RDB format, as a payload for RESTORE.",
+        .complexity = "O(N) for a value of N bytes",
         .arguments = "key/key#0",
     },
     {
@@ -157,9 +152,9 @@ constexpr CommandSpec kGenericRecords[] = {
         .tips = "request_policy:multi_shard response_policy:agg_sum",
         .since = "1.0.0",
         .group = "generic",
-        .summary = "Determine if a key exists",
-        .complexity = "O(N) where N is the number of keys to check.",
-        .history = "3.0.3 Accepts multiple `key` arguments.",
+        .summary = "Counts how many of the named keys exist. A key that is named twice counts twice.",
+        .complexity = "O(N) for N named keys",
+        .history = "3.0.3 Takes several keys.",
         .arguments = "key/key#0*",
     },
     {
@@ -171,9 +166,9 @@ constexpr CommandSpec kGenericRecords[] = {
         .keys = kUpdateKey,
         .since = "1.0.0",
         .group = "generic",
-        .summary = "Set a key's time to live in seconds",
+        .summary = "Makes a key expire after a number of seconds.",
         .complexity = "O(1)",
-        .history = "7.0.0 Added options: `NX`, `XX`, `GT` and `LT`.",
+        .history = "7.0.0 Takes `NX`, `XX`, `GT` and `LT`.",
         .arguments = "key/key#0 seconds/integer condition/oneof@7.0.0?{nx/pure-token=NX xx/pure-token=XX "
                      "gt/pure-token=GT lt/pure-token=LT}",
     },
@@ -186,9 +181,9 @@ constexpr CommandSpec kGenericRecords[] = {
         .keys = kUpdateKey,
         .since = "1.2.0",
         .group = "generic",
-        .summary = "Set the expiration for a key as a UNIX timestamp",
+        .summary = "Makes a key expire at a Unix time in seconds.",
         .complexity = "O(1)",
-        .history = "7.0.0 Added options: `NX`, `XX`, `GT` and `LT`.",
+        .history = "7.0.0 Takes `NX`, `XX`, `GT` and `LT`.",
         .arguments = "key/key#0 unix-time-seconds/unix-time condition/oneof@7.0.0?{nx/pure-token=NX xx/pure-token=XX "
                      "gt/pure-token=GT lt/pure-token=LT}",
     },
@@ -201,7 +196,7 @@ constexpr CommandSpec kGenericRecords[] = {
         .keys = kReadKey,
         .since = "7.0.0",
         .group = "generic",
-        .summary = "Get the expiration Unix timestamp for a key",
+        .summary = "Tells when a key expires, as a Unix time in seconds.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -217,9 +212,9 @@ constexpr CommandSpec kGenericRecords[] = {
         .tips = "request_policy:all_shards nondeterministic_output_order",
         .since = "1.0.0",
         .group = "generic",
-        .summary = "Find all keys matching the given pattern",
-        .complexity = "O(N) with N being the number of keys in the database, under the assumption that the key names "
-                      "in the database and the given pattern have limited length.",
+        .summary = "Lists every key whose name matches a glob pattern. All workers of a node stand still while it "
+                   "searches.",
+        .complexity = "O(N) for N keys in the database, whatever the pattern",
         .arguments = "pattern/pattern",
     },
     {
@@ -232,8 +227,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .named_databases = arguments_from<2>,
         .since = "1.0.0",
         .group = "generic",
-        .summary = "Move a key to another database",
-        .complexity = "O(1)",
+        .summary = "Transfers a key from the selected database to another one, unless that has the name already.",
+        .complexity = "O(N) for a value of N bytes, which is copied",
         .arguments = "key/key#0 db/integer",
     },
     {
@@ -244,8 +239,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .scope = Scope::kNode,
         .since = "2.2.3",
         .group = "generic",
-        .summary = "A container for object introspection commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that show how a key is stored and used.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "persist",
@@ -256,7 +251,7 @@ constexpr CommandSpec kGenericRecords[] = {
         .keys = kUpdateKey,
         .since = "2.2.0",
         .group = "generic",
-        .summary = "Remove the expiration from a key",
+        .summary = "Takes a key's expiry away, so that the key stays.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -269,9 +264,9 @@ constexpr CommandSpec kGenericRecords[] = {
         .keys = kUpdateKey,
         .since = "2.6.0",
         .group = "generic",
-        .summary = "Set a key's time to live in milliseconds",
+        .summary = "Makes a key expire after a number of milliseconds.",
         .complexity = "O(1)",
-        .history = "7.0.0 Added options: `NX`, `XX`, `GT` and `LT`.",
+        .history = "7.0.0 Takes `NX`, `XX`, `GT` and `LT`.",
         .arguments = "key/key#0 milliseconds/integer condition/oneof@7.0.0?{nx/pure-token=NX xx/pure-token=XX "
                      "gt/pure-token=GT lt/pure-token=LT}",
     },
@@ -284,9 +279,9 @@ constexpr CommandSpec kGenericRecords[] = {
         .keys = kUpdateKey,
         .since = "2.6.0",
         .group = "generic",
-        .summary = "Set the expiration for a key as a UNIX timestamp specified in milliseconds",
+        .summary = "Makes a key expire at a Unix time in milliseconds.",
         .complexity = "O(1)",
-        .history = "7.0.0 Added options: `NX`, `XX`, `GT` and `LT`.",
+        .history = "7.0.0 Takes `NX`, `XX`, `GT` and `LT`.",
         .arguments = "key/key#0 unix-time-milliseconds/unix-time condition/oneof@7.0.0?{nx/pure-token=NX "
                      "xx/pure-token=XX gt/pure-token=GT lt/pure-token=LT}",
     },
@@ -299,7 +294,7 @@ constexpr CommandSpec kGenericRecords[] = {
         .keys = kReadKey,
         .since = "7.0.0",
         .group = "generic",
-        .summary = "Get the expiration Unix timestamp for a key in milliseconds",
+        .summary = "Tells when a key expires, as a Unix time in milliseconds.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -313,9 +308,9 @@ constexpr CommandSpec kGenericRecords[] = {
         .tips = "nondeterministic_output",
         .since = "2.6.0",
         .group = "generic",
-        .summary = "Get the time to live for a key in milliseconds",
+        .summary = "Tells how many milliseconds a key has left: -1 without an expiry, -2 if it is missing.",
         .complexity = "O(1)",
-        .history = "2.8.0 Added the -2 reply.",
+        .history = "2.8.0 Replies -2 for a missing key.",
         .arguments = "key/key#0",
     },
     {
@@ -330,8 +325,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .tips = "request_policy:all_shards nondeterministic_output",
         .since = "1.0.0",
         .group = "generic",
-        .summary = "Return a random key from the keyspace",
-        .complexity = "O(1)",
+        .summary = "Picks one key of the selected database at random.",
+        .complexity = "O(1) on average",
     },
     {
         .name = "rename",
@@ -343,8 +338,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .spanning = Spanning::kValue,
         .since = "1.0.0",
         .group = "generic",
-        .summary = "Rename a key",
-        .complexity = "O(1)",
+        .summary = "Gives a key another name, and replaces any key that has that name.",
+        .complexity = "O(1) within a slot; between slots, it may copy the value, which is O(N) for N bytes",
         .arguments = "key/key#0 newkey/key#1",
     },
     {
@@ -357,9 +352,9 @@ constexpr CommandSpec kGenericRecords[] = {
         .spanning = Spanning::kValue,
         .since = "1.0.0",
         .group = "generic",
-        .summary = "Rename a key, only if the new key does not exist",
-        .complexity = "O(1)",
-        .history = "3.2.0 The command no longer returns an error when source and destination names are the same.",
+        .summary = "Gives a key another name, unless a key has that name.",
+        .complexity = "O(1) within a slot; between slots, it may copy the value, which is O(N) for N bytes",
+        .history = "3.2.0 Replies 0 instead of an error if both names are equal.",
         .arguments = "key/key#0 newkey/key#1",
     },
     {
@@ -371,14 +366,11 @@ constexpr CommandSpec kGenericRecords[] = {
         .keys = kOverwriteKey,
         .since = "2.6.0",
         .group = "generic",
-        .summary = "Create a key using the provided serialized value, previously obtained using DUMP.",
-        .complexity =
-            "O(1) to create the new key and additional O(N*M) to reconstruct the serialized value, where N is the "
-            "number of Redis objects composing the value and M their average size. For small string values the time "
-            "complexity is thus O(1)+O(1*M) where M is small, so simply O(1). However for sorted set values the "
-            "complexity is O(N*M*log(N)) because inserting values into sorted sets is O(log(N)).",
-        .history = "3.0.0 Added the `REPLACE` modifier.\n5.0.0 Added the `ABSTTL` modifier.\n5.0.0 Added the "
-                   "`IDLETIME` and `FREQ` options.",
+        .summary = "Makes a key from a payload that DUMP produced.",
+        .complexity = "O(N) for a payload of N bytes; O(M log M) for a sorted set of M members",
+        .history = "3.0.0 Takes `REPLACE`.\n"
+                   "5.0.0 Takes `ABSTTL`.\n"
+                   "5.0.0 Takes `IDLETIME` and `FREQ`.",
         .arguments = "key/key#0 ttl/integer serialized-value/string replace/pure-token=REPLACE@3.0.0? "
                      "absttl/pure-token=ABSTTL@5.0.0? seconds/integer=IDLETIME@5.0.0? frequency/integer=FREQ@5.0.0?",
     },
@@ -392,14 +384,11 @@ constexpr CommandSpec kGenericRecords[] = {
         .since = "3.0.0",
         .group = "server",
         .doc_flags = kDocSyscmd,
-        .summary = "An internal command for migrating keys in a cluster",
-        .complexity =
-            "O(1) to create the new key and additional O(N*M) to reconstruct the serialized value, where N is the "
-            "number of Redis objects composing the value and M their average size. For small string values the time "
-            "complexity is thus O(1)+O(1*M) where M is small, so simply O(1). However for sorted set values the "
-            "complexity is O(N*M*log(N)) because inserting values into sorted sets is O(log(N)).",
-        .history = "3.0.0 Added the `REPLACE` modifier.\n5.0.0 Added the `ABSTTL` modifier.\n5.0.0 Added the "
-                   "`IDLETIME` and `FREQ` options.",
+        .summary = "Internal: acts as RESTORE after ASKING. MIGRATE sends it to a node that imports the key's slot.",
+        .complexity = "O(N) for a payload of N bytes; O(M log M) for a sorted set of M members",
+        .history = "3.0.0 Takes `REPLACE`.\n"
+                   "5.0.0 Takes `ABSTTL`.\n"
+                   "5.0.0 Takes `IDLETIME` and `FREQ`.",
         .arguments = "key/key#0 ttl/integer serialized-value/string replace/pure-token=REPLACE@3.0.0? "
                      "absttl/pure-token=ABSTTL@5.0.0? seconds/integer=IDLETIME@5.0.0? frequency/integer=FREQ@5.0.0?",
     },
@@ -415,10 +404,9 @@ constexpr CommandSpec kGenericRecords[] = {
         .tips = "nondeterministic_output request_policy:special",
         .since = "2.8.0",
         .group = "generic",
-        .summary = "Incrementally iterate the keys space",
-        .complexity = "O(1) for every call. O(N) for a complete iteration, including enough command calls for the "
-                      "cursor to return back to 0. N is the number of elements inside the collection.",
-        .history = "6.0.0 Added the `TYPE` subcommand.",
+        .summary = "Returns the next page of the selected database's keys, slot by slot, and a cursor to go on with.",
+        .complexity = "O(C) for a COUNT of C, plus the empty slots that it passes",
+        .history = "6.0.0 Takes `TYPE`.",
         .arguments = "cursor/integer pattern/pattern=MATCH? count/integer=COUNT? type/string=TYPE@6.0.0?",
     },
     {
@@ -433,8 +421,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .tips = "request_policy:multi_shard response_policy:agg_sum",
         .since = "3.2.1",
         .group = "generic",
-        .summary = "Alters the last access time of a key(s). Returns the number of existing keys specified.",
-        .complexity = "O(N) where N is the number of keys that will be touched.",
+        .summary = "Marks the named keys as just used, and counts those that exist.",
+        .complexity = "O(N) for N named keys",
         .arguments = "key/key#0*",
     },
     {
@@ -447,9 +435,9 @@ constexpr CommandSpec kGenericRecords[] = {
         .tips = "nondeterministic_output",
         .since = "1.0.0",
         .group = "generic",
-        .summary = "Get the time to live for a key in seconds",
+        .summary = "Tells how many seconds a key has left: -1 without an expiry, -2 if it is missing.",
         .complexity = "O(1)",
-        .history = "2.8.0 Added the -2 reply.",
+        .history = "2.8.0 Replies -2 for a missing key.",
         .arguments = "key/key#0",
     },
     {
@@ -461,7 +449,7 @@ constexpr CommandSpec kGenericRecords[] = {
         .keys = kProbeKey,
         .since = "1.0.0",
         .group = "generic",
-        .summary = "Determine the type stored at key",
+        .summary = "Names the type of a key's value, or `none` for a missing key.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -478,10 +466,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .tips = "request_policy:multi_shard response_policy:agg_sum",
         .since = "4.0.0",
         .group = "generic",
-        .summary = "Delete a key asynchronously in another thread. Otherwise it is just as DEL, but non blocking.",
-        .complexity =
-            "O(1) for each key removed regardless of its size. Then the command does O(N) work in a different thread "
-            "in order to reclaim memory, where N is the number of allocations the deleted objects where composed of.",
+        .summary = "Deletes the named keys. In Guccho it is the same as DEL.",
+        .complexity = "O(N) for N named keys; large values are freed after the reply",
         .arguments = "key/key#0*",
     },
     {
@@ -495,9 +481,8 @@ constexpr CommandSpec kGenericRecords[] = {
         .tips = "request_policy:all_shards response_policy:agg_min",
         .since = "3.0.0",
         .group = "generic",
-        .summary = "Wait for the synchronous replication of all the write commands sent in the context of the current "
-                   "connection",
-        .complexity = "O(1)",
+        .summary = "Waits until enough replicas have applied this connection's writes, or until a timeout.",
+        .complexity = "O(R) for R replicas, plus the wait",
         .arguments = "numreplicas/integer timeout/integer",
     },
     {
@@ -511,9 +496,9 @@ constexpr CommandSpec kGenericRecords[] = {
         .tips = "request_policy:all_shards response_policy:agg_min",
         .since = "7.2.0",
         .group = "generic",
-        .summary = "Wait until the write commands sent by the current connection are in the append-only files of the "
-                   "primary and of replicas",
-        .complexity = "O(1)",
+        .summary = "Waits until this connection's writes are on disk in the AOF, here and on enough replicas, or "
+                   "until a timeout.",
+        .complexity = "O(R) for R replicas, plus the wait",
         .arguments = "numlocal/integer numreplicas/integer timeout/integer",
     },
 };

@@ -1,4 +1,4 @@
-// MIGRATE: the record of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// MIGRATE: the record of the command table.
 #include "node/commands/keys/handlers.h"
 #include "node/commands/records.h"
 
@@ -27,13 +27,13 @@ constexpr CommandSpec kMigrateRecords[] = {
         .tips = "nondeterministic_output",
         .since = "2.6.0",
         .group = "generic",
-        .summary = "Atomically transfer a key from a Redis instance to another one.",
-        .complexity =
-            "This command actually executes a DUMP+DEL in the source instance, and a RESTORE in the target instance. "
-            "See the pages of these commands for time complexity. Also an O(N) data transfer between the two instances "
-            "is performed.",
-        .history = "3.0.0 Added the `COPY` and `REPLACE` options.\n3.0.6 Added the `KEYS` option.\n4.0.7 Added the "
-                   "`AUTH` option.\n6.0.0 Added the `AUTH2` option.",
+        .summary = "Sends keys to another server, and deletes them here unless COPY is given. Refused in MULTI, in "
+                   "scripts and on the router port.",
+        .complexity = "O(N) for values of N bytes in all, plus the wait for the other server",
+        .history = "3.0.0 Takes `COPY` and `REPLACE`.\n"
+                   "3.0.6 Takes `KEYS`.\n"
+                   "4.0.7 Takes `AUTH`.\n"
+                   "6.0.0 Takes `AUTH2`.",
         .arguments = "host/string port/integer key_or_empty_string/oneof{key/key#0 empty_string/pure-token=\"\"} "
                      "destination-db/integer timeout/integer copy/pure-token=COPY@3.0.0? "
                      "replace/pure-token=REPLACE@3.0.0? authentication/oneof?{password/string=AUTH@4.0.7 "

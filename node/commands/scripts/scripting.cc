@@ -102,16 +102,18 @@ void script_show(Context& c) {
 }
 
 void script_help(Context& c) {
-  reply_help(
-      c,
-      {"DEBUG (YES|SYNC|NO)", "    Set the debug mode for subsequent scripts executed.", "EXISTS <sha1> [<sha1> ...]",
-       "    Return information about the existence of the scripts in the script cache.", "FLUSH [ASYNC|SYNC]",
-       "    Flush the Lua scripts cache. Very dangerous on replicas.",
-       "    When called without the optional mode argument, the behavior is determined by the",
-       "    lazyfree-lazy-user-flush configuration directive. Valid modes are:",
-       "    * ASYNC: Asynchronously flush the scripts cache.", "    * SYNC: Synchronously flush the scripts cache.",
-       "KILL", "    Kill the currently executing Lua script.", "LOAD <script>",
-       "    Load a script into the scripts cache without executing it."});
+  reply_help(c, {"DEBUG (YES|SYNC|NO)",
+                 "    Accepts NO without effect, and refuses YES and SYNC: Guccho has no Lua",
+                 "    debugger.",
+                 "EXISTS <sha1> [<sha1> ...]",
+                 "    Tells for each digest whether its script is cached.",
+                 "FLUSH [ASYNC|SYNC]",
+                 "    Empties the script cache. ASYNC and SYNC act alike.",
+                 "KILL",
+                 "    Stops a script that runs too long, unless it has written already.",
+                 "LOAD <script>",
+                 "    Compiles and caches the script without running it, and replies with its SHA-1",
+                 "    digest for EVALSHA."});
 }
 
 }  // namespace handlers

@@ -1,4 +1,4 @@
-// Scripts and functions: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// Scripts and functions: the records of the command table.
 #include "node/commands/records.h"
 #include "node/commands/scripts/handlers.h"
 
@@ -12,10 +12,10 @@ constexpr KeySpec declared(uint16_t flags, std::string_view notes) {
 }
 constexpr KeySpec kDeclaredRw[] = {
     declared(kKeyRW | kKeyAccess | kKeyUpdate,
-             "We cannot tell how the keys will be used so we assume the worst, RW and UPDATE")};
+             "Lua code may do anything to a declared key, so each one counts as read and written.")};
 constexpr KeySpec kDeclaredRwOfSha[] = {declared(kKeyRW | kKeyAccess | kKeyUpdate, "")};
 constexpr KeySpec kDeclaredRo[] = {
-    declared(kKeyRO | kKeyAccess, "We cannot tell how the keys will be used so we assume the worst, RO and ACCESS")};
+    declared(kKeyRO | kKeyAccess, "Lua code may read any declared key, so each one counts as read.")};
 constexpr KeySpec kDeclaredRoOfSha[] = {declared(kKeyRO | kKeyAccess, "")};
 
 constexpr CommandSpec kFunctionSubcommands[] = {
@@ -30,8 +30,8 @@ constexpr CommandSpec kFunctionSubcommands[] = {
         .tips = "request_policy:all_shards response_policy:all_succeeded",
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "Delete a function by name",
-        .complexity = "O(1)",
+        .summary = "Unloads one library with all its functions.",
+        .complexity = "O(N) for a library with N functions",
         .arguments = "library-name/string",
     },
     {
@@ -44,8 +44,8 @@ constexpr CommandSpec kFunctionSubcommands[] = {
         .scope = Scope::kAnyShard,
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "Dump all functions into a serialized binary payload",
-        .complexity = "O(N) where N is the number of functions",
+        .summary = "Encodes the code of all libraries as a payload for FUNCTION RESTORE.",
+        .complexity = "O(N) for N bytes of code",
     },
     {
         .name = "flush",
@@ -58,8 +58,8 @@ constexpr CommandSpec kFunctionSubcommands[] = {
         .tips = "request_policy:all_shards response_policy:all_succeeded",
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "Deleting all functions",
-        .complexity = "O(N) where N is the number of functions deleted",
+        .summary = "Unloads every library. ASYNC and SYNC act alike.",
+        .complexity = "O(N) for N loaded functions",
         .arguments = "async/oneof?{async/pure-token=ASYNC sync/pure-token=SYNC}",
     },
     {
@@ -71,7 +71,7 @@ constexpr CommandSpec kFunctionSubcommands[] = {
         .where = Where::kHome,
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of FUNCTION.",
         .complexity = "O(1)",
     },
     {
@@ -86,7 +86,7 @@ constexpr CommandSpec kFunctionSubcommands[] = {
         .tips = "request_policy:all_shards response_policy:one_succeeded",
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "Kill the function currently in execution.",
+        .summary = "Stops a function that runs too long, unless it has written already.",
         .complexity = "O(1)",
     },
     {
@@ -100,8 +100,8 @@ constexpr CommandSpec kFunctionSubcommands[] = {
         .tips = "nondeterministic_output_order",
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "List information about all the functions",
-        .complexity = "O(N) where N is the number of functions",
+        .summary = "Describes the loaded libraries and their functions, on request with their code.",
+        .complexity = "O(N) for N loaded functions, plus the code with WITHCODE",
         .arguments = "library-name-pattern/string=LIBRARYNAME? withcode/pure-token=WITHCODE?",
     },
     {
@@ -116,8 +116,8 @@ constexpr CommandSpec kFunctionSubcommands[] = {
         .tips = "request_policy:all_shards response_policy:all_succeeded",
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "Create a function with the given arguments (name, code, description)",
-        .complexity = "O(1) (considering compilation time is redundant)",
+        .summary = "Compiles a Lua library, and registers its functions for FCALL.",
+        .complexity = "O(N) for N bytes of code, plus the run of its top level",
         .arguments = "replace/pure-token=REPLACE? function-code/string",
     },
     {
@@ -132,8 +132,8 @@ constexpr CommandSpec kFunctionSubcommands[] = {
         .tips = "request_policy:all_shards response_policy:all_succeeded",
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "Restore all the functions on the given payload",
-        .complexity = "O(N) where N is the number of functions on the payload",
+        .summary = "Loads the libraries in a payload that FUNCTION DUMP produced.",
+        .complexity = "O(N) for N bytes of code, plus the run of each library's top level",
         .arguments = "serialized-value/string policy/oneof?{flush/pure-token=FLUSH append/pure-token=APPEND "
                      "replace/pure-token=REPLACE}",
     },
@@ -147,7 +147,7 @@ constexpr CommandSpec kFunctionSubcommands[] = {
         .tips = "nondeterministic_output request_policy:all_shards response_policy:special",
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "Return information about the function currently running (name, description, duration)",
+        .summary = "Reports a function that runs too long, if there is one, and counts the libraries and functions.",
         .complexity = "O(1)",
     },
 };
@@ -162,7 +162,7 @@ constexpr CommandSpec kScriptSubcommands[] = {
         .where = Where::kHome,
         .since = "3.2.0",
         .group = "scripting",
-        .summary = "Set the debug mode for executed scripts.",
+        .summary = "Accepts NO without effect, and refuses YES and SYNC: Guccho has no Lua debugger.",
         .complexity = "O(1)",
         .arguments = "mode/oneof{yes/pure-token=YES sync/pure-token=SYNC no/pure-token=NO}",
     },
@@ -178,9 +178,8 @@ constexpr CommandSpec kScriptSubcommands[] = {
         .tips = "request_policy:all_shards response_policy:agg_logical_and",
         .since = "2.6.0",
         .group = "scripting",
-        .summary = "Check existence of scripts in the script cache.",
-        .complexity =
-            "O(N) with N being the number of scripts to check (so checking a single script is an O(1) operation).",
+        .summary = "Tells for each SHA-1 digest whether its script is cached.",
+        .complexity = "O(N) for N digests",
         .arguments = "sha1/string*",
     },
     {
@@ -195,9 +194,9 @@ constexpr CommandSpec kScriptSubcommands[] = {
         .tips = "request_policy:all_nodes response_policy:all_succeeded",
         .since = "2.6.0",
         .group = "scripting",
-        .summary = "Remove all the scripts from the script cache.",
-        .complexity = "O(N) with N being the number of scripts in cache",
-        .history = "6.2.0 Added the `ASYNC` and `SYNC` flushing mode modifiers.",
+        .summary = "Empties the script cache. ASYNC and SYNC act alike.",
+        .complexity = "O(N) for N cached scripts",
+        .history = "6.2.0 Takes `ASYNC` and `SYNC`.",
         .arguments = "async/oneof@6.2.0?{async/pure-token=ASYNC sync/pure-token=SYNC}",
     },
     {
@@ -209,7 +208,7 @@ constexpr CommandSpec kScriptSubcommands[] = {
         .where = Where::kHome,
         .since = "5.0.0",
         .group = "scripting",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of SCRIPT.",
         .complexity = "O(1)",
     },
     {
@@ -224,7 +223,7 @@ constexpr CommandSpec kScriptSubcommands[] = {
         .tips = "request_policy:all_shards response_policy:one_succeeded",
         .since = "2.6.0",
         .group = "scripting",
-        .summary = "Kill the script currently in execution.",
+        .summary = "Stops a script that runs too long, unless it has written already.",
         .complexity = "O(1)",
     },
     {
@@ -239,8 +238,8 @@ constexpr CommandSpec kScriptSubcommands[] = {
         .tips = "request_policy:all_nodes response_policy:all_succeeded",
         .since = "2.6.0",
         .group = "scripting",
-        .summary = "Load the specified Lua script into the script cache.",
-        .complexity = "O(N) with N being the length in bytes of the script body.",
+        .summary = "Compiles and caches a Lua script without running it, and replies with its SHA-1 digest.",
+        .complexity = "O(N) for N bytes of code",
         .arguments = "script/string",
     },
     {
@@ -254,8 +253,8 @@ constexpr CommandSpec kScriptSubcommands[] = {
         .preparation = Preparation::kFetchScript,
         .since = "8.0.0",
         .group = "scripting",
-        .summary = "Return the text of a script in the script cache.",
-        .complexity = "O(N) where N is the length of the script",
+        .summary = "Returns the source of the cached script that has this SHA-1 digest.",
+        .complexity = "O(N) for N bytes of code",
         .arguments = "sha1/string",
     },
 };
@@ -272,8 +271,8 @@ constexpr CommandSpec kScriptingRecords[] = {
         .role = Role::kEvalBody,
         .since = "2.6.0",
         .group = "scripting",
-        .summary = "Execute a Lua script server side",
-        .complexity = "Depends on the script that is executed.",
+        .summary = "Runs Lua source atomically, with the given keys and arguments.",
+        .complexity = "The cost of the Lua code and of the commands that it calls",
         .arguments = "script/string numkeys/integer key/key#0?* arg/string?*",
     },
     {
@@ -287,8 +286,8 @@ constexpr CommandSpec kScriptingRecords[] = {
         .role = Role::kEvalBody,
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "Execute a read-only Lua script server side",
-        .complexity = "Depends on the script that is executed.",
+        .summary = "Runs Lua source as EVAL does, but refuses its writes.",
+        .complexity = "The cost of the Lua code and of the commands that it calls",
         .arguments = "script/string numkeys/integer key/key#0?* arg/string?*",
     },
     {
@@ -303,8 +302,8 @@ constexpr CommandSpec kScriptingRecords[] = {
         .role = Role::kEvalSha,
         .since = "2.6.0",
         .group = "scripting",
-        .summary = "Execute a Lua script server side",
-        .complexity = "Depends on the script that is executed.",
+        .summary = "Runs the cached script that has this SHA-1 digest.",
+        .complexity = "The cost of the Lua code and of the commands that it calls",
         .arguments = "sha1/string numkeys/integer key/key#0?* arg/string?*",
     },
     {
@@ -319,8 +318,8 @@ constexpr CommandSpec kScriptingRecords[] = {
         .role = Role::kEvalSha,
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "Execute a read-only Lua script server side",
-        .complexity = "Depends on the script that is executed.",
+        .summary = "Runs a cached script as EVALSHA does, but refuses its writes.",
+        .complexity = "The cost of the Lua code and of the commands that it calls",
         .arguments = "sha1/string numkeys/integer key/key#0?* arg/string?*",
     },
     {
@@ -334,8 +333,8 @@ constexpr CommandSpec kScriptingRecords[] = {
         .role = Role::kCallFunction,
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "Invoke a function",
-        .complexity = "Depends on the function that is executed.",
+        .summary = "Runs a function of a loaded library atomically, with the given keys and arguments.",
+        .complexity = "The cost of the Lua code and of the commands that it calls",
         .arguments = "function/string numkeys/integer key/key#0?* arg/string?*",
     },
     {
@@ -349,8 +348,8 @@ constexpr CommandSpec kScriptingRecords[] = {
         .role = Role::kCallFunction,
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "Invoke a read-only function",
-        .complexity = "Depends on the function that is executed.",
+        .summary = "Runs a function as FCALL does, but only one that has the flag `no-writes`.",
+        .complexity = "The cost of the Lua code and of the commands that it calls",
         .arguments = "function/string numkeys/integer key/key#0?* arg/string?*",
     },
     {
@@ -361,8 +360,8 @@ constexpr CommandSpec kScriptingRecords[] = {
         .scope = Scope::kNode,
         .since = "7.0.0",
         .group = "scripting",
-        .summary = "A container for function commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that manage libraries of Lua functions.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "script",
@@ -372,8 +371,8 @@ constexpr CommandSpec kScriptingRecords[] = {
         .scope = Scope::kNode,
         .since = "2.6.0",
         .group = "scripting",
-        .summary = "A container for Lua scripts management commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that manage cached and running Lua scripts.",
+        .complexity = "Each subcommand has its own cost",
     },
 };
 static_assert(well_formed(kScriptingRecords));

@@ -19,8 +19,8 @@ constexpr CommandSpec kCursorSubcommands[] = {
         .tips = "dont_cache",
         .since = "8.0.0",
         .group = "search",
-        .summary = "Delete a cursor",
-        .complexity = "O(N) for N rows",
+        .summary = "Closes an aggregation's cursor, and drops its unread rows.",
+        .complexity = "O(N) for N unread rows",
         .arguments = "index/string cursor/integer",
     },
     {
@@ -33,8 +33,8 @@ constexpr CommandSpec kCursorSubcommands[] = {
         .tips = "dont_cache",
         .since = "8.0.0",
         .group = "search",
-        .summary = "Read the next rows of a cursor",
-        .complexity = "O(N) for N rows",
+        .summary = "Returns the next page of rows from an aggregation's cursor.",
+        .complexity = "O(N) for N rows in the page",
         .arguments = "index/string cursor/integer count/integer=COUNT?",
     },
 };
@@ -51,7 +51,7 @@ constexpr CommandSpec kSearchRecords[] = {
         .tips = "dont_cache",
         .since = "8.0.0",
         .group = "search",
-        .summary = "List the names of all indexes",
+        .summary = "Names every search index.",
         .complexity = "O(N) for N indexes",
     },
     {
@@ -65,8 +65,9 @@ constexpr CommandSpec kSearchRecords[] = {
         .tips = "dont_cache",
         .since = "8.0.0",
         .group = "search",
-        .summary = "Group, transform and sort the matches of a query",
-        .complexity = "O(N) for N matches",
+        .summary = "Makes rows of the documents that a query finds in the whole cluster, then groups, computes, "
+                   "filters and sorts them.",
+        .complexity = "The query's cost, plus O(N) for each step over N rows, or O(N log N) for one that sorts",
         .arguments = "index/string query/string step/string?*",
     },
     {
@@ -79,8 +80,8 @@ constexpr CommandSpec kSearchRecords[] = {
         .search = SearchAction::kAddAlias,
         .since = "8.0.0",
         .group = "search",
-        .summary = "Give an index another name",
-        .complexity = "O(N) for N indexes",
+        .summary = "Gives a search index a further name, which must be unused.",
+        .complexity = "O(N) on every shard, for N bytes of index definitions",
         .arguments = "alias/string index/string",
     },
     {
@@ -93,8 +94,8 @@ constexpr CommandSpec kSearchRecords[] = {
         .search = SearchAction::kDeleteAlias,
         .since = "8.0.0",
         .group = "search",
-        .summary = "Delete an alias",
-        .complexity = "O(N) for N indexes",
+        .summary = "Takes an alias away, and leaves its index in place.",
+        .complexity = "O(N) on every shard, for N bytes of index definitions",
         .arguments = "alias/string",
     },
     {
@@ -107,8 +108,8 @@ constexpr CommandSpec kSearchRecords[] = {
         .search = SearchAction::kUpdateAlias,
         .since = "8.0.0",
         .group = "search",
-        .summary = "Add an alias, or point it to another index",
-        .complexity = "O(N) for N indexes",
+        .summary = "Points an alias at an index, whether or not the alias exists already.",
+        .complexity = "O(N) on every shard, for N bytes of index definitions",
         .arguments = "alias/string index/string",
     },
     {
@@ -121,8 +122,8 @@ constexpr CommandSpec kSearchRecords[] = {
         .search = SearchAction::kAlter,
         .since = "8.0.0",
         .group = "search",
-        .summary = "Add fields to an index",
-        .complexity = "O(N) for N keys",
+        .summary = "Adds fields to an index's schema, and builds the whole index again.",
+        .complexity = "O(N) for N keys in the cluster, plus the indexing of those that belong to the index",
         .arguments = "index/string schema/pure-token=SCHEMA field/string=ADD*",
     },
     {
@@ -135,8 +136,9 @@ constexpr CommandSpec kSearchRecords[] = {
         .search = SearchAction::kCreate,
         .since = "8.0.0",
         .group = "search",
-        .summary = "Create an index over hashes or JSON documents",
-        .complexity = "O(N) for N keys",
+        .summary = "Defines a search index over hashes or JSON documents, and replies once all shards have indexed "
+                   "their keys.",
+        .complexity = "O(N) for N keys in the cluster, plus the indexing of those that belong to the index",
         .arguments = "index/string option/string?* field/string=SCHEMA*",
     },
     {
@@ -148,8 +150,8 @@ constexpr CommandSpec kSearchRecords[] = {
         .scope = Scope::kAllShards,
         .since = "8.0.0",
         .group = "search",
-        .summary = "A container for commands on the cursors of FT.AGGREGATE",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that read and close the cursors of FT.AGGREGATE.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "ft.dropindex",
@@ -161,8 +163,8 @@ constexpr CommandSpec kSearchRecords[] = {
         .search = SearchAction::kDrop,
         .since = "8.0.0",
         .group = "search",
-        .summary = "Delete an index, and with DD its documents",
-        .complexity = "O(N) for N documents",
+        .summary = "Drops a search index. With DD, it first deletes the indexed documents.",
+        .complexity = "Every shard gets all definitions; DD adds O(N) for N documents",
         .arguments = "index/string dd/pure-token=DD?",
     },
     {
@@ -176,8 +178,8 @@ constexpr CommandSpec kSearchRecords[] = {
         .tips = "dont_cache",
         .since = "8.0.0",
         .group = "search",
-        .summary = "Get the definition and the size of an index",
-        .complexity = "O(N) for N fields",
+        .summary = "Reports an index's definition, size, progress and failures, summed over all shards.",
+        .complexity = "O(F) on each worker of each primary, for a schema of F fields",
         .arguments = "index/string",
     },
     {
@@ -191,8 +193,10 @@ constexpr CommandSpec kSearchRecords[] = {
         .tips = "dont_cache",
         .since = "8.0.0",
         .group = "search",
-        .summary = "Find the documents that match a query",
-        .complexity = "O(N) for N matches",
+        .summary = "Finds the documents that match a query in the whole cluster, and returns one page of them in "
+                   "order.",
+        .complexity = "Grows with the index entries that the query reads on each shard, and with the offset and size "
+                      "of the page",
         .arguments = "index/string query/string option/string?*",
     },
     {
@@ -206,8 +210,8 @@ constexpr CommandSpec kSearchRecords[] = {
         .tips = "dont_cache",
         .since = "8.0.0",
         .group = "search",
-        .summary = "List the distinct tags of a field",
-        .complexity = "O(N) for N tags",
+        .summary = "Lists the distinct values that a TAG field has in an index.",
+        .complexity = "O(N log N) for N distinct tags",
         .arguments = "index/string field/string",
     },
 };

@@ -1,4 +1,4 @@
-// ACL: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// ACL: the records of the command table.
 #include "node/commands/records.h"
 #include "node/commands/server/handlers.h"
 
@@ -14,8 +14,8 @@ constexpr CommandSpec kSubcommands[] = {
         .where = Where::kHome,
         .since = "6.0.0",
         .group = "server",
-        .summary = "List the ACL categories or the commands inside a category",
-        .complexity = "O(1) since the categories and commands are a fixed set.",
+        .summary = "Lists the command categories, or the commands that belong to one.",
+        .complexity = "O(1) without a category; with one, O(N) for the N commands that the node knows",
         .arguments = "categoryname/string?",
     },
     {
@@ -30,8 +30,8 @@ constexpr CommandSpec kSubcommands[] = {
         .traits = kNeedsFailedNodes,
         .since = "6.0.0",
         .group = "server",
-        .summary = "Remove the specified ACL users and the associated rules",
-        .complexity = "O(1) amortized time considering the typical user.",
+        .summary = "Removes users, and closes their connections. The user `default` cannot be removed.",
+        .complexity = "O(U+C) for U users and C open connections",
         .arguments = "username/string*",
     },
     {
@@ -42,8 +42,8 @@ constexpr CommandSpec kSubcommands[] = {
         .where = Where::kHome,
         .since = "7.0.0",
         .group = "server",
-        .summary = "Returns whether the user can execute the given command without executing the command.",
-        .complexity = "O(1).",
+        .summary = "Tells whether a user's rules allow a command, without running it.",
+        .complexity = "O(K*P) for K keys or channels in the command and P patterns of the user",
         .arguments = "username/string command/string arg/string?*",
     },
     {
@@ -54,7 +54,7 @@ constexpr CommandSpec kSubcommands[] = {
         .where = Where::kHome,
         .since = "6.0.0",
         .group = "server",
-        .summary = "Generate a pseudorandom secure password to use for ACL users",
+        .summary = "Makes a random password in hexadecimal digits, of 256 bits by default.",
         .complexity = "O(1)",
         .arguments = "bits/integer?",
     },
@@ -66,11 +66,10 @@ constexpr CommandSpec kSubcommands[] = {
         .where = Where::kHome,
         .since = "6.0.0",
         .group = "server",
-        .summary = "Get the rules for a specific ACL user",
-        .complexity = "O(N). Where N is the number of password, command and pattern rules that the user has.",
-        .history = "6.2.0 Added Pub/Sub channel patterns.\n"
-                   "7.0.0 Added selectors and changed the format of key and channel patterns from a list to their "
-                   "rule representation.",
+        .summary = "Describes one user's flags, password hashes and permissions.",
+        .complexity = "O(N) for a user with N rules",
+        .history = "6.2.0 The reply has the patterns for channels.\n"
+                   "7.0.0 The reply has selectors, and shows keys and channels as rules.",
         .arguments = "username/string",
     },
     {
@@ -81,7 +80,7 @@ constexpr CommandSpec kSubcommands[] = {
         .where = Where::kHome,
         .since = "6.0.0",
         .group = "server",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of ACL.",
         .complexity = "O(1)",
     },
     {
@@ -92,8 +91,8 @@ constexpr CommandSpec kSubcommands[] = {
         .where = Where::kHome,
         .since = "6.0.0",
         .group = "server",
-        .summary = "List the current ACL rules in ACL config file format",
-        .complexity = "O(N). Where N is the number of configured users.",
+        .summary = "Prints each user with its rules, as a line of an ACL file.",
+        .complexity = "O(N) for N rules of all users",
     },
     {
         .name = "load",
@@ -106,8 +105,8 @@ constexpr CommandSpec kSubcommands[] = {
         .traits = kNeedsFailedNodes,
         .since = "6.0.0",
         .group = "server",
-        .summary = "Reload the ACLs from the configured ACL file",
-        .complexity = "O(N). Where N is the number of configured users.",
+        .summary = "Replaces all users with those in the `aclfile`.",
+        .complexity = "O(N+C) for N rules in the file and C open connections",
     },
     {
         .name = "log",
@@ -120,9 +119,9 @@ constexpr CommandSpec kSubcommands[] = {
         .traits = kNeedsFailedNodes,
         .since = "6.0.0",
         .group = "server",
-        .summary = "List latest events denied because of ACLs in place",
-        .complexity = "O(N) with N being the number of entries shown.",
-        .history = "7.2.0 Added entry ID, timestamp created, and timestamp last updated.",
+        .summary = "Shows the latest denied commands and failed logins, or forgets them.",
+        .complexity = "O(N) for N entries",
+        .history = "7.2.0 Each entry has an ID, and the times of its first and last denial.",
         .arguments = "operation/oneof?{count/integer reset/pure-token=RESET}",
     },
     {
@@ -136,8 +135,8 @@ constexpr CommandSpec kSubcommands[] = {
         .traits = kWritesFile | kNeedsFailedNodes,
         .since = "6.0.0",
         .group = "server",
-        .summary = "Save the current ACL rules in the configured ACL file",
-        .complexity = "O(N). Where N is the number of configured users.",
+        .summary = "Writes all users to the `aclfile`.",
+        .complexity = "O(N) for N rules of all users",
     },
     {
         .name = "setuser",
@@ -151,9 +150,10 @@ constexpr CommandSpec kSubcommands[] = {
         .traits = kNeedsFailedNodes,
         .since = "6.0.0",
         .group = "server",
-        .summary = "Modify or create the rules for a specific ACL user",
-        .complexity = "O(N). Where N is the number of rules provided.",
-        .history = "6.2.0 Added Pub/Sub channel patterns.\n7.0.0 Added selectors and key based permissions.",
+        .summary = "Applies rules to a user, and creates the user if it is new.",
+        .complexity = "O(R+U+C) for R rules, U users and C open connections",
+        .history = "6.2.0 Takes patterns for channels.\n"
+                   "7.0.0 Takes selectors, and separate rights to read and to write keys.",
         .arguments = "username/string rule/string?*",
     },
     {
@@ -164,8 +164,8 @@ constexpr CommandSpec kSubcommands[] = {
         .where = Where::kHome,
         .since = "6.0.0",
         .group = "server",
-        .summary = "List the username of all the configured ACL rules",
-        .complexity = "O(N). Where N is the number of configured users.",
+        .summary = "Names every user.",
+        .complexity = "O(N) for N users",
     },
     {
         .name = "whoami",
@@ -175,7 +175,7 @@ constexpr CommandSpec kSubcommands[] = {
         .where = Where::kHome,
         .since = "6.0.0",
         .group = "server",
-        .summary = "Return the name of the user associated to the current connection",
+        .summary = "Names the user as which this connection is logged in.",
         .complexity = "O(1)",
     },
 };
@@ -189,8 +189,8 @@ constexpr CommandSpec kAclRecords[] = {
         .scope = Scope::kNode,
         .since = "6.0.0",
         .group = "server",
-        .summary = "A container for Access List Control commands ",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that manage users and their permissions.",
+        .complexity = "Each subcommand has its own cost",
     },
 };
 static_assert(well_formed(kAclRecords));

@@ -151,9 +151,9 @@ void commandlog_reset(Context& c) {
 }
 
 void commandlog_help(Context& c) {
-  reply_help(c,
-             {"GET <count> <type>", "    The newest entries (-1: all) of the log slow, large-request or large-reply.",
-              "LEN <type>", "    The number of entries.", "RESET <type>", "    Empty the log."});
+  reply_help(c, {"GET <count> <type>", "    Returns a log's newest <count> entries, or all for -1. The <type> is SLOW,",
+                 "    LARGE-REQUEST or LARGE-REPLY.", "LEN <type>", "    Counts that log's entries.", "RESET <type>",
+                 "    Empties that log."});
 }
 
 void slowlog_get(Context& c) {
@@ -171,10 +171,9 @@ void slowlog_reset(Context& c) {
 }
 
 void slowlog_help(Context& c) {
-  reply_help(
-      c, {"GET [<count>]", "    Return top <count> entries from the slowlog (default: 10, -1 mean all).",
-          "    Entries are made of:", "    id, timestamp, time in microseconds, arguments array, client IP and port,",
-          "    client name", "LEN", "    Return the length of the slowlog.", "RESET", "    Reset the slowlog."});
+  reply_help(c, {"GET [<count>]", "    Returns the newest slow commands: 10 by default, or all for -1. An entry has",
+                 "    an ID, the Unix time, the microseconds taken, the arguments, and the client's",
+                 "    address and name.", "LEN", "    Counts the logged commands.", "RESET", "    Empties the log."});
 }
 
 }  // namespace handlers

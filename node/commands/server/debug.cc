@@ -60,17 +60,13 @@ void object(Context& c) {
 }
 
 void help(Context& c) {
-  constexpr std::string_view kLines[] = {"DEBUG <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
-                                         "OBJECT <key>",
-                                         "    Show low level info about `key` and associated value.",
-                                         "RELOAD",
-                                         "    Save the snapshot file and load it again.",
-                                         "SLEEP <seconds>",
-                                         "    Stop the server for <seconds>. Decimals allowed.",
-                                         "HELP",
-                                         "    Prints this help."};
-  c.reply.array(std::size(kLines));
-  for (const std::string_view line : kLines) c.reply.simple(line);
+  reply_help(c, {"OBJECT <key>",
+                 "    Tells the key's address in memory, its encoding, its size in RDB and its idle",
+                 "    time.",
+                 "RELOAD",
+                 "    Writes the snapshot file, and replaces the data with what it reads back.",
+                 "SLEEP <seconds>",
+                 "    Stops all workers for that long: an hour at most. A fraction is allowed."});
 }
 
 }  // namespace

@@ -122,12 +122,15 @@ SlotSet slots_of_own_shard(const cluster::View& view) {
 void handlers::hotkeys_help(Context& c) {
   reply_help(
       c,
-      {"TOP [COUNT <count>]",
-       "    List the keys with the most calls, CPU time and bytes per second, and the largest keys.",
+      {"TOP [COUNT <count>]", "    Lists the keys with the most calls, CPU time, traffic and memory: 10 of each",
+       "    by default, and 64 at most. It needs no session.",
        "START METRICS <count> [CPU] [NET] [COUNT <k>] [DURATION <seconds>] [SAMPLE <ratio>] [SLOTS <count> <slot> ...]",
-       "    Start a session that counts each command, or one in <ratio>.", "STOP",
-       "    End the session, and keep its results.", "GET", "    Return the results of the last session.", "RESET",
-       "    Drop the results of a session that has ended."});
+       "    Begins a session that measures each key's CPU time, its traffic, or both.",
+       "    COUNT is the length of the lists, and DURATION ends the session by itself.",
+       "    SAMPLE measures one command in <ratio>, and SLOTS only the keys of those", "    slots.", "STOP",
+       "    Ends the session, and keeps its results.", "GET",
+       "    Reports the totals and the busiest keys of the running or last session.", "RESET",
+       "    Drops the results of a session that has stopped."});
 }
 
 void handlers::hotkeys_reset(Context& c) {

@@ -17,8 +17,8 @@ constexpr CommandSpec kHotKeysSubcommands[] = {
         .tips = "nondeterministic_output request_policy:special response_policy:special",
         .since = "8.6.0",
         .group = "server",
-        .summary = "Get the hottest keys of the last session",
-        .complexity = "O(N) for N listed keys",
+        .summary = "Reports the totals and the busiest keys of the running or last measuring session.",
+        .complexity = "O(S + K log K) for S slots and K tracked keys",
     },
     {
         .name = "help",
@@ -28,7 +28,7 @@ constexpr CommandSpec kHotKeysSubcommands[] = {
         .where = Where::kHome,
         .since = "8.6.1",
         .group = "server",
-        .summary = "Show the subcommands",
+        .summary = "Explains how to call each subcommand of HOTKEYS.",
         .complexity = "O(1)",
     },
     {
@@ -42,7 +42,7 @@ constexpr CommandSpec kHotKeysSubcommands[] = {
         .tips = "request_policy:special",
         .since = "8.6.0",
         .group = "server",
-        .summary = "Drop the results of a session that has ended",
+        .summary = "Drops the results of a measuring session that has stopped.",
         .complexity = "O(1)",
     },
     {
@@ -56,8 +56,8 @@ constexpr CommandSpec kHotKeysSubcommands[] = {
         .tips = "request_policy:special",
         .since = "8.6.0",
         .group = "server",
-        .summary = "Start a session that counts the cost of each key",
-        .complexity = "O(1)",
+        .summary = "Begins a session that measures the CPU time or traffic of each key.",
+        .complexity = "O(1); each measured command costs more until the session ends",
         .arguments = "metrics/block=METRICS{count/integer cpu/pure-token=CPU? net/pure-token=NET?} k/integer=COUNT? "
                      "seconds/integer=DURATION? ratio/integer=SAMPLE? slots/block=SLOTS?{count/integer slot/integer*}",
     },
@@ -72,7 +72,7 @@ constexpr CommandSpec kHotKeysSubcommands[] = {
         .tips = "request_policy:special",
         .since = "8.6.0",
         .group = "server",
-        .summary = "End the session and keep its results",
+        .summary = "Ends the measuring session, and keeps its results for HOTKEYS GET.",
         .complexity = "O(1)",
     },
     {
@@ -86,8 +86,8 @@ constexpr CommandSpec kHotKeysSubcommands[] = {
         .tips = "nondeterministic_output request_policy:special response_policy:special",
         .since = "8.6.0",
         .group = "server",
-        .summary = "Get the hottest and the largest keys, without a session",
-        .complexity = "O(N) for N listed keys",
+        .summary = "Lists the keys with the most calls, CPU time, traffic and memory. It needs no session.",
+        .complexity = "O(K log K) for K tracked keys, however many keys the node has",
         .arguments = "count/integer=COUNT?",
     },
 };
@@ -101,8 +101,8 @@ constexpr CommandSpec kHotKeysRecords[] = {
         .scope = Scope::kNode,
         .since = "8.6.0",
         .group = "server",
-        .summary = "A container for commands that find hot and big keys",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that find busy and big keys.",
+        .complexity = "Each subcommand has its own cost",
     },
 };
 static_assert(well_formed(kHotKeysRecords));

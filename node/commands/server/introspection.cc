@@ -342,16 +342,22 @@ void command_getkeysandflags(Context& c) {
 }
 
 void command_help(Context& c) {
-  reply_help(
-      c, {"(no subcommand)", "    Return details about all Redis commands.", "COUNT",
-          "    Return the total number of commands in this Redis server.", "LIST",
-          "    Return a list of all commands in this Redis server.", "INFO [<command-name> ...]",
-          "    Return details about multiple Redis commands.",
-          "    If no command names are given, documentation details for all", "    commands are returned.",
-          "DOCS [<command-name> ...]", "    Return documentation details about multiple Redis commands.",
-          "    If no command names are given, documentation details for all", "    commands are returned.",
-          "GETKEYS <full-command>", "    Return the keys from a full Redis command.", "GETKEYSANDFLAGS <full-command>",
-          "    Return the keys and the access flags from a full Redis command."});
+  reply_help(c, {"(no subcommand)",
+                 "    Acts as INFO without a name.",
+                 "COUNT",
+                 "    Counts the commands that the node knows, without their subcommands.",
+                 "LIST",
+                 "    Names all commands and subcommands. FILTERBY selects some of them by MODULE",
+                 "    <name>, ACLCAT <category> or PATTERN <pattern>.",
+                 "INFO [<command-name> ...]",
+                 "    Returns the arity, flags, categories and key positions of the named commands,",
+                 "    or of all.",
+                 "DOCS [<command-name> ...]",
+                 "    Returns the summary, history and arguments of the named commands, or of all.",
+                 "GETKEYS <full-command>",
+                 "    Finds the keys in that command, without running it.",
+                 "GETKEYSANDFLAGS <full-command>",
+                 "    Acts as GETKEYS, and tells how the command uses each key."});
 }
 
 }  // namespace handlers

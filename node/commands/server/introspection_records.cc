@@ -1,4 +1,4 @@
-// COMMAND: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// COMMAND: the records of the command table.
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 #include "node/commands/server/handlers.h"
@@ -16,7 +16,7 @@ constexpr CommandSpec kCommandSubcommands[] = {
         .where = Where::kHome,
         .since = "2.8.13",
         .group = "server",
-        .summary = "Get total number of Redis commands",
+        .summary = "Counts the commands that the node knows, without their subcommands.",
         .complexity = "O(1)",
     },
     {
@@ -29,8 +29,8 @@ constexpr CommandSpec kCommandSubcommands[] = {
         .tips = "nondeterministic_output_order",
         .since = "7.0.0",
         .group = "server",
-        .summary = "Get array of specific Redis command documentation",
-        .complexity = "O(N) where N is the number of commands to look up",
+        .summary = "Returns the summary, history and arguments of the named commands, or of all.",
+        .complexity = "O(N) for N commands in the reply",
         .arguments = "command-name/string?*",
     },
     {
@@ -42,8 +42,8 @@ constexpr CommandSpec kCommandSubcommands[] = {
         .where = Where::kHome,
         .since = "2.8.13",
         .group = "server",
-        .summary = "Extract keys given a full Redis command",
-        .complexity = "O(N) where N is the number of arguments to the command",
+        .summary = "Finds the keys in a complete command, without running it.",
+        .complexity = "O(N) for a command of N arguments",
     },
     {
         .name = "getkeysandflags",
@@ -54,8 +54,8 @@ constexpr CommandSpec kCommandSubcommands[] = {
         .where = Where::kHome,
         .since = "7.0.0",
         .group = "server",
-        .summary = "Extract keys and access flags given a full Redis command",
-        .complexity = "O(N) where N is the number of arguments to the command",
+        .summary = "Finds the keys in a complete command, and tells how the command uses each.",
+        .complexity = "O(N) for a command of N arguments",
     },
     {
         .name = "help",
@@ -66,7 +66,7 @@ constexpr CommandSpec kCommandSubcommands[] = {
         .where = Where::kHome,
         .since = "5.0.0",
         .group = "server",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of COMMAND.",
         .complexity = "O(1)",
     },
     {
@@ -79,9 +79,9 @@ constexpr CommandSpec kCommandSubcommands[] = {
         .tips = "nondeterministic_output_order",
         .since = "2.8.13",
         .group = "server",
-        .summary = "Get array of specific Redis command details, or all when no argument is given.",
-        .complexity = "O(N) where N is the number of commands to look up",
-        .history = "7.0.0 Allowed to be called with no argument to get info on all commands.",
+        .summary = "Returns the arity, flags, categories and key positions of the named commands, or of all.",
+        .complexity = "O(N) for N commands in the reply",
+        .history = "7.0.0 Without a name, it describes every command.",
         .arguments = "command-name/string?*",
     },
     {
@@ -94,8 +94,8 @@ constexpr CommandSpec kCommandSubcommands[] = {
         .tips = "nondeterministic_output_order",
         .since = "7.0.0",
         .group = "server",
-        .summary = "Get an array of Redis command names",
-        .complexity = "O(N) where N is the total number of Redis commands",
+        .summary = "Names all commands and subcommands, or those of a module, a category or a pattern.",
+        .complexity = "O(N) for the N commands that the node knows",
         .arguments =
             "filterby/oneof=FILTERBY?{module-name/string=MODULE category/string=ACLCAT pattern/pattern=PATTERN}",
     },
@@ -114,8 +114,8 @@ constexpr CommandSpec kIntrospectionRecords[] = {
         .tips = "nondeterministic_output_order",
         .since = "2.8.13",
         .group = "server",
-        .summary = "Get array of Redis command details",
-        .complexity = "O(N) where N is the total number of Redis commands",
+        .summary = "Returns the arity, flags, categories and key positions of every command.",
+        .complexity = "O(N) for the N commands that the node knows",
     },
 };
 static_assert(well_formed(kIntrospectionRecords));

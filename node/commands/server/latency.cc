@@ -209,15 +209,20 @@ void latency_histogram(Context& c) {
 }
 
 void latency_help(Context& c) {
-  reply_help(c, {"DOCTOR", "    Return a human readable latency analysis report.", "GRAPH <event>",
-                 "    Return an ASCII latency graph for the <event> class.", "HISTORY <event>",
-                 "    Return time-latency samples for the <event> class.", "LATEST",
-                 "    Return the latest latency samples for all events.", "RESET [<event> ...]",
-                 "    Reset latency data of one or more <event> classes.",
-                 "    (default: reset all data for all event classes)", "HISTOGRAM [COMMAND ...]",
-                 "    Return a cumulative distribution of latencies in the format of a histogram for the specified "
-                 "command names.",
-                 "    If no commands are specified then all histograms are replied."});
+  reply_help(c, {"DOCTOR",
+                 "    Describes the recorded latency spikes and their likely causes in words.",
+                 "GRAPH <event>",
+                 "    Draws the event's samples as a text chart.",
+                 "HISTORY <event>",
+                 "    Lists the Unix time and the milliseconds of each kept sample of the event.",
+                 "LATEST",
+                 "    Lists each event with the time and duration of its newest sample, and its",
+                 "    longest duration.",
+                 "RESET [<event> ...]",
+                 "    Forgets the samples of the named events, or of all.",
+                 "HISTOGRAM [COMMAND ...]",
+                 "    Shows for the named commands, or for all, how many calls ended within each",
+                 "    bound of microseconds."});
 }
 
 }  // namespace handlers

@@ -125,12 +125,17 @@ void memory_purge(Context& c) {
 }
 
 void memory_help(Context& c) {
-  reply_help(c, {"DOCTOR", "    Return memory problems reports.", "MALLOC-STATS",
-                 "    Return internal statistics report from the memory allocator.", "PURGE",
-                 "    Attempt to purge dirty pages for reclamation by the allocator.", "STATS",
-                 "    Return information about the memory usage of the server.", "USAGE <key> [SAMPLES <count>]",
-                 "    Return memory in bytes used by <key> and its value. Nested values are",
-                 "    sampled up to <count> times (default: 5, 0 means sample all)."});
+  reply_help(c, {"DOCTOR",
+                 "    Describes in words what is unusual about this node's use of memory.",
+                 "MALLOC-STATS",
+                 "    Prints the bytes that each worker's allocators and malloc use and hold.",
+                 "PURGE",
+                 "    Gives the allocators' free pages back to the system.",
+                 "STATS",
+                 "    Breaks this node's memory down into data, buffers, backlog and fragmentation.",
+                 "USAGE <key> [SAMPLES <count>]",
+                 "    Tells how many bytes the key and its value take. The size is exact, so SAMPLES",
+                 "    has no effect."});
 }
 
 }  // namespace handlers

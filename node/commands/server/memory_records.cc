@@ -1,4 +1,4 @@
-// MEMORY and LATENCY: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// MEMORY and LATENCY: the records of the command table.
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 #include "node/commands/server/handlers.h"
@@ -16,8 +16,8 @@ constexpr CommandSpec kLatencySubcommands[] = {
         .tips = "nondeterministic_output request_policy:all_nodes response_policy:special",
         .since = "2.8.13",
         .group = "server",
-        .summary = "Return a human readable latency analysis report.",
-        .complexity = "O(1)",
+        .summary = "Describes the recorded latency spikes and their likely causes in words.",
+        .complexity = "O(N) for N kept samples",
     },
     {
         .name = "graph",
@@ -28,8 +28,8 @@ constexpr CommandSpec kLatencySubcommands[] = {
         .tips = "nondeterministic_output request_policy:all_nodes response_policy:special",
         .since = "2.8.13",
         .group = "server",
-        .summary = "Return a latency graph for the event.",
-        .complexity = "O(1)",
+        .summary = "Draws the samples of one latency event as a text chart.",
+        .complexity = "O(N) for N kept samples",
         .arguments = "event/string",
     },
     {
@@ -40,7 +40,7 @@ constexpr CommandSpec kLatencySubcommands[] = {
         .where = Where::kHome,
         .since = "2.8.13",
         .group = "server",
-        .summary = "Show helpful text about the different subcommands.",
+        .summary = "Explains how to call each subcommand of LATENCY.",
         .complexity = "O(1)",
     },
     {
@@ -52,8 +52,8 @@ constexpr CommandSpec kLatencySubcommands[] = {
         .tips = "nondeterministic_output request_policy:all_nodes response_policy:special",
         .since = "7.0.0",
         .group = "server",
-        .summary = "Return the cumulative distribution of latencies of a subset of commands or all.",
-        .complexity = "O(N) where N is the number of commands with latency information being retrieved.",
+        .summary = "Shows how the run times of the named commands, or of all, are distributed.",
+        .complexity = "O(N) for N commands in the reply",
         .arguments = "command/string?*",
     },
     {
@@ -65,8 +65,8 @@ constexpr CommandSpec kLatencySubcommands[] = {
         .tips = "nondeterministic_output request_policy:all_nodes response_policy:special",
         .since = "2.8.13",
         .group = "server",
-        .summary = "Return timestamp-latency samples for the event.",
-        .complexity = "O(1)",
+        .summary = "Lists the time and duration of each kept sample of one latency event.",
+        .complexity = "O(N) for N kept samples",
         .arguments = "event/string",
     },
     {
@@ -78,8 +78,8 @@ constexpr CommandSpec kLatencySubcommands[] = {
         .tips = "nondeterministic_output request_policy:all_nodes response_policy:special",
         .since = "2.8.13",
         .group = "server",
-        .summary = "Return the latest latency samples for all events.",
-        .complexity = "O(1)",
+        .summary = "Lists each latency event with its newest sample and its longest duration.",
+        .complexity = "O(N) for N kept samples",
     },
     {
         .name = "reset",
@@ -90,8 +90,8 @@ constexpr CommandSpec kLatencySubcommands[] = {
         .tips = "request_policy:all_nodes response_policy:all_succeeded",
         .since = "2.8.13",
         .group = "server",
-        .summary = "Reset latency data for one or more events.",
-        .complexity = "O(1)",
+        .summary = "Forgets the samples of the named latency events, or of all.",
+        .complexity = "O(N) for N kept samples",
         .arguments = "event/string?*",
     },
 };
@@ -105,8 +105,8 @@ constexpr CommandSpec kMemorySubcommands[] = {
         .tips = "nondeterministic_output request_policy:all_shards response_policy:special",
         .since = "4.0.0",
         .group = "server",
-        .summary = "Outputs memory problems report",
-        .complexity = "O(1)",
+        .summary = "Describes in words what is unusual about this node's use of memory.",
+        .complexity = "Independent of the number of keys; grows with the workers",
     },
     {
         .name = "help",
@@ -116,7 +116,7 @@ constexpr CommandSpec kMemorySubcommands[] = {
         .where = Where::kHome,
         .since = "4.0.0",
         .group = "server",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of MEMORY.",
         .complexity = "O(1)",
     },
     {
@@ -127,8 +127,8 @@ constexpr CommandSpec kMemorySubcommands[] = {
         .tips = "nondeterministic_output request_policy:all_shards response_policy:special",
         .since = "4.0.0",
         .group = "server",
-        .summary = "Show allocator internal stats",
-        .complexity = "Depends on how much memory is allocated, could be slow",
+        .summary = "Prints the bytes that each worker's allocators and malloc use and hold.",
+        .complexity = "O(W+F) for W workers and F free blocks of malloc",
     },
     {
         .name = "purge",
@@ -138,8 +138,8 @@ constexpr CommandSpec kMemorySubcommands[] = {
         .tips = "request_policy:all_shards response_policy:all_succeeded",
         .since = "4.0.0",
         .group = "server",
-        .summary = "Ask the allocator to release memory",
-        .complexity = "Depends on how much memory is allocated, could be slow",
+        .summary = "Gives free pages of the workers' allocators and of malloc back to the system.",
+        .complexity = "O(N) for N free pages",
     },
     {
         .name = "stats",
@@ -149,8 +149,8 @@ constexpr CommandSpec kMemorySubcommands[] = {
         .tips = "nondeterministic_output request_policy:all_shards response_policy:special",
         .since = "4.0.0",
         .group = "server",
-        .summary = "Show memory usage details",
-        .complexity = "O(1)",
+        .summary = "Breaks this node's memory down into data, buffers, backlog and fragmentation.",
+        .complexity = "Independent of the number of keys; grows with the workers",
     },
     {
         .name = "usage",
@@ -160,8 +160,8 @@ constexpr CommandSpec kMemorySubcommands[] = {
         .keys = kProbeSecond,
         .since = "4.0.0",
         .group = "server",
-        .summary = "Estimate the memory usage of a key",
-        .complexity = "O(N) where N is the number of samples.",
+        .summary = "Tells how many bytes a key and its value take. The size is exact, so SAMPLES has no effect.",
+        .complexity = "O(1), because each value keeps count of its bytes",
         .arguments = "key/key#0 count/integer=SAMPLES?",
     },
 };
@@ -175,8 +175,8 @@ constexpr CommandSpec kMemoryRecords[] = {
         .scope = Scope::kNode,
         .since = "2.8.13",
         .group = "server",
-        .summary = "A container for latency diagnostics commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that show latency spikes and the run times of commands.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "memory",
@@ -186,8 +186,8 @@ constexpr CommandSpec kMemoryRecords[] = {
         .scope = Scope::kNode,
         .since = "4.0.0",
         .group = "server",
-        .summary = "A container for memory diagnostics commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that show how memory is used.",
+        .complexity = "Each subcommand has its own cost",
     },
 };
 static_assert(well_formed(kMemoryRecords));

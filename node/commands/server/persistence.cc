@@ -47,12 +47,14 @@ void lastsave(Context& c) {
 }
 
 void module_help(Context& c) {
-  reply_help(c, {"LIST", "    Return a list of loaded modules.", "LOAD <path> [<arg> ...]",
-                 "    Load a module library from <path>, passing to it any optional arguments.",
+  reply_help(c, {"LIST",
+                 "    Lists the built-in JSON and search features as modules.",
+                 "LOAD <path> [<arg> ...]",
+                 "    Always refused: Guccho cannot load modules.",
                  "LOADEX <path> [[CONFIG NAME VALUE] [CONFIG NAME VALUE]] [ARGS ...]",
-                 "    Load a module library from <path>, while passing it module configurations and optional "
-                 "arguments.",
-                 "UNLOAD <name>", "    Unload a module."});
+                 "    Always refused: Guccho cannot load modules.",
+                 "UNLOAD <name>",
+                 "    Always refused: Guccho has no module that could be unloaded."});
 }
 
 void module_list(Context& c) {

@@ -1,4 +1,4 @@
-// Files and modules: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// Files and modules: the records of the command table.
 #include "node/commands/records.h"
 #include "node/commands/server/handlers.h"
 
@@ -14,7 +14,7 @@ constexpr CommandSpec kModuleSubcommands[] = {
         .where = Where::kHome,
         .since = "5.0.0",
         .group = "server",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of MODULE.",
         .complexity = "O(1)",
     },
     {
@@ -26,8 +26,8 @@ constexpr CommandSpec kModuleSubcommands[] = {
         .tips = "nondeterministic_output_order",
         .since = "4.0.0",
         .group = "server",
-        .summary = "List all modules loaded by the server",
-        .complexity = "O(N) where N is the number of loaded modules.",
+        .summary = "Lists the built-in JSON and search features as modules, for clients that look for them.",
+        .complexity = "O(1)",
     },
     {
         .name = "load",
@@ -37,7 +37,7 @@ constexpr CommandSpec kModuleSubcommands[] = {
         .where = Where::kHome,
         .since = "4.0.0",
         .group = "server",
-        .summary = "Load a module",
+        .summary = "Always refused: Guccho cannot load modules.",
         .complexity = "O(1)",
         .arguments = "path/string arg/string?*",
     },
@@ -49,7 +49,7 @@ constexpr CommandSpec kModuleSubcommands[] = {
         .where = Where::kHome,
         .since = "7.0.0",
         .group = "server",
-        .summary = "Load a module with extended parameters",
+        .summary = "Always refused: Guccho cannot load modules.",
         .complexity = "O(1)",
         .arguments = "path/string configs/block=CONFIG?*+{name/string value/string} args/block=ARGS?*{arg/string}",
     },
@@ -61,7 +61,7 @@ constexpr CommandSpec kModuleSubcommands[] = {
         .where = Where::kHome,
         .since = "4.0.0",
         .group = "server",
-        .summary = "Unload a module",
+        .summary = "Always refused: Guccho has no module that could be unloaded.",
         .complexity = "O(1)",
         .arguments = "name/string",
     },
@@ -78,8 +78,8 @@ constexpr CommandSpec kPersistenceRecords[] = {
         .rule = ScopeRule::kOrder,
         .since = "1.0.0",
         .group = "server",
-        .summary = "Asynchronously rewrite the append-only file",
-        .complexity = "O(1)",
+        .summary = "Starts to replace the AOF with a snapshot of the current data, while the node serves on.",
+        .complexity = "O(1) to start; the snapshot then takes O(N) for N bytes of data",
     },
     {
         .name = "bgsave",
@@ -91,9 +91,9 @@ constexpr CommandSpec kPersistenceRecords[] = {
         .rule = ScopeRule::kOrder,
         .since = "1.0.0",
         .group = "server",
-        .summary = "Asynchronously save the dataset to disk",
-        .complexity = "O(1)",
-        .history = "3.2.2 Added the `SCHEDULE` option.",
+        .summary = "Starts to write a snapshot file while the node serves on, or cancels that.",
+        .complexity = "O(1) to start; the snapshot then takes O(N) for N bytes of data",
+        .history = "3.2.2 Takes `SCHEDULE`.",
         .arguments = "operation/oneof?{schedule/pure-token=SCHEDULE@3.2.2 cancel/pure-token=CANCEL@8.1.0}",
     },
     {
@@ -109,7 +109,7 @@ constexpr CommandSpec kPersistenceRecords[] = {
         .tips = "nondeterministic_output",
         .since = "1.0.0",
         .group = "server",
-        .summary = "Get the UNIX time stamp of the last successful save to disk",
+        .summary = "Tells when the last snapshot file was completed, as a Unix time in seconds.",
         .complexity = "O(1)",
     },
     {
@@ -120,8 +120,8 @@ constexpr CommandSpec kPersistenceRecords[] = {
         .scope = Scope::kNode,
         .since = "4.0.0",
         .group = "server",
-        .summary = "A container for module commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands about modules. Guccho loads none.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "save",
@@ -134,8 +134,8 @@ constexpr CommandSpec kPersistenceRecords[] = {
         .traits = kWritesFile,
         .since = "1.0.0",
         .group = "server",
-        .summary = "Synchronously save the dataset to disk",
-        .complexity = "O(N) where N is the total number of keys in all databases",
+        .summary = "Writes a snapshot file, and replies once it is complete. Other connections are served meanwhile.",
+        .complexity = "O(N) for N bytes of data",
     },
 };
 static_assert(well_formed(kPersistenceRecords));

@@ -98,10 +98,16 @@ void config_resetstat(Context& c) {
 }
 
 void config_help(Context& c) {
-  reply_help(c,
-             {"GET <pattern>", "    Return parameters matching the glob-like <pattern> and their values.",
-              "SET <directive> <value>", "    Set the configuration <directive> to <value>.", "RESETSTAT",
-              "    Reset statistics reported by the INFO command.", "REWRITE", "    Rewrite the configuration file."});
+  reply_help(c, {"GET <pattern>",
+                 "    Returns each directive whose name matches, with its value. It takes several",
+                 "    glob patterns too.",
+                 "SET <directive> <value>",
+                 "    Changes a directive while the node runs. Of several pairs, all take effect or",
+                 "    none.",
+                 "RESETSTAT",
+                 "    Sets the counters of INFO and the statistics of commands back to zero.",
+                 "REWRITE",
+                 "    Writes the current settings into the file that the node started with."});
 }
 
 void role(Context& c) {

@@ -1,5 +1,4 @@
-// The server: CONFIG, INFO, replication, process: the records of the command table. Facts as COMMAND and COMMAND DOCS
-// of Redis print them.
+// The server: CONFIG, INFO, replication, process: the records of the command table.
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 #include "node/commands/server/handlers.h"
@@ -16,9 +15,9 @@ constexpr CommandSpec kConfigSubcommands[] = {
         .where = Where::kHome,
         .since = "2.0.0",
         .group = "server",
-        .summary = "Get the values of configuration parameters",
-        .complexity = "O(N) when N is the number of configuration parameters provided",
-        .history = "7.0.0 Added the ability to pass multiple pattern parameters in one call",
+        .summary = "Returns each directive whose name matches one of the glob patterns, with its value.",
+        .complexity = "O(P*D) for P patterns and D known directives",
+        .history = "7.0.0 Takes several patterns.",
         .arguments = "parameter/block*{parameter/string}",
     },
     {
@@ -29,7 +28,7 @@ constexpr CommandSpec kConfigSubcommands[] = {
         .where = Where::kHome,
         .since = "5.0.0",
         .group = "server",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of CONFIG.",
         .complexity = "O(1)",
     },
     {
@@ -42,7 +41,7 @@ constexpr CommandSpec kConfigSubcommands[] = {
         .rule = ScopeRule::kOrder,
         .since = "2.0.0",
         .group = "server",
-        .summary = "Reset the stats returned by INFO",
+        .summary = "Sets the counters of INFO and the statistics of commands back to zero.",
         .complexity = "O(1)",
     },
     {
@@ -55,8 +54,8 @@ constexpr CommandSpec kConfigSubcommands[] = {
         .rule = ScopeRule::kOrder,
         .since = "2.8.0",
         .group = "server",
-        .summary = "Rewrite the configuration file with the in memory configuration",
-        .complexity = "O(1)",
+        .summary = "Writes the current settings into the configuration file that the node started with.",
+        .complexity = "O(N) for N directives and lines of the file",
     },
     {
         .name = "set",
@@ -70,9 +69,9 @@ constexpr CommandSpec kConfigSubcommands[] = {
         .tips = "request_policy:all_nodes response_policy:all_succeeded",
         .since = "2.0.0",
         .group = "server",
-        .summary = "Set configuration parameters to the given values",
-        .complexity = "O(N) when N is the number of configuration parameters provided",
-        .history = "7.0.0 Added the ability to set multiple parameters in one call.",
+        .summary = "Changes directives while the node runs: all of the given ones, or none.",
+        .complexity = "O(N) for N directives, plus the work of applying them",
+        .history = "7.0.0 Takes several directives.",
         .arguments = "parameter_value/block*{parameter/string value/string}",
     },
 };
@@ -89,8 +88,8 @@ constexpr CommandSpec kCommandlogSubcommands[] = {
         .tips = "request_policy:all_nodes nondeterministic_output",
         .since = "8.1.0",
         .group = "server",
-        .summary = "Get the newest entries of a log",
-        .complexity = "O(N) for N entries",
+        .summary = "Returns the newest entries from the log of slow commands, large requests or large replies.",
+        .complexity = "O(N + C log C) for N entries in the reply and C open connections",
         .arguments = "count/integer type/oneof{slow/pure-token=SLOW large-request/pure-token=LARGE-REQUEST "
                      "large-reply/pure-token=LARGE-REPLY}",
     },
@@ -102,7 +101,7 @@ constexpr CommandSpec kCommandlogSubcommands[] = {
         .where = Where::kHome,
         .since = "8.1.0",
         .group = "server",
-        .summary = "List the subcommands",
+        .summary = "Explains how to call each subcommand of COMMANDLOG.",
         .complexity = "O(1)",
     },
     {
@@ -116,7 +115,7 @@ constexpr CommandSpec kCommandlogSubcommands[] = {
         .tips = "request_policy:all_nodes response_policy:agg_sum nondeterministic_output",
         .since = "8.1.0",
         .group = "server",
-        .summary = "Count the entries of a log",
+        .summary = "Counts the entries in one of the three command logs.",
         .complexity = "O(1)",
         .arguments = "type/oneof{slow/pure-token=SLOW large-request/pure-token=LARGE-REQUEST "
                      "large-reply/pure-token=LARGE-REPLY}",
@@ -133,7 +132,7 @@ constexpr CommandSpec kCommandlogSubcommands[] = {
         .tips = "request_policy:all_nodes response_policy:all_succeeded",
         .since = "8.1.0",
         .group = "server",
-        .summary = "Empty a log",
+        .summary = "Empties one of the three command logs.",
         .complexity = "O(N) for N entries",
         .arguments = "type/oneof{slow/pure-token=SLOW large-request/pure-token=LARGE-REQUEST "
                      "large-reply/pure-token=LARGE-REPLY}",
@@ -152,9 +151,9 @@ constexpr CommandSpec kSlowlogSubcommands[] = {
         .tips = "request_policy:all_nodes nondeterministic_output",
         .since = "2.2.12",
         .group = "server",
-        .summary = "Get the slow log's entries",
-        .complexity = "O(N) where N is the number of entries returned",
-        .history = "4.0.0 Added client IP address, port and name to the reply.",
+        .summary = "Returns the newest entries from the log of slow commands, 10 by default.",
+        .complexity = "O(N + C log C) for N entries in the reply and C open connections",
+        .history = "4.0.0 Each entry has the client's address and name.",
         .arguments = "count/integer?",
     },
     {
@@ -165,7 +164,7 @@ constexpr CommandSpec kSlowlogSubcommands[] = {
         .where = Where::kHome,
         .since = "6.2.0",
         .group = "server",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of SLOWLOG.",
         .complexity = "O(1)",
     },
     {
@@ -179,7 +178,7 @@ constexpr CommandSpec kSlowlogSubcommands[] = {
         .tips = "request_policy:all_nodes response_policy:agg_sum nondeterministic_output",
         .since = "2.2.12",
         .group = "server",
-        .summary = "Get the slow log's length",
+        .summary = "Counts the entries in the log of slow commands.",
         .complexity = "O(1)",
     },
     {
@@ -194,8 +193,8 @@ constexpr CommandSpec kSlowlogSubcommands[] = {
         .tips = "request_policy:all_nodes response_policy:all_succeeded",
         .since = "2.2.12",
         .group = "server",
-        .summary = "Clear all entries from the slow log",
-        .complexity = "O(N) where N is the number of entries in the slowlog",
+        .summary = "Empties the log of slow commands.",
+        .complexity = "O(N) for N entries",
     },
 };
 
@@ -208,8 +207,8 @@ constexpr CommandSpec kServerRecords[] = {
         .scope = Scope::kNode,
         .since = "8.1.0",
         .group = "server",
-        .summary = "The logs of slow commands, large requests and large replies",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands for the logs of slow commands, large requests and large replies.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "config",
@@ -219,8 +218,8 @@ constexpr CommandSpec kServerRecords[] = {
         .scope = Scope::kNode,
         .since = "2.0.0",
         .group = "server",
-        .summary = "A container for server configuration commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that read and change directives.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "debug",
@@ -232,8 +231,8 @@ constexpr CommandSpec kServerRecords[] = {
         .since = "1.0.0",
         .group = "server",
         .doc_flags = kDocSyscmd,
-        .summary = "A container for debugging commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Offers OBJECT, RELOAD and SLEEP for tests, where `enable-debug-command` allows it.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "failover",
@@ -244,7 +243,7 @@ constexpr CommandSpec kServerRecords[] = {
         .scope = Scope::kNode,
         .since = "6.2.0",
         .group = "server",
-        .summary = "Start a coordinated failover between this server and one of its replicas.",
+        .summary = "Always refused: a replica takes over through CLUSTER FAILOVER.",
         .complexity = "O(1)",
         .arguments = "target/block=TO?{host/string port/integer force/pure-token=FORCE?} abort/pure-token=ABORT? "
                      "milliseconds/integer=TIMEOUT?",
@@ -262,9 +261,9 @@ constexpr CommandSpec kServerRecords[] = {
         .tips = "nondeterministic_output request_policy:all_shards response_policy:special",
         .since = "1.0.0",
         .group = "server",
-        .summary = "Get information and statistics about the server",
-        .complexity = "O(1)",
-        .history = "7.0.0 Added support for taking multiple section arguments.",
+        .summary = "Reports the node's state and counters as text, in all or in the named sections.",
+        .complexity = "Independent of the number of keys; grows with the workers and the sections",
+        .history = "7.0.0 Takes several sections.",
         .arguments = "section/string?*",
     },
     {
@@ -276,7 +275,7 @@ constexpr CommandSpec kServerRecords[] = {
         .scope = Scope::kNode,
         .since = "5.0.0",
         .group = "server",
-        .summary = "Display some computer art and the Redis version",
+        .summary = "Prints the Redis version that Guccho reports to clients, and no picture.",
         .arguments = "version/integer=VERSION?",
     },
     {
@@ -288,7 +287,7 @@ constexpr CommandSpec kServerRecords[] = {
         .scope = Scope::kNode,
         .since = "1.0.0",
         .group = "server",
-        .summary = "Listen for all requests received by the server in real time",
+        .summary = "Turns this connection into a live feed of the commands that the node runs.",
     },
     {
         .name = "psync",
@@ -300,7 +299,8 @@ constexpr CommandSpec kServerRecords[] = {
         .rule = ScopeRule::kWholeCopy,
         .since = "2.8.0",
         .group = "server",
-        .summary = "Internal command used for replication",
+        .summary = "Internal: a replica asks for the replication stream from an offset, and gets a full sync if the "
+                   "backlog lacks it.",
         .arguments = "replicationid/string offset/integer",
     },
     {
@@ -314,7 +314,7 @@ constexpr CommandSpec kServerRecords[] = {
         .since = "3.0.0",
         .group = "server",
         .doc_flags = kDocSyscmd,
-        .summary = "An internal command for configuring the replication stream",
+        .summary = "Internal: a replica tells its primary its address, its capabilities or its offset.",
         .complexity = "O(1)",
     },
     {
@@ -326,7 +326,7 @@ constexpr CommandSpec kServerRecords[] = {
         .scope = Scope::kNode,
         .since = "5.0.0",
         .group = "server",
-        .summary = "Make the server a replica of another instance, or promote it as master.",
+        .summary = "Refused: use CLUSTER REPLICATE. Only a node without a cluster accepts NO ONE, which has no effect.",
         .complexity = "O(1)",
         .arguments =
             "args/oneof{host-port/block{host/string port/integer} no-one/block{no/pure-token=NO one/pure-token=ONE}}",
@@ -342,8 +342,9 @@ constexpr CommandSpec kServerRecords[] = {
         .fanout = Fanout::kRole,
         .since = "2.8.12",
         .group = "server",
-        .summary = "Return the role of the instance in the context of replication",
-        .complexity = "O(1)",
+        .summary = "Tells whether this node is a primary or a replica, with its offset and its replication peers. The "
+                   "router port always says primary.",
+        .complexity = "O(R) for R replicas",
     },
     {
         .name = "shutdown",
@@ -354,10 +355,9 @@ constexpr CommandSpec kServerRecords[] = {
         .scope = Scope::kNode,
         .since = "1.0.0",
         .group = "server",
-        .summary = "Synchronously save the dataset to disk and then shut down the server",
-        .complexity =
-            "O(N) when saving, where N is the total number of keys in all databases when saving data, otherwise O(1)",
-        .history = "7.0.0 Added the `NOW`, `FORCE` and `ABORT` modifiers.",
+        .summary = "Stops the node. By default, a primary first hands its slots to a replica.",
+        .complexity = "O(N) for N bytes of data if it saves, plus the wait for a replica",
+        .history = "7.0.0 Takes `NOW`, `FORCE` and `ABORT`.",
         .arguments = "nosave_save/oneof?{nosave/pure-token=NOSAVE save/pure-token=SAVE} now/pure-token=NOW@7.0.0? "
                      "force/pure-token=FORCE@7.0.0? abort/pure-token=ABORT@7.0.0? safe/pure-token=SAFE@9.0.0? "
                      "failover/pure-token=FAILOVER@9.0.0?",
@@ -374,7 +374,7 @@ constexpr CommandSpec kServerRecords[] = {
         .doc_flags = kDocDeprecated,
         .deprecated_since = "5.0.0",
         .replaced_by = "`REPLICAOF`",
-        .summary = "Make the server a replica of another instance, or promote it as master.",
+        .summary = "Older name of REPLICAOF, and refused in the same way.",
         .complexity = "O(1)",
         .arguments =
             "args/oneof{host-port/block{host/string port/integer} no-one/block{no/pure-token=NO one/pure-token=ONE}}",
@@ -387,8 +387,8 @@ constexpr CommandSpec kServerRecords[] = {
         .scope = Scope::kNode,
         .since = "2.2.12",
         .group = "server",
-        .summary = "A container for slow log commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands for the log of slow commands.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "sync",
@@ -400,7 +400,7 @@ constexpr CommandSpec kServerRecords[] = {
         .rule = ScopeRule::kWholeCopy,
         .since = "1.0.0",
         .group = "server",
-        .summary = "Internal command used for replication",
+        .summary = "Internal: asks for a snapshot, followed by the replication stream. Refused on the router port.",
     },
     {
         .name = "time",
@@ -412,7 +412,7 @@ constexpr CommandSpec kServerRecords[] = {
         .tips = "nondeterministic_output",
         .since = "2.6.0",
         .group = "server",
-        .summary = "Return the current server time",
+        .summary = "Reads this node's clock, as Unix seconds and the microseconds within that second.",
         .complexity = "O(1)",
     },
 };

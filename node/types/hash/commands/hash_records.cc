@@ -1,4 +1,4 @@
-// Hashes: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// Hashes: the records of the command table.
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 #include "node/types/hash/commands/handlers.h"
@@ -19,9 +19,9 @@ constexpr CommandSpec kHashRecords[] = {
         .element = 2,
         .since = "2.0.0",
         .group = "hash",
-        .summary = "Delete one or more hash fields",
-        .complexity = "O(N) where N is the number of fields to be removed.",
-        .history = "2.4.0 Accepts multiple `field` arguments.",
+        .summary = "Deletes the named fields of a hash, and the key with its last field.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
+        .history = "2.4.0 Takes several fields.",
         .arguments = "key/key#0 field/string*",
     },
     {
@@ -34,8 +34,8 @@ constexpr CommandSpec kHashRecords[] = {
         .element = 2,
         .since = "2.0.0",
         .group = "hash",
-        .summary = "Determine if a hash field exists",
-        .complexity = "O(1)",
+        .summary = "Tells whether a hash has a field.",
+        .complexity = "O(1); a linear search while the hash is packed",
         .arguments = "key/key#0 field/string",
     },
     {
@@ -47,8 +47,8 @@ constexpr CommandSpec kHashRecords[] = {
         .keys = kUpdateKey,
         .since = "7.4.0",
         .group = "hash",
-        .summary = "Set expiry for hash field using relative time to expire (seconds)",
-        .complexity = "O(N) where N is the number of specified fields",
+        .summary = "Makes fields of a hash expire after a number of seconds.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments = "key/key#0 "
                      "seconds/integer "
                      "condition/oneof?{nx/pure-token=NX xx/pure-token=XX gt/pure-token=GT lt/pure-token=LT} "
@@ -63,8 +63,8 @@ constexpr CommandSpec kHashRecords[] = {
         .keys = kUpdateKey,
         .since = "7.4.0",
         .group = "hash",
-        .summary = "Set expiry for hash field using an absolute Unix timestamp (seconds)",
-        .complexity = "O(N) where N is the number of specified fields",
+        .summary = "Makes fields of a hash expire at a Unix time in seconds.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments = "key/key#0 "
                      "unix-time-seconds/unix-time "
                      "condition/oneof?{nx/pure-token=NX xx/pure-token=XX gt/pure-token=GT lt/pure-token=LT} "
@@ -79,8 +79,8 @@ constexpr CommandSpec kHashRecords[] = {
         .keys = kReadKey,
         .since = "7.4.0",
         .group = "hash",
-        .summary = "Returns the expiration time of a hash field as a Unix timestamp, in seconds.",
-        .complexity = "O(N) where N is the number of specified fields",
+        .summary = "Tells when fields of a hash expire, as Unix times in seconds.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments = "key/key#0 "
                      "fields/block=FIELDS{numfields/integer field/string*}",
     },
@@ -94,8 +94,8 @@ constexpr CommandSpec kHashRecords[] = {
         .element = 2,
         .since = "2.0.0",
         .group = "hash",
-        .summary = "Get the value of a hash field",
-        .complexity = "O(1)",
+        .summary = "Reads one field of a hash.",
+        .complexity = "O(1); a linear search while the hash is packed",
         .arguments = "key/key#0 field/string",
     },
     {
@@ -108,8 +108,8 @@ constexpr CommandSpec kHashRecords[] = {
         .tips = "nondeterministic_output_order",
         .since = "2.0.0",
         .group = "hash",
-        .summary = "Get all the fields and values in a hash",
-        .complexity = "O(N) where N is the size of the hash.",
+        .summary = "Reads every field of a hash, with its value.",
+        .complexity = "O(N) for a hash of N fields",
         .arguments = "key/key#0",
     },
     {
@@ -121,8 +121,8 @@ constexpr CommandSpec kHashRecords[] = {
         .keys = kTakeKey,
         .since = "8.0.0",
         .group = "hash",
-        .summary = "Returns the value of a field and deletes it from the hash.",
-        .complexity = "O(N) where N is the number of specified fields",
+        .summary = "Reads the named fields of a hash, and then deletes them.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments = "key/key#0 "
                      "fields/block=FIELDS{numfields/integer field/string*}",
     },
@@ -135,8 +135,8 @@ constexpr CommandSpec kHashRecords[] = {
         .keys = kModifyKey,
         .since = "8.0.0",
         .group = "hash",
-        .summary = "Get the value of one or more fields of a given hash key, and optionally set their expiration.",
-        .complexity = "O(N) where N is the number of specified fields",
+        .summary = "Reads the named fields of a hash, and can set or clear their expiry.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments = "key/key#0 "
                      "expiration/oneof?{seconds/integer=EX milliseconds/integer=PX unix-time-seconds/unix-time=EXAT "
                      "unix-time-milliseconds/unix-time=PXAT persist/pure-token=PERSIST} "
@@ -152,8 +152,8 @@ constexpr CommandSpec kHashRecords[] = {
         .element = 2,
         .since = "2.0.0",
         .group = "hash",
-        .summary = "Increment the integer value of a hash field by the given number",
-        .complexity = "O(1)",
+        .summary = "Adds an integer to a hash field. A missing field counts as 0.",
+        .complexity = "O(1); a linear search while the hash is packed",
         .arguments = "key/key#0 field/string increment/integer",
     },
     {
@@ -166,8 +166,8 @@ constexpr CommandSpec kHashRecords[] = {
         .element = 2,
         .since = "2.6.0",
         .group = "hash",
-        .summary = "Increment the float value of a hash field by the given amount",
-        .complexity = "O(1)",
+        .summary = "Adds a floating-point number to a hash field. A missing field counts as 0.",
+        .complexity = "O(1); a linear search while the hash is packed",
         .arguments = "key/key#0 field/string increment/double",
     },
     {
@@ -180,8 +180,8 @@ constexpr CommandSpec kHashRecords[] = {
         .tips = "nondeterministic_output_order",
         .since = "2.0.0",
         .group = "hash",
-        .summary = "Get all the fields in a hash",
-        .complexity = "O(N) where N is the size of the hash.",
+        .summary = "Lists a hash's field names.",
+        .complexity = "O(N) for a hash of N fields",
         .arguments = "key/key#0",
     },
     {
@@ -193,7 +193,7 @@ constexpr CommandSpec kHashRecords[] = {
         .keys = kProbeKey,
         .since = "2.0.0",
         .group = "hash",
-        .summary = "Get the number of fields in a hash",
+        .summary = "Counts a hash's fields, including expired ones that are not deleted yet.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -207,8 +207,8 @@ constexpr CommandSpec kHashRecords[] = {
         .element = 2,
         .since = "2.0.0",
         .group = "hash",
-        .summary = "Get the values of all the given hash fields",
-        .complexity = "O(N) where N is the number of fields being requested.",
+        .summary = "Reads the named fields of a hash, with null for each missing one.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments = "key/key#0 field/string*",
     },
     {
@@ -223,9 +223,9 @@ constexpr CommandSpec kHashRecords[] = {
         .group = "hash",
         .doc_flags = kDocDeprecated,
         .deprecated_since = "4.0.0",
-        .replaced_by = "`HSET` with multiple field-value pairs",
-        .summary = "Set multiple hash fields to multiple values",
-        .complexity = "O(N) where N is the number of fields being set.",
+        .replaced_by = "`HSET`",
+        .summary = "Writes fields of a hash as HSET does, but replies OK.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments = "key/key#0 field_value/block*{field/string value/string}",
     },
     {
@@ -237,8 +237,8 @@ constexpr CommandSpec kHashRecords[] = {
         .keys = kUpdateKey,
         .since = "7.4.0",
         .group = "hash",
-        .summary = "Removes the expiration time for each specified field",
-        .complexity = "O(N) where N is the number of specified fields",
+        .summary = "Takes the expiry away from fields of a hash.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments = "key/key#0 "
                      "fields/block=FIELDS{numfields/integer field/string*}",
     },
@@ -251,8 +251,8 @@ constexpr CommandSpec kHashRecords[] = {
         .keys = kUpdateKey,
         .since = "7.4.0",
         .group = "hash",
-        .summary = "Set expiry for hash field using relative time to expire (milliseconds)",
-        .complexity = "O(N) where N is the number of specified fields",
+        .summary = "Makes fields of a hash expire after a number of milliseconds.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments = "key/key#0 "
                      "milliseconds/integer "
                      "condition/oneof?{nx/pure-token=NX xx/pure-token=XX gt/pure-token=GT lt/pure-token=LT} "
@@ -267,8 +267,8 @@ constexpr CommandSpec kHashRecords[] = {
         .keys = kUpdateKey,
         .since = "7.4.0",
         .group = "hash",
-        .summary = "Set expiry for hash field using an absolute Unix timestamp (milliseconds)",
-        .complexity = "O(N) where N is the number of specified fields",
+        .summary = "Makes fields of a hash expire at a Unix time in milliseconds.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments = "key/key#0 "
                      "unix-time-milliseconds/unix-time "
                      "condition/oneof?{nx/pure-token=NX xx/pure-token=XX gt/pure-token=GT lt/pure-token=LT} "
@@ -283,8 +283,8 @@ constexpr CommandSpec kHashRecords[] = {
         .keys = kReadKey,
         .since = "7.4.0",
         .group = "hash",
-        .summary = "Returns the expiration time of a hash field as a Unix timestamp, in msec.",
-        .complexity = "O(N) where N is the number of specified fields",
+        .summary = "Tells when fields of a hash expire, as Unix times in milliseconds.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments = "key/key#0 "
                      "fields/block=FIELDS{numfields/integer field/string*}",
     },
@@ -298,8 +298,8 @@ constexpr CommandSpec kHashRecords[] = {
         .tips = "nondeterministic_output",
         .since = "7.4.0",
         .group = "hash",
-        .summary = "Returns the TTL in milliseconds of a hash field.",
-        .complexity = "O(N) where N is the number of specified fields",
+        .summary = "Tells how many milliseconds fields of a hash have left.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments = "key/key#0 "
                      "fields/block=FIELDS{numfields/integer field/string*}",
     },
@@ -313,8 +313,8 @@ constexpr CommandSpec kHashRecords[] = {
         .tips = "nondeterministic_output",
         .since = "6.2.0",
         .group = "hash",
-        .summary = "Get one or multiple random fields from a hash",
-        .complexity = "O(N) where N is the number of fields returned",
+        .summary = "Picks fields of a hash at random. A negative count allows repeats.",
+        .complexity = "O(N) on average for N picks; a packed hash, or one with expired fields, may be read whole",
         .arguments = "key/key#0 options/block?{count/integer withvalues/pure-token=WITHVALUES?}",
     },
     {
@@ -327,9 +327,8 @@ constexpr CommandSpec kHashRecords[] = {
         .tips = "nondeterministic_output",
         .since = "2.8.0",
         .group = "hash",
-        .summary = "Incrementally iterate hash fields and associated values",
-        .complexity = "O(1) for every call. O(N) for a complete iteration, including enough command calls for the "
-                      "cursor to return back to 0. N is the number of elements inside the collection..",
+        .summary = "Returns the next page of a hash's fields and values, and a cursor to go on with.",
+        .complexity = "O(C) for a COUNT of C; a packed hash comes in one page",
         .arguments =
             "key/key#0 cursor/integer pattern/pattern=MATCH? count/integer=COUNT? novalues/pure-token=NOVALUES@7.4.0?",
     },
@@ -343,10 +342,9 @@ constexpr CommandSpec kHashRecords[] = {
         .element = 2,
         .since = "2.0.0",
         .group = "hash",
-        .summary = "Set the string value of a hash field",
-        .complexity = "O(1) for each field/value pair added, so O(N) to add N field/value pairs when the command is "
-                      "called with multiple field/value pairs.",
-        .history = "4.0.0 Accepts multiple `field` and `value` arguments.",
+        .summary = "Writes fields of a hash, and counts those that are new.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
+        .history = "4.0.0 Takes several pairs of field and value.",
         .arguments = "key/key#0 field_value/block*{field/string value/string}",
     },
     {
@@ -358,8 +356,8 @@ constexpr CommandSpec kHashRecords[] = {
         .keys = kUpdateKey,
         .since = "8.0.0",
         .group = "hash",
-        .summary = "Set the value of one or more fields of a given hash key, and optionally set their expiration.",
-        .complexity = "O(N) where N is the number of fields being set.",
+        .summary = "Writes fields of a hash together with their expiry, on request only if all or none of them exist.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments =
             "key/key#0 key-condition/oneof@9.1.0?{nx/pure-token=NX xx/pure-token=XX} "
             "condition/oneof?{fnx/pure-token=FNX fxx/pure-token=FXX} expiration/oneof?{seconds/integer=EX "
@@ -376,8 +374,8 @@ constexpr CommandSpec kHashRecords[] = {
         .element = 2,
         .since = "2.0.0",
         .group = "hash",
-        .summary = "Set the value of a hash field, only if the field does not exist",
-        .complexity = "O(1)",
+        .summary = "Writes a hash field, unless the hash has it already.",
+        .complexity = "O(1); a linear search while the hash is packed",
         .arguments = "key/key#0 field/string value/string",
     },
     {
@@ -390,8 +388,8 @@ constexpr CommandSpec kHashRecords[] = {
         .element = 2,
         .since = "3.2.0",
         .group = "hash",
-        .summary = "Get the length of the value of a hash field",
-        .complexity = "O(1)",
+        .summary = "Tells how many bytes a hash field's value has.",
+        .complexity = "O(1); a linear search while the hash is packed",
         .arguments = "key/key#0 field/string",
     },
     {
@@ -404,8 +402,8 @@ constexpr CommandSpec kHashRecords[] = {
         .tips = "nondeterministic_output",
         .since = "7.4.0",
         .group = "hash",
-        .summary = "Returns the TTL in seconds of a hash field.",
-        .complexity = "O(N) where N is the number of specified fields",
+        .summary = "Tells how many seconds fields of a hash have left.",
+        .complexity = "O(N) for N named fields; each is a linear search while the hash is packed",
         .arguments = "key/key#0 "
                      "fields/block=FIELDS{numfields/integer field/string*}",
     },
@@ -419,8 +417,8 @@ constexpr CommandSpec kHashRecords[] = {
         .tips = "nondeterministic_output_order",
         .since = "2.0.0",
         .group = "hash",
-        .summary = "Get all the values in a hash",
-        .complexity = "O(N) where N is the size of the hash.",
+        .summary = "Lists a hash's values without their field names.",
+        .complexity = "O(N) for a hash of N fields",
         .arguments = "key/key#0",
     },
 };

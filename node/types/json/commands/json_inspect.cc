@@ -99,7 +99,8 @@ void arrlen(Call& call) {
 }
 
 void debug_help(Call& call) {
-  commands::reply_help(call.c, {"MEMORY <key> [<path>]", "    Return the bytes that each match of the path takes."});
+  commands::reply_help(
+      call.c, {"MEMORY <key> [<path>]", "    Tells how many bytes each value that the path matches takes in memory."});
 }
 
 void debug_memory(Call& call) {

@@ -1,4 +1,4 @@
-// Lists: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// Lists: the records of the command table.
 #include "node/commands/element_move.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
@@ -49,7 +49,7 @@ constexpr CommandSpec kListRecords[] = {
         .split_move = split_lmove,
         .since = "6.2.0",
         .group = "list",
-        .summary = "Pop an element from a list, push it to another list and return it; or block until one is available",
+        .summary = "Acts as LMOVE, but waits up to a timeout while the source list is missing.",
         .complexity = "O(1)",
         .arguments = "source/key#0 destination/key#1 wherefrom/oneof{left/pure-token=LEFT right/pure-token=RIGHT} "
                      "whereto/oneof{left/pure-token=LEFT right/pure-token=RIGHT} timeout/double",
@@ -64,8 +64,8 @@ constexpr CommandSpec kListRecords[] = {
         .spanning = Spanning::kPop,
         .since = "7.0.0",
         .group = "list",
-        .summary = "Pop elements from a list, or block until one is available",
-        .complexity = "O(N+M) where N is the number of provided keys and M is the number of elements returned.",
+        .summary = "Acts as LMPOP, but waits up to a timeout while all of the lists are missing.",
+        .complexity = "O(K+N) for K named keys and N elements taken",
         .arguments = "timeout/double numkeys/integer key/key#0* where/oneof{left/pure-token=LEFT "
                      "right/pure-token=RIGHT} count/integer=COUNT?",
     },
@@ -79,9 +79,9 @@ constexpr CommandSpec kListRecords[] = {
         .spanning = Spanning::kPop,
         .since = "2.0.0",
         .group = "list",
-        .summary = "Remove and get the first element in a list, or block until one is available",
-        .complexity = "O(N) where N is the number of provided keys.",
-        .history = "6.0.0 `timeout` is interpreted as a double instead of an integer.",
+        .summary = "Takes the head of the first named list that exists, or waits up to a timeout for one.",
+        .complexity = "O(K) for K named keys",
+        .history = "6.0.0 The `timeout` can have a fraction.",
         .arguments = "key/key#0* timeout/double",
     },
     {
@@ -94,9 +94,9 @@ constexpr CommandSpec kListRecords[] = {
         .spanning = Spanning::kPop,
         .since = "2.0.0",
         .group = "list",
-        .summary = "Remove and get the last element in a list, or block until one is available",
-        .complexity = "O(N) where N is the number of provided keys.",
-        .history = "6.0.0 `timeout` is interpreted as a double instead of an integer.",
+        .summary = "Takes the tail of the first named list that exists, or waits up to a timeout for one.",
+        .complexity = "O(K) for K named keys",
+        .history = "6.0.0 The `timeout` can have a fraction.",
         .arguments = "key/key#0* timeout/double",
     },
     {
@@ -112,10 +112,10 @@ constexpr CommandSpec kListRecords[] = {
         .group = "list",
         .doc_flags = kDocDeprecated,
         .deprecated_since = "6.2.0",
-        .replaced_by = "`BLMOVE` with the `RIGHT` and `LEFT` arguments",
-        .summary = "Pop an element from a list, push it to another list and return it; or block until one is available",
+        .replaced_by = "`BLMOVE ... RIGHT LEFT`",
+        .summary = "Acts as RPOPLPUSH, but waits up to a timeout while the source list is missing.",
         .complexity = "O(1)",
-        .history = "6.0.0 `timeout` is interpreted as a double instead of an integer.",
+        .history = "6.0.0 The `timeout` can have a fraction.",
         .arguments = "source/key#0 destination/key#1 timeout/double",
     },
     {
@@ -127,9 +127,8 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kReadKey,
         .since = "1.0.0",
         .group = "list",
-        .summary = "Get an element from a list by its index",
-        .complexity = "O(N) where N is the number of elements to traverse to get to the element at index. This makes "
-                      "asking for the first or the last element of the list O(1).",
+        .summary = "Reads the list element at an index. A negative index counts from the tail.",
+        .complexity = "O(B+E) for B blocks between the nearer end and the index, and E elements in a block",
         .arguments = "key/key#0 index/integer",
     },
     {
@@ -141,10 +140,8 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kInsertKey,
         .since = "2.2.0",
         .group = "list",
-        .summary = "Insert an element before or after another element in a list",
-        .complexity = "O(N) where N is the number of elements to traverse before seeing the value pivot. This means "
-                      "that inserting somewhere on the left end on the list (head) can be considered O(1) and "
-                      "inserting somewhere on the right end (tail) is O(N).",
+        .summary = "Puts an element into a list, before or after the first one that equals a pivot.",
+        .complexity = "O(N) for N elements up to the pivot",
         .arguments = "key/key#0 where/oneof{before/pure-token=BEFORE after/pure-token=AFTER} pivot/string "
                      "element/string",
     },
@@ -157,7 +154,7 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kProbeKey,
         .since = "1.0.0",
         .group = "list",
-        .summary = "Get the length of a list",
+        .summary = "Counts a list's elements.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -172,7 +169,8 @@ constexpr CommandSpec kListRecords[] = {
         .split_move = split_lmove,
         .since = "6.2.0",
         .group = "list",
-        .summary = "Pop an element from a list, push it to another list and return it",
+        .summary = "Takes an element from one end of a list, pushes it onto one end of another list or the same, and "
+                   "returns it.",
         .complexity = "O(1)",
         .arguments = "source/key#0 destination/key#1 wherefrom/oneof{left/pure-token=LEFT right/pure-token=RIGHT} "
                      "whereto/oneof{left/pure-token=LEFT right/pure-token=RIGHT}",
@@ -187,8 +185,8 @@ constexpr CommandSpec kListRecords[] = {
         .spanning = Spanning::kPop,
         .since = "7.0.0",
         .group = "list",
-        .summary = "Pop elements from a list",
-        .complexity = "O(N+M) where N is the number of provided keys and M is the number of elements returned.",
+        .summary = "Takes up to `count` elements from one end of the first named list that exists.",
+        .complexity = "O(K+N) for K named keys and N elements taken",
         .arguments = "numkeys/integer key/key#0* where/oneof{left/pure-token=LEFT right/pure-token=RIGHT} "
                      "count/integer=COUNT?",
     },
@@ -201,9 +199,9 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kTakeKey,
         .since = "1.0.0",
         .group = "list",
-        .summary = "Remove and get the first elements in a list",
-        .complexity = "O(N) where N is the number of elements returned",
-        .history = "6.2.0 Added the `count` argument.",
+        .summary = "Takes one element, or up to `count`, from a list's head.",
+        .complexity = "O(N) for N elements taken",
+        .history = "6.2.0 Takes `count`.",
         .arguments = "key/key#0 count/integer@6.2.0?",
     },
     {
@@ -215,10 +213,8 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kReadKey,
         .since = "6.0.6",
         .group = "list",
-        .summary = "Return the index of matching elements on a list",
-        .complexity = "O(N) where N is the number of elements in the list, for the average case. When searching for "
-                      "elements near the head or the tail of the list, or when the MAXLEN option is provided, the "
-                      "command may run in constant time.",
+        .summary = "Finds the indexes at which a list has a given element.",
+        .complexity = "O(N) for N elements compared, which MAXLEN limits",
         .arguments = "key/key#0 element/string rank/integer=RANK? num-matches/integer=COUNT? len/integer=MAXLEN?",
     },
     {
@@ -230,10 +226,9 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kInsertKey,
         .since = "1.0.0",
         .group = "list",
-        .summary = "Prepend one or multiple elements to a list",
-        .complexity = "O(1) for each element added, so O(N) to add N elements when the command is called with "
-                      "multiple arguments.",
-        .history = "2.4.0 Accepts multiple `element` arguments.",
+        .summary = "Pushes elements onto a list's head, one after the other. A missing list is created.",
+        .complexity = "O(N) amortised for N new elements",
+        .history = "2.4.0 Takes several elements.",
         .arguments = "key/key#0 element/string*",
     },
     {
@@ -245,10 +240,9 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kInsertKey,
         .since = "2.2.0",
         .group = "list",
-        .summary = "Prepend an element to a list, only if the list exists",
-        .complexity = "O(1) for each element added, so O(N) to add N elements when the command is called with "
-                      "multiple arguments.",
-        .history = "4.0.0 Accepts multiple `element` arguments.",
+        .summary = "Pushes elements onto a list's head, but creates no list.",
+        .complexity = "O(N) amortised for N new elements",
+        .history = "4.0.0 Takes several elements.",
         .arguments = "key/key#0 element/string*",
     },
     {
@@ -260,9 +254,8 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kReadKey,
         .since = "1.0.0",
         .group = "list",
-        .summary = "Get a range of elements from a list",
-        .complexity = "O(S+N) where S is the distance of start offset from HEAD for small lists, from nearest end "
-                      "(HEAD or TAIL) for large lists; and N is the number of elements in the specified range.",
+        .summary = "Reads a list's elements between two indexes, both included.",
+        .complexity = "O(B+N) for B blocks between the nearer end and the start, and N elements in the reply",
         .arguments = "key/key#0 start/integer stop/integer",
     },
     {
@@ -274,8 +267,8 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kShortenKey,
         .since = "1.0.0",
         .group = "list",
-        .summary = "Remove elements from a list",
-        .complexity = "O(N+M) where N is the length of the list and M is the number of elements removed.",
+        .summary = "Deletes elements that equal a value from a list: all, or up to `count` from one end.",
+        .complexity = "O(N) for a list of N elements",
         .arguments = "key/key#0 count/integer element/string",
     },
     {
@@ -287,9 +280,8 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kUpdateKey,
         .since = "1.0.0",
         .group = "list",
-        .summary = "Set the value of an element in a list by its index",
-        .complexity = "O(N) where N is the length of the list. Setting either the first or the last element of the "
-                      "list is O(1).",
+        .summary = "Replaces the list element at an index.",
+        .complexity = "O(B+E) for B blocks between the nearer end and the index, and E elements in a block",
         .arguments = "key/key#0 index/integer element/string",
     },
     {
@@ -301,8 +293,8 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kShortenKey,
         .since = "1.0.0",
         .group = "list",
-        .summary = "Trim a list to the specified range",
-        .complexity = "O(N) where N is the number of elements to be removed by the operation.",
+        .summary = "Cuts a list down to the elements between two indexes, both included.",
+        .complexity = "O(N) at most, for N elements removed",
         .arguments = "key/key#0 start/integer stop/integer",
     },
     {
@@ -314,9 +306,9 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kTakeKey,
         .since = "1.0.0",
         .group = "list",
-        .summary = "Remove and get the last elements in a list",
-        .complexity = "O(N) where N is the number of elements returned",
-        .history = "6.2.0 Added the `count` argument.",
+        .summary = "Takes one element, or up to `count`, from a list's tail.",
+        .complexity = "O(N) for N elements taken",
+        .history = "6.2.0 Takes `count`.",
         .arguments = "key/key#0 count/integer@6.2.0?",
     },
     {
@@ -332,8 +324,8 @@ constexpr CommandSpec kListRecords[] = {
         .group = "list",
         .doc_flags = kDocDeprecated,
         .deprecated_since = "6.2.0",
-        .replaced_by = "`LMOVE` with the `RIGHT` and `LEFT` arguments",
-        .summary = "Remove the last element in a list, prepend it to another list and return it",
+        .replaced_by = "`LMOVE ... RIGHT LEFT`",
+        .summary = "Takes a list's tail element, pushes it onto the head of another list or the same, and returns it.",
         .complexity = "O(1)",
         .arguments = "source/key#0 destination/key#1",
     },
@@ -346,10 +338,9 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kInsertKey,
         .since = "1.0.0",
         .group = "list",
-        .summary = "Append one or multiple elements to a list",
-        .complexity = "O(1) for each element added, so O(N) to add N elements when the command is called with "
-                      "multiple arguments.",
-        .history = "2.4.0 Accepts multiple `element` arguments.",
+        .summary = "Pushes elements onto a list's tail, one after the other. A missing list is created.",
+        .complexity = "O(N) amortised for N new elements",
+        .history = "2.4.0 Takes several elements.",
         .arguments = "key/key#0 element/string*",
     },
     {
@@ -361,10 +352,9 @@ constexpr CommandSpec kListRecords[] = {
         .keys = kInsertKey,
         .since = "2.2.0",
         .group = "list",
-        .summary = "Append an element to a list, only if the list exists",
-        .complexity = "O(1) for each element added, so O(N) to add N elements when the command is called with "
-                      "multiple arguments.",
-        .history = "4.0.0 Accepts multiple `element` arguments.",
+        .summary = "Pushes elements onto a list's tail, but creates no list.",
+        .complexity = "O(N) amortised for N new elements",
+        .history = "4.0.0 Takes several elements.",
         .arguments = "key/key#0 element/string*",
     },
 };

@@ -1,4 +1,4 @@
-// SORT: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// SORT: the records of the command table.
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 #include "node/types/list/commands/handlers.h"
@@ -11,17 +11,14 @@ constexpr KeySpec kPatternKeys = {
     .flags = kKeyRO | kKeyAccess,
     .begin = KeySpec::Begin::kUnknown,
     .find = KeySpec::Find::kUnknown,
-    .notes =
-        "For the optional BY/GET keyword. It is marked 'unknown' because the key names derive from the content of "
-        "the key we sort",
+    .notes = "BY and GET make key names from the sorted elements, so these keys are known only while the command "
+             "runs.",
     .reaches_beyond_slot = sort_reaches_beyond_slot};
 constexpr KeySpec kStoredKey = {
     .flags = kKeyOW | kKeyUpdate,
     .begin = KeySpec::Begin::kUnknown,
     .find = KeySpec::Find::kUnknown,
-    .notes =
-        "For the optional STORE keyword. It is marked 'unknown' because the keyword can appear anywhere in the "
-        "argument array"};
+    .notes = "The key that follows STORE, if there is one. STORE has no fixed place among the options."};
 constexpr KeySpec kSortKeys[] = {kSortedKey, kPatternKeys, kStoredKey};
 constexpr KeySpec kSortRoKeys[] = {kSortedKey, kPatternKeys};
 
@@ -36,9 +33,9 @@ constexpr CommandSpec kSortRecords[] = {
         .spanning = Spanning::kSort,
         .since = "1.0.0",
         .group = "generic",
-        .summary = "Sort the elements in a list, set or sorted set",
-        .complexity = "O(N+M*log(M)) where N is the number of elements in the list or set to sort, and M the number "
-                      "of returned elements. When the elements are not sorted, complexity is O(N).",
+        .summary = "Orders the elements of a sorted set, set or list by their own values or by other keys. STORE "
+                   "saves the result as a list.",
+        .complexity = "O(N log N) for N elements, also with LIMIT; O(N) at most if BY turns sorting off",
         .arguments = "key/key#0 pattern/pattern#1=BY? offset_count/block=LIMIT?{offset/integer count/integer} "
                      "pattern/pattern#1=GET?*+ order/oneof?{asc/pure-token=ASC desc/pure-token=DESC} "
                      "sorting/pure-token=ALPHA? destination/key#2=STORE?",
@@ -53,9 +50,8 @@ constexpr CommandSpec kSortRecords[] = {
         .spanning = Spanning::kSort,
         .since = "7.0.0",
         .group = "generic",
-        .summary = "Sort the elements in a list, set or sorted set. Read-only variant of SORT.",
-        .complexity = "O(N+M*log(M)) where N is the number of elements in the list or set to sort, and M the number "
-                      "of returned elements. When the elements are not sorted, complexity is O(N).",
+        .summary = "Acts as SORT without STORE, so that a replica can serve it.",
+        .complexity = "O(N log N) for N elements, also with LIMIT; O(N) at most if BY turns sorting off",
         .arguments = "key/key#0 pattern/pattern#1=BY? offset_count/block=LIMIT?{offset/integer count/integer} "
                      "pattern/pattern#1=GET?*+ order/oneof?{asc/pure-token=ASC desc/pure-token=DESC} "
                      "sorting/pure-token=ALPHA?",

@@ -1,4 +1,4 @@
-// Sets: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// Sets: the records of the command table.
 #include "node/commands/element_move.h"
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
@@ -34,10 +34,9 @@ constexpr CommandSpec kSetRecords[] = {
         .element = 2,
         .since = "1.0.0",
         .group = "set",
-        .summary = "Add one or more members to a set",
-        .complexity = "O(1) for each element added, so O(N) to add N elements when the command is called with "
-                      "multiple arguments.",
-        .history = "2.4.0 Accepts multiple `member` arguments.",
+        .summary = "Puts members into a set, and counts those that are new.",
+        .complexity = "O(N) for N named members; each can take linear time while the set is packed",
+        .history = "2.4.0 Takes several members.",
         .arguments = "key/key#0 member/string*",
     },
     {
@@ -49,7 +48,7 @@ constexpr CommandSpec kSetRecords[] = {
         .keys = kProbeKey,
         .since = "1.0.0",
         .group = "set",
-        .summary = "Get the number of members in a set",
+        .summary = "Counts a set's members.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -64,8 +63,8 @@ constexpr CommandSpec kSetRecords[] = {
         .tips = "nondeterministic_output_order",
         .since = "1.0.0",
         .group = "set",
-        .summary = "Subtract multiple sets",
-        .complexity = "O(N) where N is the total number of elements in all given sets.",
+        .summary = "Lists the members of the first set that none of the other sets has.",
+        .complexity = "O(N*K) for K sets, the first with N members",
         .arguments = "key/key#0*",
     },
     {
@@ -78,8 +77,8 @@ constexpr CommandSpec kSetRecords[] = {
         .spanning = Spanning::kSubtract,
         .since = "1.0.0",
         .group = "set",
-        .summary = "Subtract multiple sets and store the resulting set in a key",
-        .complexity = "O(N) where N is the total number of elements in all given sets.",
+        .summary = "Replaces a key with the members of the first set that none of the other sets has.",
+        .complexity = "O(N*K) for K sets, the first with N members",
         .arguments = "destination/key#0 key/key#1*",
     },
     {
@@ -93,8 +92,8 @@ constexpr CommandSpec kSetRecords[] = {
         .tips = "nondeterministic_output_order",
         .since = "1.0.0",
         .group = "set",
-        .summary = "Intersect multiple sets",
-        .complexity = "O(N*M) worst case where N is the cardinality of the smallest set and M is the number of sets.",
+        .summary = "Lists the members that all named sets have in common.",
+        .complexity = "O(N*K) for K sets, the smallest with N members",
         .arguments = "key/key#0*",
     },
     {
@@ -107,8 +106,8 @@ constexpr CommandSpec kSetRecords[] = {
         .spanning = Spanning::kIntersect,
         .since = "7.0.0",
         .group = "set",
-        .summary = "Intersect multiple sets and return the cardinality of the result",
-        .complexity = "O(N*M) worst case where N is the cardinality of the smallest set and M is the number of sets.",
+        .summary = "Counts the members that all named sets have in common, up to a limit.",
+        .complexity = "O(N*K) for K sets, the smallest with N members",
         .arguments = "numkeys/integer key/key#0* limit/integer=LIMIT?",
     },
     {
@@ -121,8 +120,8 @@ constexpr CommandSpec kSetRecords[] = {
         .spanning = Spanning::kIntersect,
         .since = "1.0.0",
         .group = "set",
-        .summary = "Intersect multiple sets and store the resulting set in a key",
-        .complexity = "O(N*M) worst case where N is the cardinality of the smallest set and M is the number of sets.",
+        .summary = "Replaces a key with the members that all named sets have in common.",
+        .complexity = "O(N*K) for K sets, the smallest with N members",
         .arguments = "destination/key#0 key/key#1*",
     },
     {
@@ -135,8 +134,8 @@ constexpr CommandSpec kSetRecords[] = {
         .element = 2,
         .since = "1.0.0",
         .group = "set",
-        .summary = "Determine if a given value is a member of a set",
-        .complexity = "O(1)",
+        .summary = "Tells whether a set has a member.",
+        .complexity = "O(1); up to linear while a set is packed",
         .arguments = "key/key#0 member/string",
     },
     {
@@ -149,8 +148,8 @@ constexpr CommandSpec kSetRecords[] = {
         .tips = "nondeterministic_output_order",
         .since = "1.0.0",
         .group = "set",
-        .summary = "Get all the members in a set",
-        .complexity = "O(N) where N is the set cardinality.",
+        .summary = "Lists every member of a set.",
+        .complexity = "O(N) for a set of N members",
         .arguments = "key/key#0",
     },
     {
@@ -163,8 +162,8 @@ constexpr CommandSpec kSetRecords[] = {
         .element = 2,
         .since = "6.2.0",
         .group = "set",
-        .summary = "Returns the membership associated with the given elements for a set",
-        .complexity = "O(N) where N is the number of elements being checked for membership",
+        .summary = "Tells for each named member whether a set has it.",
+        .complexity = "O(N) for N named members; each can take linear time while the set is packed",
         .arguments = "key/key#0 member/string*",
     },
     {
@@ -178,8 +177,8 @@ constexpr CommandSpec kSetRecords[] = {
         .split_move = split_smove,
         .since = "1.0.0",
         .group = "set",
-        .summary = "Move a member from one set to another",
-        .complexity = "O(1)",
+        .summary = "Takes a member out of one set, and puts it into another.",
+        .complexity = "O(1); up to linear while a set is packed",
         .arguments = "source/key#0 destination/key#1 member/string",
     },
     {
@@ -193,9 +192,9 @@ constexpr CommandSpec kSetRecords[] = {
         .tips = "nondeterministic_output",
         .since = "1.0.0",
         .group = "set",
-        .summary = "Remove and return one or multiple random members from a set",
-        .complexity = "Without the count argument O(1), otherwise O(N) where N is the value of the passed count.",
-        .history = "3.2.0 Added the `count` argument.",
+        .summary = "Takes one random member, or up to `count`, out of a set.",
+        .complexity = "O(N) on average for N picks; a packed set may be read whole",
+        .history = "3.2.0 Takes `count`.",
         .arguments = "key/key#0 count/integer@3.2.0?",
     },
     {
@@ -208,10 +207,9 @@ constexpr CommandSpec kSetRecords[] = {
         .tips = "nondeterministic_output",
         .since = "1.0.0",
         .group = "set",
-        .summary = "Get one or multiple random members from a set",
-        .complexity = "Without the count argument O(1), otherwise O(N) where N is the absolute value of the passed "
-                      "count.",
-        .history = "2.6.0 Added the optional `count` argument.",
+        .summary = "Picks members of a set at random, and leaves them in it. A negative count allows repeats.",
+        .complexity = "O(N) on average for N picks; a packed set may be read whole",
+        .history = "2.6.0 Takes `count`.",
         .arguments = "key/key#0 count/integer@2.6.0?",
     },
     {
@@ -224,9 +222,9 @@ constexpr CommandSpec kSetRecords[] = {
         .element = 2,
         .since = "1.0.0",
         .group = "set",
-        .summary = "Remove one or more members from a set",
-        .complexity = "O(N) where N is the number of members to be removed.",
-        .history = "2.4.0 Accepts multiple `member` arguments.",
+        .summary = "Deletes the named members of a set, and the key with its last member.",
+        .complexity = "O(N) for N named members; each can take linear time while the set is packed",
+        .history = "2.4.0 Takes several members.",
         .arguments = "key/key#0 member/string*",
     },
     {
@@ -239,9 +237,8 @@ constexpr CommandSpec kSetRecords[] = {
         .tips = "nondeterministic_output",
         .since = "2.8.0",
         .group = "set",
-        .summary = "Incrementally iterate Set elements",
-        .complexity = "O(1) for every call. O(N) for a complete iteration, including enough command calls for the "
-                      "cursor to return back to 0. N is the number of elements inside the collection..",
+        .summary = "Returns the next page of a set's members, and a cursor to go on with.",
+        .complexity = "O(C) for a COUNT of C; a packed set comes in one page",
         .arguments = "key/key#0 cursor/integer pattern/pattern=MATCH? count/integer=COUNT?",
     },
     {
@@ -255,8 +252,8 @@ constexpr CommandSpec kSetRecords[] = {
         .tips = "nondeterministic_output_order",
         .since = "1.0.0",
         .group = "set",
-        .summary = "Add multiple sets",
-        .complexity = "O(N) where N is the total number of elements in all given sets.",
+        .summary = "Lists the members that at least one of the named sets has.",
+        .complexity = "O(N) for N members in all sets together",
         .arguments = "key/key#0*",
     },
     {
@@ -269,8 +266,8 @@ constexpr CommandSpec kSetRecords[] = {
         .spanning = Spanning::kCombine,
         .since = "1.0.0",
         .group = "set",
-        .summary = "Add multiple sets and store the resulting set in a key",
-        .complexity = "O(N) where N is the total number of elements in all given sets.",
+        .summary = "Replaces a key with the members that at least one of the named sets has.",
+        .complexity = "O(N) for N members in all sets together",
         .arguments = "destination/key#0 key/key#1*",
     },
 };

@@ -163,14 +163,19 @@ void xgroup_delconsumer(Context& c) {
 }
 
 void xgroup_help(Context& c) {
-  reply_help(
-      c, {"CREATE <key> <groupname> <id|$> [option]", "    Create a new consumer group. Options are:", "    * MKSTREAM",
-          "      Create the empty stream if it does not exist.", "    * ENTRIESREAD entries_read",
-          "      Set the group's entries_read counter (internal use).", "CREATECONSUMER <key> <groupname> <consumer>",
-          "    Create a new consumer in the specified group.", "DELCONSUMER <key> <groupname> <consumer>",
-          "    Remove the specified consumer.", "DESTROY <key> <groupname>", "    Remove the specified group.",
-          "SETID <key> <groupname> <id|$> [ENTRIESREAD entries_read]",
-          "    Set the current group ID and entries_read counter."});
+  reply_help(c, {"CREATE <key> <groupname> <id|$> [option]",
+                 "    Adds a group that reads the entries after the ID, or with $ only new ones.",
+                 "    * MKSTREAM: creates an empty stream if the key is missing.",
+                 "    * ENTRIESREAD <count>: how many entries count as read, for the group's lag.",
+                 "CREATECONSUMER <key> <groupname> <consumer>",
+                 "    Adds a consumer to the group before it has read anything.",
+                 "DELCONSUMER <key> <groupname> <consumer>",
+                 "    Deletes the consumer, together with its pending entries.",
+                 "DESTROY <key> <groupname>",
+                 "    Deletes the group, together with its consumers and pending entries.",
+                 "SETID <key> <groupname> <id|$> [ENTRIESREAD entries_read]",
+                 "    Moves the group's position to the ID, or with $ to the stream's end.",
+                 "    ENTRIESREAD is as for CREATE."});
 }
 
 // Neither WATCH nor keyspace events know of acknowledgements.

@@ -190,9 +190,13 @@ void xinfo_consumers(Context& c) {
 }
 
 void xinfo_help(Context& c) {
-  reply_help(c, {"CONSUMERS <key> <groupname>", "    Show consumers of <groupname>.", "GROUPS <key>",
-                 "    Show the stream consumer groups.", "STREAM <key> [FULL [COUNT <count>]",
-                 "    Show information about the stream."});
+  reply_help(c, {"CONSUMERS <key> <groupname>",
+                 "    Describes each consumer of the group: its pending entries and idle times.",
+                 "GROUPS <key>",
+                 "    Describes each group of the stream: its position, pending entries and lag.",
+                 "STREAM <key> [FULL [COUNT <count>]",
+                 "    Describes the stream's length, IDs and ends. FULL adds its entries, groups and",
+                 "    consumers. COUNT limits each list of entries: 10 by default, or 0 for all."});
 }
 
 }  // namespace guccho::commands::handlers

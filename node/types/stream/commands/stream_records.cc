@@ -1,4 +1,4 @@
-// Streams: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// Streams: the records of the command table.
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 #include "node/types/stream/commands/handlers.h"
@@ -9,7 +9,7 @@ namespace {
 constexpr KeySpec kAddKey[] = {
     {.flags = kKeyRW | kKeyUpdate,
      .index = 1,
-     .notes = "UPDATE instead of INSERT because of the optional trimming feature"},
+     .notes = "XADD can also trim existing entries, so it counts as an update."},
 };
 constexpr KeySpec kDeleteKey[] = {{.flags = kKeyRW | kKeyDelete, .index = 1}};
 constexpr KeySpec kReadSecond[] = {{.flags = kKeyRO | kKeyAccess, .index = 2}};
@@ -39,9 +39,9 @@ constexpr CommandSpec kGroup[] = {
         .keys = kInsertSecond,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Create a consumer group.",
-        .complexity = "O(1)",
-        .history = "7.0.0 Added the `entries_read` named argument.",
+        .summary = "Adds a consumer group to a stream, to read the entries after an ID.",
+        .complexity = "O(G) for a stream with G groups",
+        .history = "7.0.0 Takes `entries_read`.",
         .arguments = "key/key#0 groupname/string id/oneof{id/string new_id/pure-token=$} "
                      "mkstream/pure-token=MKSTREAM? entries_read/integer=ENTRIESREAD?",
     },
@@ -54,8 +54,8 @@ constexpr CommandSpec kGroup[] = {
         .keys = kInsertSecond,
         .since = "6.2.0",
         .group = "stream",
-        .summary = "Create a consumer in a consumer group.",
-        .complexity = "O(1)",
+        .summary = "Adds a consumer to a group before it has read anything.",
+        .complexity = "O(C) for a group with C consumers",
         .arguments = "key/key#0 groupname/string consumername/string",
     },
     {
@@ -67,8 +67,8 @@ constexpr CommandSpec kGroup[] = {
         .keys = kDeleteSecond,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Delete a consumer from a consumer group.",
-        .complexity = "O(1)",
+        .summary = "Deletes a consumer from a group, together with its pending entries.",
+        .complexity = "O(C + N log P) for C consumers, N pending entries of this one and P of the group",
         .arguments = "key/key#0 groupname/string consumername/string",
     },
     {
@@ -80,8 +80,8 @@ constexpr CommandSpec kGroup[] = {
         .keys = kDeleteSecond,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Destroy a consumer group.",
-        .complexity = "O(N) where N is the number of entries in the group's pending entries list (PEL).",
+        .summary = "Deletes a consumer group, together with its consumers and pending entries.",
+        .complexity = "O(G+C+P) for G groups, and this group's C consumers and P pending entries",
         .arguments = "key/key#0 groupname/string",
     },
     {
@@ -93,7 +93,7 @@ constexpr CommandSpec kGroup[] = {
         .where = Where::kHome,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of XGROUP.",
         .complexity = "O(1)",
     },
     {
@@ -105,9 +105,9 @@ constexpr CommandSpec kGroup[] = {
         .keys = kUpdateSecond,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Set a consumer group to an arbitrary last delivered ID value.",
-        .complexity = "O(1)",
-        .history = "7.0.0 Added the optional `entries_read` argument.",
+        .summary = "Moves a consumer group's position, so that it next reads the entries after an ID.",
+        .complexity = "O(log G) for a stream with G groups",
+        .history = "7.0.0 Takes `entries_read`.",
         .arguments = "key/key#0 groupname/string id/oneof{id/string new_id/pure-token=$} "
                      "entries_read/integer=ENTRIESREAD?",
     },
@@ -124,9 +124,9 @@ constexpr CommandSpec kInfo[] = {
         .tips = "nondeterministic_output",
         .since = "5.0.0",
         .group = "stream",
-        .summary = "List the consumers in a consumer group",
-        .complexity = "O(1)",
-        .history = "7.2.0 Added the `inactive` field.",
+        .summary = "Describes each consumer of a group: its pending entries and idle times.",
+        .complexity = "O(C) for a group with C consumers",
+        .history = "7.2.0 Each consumer has `inactive`.",
         .arguments = "key/key#0 groupname/string",
     },
     {
@@ -138,9 +138,9 @@ constexpr CommandSpec kInfo[] = {
         .keys = kReadSecond,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "List the consumer groups of a stream",
-        .complexity = "O(1)",
-        .history = "7.0.0 Added the `entries-read` and `lag` fields",
+        .summary = "Describes each consumer group of a stream: its position, pending entries and lag.",
+        .complexity = "O(G) for a stream with G groups",
+        .history = "7.0.0 Each group has `entries-read` and `lag`.",
         .arguments = "key/key#0",
     },
     {
@@ -152,7 +152,7 @@ constexpr CommandSpec kInfo[] = {
         .where = Where::kHome,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Show helpful text about the different subcommands",
+        .summary = "Explains how to call each subcommand of XINFO.",
         .complexity = "O(1)",
     },
     {
@@ -164,11 +164,13 @@ constexpr CommandSpec kInfo[] = {
         .keys = kReadSecond,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Get information about a stream",
-        .complexity = "O(1)",
-        .history = "6.0.0 Added the `FULL` modifier.\n7.0.0 Added the `max-deleted-entry-id`, `entries-added`, "
-                   "`recorded-first-entry-id`, `entries-read` and `lag` fields\n7.2.0 Added the `active-time` field, "
-                   "and changed the meaning of `seen-time`.",
+        .summary = "Describes a stream's length, IDs and ends. FULL adds its entries, groups and consumers.",
+        .complexity = "O(1); with FULL, O(N) for N items in the reply",
+        .history = "6.0.0 Takes `FULL`.\n"
+                   "7.0.0 The reply has `entries-added`, `max-deleted-entry-id` and `recorded-first-entry-id`, and "
+                   "each group has `entries-read` and `lag`.\n"
+                   "7.2.0 Each consumer has `active-time` for its last successful read, and `seen-time` is its last "
+                   "attempt.",
         .arguments = "key/key#0 full/block=FULL?{count/integer=COUNT?}",
     },
 };
@@ -184,10 +186,8 @@ constexpr CommandSpec kStreamRecords[] = {
         .traits = kAcknowledges,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Marks a pending message as correctly processed, effectively removing it from the pending entries "
-                   "list of the consumer group. Return value of the command is the number of messages successfully "
-                   "acknowledged, that is, the IDs we were actually able to resolve in the PEL.",
-        .complexity = "O(1) for each message ID processed.",
+        .summary = "Acknowledges entries, so that they are no longer pending in a consumer group.",
+        .complexity = "O(log P) for each ID, in a group with P pending entries",
         .arguments = "key/key#0 group/string id/string*",
     },
     {
@@ -199,8 +199,8 @@ constexpr CommandSpec kStreamRecords[] = {
         .keys = kDeleteKey,
         .since = "8.2.0",
         .group = "stream",
-        .summary = "Acknowledge entries and delete them",
-        .complexity = "O(1) for each ID and group",
+        .summary = "Acknowledges entries in a consumer group, and deletes them from the stream.",
+        .complexity = "O(log N) for each ID, in a stream of N entries; DELREF and ACKED also check each group",
         .arguments = "key/key#0 group/string references/oneof@8.2.0?{keepref/pure-token=KEEPREF "
                      "delref/pure-token=DELREF acked/pure-token=ACKED} ids/block=IDS{numids/integer id/string*}",
     },
@@ -214,10 +214,11 @@ constexpr CommandSpec kStreamRecords[] = {
         .tips = "nondeterministic_output",
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Appends a new entry to a stream",
-        .complexity = "O(1) when adding a new entry, O(N) when trimming where N being the number of entries evicted.",
-        .history = "6.2.0 Added the `NOMKSTREAM` option, `MINID` trimming strategy and the `LIMIT` option.\n7.0.0 "
-                   "Added support for the `<ms>-*` explicit ID form.",
+        .summary = "Adds an entry at a stream's end, and can trim the stream's start. A missing stream is created by "
+                   "default.",
+        .complexity = "O(log N) for a stream of N entries, plus the cost of XTRIM if it trims",
+        .history = "6.2.0 Takes `NOMKSTREAM`, `MINID` and `LIMIT`.\n"
+                   "7.0.0 The ID can be `<ms>-*`, which leaves the sequence number to the node.",
         .arguments =
             "key/key#0 nomkstream/pure-token=NOMKSTREAM@6.2.0? references/oneof@8.2.0?{keepref/pure-token=KEEPREF "
             "delref/pure-token=DELREF acked/pure-token=ACKED} trim/block?{strategy/oneof{maxlen/pure-token=MAXLEN "
@@ -235,11 +236,11 @@ constexpr CommandSpec kStreamRecords[] = {
         .tips = "nondeterministic_output",
         .since = "6.2.0",
         .group = "stream",
-        .summary = "Changes (or acquires) ownership of messages in a consumer group, as if the messages were "
-                   "delivered to the specified consumer.",
-        .complexity = "O(1) if COUNT is small.",
-        .history = "7.0.0 Added an element to the reply array, containing deleted entries the command cleared from "
-                   "the PEL",
+        .summary = "Walks a group's pending entries from a cursor, and gives those that were idle long enough to one "
+                   "consumer.",
+        .complexity = "O(C log N) for a COUNT of C and N entries in the stream or pending",
+        .history = "7.0.0 The reply also lists the pending IDs that were dropped because the stream lacks their "
+                   "entries.",
         .arguments = "key/key#0 group/string consumer/string min-idle-time/string start/string count/integer=COUNT? "
                      "justid/pure-token=JUSTID?",
     },
@@ -253,9 +254,8 @@ constexpr CommandSpec kStreamRecords[] = {
         .tips = "nondeterministic_output",
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Changes (or acquires) ownership of a message in a consumer group, as if the message was delivered "
-                   "to the specified consumer.",
-        .complexity = "O(log N) with N being the number of messages in the PEL of the consumer group.",
+        .summary = "Gives the named pending entries of a group to one consumer, if they were idle long enough.",
+        .complexity = "O(log N) for each ID, with N entries in the stream or pending",
         .arguments = "key/key#0 group/string consumer/string min-idle-time/string id/string* ms/integer=IDLE? "
                      "unix-time-milliseconds/unix-time=TIME? count/integer=RETRYCOUNT? force/pure-token=FORCE? "
                      "justid/pure-token=JUSTID? id/string=LASTID?",
@@ -269,9 +269,8 @@ constexpr CommandSpec kStreamRecords[] = {
         .keys = kDeleteKey,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Removes the specified entries from the stream. Returns the number of items actually deleted, that "
-                   "may be different from the number of IDs passed in case certain IDs do not exist.",
-        .complexity = "O(1) for each single item to delete in the stream, regardless of the stream size.",
+        .summary = "Deletes stream entries by ID. Groups keep them as pending.",
+        .complexity = "O(log N) for each ID, in a stream of N entries",
         .arguments = "key/key#0 id/string*",
     },
     {
@@ -283,8 +282,8 @@ constexpr CommandSpec kStreamRecords[] = {
         .keys = kDeleteKey,
         .since = "8.2.0",
         .group = "stream",
-        .summary = "Delete entries with regard to the groups that need them",
-        .complexity = "O(1) for each ID and group",
+        .summary = "Deletes stream entries by ID, with a choice of what happens where groups still refer to them.",
+        .complexity = "O(log N) for each ID, in a stream of N entries; DELREF and ACKED also check each group",
         .arguments = "key/key#0 references/oneof@8.2.0?{keepref/pure-token=KEEPREF delref/pure-token=DELREF "
                      "acked/pure-token=ACKED} ids/block=IDS{numids/integer id/string*}",
     },
@@ -296,8 +295,8 @@ constexpr CommandSpec kStreamRecords[] = {
         .scope = Scope::kNode,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "A container for consumer groups commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that manage a stream's consumer groups.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "xinfo",
@@ -307,8 +306,8 @@ constexpr CommandSpec kStreamRecords[] = {
         .scope = Scope::kNode,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "A container for stream introspection commands",
-        .complexity = "Depends on subcommand.",
+        .summary = "Groups the subcommands that describe a stream and its consumers.",
+        .complexity = "Each subcommand has its own cost",
     },
     {
         .name = "xlen",
@@ -319,7 +318,7 @@ constexpr CommandSpec kStreamRecords[] = {
         .keys = kProbeKey,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Return the number of entries in a stream",
+        .summary = "Counts a stream's entries.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -333,13 +332,10 @@ constexpr CommandSpec kStreamRecords[] = {
         .tips = "nondeterministic_output",
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Return information and entries from a stream consumer group pending entries list, that are "
-                   "messages fetched but never acknowledged.",
-        .complexity = "O(N) with N being the number of elements returned, so asking for a small fixed number of "
-                      "entries per call is O(1). O(M), where M is the total number of entries scanned when used with "
-                      "the IDLE filter. When the command returns just the summary and the list of consumers is small, "
-                      "it runs in O(1) time; otherwise, an additional O(N) time for iterating every consumer.",
-        .history = "6.2.0 Added the `IDLE` option and exclusive range intervals.",
+        .summary = "Sums up or lists the entries that a group has delivered and that are not acknowledged yet.",
+        .complexity = "O(C) for the summary of C consumers; for a range, O(log P + N) with P pending entries, of "
+                      "which N are examined",
+        .history = "6.2.0 Takes `IDLE`, and `(` before an ID to exclude it.",
         .arguments = "key/key#0 group/string filters/block?{min-idle-time/integer=IDLE@6.2.0? start/string end/string "
                      "count/integer consumer/string?}",
     },
@@ -352,10 +348,9 @@ constexpr CommandSpec kStreamRecords[] = {
         .keys = kReadKey,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Return a range of elements in a stream, with IDs matching the specified IDs interval",
-        .complexity = "O(N) with N being the number of elements being returned. If N is constant (e.g. always asking "
-                      "for the first 10 elements with COUNT), you can consider it O(1).",
-        .history = "6.2.0 Added exclusive ranges.",
+        .summary = "Reads a stream's entries between two IDs, oldest first.",
+        .complexity = "O(log N + M) for a stream of N entries, of which M are read",
+        .history = "6.2.0 Takes `(` before an ID to exclude it.",
         .arguments = "key/key#0 start/string end/string count/integer=COUNT?",
     },
     {
@@ -368,11 +363,8 @@ constexpr CommandSpec kStreamRecords[] = {
         .spanning = Spanning::kStreams,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Return never seen elements in multiple streams, with IDs greater than the ones reported by the "
-                   "caller for each stream. Can block.",
-        .complexity = "For each stream mentioned: O(N) with N being the number of elements being returned, it means "
-                      "that XREAD-ing with a fixed COUNT is O(1). Note that when the BLOCK option is used, XADD will "
-                      "pay O(M) time in order to serve the M clients blocked on the stream getting new data.",
+        .summary = "Reads the entries after a given ID from each named stream. With BLOCK, it waits for new ones.",
+        .complexity = "O(log N + M) for each stream, with N entries of which M are read",
         .arguments = "count/integer=COUNT? milliseconds/integer=BLOCK? streams/block=STREAMS{key/key#0* id/string*}",
     },
     {
@@ -385,12 +377,10 @@ constexpr CommandSpec kStreamRecords[] = {
         .spanning = Spanning::kStreams,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Return new entries from a stream using a consumer group, or access the history of the pending "
-                   "entries for a given consumer. Can block.",
-        .complexity = "For each stream mentioned: O(M) with M being the number of elements returned. If M is constant "
-                      "(e.g. always asking for the first 10 elements with COUNT), you can consider it O(1). On the "
-                      "other side when XREADGROUP blocks, XADD will pay the O(N) time in order to serve the N clients "
-                      "blocked on the stream getting new data.",
+        .summary = "Delivers a group's new entries to one consumer, or repeats that consumer's pending ones. With "
+                   "BLOCK, it waits for new ones.",
+        .complexity = "O(M log N) for M delivered entries, with N in the stream or pending; CLAIM also walks the "
+                      "group's pending entries",
         .arguments = "group_consumer/block=GROUP{group/string consumer/string} count/integer=COUNT? "
                      "milliseconds/integer=BLOCK? min-idle-time/integer=CLAIM? noack/pure-token=NOACK? "
                      "streams/block=STREAMS{key/key#0* id/string*}",
@@ -404,11 +394,9 @@ constexpr CommandSpec kStreamRecords[] = {
         .keys = kReadKey,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Return a range of elements in a stream, with IDs matching the specified IDs interval, in reverse "
-                   "order (from greater to smaller IDs) compared to XRANGE",
-        .complexity = "O(N) with N being the number of elements returned. If N is constant (e.g. always asking for "
-                      "the first 10 elements with COUNT), you can consider it O(1).",
-        .history = "6.2.0 Added exclusive ranges.",
+        .summary = "Reads a stream's entries between two IDs, newest first.",
+        .complexity = "O(log N + M) for a stream of N entries, of which M are read",
+        .history = "6.2.0 Takes `(` before an ID to exclude it.",
         .arguments = "key/key#0 end/string start/string count/integer=COUNT?",
     },
     {
@@ -420,9 +408,9 @@ constexpr CommandSpec kStreamRecords[] = {
         .keys = kUpdateKey,
         .since = "5.0.0",
         .group = "stream",
-        .summary = "An internal command for replicating stream values",
-        .complexity = "O(1)",
-        .history = "7.0.0 Added the `entries_added` and `max_deleted_entry_id` arguments.",
+        .summary = "Sets a stream's last ID and its counters, as when the stream is rebuilt on another server.",
+        .complexity = "O(1); a lower ID also rewrites the blocks that hold deleted entries after it",
+        .history = "7.0.0 Takes `entries_added` and `max_deleted_entry_id`.",
         .arguments = "key/key#0 last-id/string entries_added/integer=ENTRIESADDED@7.0.0? "
                      "max_deleted_entry_id/string=MAXDELETEDID@7.0.0?",
     },
@@ -436,11 +424,10 @@ constexpr CommandSpec kStreamRecords[] = {
         .tips = "nondeterministic_output",
         .since = "5.0.0",
         .group = "stream",
-        .summary = "Trims the stream to (approximately if '~' is passed) a certain size",
-        .complexity = "O(N), with N being the number of evicted entries. Constant times are very small however, since "
-                      "entries are organized in macro nodes containing multiple entries that can be released with a "
-                      "single deallocation.",
-        .history = "6.2.0 Added the `MINID` trimming strategy and the `LIMIT` option.",
+        .summary = "Deletes a stream's oldest entries, down to a length or up to an ID.",
+        .complexity = "O(B log N) for B blocks removed from a stream of N entries; DELREF and ACKED check each entry "
+                      "in each group",
+        .history = "6.2.0 Takes `MINID` and `LIMIT`.",
         .arguments = "key/key#0 trim/block{strategy/oneof{maxlen/pure-token=MAXLEN minid/pure-token=MINID@6.2.0} "
                      "operator/oneof?{equal/pure-token== approximately/pure-token=~} threshold/string "
                      "count/integer=LIMIT@6.2.0?} references/oneof@8.2.0?{keepref/pure-token=KEEPREF "

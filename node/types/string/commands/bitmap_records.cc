@@ -1,4 +1,4 @@
-// Strings as arrays of bits: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// Strings as arrays of bits: the records of the command table.
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 #include "node/commands/text.h"
@@ -23,7 +23,8 @@ uint16_t key_flags_of_bitfield(std::span<const std::string_view> args) {
 
 constexpr KeySpec kBitfieldKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyUpdate | kKeyVariableFlags,
                                       .index = 1,
-                                      .notes = "This command allows both access and modification of the key",
+                                      .notes = "With only GET operations, the key is just read. SET and INCRBY also "
+                                               "write it.",
                                       .flags_for = key_flags_of_bitfield}};
 constexpr KeySpec kBitopKeys[] = {{.flags = kKeyOW | kKeyUpdate, .index = 2},
                                   {.flags = kKeyRO | kKeyAccess, .index = 3, .last = -1}};
@@ -38,9 +39,9 @@ constexpr CommandSpec kBitmapRecords[] = {
         .keys = kReadKey,
         .since = "2.6.0",
         .group = "bitmap",
-        .summary = "Count set bits in a string",
-        .complexity = "O(N)",
-        .history = "7.0.0 Added the `BYTE|BIT` option.",
+        .summary = "Counts the 1 bits in a string, or in a range of it.",
+        .complexity = "O(N) for a range of N bytes",
+        .history = "7.0.0 Takes `BYTE` or `BIT` as the range's unit.",
         .arguments = "key/key#0 index/block?{start/integer end/integer? index_unit/oneof@7.0.0?{byte/pure-token=BYTE "
                      "bit/pure-token=BIT}}",
     },
@@ -53,8 +54,8 @@ constexpr CommandSpec kBitmapRecords[] = {
         .keys = kBitfieldKeys,
         .since = "3.2.0",
         .group = "bitmap",
-        .summary = "Perform arbitrary bitfield integer operations on strings",
-        .complexity = "O(1) for each subcommand specified",
+        .summary = "Reads, sets and increments integers of up to 64 bits at any bit offset in a string.",
+        .complexity = "O(N) for N operations, plus the bytes by which the string grows",
         .arguments =
             "key/key#0 operation/oneof?*{encoding_offset/block=GET{encoding/string offset/integer} "
             "write/block{wrap_sat_fail/oneof=OVERFLOW?{wrap/pure-token=WRAP sat/pure-token=SAT fail/pure-token=FAIL} "
@@ -70,8 +71,8 @@ constexpr CommandSpec kBitmapRecords[] = {
         .keys = kReadKey,
         .since = "6.0.0",
         .group = "bitmap",
-        .summary = "Perform arbitrary bitfield integer operations on strings. Read-only variant of BITFIELD",
-        .complexity = "O(1) for each subcommand specified",
+        .summary = "Reads integers at bit offsets as BITFIELD GET does, so that a replica can serve it.",
+        .complexity = "O(N) for N operations",
         .arguments = "key/key#0 encoding_offset/block=GET?*+{encoding/string offset/integer}",
     },
     {
@@ -84,8 +85,8 @@ constexpr CommandSpec kBitmapRecords[] = {
         .spanning = Spanning::kCombine,
         .since = "2.6.0",
         .group = "bitmap",
-        .summary = "Perform bitwise operations between strings",
-        .complexity = "O(N)",
+        .summary = "Combines strings bit by bit, and replaces a key with the result.",
+        .complexity = "O(K*N) for K sources, the longest of N bytes",
         .arguments = "operation/oneof{and/pure-token=AND or/pure-token=OR xor/pure-token=XOR not/pure-token=NOT "
                      "diff/pure-token=DIFF@8.2.0 diff1/pure-token=DIFF1@8.2.0 andor/pure-token=ANDOR@8.2.0 "
                      "one/pure-token=ONE@8.2.0} destkey/key#0 key/key#1*",
@@ -99,9 +100,9 @@ constexpr CommandSpec kBitmapRecords[] = {
         .keys = kReadKey,
         .since = "2.8.7",
         .group = "bitmap",
-        .summary = "Find first bit set or clear in a string",
-        .complexity = "O(N)",
-        .history = "7.0.0 Added the `BYTE|BIT` option.",
+        .summary = "Finds the position of the first 0 or 1 bit in a string, or in a range of it.",
+        .complexity = "O(N) for N bytes searched",
+        .history = "7.0.0 Takes `BYTE` or `BIT` as the range's unit.",
         .arguments = "key/key#0 bit/integer index/block?{start/integer end_index/block?{end/integer "
                      "index_unit/oneof@7.0.0?{byte/pure-token=BYTE bit/pure-token=BIT}}}",
     },
@@ -114,7 +115,7 @@ constexpr CommandSpec kBitmapRecords[] = {
         .keys = kReadKey,
         .since = "2.2.0",
         .group = "bitmap",
-        .summary = "Returns the bit value at offset in the string value stored at key",
+        .summary = "Reads one bit of a string. Bits past its end are 0.",
         .complexity = "O(1)",
         .arguments = "key/key#0 offset/integer",
     },
@@ -127,8 +128,8 @@ constexpr CommandSpec kBitmapRecords[] = {
         .keys = kModifyKey,
         .since = "2.2.0",
         .group = "bitmap",
-        .summary = "Sets or clears the bit at offset in the string value stored at key",
-        .complexity = "O(1)",
+        .summary = "Writes one bit of a string, and returns the bit that was there. The string grows as needed.",
+        .complexity = "O(1), plus the bytes by which the string grows",
         .arguments = "key/key#0 offset/integer value/integer",
     },
 };

@@ -1,4 +1,4 @@
-// HyperLogLog: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// HyperLogLog: the records of the command table.
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 #include "node/types/string/commands/handlers.h"
@@ -10,7 +10,8 @@ constexpr KeySpec kCountKeys[] = {
     {.flags = kKeyRW | kKeyAccess,
      .index = 1,
      .last = -1,
-     .notes = "RW because it may change the internal representation of the key, and propagate to replicas"}};
+     .notes = "With one key, a primary caches the estimate inside the value and replicates that, so the key counts "
+              "as written."}};
 constexpr KeySpec kDebugKey[] = {{.flags = kKeyRW | kKeyAccess, .index = 2}};
 constexpr KeySpec kMergeKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyInsert, .index = 1},
                                   {.flags = kKeyRO | kKeyAccess, .index = 2, .last = -1}};
@@ -25,8 +26,8 @@ constexpr CommandSpec kHyperloglogRecords[] = {
         .keys = kInsertKey,
         .since = "2.8.9",
         .group = "hyperloglog",
-        .summary = "Adds the specified elements to the specified HyperLogLog.",
-        .complexity = "O(1) to add every element.",
+        .summary = "Records elements in a HyperLogLog, and tells whether that changed it.",
+        .complexity = "O(N) for N elements; each costs a pass over the value while it is sparse",
         .arguments = "key/key#0 element/string?*",
     },
     {
@@ -39,9 +40,8 @@ constexpr CommandSpec kHyperloglogRecords[] = {
         .spanning = Spanning::kCombine,
         .since = "2.8.9",
         .group = "hyperloglog",
-        .summary = "Return the approximated cardinality of the set(s) observed by the HyperLogLog at key(s).",
-        .complexity = "O(1) with a very small average constant time when called with a single key. O(N) with N being "
-                      "the number of keys, and much bigger constant times, when called with multiple keys.",
+        .summary = "Estimates how many distinct elements one HyperLogLog has seen, or several together.",
+        .complexity = "O(1) for one key with a cached estimate; otherwise a pass over 16,384 registers for each key",
         .arguments = "key/key#0*",
     },
     {
@@ -54,8 +54,8 @@ constexpr CommandSpec kHyperloglogRecords[] = {
         .since = "2.8.9",
         .group = "hyperloglog",
         .doc_flags = kDocSyscmd,
-        .summary = "Internal commands for debugging HyperLogLog values",
-        .complexity = "N/A",
+        .summary = "For tests: shows a HyperLogLog's registers or encoding, or makes it dense.",
+        .complexity = "At most a pass over 16,384 registers",
         .arguments = "subcommand/string key/key#0",
     },
     {
@@ -68,8 +68,8 @@ constexpr CommandSpec kHyperloglogRecords[] = {
         .spanning = Spanning::kCombine,
         .since = "2.8.9",
         .group = "hyperloglog",
-        .summary = "Merge N different HyperLogLogs into a single one.",
-        .complexity = "O(N) to merge N HyperLogLogs, but with high constant times.",
+        .summary = "Folds HyperLogLogs into a destination, which then estimates their union.",
+        .complexity = "A pass over 16,384 registers for each key",
         .arguments = "destkey/key#0 sourcekey/key#1*",
     },
     {
@@ -83,8 +83,8 @@ constexpr CommandSpec kHyperloglogRecords[] = {
         .since = "2.8.9",
         .group = "hyperloglog",
         .doc_flags = kDocSyscmd,
-        .summary = "An internal command for testing HyperLogLog values",
-        .complexity = "N/A",
+        .summary = "For tests: checks that sparse and dense HyperLogLogs agree and estimate well.",
+        .complexity = "A fixed, large amount of work",
     },
 };
 static_assert(well_formed(kHyperloglogRecords));

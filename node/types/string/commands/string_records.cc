@@ -1,4 +1,4 @@
-// Strings: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// Strings: the records of the command table.
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 #include "node/commands/text.h"
@@ -9,7 +9,9 @@ namespace guccho::commands::records {
 namespace {
 
 constexpr KeySpec kGetexKeys[] = {
-    {.flags = kKeyRW | kKeyAccess | kKeyUpdate, .index = 1, .notes = "RW and UPDATE because it changes the TTL"}};
+    {.flags = kKeyRW | kKeyAccess | kKeyUpdate,
+     .index = 1,
+     .notes = "The key counts as written, because GETEX can change its expiry."}};
 constexpr KeySpec kLcsKeys[] = {{.flags = kKeyRO | kKeyAccess, .index = 1, .last = 1}};
 constexpr KeySpec kMsetKeys[] = {{.flags = kKeyOW | kKeyUpdate, .index = 1, .last = -1, .step = 2}};
 constexpr KeySpec kMsetexKeys[] = {
@@ -28,7 +30,7 @@ uint16_t key_flags_of_set(std::span<const std::string_view> args) {
 
 constexpr KeySpec kSetKeys[] = {{.flags = kKeyRW | kKeyAccess | kKeyUpdate | kKeyVariableFlags,
                                  .index = 1,
-                                 .notes = "RW and ACCESS due to the optional `GET` argument",
+                                 .notes = "SET reads the old value only with GET, or with a condition on that value.",
                                  .flags_for = key_flags_of_set}};
 
 constexpr CommandSpec kStringRecords[] = {
@@ -41,10 +43,8 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kInsertKey,
         .since = "2.0.0",
         .group = "string",
-        .summary = "Append a value to a key",
-        .complexity = "O(1). The amortized time complexity is O(1) assuming the appended value is small and the "
-                      "already present value is of any size, since the dynamic string library used by Redis will "
-                      "double the free space available on every reallocation.",
+        .summary = "Adds bytes at a string's end, and returns the new length. A missing key counts as empty.",
+        .complexity = "O(N) amortised for N new bytes",
         .arguments = "key/key#0 value/string",
     },
     {
@@ -56,7 +56,7 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kModifyKey,
         .since = "1.0.0",
         .group = "string",
-        .summary = "Decrement the integer value of a key by one",
+        .summary = "Subtracts 1 from the integer in a string. A missing key counts as 0.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -69,7 +69,7 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kModifyKey,
         .since = "1.0.0",
         .group = "string",
-        .summary = "Decrement the integer value of a key by the given number",
+        .summary = "Subtracts an amount from the integer in a string. A missing key counts as 0.",
         .complexity = "O(1)",
         .arguments = "key/key#0 decrement/integer",
     },
@@ -82,8 +82,9 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kTakeKey,
         .since = "8.4.0",
         .group = "string",
-        .summary = "Delete a key, if its value or digest is as given",
-        .complexity = "O(N) for a value of N bytes",
+        .summary = "Deletes a key, on request only if its string or that string's digest equals, or differs from, a "
+                   "given one.",
+        .complexity = "O(1) without a condition; with one, O(N) for a string of N bytes",
         .arguments = "key/key#0 condition/oneof?{ifeq-value/string=IFEQ ifne-value/string=IFNE "
                      "ifdeq-digest/string=IFDEQ ifdne-digest/string=IFDNE}",
     },
@@ -96,8 +97,8 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kTakeKey,
         .since = "9.0.0",
         .group = "string",
-        .summary = "Delete a key if its string value is the given one",
-        .complexity = "O(1)",
+        .summary = "Deletes a key only if its string equals a given one.",
+        .complexity = "O(N) for a string of N bytes",
         .arguments = "key/key#0 value/string",
     },
     {
@@ -109,8 +110,8 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kReadKey,
         .since = "8.4.0",
         .group = "string",
-        .summary = "Get the XXH3 hash of a string",
-        .complexity = "O(N) for a value of N bytes",
+        .summary = "Computes a string's 64-bit XXH3 hash in hexadecimal, for the conditions of SET and DELEX.",
+        .complexity = "O(N) for a string of N bytes",
         .arguments = "key/key#0",
     },
     {
@@ -122,7 +123,7 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kReadKey,
         .since = "1.0.0",
         .group = "string",
-        .summary = "Get the value of a key",
+        .summary = "Reads the string at a key, or null if the key is missing.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -135,7 +136,7 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kTakeKey,
         .since = "6.2.0",
         .group = "string",
-        .summary = "Get the value of a key and delete the key",
+        .summary = "Reads the string at a key, and then deletes the key.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -148,7 +149,7 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kGetexKeys,
         .since = "6.2.0",
         .group = "string",
-        .summary = "Get the value of a key and optionally set its expiration",
+        .summary = "Reads the string at a key, and can set or clear the key's expiry.",
         .complexity = "O(1)",
         .arguments =
             "key/key#0 expiration/oneof?{seconds/integer=EX milliseconds/integer=PX unix-time-seconds/unix-time=EXAT "
@@ -163,10 +164,8 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kReadKey,
         .since = "2.4.0",
         .group = "string",
-        .summary = "Get a substring of the string stored at a key",
-        .complexity = "O(N) where N is the length of the returned string. The complexity is ultimately determined by "
-                      "the returned length, but because creating a substring from an existing string is very cheap, it "
-                      "can be considered O(1) for small strings.",
+        .summary = "Reads a string's bytes between two offsets, both included.",
+        .complexity = "O(N) for a reply of N bytes",
         .arguments = "key/key#0 start/integer end/integer",
     },
     {
@@ -180,8 +179,8 @@ constexpr CommandSpec kStringRecords[] = {
         .group = "string",
         .doc_flags = kDocDeprecated,
         .deprecated_since = "6.2.0",
-        .replaced_by = "`SET` with the `!GET` argument",
-        .summary = "Set the string value of a key and return its old value",
+        .replaced_by = "`SET ... GET`",
+        .summary = "Replaces the string at a key, and returns the one that was there.",
         .complexity = "O(1)",
         .arguments = "key/key#0 value/string",
     },
@@ -194,7 +193,7 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kModifyKey,
         .since = "1.0.0",
         .group = "string",
-        .summary = "Increment the integer value of a key by one",
+        .summary = "Adds 1 to the integer in a string. A missing key counts as 0.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -207,7 +206,7 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kModifyKey,
         .since = "1.0.0",
         .group = "string",
-        .summary = "Increment the integer value of a key by the given amount",
+        .summary = "Adds an amount to the integer in a string. A missing key counts as 0.",
         .complexity = "O(1)",
         .arguments = "key/key#0 increment/integer",
     },
@@ -220,7 +219,7 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kModifyKey,
         .since = "2.6.0",
         .group = "string",
-        .summary = "Increment the float value of a key by the given amount",
+        .summary = "Adds a floating-point amount to the number in a string. A missing key counts as 0.",
         .complexity = "O(1)",
         .arguments = "key/key#0 increment/double",
     },
@@ -234,8 +233,8 @@ constexpr CommandSpec kStringRecords[] = {
         .spanning = Spanning::kCombine,
         .since = "7.0.0",
         .group = "string",
-        .summary = "Find longest common substring",
-        .complexity = "O(N*M) where N and M are the lengths of s1 and s2, respectively",
+        .summary = "Computes the longest subsequence that two strings share, or its length or positions.",
+        .complexity = "O(N*M) in time and memory, for strings of N and M bytes",
         .arguments = "key1/key#0 key2/key#0 len/pure-token=LEN? idx/pure-token=IDX? len/integer=MINMATCHLEN? "
                      "withmatchlen/pure-token=WITHMATCHLEN?",
     },
@@ -252,8 +251,8 @@ constexpr CommandSpec kStringRecords[] = {
         .tips = "request_policy:multi_shard",
         .since = "1.0.0",
         .group = "string",
-        .summary = "Get the values of all the given keys",
-        .complexity = "O(N) where N is the number of keys to retrieve.",
+        .summary = "Reads the strings at several keys, with null where a key is missing or of another type.",
+        .complexity = "O(N) for N named keys",
         .arguments = "key/key#0*",
     },
     {
@@ -270,8 +269,8 @@ constexpr CommandSpec kStringRecords[] = {
         .tips = "request_policy:multi_shard response_policy:all_succeeded",
         .since = "1.0.1",
         .group = "string",
-        .summary = "Set multiple keys to multiple values",
-        .complexity = "O(N) where N is the number of keys to set.",
+        .summary = "Writes strings to several keys as one atomic step.",
+        .complexity = "O(N) for N named keys",
         .arguments = "key_value/block*{key/key#0 value/string}",
     },
     {
@@ -285,8 +284,8 @@ constexpr CommandSpec kStringRecords[] = {
         .tips = "request_policy:multi_shard response_policy:all_succeeded",
         .since = "8.4.0",
         .group = "string",
-        .summary = "Set several keys with one expiry",
-        .complexity = "O(N) for N keys",
+        .summary = "Writes strings to several keys with one expiry, on request only if all or none of the keys exist.",
+        .complexity = "O(N) for N named keys",
         .arguments =
             "numkeys/integer data/block*{key/key#0 value/string} condition/oneof?{nx/pure-token=NX xx/pure-token=XX} "
             "expiration/oneof?{seconds/integer=EX milliseconds/integer=PX unix-time-seconds/unix-time=EXAT "
@@ -304,8 +303,8 @@ constexpr CommandSpec kStringRecords[] = {
         .tips = "request_policy:multi_shard response_policy:agg_min",
         .since = "1.0.1",
         .group = "string",
-        .summary = "Set multiple keys to multiple values, only if none of the keys exist",
-        .complexity = "O(N) where N is the number of keys to set.",
+        .summary = "Writes strings to several keys as one atomic step, unless any of the keys exists.",
+        .complexity = "O(N) for N named keys",
         .arguments = "key_value/block*{key/key#0 value/string}",
     },
     {
@@ -317,7 +316,7 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kOverwriteKey,
         .since = "2.6.0",
         .group = "string",
-        .summary = "Set the value and expiration in milliseconds of a key",
+        .summary = "Writes a string to a key that expires after a number of milliseconds.",
         .complexity = "O(1)",
         .arguments = "key/key#0 milliseconds/integer value/string",
     },
@@ -331,13 +330,14 @@ constexpr CommandSpec kStringRecords[] = {
         .traits = kShort,
         .since = "1.0.0",
         .group = "string",
-        .summary = "Set the string value of a key",
-        .complexity = "O(1)",
-        .history = "2.6.12 Added the `EX`, `PX`, `NX` and `XX` options.\n"
-                   "6.0.0 Added the `KEEPTTL` option.\n"
-                   "6.2.0 Added the `GET`, `EXAT` and `PXAT` option.\n"
-                   "7.0.0 Allowed the `NX` and `GET` options to be used together.\n"
-                   "8.1.0 Added the `IFEQ` option.",
+        .summary = "Writes a string to a key, in place of a value of any type. Options add a condition or an expiry, "
+                   "or return the old string.",
+        .complexity = "O(1); a condition on the old string or its digest reads that string",
+        .history = "2.6.12 Takes `EX`, `PX`, `NX` and `XX`.\n"
+                   "6.0.0 Takes `KEEPTTL`.\n"
+                   "6.2.0 Takes `GET`, `EXAT` and `PXAT`.\n"
+                   "7.0.0 Takes `NX` together with `GET`.\n"
+                   "8.1.0 Takes `IFEQ`.",
         .arguments =
             "key/key#0 value/string condition/oneof@2.6.12?{nx/pure-token=NX xx/pure-token=XX "
             "comparison-value/string=IFEQ@8.1.0 ifne-value/string=IFNE@8.4.0 ifdeq-digest/string=IFDEQ@8.4.0 "
@@ -354,7 +354,7 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kOverwriteKey,
         .since = "2.0.0",
         .group = "string",
-        .summary = "Set the value and expiration of a key",
+        .summary = "Writes a string to a key that expires after a number of seconds.",
         .complexity = "O(1)",
         .arguments = "key/key#0 seconds/integer value/string",
     },
@@ -367,7 +367,7 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kCreateKey,
         .since = "1.0.0",
         .group = "string",
-        .summary = "Set the value of a key, only if the key does not exist",
+        .summary = "Writes a string to a key, unless the key exists.",
         .complexity = "O(1)",
         .arguments = "key/key#0 value/string",
     },
@@ -380,10 +380,8 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kUpdateKey,
         .since = "2.2.0",
         .group = "string",
-        .summary = "Overwrite part of a string at key starting at the specified offset",
-        .complexity = "O(1), not counting the time taken to copy the new string in place. Usually, this string is very "
-                      "small so the amortized complexity is O(1). Otherwise, complexity is O(M) with M being the "
-                      "length of the value argument.",
+        .summary = "Writes bytes into a string at an offset, and fills any gap with zero bytes.",
+        .complexity = "O(N) amortised for N bytes written, including the gap",
         .arguments = "key/key#0 offset/integer value/string",
     },
     {
@@ -395,7 +393,7 @@ constexpr CommandSpec kStringRecords[] = {
         .keys = kProbeKey,
         .since = "2.2.0",
         .group = "string",
-        .summary = "Get the length of the value stored in a key",
+        .summary = "Tells how many bytes a string has.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -411,10 +409,8 @@ constexpr CommandSpec kStringRecords[] = {
         .doc_flags = kDocDeprecated,
         .deprecated_since = "2.0.0",
         .replaced_by = "`GETRANGE`",
-        .summary = "Get a substring of the string stored at a key",
-        .complexity = "O(N) where N is the length of the returned string. The complexity is ultimately determined by "
-                      "the returned length, but because creating a substring from an existing string is very cheap, it "
-                      "can be considered O(1) for small strings.",
+        .summary = "Older name of GETRANGE.",
+        .complexity = "O(N) for a reply of N bytes",
         .arguments = "key/key#0 start/integer end/integer",
     },
 };

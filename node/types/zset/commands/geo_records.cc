@@ -1,4 +1,4 @@
-// Geographic indexes: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// Geographic indexes: the records of the command table.
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 #include "node/types/zset/commands/handlers.h"
@@ -27,9 +27,9 @@ constexpr CommandSpec kGeoRecords[] = {
         .keys = kUpdateKey,
         .since = "3.2.0",
         .group = "geo",
-        .summary = "Add one or more geospatial items in the geospatial index represented using a sorted set",
-        .complexity = "O(log(N)) for each item added, where N is the number of elements in the sorted set.",
-        .history = "6.2.0 Added the `CH`, `NX` and `XX` options.",
+        .summary = "Puts members into a sorted set, with a longitude and a latitude encoded as each one's score.",
+        .complexity = "O(log N) for each named member, in a sorted set of N; O(N) while it is packed",
+        .history = "6.2.0 Takes `NX`, `XX` and `CH`.",
         .arguments = "key/key#0 condition/oneof@6.2.0?{nx/pure-token=NX xx/pure-token=XX} change/pure-token=CH@6.2.0? "
                      "longitude_latitude_member/block*{longitude/double latitude/double member/string}",
     },
@@ -42,8 +42,8 @@ constexpr CommandSpec kGeoRecords[] = {
         .keys = kReadKey,
         .since = "3.2.0",
         .group = "geo",
-        .summary = "Returns the distance between two members of a geospatial index",
-        .complexity = "O(log(N))",
+        .summary = "Measures how far apart two members' positions are on the globe.",
+        .complexity = "O(1); a linear search while the sorted set is packed",
         .arguments = "key/key#0 member1/string member2/string unit/oneof?{m/pure-token=M km/pure-token=KM "
                      "ft/pure-token=FT mi/pure-token=MI}",
     },
@@ -56,8 +56,8 @@ constexpr CommandSpec kGeoRecords[] = {
         .keys = kReadKey,
         .since = "3.2.0",
         .group = "geo",
-        .summary = "Returns members of a geospatial index as standard geohash strings",
-        .complexity = "O(log(N)) for each member requested, where N is the number of elements in the sorted set.",
+        .summary = "Gives each named member's position as a geohash of 11 characters.",
+        .complexity = "O(M) for M named members; each is a linear search while the sorted set is packed",
         .arguments = "key/key#0 member/string*",
     },
     {
@@ -69,8 +69,8 @@ constexpr CommandSpec kGeoRecords[] = {
         .keys = kReadKey,
         .since = "3.2.0",
         .group = "geo",
-        .summary = "Returns longitude and latitude of members of a geospatial index",
-        .complexity = "O(N) where N is the number of members requested.",
+        .summary = "Gives each named member's longitude and latitude.",
+        .complexity = "O(M) for M named members; each is a linear search while the sorted set is packed",
         .arguments = "key/key#0 member/string*",
     },
     {
@@ -85,13 +85,12 @@ constexpr CommandSpec kGeoRecords[] = {
         .group = "geo",
         .doc_flags = kDocDeprecated,
         .deprecated_since = "6.2.0",
-        .replaced_by = "`GEOSEARCH` and `GEOSEARCHSTORE` with the `BYRADIUS` argument",
-        .summary = "Query a sorted set representing a geospatial index to fetch members matching a given maximum "
-                   "distance from a point",
-        .complexity = "O(N+log(M)) where N is the number of elements inside the bounding box of the circular area "
-                      "delimited by center and radius and M is the number of items inside the index.",
-        .history = "6.2.0 Added the `ANY` option for `COUNT`.\n"
-                   "7.0.0 Added support for uppercase unit names.",
+        .replaced_by = "`GEOSEARCH ... BYRADIUS`, or `GEOSEARCHSTORE` to store",
+        .summary = "Finds the members within a radius of a point, and returns or stores them.",
+        .complexity = "O(log N + C + M log M) for N members, C of them in the grid cells that cover the area, and M "
+                      "matches to sort",
+        .history = "6.2.0 `COUNT` takes `ANY`.\n"
+                   "7.0.0 The unit can be in upper case.",
         .arguments =
             "key/key#0 longitude/double latitude/double radius/double unit/oneof{m/pure-token=M km/pure-token=KM "
             "ft/pure-token=FT mi/pure-token=MI} withcoord/pure-token=WITHCOORD? withdist/pure-token=WITHDIST? "
@@ -109,11 +108,11 @@ constexpr CommandSpec kGeoRecords[] = {
         .group = "geo",
         .doc_flags = kDocDeprecated,
         .deprecated_since = "6.2.0",
-        .replaced_by = "`GEOSEARCH` with the `BYRADIUS` argument",
-        .summary = "A read-only variant for GEORADIUS",
-        .complexity = "O(N+log(M)) where N is the number of elements inside the bounding box of the circular area "
-                      "delimited by center and radius and M is the number of items inside the index.",
-        .history = "6.2.0 Added the `ANY` option for `COUNT`.",
+        .replaced_by = "`GEOSEARCH ... BYRADIUS`",
+        .summary = "Acts as GEORADIUS without storing, so that a replica can serve it.",
+        .complexity = "O(log N + C + M log M) for N members, C of them in the grid cells that cover the area, and M "
+                      "matches to sort",
+        .history = "6.2.0 `COUNT` takes `ANY`.",
         .arguments = "key/key#0 longitude/double latitude/double radius/double unit/oneof{m/pure-token=M "
                      "km/pure-token=KM ft/pure-token=FT mi/pure-token=MI} withcoord/pure-token=WITHCOORD? "
                      "withdist/pure-token=WITHDIST? withhash/pure-token=WITHHASH? count/block?{count/integer=COUNT "
@@ -131,12 +130,11 @@ constexpr CommandSpec kGeoRecords[] = {
         .group = "geo",
         .doc_flags = kDocDeprecated,
         .deprecated_since = "6.2.0",
-        .replaced_by = "`GEOSEARCH` and `GEOSEARCHSTORE` with the `BYRADIUS` and `FROMMEMBER` arguments",
-        .summary = "Query a sorted set representing a geospatial index to fetch members matching a given maximum "
-                   "distance from a member",
-        .complexity = "O(N+log(M)) where N is the number of elements inside the bounding box of the circular area "
-                      "delimited by center and radius and M is the number of items inside the index.",
-        .history = "7.0.0 Added support for uppercase unit names.",
+        .replaced_by = "`GEOSEARCH ... FROMMEMBER ... BYRADIUS`, or `GEOSEARCHSTORE` to store",
+        .summary = "Finds the members within a radius of another member, and returns or stores them.",
+        .complexity = "O(log N + C + M log M) for N members, C of them in the grid cells that cover the area, and M "
+                      "matches to sort",
+        .history = "7.0.0 The unit can be in upper case.",
         .arguments = "key/key#0 member/string radius/double unit/oneof{m/pure-token=M km/pure-token=KM "
                      "ft/pure-token=FT mi/pure-token=MI} withcoord/pure-token=WITHCOORD? withdist/pure-token=WITHDIST? "
                      "withhash/pure-token=WITHHASH? count/block?{count/integer=COUNT any/pure-token=ANY?} "
@@ -153,10 +151,10 @@ constexpr CommandSpec kGeoRecords[] = {
         .group = "geo",
         .doc_flags = kDocDeprecated,
         .deprecated_since = "6.2.0",
-        .replaced_by = "`GEOSEARCH` with the `BYRADIUS` and `FROMMEMBER` arguments",
-        .summary = "A read-only variant for GEORADIUSBYMEMBER",
-        .complexity = "O(N+log(M)) where N is the number of elements inside the bounding box of the circular area "
-                      "delimited by center and radius and M is the number of items inside the index.",
+        .replaced_by = "`GEOSEARCH ... FROMMEMBER ... BYRADIUS`",
+        .summary = "Acts as GEORADIUSBYMEMBER without storing, so that a replica can serve it.",
+        .complexity = "O(log N + C + M log M) for N members, C of them in the grid cells that cover the area, and M "
+                      "matches to sort",
         .arguments = "key/key#0 member/string radius/double unit/oneof{m/pure-token=M km/pure-token=KM "
                      "ft/pure-token=FT mi/pure-token=MI} withcoord/pure-token=WITHCOORD? withdist/pure-token=WITHDIST? "
                      "withhash/pure-token=WITHHASH? count/block?{count/integer=COUNT any/pure-token=ANY?} "
@@ -171,11 +169,10 @@ constexpr CommandSpec kGeoRecords[] = {
         .keys = kReadKey,
         .since = "6.2.0",
         .group = "geo",
-        .summary =
-            "Query a sorted set representing a geospatial index to fetch members inside an area of a box or a circle.",
-        .complexity = "O(N+log(M)) where N is the number of elements in the grid-aligned bounding box area around the "
-                      "shape provided as the filter and M is the number of items inside the shape",
-        .history = "7.0.0 Added support for uppercase unit names.",
+        .summary = "Finds the members whose positions lie in a circle, a box or a polygon.",
+        .complexity = "O(log N + C + M log M) for N members, C of them in the grid cells that cover the area, and M "
+                      "matches to sort",
+        .history = "7.0.0 The unit can be in upper case.",
         .arguments =
             "key/key#0 from/oneof?{member/string=FROMMEMBER longitude_latitude/block=FROMLONLAT{longitude/double "
             "latitude/double}} by/oneof{circle/block{radius/double=BYRADIUS unit/oneof{m/pure-token=M km/pure-token=KM "
@@ -195,11 +192,10 @@ constexpr CommandSpec kGeoRecords[] = {
         .spanning = Spanning::kCombine,
         .since = "6.2.0",
         .group = "geo",
-        .summary = "Query a sorted set representing a geospatial index to fetch members inside an area of a box or a "
-                   "circle, and store the result in another key.",
-        .complexity = "O(N+log(M)) where N is the number of elements in the grid-aligned bounding box area around the "
-                      "shape provided as the filter and M is the number of items inside the shape",
-        .history = "7.0.0 Added support for uppercase unit names.",
+        .summary = "Replaces a key with the members that GEOSEARCH finds, scored by position or by distance.",
+        .complexity = "O(log N + C + M log M) for N members, C of them in the grid cells that cover the area, and M "
+                      "matches to sort",
+        .history = "7.0.0 The unit can be in upper case.",
         .arguments =
             "destination/key#0 source/key#1 from/oneof?{member/string=FROMMEMBER "
             "longitude_latitude/block=FROMLONLAT{longitude/double latitude/double}} "

@@ -1,4 +1,4 @@
-// Sorted sets: the records of the command table. Facts as COMMAND and COMMAND DOCS of Redis print them.
+// Sorted sets: the records of the command table.
 #include "node/commands/key_specs.h"
 #include "node/commands/records.h"
 #include "node/types/zset/commands/handlers.h"
@@ -31,9 +31,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .spanning = Spanning::kPop,
         .since = "7.0.0",
         .group = "sorted-set",
-        .summary = "Remove and return members with scores in a sorted set or block until one is available",
-        .complexity = "O(K) + O(M*log(N)) where K is the number of provided keys, N being the number of elements in "
-                      "the sorted set, and M being the number of elements popped.",
+        .summary = "Acts as ZMPOP, but waits up to a timeout while all of the sorted sets are missing.",
+        .complexity = "O(K + M log N) for K named keys, and M members taken from N",
         .arguments = "timeout/double numkeys/integer key/key#0* where/oneof{min/pure-token=MIN max/pure-token=MAX} "
                      "count/integer=COUNT?",
     },
@@ -47,10 +46,10 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .spanning = Spanning::kPop,
         .since = "5.0.0",
         .group = "sorted-set",
-        .summary = "Remove and return the member with the highest score from one or more sorted sets, or block until "
-                   "one is available",
-        .complexity = "O(log(N)) with N being the number of elements in the sorted set.",
-        .history = "6.0.0 `timeout` is interpreted as a double instead of an integer.",
+        .summary = "Takes the highest-scored member of the first named sorted set that exists, or waits up to a "
+                   "timeout for one.",
+        .complexity = "O(K + log N) for K named keys and a sorted set of N members",
+        .history = "6.0.0 The `timeout` can have a fraction.",
         .arguments = "key/key#0* timeout/double",
     },
     {
@@ -63,10 +62,10 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .spanning = Spanning::kPop,
         .since = "5.0.0",
         .group = "sorted-set",
-        .summary = "Remove and return the member with the lowest score from one or more sorted sets, or block until "
-                   "one is available",
-        .complexity = "O(log(N)) with N being the number of elements in the sorted set.",
-        .history = "6.0.0 `timeout` is interpreted as a double instead of an integer.",
+        .summary = "Takes the lowest-scored member of the first named sorted set that exists, or waits up to a "
+                   "timeout for one.",
+        .complexity = "O(K + log N) for K named keys and a sorted set of N members",
+        .history = "6.0.0 The `timeout` can have a fraction.",
         .arguments = "key/key#0* timeout/double",
     },
     {
@@ -79,11 +78,11 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .element = -1,
         .since = "1.2.0",
         .group = "sorted-set",
-        .summary = "Add one or more members to a sorted set, or update its score if it already exists",
-        .complexity = "O(log(N)) for each item added, where N is the number of elements in the sorted set.",
-        .history = "2.4.0 Accepts multiple elements.\n"
-                   "3.0.2 Added the `XX`, `NX`, `CH` and `INCR` options.\n"
-                   "6.2.0 Added the `GT` and `LT` options.",
+        .summary = "Puts members with their scores into a sorted set, or changes the scores of those that it has.",
+        .complexity = "O(log N) for each named member, in a sorted set of N; O(N) while it is packed",
+        .history = "2.4.0 Takes several pairs of score and member.\n"
+                   "3.0.2 Takes `NX`, `XX`, `CH` and `INCR`.\n"
+                   "6.2.0 Takes `GT` and `LT`.",
         .arguments = "key/key#0 condition/oneof@3.0.2?{nx/pure-token=NX xx/pure-token=XX} "
                      "comparison/oneof@6.2.0?{gt/pure-token=GT lt/pure-token=LT} change/pure-token=CH@3.0.2? "
                      "increment/pure-token=INCR@3.0.2? score_member/block*{score/double member/string}",
@@ -97,7 +96,7 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .keys = kProbeKey,
         .since = "1.2.0",
         .group = "sorted-set",
-        .summary = "Get the number of members in a sorted set",
+        .summary = "Counts a sorted set's members.",
         .complexity = "O(1)",
         .arguments = "key/key#0",
     },
@@ -110,8 +109,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .keys = kReadKey,
         .since = "2.0.0",
         .group = "sorted-set",
-        .summary = "Count the members in a sorted set with scores within the given values",
-        .complexity = "O(log(N)) with N being the number of elements in the sorted set.",
+        .summary = "Counts a sorted set's members between two scores.",
+        .complexity = "O(log N) for a sorted set of N members; O(N) while it is packed",
         .arguments = "key/key#0 min/double max/double",
     },
     {
@@ -124,9 +123,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .spanning = Spanning::kSubtract,
         .since = "6.2.0",
         .group = "sorted-set",
-        .summary = "Subtract multiple sorted sets",
-        .complexity = "O(L + (N-K)log(N)) worst case where L is the total number of elements in all the sets, N is the "
-                      "size of the first set, and K is the size of the result set.",
+        .summary = "Lists the members of the first sorted set that none of the others has.",
+        .complexity = "O(N*K + M log M) for K sets, the first with N members, and a result of M",
         .arguments = "numkeys/integer key/key#0* withscores/pure-token=WITHSCORES?",
     },
     {
@@ -139,9 +137,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .spanning = Spanning::kSubtract,
         .since = "6.2.0",
         .group = "sorted-set",
-        .summary = "Subtract multiple sorted sets and store the resulting sorted set in a new key",
-        .complexity = "O(L + (N-K)log(N)) worst case where L is the total number of elements in all the sets, N is the "
-                      "size of the first set, and K is the size of the result set.",
+        .summary = "Replaces a key with the members of the first sorted set that none of the others has.",
+        .complexity = "O(N*K + M log M) for K sets, the first with N members, and a result of M",
         .arguments = "destination/key#0 numkeys/integer key/key#1*",
     },
     {
@@ -154,8 +151,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .element = -1,
         .since = "1.2.0",
         .group = "sorted-set",
-        .summary = "Increment the score of a member in a sorted set",
-        .complexity = "O(log(N)) where N is the number of elements in the sorted set.",
+        .summary = "Adds an amount to a member's score. A missing member starts at 0.",
+        .complexity = "O(log N) for a sorted set of N members; O(N) while it is packed",
         .arguments = "key/key#0 increment/integer member/string",
     },
     {
@@ -168,9 +165,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .spanning = Spanning::kIntersect,
         .since = "6.2.0",
         .group = "sorted-set",
-        .summary = "Intersect multiple sorted sets",
-        .complexity = "O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being the number of "
-                      "input sorted sets and M being the number of elements in the resulting sorted set.",
+        .summary = "Lists the members that all named sorted sets have in common, with their scores combined.",
+        .complexity = "O(N*K + M log M) for K sets, the smallest with N members, and a result of M",
         .arguments =
             "numkeys/integer key/key#0* weight/integer=WEIGHTS?* aggregate/oneof=AGGREGATE?{sum/pure-token=SUM "
             "min/pure-token=MIN max/pure-token=MAX} withscores/pure-token=WITHSCORES?",
@@ -185,9 +181,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .spanning = Spanning::kIntersect,
         .since = "7.0.0",
         .group = "sorted-set",
-        .summary = "Intersect multiple sorted sets and return the cardinality of the result",
-        .complexity =
-            "O(N*K) worst case with N being the smallest input sorted set, K being the number of input sorted sets.",
+        .summary = "Counts the members that all named sorted sets have in common, up to a limit.",
+        .complexity = "O(N*K) for K sets, the smallest with N members",
         .arguments = "numkeys/integer key/key#0* limit/integer=LIMIT?",
     },
     {
@@ -200,9 +195,9 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .spanning = Spanning::kIntersect,
         .since = "2.0.0",
         .group = "sorted-set",
-        .summary = "Intersect multiple sorted sets and store the resulting sorted set in a new key",
-        .complexity = "O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being the number of "
-                      "input sorted sets and M being the number of elements in the resulting sorted set.",
+        .summary = "Replaces a key with the members that all named sorted sets have in common, with their scores "
+                   "combined.",
+        .complexity = "O(N*K + M log M) for K sets, the smallest with N members, and a result of M",
         .arguments = "destination/key#0 numkeys/integer key/key#1* weight/integer=WEIGHTS?* "
                      "aggregate/oneof=AGGREGATE?{sum/pure-token=SUM min/pure-token=MIN max/pure-token=MAX}",
     },
@@ -215,8 +210,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .keys = kReadKey,
         .since = "2.8.9",
         .group = "sorted-set",
-        .summary = "Count the number of members in a sorted set between a given lexicographical range",
-        .complexity = "O(log(N)) with N being the number of elements in the sorted set.",
+        .summary = "Counts a sorted set's members between two names in byte order. All scores should be equal.",
+        .complexity = "O(log N) for a sorted set of N members; O(N) while it is packed",
         .arguments = "key/key#0 min/string max/string",
     },
     {
@@ -229,9 +224,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .spanning = Spanning::kPop,
         .since = "7.0.0",
         .group = "sorted-set",
-        .summary = "Remove and return members with scores in a sorted set",
-        .complexity = "O(K) + O(M*log(N)) where K is the number of provided keys, N being the number of elements in "
-                      "the sorted set, and M being the number of elements popped.",
+        .summary = "Takes up to `count` lowest- or highest-scored members from the first named sorted set that exists.",
+        .complexity = "O(K + M log N) for K named keys, and M members taken from N",
         .arguments =
             "numkeys/integer key/key#0* where/oneof{min/pure-token=MIN max/pure-token=MAX} count/integer=COUNT?",
     },
@@ -245,8 +239,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .element = 2,
         .since = "6.2.0",
         .group = "sorted-set",
-        .summary = "Get the score associated with the given members in a sorted set",
-        .complexity = "O(N) where N is the number of members being requested.",
+        .summary = "Reads the scores of the named members, with null for each missing one.",
+        .complexity = "O(M) for M named members; each is a linear search while the sorted set is packed",
         .arguments = "key/key#0 member/string*",
     },
     {
@@ -258,9 +252,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .keys = kTakeKey,
         .since = "5.0.0",
         .group = "sorted-set",
-        .summary = "Remove and return members with the highest scores in a sorted set",
-        .complexity = "O(log(N)*M) with N being the number of elements in the sorted set, and M being the number of "
-                      "elements popped.",
+        .summary = "Takes the highest-scored member, or up to `count` of them, out of a sorted set.",
+        .complexity = "O(M log N) for M members taken from N",
         .arguments = "key/key#0 count/integer?",
     },
     {
@@ -272,9 +265,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .keys = kTakeKey,
         .since = "5.0.0",
         .group = "sorted-set",
-        .summary = "Remove and return members with the lowest scores in a sorted set",
-        .complexity = "O(log(N)*M) with N being the number of elements in the sorted set, and M being the number of "
-                      "elements popped.",
+        .summary = "Takes the lowest-scored member, or up to `count` of them, out of a sorted set.",
+        .complexity = "O(M log N) for M members taken from N",
         .arguments = "key/key#0 count/integer?",
     },
     {
@@ -287,8 +279,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .tips = "nondeterministic_output",
         .since = "6.2.0",
         .group = "sorted-set",
-        .summary = "Get one or multiple random elements from a sorted set",
-        .complexity = "O(N) where N is the number of elements returned",
+        .summary = "Picks members of a sorted set at random. A negative count allows repeats.",
+        .complexity = "O(M log N) for M picks from N members; a packed set is read whole",
         .arguments = "key/key#0 options/block?{count/integer withscores/pure-token=WITHSCORES?}",
     },
     {
@@ -300,10 +292,9 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .keys = kReadKey,
         .since = "1.2.0",
         .group = "sorted-set",
-        .summary = "Return a range of members in a sorted set",
-        .complexity =
-            "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements returned.",
-        .history = "6.2.0 Added the `REV`, `BYSCORE`, `BYLEX` and `LIMIT` options.",
+        .summary = "Reads a sorted set's members between two ranks, scores or names, in either direction.",
+        .complexity = "O(log N + M) for M members read from N, at any offset; O(N) while the sorted set is packed",
+        .history = "6.2.0 Takes `BYSCORE`, `BYLEX`, `REV` and `LIMIT`.",
         .arguments = "key/key#0 start/string stop/string sortby/oneof@6.2.0?{byscore/pure-token=BYSCORE "
                      "bylex/pure-token=BYLEX} rev/pure-token=REV@6.2.0? offset_count/block=LIMIT@6.2.0?{offset/integer "
                      "count/integer} withscores/pure-token=WITHSCORES?",
@@ -319,11 +310,9 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .group = "sorted-set",
         .doc_flags = kDocDeprecated,
         .deprecated_since = "6.2.0",
-        .replaced_by = "`ZRANGE` with the `BYLEX` argument",
-        .summary = "Return a range of members in a sorted set, by lexicographical range",
-        .complexity = "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements "
-                      "being returned. If M is constant (e.g. always asking for the first 10 elements with LIMIT), you "
-                      "can consider it O(log(N)).",
+        .replaced_by = "`ZRANGE ... BYLEX`",
+        .summary = "Reads a sorted set's members between two names in byte order. All scores should be equal.",
+        .complexity = "O(log N + M) for M members read from N, at any offset; O(N) while the sorted set is packed",
         .arguments = "key/key#0 min/string max/string offset_count/block=LIMIT?{offset/integer count/integer}",
     },
     {
@@ -337,12 +326,10 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .group = "sorted-set",
         .doc_flags = kDocDeprecated,
         .deprecated_since = "6.2.0",
-        .replaced_by = "`ZRANGE` with the `BYSCORE` argument",
-        .summary = "Return a range of members in a sorted set, by score",
-        .complexity = "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements "
-                      "being returned. If M is constant (e.g. always asking for the first 10 elements with LIMIT), you "
-                      "can consider it O(log(N)).",
-        .history = "2.0.0 Added the `WITHSCORES` modifier.",
+        .replaced_by = "`ZRANGE ... BYSCORE`",
+        .summary = "Reads a sorted set's members between two scores, lowest first.",
+        .complexity = "O(log N + M) for M members read from N, at any offset; O(N) while the sorted set is packed",
+        .history = "2.0.0 Takes `WITHSCORES`.",
         .arguments = "key/key#0 min/double max/double withscores/pure-token=WITHSCORES@2.0.0? "
                      "offset_count/block=LIMIT?{offset/integer count/integer}",
     },
@@ -356,9 +343,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .spanning = Spanning::kCombine,
         .since = "6.2.0",
         .group = "sorted-set",
-        .summary = "Store a range of members from sorted set into another key",
-        .complexity = "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements "
-                      "stored into the destination key.",
+        .summary = "Replaces a key with the members and scores that ZRANGE selects.",
+        .complexity = "O(log N + M log M) for M members selected from N",
         .arguments =
             "dst/key#0 src/key#1 min/string max/string sortby/oneof?{byscore/pure-token=BYSCORE "
             "bylex/pure-token=BYLEX} rev/pure-token=REV? offset_count/block=LIMIT?{offset/integer count/integer}",
@@ -373,9 +359,9 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .element = 2,
         .since = "2.0.0",
         .group = "sorted-set",
-        .summary = "Determine the index of a member in a sorted set",
-        .complexity = "O(log(N))",
-        .history = "7.2.0 Added the optional `WITHSCORE` argument.",
+        .summary = "Tells a member's position in a sorted set, where the lowest score has rank 0.",
+        .complexity = "O(log N) for a sorted set of N members; O(N) while it is packed",
+        .history = "7.2.0 Takes `WITHSCORE`.",
         .arguments = "key/key#0 member/string withscore/pure-token=WITHSCORE?",
     },
     {
@@ -388,10 +374,9 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .element = 2,
         .since = "1.2.0",
         .group = "sorted-set",
-        .summary = "Remove one or more members from a sorted set",
-        .complexity = "O(M*log(N)) with N being the number of elements in the sorted set and M the number of elements "
-                      "to be removed.",
-        .history = "2.4.0 Accepts multiple elements.",
+        .summary = "Deletes the named members of a sorted set, and the key with its last member.",
+        .complexity = "O(log N) for each named member, in a sorted set of N; O(N) while it is packed",
+        .history = "2.4.0 Takes several members.",
         .arguments = "key/key#0 member/string*",
     },
     {
@@ -403,9 +388,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .keys = kZremKeys,
         .since = "2.8.9",
         .group = "sorted-set",
-        .summary = "Remove all members in a sorted set between the given lexicographical range",
-        .complexity = "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements "
-                      "removed by the operation.",
+        .summary = "Deletes a sorted set's members between two names in byte order. All scores should be equal.",
+        .complexity = "O(M log N) for M members deleted from N",
         .arguments = "key/key#0 min/string max/string",
     },
     {
@@ -417,9 +401,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .keys = kZremKeys,
         .since = "2.0.0",
         .group = "sorted-set",
-        .summary = "Remove all members in a sorted set within the given indexes",
-        .complexity = "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements "
-                      "removed by the operation.",
+        .summary = "Deletes a sorted set's members between two ranks, both included.",
+        .complexity = "O(M log N) for M members deleted from N",
         .arguments = "key/key#0 start/integer stop/integer",
     },
     {
@@ -431,9 +414,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .keys = kZremKeys,
         .since = "1.2.0",
         .group = "sorted-set",
-        .summary = "Remove all members in a sorted set within the given scores",
-        .complexity = "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements "
-                      "removed by the operation.",
+        .summary = "Deletes a sorted set's members between two scores.",
+        .complexity = "O(M log N) for M members deleted from N",
         .arguments = "key/key#0 min/double max/double",
     },
     {
@@ -447,10 +429,9 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .group = "sorted-set",
         .doc_flags = kDocDeprecated,
         .deprecated_since = "6.2.0",
-        .replaced_by = "`ZRANGE` with the `REV` argument",
-        .summary = "Return a range of members in a sorted set, by index, with scores ordered from high to low",
-        .complexity =
-            "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements returned.",
+        .replaced_by = "`ZRANGE ... REV`",
+        .summary = "Reads a sorted set's members between two ranks, counted from the highest score.",
+        .complexity = "O(log N + M) for M members read from N, at any offset; O(N) while the sorted set is packed",
         .arguments = "key/key#0 start/integer stop/integer withscores/pure-token=WITHSCORES?",
     },
     {
@@ -464,12 +445,10 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .group = "sorted-set",
         .doc_flags = kDocDeprecated,
         .deprecated_since = "6.2.0",
-        .replaced_by = "`ZRANGE` with the `REV` and `BYLEX` arguments",
-        .summary = "Return a range of members in a sorted set, by lexicographical range, ordered from higher to lower "
-                   "strings.",
-        .complexity = "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements "
-                      "being returned. If M is constant (e.g. always asking for the first 10 elements with LIMIT), you "
-                      "can consider it O(log(N)).",
+        .replaced_by = "`ZRANGE ... BYLEX REV`",
+        .summary = "Reads a sorted set's members between two names in descending byte order. All scores should be "
+                   "equal.",
+        .complexity = "O(log N + M) for M members read from N, at any offset; O(N) while the sorted set is packed",
         .arguments = "key/key#0 max/string min/string offset_count/block=LIMIT?{offset/integer count/integer}",
     },
     {
@@ -483,12 +462,10 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .group = "sorted-set",
         .doc_flags = kDocDeprecated,
         .deprecated_since = "6.2.0",
-        .replaced_by = "`ZRANGE` with the `REV` and `BYSCORE` arguments",
-        .summary = "Return a range of members in a sorted set, by score, with scores ordered from high to low",
-        .complexity = "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements "
-                      "being returned. If M is constant (e.g. always asking for the first 10 elements with LIMIT), you "
-                      "can consider it O(log(N)).",
-        .history = "2.1.6 `min` and `max` can be exclusive.",
+        .replaced_by = "`ZRANGE ... BYSCORE REV`",
+        .summary = "Reads a sorted set's members between two scores, highest first.",
+        .complexity = "O(log N + M) for M members read from N, at any offset; O(N) while the sorted set is packed",
+        .history = "2.1.6 Takes `(` before `min` or `max` to exclude it.",
         .arguments = "key/key#0 max/double min/double withscores/pure-token=WITHSCORES? "
                      "offset_count/block=LIMIT?{offset/integer count/integer}",
     },
@@ -502,9 +479,9 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .element = 2,
         .since = "2.0.0",
         .group = "sorted-set",
-        .summary = "Determine the index of a member in a sorted set, with scores ordered from high to low",
-        .complexity = "O(log(N))",
-        .history = "7.2.0 Added the optional `WITHSCORE` argument.",
+        .summary = "Tells a member's position in a sorted set, where the highest score has rank 0.",
+        .complexity = "O(log N) for a sorted set of N members; O(N) while it is packed",
+        .history = "7.2.0 Takes `WITHSCORE`.",
         .arguments = "key/key#0 member/string withscore/pure-token=WITHSCORE?",
     },
     {
@@ -517,9 +494,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .tips = "nondeterministic_output",
         .since = "2.8.0",
         .group = "sorted-set",
-        .summary = "Incrementally iterate sorted sets elements and associated scores",
-        .complexity = "O(1) for every call. O(N) for a complete iteration, including enough command calls for the "
-                      "cursor to return back to 0. N is the number of elements inside the collection..",
+        .summary = "Returns the next page of a sorted set's members and scores, and a cursor to go on with.",
+        .complexity = "O(C) for a COUNT of C; a packed set comes in one page",
         .arguments =
             "key/key#0 cursor/integer pattern/pattern=MATCH? count/integer=COUNT? noscores/pure-token=NOSCORES@8.0.0?",
     },
@@ -533,8 +509,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .element = 2,
         .since = "1.2.0",
         .group = "sorted-set",
-        .summary = "Get the score associated with the given member in a sorted set",
-        .complexity = "O(1)",
+        .summary = "Reads one member's score in a sorted set.",
+        .complexity = "O(1); a linear search while the sorted set is packed",
         .arguments = "key/key#0 member/string",
     },
     {
@@ -547,9 +523,8 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .spanning = Spanning::kCombine,
         .since = "6.2.0",
         .group = "sorted-set",
-        .summary = "Add multiple sorted sets",
-        .complexity = "O(N)+O(M*log(M)) with N being the sum of the sizes of the input sorted sets, and M being the "
-                      "number of elements in the resulting sorted set.",
+        .summary = "Lists the members that at least one of the named sorted sets has, with their scores combined.",
+        .complexity = "O(N + M log M) for N members in all sets together, and a result of M",
         .arguments =
             "numkeys/integer key/key#0* weight/integer=WEIGHTS?* aggregate/oneof=AGGREGATE?{sum/pure-token=SUM "
             "min/pure-token=MIN max/pure-token=MAX} withscores/pure-token=WITHSCORES?",
@@ -564,9 +539,9 @@ constexpr CommandSpec kSortedSetRecords[] = {
         .spanning = Spanning::kCombine,
         .since = "2.0.0",
         .group = "sorted-set",
-        .summary = "Add multiple sorted sets and store the resulting sorted set in a new key",
-        .complexity = "O(N)+O(M log(M)) with N being the sum of the sizes of the input sorted sets, and M being the "
-                      "number of elements in the resulting sorted set.",
+        .summary = "Replaces a key with the members that at least one of the named sorted sets has, with their scores "
+                   "combined.",
+        .complexity = "O(N + M log M) for N members in all sets together, and a result of M",
         .arguments = "destination/key#0 numkeys/integer key/key#1* weight/integer=WEIGHTS?* "
                      "aggregate/oneof=AGGREGATE?{sum/pure-token=SUM min/pure-token=MIN max/pure-token=MAX}",
     },
