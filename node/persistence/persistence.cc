@@ -143,7 +143,7 @@ Status Persistence::prepare_exit(bool save, const std::function<bool()>& go_on) 
   }
   if (Status s = sync_aof(); !s) log::warning("{}", s.error().text);
   if (!save || !may_wait()) return {};
-  log::notice("Saving the final RDB snapshot before exiting.");
+  log::notice("Writing a last snapshot before the node stops.");
   const auto outcome = std::make_shared<std::promise<Status>>();
   std::future<Status> saved = outcome->get_future();
   saver_.save(Saver::Reason::kExit, [outcome](const Status& s) { outcome->set_value(s); });

@@ -102,7 +102,7 @@ Status Node::load_cluster_state() {
 void Node::run() {
   shutdown_.wait();
   stop_threads();
-  log::notice("Guccho is now ready to exit, bye bye...");
+  log::notice("Guccho has finished its shutdown.");
 }
 
 void Node::stop_threads() {

@@ -191,7 +191,7 @@ void Shutdown::wait_for_lagging_replicas(Instant deadline) {
   pass_all_workers(deadline);
   const int64_t end = state_.log.head();
   node_.replication().ask_for_acknowledgements();
-  log::notice("Waiting for replicas before shutting down.");
+  log::notice("Waiting for replicas to catch up, then the node stops.");
   std::vector<std::string> lagging;
   do {
     usleep(2000);  // the replication thread takes acknowledgements as they come; there is nothing to be woken by

@@ -119,7 +119,7 @@ void Election::ask_for_votes() {
   votes_ = Round(rounds_);
   data_.sightings.clear();
   saves_.save_now();
-  step_.notice(fmt::format("Starting a failover election for epoch {}.", e.epoch().value));
+  step_.notice(fmt::format("Starting a failover election in epoch {}.", e.epoch().value));
   step_.count("guccho_cluster_elections_started_total");
   // On a voter list we have a vote ourselves: given and saved like any other.
   if (voters_.votes_by_list() && voters_.is_voter(*self_)) {
@@ -159,7 +159,7 @@ void Election::count_votes() {
   if (self_->config_epoch.value < e.epoch().value) self_->config_epoch = ConfigEpoch(e.epoch().value);
   acceptor_.note_win(e.epoch());
   step_.count("guccho_cluster_elections_won_total");
-  roles_.take_over("Failover election won: I'm the new master.");
+  roles_.take_over("Failover election won: this node is the primary now.");
 }
 
 void Election::on_auth_ack(Node& sender, const bus::Message& m) {

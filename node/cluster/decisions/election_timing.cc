@@ -136,7 +136,7 @@ void ElectionTiming::begin_attempt(bool is_forced) {
   const uint32_t ahead = count_shards_ahead();
   e.queue_behind(ahead, e.start() + time_for_shards(ahead));
   if (e.start() == step_.now) return;
-  step_.notice(fmt::format("Start of election delayed for {} milliseconds (rank #{}, offset {}).",
+  step_.notice(fmt::format("Start of election delayed by {} ms: this replica has rank {} at offset {}.",
                            std::chrono::ceil<Millis>(e.start() - step_.now).count(), rank,
                            data_.replication.offset.value));
   // Siblings need our offset to know their rank.
@@ -150,7 +150,7 @@ void ElectionTiming::update_ranks() {
   if (const uint32_t rank = siblings_.own_rank(); rank > e.rank()) {
     const Millis added = step_for() * (rank - e.rank());
     e.postpone(added, rank);
-    step_.notice(fmt::format("Replica rank updated to #{}, added {} milliseconds of delay.", rank, added.count()));
+    step_.notice(fmt::format("This replica's rank is {} now, so it waits {} ms longer.", rank, added.count()));
   }
   if (const uint32_t ahead = count_shards_ahead(); ahead < e.shards_ahead()) {
     e.queue_behind(ahead, std::min<Instant>(e.start(), step_.now + time_for_shards(ahead) + step_for() * e.rank()));

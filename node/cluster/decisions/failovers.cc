@@ -26,16 +26,16 @@ Answer Failovers::request_failover(const request::Failover& order) {
   manual_.accepts_loss = order.accepts_loss && roster_checks_.is_non_member();
   switch (mode) {
     case Mode::kTakeover:
-      step_.log(LogLevel::kWarning, "Taking over the master (user request).");
+      step_.log(LogLevel::kWarning, "Manual failover (takeover): taking the slots without a vote.");
       roles_.bump_epoch_without_consensus();
-      roles_.take_over("Manual failover (takeover): I'm the new master.");
+      roles_.take_over("Manual failover (takeover): this node is the primary now.");
       break;
     case Mode::kForce:
-      step_.log(LogLevel::kWarning, "Forced failover user request accepted.");
+      step_.log(LogLevel::kWarning, "Forced failover: not waiting for the primary.");
       manual_.may_start = true;
       break;
     case Mode::kDefault:
-      step_.log(LogLevel::kWarning, "Manual failover user request accepted.");
+      step_.log(LogLevel::kWarning, "Manual failover: asking the primary to pause its writes.");
       messenger_.send_to(*primary, {.header = messenger_.make_header(bus::MessageType::kManualFailoverStart, primary),
                                     .body = bus::EmptyBody{}});
       break;

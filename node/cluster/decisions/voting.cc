@@ -26,7 +26,7 @@ std::string Voting::reason_to_refuse(const Node& sender, const bus::Header& h) {
   const bool another = primary.voted_replica != sender.id || !sender.is_guccho();
   if (another && primary.voted_time && step_.now - *primary.voted_time < wait) {
     const auto left = std::chrono::ceil<Millis>(wait - (step_.now - *primary.voted_time));
-    return fmt::format("can't vote about this master before {} milliseconds", left.count());
+    return fmt::format("an earlier vote in its shard holds for another {} ms", left.count());
   }
   return {};
 }

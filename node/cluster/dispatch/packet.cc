@@ -95,7 +95,7 @@ void Packets::on_pong(Node& n) {
 
 // Another node answers at the address we knew for this one. Without an address it is found again by gossip.
 void Packets::on_stranger_at_address(Node& n, const NodeId& stranger) {
-  step_.log(LogLevel::kDebug, fmt::format("PONG contains mismatching sender ID. About node {} having ID {}",
+  step_.log(LogLevel::kDebug, fmt::format("At the address of node {}, a PONG came from node {}",
                                           n.id.view(), stranger.view()));
   if (n.link_by_name) return links_.close_link(n);  // it says nothing about the address that we know
   n.set(bus::kFlagNoAddr);

@@ -62,7 +62,7 @@ Answer ProofRequests::handle(const request::TakeoverOnProof& r) {
   step_.log(LogLevel::kWarning,
             fmt::format("Taking over from {}: a supervisor has proof of its death.", r.node.view()));
   roles_.bump_epoch_without_consensus();
-  roles_.take_over("Takeover on proof of death: I'm the new master.");
+  roles_.take_over("Takeover on proof of death: this node is the primary now.");
   if (by_vote && voters_.votes_by_list()) list_adoption_.drop_voters(r.ended_voters);
   return "OK";
 }

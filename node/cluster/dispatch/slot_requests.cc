@@ -120,7 +120,7 @@ Answer SlotRequests::handle(const request::SetSlotStable& r) {
 void SlotRequests::finish_import(Slot slot) {
   moves_.importing.erase(slot.value);
   roles_.bump_epoch_without_consensus();
-  step_.notice(fmt::format("configEpoch updated after importing slot {}", slot.value));
+  step_.notice(fmt::format("This node claims the imported slot {} with the highest epoch", slot.value));
   heartbeats_.broadcast_pong();
 }
 
@@ -140,8 +140,7 @@ Answer SlotRequests::handle(const request::SetSlotNode& r) {
   slots_.assign(r.slot, n);
   step_.changes.note_topology();
   if (was_mine && &n != self_ && !self_->owns_slots() && config_.allow_replica_migration) {
-    step_.log(LogLevel::kWarning,
-              fmt::format("Configuration change detected. Reconfiguring myself as a replica of {}", n.id.view()));
+    step_.log(LogLevel::kWarning, fmt::format("This shard's last slot is gone: becoming a replica of {}", n.id.view()));
     roles_.follow(n, "our last slot went to it");
   }
   if (&n == self_ && moves_.importing.contains(r.slot.value)) finish_import(r.slot);

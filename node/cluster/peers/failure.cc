@@ -70,13 +70,12 @@ void Suspicions::detect_failure(Node& n) {
 void Suspicions::add_failure_report(Node& about, const NodeId& reporter) {
   if (!failures_.add_report(about, reporter)) return;
   step_.log(LogLevel::kVerbose,
-            fmt::format("Node {} reported node {} as not reachable.", reporter.view(), about.id.view()));
+            fmt::format("Node {} regards node {} as not reachable.", reporter.view(), about.id.view()));
 }
 
 void Suspicions::remove_failure_report(Node& about, const NodeId& reporter) {
   if (failures_.remove_report(about, reporter)) {
-    step_.log(LogLevel::kVerbose,
-              fmt::format("Node {} reported node {} is back online.", reporter.view(), about.id.view()));
+    step_.log(LogLevel::kVerbose, fmt::format("Node {} reaches node {} again.", reporter.view(), about.id.view()));
   }
 }
 
@@ -95,7 +94,7 @@ void Suspicions::mark_failed_if_agreed(Node& node) {
   failures_.mark_failed(node);
   saves_.later = true;
   step_.changed(Urgency::kNow);
-  step_.notice(fmt::format("Marking node {} as failing (quorum reached).", node.id.view()));
+  step_.notice(fmt::format("Marking node {} as failed: a majority agrees.", node.id.view()));
   // Told to everybody, also by a replica: whoever reaches this node must agree from now on.
   if (spreads_failure(node)) messenger_.broadcast(bus::MessageType::kFail, bus::FailBody{.failed = node.id});
 }
@@ -103,7 +102,7 @@ void Suspicions::mark_failed_if_agreed(Node& node) {
 void Suspicions::on_fail_message(Node& sender, const NodeId& about) {
   Node* n = nodes_.find(about);
   if (n == nullptr || n == self_ || n->failed()) return;
-  step_.notice(fmt::format("FAIL message received from {} about {}", sender.id.view(), about.view()));
+  step_.notice(fmt::format("Node {} announces that node {} has failed", sender.id.view(), about.view()));
   failures_.mark_failed(*n);
   saves_.later = true;
   step_.changed(Urgency::kNow);
@@ -117,15 +116,13 @@ void Suspicions::on_reachable(Node& node) {
   }
   if (!node.failed()) return;
   if (node.is_replica() || !node.owns_slots()) {
-    step_.notice(fmt::format("Clear FAIL state for node {}: {} is reachable again.", node.id.view(),
-                             node.is_replica() ? "replica" : "master without slots"));
+    step_.notice(fmt::format("Node {} is no longer failed: this {} answers again.", node.id.view(),
+                             node.is_replica() ? "replica" : "primary without slots"));
   } else if (!failures_.failed_as_owner(node)) {
-    step_.notice(fmt::format("Clear FAIL state for node {}: it has got its slots since.", node.id.view()));
+    step_.notice(fmt::format("Node {} is no longer failed: it has got its slots since.", node.id.view()));
   } else if (failures_.failed_for(node) > config_.node_timeout * kFailUndo) {
     step_.notice(
-        fmt::format("Clear FAIL state for node {}: is reachable again and nobody is serving its slots after some "
-                    "time.",
-                    node.id.view()));
+        fmt::format("Node {} is no longer failed: it answers again, and no replica took its slots.", node.id.view()));
   } else {
     return;
   }

@@ -106,7 +106,7 @@ void Handshakes::learn_own_address(const MessageReceived& e) {
   self_->ip = e.local_ip;
   saves_.later = true;
   step_.changed(Urgency::kTick);
-  step_.notice("IP address for this node updated to " + self_->ip);
+  step_.notice("This node's own IP address is now " + self_->ip);
 }
 
 void Handshakes::on_meet(const MessageReceived& e) {
@@ -145,7 +145,7 @@ bool Handshakes::on_handshake_pong(Node& node, const MessageReceived& e) {
   }
   if (known != nullptr) {
     step_.log(LogLevel::kVerbose,
-              fmt::format("Handshake: we already know node {}, updating the address if needed.", h.sender.view()));
+              fmt::format("A handshake reached the known node {}, whose address may be new.", h.sender.view()));
     update_address(*known, e);
     links_.remove_node(node);
     return false;

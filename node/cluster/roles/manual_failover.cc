@@ -39,7 +39,7 @@ void ManualFailovers::on_paused_primary(ReplOffset offset) {
     return;
   }
   manual_.primary_offset = offset;
-  step_.notice(fmt::format("Received replication offset for paused master manual failover: {}", offset.value));
+  step_.notice(fmt::format("Manual failover: the primary has paused its writes at offset {}", offset.value));
 }
 
 void ManualFailovers::tick() {
@@ -60,7 +60,7 @@ void ManualFailovers::tick() {
   if (m.may_start || !m.primary_offset) return;
   if (has_all_of_primary(*m.primary_offset)) {
     m.may_start = true;
-    step_.notice("All master replication stream processed, manual failover can start.");
+    step_.notice("Manual failover: this replica has caught up with the paused primary.");
   } else if (m.catches_up_until && step_.now >= *m.catches_up_until) {
     m.may_start = true;
     step_.notice("The primary has paused, and the rest of its stream does not arrive. The failover can start.");

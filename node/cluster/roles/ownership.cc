@@ -117,7 +117,7 @@ void Ownership::rebind(Node& claimant, ConfigEpoch epoch, const SlotSet& claimed
   }
   if (follows_next) {
     step_.log(LogLevel::kWarning,
-              fmt::format("Configuration change detected. Reconfiguring myself as a replica of {}", next->id.view()));
+              fmt::format("This shard's last slot is gone: becoming a replica of {}", next->id.view()));
     roles_.follow(*next, "it took over our slots with a newer epoch");
   } else if (!lost_slots.empty() && claimant.shard_id == self_->shard_id) {
     // A successor has probably given the other slots away. This node may have to replace it before the next sync.
@@ -140,7 +140,7 @@ void Ownership::correct_old_claims(Node& sender, const bus::Header& h) {
     if (slots_.is_unclaimed(s)) return;
     if (std::find(told.begin(), told.end(), owner) != told.end()) return;
     told.push_back(owner);
-    step_.log(LogLevel::kVerbose, fmt::format("Node {} has old slots configuration, sending an UPDATE message about {}",
+    step_.log(LogLevel::kVerbose, fmt::format("Node {} has an outdated claim: telling it that {} is the owner",
                                               sender.id.view(), owner->id.view()));
     messenger_.send_update(sender, *owner);
   });

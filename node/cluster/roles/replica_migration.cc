@@ -55,7 +55,7 @@ void ReplicaMigration::migrate_to_orphan() {
     }
   }
   if (mover != self_) return;
-  step_.notice(fmt::format("Migrating to orphaned master {}", target->id.view()));
+  step_.notice(fmt::format("Following the primary {}, which has no working replica", target->id.view()));
   roots_.release_redundant_copy();
   roles_.follow(*target, "it has no working replica");
 }

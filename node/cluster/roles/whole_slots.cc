@@ -170,8 +170,7 @@ Answer WholeSlotMoves::handle(const request::GiveSlots& r) {
   move_news_.tell_moves();
   saves_.soon = true;  // the new owner's claim is on disk there
   if (had_slots && !self_->owns_slots() && config_.allow_replica_migration) {
-    step_.log(LogLevel::kWarning,
-              fmt::format("Configuration change detected. Reconfiguring myself as a replica of {}", r.to.view()));
+    step_.log(LogLevel::kWarning, fmt::format("This shard's last slot is gone: becoming a replica of {}", r.to.view()));
     roles_.follow(**target, "our last slot went to it");
   }
   return shown();

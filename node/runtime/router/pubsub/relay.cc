@@ -174,7 +174,7 @@ void Relay::close_shard_subscribers(const std::string& channel) {
   for (const auto& [id, c] : uses_.connections.all()) {
     if (!c->router || c->closing() || !c->subscriptions || !c->subscriptions->shard_channels.contains(channel))
       continue;
-    log::warning("Client id={} addr={} closed for overcoming of output buffer limits.", id, c->address);
+    log::warning("Client id={} addr={} closed: it exceeded client-output-buffer-limit.", id, c->address);
     worker_.stats().output_limit_disconnections.add();
     c->close_soon();
   }

@@ -42,7 +42,7 @@ bool ClientLimits::over_output_limit(Connection& c) const {
 
 void ClientLimits::close_if_over_limit(Connection& c) {
   if (c.closing() || c.internal || !over_output_limit(c)) return;
-  log::warning("Client id={} addr={} closed for overcoming of output buffer limits.", c.id, c.address);
+  log::warning("Client id={} addr={} closed: it exceeded client-output-buffer-limit.", c.id, c.address);
   worker_.stats().output_limit_disconnections.add();
   c.close_soon();
 }

@@ -29,10 +29,8 @@ std::string_view ScriptRun::interrupt() {
 
 void ScriptRun::enter_busy() {
   const bool function = call_.kind == commands::ScriptCall::Kind::kFunction;
-  log::warning(
-      "Slow script detected: still in execution after {} milliseconds. You can try killing the script using the {} "
-      "command.",
-      (nanos_now() - started_) / 1'000'000, function ? "FUNCTION KILL" : "SCRIPT KILL");
+  log::warning("A script has run for {} ms. Unless it has written, {} stops it.", (nanos_now() - started_) / 1'000'000,
+               function ? "FUNCTION KILL" : "SCRIPT KILL");
   busy_ = std::make_shared<scripting::BusyScript>();
   busy_->is_function = function;
   busy_->from_primary = from_primary_;
