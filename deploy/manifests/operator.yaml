@@ -1,5 +1,5 @@
 # The operator for `kubectl apply --server-side -f`, made from deploy/helm/guccho-operator by deploy/manifests/render.sh.
-# Put the image that your nodes can pull in place of guccho:0.4.0.
+# Put the image that your nodes can pull in place of guccho:0.5.0.
 # This file needs Kubernetes 1.30, because it ends with the admission policy of spec.deletionProtection. On 1.28 and 1.29,
 # apply it without that policy: sed '/^apiVersion: admissionregistration/,$d' operator.yaml | kubectl apply --server-side -f -
 #
@@ -18,7 +18,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -26,7 +26,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
   labels:
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
   name: redisclusters.guccho.io
 spec:
   group: guccho.io
@@ -1590,7 +1590,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
   labels:
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
   name: redisusers.guccho.io
 spec:
   group: guccho.io
@@ -1759,7 +1759,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
   labels:
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
   name: redisbackups.guccho.io
 spec:
   group: guccho.io
@@ -1922,7 +1922,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
   labels:
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
   name: redisbackupstores.guccho.io
 spec:
   group: guccho.io
@@ -2082,7 +2082,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 rules:
   - apiGroups: ['']
     resources: [nodes]
@@ -2095,7 +2095,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 rules:
   - apiGroups: [guccho.io]
     resources: [redisclusters, redisusers, redisbackupstores]
@@ -2147,7 +2147,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
 rules:
@@ -2166,7 +2166,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
 rules:
   - apiGroups: [guccho.io]
@@ -2181,7 +2181,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: guccho-system-guccho-operator-machines}
 subjects:
   - kind: ServiceAccount
@@ -2195,7 +2195,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: guccho-system-guccho-operator}
 subjects:
   - kind: ServiceAccount
@@ -2211,7 +2211,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -2226,7 +2226,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -2240,7 +2240,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: guccho-operator-lease}
 subjects:
   - kind: ServiceAccount
@@ -2255,7 +2255,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: guccho-system-guccho-operator-machines}
 subjects:
   - kind: ServiceAccount
@@ -2270,7 +2270,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guccho-operator
     app.kubernetes.io/instance: guccho-operator
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   replicas: 1
   selector:
@@ -2289,12 +2289,12 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: operator
-          image: guccho:0.4.0
+          image: guccho:0.5.0
           imagePullPolicy: IfNotPresent
           command: [guccho-operator]
           args:
             - --backend=kubernetes
-            - --node-image=guccho:0.4.0
+            - --node-image=guccho:0.5.0
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
