@@ -18,7 +18,6 @@ from integration.lib.transfer import Program, everything, expect_same, uri
 from integration.lib.wait import until
 
 RELEASED = Path(__file__).parent / "released"
-IDENTITY = ("--identity", RELEASED / "15e9b1b/packed/identity")
 # Each type in its small and its large encodings.
 EVERY_TYPE = """
 for _, size in ipairs({3, tonumber(ARGV[1])}) do
@@ -42,6 +41,12 @@ LIBRARY = "#!lua name=kept\nredis.register_function('kept', function() return 7 
 def fill(server, size):
     server.call("EVAL", EVERY_TYPE, 0, size)
     server.call("FUNCTION", "LOAD", "REPLACE", LIBRARY)
+
+
+def identity_flags(place):
+    """The private key of a packed backup or archive lies beside it."""
+    key = (RELEASED / place).with_name("identity")
+    return ["--identity", key] if key.exists() else []
 
 
 def values_of(servers):
@@ -110,7 +115,28 @@ class BothWays(FilesCase):
         self.assertEqual(contents(serve_all(ours.start())), contents(wanted))
 
 
-class Released(FilesCase):
+class ReleasedCase(FilesCase):
+    def started_on(self, folder, **directives):
+        """Its peers' addresses are this machine's, and not the test's: it must not be able to connect."""
+        server = self.unstarted(bind_source_addr="192.0.2.1", **directives)
+        copy_released(folder, server.directory)
+        return server.start()
+
+    def unstarted_cluster(self, folder, replicas, **directives):
+        """Three shards on copies of these directories. Only the ports in nodes.conf change, to those of this test."""
+        cluster, ports = Cluster(3, replicas, io_threads=1, **ALWAYS, **directives), {}
+        self._started.append(cluster)
+        self.addCleanup(cluster.remove)
+        for index, server in enumerate(cluster.servers):
+            copy_released(folder / str(index), server.directory)
+            former = re.search(r"(:\d+@\d+)\S* myself", (folder / str(index) / "nodes.conf").read_text())[1]
+            ports[former] = f":{server.port}@{server.port + 10000}"
+        for path in (Path(server.directory, "nodes.conf") for server in cluster.servers):
+            path.write_text(re.sub(r":\d+@\d+", lambda found: ports[found[0]], path.read_text()))
+        return cluster
+
+
+class Released(ReleasedCase):
     def test_nobody_has_edited_them(self):
         for release in RELEASED.iterdir():
             listed = dict(line.split()[::-1] for line in (release / "SHA256SUMS").read_text().splitlines())
@@ -118,15 +144,9 @@ class Released(FilesCase):
                      for path in release.glob("*/**/*") if path.is_file()}
             self.assertEqual(found, listed)
 
-    def started_on(self, folder, **directives):
-        """Its peers' addresses are this machine's, and not the test's: it must not be able to connect."""
-        server = self.unstarted(bind_source_addr="192.0.2.1", **directives)
-        copy_released(folder, server.directory)
-        return server.start()
-
     def test_the_state_of_each_node_opens(self):
         files = list(RELEASED.rglob("nodes.conf"))
-        self.assertGreaterEqual(len(files), 40)
+        self.assertGreaterEqual(len(files), 65)
         for path in files:
             lines = [line.split() for line in path.read_text().splitlines() if not line.startswith("vars")]
             server = self.started_on(path.parent)
@@ -142,7 +162,7 @@ class Released(FilesCase):
         return wanted
 
     def test_the_payloads_are_restored(self):
-        for commit in ("324818f", "0838aff", "15e9b1b"):
+        for commit in ("324818f", "0838aff", "15e9b1b", "3cb09ee9"):
             with self.subTest(commit):
                 self.restore_payloads(self.node(), RELEASED / commit / "payloads")
 
@@ -158,9 +178,10 @@ class Released(FilesCase):
         with wanted.connect() as connection:
             connection.call("SELECT", 3)
             connection.call("SET", "b", "b in 3")
-        for place, *flags in (["0838aff/backups"], ["15e9b1b/backups"], ["15e9b1b/packed/backups", *IDENTITY]):
+        for place in ("0838aff/backups", "15e9b1b/backups", "15e9b1b/packed/backups", "3cb09ee9/backups",
+                      "3cb09ee9/packed/backups"):
             with self.subTest(place):
-                Program("restore", "--from", RELEASED / place, "--to", uri(target.servers[0]), *flags).result()
+                Program("restore", "--from", RELEASED / place, "--to", uri(target.servers[0]), *identity_flags(place)).result()
                 expect_same(everything(target.servers), everything([wanted]))
             for server in target.servers:
                 server.call("FLUSHALL")
@@ -169,8 +190,11 @@ class Released(FilesCase):
     def test_each_archive_is_restored_at_two_times(self):
         target, untouched = self.node(), {("db3", b"b"): (b"b in 3", 9999999999999)}
         earlier = {b"a": b"11", b"b": b"21", b"c": b"1", b"list": [b"x"]}
-        for place, before_the_flush, *flags in (["15e9b1b/archive", "2027-01-01T01:07:30.981Z"],
-                                                ["15e9b1b/packed/archive", "2027-01-01T01:07:36.516Z", *IDENTITY]):
+        for place, before_the_flush in (("15e9b1b/archive", "2027-01-01T01:07:30.981Z"),
+                                        ("15e9b1b/packed/archive", "2027-01-01T01:07:36.516Z"),
+                                        ("3cb09ee9/archive", "2027-01-03T14:02:58.127Z"),
+                                        ("3cb09ee9/packed/archive", "2027-01-03T14:03:03.174Z")):
+            flags = identity_flags(place)
             for at, wanted in ((before_the_flush, earlier), ("latest", {b"c": b"2"})):
                 with self.subTest(place, at=at):
                     Program("restore", "--from", RELEASED / place, "--to", uri(target), "--at", at, "--replace", *flags).result()
@@ -178,29 +202,26 @@ class Released(FilesCase):
                                      untouched | {("db0", key): (value, -1) for key, value in wanted.items()})
                     self.assertEqual(target.call("FCALL", "kept", 0), 7)
 
-    def unstarted_cluster(self, folder, replicas, **directives):
-        """Three shards on copies of these directories. Only the ports in nodes.conf change, to those of this test."""
-        cluster, ports = Cluster(3, replicas, io_threads=1, **ALWAYS, **directives), {}
-        self._started.append(cluster)
-        self.addCleanup(cluster.remove)
-        for index, server in enumerate(cluster.servers):
-            copy_released(folder / str(index), server.directory)
-            former = re.search(r"(:\d+@\d+)\S* myself", (folder / str(index) / "nodes.conf").read_text())[1]
-            ports[former] = f":{server.port}@{server.port + 10000}"
-        for path in (Path(server.directory, "nodes.conf") for server in cluster.servers):
-            path.write_text(re.sub(r":\d+@\d+", lambda found: ports[found[0]], path.read_text()))
-        return cluster
-
     def test_transactions_in_doubt_end_as_their_decider_recorded(self):
-        cluster = self.unstarted_cluster(RELEASED / "15e9b1b/transactions", 0).start()
+        for commit in ("15e9b1b", "3cb09ee9"):
+            with self.subTest(commit):
+                self.expect_decided(RELEASED / commit / "transactions")
+
+    def expect_decided(self, folder):
+        cluster = self.unstarted_cluster(folder, 0).start()
         cluster.wait_healthy()
         wait_decided(cluster.servers)
         self.assertEqual({key: int(value) for (_, key), (value, _) in values_of(cluster.servers).items()},
                          {b"b": 9, b"c": 11, b"a": 9, b"g": 11, b"f": 10, b"k": 10})
 
     def test_chosen_voters_elect_in_sync_replicas_after_a_power_cut(self):
+        for commit in ("15e9b1b", "3cb09ee9"):
+            with self.subTest(commit):
+                self.expect_elections(RELEASED / commit / "zones")
+
+    def expect_elections(self, folder):
         """The zone of all primaries stays down. An election then needs both the stored voters and the stored boot IDs."""
-        cluster = self.unstarted_cluster(RELEASED / "15e9b1b/zones", 1, acknowledge="replica", cluster_node_timeout=500)
+        cluster = self.unstarted_cluster(folder, 1, acknowledge="replica", cluster_node_timeout=500)
         replicas = [server.start() for server in zones.spread(cluster, crowded=True).servers[3:]]
         for key, server in zip("bca", replicas, strict=True):
             until(lambda key=key, server=server: server.ask("GET", key) == b"1", 30, f"{server} serves {key}")
@@ -209,7 +230,7 @@ class Released(FilesCase):
             self.assertNotIn("DataLost", server.log())
 
     def test_the_target_of_an_import_stays_read_only(self):
-        for commit in ("0838aff", "15e9b1b"):
+        for commit in ("0838aff", "15e9b1b", "3cb09ee9"):
             with self.subTest(commit):
                 server = self.started_on(RELEASED / commit / "standby", appendonly="yes", cluster_enabled="no")
                 self.assertEqual(server.call("GET", "k"), b"copied")
@@ -230,8 +251,8 @@ class Released(FilesCase):
 
     def test_the_data_files_open(self):
         wanted = self.holding_the_released_keys()
-        dumps = list(RELEASED.rglob("dump.rdb"))
-        self.assertGreaterEqual(len(dumps), 4)
+        dumps = [path for path in RELEASED.rglob("dump.rdb") if not path.match("documents/node/*")]
+        self.assertGreaterEqual(len(dumps), 5)
         for dump in dumps:
             for appendonly, source in (("no", "disk"), ("yes", "append only file")):
                 server = serve_all(self.started_on(dump.parent, appendonly=appendonly))

@@ -21,6 +21,8 @@ class ReleasedState(unittest.TestCase):
         self.describe = cluster.describe
         released = f"{ROOT}/tests/compat/released/{commit}/state/whole"
         copy_released(released, cluster.state)
+        if (store := Path(cluster.state, "store.json")).exists():  # it has the absolute path of the archive
+            store.write_text(store.read_text().replace("/srv/state/guccho", cluster.directory))
         nodes = cluster.up(file=False).wait_settled().nodes()
         with open(f"{released}/status.json") as file:
             status = file.read()
@@ -37,11 +39,23 @@ class ReleasedState(unittest.TestCase):
         self.expect_live_settings(self.client_of("0838aff"), "0838aff")
 
     def test_transactions_linearizable_reads_usernames_and_the_last_backup_stay(self):
-        client, released = self.client_of("15e9b1b"), Path(ROOT, "tests/compat/released/15e9b1b/state/whole")
+        self.expect_transactions_and_usernames(self.client_of("15e9b1b"), "15e9b1b")
+
+    def test_the_hash_seed_documents_indexes_and_the_archive_stay(self):
+        client = self.client_of("3cb09ee9")
+        self.assertEqual({node.call("CONFIG", "GET", "hash-seed")[1] for node in self.cluster.nodes()},
+                         {b"4MlLZnVLdSq9oGhDHtLCnioRSiQiQTDn"})
+        self.assertEqual(client.call("JSON.GET", "item:1"), b'{"name":"Green tea"}')
+        self.assertEqual(client.call("FT.SEARCH", "shop", "tea", "NOCONTENT"), [1, b"item:1"])
+        until(lambda: list(Path(self.cluster.directory).glob("backups/default/test/*/log/*.segment")), 60, "the archiver writes")
+        self.expect_transactions_and_usernames(client, "3cb09ee9")
+
+    def expect_transactions_and_usernames(self, client, commit):
+        released = Path(ROOT, "tests/compat/released", commit, "state/whole")
         self.assertEqual([client.call("LRANGE", f"{{{key}}}paid", 0, -1) for key in "abc"], [[b"a"], [b"b"], [b"c"]])
         self.assertEqual({node.call("CONFIG", "GET", "linearizable-reads")[1] for node in self.cluster.nodes()}, {b"yes"})
         self.assertIn((released / "last-backup").read_text().split()[1], self.cluster.run("status", "--json").stdout)
-        self.expect_live_settings(client, "15e9b1b")
+        self.expect_live_settings(client, commit)
         client.call("AUTH", "Till_1", (released / "logins/Till_1/password").read_text().strip())
         self.assertEqual(client.call("GET", "b"), b"2")
 
@@ -67,9 +81,11 @@ class ReleasedState(unittest.TestCase):
 
 
 class ReleasedImport(FilesCase):
+    commit = "15e9b1b"
+
     def started_on(self, name, **directives):
         server = self.unstarted(cluster=False, **directives)
-        copy_released(Path(ROOT, "tests/compat/released/15e9b1b", name), server.directory)
+        copy_released(Path(ROOT, "tests/compat/released", self.commit, name), server.directory)
         return server.start()
 
     def test_it_resumes_at_its_checkpoint(self):
@@ -79,3 +95,7 @@ class ReleasedImport(FilesCase):
         self.addCleanup(Program("import", "--from", uri(source), "--to", uri(standby)).kill)
         until(lambda: standby.ask("GET", "n") == b"3", 20, "the import goes on")
         self.assertEqual([source.info("stats")[name] for name in ("sync_full", "sync_partial_ok")], ["0", "1"])
+
+
+class ReleasedImportWithHistories(ReleasedImport):
+    commit = "3cb09ee9"
