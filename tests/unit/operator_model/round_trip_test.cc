@@ -132,6 +132,7 @@ TEST(Released, AResourceThatKubernetesStoredOpens) {
   expect_stored_resource_opens("324818f", "0.1.0");
   expect_stored_resource_opens("0838aff", "0.2.0");
   expect_stored_resource_opens("15e9b1b", "0.3.0");
+  expect_stored_resource_opens("3cb09ee9", "0.4.0");
 }
 
 }  // namespace
