@@ -1,9 +1,9 @@
-"""Nodes of the last release cannot hold JSON documents. Each way to them is refused by name, and loses nothing."""
+"""JSON documents and indexes pass between this build and the last release, in both directions."""
 
+from compat import last_release
 from compat.test_way_back import released_kind
 from integration.lib import moves
 from integration.lib.marks import slow
-from integration.lib.resp import ReplyError
 from integration.lib.server import GUCCHO
 from integration.lib.slots import slot_of
 from integration.lib.transfer import Program, uri
@@ -11,46 +11,48 @@ from integration.lib.transfer_case import TransferCase
 from integration.lib.wait import until
 
 
+def add_document_and_index(server):
+    server.call("JSON.SET", "b", "$", '{"name":"Green tea"}')
+    server.call("FT.CREATE", "i", "ON", "JSON", "SCHEMA", "$.name", "AS", "name", "TEXT")
+    server.call("FT.ALIASADD", "shop", "i")
+
+
+def wait_found(server, word):
+    until(lambda: server.ask("FT.SEARCH", "shop", word, "NOCONTENT") == [1, b"b"], 30, f"{server} finds {word}")
+
+
 @slow
 class LastRelease(TransferCase):
     def mixed(self, primaries, replicas):
-        return self.cluster(primaries, replicas, kinds=[GUCCHO, released_kind()], cluster_node_timeout=15000).servers
+        return self.cluster(primaries, replicas, kinds=[GUCCHO, released_kind()], cluster_node_timeout=15000)
 
-    def test_the_first_document_and_an_index_are_refused_beside_a_replica(self):
-        primary, _ = self.mixed(1, 1)
-        for command in ("JSON.SET", "JSON.MSET", "JSON.MERGE"):
-            self.assertIn("JsonUnknown", str(primary.ask(command, "b", "$", "[1]")))
-        self.assertIn("0.4.0", str(primary.ask("FT.CREATE", "i", "SCHEMA", "t", "TEXT")))
-        self.assertEqual([primary.call("DBSIZE"), primary.call("FT._LIST")], [0, []])
+    def test_each_takes_over_as_the_replica_of_the_other(self):
+        cluster = self.mixed(1, 1)
+        new, old = cluster.servers
+        add_document_and_index(new)
+        for primary, replica, word in ((new, old, "coffee"), (old, new, "cocoa")):
+            primary.call("JSON.SET", "b", "$.name", f'"{word}"')
+            replica.call("CLUSTER", "FAILOVER")
+            cluster.wait_failover(0, primary)
+            cluster.wait_healthy()
+            wait_found(replica, word)
 
-    def test_a_replica_is_refused_until_the_last_document_is_gone(self):
-        primary, replica = self.cluster(1, 0).servers[0], self.server(released_kind())
-        primary.call("JSON.SET", "b", "$", "[1]")
-        primary.call("FT.CREATE", "i", "SCHEMA", "t", "TEXT")
-        replica.call("CLUSTER", "MEET", "127.0.0.1", primary.port)
-        until(lambda: replica.ask("CLUSTER", "REPLICATE", primary.node_id()) == "OK", 30, "the replica knows its primary")
-        until(lambda: "JsonUnknown" in replica.log(), 30, "the replica learns why it is refused")
-        self.assertEqual(replica.info("replication")["master_link_status"], "down")
-        primary.call("SET", "b", "plain")
-        until(lambda: replica.ask("DBSIZE") == 1, 60, "the replica has the key")
-        primary.call("FT.DROPINDEX", "i")
-        primary.call("SET", "c", "plain")
-        until(lambda: replica.ask("DBSIZE") == 2, 60, "the replica skips the record of the definitions")
+    def test_a_slot_moves_there_and_back(self):
+        cluster = self.mixed(2, 0)
+        new, old = cluster.servers
+        add_document_and_index(new)
+        for source, target in ((new, old), (old, new)):
+            moves.move(source, target, slot_of("b"), slot_of("b"))
+            cluster.wait_healthy()
+            self.assertEqual(target.call("JSON.GET", "b"), b'{"name":"Green tea"}')
+            for server in cluster.servers:
+                wait_found(server, "tea")
 
-    def test_a_move_and_a_restore_are_refused(self):
-        new, old = self.mixed(2, 0)
-        new.call("JSON.SET", "b", "$", "[1]")
-        self.assertIn("0.4.0", str(new.ask("FT.SEARCH", "i", "*")))
-        try:
-            moves.begin(new, old, slot_of("b"), slot_of("b"))
-            outcome = moves.ended(new)
-        except ReplyError as error:
-            outcome = error
-        self.assertIn("JsonUnknown", str(outcome))
-        self.assertEqual(new.call("JSON.GET", "b"), b"[1]")
-
-        place, target = self.folder(), self.server(released_kind(), cluster=False)
-        target.call("SET", "kept", 1)
-        Program("backup", "--from", uri(new), "--to", place).result()
-        self.assertIn("JsonUnknown", Program("restore", "--from", place, "--to", uri(target), "--replace").error())
-        self.assertEqual(target.call("GET", "kept"), b"1")
+    def test_the_last_release_restores_a_backup_of_this_build(self):
+        class Released(Program):
+            executable = last_release.program("guccho")
+        source, target, place = self.server(cluster=False), self.server(released_kind(), cluster=False), self.folder()
+        add_document_and_index(source)
+        Program("backup", "--from", uri(source), "--to", place).result()
+        Released("restore", "--from", place, "--to", uri(target)).result()
+        wait_found(target, "tea")

@@ -12,18 +12,12 @@ from integration.lib.slots import names_in
 SLOTS = (0, 4000)
 
 
-@slow
-class MixedMoves(Case):
-    def test_to_an_old_node_back_and_beside_it(self):
-        old = Kind("guccho", str(last_release.tree() / last_release.BINARIES / "guccho-node"), {})
+class MovesCase(Case):
+    def move_to_an_old_node_back_and_beside_it(self, version):
+        old = Kind("guccho", last_release.program("guccho-node", version), {})
         cluster = self.cluster(3, 1, kinds=[GUCCHO, old, GUCCHO] * 2, cluster_node_timeout=15000)
         first, older, third = cluster.servers[:3]
         self.move_along(cluster, [first, older, third, first], confirmed=True)
-
-    def test_beside_a_redis_voter_by_the_protocol_of_the_first_release(self):
-        cluster = self.cluster(3, 1, kinds=[GUCCHO, REDIS, GUCCHO] * 2, cluster_node_timeout=15000, repl_diskless_sync_delay=0)
-        first, _, third = cluster.servers[:3]
-        self.move_along(cluster, [first, third, first], confirmed=False)
 
     def move_along(self, cluster, owners, confirmed):
         names = names_in(*SLOTS, 2000)
@@ -40,3 +34,14 @@ class MixedMoves(Case):
                 self.assertEqual([name.encode() for name in names], connection.pipeline([("GET", name) for name in names]))
             self.assertEqual((3000, 0), (target.call("LLEN", "{b}list"), source.call("DBSIZE")))
             self.assertEqual("A majority has confirmed" in source.log(), confirmed)
+
+
+@slow
+class MixedMoves(MovesCase):
+    def test_to_an_old_node_back_and_beside_it(self):
+        self.move_to_an_old_node_back_and_beside_it(last_release.VERSION)
+
+    def test_beside_a_redis_voter_by_the_protocol_of_the_first_release(self):
+        cluster = self.cluster(3, 1, kinds=[GUCCHO, REDIS, GUCCHO] * 2, cluster_node_timeout=15000, repl_diskless_sync_delay=0)
+        first, _, third = cluster.servers[:3]
+        self.move_along(cluster, [first, third, first], confirmed=False)

@@ -11,12 +11,12 @@ from integration.lib.wait import until
 
 @slow
 class ReleasedArchive(ArchiveCase):
-    def test_it_is_continued_restored_by_both_and_pruned(self):
-        programs = last_release.tree() / last_release.BINARIES
+    release = last_release.VERSION
 
+    def test_it_is_continued_restored_by_both_and_pruned(self):
         class Released(Program):
-            executable = str(programs / "guccho")
-        node = self.server(cluster=False, kind=Kind("guccho", str(programs / "guccho-node"), {}))
+            executable = last_release.program("guccho", self.release)
+        node = self.server(cluster=False, kind=Kind("guccho", last_release.program("guccho-node", self.release), {}))
         target, archive = self.routed(1)[0], Archive(self.folder(), "--keep", 1, "--hold", 200)
         self.addCleanup(archive.kill)
         archive.runs.append(Released("backup", "--follow", "--from", uri(node), "--to", archive.place, "--hold", 200))

@@ -48,19 +48,21 @@ def filled_keys(node):
 
 @slow
 class Upgrade(OperatorCase):
+    release = last_release.VERSION
+
     def install(self, source):
         """As a package does: each new program takes the name of the old one, whose processes go on."""
-        for name in last_release.PROGRAMS:
+        for name in last_release.RELEASES[self.release].programs:
             Path(shutil.copy(Path(source, name), self.installed / "new")).replace(self.installed / name)
 
     def roll(self, primaries, **spec):
         self.assertNotEqual(VERSION, last_release.VERSION, "after a release, ./dev version gives the next work its number")
         self.installed = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="guccho-installed-")))
         guccho = self.installed / "guccho"
-        self.install(last_release.tree() / last_release.BINARIES)
+        self.install(last_release.tree(self.release) / last_release.BINARIES)
         cluster = self.local(primaries, 1, **spec).up(program=guccho).wait_settled()
         before = cluster.nodes()
-        self.assertEqual({version_of(node) for node in before}, {last_release.VERSION})
+        self.assertEqual({version_of(node) for node in before}, {self.release})
         fill(before[0])
         data = filled_keys(before[0])
         self.assertEqual(len(data), 2 * len(TAGS) * 16 + 1)

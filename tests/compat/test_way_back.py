@@ -19,8 +19,8 @@ from integration.test_rollout import Counter
 from integration.test_zones import ZoneCase
 
 
-def released_kind():
-    return Kind("guccho", str(last_release.tree() / last_release.BINARIES / "guccho-node"), {})
+def released_kind(version=last_release.VERSION):
+    return Kind("guccho", last_release.program("guccho-node", version), {})
 
 
 def restart_as(kind, server, cluster):
@@ -32,8 +32,13 @@ def restart_as(kind, server, cluster):
 
 @slow
 class UnderRandomCommands(ConcurrentCase):
-    def expect_an_order(self, beside_last_release):
-        operations = self.play_round(beside_last_release)
+    release = last_release.VERSION
+
+    def is_older(self):
+        return self.release == last_release.OLDER_VERSION
+
+    def expect_an_order(self, is_mixed):
+        operations = self.play_round(beside_older_release=is_mixed and self.is_older())
         self.assertIsNotNone(operations, "a command got UNCERTAIN")
         self.assertFalse(OrderSearch(self.model, operations).failure())
 
@@ -42,26 +47,29 @@ class UnderRandomCommands(ConcurrentCase):
             self.clients = [self.player(other.router_port) for other in cluster.servers if other is not server][1:]
             restart = self.restarter.submit(restart_as, kind, server, cluster)
             while not restart.done():
-                self.expect_an_order(beside_last_release=True)
+                self.expect_an_order(is_mixed=True)
             restart.result()
 
     def test_one_order_explains_all_replies(self):
         self.restarter = self.enterContext(ThreadPoolExecutor(1))  # a node ends with the thread that has started it
-        cluster = self.form(kinds=[released_kind()] * 6, acknowledge="replica", linearizable_reads="yes")
+        cluster = self.form(kinds=[released_kind(self.release)] * 6, acknowledge="replica", linearizable_reads="yes",
+                            has_json=not self.is_older())
         wait_members(cluster)
         self.roll(cluster, GUCCHO)
-        until(lambda: all(b"guccho-0.3.0" not in server.call("CLUSTER", "INFO") for server in cluster.servers), 30,
-              "each node knows of the upgrade")
+        until(lambda: all(f"guccho-{self.release}".encode() not in server.call("CLUSTER", "INFO") for server in cluster.servers),
+              30, "each node knows of the upgrade")
         for _ in range(30):
-            self.expect_an_order(beside_last_release=False)
-        self.roll(cluster, released_kind())
+            self.expect_an_order(is_mixed=False)
+        self.roll(cluster, released_kind(self.release))
 
 
 @slow
 class WayBack(ZoneCase):
+    release = last_release.VERSION
+
     def setUp(self):
         super().setUp()
-        self.old = released_kind()
+        self.old = released_kind(self.release)
         self.form(zones.spread(routed_cluster(3, 1, kinds=[self.old] * 6, io_threads=1, acknowledge="replica", appendonly="yes")))
         wait_members(self.nodes)
 

@@ -104,8 +104,8 @@ class Rounds:
             return alone(units.Step(step.name, [b"EVAL", units.PCALL, b"0", *step.words], compare=step.compare))
         return alone(step)
 
-    def of_last_release(self, kind):
-        """That release isolates these commands only inside MULTI."""
+    def of_older_release(self, kind):
+        """Release 0.3.0 isolates these commands only inside MULTI."""
         step = self.step(kind)
         needs_multi = may_block(step) or step.name in KEY_BY_KEY | {"mset", "del", "unlink", "xread", "xreadgroup"}
         return in_multi([step, self.step(kind)]) if needs_multi or self.rng.random() < 0.3 else alone(step)
@@ -183,11 +183,11 @@ class ConcurrentCase(RouterCase):
         self.clients = [self.player(cluster.servers[number].router_port) for number in (0, 1, 3, 4)]
         return cluster
 
-    def play_round(self, beside_last_release=False):
+    def play_round(self, beside_older_release=False):
         """Returns the operations that have run, or None if the outcome of one is unknown."""
         rounds, first = self.rounds, self.clients[0]
-        all_span = rounds.rng.random() < 0.25 and not beside_last_release
-        mixed = rounds.of_last_release if beside_last_release else rounds.mixed
+        all_span = rounds.rng.random() < 0.25 and not beside_older_release
+        mixed = rounds.of_older_release if beside_older_release else rounds.mixed
         kind, make = ("num", rounds.spanning) if all_span else (rounds.rng.choice(values.TYPES), mixed)
         if self.has_json and rounds.rng.random() < 0.2:
             kind = "json"
