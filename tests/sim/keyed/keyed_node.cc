@@ -34,7 +34,7 @@ void KeyedNode::start(const NodeSettings& settings) {
   settings_ = settings;
   config_ = settings.cluster;
   if (disk_.nodes_conf.empty()) id_ = cluster_.rng.node_id();
-  if (!start_core(keeps_histories() ? make_current_core : settings.released_core)) return;
+  if (!start_core(settings.make_core)) return;
   if (settings.persistence == Persistence::kNone) volume.data.reset();
   files.open(settings.persistence, keeps_histories());
   data_ = DataCopy::of_new_data(cluster_.new_timeline());

@@ -19,8 +19,9 @@ class KeyedCluster;
 struct NodeSettings {
   cluster::Config cluster;
   Persistence persistence = Persistence::kNone;
-  uint64_t memory_limit = 0;            // in bytes; 0: none
-  CoreFactory released_core = nullptr;  // if it is set, the node is one of release 0.3.0
+  uint64_t memory_limit = 0;  // in bytes; 0: none
+  CoreFactory make_core = make_current_core;
+  bool keeps_histories = true;  // release 0.3.0 does not
 };
 
 class KeyedNode final : public CoreProcess {
@@ -34,7 +35,7 @@ class KeyedNode final : public CoreProcess {
   void cut_power();
   void reconfigure(const NodeSettings& settings);
   const NodeSettings& settings() const { return settings_; }
-  bool keeps_histories() const { return settings_.released_core == nullptr; }
+  bool keeps_histories() const { return settings_.keeps_histories; }
   bool is_loaded() const { return is_loaded_; }
   // A stopping node tells its core so, and refuses to take a role.
   void set_stopping();

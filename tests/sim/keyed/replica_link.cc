@@ -62,7 +62,7 @@ bool ReplicaLink::is_fed_by(const KeyedNode& primary) const {
   return state_ == State::kOnline && peer_ == &primary && peer_run_ == primary.incarnation();
 }
 
-// The last release does not notice a stall.
+// Release 0.3.0 does not notice a stall.
 bool ReplicaLink::is_stalled() const {
   return self_.keeps_histories() && without_room_since_ && cluster_.now() - *without_room_since_ > self_.node_timeout();
 }

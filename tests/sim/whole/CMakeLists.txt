@@ -7,27 +7,33 @@ if(GUCCHO_SANITIZE)
   return()
 endif()
 
-# Only the tier whole-sim builds the targets below, since they take the core of the last release from git.
+# Only the tier whole-sim builds the targets below, since they take the cores of releases from git.
 set(released ${CMAKE_CURRENT_BINARY_DIR}/released)
-set(units)
+set(last_units)
+set(older_units)
 foreach(number RANGE 7)
-  list(APPEND units ${released}/unit_${number}.cc)
+  list(APPEND last_units ${released}/last/unit_${number}.cc)
+  list(APPEND older_units ${released}/older/unit_${number}.cc)
 endforeach()
-add_custom_command(OUTPUT ${released}/extracted BYPRODUCTS ${units}
+add_custom_command(OUTPUT ${released}/extracted BYPRODUCTS ${last_units} ${older_units}
   COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/released/extract.py ${released}
   COMMAND ${CMAKE_COMMAND} -E touch ${released}/extracted
   DEPENDS released/extract.py ${CMAKE_SOURCE_DIR}/tests/compat/last_release.py)
 add_custom_target(released_sources DEPENDS ${released}/extracted)
 
-guccho_library(guccho_released_core SOURCES released/released_core.cc ${units} DEPS guccho_sim)
-add_dependencies(guccho_released_core released_sources)
-target_include_directories(guccho_released_core SYSTEM PRIVATE ${released})
-set_source_files_properties(${units} PROPERTIES COMPILE_OPTIONS -w)
-set_target_properties(guccho_released_core PROPERTIES UNITY_BUILD OFF EXCLUDE_FROM_ALL ON)
+foreach(release last older)
+  set(core guccho_${release}_core)
+  guccho_library(${core} SOURCES released/released_core.cc ${${release}_units} DEPS guccho_sim)
+  add_dependencies(${core} released_sources)
+  target_include_directories(${core} SYSTEM PRIVATE ${released}/${release})
+  set_source_files_properties(${${release}_units} PROPERTIES COMPILE_OPTIONS -w)
+  set_target_properties(${core} PROPERTIES UNITY_BUILD OFF EXCLUDE_FROM_ALL ON)
+endforeach()
+target_compile_definitions(guccho_older_core PRIVATE GUCCHO_OLDER_RELEASE)
 
 guccho_executable(whole_sim COLD
   SOURCES changes.cc key_checker.cc main.cc mishaps.cc operated_cluster.cc run.cc
-  DEPS guccho_fake_world guccho_operator_engine guccho_released_core Threads::Threads)
+  DEPS guccho_fake_world guccho_operator_engine guccho_last_core guccho_older_core Threads::Threads)
 set_target_properties(whole_sim PROPERTIES EXCLUDE_FROM_ALL ON)
 
 guccho_seeds(whole_seeds whole-sim 1 1000 REACH role-resumed,abandoned-list COMMAND whole_sim)

@@ -43,9 +43,13 @@ void lose_primary(OperatedCluster& cluster) {
   }
 }
 
+std::string_view released_version(OperatedCluster& cluster) {
+  return cluster.world.nodes().released.value().version;
+}
+
 void switch_release(OperatedCluster& cluster) {
-  cluster.edit([](RedisClusterSpec& spec) {
-    spec.version = spec.version == SimNodes::kLastRelease ? release_version() : SimNodes::kLastRelease;
+  cluster.edit([released = released_version(cluster)](RedisClusterSpec& spec) {
+    spec.version = spec.version == released ? release_version() : released;
   });
 }
 
@@ -83,7 +87,9 @@ std::string Setup::str() const {
   constexpr const char* kModes[] = {"no files", "snapshots", "everysec", "always"};
   return fmt::format("{}x{} {}, {}, acknowledge {}{}", primaries, 1 + replicas, has_pods ? "pods" : "processes",
                      kModes[static_cast<size_t>(persistence)], acknowledges_replica ? "replica" : "primary",
-                     is_released ? ", last release" : "");
+                     !is_released         ? ""
+                     : uses_older_release ? ", older release"
+                                          : ", last release");
 }
 
 void create_cluster(OperatedCluster& cluster, const Setup& setup) {
@@ -92,7 +98,7 @@ void create_cluster(OperatedCluster& cluster, const Setup& setup) {
   RedisClusterSpec& spec = resource.spec;
   spec.primaries = setup.primaries;
   spec.replicas_per_primary = setup.replicas;
-  spec.version = setup.is_released ? SimNodes::kLastRelease : release_version();
+  spec.version = setup.is_released ? released_version(cluster) : release_version();
   spec.acknowledge_replica = setup.acknowledges_replica;
   spec.persistence.mode = setup.persistence == Persistence::kNone       ? PersistenceMode::kNone
                           : setup.persistence == Persistence::kSnapshot ? PersistenceMode::kSnapshot

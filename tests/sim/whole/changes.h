@@ -16,6 +16,8 @@ struct Setup {
   bool acknowledges_replica = false;
   bool has_pods = true;      // otherwise the nodes are local processes
   bool is_released = false;  // the nodes are of the last release
+  // Release 0.3.0 takes the place of the last release.
+  bool uses_older_release = false;
 
   std::string str() const;
 };

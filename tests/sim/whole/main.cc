@@ -10,7 +10,6 @@
 #include <thread>
 
 #include "tests/sim/mark_tally.h"
-#include "tests/sim/whole/released/released_core.h"
 #include "tests/sim/whole/run.h"
 
 namespace guccho::ops {
@@ -27,6 +26,7 @@ constexpr const char* kUsage =
   --step N            sweeps only this step
   --share N           sweeps every Nth run
   --released          all nodes run the core of the last release
+  --older-release     0.3.0, which has no timeline histories, takes the place of the last release
   --jobs J            threads (default 1)
   --trace             prints every event
   --reach A,B         succeeds only if the runs reach these rare branches (node/cluster/marks.h)
@@ -89,8 +89,10 @@ Status set_value(Command& command, std::string_view name, std::string_view value
 
 Result<Command> parse_command(std::span<const std::string_view> args) {
   Command command;
-  const std::map<std::string_view, bool*> flags = {
-      {"--sweep", &command.sweeps}, {"--released", &command.base.is_released}, {"--trace", &command.base.prints_trace}};
+  const std::map<std::string_view, bool*> flags = {{"--sweep", &command.sweeps},
+                                                   {"--released", &command.base.is_released},
+                                                   {"--older-release", &command.base.uses_older_release},
+                                                   {"--trace", &command.base.prints_trace}};
   for (size_t i = 0; i < args.size(); ++i) {
     const std::string_view name = args[i];
     if (flags.contains(name)) {
@@ -108,7 +110,7 @@ void add_sweep(const Command& command, RunOrder order, std::vector<RunOrder>& or
   const RunOrder& asked = command.base;
   order.fault = nullptr;
   const bool is_one_run = asked.step != 0 && asked.fault != nullptr;
-  const int steps = is_one_run ? asked.step : run_whole(order, sim::make_released_core).steps;
+  const int steps = is_one_run ? asked.step : run_whole(order).steps;
   if (asked.fault == nullptr) orders.push_back(order);
   for (order.step = 1; order.step <= steps && (asked.fault != nullptr || !asked.prints_trace); ++order.step) {
     uint64_t turn = order.seed + static_cast<uint64_t>(order.step);
@@ -147,7 +149,7 @@ int play(const Command& command) {
   sim::MarkTally marks = command.marks;
   const auto work = [&] {
     for (size_t i = next++; i < orders.size(); i = next++) {
-      const RunResult result = run_whole(orders[i], sim::make_released_core);
+      const RunResult result = run_whole(orders[i]);
       const std::lock_guard lock(mutex);
       ++runs;
       marks.add_run(result.marks);

@@ -34,6 +34,7 @@ Setup random_setup(const RunOrder& order) {
   setup.acknowledges_replica = rng.below(2) == 0;
   setup.has_pods = rng.below(4) != 0;
   setup.is_released = rng.below(8) == 0 || order.is_released;
+  setup.uses_older_release = order.uses_older_release;
   return setup;
 }
 
@@ -48,9 +49,9 @@ std::optional<InstanceId> place_in(const std::string& act) {
 
 class Run {
  public:
-  Run(const RunOrder& order, sim::CoreFactory released_core)
+  explicit Run(const RunOrder& order)
       : order_(order), setup_(order.change != nullptr ? setup_of_sweep(order) : random_setup(order)) {
-    cluster_.world.nodes().released_core = released_core;
+    cluster_.world.nodes().released = order.uses_older_release ? sim::older_release() : sim::last_release();
   }
 
   RunResult play() {
@@ -83,8 +84,9 @@ class Run {
 
   bool demand_settled(const char* invariant) {
     if (!is_waiting_ && cluster_.settle(kTimeToSettle)) return true;
-    // The last release has waits after a single fault too, which this one has mended.
-    is_waiting_ = checker_.faults() > (mishaps_.harmless_strikes() > 0 || setup_.is_released ? 0 : 1);
+    // Release 0.3.0 has waits after a single fault too.
+    const bool has_older_nodes = setup_.uses_older_release && setup_.is_released;
+    is_waiting_ = checker_.faults() > (mishaps_.harmless_strikes() > 0 || has_older_nodes ? 0 : 1);
     is_waiting_ |= checker_.faults() > 0 && keeps_moved_keys();
     if (!is_waiting_) nodes_.broken(invariant, "the cluster is not as its spec says");
     return false;
@@ -145,7 +147,7 @@ class Run {
       if (change == nullptr || nodes_.rng.below(4) == 0) {
         do {
           change = &any_of(all_changes(), nodes_.rng);
-        } while (change->leaves_one_node || (change->mixes_releases && needs_histories));
+        } while (change->leaves_one_node || (change->mixes_releases && setup_.uses_older_release && needs_histories));
         if (nodes_.rng.below(2) == 0) mishaps_.take_snapshots();
         apply(*change);
         setup_.is_released |= change->mixes_releases;
@@ -180,6 +182,7 @@ class Run {
 
 std::string RunOrder::str() const {
   std::string text = fmt::format("--seed {}{}", seed, is_released ? " --released" : "");
+  if (uses_older_release) text += " --older-release";
   if (change != nullptr) text += fmt::format(" --change {}", change->name);
   if (fault != nullptr) text += fmt::format(" --fault {} --step {}", fault->name, step);
   return text;
@@ -191,18 +194,20 @@ Setup setup_of_sweep(const RunOrder& order) {
   Setup setup{.persistence = kModes[order.seed % 4],
               .acknowledges_replica = (order.seed % 4 == 1 || order.seed % 4 == 2) == (order.seed / 4 % 2 == 0),
               .has_pods = order.seed % 3 != 2,
-              .is_released = order.is_released};
+              .is_released = order.is_released,
+              .uses_older_release = order.uses_older_release};
   if (order.change->prepare != nullptr) order.change->prepare(setup);
   return setup;
 }
 
 bool is_promised(const Setup& setup, const Change& change, const Mishaps::Kind& fault) {
   if (fault.is_only_by_name || (fault.needs_files && setup.persistence == Persistence::kNone)) return false;
-  return !fault.needs_histories || !(setup.is_released || change.mixes_releases || change.leaves_one_node);
+  const bool lacks_histories = setup.uses_older_release && (setup.is_released || change.mixes_releases);
+  return !fault.needs_histories || !(lacks_histories || change.leaves_one_node);
 }
 
-RunResult run_whole(const RunOrder& order, sim::CoreFactory released_core) {
-  return Run(order, released_core).play();
+RunResult run_whole(const RunOrder& order) {
+  return Run(order).play();
 }
 
 }  // namespace guccho::ops

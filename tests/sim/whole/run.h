@@ -23,6 +23,8 @@ struct RunOrder {
   const Mishaps::Kind* fault = nullptr;
   int step = 0;              // the fault comes after this step of the change
   bool is_released = false;  // all nodes are of the last release
+  // Release 0.3.0 takes the place of the last release.
+  bool uses_older_release = false;
   bool prints_trace = false;
 
   // The options that repeat this run.
@@ -44,6 +46,6 @@ struct RunResult {
 Setup setup_of_sweep(const RunOrder& order);
 // Whether the product promises to survive this fault during this change.
 bool is_promised(const Setup& setup, const Change& change, const Mishaps::Kind& fault);
-RunResult run_whole(const RunOrder& order, sim::CoreFactory released_core);
+RunResult run_whole(const RunOrder& order);
 
 }  // namespace guccho::ops

@@ -32,7 +32,10 @@ void SimNodes::start(Start start) {
   sim::NodeSettings settings{.memory_limit = start.memory_limit};
   settings.cluster.allow_replica_migration = !start.is_pod && drained_primaries_follow;
   settings.cluster.announce = {.ip = endpoints.host, .tcp_port = endpoints.port, .bus_port = endpoints.bus_port};
-  if (start.cluster.spec.version == kLastRelease) settings.released_core = released_core;
+  if (released && start.cluster.spec.version == released->version) {
+    settings.make_core = released->make;
+    settings.keeps_histories = released->keeps_histories;
+  }
   cluster.trace_event("place", node.process.index(), -1, 0, 0, start.instance.id.str());
   node.start(start.cluster, std::move(settings));
 }

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/sim/whole/released/released_core.h"
 #include "tests/sim/whole/sim_node.h"
 
 namespace guccho::ops {
@@ -16,8 +17,6 @@ uint64_t memory_limit_of(const RedisCluster& cluster);
 
 class SimNodes {
  public:
-  static constexpr std::string_view kLastRelease = "0.3.0";
-
   struct Start {
     const Instance& instance;
     const RedisCluster& cluster;  // as it was when the instance's revision was rendered
@@ -51,8 +50,8 @@ class SimNodes {
   void write(uint64_t keys_per_primary) { cluster.write_at_each_primary(keys_per_primary); }
 
   sim::KeyedCluster cluster;
-  // If this is set, nodes of the version kLastRelease run that release's core.
-  sim::CoreFactory released_core = nullptr;
+  // If this is set, nodes of its version run this core.
+  std::optional<sim::ReleasedCore> released;
   // cluster-allow-replica-migration of nodes that are no pods.
   bool drained_primaries_follow = true;
   std::string move_refusal;                 // while it is not empty, each move is refused with it

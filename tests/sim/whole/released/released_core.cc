@@ -1,4 +1,5 @@
 // Converts events and effects between the two cores. Messages cross as their bytes, so both codecs take part.
+// This file is compiled once for each release. GUCCHO_OLDER_RELEASE omits what 0.3.0 lacks.
 #include "tests/sim/whole/released/released_core.h"
 
 #include <optional>
@@ -10,6 +11,7 @@
 #include "released/bus/codec.h"
 #include "released/cluster/claim_text.h"
 #include "released/cluster/member.h"
+#include "released/release.h"
 #include "tests/sim/overloaded.h"
 
 namespace guccho::sim {
@@ -24,6 +26,18 @@ auto shared_message(Decoded decoded) {
 }
 
 // --- from the simulator to the old core ---
+
+#ifndef GUCCHO_OLDER_RELEASE
+old::TimelineHistory to_old(const cluster::TimelineHistory& history) {
+  old::TimelineHistory out{.root = old::TimelineName(history.root.value),
+                           .epoch = history.epoch,
+                           .last_write = history.last_write,
+                           .end = history.end};
+  out.timelines.reserve(history.timelines.size());
+  for (const auto& each : history.timelines) out.timelines.push_back({old::TimelineName(each.name.value), each.start});
+  return out;
+}
+#endif
 
 old::Config to_old(const cluster::Config& config) {
   const cluster::Announce& announce = config.announce;
@@ -71,6 +85,18 @@ old::ReplicationStatus to_old(const cluster::ReplicationStatus& status) {
                              status.down_since, status.writes_stopped, status.diverged,
                              status.full_sync,  status.boot,           status.rule_version};
   for (const auto& replica : status.replicas) out.replicas.push_back({replica.node, replica.boot, replica.received});
+#ifndef GUCCHO_OLDER_RELEASE
+  out.history = to_old(status.history);
+#endif
+  return out;
+}
+
+old::DatasetLoaded to_old(const cluster::DatasetLoaded& loaded) {
+  old::DatasetLoaded out{static_cast<old::DatasetLoaded::Outcome>(loaded.outcome), loaded.offset, loaded.non_empty,
+                         loaded.outdated};
+#ifndef GUCCHO_OLDER_RELEASE
+  out.history = to_old(loaded.history);
+#endif
   return out;
 }
 
@@ -92,18 +118,21 @@ std::optional<old::Event> to_old(const cluster::Event& event) {
           },
           [](const ClientRequest& e) -> E { return old::ClientRequest{old::RequestId(e.id.value), to_old(e.request)}; },
           [](const ConfigChanged& e) -> E { return old::ConfigChanged{to_old(e.config)}; },
-          [](const DatasetLoaded& e) -> E {
-            return old::DatasetLoaded{static_cast<old::DatasetLoaded::Outcome>(e.outcome), e.offset, e.non_empty,
-                                      e.outdated};
-          },
+          [](const DatasetLoaded& e) -> E { return to_old(e); },
           [](const DatasetStatus& e) -> E { return old::DatasetStatus{e.non_empty, e.other_databases}; },
           [](const ReplicationStatus& e) -> E { return to_old(e); },
-          [](const SyncedFrom& e) -> E { return old::SyncedFrom{e.primary}; },
           [](const DataDropped&) -> E { return old::DataDropped{}; },
           [](const WasAbsent& e) -> E { return old::WasAbsent{e.number, e.duration}; },
           [](const DiskStatus& e) -> E { return old::DiskStatus{e.error}; },
+#ifdef GUCCHO_OLDER_RELEASE
+          [](const SyncedFrom& e) -> E { return old::SyncedFrom{e.primary}; },
           [](const Fitness& e) -> E { return old::Fitness{e.files_fail, e.stopping}; },
           [](const FilesFound&) -> E { return std::nullopt; },
+#else
+          [](const SyncedFrom& e) -> E { return old::SyncedFrom{e.primary, to_old(e.history)}; },
+          [](const Fitness& e) -> E { return old::Fitness{e.files_fail, e.stopping, e.is_stalled}; },
+          [](const FilesFound& e) -> E { return old::FilesFound{to_old(e.history)}; },
+#endif
           [](const auto&) -> E { throw std::logic_error("the released core has no conversion of this event"); },
       },
       event);
@@ -145,14 +174,19 @@ std::shared_ptr<const cluster::SlotTable> to_new(const old::SlotTable& table) {
 
 cluster::DownReason to_new(old::DownReason reason) {
   using To = cluster::DownReason;
+#ifdef GUCCHO_OLDER_RELEASE
   constexpr To kByOldValue[] = {To::kNone,      To::kLoading,  To::kAwaitingTakeover,
                                 To::kRejoining, To::kMinority, To::kUncovered};
+#else
+  constexpr To kByOldValue[] = {To::kNone,      To::kLoading,   To::kAwaitingTakeover, To::kAskingReplicas,
+                                To::kDuplicate, To::kRejoining, To::kMinority,         To::kUncovered};
+#endif
   return kByOldValue[static_cast<size_t>(reason)];
 }
 
-class ReleasedCore final : public Core {
+class ConvertedCore final : public Core {
  public:
-  explicit ReleasedCore(old::Member member) : member_(std::move(member)) {}
+  explicit ConvertedCore(old::Member member) : member_(std::move(member)) {}
 
   cluster::Effects step(Instant now, UnixMillis wall, const cluster::Event& event) override {
     const std::optional<old::Event> converted = to_old(event);
@@ -184,7 +218,7 @@ class ReleasedCore final : public Core {
   mutable std::shared_ptr<const cluster::SlotTable> table_;
 };
 
-std::shared_ptr<const cluster::View> ReleasedCore::convert(const old::View& view) const {
+std::shared_ptr<const cluster::View> ConvertedCore::convert(const old::View& view) const {
   if (std::exchange(old_table_, view.slots) != view.slots) table_ = to_new(*view.slots);
   const released::bus::VoterList& list = view.electorate.voters;
   const old::MemberRule& rule = view.member_rule;
@@ -206,12 +240,18 @@ std::shared_ptr<const cluster::View> ReleasedCore::convert(const old::View& view
       .member_rule = {rule.version, rule.active, rule.closed, {}, rule.members, rule.losses},
       .members = view.members,
       .writes_paused = view.writes_paused});
+#ifdef GUCCHO_OLDER_RELEASE
   for (const NodeId& id : rule.awaited) out->member_rule.awaited.push_back({.node = id});
+#else
+  for (const auto& entry : rule.awaited) out->member_rule.awaited.push_back({entry.node, entry.boot});
+  out->root = cluster::TimelineName(view.root.value);
+  out->released_root = cluster::TimelineName(view.released_root.value);
+#endif
   for (const old::NodeView& node : view.nodes) out->nodes.push_back(to_new(node));
   return out;
 }
 
-std::vector<cluster::Effect> ReleasedCore::convert(const std::vector<old::Effect>& effects) const {
+std::vector<cluster::Effect> ConvertedCore::convert(const std::vector<old::Effect>& effects) const {
   using namespace cluster;
   std::vector<Effect> out;
   const auto add = [&out](Effect effect) { out.push_back(std::move(effect)); };
@@ -229,7 +269,11 @@ std::vector<cluster::Effect> ReleasedCore::convert(const std::vector<old::Effect
       [&](const old::PublishView& e) { add(PublishView{convert(*e.view)}); },
       [&](const old::SetReplicaOf& e) { add(SetReplicaOf{e.primary, e.reason}); },
       [&](const old::PromoteSelf& e) { add(PromoteSelf{e.reason}); },
+#ifdef GUCCHO_OLDER_RELEASE
       [&](const old::DropKeysInSlots& e) { add(DropKeysInSlots{e.slots}); },
+#else
+      [&](const old::DropKeysInSlots& e) { add(DropKeysInSlots{e.slots, e.may_be_last_copy}); },
+#endif
       [&](const old::PauseWrites& e) { add(PauseWrites{e.until}); },
       [&](const old::ResumeWrites&) { add(ResumeWrites{}); },
       [&](const old::PresenceConfirmed& e) { add(PresenceConfirmed{e.number}); },
@@ -240,15 +284,25 @@ std::vector<cluster::Effect> ReleasedCore::convert(const std::vector<old::Effect
   return out;
 }
 
-}  // namespace
-
-Result<std::unique_ptr<Core>> make_released_core(const cluster::Config& config, const Disk& disk,
-                                                 const NodeId& fresh_id, Rng rng) {
+Result<std::unique_ptr<Core>> make_core(const cluster::Config& config, const Disk& disk, const NodeId& fresh_id,
+                                        Rng rng) {
   using old::PersistedState;
   const Result<PersistedState> state =
       disk.nodes_conf.empty() ? PersistedState::fresh(fresh_id) : PersistedState::parse(disk.nodes_conf, disk.own);
   if (!state) return std::unexpected(state.error());
-  return std::make_unique<ReleasedCore>(old::Member(to_old(config), *state, rng));
+  return std::make_unique<ConvertedCore>(old::Member(to_old(config), *state, rng));
 }
+
+}  // namespace
+
+#ifdef GUCCHO_OLDER_RELEASE
+ReleasedCore older_release() {
+  return {.version = released::kVersion, .make = make_core, .keeps_histories = false};
+}
+#else
+ReleasedCore last_release() {
+  return {.version = released::kVersion, .make = make_core};
+}
+#endif
 
 }  // namespace guccho::sim

@@ -1,11 +1,20 @@
-// The cluster core of the last release, behind the interface of the present one.
+// The cluster cores of releases, behind the interface of the present one.
 #pragma once
+
+#include <string_view>
 
 #include "tests/sim/core.h"
 
 namespace guccho::sim {
 
-Result<std::unique_ptr<Core>> make_released_core(const cluster::Config& config, const Disk& disk,
-                                                 const NodeId& fresh_id, Rng rng);
+struct ReleasedCore {
+  std::string_view version;
+  CoreFactory make = nullptr;
+  bool keeps_histories = true;
+};
+
+// tests/compat/last_release.py names both releases. The older one has no timeline histories.
+ReleasedCore last_release();
+ReleasedCore older_release();
 
 }  // namespace guccho::sim
