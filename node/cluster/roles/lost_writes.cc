@@ -2,7 +2,7 @@
 //
 // With `acknowledge primary`, a replica that was linked to its primary until the failure may lack the last writes
 // without an alarm. Each vote tells how far the primary had got when the voter last heard it. A winner that lacks those
-// writes, and whose link was already silent then, was cut off.
+// writes was cut off if its link was already silent then, or led to another process with the primary's node ID.
 #include "node/cluster/roles/lost_writes.h"
 
 #include <fmt/core.h>
@@ -20,13 +20,20 @@ constexpr Millis kHeartbeatInFlight{500};
 // While the link is up, the runtime's last report of it may be this old.
 constexpr Millis kOldestReport{300};
 
+// Each process logs on a timeline of its own, so this tells whether the replica has followed that process.
+bool has_last_timeline_of(const TimelineHistory& primary, const TimelineHistory& replica) {
+  return std::ranges::count(replica.timelines, primary.timelines.back().name, &timelines::Timeline::name) != 0;
+}
+
 }  // namespace
 
 int64_t LostWrites::bytes_missed_while_cut_off(const PrimarySighting& sighting) const {
+  const int64_t missed = timelines::bytes_only_in(sighting.history, data_.history);
+  if (missed == 0 || !has_last_timeline_of(sighting.history, data_.history)) return missed;
   if (data_.linked_until && sighting.at - *data_.linked_until < kHeartbeatInFlight) return 0;
   const bool was_heard_here = sighting.at - self_->primary->heard < config_.node_timeout;
   if (data_.replication.link_up && was_heard_here && step_.now - sighting.at < kOldestReport) return 0;
-  return timelines::bytes_only_in(sighting.history, data_.history);
+  return missed;
 }
 
 // A sibling that kept running is left out, since its heartbeat may only be newer than the runtime's last report.

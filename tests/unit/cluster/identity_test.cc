@@ -78,6 +78,24 @@ TEST(Incarnation, ASilentProcessIsReplacedAfterTheNodeTimeout) {
   EXPECT_FALSE(f.logged(moved, "DuplicateNodeId"));
 }
 
+// The replica's link lasts until the failure, and the replica lacks the last writes of which the voters have heard.
+TEST(Incarnation, OnlyALinkToTheProcessThatWroteExcusesMissingWrites) {
+  for (const bool is_other_process : {false, true}) {
+    Fabric f;
+    ASSERT_TRUE(f.form(3, 1));
+    TimelineHistory history = TimelineHistory::of_new_data(TimelineName(1));
+    history.end = history.last_write = ReplOffset(100);
+    f.peers[3].history = history;
+    if (is_other_process) history.branch(TimelineName(2), history.end);
+    history.end = history.last_write = ReplOffset(800);
+    f.peers[0].history = history;
+    f.run(Millis{3000});
+    f.kill(0);
+    ASSERT_TRUE(f.run_until([&] { return f.view(3).self().is_primary(); }));
+    EXPECT_EQ(f.view(3).loss.missed_bytes, is_other_process ? 700U : 0U);
+  }
+}
+
 request::Meet meet_with(const Fabric& f, size_t node) {
   return {.ip = f.peers[node].ip, .port = 7000, .bus_port = 17000};
 }
