@@ -6,6 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from integration.lib import moves
 from integration.lib.background import Background
+from integration.lib.marks import slow
 from integration.lib.pages import metrics
 from integration.lib.resp import Connection
 from integration.lib.router import RouterCase, SlotShuttle
@@ -50,6 +51,7 @@ class SearchCase(RouterCase):
         return model
 
 
+@slow
 class AgainstModel(SearchCase):
     def test_through_moves_failovers_and_aborts(self):
         cluster = self.routed(3, 1, pages=True, acknowledge="replica", router_max_wait=30000, io_threads=2)
@@ -123,6 +125,14 @@ class MissingKeys(SearchCase):
             self.assertIn("CLUSTERDOWN", str(first.ask(*request)))
         self.assertEqual(first.info()["search_indexes"], "1")
 
+    def test_the_timeout_of_a_query_holds_at_a_worker_that_has_not_seen_the_index(self):
+        first, second = self.routed(2, 0, **CALM).servers
+        second.call("FT.CREATE", "new", "SCHEMA", "t", "TEXT")
+        second.freeze()
+        for _ in range(2):  # the workers take connections in turn
+            with first.connect(timeout=3) as client:
+                self.assertIn("Timeout", str(client.ask("FT.SEARCH", "new", "*", "TIMEOUT", 200)))
+
 
 class Definitions(SearchCase):
     def test_they_follow_the_slots_to_a_new_node_with_other_definitions(self):
@@ -140,6 +150,7 @@ class Definitions(SearchCase):
         self.assertEqual([new.call("FT._LIST"), new.call("FT.SEARCH", "later", "*")[0]], [[b"hash"], 150])
         model.check(new.ask)
 
+    @slow
     def test_concurrent_changes_are_all_kept_and_a_name_is_given_once(self):
         servers = self.routed(3, 0, **CALM).servers
 
@@ -157,6 +168,7 @@ class Definitions(SearchCase):
         self.raw(servers[1]).call("FLUSHALL")
         until(lambda: all(server.info()["search_indexes"] == "0" for server in servers), 20, "each shard drops its indexes")
 
+    @slow
     def test_a_shard_that_has_lost_a_change_gets_it_again(self):
         cluster = self.routed(2, 0, save="3600 1", **CALM)
         first, second = cluster.servers

@@ -40,20 +40,28 @@ Status SearchJob::check_rights(const search::Definition& definition, acl::Access
   return guccho::fail("NOPERM User does not have the required permissions to query the index");
 }
 
+void SearchJob::set_deadline(search::Topic topic, const search::RequestPtr& request) {
+  const Millis timeout = (request ? request->timeout() : std::nullopt).value_or(job.worker.config().search_timeout);
+  const bool is_patient = timeout == Millis(0) || topic == search::Topic::kBuild;
+  deadline_ = began_ + (is_patient ? kLongestQuery : std::min(timeout, kLongestQuery));
+  job.limit_reads(deadline_);
+}
+
 Status SearchJob::parse(search::Question& question, Answers& answers) {
-  const config::Config& config = job.worker.config();
   question.catalog = catalog.cached()->stamp();
-  question.default_dialect = config.search_default_dialect;
+  question.default_dialect = job.worker.config().search_default_dialect;
   question.statistics.clear();
   if (const search::DefinitionPtr definition = catalog.cached()->find(question.args.front())) {
     if (Status allowed = check_rights(*definition, acl::kRead); !allowed) return allowed;
   }
   Result<search::ParsedQuestion> parsed = search::parse_question(question, *catalog.cached());
-  if (!parsed) return std::unexpected(parsed.error());
-  const Millis timeout = (parsed->request ? parsed->request->timeout() : std::nullopt).value_or(config.search_timeout);
-  const bool is_patient = timeout == Millis(0) || question.topic == search::Topic::kBuild;
-  deadline_ = began_ + (is_patient ? kLongestQuery : std::min(timeout, kLongestQuery));
-  job.limit_reads(deadline_);
+  if (!parsed) {
+    // This worker's catalog may be older than the node's. The query's TIMEOUT must then limit the refresh too.
+    if (const auto with_own = search::parse_question(question, *job.worker.node().search.catalog()))
+      set_deadline(question.topic, with_own->request);
+    return std::unexpected(parsed.error());
+  }
+  set_deadline(question.topic, parsed->request);
   answers.catalog = question.catalog;
   answers.question = std::move(*parsed);
   return {};

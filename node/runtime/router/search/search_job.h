@@ -32,6 +32,7 @@ class SearchJob {
   resp::ReplyWriter reply;
 
  private:
+  void set_deadline(search::Topic topic, const search::RequestPtr& request);
   Status parse(search::Question& question, Answers& answers);
   // Leaves `partials` empty if a shard has another catalog.
   Steps ask_with_catalog(search::Question question, std::vector<std::string>& partials);
