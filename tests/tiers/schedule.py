@@ -21,7 +21,7 @@ def longest_waiting_first(tiers: Sequence[Tier]) -> list[Tier]:
 
 def work_of(tier: Tier) -> set[str]:
     """The names of a tier's stages and steps."""
-    return {each.name for stage in tier.stages for each in [stage, *steps_of(stage.needs)]}
+    return {name for stage in tier.stages for name in [stage.name, *(step.name for step in steps_of(stage.needs))]}
 
 
 def seconds_for(tier: Tier, budgets: Budgets, done: Iterable[str], elapsed: float) -> float:

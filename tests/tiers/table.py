@@ -23,7 +23,8 @@ def build(name: str, preset: str, targets: list[str]) -> Step:
     return Step(f"build {name}", dev(f"build {preset}"), [PACKAGES], targets=targets, beside=preset != "release")
 
 
-CONFIGURE = {preset: Step(f"configure {preset}", dev(f"build {preset} clangd"), [PACKAGES]) for preset in ("release", "asan", "tsan")}
+CONFIGURE = {preset: Step(f"configure {preset}", dev(f"build {preset} clangd"), [PACKAGES])
+             for preset in ("release", "asan", "tsan")}
 
 
 def ctests(name: str, label: str, *needs: Step, preset: str = "release", **options: Any) -> CTests:
@@ -46,6 +47,7 @@ CLIENTS = Step("client programs", dev("deps clients"), [VALKEY, SYSTEM_PACKAGES]
                sign=r"tests/compat/(clients|suites)/|tests/integration/lib/s3\.py|import .*\bREDIS_8\b")
 HISTORY_CHECKER = Step("the checker of histories", dev("deps checker"), [SYSTEM_PACKAGES])
 LAST_RELEASE = Step("the last release", dev("deps last-release"), [PACKAGES], beside=True, sign=r"last_release\.py")
+OLDER_RELEASE = Step("release 0.3.0", dev("deps older-release"), [PACKAGES])
 DEBIAN_PACKAGE = Step("Debian package", dev("package"), [PROGRAMS_BUILD])
 KUBERNETES = Step("Kubernetes' programs", dev("e2e build"), [PACKAGES])
 IMAGE = Step("image", dev("image"), [PROGRAMS_BUILD])
@@ -161,11 +163,13 @@ TIERS = [
                 command=["/usr/bin/python3", "tests/compat/differential/mutants.py"]),
     ]),
     Tier("suites", When.NIGHTLY, [Command(name="client suites", needs=[PACKAGES], command=dev("suites"))]),
-    Tier("fuzz", When.NIGHTLY, [Command(name="three minutes of each fuzz target", needs=[PACKAGES], command=dev("fuzz all 180"))]),
+    Tier("fuzz", When.NIGHTLY, [Command(name="each fuzz target", needs=[PACKAGES], command=dev("fuzz all 180"))]),
     Tier("extended", When.NIGHTLY, [
         ctests("the operator's sweeps, asan", "unit", ASAN_BUILD, ASAN_OPERATOR_BUILD, preset="asan",
                environment=ASAN_ALL_ROUNDS, only=SWEEPS),
         on_the_cluster("Kubernetes, long tests and the harness", ["extended"], CLIENTS),
+        PythonTests(name="beside release 0.3.0", needs=[PROGRAMS_BUILD, VALKEY, OLDER_RELEASE], folders=["compat"],
+                    marks=["older-release"]),
         # An edited source leaves its group, so each source must compile alone.
         Command(name="each source alone", needs=[PACKAGES], command=dev("build dev")),
     ]),

@@ -42,12 +42,18 @@ guccho_run(whole_sweeps whole-sim COMMAND whole_sim --sweep --seeds 1..4 --share
 guccho_run(whole_quota whole-sim COMMAND whole_sim --change resize --fault quota --seeds 2..4 --share 4 --jobs 2)
 guccho_run(whole_quota_each_change whole-sim COMMAND whole_sim --fault quota --seed 1 --share 4 --jobs 2)
 guccho_run(whole_never_starts whole-sim COMMAND whole_sim --fault never-starts --seed 1 --share 4 --jobs 2)
+# Nodes of 0.3.0 take other paths through the present code, since they have no timeline histories.
+guccho_seeds(whole_older_seeds whole-sim 1 200 COMMAND whole_sim --older-release)
+foreach(change upgrade way-back)
+  guccho_run(whole_older_${change} whole-sim COMMAND whole_sim --older-release --change ${change} --seeds 1..4 --share 8 --jobs 2)
+endforeach()
 
 # whole_loss(NAME INVARIANT OPTIONS...): the simulator must find a known loss.
 function(whole_loss name invariant)
   guccho_run(whole_finds_${name} whole-sim COMMAND whole_sim ${ARGN} --expect ${invariant})
 endfunction()
-# These are losses of the last release.
-whole_loss(released_scale_in acknowledged_write_served --released --change scale-in --fault power-cut --seed 2)
-whole_loss(released_old_volume acknowledged_write_served --released --change resize --fault old-volume --seed 1)
-whole_loss(released_copied_volume acknowledged_write_served --released --change resize --fault copied-volume --seeds 1..8)
+# These are losses of release 0.3.0.
+set(older --released --older-release)
+whole_loss(released_scale_in acknowledged_write_served ${older} --change scale-in --fault power-cut --seed 2)
+whole_loss(released_old_volume acknowledged_write_served ${older} --change resize --fault old-volume --seed 1)
+whole_loss(released_copied_volume acknowledged_write_served ${older} --change resize --fault copied-volume --seeds 1..8)
