@@ -6,6 +6,7 @@ import subprocess
 import time
 
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.wait import until
 
 CLI_SECONDS = 60
@@ -18,6 +19,7 @@ def redis_cli(*arguments):
 
 
 class ClusterCli(Case):
+    @slow
     def test_create_check_and_info(self):
         cluster = self.cluster(primaries=3, replicas=1, form=False)
         addresses = [f"127.0.0.1:{server.port}" for server in cluster.servers]

@@ -144,6 +144,7 @@ class Released(ReleasedCase):
                      for path in release.glob("*/**/*") if path.is_file()}
             self.assertEqual(found, listed)
 
+    @slow
     def test_the_state_of_each_node_opens(self):
         files = list(RELEASED.rglob("nodes.conf"))
         self.assertGreaterEqual(len(files), 65)
@@ -173,6 +174,7 @@ class Released(ReleasedCase):
         server.call("FUNCTION", "RESTORE", (payloads / "functions").read_bytes())
         self.assertEqual(contents(server), contents(self.holding_the_released_keys()))
 
+    @slow
     def test_each_backup_fills_a_cluster_of_another_size(self):
         wanted, target = self.holding_the_released_keys(), self.cluster(2, 0)
         with wanted.connect() as connection:
@@ -187,6 +189,7 @@ class Released(ReleasedCase):
                 server.call("FLUSHALL")
                 server.call("FUNCTION", "FLUSH")
 
+    @slow
     def test_each_archive_is_restored_at_two_times(self):
         target, untouched = self.node(), {("db3", b"b"): (b"b in 3", 9999999999999)}
         earlier = {b"a": b"11", b"b": b"21", b"c": b"1", b"list": [b"x"]}

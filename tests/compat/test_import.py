@@ -61,9 +61,11 @@ class FromOneServer(ImportCase):
                                      ("XADD", "once", "NOMKSTREAM", "IDMPAUTO", "p", "MAXLEN", 9, "*", "a", 1)])
         self.switch_over(load, program, lambda: [source], target)
 
+    @slow
     def test_redis_7(self):
         self.move(REDIS)
 
+    @slow
     def test_valkey(self):
         self.move(VALKEY)
 
@@ -130,6 +132,7 @@ class FromOneServer(ImportCase):
             node.terminate()
             node.restart().call("SET", "k", 1)
 
+    @slow
     def test_a_server_that_refuses_psync_is_scanned_over_tls(self):
         certificates = Certificates(str(self.folder()))
         plain = self.server(REDIS, cluster=False)

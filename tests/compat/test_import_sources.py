@@ -4,6 +4,7 @@ import random
 from pathlib import Path
 
 from compat.test_import import AT_ONCE, ImportCase
+from integration.lib.marks import slow
 from integration.lib.server import REDIS, Server
 from integration.lib.transfer import LIBRARY, Program, everything, expect_same, run_all, uri
 from integration.lib.wait import until
@@ -22,6 +23,7 @@ class Refusals(ImportCase):
         self.assertIn(words, self.follow(source, node, "--replace", *flags, **environment).error())
         self.assertEqual((node.call("INCR", "mine"), node.call("DBSIZE")), (2, 1))
 
+    @slow
     def test_too_little_room_or_too_few_rights(self):
         for directives in (AT_ONCE, NO_PSYNC):
             source, node = self.server(REDIS, cluster=False, **directives), self.server(cluster=False, maxmemory="2mb")
@@ -128,6 +130,7 @@ class OrdinarySources(ImportCase):
             return any("client-output-buffer-limit" in line.get("note", "") for line in program.lines)
         until(pauses, 30, "the import names the cause")
 
+    @slow
     def test_a_full_source_fits_a_standby_of_its_size(self):
         for policy in ("allkeys-lru", "noeviction"):
             source, node = (self.server(cluster=False, maxmemory="8mb", maxmemory_policy=policy) for _ in range(2))

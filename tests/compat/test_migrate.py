@@ -9,6 +9,7 @@ from compat.moving import Client, Far, Model, tags
 from compat.test_cluster_cli import redis_cli
 from integration.lib import tls
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.resp import encode
 from integration.lib.server import GUCCHO, REDIS
 from integration.lib.slots import slot_of
@@ -20,6 +21,7 @@ BUSY = "ERR Target instance replied with error: BUSYKEY Target key name already 
 
 
 class Reshard(Case):
+    @slow
     def test_slots_move_while_they_are_written(self):
         for number, kinds in enumerate(PAIRS):
             with self.subTest(kinds=kinds):
@@ -168,6 +170,7 @@ class Commands(Case):
                                  f"ERR Target instance replied with error: MOVED {slot_of('k')} 127.0.0.1:{source.port}")
                 self.assertEqual(source.call("GET", "k"), b"1")
 
+    @slow
     def test_many_keys_and_large_ones(self):
         keys = ["{n}%d" % number for number in range(3000)]
         source, target = self.moving([GUCCHO, GUCCHO], *[("SET", key, key * 400) for key in keys],
@@ -190,6 +193,7 @@ class Commands(Case):
         until(lambda: server.cluster_info()["cluster_state"] == "ok", 10, "it serves")
         return server
 
+    @slow
     def test_over_tls(self):
         directory = tempfile.TemporaryDirectory()
         self.addCleanup(directory.cleanup)

@@ -63,6 +63,7 @@ class Resuming(ImportCase):
         self.switch_over(load, self.follow(source, target.servers[0]), lambda: [source], target)
         self.assertEqual(full_syncs(source), 1)
 
+    @slow
     def test_after_sigterm_amid_commands_over_several_shards(self):
         source, target = self.source(), self.cluster(2, 0)
         load = self.changes(lambda: source.port, anywhere=True)
@@ -176,6 +177,7 @@ class Rewinds(ImportCase):
         source.restart().call("INCR", "n")
         until(lambda: node.ask("GET", "n") == b"2", 10, "the import goes on")
 
+    @slow
     def test_one_name_covers_all_primaries(self):
         source, node = self.cluster(2, 0, kinds=[REDIS] * 2, **AT_ONCE), self.server(cluster=False)
         for primary, key in zip(source.servers, "ba", strict=True):

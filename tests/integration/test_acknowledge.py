@@ -1,6 +1,7 @@
 """`acknowledge replica`: an OK means that each replica that can be elected has the write."""
 
 from integration.lib import resp
+from integration.lib.marks import slow
 from integration.lib.members import copies, wait_members
 from integration.lib.router import RouterCase, key_in, move_slots
 from integration.lib.server import REDIS
@@ -24,6 +25,7 @@ class MemberCase(RouterCase):
 
 
 class Replies(MemberCase):
+    @slow
     def test_writes_and_reads_wait_for_a_stalled_member_and_nothing_else_does(self):
         primary, replica = self.shard(cluster_node_timeout=15000, io_threads=2)
         replica.freeze()
@@ -43,6 +45,7 @@ class Replies(MemberCase):
         successor.call("CLUSTER", "FAILOVER", "TAKEOVER", "ACCEPT-LOSS")
         self.assertEqual(writer.read_to_end(), b"")
 
+    @slow
     def test_the_writers_of_a_stalled_shard_take_bounded_memory(self):
         primary, replica = self.shard(cluster_node_timeout=15000)
         replica.freeze()
@@ -52,6 +55,7 @@ class Replies(MemberCase):
         replica.thaw()
         self.assertEqual({writer.read() for writer in writers}, {"OK"})
 
+    @slow
     def test_min_replicas_to_write_allows_no_ok_for_one_copy(self):
         primary, replica = self.shard(cluster_node_timeout=500, min_replicas_to_write=1)
         replica.freeze()
@@ -76,6 +80,7 @@ class Replies(MemberCase):
         self.assertEqual(copies(primary), 3)
 
 
+@slow
 class Members(MemberCase):
     def test_a_dropped_replica_is_not_elected_and_joins_again(self):
         primary, replica = self.shard(cluster_node_timeout=500, appendonly="yes", appendfsync="always")
@@ -148,6 +153,7 @@ class Refusals(MemberCase):
         until(lambda: "AcknowledgeUnknown" in primary.log(), 10, "the handshake is refused")
         self.assertEqual(len(primary.cluster_nodes()), 3)
 
+    @slow
     def test_clusters_that_cannot_keep_the_promise(self):
         for cluster, why in ((self.cluster(1, 1), "fewer than three voters"),
                              (self.cluster(3, 0, kinds=[None, None, REDIS]), r"\(redis\) does not know")):

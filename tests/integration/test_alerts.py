@@ -9,6 +9,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from integration.lib.marks import slow
 from integration.lib.server import ROOT
 
 RULES = Path(ROOT, "deploy/prometheus/alerts.yaml")
@@ -181,6 +182,7 @@ STORIES = {
 
 
 class Alerts(unittest.TestCase):
+    @slow
     def test_each_story_fires_its_alerts_and_no_other(self):
         inputs, expected = [], []
         for name, (tell, alerts) in STORIES.items():

@@ -43,6 +43,7 @@ class Restores(ArchiveCase):
         expect_same(everything(cluster.current_primaries()),
                     everything(target.servers) | {name: value for name, value in wanted.items() if name[1].startswith(b"big")})
 
+    @slow
     def test_commands_of_a_single_node_replay_into_several_primaries(self):
         node, (target, _) = self.server(cluster=False), self.routed(3)
         write(node.port, ("RPUSH", "ids", 1, 2, 3), ("MSET", "w1", 9, "w2", 8, "w3", 7, "draft", "text"))
@@ -60,6 +61,7 @@ class Restores(ArchiveCase):
         archive.restore(node, "latest", "--match", "sorted").result()
         expect_same(everything([node]), wanted)
 
+    @slow
     def test_a_function_moves_to_another_library_and_many_keys_are_renamed(self):
         (cluster, port), (target, _) = self.routed(2), self.routed(3)
         code = "#!lua name=%s\nredis.register_function('f', function() return 1 end)"

@@ -21,6 +21,7 @@ class Recovery(ArchiveCase):
         super().setUp()
         self.node, self.target = self.server(cluster=False), self.server(cluster=False)
 
+    @slow
     def test_a_shift_gives_keys_and_fields_the_time_that_they_had_left(self):
         wide = [word for n in range(600) for word in (n, n)]
         write(self.node.port, ("SET", "plain", 1), ("HSET", "small", "timed", 1, "plain", 2), ("HSET", "wide", *wide))
@@ -57,6 +58,7 @@ class Recovery(ArchiveCase):
         result = archive.restore(self.target, f"{seconds_of(chain['deletions'][0]['before']):.3f}").result()
         self.assertEqual((result["keys"], result["cluster"]), (501, chain["cluster"]))
 
+    @slow
     def test_latest_is_the_newer_of_backup_and_chain_and_both_are_verified(self):
         archive = self.archive(self.node)
 
@@ -78,6 +80,7 @@ class Recovery(ArchiveCase):
         pruned = Program("backup", "prune", "--in", archive.place, "--keep", 1).result()
         self.assertEqual([(each["series"], each["backups"]) for each in pruned["leftOut"]], [("archive", 1)])
 
+    @slow
     def test_a_rollback_to_fewer_keys_is_no_loss_but_a_later_flush_is(self):
         place = self.folder()
 

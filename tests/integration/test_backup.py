@@ -35,6 +35,7 @@ def shard_files(folder):
 
 
 class Backups(TransferCase):
+    @slow
     def test_a_backup_from_replicas_fills_clusters_of_other_sizes(self):
         (cluster, port), place = self.routed(3, 1), self.folder()
         fill(port)
@@ -61,6 +62,7 @@ class Backups(TransferCase):
             loaded.append(self.server(REDIS, cluster=False, directory=str(folder)))
         expect_same(everything(loaded), everything(cluster.servers))
 
+    @slow
     def test_files_of_redis_and_valkey_are_restored(self):
         target, place = self.cluster(3, 0), self.folder()
         for kind in (REDIS, VALKEY):
@@ -89,6 +91,7 @@ class Backups(TransferCase):
             restore(place, cluster, "--replace").result()
             self.assertEqual(client.call("MGET", "old", "new"), [b"1", None])
 
+    @slow
     def test_a_damaged_backup_is_named_and_nothing_is_deleted_for_it(self):
         (cluster, port), place = self.routed(2), self.folder()
         fill(port, 20)
@@ -139,6 +142,7 @@ class Backups(TransferCase):
         (place / "shard-0.0123abcd.rdb").write_text("half")
         self.assertIn("no finished backup", restore(place, cluster, "--missing-ok").error())
 
+    @slow
     def test_a_target_that_is_too_small_is_named_and_goes_on_serving(self):
         source, place = self.cluster(1, 0), self.folder()
         with source.servers[0].connect() as connection:
@@ -228,6 +232,7 @@ class Backups(TransferCase):
         shutil.rmtree(Path(local.state, "nodes", "0-0"))
         self.assertIn("none has started", Program(*restoring).error())
 
+    @slow
     def test_the_lines_of_the_manual(self):
         local = LocalCluster(2, 1, auth={"passwordFile": "password"})
         self.addCleanup(local.remove)

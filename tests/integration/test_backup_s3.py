@@ -41,6 +41,7 @@ class OnS3(TransferCase):
         self.there_and_back(store.environment)
         self.assertIn("SignatureDoesNotMatch", self.back_up(store.environment | {"AWS_SECRET_ACCESS_KEY": "wrong"}).error())
 
+    @slow
     def test_failed_requests_are_repeated(self):
         store, count = self.store(StandIn()), itertools.count()
         store.refuse = lambda _method, _path: (503, "SlowDown") if next(count) % 7 == 0 else None
@@ -95,6 +96,7 @@ class OnS3(TransferCase):
         self.assertGreater(max(sizes), 1_000_000)
         self.assertEqual(list(spool.iterdir()), [])
 
+    @slow
     def test_a_full_store_leaves_no_backup_and_no_upload(self):
         store = self.store(StandIn())
         self.node.call("SET", "three parts", os.urandom(20_000_000))

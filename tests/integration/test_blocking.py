@@ -5,6 +5,7 @@ import threading
 import time
 
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.resp import ReplyError, encode
 from integration.lib.router import RouterCase
 from integration.lib.slots import slot_of
@@ -436,6 +437,7 @@ class ThreeWorkers(OneNode, Blocking):
 
 
 class Replicated(Case):
+    @slow
     def test_the_replica_sees_the_push_first(self):
         cluster = self.cluster(primaries=3, replicas=1, io_threads=3)
         primary, replica = cluster.servers[0], cluster.servers[3]
@@ -549,6 +551,7 @@ class OverTheRouterPort(RouterCase):
                 self.assertEqual(waiter.read(), reply)
                 self.assertEqual(waiter.call("PING"), "PONG")
 
+    @slow
     def test_a_hand_over_is_not_seen(self):
         cluster = self.routed(primaries=3, replicas=1)
         router = cluster.servers[2]

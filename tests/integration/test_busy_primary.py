@@ -5,6 +5,7 @@ import threading
 
 from integration.lib.case import Case
 from integration.lib.cluster import offset
+from integration.lib.marks import slow
 from integration.lib.resp import encode
 from integration.lib.slots import slot_of
 from integration.lib.wait import hold, until
@@ -80,6 +81,7 @@ class BusyPrimary(Case):
         replica.restart()
         until(lambda: primary.log().count("Full resync requested") > before, 30, f"{replica} asks for all")
 
+    @slow
     def test_a_full_sync_that_must_wait_holds_up_nobody(self):
         cluster = self.formed(1, 2)
         primary, kept, again = cluster.servers
@@ -96,6 +98,7 @@ class BusyPrimary(Case):
         until(lambda: again.call("ROLE")[3] == b"connected" and offset(again) == offset(primary), 30, f"{again} is synced")
         self.assertEqual(primary.role(), "master")
 
+    @slow
     def test_good_replicas_are_counted_meanwhile(self):
         cluster = self.formed(1, 2)
         primary, kept, again = cluster.servers
@@ -119,6 +122,7 @@ class BusyPrimary(Case):
             until(lambda: not primary.alive(), 8, "the primary ends")
             self.assertEqual(primary.process.returncode, 0)
 
+    @slow
     def test_a_loss_that_its_workers_do_not_know_yet(self):
         """Another primary dies, so that the cluster is down. The busy one is not taken for dead, too, and tells no client any
         more that a write was done."""
@@ -144,6 +148,7 @@ class BusyPrimary(Case):
             self.assertIn("CLUSTERDOWN", str(writer.replies[-1]))
         self.assertIn("CLUSTERDOWN", str(busy.ask("SET", mine[1], 1)))
 
+    @slow
     def test_a_loss_that_passes_before_its_workers_know(self):
         """The others are silent for a while, and nobody took anything over. Whoever waited is answered while the script still
         runs."""

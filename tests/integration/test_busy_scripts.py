@@ -5,6 +5,7 @@ import contextlib
 import time
 
 from integration.lib import resp
+from integration.lib.marks import slow
 from integration.lib.resp import Push
 from integration.lib.scripts import BUSY_SCRIPT, ENDLESS, Endless, ScriptCase
 from integration.lib.server import NODE_TIMEOUT_MS
@@ -32,6 +33,7 @@ class Busy(ScriptCase):
         self.kill(server, endless)
         return here, [connection for connection in connections if connection not in here]
 
+    @slow
     def test_nothing_is_taken_for_who_left_meanwhile(self):
         """The waiter's worker, or the key's, is busy when its connection ends."""
         server = self.node(io_threads=3)
@@ -148,6 +150,7 @@ class Busy(ScriptCase):
             self.kill(server, endless)
             self.assertIn("This process did not run", server.log())
 
+    @slow
     def test_whoever_waits_is_served_after_the_script(self):
         """Not in the middle of it, when somebody else's command ends."""
         for threads in (1, 3):
@@ -170,6 +173,7 @@ class Busy(ScriptCase):
                 self.assertEqual(sorted(waiter.read()[1] for waiter in waiters),
                                  [b"%d" % number for number in range(threads)])
 
+    @slow
     def test_scripts_that_are_not_read_ahead(self):
         """Of many arguments, in several reads, or inline: their worker goes on to answer."""
         for threads in (1, 3):
@@ -191,6 +195,7 @@ class Busy(ScriptCase):
             self.assertEqual(server.call("DBSIZE"), 0)
             server.remove()
 
+    @slow
     def test_connections_that_were_read_already_are_read_again(self):
         """Their input moves while what they sent first has not had its turn."""
         more = [("ECHO", "x" * 5000)] * 20
@@ -222,6 +227,7 @@ class Busy(ScriptCase):
                         connection.close()
             server.remove()
 
+    @slow
     def test_a_script_that_holds_the_node_and_goes_on_to_write(self):
         """Meanwhile the clients of all workers watch keys, start over, and are answered."""
         server = self.node(io_threads=3)

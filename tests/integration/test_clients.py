@@ -6,6 +6,7 @@ import threading
 import time
 
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.resp import ReplyError, encode
 from integration.lib.server import SUBJECT
 from integration.lib.wait import hold, until
@@ -244,6 +245,7 @@ class Turns(Clients):
         return {name: int(stats[name]) for name in ("total_net_output_bytes", "total_writes_processed",
                                                     "total_net_input_bytes", "total_reads_processed")}
 
+    @slow
     def test_a_large_reply_leaves_in_parts(self):
         node = self.node()
         client = self.client(node)
@@ -271,6 +273,7 @@ class Turns(Clients):
         reads = after["total_reads_processed"] - before["total_reads_processed"]
         self.assertGreaterEqual(reads, (after["total_net_input_bytes"] - before["total_net_input_bytes"]) // 32768)
 
+    @slow
     def test_a_reply_before_the_end_of_the_connection_arrives_whole(self):
         node = self.node()
         client = self.client(node)

@@ -3,6 +3,7 @@
 import socket
 import tempfile
 
+from integration.lib.marks import slow
 from integration.lib.resp import encode
 from integration.lib.router import RouterCase, key_in
 from integration.lib.server import Server
@@ -62,6 +63,7 @@ class ClosedClients(RouterCase):
             self.assertEqual(listener.read(), [b"message", b"news", b"%d" % number])
         until(lambda: b"cmd=publish" not in node.call("CLIENT", "LIST"), 10, "the connections end")
 
+    @slow
     def test_a_forwarded_pop_over_tls(self) -> None:
         directory = tempfile.TemporaryDirectory()
         self.addCleanup(directory.cleanup)

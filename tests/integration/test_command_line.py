@@ -14,6 +14,7 @@ import unittest
 from pathlib import Path
 
 from integration.lib.local import COMMAND_SECONDS, GUCCHO, LocalCluster
+from integration.lib.marks import slow
 from integration.lib.server import die_with_parent
 from integration.lib.wait import until
 
@@ -39,6 +40,7 @@ class CommandLine(unittest.TestCase):
         self.addCleanup(cluster.remove)
         return cluster
 
+    @slow
     def test_from_standard_input_to_down(self):
         cluster = self.cluster(1, 1, persistence={"mode": "snapshot"})
         self.describe = cluster.describe
@@ -74,6 +76,7 @@ class CommandLine(unittest.TestCase):
         cluster = self.cluster(1, 0, **{"\x1b[2J\nforged": 1})
         self.assertRegex(cluster.run("plan", "-f", cluster.file, check=False).stderr, r"^.*\\x1b\[2J\\x0aforged.*\n$")
 
+    @slow
     def test_huge_files_are_refused_in_little_memory(self):
         def limit():
             resource.setrlimit(resource.RLIMIT_DATA, (128 << 20, 128 << 20))

@@ -77,6 +77,7 @@ class CopiesCase(TransferCase):
         self.assertEqual(self.primary.info("guccho")["set_aside_tails"], "1")
 
 
+@slow
 class Failovers(CopiesCase):
     def test_an_old_primary_with_a_longer_log_loses_and_its_tail_comes_from_the_aof(self):
         self.form(appendonly="yes")
@@ -90,7 +91,6 @@ class Failovers(CopiesCase):
             server.start(wait=False)
         self.expect_tail_in_file()
 
-    @slow
     def test_without_files_the_tail_comes_from_the_log(self):
         self.form()
         self.lose_a_tail(self.primary.freeze)
@@ -98,7 +98,6 @@ class Failovers(CopiesCase):
         until(lambda: self.primary.role() == "slave", 30, "the old primary follows")
         self.expect_tail_in_file()
 
-    @slow
     def test_a_tail_that_only_a_snapshot_has_makes_a_whole_copy(self):
         self.form(save="3600 1")
         self.lose_a_tail(lambda: (self.primary.call("SAVE"), self.primary.kill()))
@@ -109,7 +108,6 @@ class Failovers(CopiesCase):
         Program("restore", "--from", copy, "--to", uri(reader), "--match", "*").result()
         self.assertEqual((count_keys(reader, "first"), count_keys(reader, "tail")), (100, 100))
 
-    @slow
     def test_a_full_disk_does_not_keep_a_failover_from_healing(self):
         self.form()
         Path(self.primary.directory, "set-aside").write_text("in the way")
@@ -118,7 +116,6 @@ class Failovers(CopiesCase):
         until(lambda: "TailNotSetAside" in self.primary.log(), 30, "the old primary says what it discards")
         self.nodes.wait_healthy()
 
-    @slow
     def test_ordinary_changes_raise_no_alarm(self):
         self.form(repl_ping_replica_period=1, **ALWAYS)
         self.primary.kill()
@@ -137,6 +134,7 @@ class Failovers(CopiesCase):
         self.assertEqual(count_keys(target, "first"), 100)
 
 
+@slow
 class Volumes(CopiesCase):
     def copy_volume(self, server):
         snapshot = self.folder() / "volume"
@@ -166,7 +164,6 @@ class Volumes(CopiesCase):
         self.assertEqual(count_keys(self.replica, "later"), 100)
         self.expect_no_alarm()
 
-    @slow
     def test_a_primary_whose_snapshot_calls_it_a_replica_hands_its_slots_over(self):
         self.form(acknowledge="replica", **ALWAYS)
         wait_members(self.nodes)
@@ -183,7 +180,6 @@ class Volumes(CopiesCase):
         self.assertEqual(count_keys(self.primary, "later"), 100)
         self.expect_no_alarm()
 
-    @slow
     def test_a_silent_replica_sets_the_missing_writes_aside(self):
         self.roll_primary_back()
         for server in self.nodes.servers:
@@ -196,7 +192,6 @@ class Volumes(CopiesCase):
         (tail,) = set_aside(self.replica)
         self.assertEqual(tail.read_bytes().count(b"later"), 100)
 
-    @slow
     def test_a_damaged_history_is_unknown_and_the_data_loads(self):
         self.form(appendonly="yes")
         kill_at_once(self.nodes.servers)

@@ -1,6 +1,7 @@
 """Databases other than 0: on both ports, at replicas, in files, in moves of slots, and beside redis-server."""
 
 from integration.lib import resp
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase, move_slots
 from integration.lib.server import GUCCHO, REDIS
 from integration.lib.slots import slot_of
@@ -32,6 +33,7 @@ def held_at(port):
 
 
 class Databases(RouterCase):
+    @slow
     def test_replicas_get_them_by_the_stream_and_by_a_full_sync(self):
         cluster = self.routed(1, 1, io_threads=2)
         primary = cluster.servers[0]
@@ -54,6 +56,7 @@ class Databases(RouterCase):
             self.assertRegex(server.tail(), "database 15|offset .* DB index is out of range")
             self.assertEqual(held_at(self.server(REDIS, cluster=False, directory=server.directory, **files).port), WRITTEN)
 
+    @slow
     def test_a_slot_moves_with_all_of_them(self):
         cluster = self.routed(3, 1, io_threads=2)
         first, second, third = cluster.servers[:3]

@@ -51,6 +51,7 @@ class Divergence(Case):
         by_hand.accept(FULL_SYNC.replace(b"REDIS0009", b"VALKEY081"))
         until(lambda: replica.info("guccho")["replica_sync_failing"] == "0", 10, "a sync of a later version clears it")
 
+    @slow
     def test_it_neither_acknowledges_nor_stands_for_election(self):
         cluster = self.cluster(3, 1)
         primary, replica = cluster.servers[0], cluster.servers[3]
@@ -68,6 +69,7 @@ class Divergence(Case):
         replica.call("CLUSTER", "FAILOVER", "FORCE")
         self.assertIs(cluster.wait_failover(0, primary), replica)
 
+    @slow
     def test_copies_of_replicas_go_on_after_a_failover(self):
         _, *replicas = self.cluster(1, 2).servers
         copies = [self.server(REDIS, cluster=False, replicaof=f"127.0.0.1 {replica.port}") for replica in replicas]

@@ -5,6 +5,7 @@ import socket
 from integration.lib import admin
 from integration.lib.case import Case
 from integration.lib.data import Writer
+from integration.lib.marks import slow
 from integration.lib.server import KINDS, SUBJECT, Server
 from integration.lib.wait import hold, until
 
@@ -19,6 +20,7 @@ def members(server):
 class SilentHost(Case):
     """A host without power neither accepts nor refuses connections."""
 
+    @slow
     def test_a_voter_that_was_restarted_suspects_it(self):
         cluster = self.cluster(3, 1, cluster_node_timeout=1000)
         silent, voter = cluster.servers[:2]
@@ -84,6 +86,7 @@ class ReusedAddress(Case):
         stranger.call("SET", "mine", "stranger")
         return stranger
 
+    @slow
     def test_a_late_meet_joins_no_two_clusters(self):
         cluster = self.cluster(3, 1, cluster_node_timeout=1000)
         writer = Writer(cluster)
@@ -113,6 +116,7 @@ class ReusedAddress(Case):
                 admin.meet(first, "127.0.0.1", second.port, second.port + 10000, expected=second.node_id())
                 until(lambda: members(first) == members(second) == both, 10, "they know each other")
 
+    @slow
     def test_a_replica_does_not_copy_a_stranger(self):
         cluster = self.cluster(3, 1, cluster_node_timeout=1000, cluster_replica_no_failover="yes")
         Writer(cluster).write(200)

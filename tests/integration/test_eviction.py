@@ -3,6 +3,7 @@ a write is refused only when nothing can be freed."""
 
 from integration.lib.case import Case
 from integration.lib.data import Writer
+from integration.lib.marks import slow
 from integration.lib.slots import slot_of
 from integration.lib.wait import until
 
@@ -45,6 +46,7 @@ class Eviction(Case):
     def below_the_limit(self, server):
         until(lambda: int(server.info("memory")["used_memory"]) <= LIMIT, 20, "the memory is below the limit again")
 
+    @slow
     def test_memory_is_freed_on_the_worker_that_has_the_data(self):
         for workers in WORKERS:
             server = self.node(workers, "allkeys-lru").servers[0]
@@ -64,6 +66,7 @@ class Eviction(Case):
                     self.assertLessEqual(int(server.info("memory")["used_memory"]), LIMIT + 2 * SLACK)
                     self.below_the_limit(server)
 
+    @slow
     def test_the_best_key_goes_wherever_it_is(self):
         for workers in WORKERS:
             with self.subTest(workers=workers):
@@ -108,6 +111,7 @@ class Eviction(Case):
         until(lambda: int(server.info("memory")["used_memory"]) <= LIMIT // 2, 20, "the memory is below the new limit")
         self.assertGreater(server.call("DBSIZE"), 1000)
 
+    @slow
     def test_replicas_follow_evictions(self):
         cluster = self.node(3, "allkeys-lru", replicas=1)
         primary, replica = cluster.servers

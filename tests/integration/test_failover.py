@@ -33,12 +33,15 @@ class Failover(Case):
         cluster.wait_replicated()
         self.assertEqual(writer.held_by(old), writer.held_by(new))
 
+    @slow
     def test_three_primaries(self):
         self.takes_over(self.cluster(3, 1))
 
+    @slow
     def test_three_primaries_with_three_workers(self):
         self.takes_over(self.cluster(3, 1, io_threads=3))
 
+    @slow
     def test_every_shard_in_turn(self):
         cluster = self.cluster(3, 1)
         writer = self.replicated(cluster)
@@ -51,6 +54,7 @@ class Failover(Case):
             cluster.wait_healthy()
             cluster.wait_replicated()
 
+    @slow
     def test_frozen_primary_is_replaced_and_comes_back_as_replica(self):
         for threads in (1, 3):
             with self.subTest(io_threads=threads):
@@ -75,6 +79,7 @@ class Failover(Case):
         cluster.wait_healthy()
         writer.verify()
 
+    @slow
     def test_a_stand_still_that_nobody_acted_on_costs_no_answer(self):
         cluster = self.cluster(3, 1, io_threads=3)
         owner = cluster.owner_of(0)
@@ -101,6 +106,7 @@ class Failover(Case):
                 server.thaw()
                 self.assertEqual(connection.read(), "OK")
 
+    @slow
     def test_manual_failover_loses_nothing(self):
         cluster = self.cluster(3, 1)
         writer = self.replicated(cluster)
@@ -113,6 +119,7 @@ class Failover(Case):
             writer.verify()
             writer.write(50)
 
+    @slow
     def test_replica_without_failover_stays_replica(self):
         cluster = self.cluster(3, 1, cluster_replica_no_failover="yes")
         old = cluster.owner_of(0)
@@ -123,6 +130,7 @@ class Failover(Case):
         self.assertEqual(replica.call("CLUSTER", "FAILOVER", "FORCE"), "OK")
         self.assertIs(cluster.wait_failover(0, old), replica)
 
+    @slow
     def test_orphaned_primary_is_given_a_replica(self):
         cluster = self.cluster(3, 2, cluster_migration_barrier=1)
         primary = cluster.owner_of(0)
@@ -131,6 +139,7 @@ class Failover(Case):
         until(lambda: len(cluster.replicas_of(primary)) == 1, 60, "a spare replica of another shard moves over")
 
 
+@slow
 class SmallElectorates(Case):
     """All members vote where fewer than three primaries own slots: Redis cannot do this, so only ours is tested."""
 
@@ -145,7 +154,6 @@ class SmallElectorates(Case):
 
     replicated = Failover.replicated
 
-    @slow
     def test_one_and_one_decides_nothing_by_vote(self):
         cluster = self.cluster(1, 1)
         writer = self.replicated(cluster)
@@ -157,7 +165,6 @@ class SmallElectorates(Case):
         cluster.wait_failover(0, primary)
         writer.verify()
 
-    @slow
     def test_minority_of_a_small_electorate_stays_down(self):
         cluster = self.cluster(1, 2)
         primary, first, second = cluster.servers

@@ -6,6 +6,7 @@ import time
 from integration.lib.background import Background
 from integration.lib.case import Case
 from integration.lib.cluster import offset, outrun_backlog
+from integration.lib.marks import slow
 from integration.lib.server import REDIS, SUBJECT
 from integration.lib.wait import until
 
@@ -93,12 +94,15 @@ class FieldExpiry(Case):
         self.assertEqual(int(replica.info("stats")["expired_subkeys"]), 0)
         self.assertIn("subexpiry=", primary.info("keyspace")["db0"])
 
+    @slow
     def test_one_worker(self):
         self.run_with(1)
 
+    @slow
     def test_three_workers(self):
         self.run_with(3)
 
+    @slow
     def test_a_hash_goes_with_its_last_field_without_being_asked_for(self):
         cluster = self.cluster(1, 1)
         primary, replica = cluster.servers

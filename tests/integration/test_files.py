@@ -6,6 +6,7 @@ import time
 from pathlib import Path
 
 from integration.lib.files import ALWAYS, Counters, FilesCase, aof_files, crash, figure, finish_jobs, serve_all
+from integration.lib.marks import slow
 from integration.lib.resp import encode
 from integration.lib.wait import until
 
@@ -144,6 +145,7 @@ class Aof(FilesCase):
         server.directives["appendonly"] = "yes"
         self.assertEqual(crash(server).call("GET", "k"), b"1")
 
+    @slow
     def test_mass_insertion_and_a_value_larger_than_all_buffers(self):
         server = self.node(**ALWAYS)
         commands = encode("SET", "big", b"x" * (70 << 20)) + b"".join(encode("SET", n, n) for n in range(50_000))

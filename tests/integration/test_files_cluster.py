@@ -32,6 +32,7 @@ class Restarts(FilesCase):
         until(lambda: [Writer.held_by(server).get(b"k") for server in cluster.servers] == [value] * 3, 30, f"all have {value}")
         cluster.wait_healthy()
 
+    @slow
     def test_all_at_once_and_replicas_continue(self):
         cluster = self.cluster(3, 1, repl_ping_replica_period=3600, **ALWAYS)
         writer = Writer(cluster)
@@ -50,6 +51,7 @@ class Restarts(FilesCase):
             self.assertNotEqual(info["master_replid"], old)
             self.assertNotIn("may lack", cluster.servers[0].log())
 
+    @slow
     def test_replicas_that_start_first_with_less_do_not_take_over(self):
         cluster = self.cluster(1, 2, **ALWAYS)
         primary, *replicas = cluster.servers
@@ -63,6 +65,7 @@ class Restarts(FilesCase):
         primary.restart()
         self.expect_everywhere(cluster, b"acknowledged")
 
+    @slow
     def test_a_replica_with_more_than_the_snapshot_takes_over(self):
         cluster = self.shard(save="900 1")
         primary = cluster.servers[0]
@@ -74,6 +77,7 @@ class Restarts(FilesCase):
         self.expect_everywhere(cluster, b"new")
         self.assertIn("Successful partial", primary.log())
 
+    @slow
     def test_an_old_copy_of_a_complete_aof_does_not_pass_for_complete(self):
         cluster = self.shard(**ALWAYS)
         primary = cluster.servers[0]
@@ -101,6 +105,7 @@ class Restarts(FilesCase):
         primary.restart()
         self.expect_everywhere(cluster, b"new")
 
+    @slow
     def test_a_replica_that_is_ahead_does_not_continue_on_another_history(self):
         cluster = self.shard(**ALWAYS)
         primary, ahead, other = cluster.servers
@@ -138,6 +143,7 @@ class Restarts(FilesCase):
         replica.terminate()
         self.assertEqual(replica.restart().call("DBSIZE"), 0)
 
+    @slow
     def test_bgsave_rewrite_and_full_sync_at_once(self):
         primary, replica = self.node(**ALWAYS), self.server(io_threads=3, **ALWAYS)
         primary.call("EVAL", "for i = 1, 200000 do redis.call('SET', 'key:' .. i, 'value of ' .. i) end", 0)
@@ -165,6 +171,7 @@ class Restarts(FilesCase):
             self.assertEqual(alone.call("DBSIZE"), 200_009)
 
 
+@slow
 class Resource(FilesCase):
     def local(self, *shape, **spec):
         cluster = LocalCluster(*shape, **spec)
@@ -182,7 +189,6 @@ class Resource(FilesCase):
         self.assertEqual(self.routed(cluster.wait_settled(), lambda n: ("GET", n)), [b"%d" % n for n in range(300)])
         self.assertIn(cluster.condition("DataLost"), (False, "False"))
 
-    @slow
     def test_down_and_up_and_a_change_of_mode(self):
         cluster = self.local(3, 1, persistence={"mode": "snapshot"})
         for mode in ("snapshot", "log", "snapshot"):
@@ -198,7 +204,6 @@ class Resource(FilesCase):
     def keys_in(self, cluster, shard):
         return max((node.keys or 0 for node in cluster.nodes() if node.place.startswith(f"{shard}-")), default=0)
 
-    @slow
     def test_all_are_killed_at_rest_and_while_slots_move(self):
         cluster = self.local(1, 1, persistence={"mode": "log"}, config={"appendfsync": "always"})
         primary = next(node for node in cluster.nodes() if node.slots)

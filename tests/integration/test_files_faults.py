@@ -92,6 +92,7 @@ class FailingDisk(FilesCase):
                 self.assertEqual(client.call("WAITAOF", 1, 0, 100), [0, 0])
             self.assertEqual(client.call("WAITAOF", 1, 0, 0), [1, 0])
 
+    @slow
     def test_the_snapshot_file(self):
         for call in ("write", "sync", "rename"):
             server = self.watched(save="900 1")
@@ -126,6 +127,7 @@ class FailingDisk(FilesCase):
         self.assertEqual(crash(server).call("GET", "k"), b"2")
 
 
+@slow
 class Kills(FilesCase):
     def kill_at_each_step(self, attempt):
         """attempt(words) returns a server. Returns the names of the steps."""

@@ -3,6 +3,7 @@
 from pathlib import Path
 
 from integration.lib.files import ALWAYS, MANIFEST, FilesCase, aof_files, crash, serve_all
+from integration.lib.marks import slow
 from integration.lib.resp import encode
 from integration.lib.wait import until
 
@@ -33,6 +34,7 @@ class Loader(FilesCase):
             self.assertIn(str(word), line)
         self.assertEqual(data_files(server), before)
 
+    @slow
     def test_a_torn_end_is_cut_and_later_writes_stay(self):
         for tail in (SET[:1], SET[:-4], SET[:-1], encode("MULTI") + SET, bytes(9000), SET[:-5] + bytes(40), b"#GUC"):
             server = self.killed(tail)
@@ -44,6 +46,7 @@ class Loader(FilesCase):
     def test_a_torn_end_with_aof_load_truncated_no(self):
         self.expect_refusal(self.killed(SET[:-4], aof_load_truncated="no"), self.last, f"offset {self.size}", "truncated")
 
+    @slow
     def test_what_cannot_be_replayed(self):
         for tail, why in ((b"junk\r\n", "no command"), (bytes(100), "no command"), (SET[:-2] + b"xx", "no command"),
                           (SET.replace(b"$5", b"$500"), "over other commands"), (encode("BF.ADD", "k", 1), "not known"),
@@ -62,6 +65,7 @@ class Loader(FilesCase):
         self.earlier.unlink()
         self.expect_refusal(server, self.earlier, "No such file")
 
+    @slow
     def test_a_bad_base_or_snapshot_file(self):
         with_aof, with_dump = self.killed(), self.unstarted()
         whole = self.base.read_bytes()

@@ -4,6 +4,7 @@ import os
 from pathlib import Path
 
 from integration.lib.files import FilesCase, serve_all
+from integration.lib.marks import slow
 from integration.lib.resp import encode
 from integration.lib.wait import until
 
@@ -46,6 +47,7 @@ def data_bytes(server):
 
 
 class Loads(FilesCase):
+    @slow
     def test_a_start_and_debug_reload_with_each_type(self):
         server = self.node(enable_debug_command="yes")
         empty = server.resident_bytes()
@@ -62,6 +64,7 @@ class Loads(FilesCase):
             self.assertTrue(0.9 < data_bytes(server) / built < 1.01, name)
             self.assertEqual(server.call("PEXPIRETIME", "k"), FAR if expires else -2)
 
+    @slow
     def test_commands_of_the_aof(self):
         server = self.node(appendonly="yes", auto_aof_rewrite_percentage=0, io_threads=4)
         empty, value = server.resident_bytes(), os.urandom(16 * MB)
@@ -84,6 +87,7 @@ class Loads(FilesCase):
         self.assertEqual(restart(server).call("LLEN", "list"), 5)
         self.assertTrue(server.call("HGET", "k", "f") == value)
 
+    @slow
     def test_a_full_sync_over_old_data(self):
         cluster = self.cluster(2, 0, io_threads=2)
         old, new = cluster.owner_of(7629), cluster.owner_of(15495)  # of "k" and "a"

@@ -16,6 +16,7 @@ from pathlib import Path
 
 from integration.lib import ports
 from integration.lib.local import GUCCHO, LocalCluster
+from integration.lib.marks import slow
 from integration.lib.server import BINARIES
 from integration.lib.wait import until
 
@@ -27,6 +28,7 @@ class FirstHour(unittest.TestCase):
         self.describe = cluster.describe
         return cluster
 
+    @slow
     def test_from_plan_to_down(self):
         cluster = self.cluster(3, 1)
         cluster.state = f"{cluster.directory}/guccho/test"
@@ -47,6 +49,7 @@ class FirstHour(unittest.TestCase):
         self.assertEqual(listed(), "Down")
         self.assertIn("`guccho up` starts it again", cluster.run("status").stdout)
 
+    @slow
     def test_mistakes_get_advice(self):
         for typed, meant in (("stauts", "status"), ("up --flie x", "--file"), ("up x.yaml", "-f x.yaml")):
             done = subprocess.run([GUCCHO, *typed.split()], capture_output=True, text=True, check=False)
@@ -61,6 +64,7 @@ class FirstHour(unittest.TestCase):
             cluster.write()
             self.assertIn(advice, cluster.run("plan", "-f", cluster.file, check=False).stderr)
 
+    @slow
     def test_a_password_file_from_windows_and_its_change(self):
         cluster = self.cluster(1, 0)
         file = Path(cluster.directory, "password")
@@ -73,6 +77,7 @@ class FirstHour(unittest.TestCase):
         file.write_text("another\n")
         self.assertIn("PasswordChangePending", cluster.run("status").stdout)
 
+    @slow
     def test_a_busy_port_is_named_and_metrics_ports_come_by_a_rollout(self):
         cluster = self.cluster(1, 2)
         busy = cluster.spec["local"]["firstPort"]
@@ -86,6 +91,7 @@ class FirstHour(unittest.TestCase):
         for port in range(first, first + 3):
             until(lambda: b"redis_up 1" in urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics").read(), 60, "a page")
 
+    @slow
     def test_a_node_comes_back_after_its_program_moved(self):
         cluster = self.cluster(1, 1)
         program = shutil.copy(f"{BINARIES}/guccho-node", cluster.directory)

@@ -34,6 +34,7 @@ class HealingCase(Case):
         self.assertEqual(self.replica.call("INCR", KEY), 2)
 
 
+@slow
 class PowerCut(HealingCase):
     def setUp(self):
         super().setUp()
@@ -60,7 +61,6 @@ class PowerCut(HealingCase):
         self.assertNotIn("DataLost", self.replica.log())
         self.assertFalse(self.note.exists())
 
-    @slow
     def test_a_replica_that_has_acknowledged_from_memory_waits(self):
         self.replica.call("CONFIG", "SET", "appendfsync", "everysec")
         self.primary.call("SET", KEY, 2)
@@ -68,7 +68,6 @@ class PowerCut(HealingCase):
         self.restart_all_but_the_primary()
         self.expect_wait()
 
-    @slow
     def test_a_replica_with_a_repaired_file_waits(self):
         kill_at_once(self.nodes.servers)
         part = aof_files(self.replica)[-1]

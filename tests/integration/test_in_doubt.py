@@ -3,6 +3,7 @@
 import time
 
 from integration.lib import moves, resp
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase
 from integration.lib.slots import slot_of
 from integration.lib.spans import BESIDE_A, A, B, counter, step, wait_decided
@@ -65,6 +66,7 @@ class InDoubt(RouterCase):
         self.restart_both()
         self.expect(committed=True)
 
+    @slow
     def test_a_snapshot_keeps_them_and_has_no_tentative_write(self):
         self.begin(save="3600 1")
         self.prepare(decides=True)
@@ -72,6 +74,7 @@ class InDoubt(RouterCase):
         self.restart_both()
         self.expect(committed=True)
 
+    @slow
     def test_successors_finish_it(self):
         self.begin(replicas=1)
         self.prepare(decides=True)
@@ -94,6 +97,7 @@ class InDoubt(RouterCase):
         self.assertEqual(moves.ended(self.decider)["state"], "success")
         self.expect(committed=True)
 
+    @slow
     def test_a_takeover_waits_for_it(self):
         self.begin()
         target = self.routed(1).servers[0]

@@ -1,6 +1,7 @@
 """What nodes tell about commands, slow clients and each other."""
 
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.wait import until
 
 
@@ -23,6 +24,7 @@ class Introspection(Case):
         until(lambda: [entry[4:] for entry in server.call("SLOWLOG", "GET", -1) if entry[3][0] == b"GET"] ==
               [[address, b"shop"]] * 2, 10, "both entries name it")
 
+    @slow
     def test_all_nodes_list_the_cluster_in_one_order(self) -> None:
         servers = self.cluster(2, 2).servers
         for server in servers:

@@ -9,6 +9,7 @@ from pathlib import Path
 from integration.json_model import REFUSED, Model, text
 from integration.lib import moves
 from integration.lib.archive_case import ArchiveCase, write
+from integration.lib.marks import slow
 from integration.lib.resp import Connection, ReplyError
 from integration.lib.router import RouterCase, SlotShuttle
 from integration.lib.server import ROOT
@@ -24,6 +25,7 @@ BIG = text({"by name": {f'"{n}': [n, None] for n in range(9000)}, "long": "é" *
             "items": [[{"n": n / 4, "none": None} for n in range(size)] for size in (3, 9000, 0, 4000)], "n": 0})
 
 
+@slow
 class AgainstModel(RouterCase):
     def play(self, client, model, steps):
         for request, wanted in [*(model.step() for _ in range(steps)), model.read_all()]:
@@ -117,6 +119,7 @@ class OnOneNode(RouterCase):
             node.call("JSON.NUMINCRBY", "doc", "n", 1)
             self.assertEqual([reader.read(), listener.read()[2]], [[b"invalidate", [b"doc"]], b"json.numincrby"])
 
+    @slow
     def test_documents_are_evicted(self):
         node = self.server(cluster=False, io_threads=1, maxmemory="8mb", maxmemory_policy="allkeys-lru", **CALM)
         for number in range(30):
@@ -149,6 +152,7 @@ class Transfers(ArchiveCase):
     def expect_copy(self):
         expect_same(everything(self.target.servers), everything(self.source.servers))
 
+    @slow
     def test_the_archive_into_another_shape_and_selected_keys(self):
         archive = self.archive(self.source.servers[0])
         self.change()

@@ -54,6 +54,7 @@ class Readiness(Manners):
         primary.call("CLUSTER", "FORGET", replica.node_id())
         until(lambda: readiness(replica) == "was removed from its cluster", 10, "it leaves the Service")
 
+    @slow
     def test_through_a_hand_over_and_a_failover(self):
         cluster = self.probed(3, 1).form()
         primary, replica = cluster.servers[0], cluster.servers[3]
@@ -133,6 +134,7 @@ class PooledClient:
 class Stop(Manners):
     LINGER = 4
 
+    @slow
     def test_clients_behind_a_service_see_no_error(self):
         cluster = self.probed(3, 1, shutdown_linger=self.LINGER, io_threads=2).form()
         primary, replica = cluster.servers[0], cluster.servers[3]
@@ -176,6 +178,7 @@ class Stop(Manners):
         self.assertEqual([client.problems for client in clients], [[]] * len(clients))
         self.assertGreater(sum(client.reconnects for client in clients), 0)
 
+    @slow
     def test_the_role_goes_to_a_replica_that_stays(self):
         for stopping, staying in ((1, 2), (2, 1)):
             with self.subTest(stopping=stopping):

@@ -2,6 +2,7 @@
 
 from integration.lib.background import Background
 from integration.lib.cluster import offset
+from integration.lib.marks import slow
 from integration.lib.members import wait_members
 from integration.lib.resp import encode
 from integration.lib.router import RouterCase
@@ -25,6 +26,7 @@ class LinearizableReads(RouterCase):
         self.primary, self.replica, self.keys = self.nodes.servers[0], self.nodes.servers[3], shard_keys(self.nodes)
         self.primary.call("SET", self.keys[0], 1)
 
+    @slow
     def test_each_kind_of_read_waits_for_the_replica_and_a_pipeline_shares_its_probe(self):
         self.form(cluster_node_timeout=15000, repl_ping_replica_period=3600)
         key, script = self.keys[0], "return redis.call('get', KEYS[1])"
@@ -42,6 +44,7 @@ class LinearizableReads(RouterCase):
         self.assertEqual(set(self.raw(self.primary).pipeline([("GET", key)] * 500)), {b"1"})
         self.assertLess(offset(self.primary) - before, 500)
 
+    @slow
     def test_a_hand_over_ends_while_clients_read(self):
         self.form()
         clients = [self.raw(server) for server in self.nodes.servers[:2]]

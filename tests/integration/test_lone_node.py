@@ -7,6 +7,7 @@ import tempfile
 from pathlib import Path
 
 from integration.lib.local import running
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase
 from integration.lib.server import GUCCHO, REDIS, Server
 from integration.lib.tls import Certificates
@@ -121,6 +122,7 @@ class LoneNode(RouterCase):
         until(lambda: second.node_id().encode() in first.call("CLUSTER", "NODES"), 10, "each knows the other")
         self.assertNotIn("BothHoldData", first.log())
 
+    @slow
     def test_two_that_hold_data_refuse_each_other(self):
         for other in (self.lone(), self.cluster(1, 0).servers[0], self.cluster(1, 0, kinds=[REDIS]).servers[0]):
             other.call("SET", "a", "theirs")

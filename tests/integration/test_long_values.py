@@ -4,6 +4,7 @@ import random
 import socket
 import time
 
+from integration.lib.marks import slow
 from integration.lib.resp import encode
 from integration.lib.router import RouterCase
 from integration.lib.wait import until
@@ -21,6 +22,7 @@ class LongValues(RouterCase):
     def value(self, size=SIZE):
         return self.dice.randbytes(size)
 
+    @slow
     def test_pipelines_in_any_pieces_reach_each_worker_and_replica(self):
         cluster, self.dice, wanted = self.routed(2, 1, io_threads=2), random.Random(2), {}
         client = self.raw(cluster.servers[0])

@@ -56,6 +56,7 @@ class Account(LimitCase):
             return True
         until(holds, 20, f"the account has {least} bytes of {part}, and is within 5 % of the resident memory")
 
+    @slow
     def test_data_holes_clients_and_scripts(self):
         server = self.node(1024 * MIB, activedefrag="no")
         self.expect(server, "program", MIB)
@@ -73,6 +74,7 @@ class Account(LimitCase):
         server.call("FCALL", "keep", 0)
         self.expect(server, "scripts", 25 * MIB)
 
+    @slow
     def test_what_a_replica_that_does_not_read_costs(self):
         server = self.node(1024 * MIB)
         fill(server, 600)
@@ -99,6 +101,7 @@ class NearTheLimit(LimitCase):
         self.assertEqual(fill(server, 50, prefix="new"), [])
         self.assert_within_limit(server)
 
+    @slow
     def test_a_lower_limit_shrinks_a_cache_and_no_limit_ends_that(self):
         server = self.node(0, maxmemory=0, maxmemory_policy="allkeys-random")
         fill(server, 1400)
@@ -110,6 +113,7 @@ class NearTheLimit(LimitCase):
         fill(server, 1400)
         self.assertEqual(server.call("DBSIZE"), 1400)
 
+    @slow
     def test_a_request_that_does_not_fit_is_refused_and_the_connection_goes_on(self):
         server = self.node()
         fill(server, 600)
@@ -122,6 +126,7 @@ class NearTheLimit(LimitCase):
         self.assertEqual([replies[1], str(replies[6]).split()[0], replies[7]], ["PONG", "EXECABORT", 0])
         self.assert_within_limit(server)
 
+    @slow
     def test_a_cache_evicts_for_a_large_request(self):
         # Under allkeys-lru the large value could be evicted too: all keys have the same age in whole seconds.
         server = self.node(maxmemory_policy="volatile-lru")
@@ -145,6 +150,7 @@ class NearTheLimit(LimitCase):
             self.assertEqual(replies[6], 70 * MIB + 1)
         self.assert_within_limit(server)
 
+    @slow
     def test_a_pipeline_that_is_read_late_keeps_its_order_and_delays_nobody(self):
         server = self.node(io_threads=3)
         fill(server, 800)
@@ -167,6 +173,7 @@ class NearTheLimit(LimitCase):
             until(lambda: server.call("GET", "{key0}count"), 20, "the node has begun")
         until(lambda: server.call("MGET", "{key0}count", "{key1}count") == [b"250", b"250"], 20, "all commands have run")
 
+    @slow
     def test_many_clients_write_and_read_large_values_at_once(self):
         server = self.node(maxmemory_policy="allkeys-lru")
         fill(server, 1400)
@@ -191,6 +198,7 @@ class NearTheLimit(LimitCase):
         self.assertRegex(str(reply), "OOM")
         self.assert_within_limit(server)
 
+    @slow
     def test_a_transaction_needs_room_to_run(self):
         server = self.node()
         with server.connect() as connection:
@@ -199,6 +207,7 @@ class NearTheLimit(LimitCase):
         self.assertEqual(replies[-1], 0)
         self.assert_within_limit(server)
 
+    @slow
     def test_reads_of_everything_are_refused_or_cut_short(self):
         server = self.node()
         with server.connect() as connection:
@@ -221,6 +230,7 @@ class NearTheLimit(LimitCase):
         self.assert_oom(server.ask("PUBLISH", "news", b"x" * 5 * MIB), "request")
         self.assertEqual(server.call("PUBLISH", "news", b"x" * MIB), 0)
 
+    @slow
     def test_a_forwarded_reply_that_does_not_fit_the_routers_node(self):
         entry, owner = self.routed(2, 0, save='""').servers
         entry.call("CONFIG", "SET", "memory-limit", LIMIT)

@@ -7,6 +7,7 @@ import time
 from integration.lib import tls
 from integration.lib.case import Case
 from integration.lib.cluster import Cluster
+from integration.lib.marks import slow
 from integration.lib.pages import metrics, open_pages
 from integration.lib.resp import encode
 from integration.lib.wait import Timeout, hold, until
@@ -76,6 +77,7 @@ class Metrics(Case):
         self.grows(node, before, "redis_uptime_in_seconds")
         self.assertLess(abs(metrics(node)["redis_rdb_last_save_timestamp_seconds"] - time.time()), 600)
 
+    @slow
     def test_config_resetstat_takes_counters_back_and_not_what_was_written(self):
         cluster = self.watched(1, 1)
         primary = cluster.servers[0]
@@ -89,6 +91,7 @@ class Metrics(Case):
         self.assertEqual(now["redis_replica_resyncs_full"], 0)
         self.assertGreaterEqual(now["redis_rdb_changes_since_last_save"], 20)
 
+    @slow
     def test_replication_and_a_failover(self):
         cluster = self.watched(3, 1)
         primary, other, replica = cluster.servers[0], cluster.servers[1], cluster.servers[3]
@@ -156,6 +159,7 @@ class Metrics(Case):
             server.call("CLUSTER", "SETSLOT", 5, "STABLE")
         until(lambda: moving() == (0, 0), 10, "the slot is seen to stay")
 
+    @slow
     def test_tls(self):
         with tempfile.TemporaryDirectory() as directory:
             certificates = tls.Certificates(directory)

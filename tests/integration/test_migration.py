@@ -6,6 +6,7 @@ import time
 
 from compat.moving import Client
 from integration.lib.goals import expect_in_time
+from integration.lib.marks import slow
 
 from .lib import admin
 from .lib.case import Case
@@ -72,6 +73,7 @@ class Migration(Case):
         if not 2000 < slot_of(names[0]) < 2500:
             self.assertLess(900000, client.call(names[0], "PTTL", names[0]))
 
+    @slow
     def test_nobody_reads_what_was_overwritten(self):
         """The target may take writes before the source knows that it claimed the slots."""
         cluster = self.cluster(primaries=3, replicas=0)

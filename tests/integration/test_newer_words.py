@@ -10,6 +10,7 @@ import time
 
 from integration.lib import files
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.server import GUCCHO, REDIS, Server
 from integration.lib.wait import hold, until
 
@@ -100,6 +101,7 @@ class NewerWords(Case):
         self.assertIn("not in progress", str(server.ask("BGSAVE", "CANCEL")))
         self.assertEqual(server.call("SAVE"), "OK")
 
+    @slow
     def test_a_safe_shutdown_needs_a_successor(self):
         cluster = self.cluster(3, 1, cluster_allow_replica_migration="no")
         alone, followed, _, leaving, successor, _ = cluster.servers
@@ -143,6 +145,7 @@ class NewerWords(Case):
         with self.assertRaisesRegex(AssertionError, "unixsocketgroup: .*'nobodys': no such group"):
             self.server(unixsocket="s", unixsocketgroup="nobodys")
 
+    @slow
     def test_a_manual_failover_ends_at_its_timeout(self):
         primary, replica = self.cluster(1, 1, cluster_manual_failover_timeout=200, cluster_node_timeout=10000).servers
         primary.freeze()

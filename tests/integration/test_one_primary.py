@@ -3,6 +3,7 @@
 from integration.lib import resp
 from integration.lib.background import Background
 from integration.lib.local import LocalCluster
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase
 from integration.lib.server import GUCCHO, REDIS
 from integration.lib.wait import until
@@ -38,6 +39,7 @@ def held_by(server):
 
 
 class SeveralWorkers(RouterCase):
+    @slow
     def test_atomic_and_in_the_same_order_at_the_replica_and_in_the_aof(self):
         cluster = self.routed(1, 1, io_threads=3, appendonly="yes", cluster_node_timeout=15000)
         primary, replica = cluster.servers
@@ -54,6 +56,7 @@ class SeveralWorkers(RouterCase):
         replica.restart()
         until(lambda: held_by(primary) == wanted, 20, "the AOF gives the same")
 
+    @slow
     def test_a_pop_waits_on_keys_of_all_workers_and_takes_once(self):
         primary, replica = self.routed(1, 1, io_threads=3, cluster_node_timeout=15000).servers
         writer = self.raw(primary)
@@ -86,6 +89,7 @@ class Limits(RouterCase):
         self.assertEqual(client.call("MSET", "a", 1, "b", 2), "OK")
         self.assertRegex(str(client.ask("RENAME", "a", "b")), "^CROSSSLOT .* not Guccho")
 
+    @slow
     def test_status_and_plan_warn_before_a_scale_out(self):
         cluster = LocalCluster(1, 0)
         self.addCleanup(cluster.remove)

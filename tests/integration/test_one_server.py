@@ -74,6 +74,7 @@ class WholeCommands(ThreePrimaries):
 
 
 class AllKeys(ThreePrimaries):
+    @slow
     def test_a_script_that_lists_keys_holds_writers_for_as_long_as_it_runs(self):
         self.client.call("MSET", A, 1, B, 1, C, 1)
         self.client.call("CONFIG", "SET", "busy-reply-threshold", 10)

@@ -8,6 +8,7 @@ import time
 
 from integration.lib.case import Case
 from integration.lib.local import GUCCHO, LocalCluster, running
+from integration.lib.marks import slow
 from integration.lib.server import BINARIES, die_with_parent
 from integration.lib.wait import hold, until
 
@@ -54,6 +55,7 @@ class Life(OperatorCase):
         self.assertEqual(cluster.still_running(), set())
         self.assertFalse(os.path.exists(cluster.state))
 
+    @slow
     def test_a_killed_primary_is_replaced_while_no_operator_runs(self):
         cluster = self.local(3, 1).up().wait_settled()
         cluster.kill_operator()
@@ -69,6 +71,7 @@ class Life(OperatorCase):
                      30, "the old primary is an in-sync replica")
         self.assertNotEqual(back.pid, victim.pid)
 
+    @slow
     def test_a_killed_supervisor_is_put_back_and_its_node_goes_on(self):
         cluster = self.local(1, 2).up().wait_settled()
         node = cluster.node("0-1")
@@ -80,6 +83,7 @@ class Life(OperatorCase):
         self.assertEqual(cluster.still_running(), set())
 
 
+@slow
 class KilledOperator(OperatorCase):
     def up_until(self, cluster, step):
         """An operator that is killed with SIGKILL as soon as it has taken this step."""
@@ -144,6 +148,7 @@ class KilledOperator(OperatorCase):
 
 
 class Commands(OperatorCase):
+    @slow
     def test_down_ends_a_node_whose_folder_was_deleted(self):
         cluster = self.local(1, 1).up().wait_settled()
         replica = next(node for node in cluster.nodes() if node.role == "replica")
@@ -151,6 +156,7 @@ class Commands(OperatorCase):
         cluster.run("down", "--yes")
         self.assertFalse(running(replica.pid))
 
+    @slow
     def test_all_nodes_of_a_new_cluster_get_one_secret_hash_seed(self):
         def seeds_and_order(cluster):
             nodes = cluster.up().wait_settled().nodes()
@@ -163,6 +169,7 @@ class Commands(OperatorCase):
         self.assertNotEqual(seeds_and_order(self.local(1, 0))[1], order)
         self.assertEqual(seeds_and_order(self.local(1, 0, config={"hash-seed": seeds.pop().decode()}))[1], order)
 
+    @slow
     def test_bad_files_are_refused_by_field(self):
         cluster = self.local(3, 1)
         cases = [({"primaries": 0}, "spec.primaries"), ({"replicasPerPrimary": -1}, "spec.replicasPerPrimary"),
@@ -187,6 +194,7 @@ class Commands(OperatorCase):
         self.assertEqual((missing.returncode, missing.stderr),
                          (2, "guccho: /no/such/file: No such file or directory\n"))
 
+    @slow
     def test_a_bad_change_of_a_healthy_cluster_changes_nothing(self):
         cluster = self.local(1, 1).up().wait_settled()
         cluster.kill_operator()
@@ -230,6 +238,7 @@ class Commands(OperatorCase):
         self.assertEqual(os.listdir(cluster.state), ["notes.txt"])
         self.assertEqual(cluster.still_running(), set())
 
+    @slow
     def test_down_says_what_is_lost_and_wants_to_be_meant(self):
         cluster = self.local(1, 1).up().wait_settled()
         nodes = [node.pid for node in cluster.nodes()]
@@ -243,6 +252,7 @@ class Commands(OperatorCase):
         cluster.down()
         self.assertEqual(cluster.still_running(), set())
 
+    @slow
     def test_down_of_nodes_whose_program_lies_elsewhere(self):
         cluster = self.local(1, 1)
         alone = os.path.join(cluster.directory, "bin", "guccho")  # without a guccho-node beside it
@@ -286,6 +296,7 @@ class Commands(OperatorCase):
             self.assertEqual(refused.returncode, 1, command)
             self.assertIn("there is no cluster", refused.stderr)
 
+    @slow
     def test_scale_and_kill(self):
         cluster = self.local(3, 0).up().wait_settled()
         self.assertEqual(cluster.run("scale", "--replicas-per-primary", "99", check=False).returncode, 2)

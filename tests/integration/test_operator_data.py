@@ -67,6 +67,7 @@ class DeletedDirectory(DataCase):
 
 
 class LowerMaxmemory(DataCase):
+    @slow
     def test_is_refused_until_the_cluster_is_a_cache(self):
         cluster = self.filled()
         runs = {node.incarnation for node in cluster.nodes()}

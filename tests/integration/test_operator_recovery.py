@@ -54,6 +54,7 @@ class Small(OperatorCase):
         cluster.wait_settled()
         self.assertEqual(cluster.node(new.place).call("GET", "key"), b"value", "also after the old one is back")
 
+    @slow
     def test_one_plus_one_does_nothing_on_silence(self):
         cluster = self.local(1, 1).up().wait_settled()
         self.assertEqual(cluster.condition("NoAutomaticFailover"), "True", "two are too few to vote")
@@ -83,6 +84,7 @@ class Small(OperatorCase):
                 cluster.remove()
 
 
+@slow
 class AllAtOnce(OperatorCase):
     def kill_everything(self, cluster):
         """SIGKILL to supervisors and nodes, as a machine that lost its power."""
@@ -140,6 +142,7 @@ class AllAtOnce(OperatorCase):
         cluster.wait_settled()
 
 
+@slow
 class LostData(OperatorCase):
     def lose_data(self, cluster, place):
         """The node dies, and its disk is empty when its supervisor starts it again."""
@@ -155,7 +158,6 @@ class LostData(OperatorCase):
         os.kill(supervisor, signal.SIGCONT)
         return node
 
-    @slow
     def test_a_primary_without_replicas_is_replaced(self):
         for primaries in (3, 2):
             with self.subTest(f"{primaries} primaries"):
@@ -196,7 +198,6 @@ class LostData(OperatorCase):
                 self.assertEqual(cluster.condition("DataLost"), "True")
                 cluster.remove()
 
-    @slow
     def test_a_replica_that_lacked_a_majority_for_long_takes_over_with_its_data(self):
         cluster = self.local(3, 1, config={"cluster-replica-validity-factor": "1"}).up().wait_settled()
         primary = cluster.node("0-0")
@@ -214,6 +215,7 @@ class LostData(OperatorCase):
 
 
 class ChangedSpec(OperatorCase):
+    @slow
     def test_a_password_comes_to_all_nodes_of_the_first_release_at_once(self):
         cluster = self.local(1, 1, version="0.1.0").up().wait_settled()
         cluster.kill_operator()

@@ -97,6 +97,7 @@ class UnderWay(Case):
         time.sleep(0.1)
         return connection
 
+    @slow
     def test_a_write_waits_at_its_worker_for_the_end_of_a_pause(self):
         key = self.keys[1]
         control = self.connection_of(2)
@@ -108,6 +109,7 @@ class UnderWay(Case):
         control.call("CLIENT", "UNPAUSE")
         self.assertEqual([writer.read() for _ in range(3)], [None, "OK", b"x"])
 
+    @slow
     def test_so_does_what_waits_for_the_section(self):
         key = self.keys[1]
         first, second, third = (self.connection_of(2) for _ in range(3))
@@ -123,6 +125,7 @@ class UnderWay(Case):
         first.call("CLIENT", "UNPAUSE")
         self.assertEqual((second.read(), [third.read() for _ in range(4)][-1], writer.read()), ("OK", ["OK", "OK"], None))
 
+    @slow
     def test_a_command_for_a_slot_that_is_gone_is_refused(self):
         self.refused_for_a_slot_that_is_gone(("SET", self.keys[1], "x"))
 
@@ -144,6 +147,7 @@ class UnderWay(Case):
 
 
 class ManualFailover(Case):
+    @slow
     def test_what_is_acknowledged_under_way_is_kept(self):
         cluster = self.cluster(3, 1, io_threads=3)
         cluster.wait_replicated()

@@ -7,6 +7,7 @@ import tempfile
 from integration.lib import ports, resp, tls
 from integration.lib.case import Case
 from integration.lib.data import Writer
+from integration.lib.marks import slow
 from integration.lib.wait import until
 
 
@@ -27,6 +28,7 @@ class Ports(Case):
         self.assertTrue(error.startswith("ERR CONFIG SET failed (possibly related to argument '"), error)
         return error
 
+    @slow
     def test_nodes_move_to_other_ports(self):
         cluster = self.cluster(2, 1, io_threads=3)
         writer = Writer(cluster)

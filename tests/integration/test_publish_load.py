@@ -5,6 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from integration.lib.case import Case
+from integration.lib.marks import slow
 
 MESSAGE = "x" * 8192
 SCRIPT = "#!lua\nreturn redis.call('PUBLISH', 'news', ARGV[1])"
@@ -25,6 +26,7 @@ class Bursts(Case):
             publisher.pipeline([("PUBLISH", "news", number) for number in range(count)])
             self.assertEqual(received.result(), list(range(count)))
 
+    @slow
     def test_a_frozen_peer_costs_little_memory_and_stops_no_publisher_for_long(self):
         sender, _, frozen = self.cluster(3, 0, io_threads=1, cluster_require_full_coverage="no").servers
         before = peak_megabytes(sender)

@@ -6,6 +6,7 @@ import time
 
 from integration.lib.background import Load
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.resp import Push, encode
 from integration.lib.server import GUCCHO, REDIS, SUBJECT
 from integration.lib.slots import slot_of
@@ -56,6 +57,7 @@ class OneNode(Case):
             self.assertEqual(reader.call("GET", f"key{number}"), b"%d" % number)
             writer.read(), writer.read()
 
+    @slow
     def test_a_message_comes_before_what_its_publisher_knows_of(self):
         """Whoever has the reply to PUBLISH may tell a subscriber to leave: the message is there before it has left."""
         node = self.node()
@@ -172,6 +174,7 @@ class KeyspaceEvents(Case):
             writer.ask("SET", "other", "x")
             self.assertEqual(subscriber.read()[2], b"__keyevent@0__:evicted")
 
+    @slow
     def test_a_replica_tells_its_own_subscribers(self):
         cluster = self.cluster(primaries=3, replicas=1, notify_keyspace_events="KEA")
         key = next(f"key{number}" for number in range(1000) if slot_of(f"key{number}") <= 5460)
@@ -208,6 +211,7 @@ class Clusters:
                 self.assertEqual(c.read(), [b"pmessage", b"n*", b"news", b"%d" % number])
         self.assertEqual(self.nodes.servers[0].call("PUBLISH", "other", "x"), 0)
 
+    @slow
     def test_a_big_message(self):
         subscribers = [self.subscriber(server, "SUBSCRIBE", "news") for server in self.nodes.servers]
         message = b"x" * 500000

@@ -1,5 +1,6 @@
 """XREADGROUP with CLAIM. The expected replies are those of Redis 8.8."""
 
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase
 from integration.lib.spans import A, B, C
 
@@ -32,6 +33,7 @@ class ReadClaim(RouterCase):
         self.assertEqual([(consumer, count) for _, consumer, _, count in pending],
                          [(b"second", 2), (b"first", 1), (b"second", 2), (b"second", 2), (b"first", 1)])
 
+    @slow
     def test_a_blocked_reader_gets_an_entry_that_becomes_idle(self):
         self.client.call("XADD", A, 1, "n", 1)
         self.read("first")

@@ -171,6 +171,7 @@ class LengthFirst(Case):
         primary.call("SET", "again", "second-mark")
         replica.stream_until(b"second-mark\r\n")
 
+    @slow
     def test_both_forms_at_once_with_writes_going_on(self):
         cluster = self.cluster(1, 1, io_threads=3)
         primary, replica = cluster.servers

@@ -1,6 +1,7 @@
 """router-read-from: replicas serve reads, and no connection goes back in time."""
 
 from integration.lib.background import Background
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase
 from integration.lib.wait import until
 
@@ -32,6 +33,7 @@ class ReplicaReads(RouterCase):
             self.read_until_served_by(client, "b", servers[of_b])
             self.read_until_served_by(client, "a", servers[of_a])
 
+    @slow
     def test_nearest_prefers_the_zone(self):
         servers = self.routed(3, 1, router_read_from="nearest").servers
         client = self.raw(servers[1])
@@ -41,6 +43,7 @@ class ReplicaReads(RouterCase):
         self.read_until_served_by(client, "b", servers[3])
         self.read_until_served_by(client, "a", servers[2])
 
+    @slow
     def test_a_replica_that_lags_is_not_read_after_a_write(self):
         primary, replica = self.routed(1, 1, router_read_from="replica", cluster_node_timeout=15000).servers
         clients = [self.raw(primary), self.raw(replica)]
@@ -55,6 +58,7 @@ class ReplicaReads(RouterCase):
         primary.call("ACL", "SETUSER", "default", "+@all")
         self.read_until_served_by(clients[0], "a", replica)
 
+    @slow
     def test_reads_never_go_back_while_replicas_die(self):
         primary, *replicas = self.routed(1, 3, router_read_from="replica", io_threads=2, cluster_node_timeout=15000).servers
         clients = dict.fromkeys([self.raw(server) for server in (primary, primary, primary, replicas[0])], 0)

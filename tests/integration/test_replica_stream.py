@@ -64,6 +64,7 @@ class Stream(Case):
         self.assertEqual(replica.call("SCRIPT", "KILL"), "OK")
 
 
+@slow
 class Order(Stream):
     def test_node_wide_commands_come_after_what_precedes_them(self):
         by_hand, replica = self.followed()
@@ -152,6 +153,7 @@ class Mistakes(Stream):
         self.assertEqual(self.read(replica, "k", "begin"), [b"vw", b"x"])
 
 
+@slow
 class SlowWorkers(Stream):
     @staticmethod
     def big_values(key):
@@ -166,7 +168,6 @@ class SlowWorkers(Stream):
                 return connection
             connection.close()
 
-    @slow
     def test_a_load_longer_than_the_timeout_does_not_end_its_link(self):
         """The load waits for a worker that has a script to run; that takes as long as the test wants."""
         by_hand, replica = self.followed()
@@ -190,7 +191,6 @@ class SlowWorkers(Stream):
         self.assertEqual(self.read(replica, key, "begin"), [b"new", None])
         self.assertNotIn("timeout", replica.log())
 
-    @slow
     def test_what_is_not_applied_is_bounded_and_none_is_lost_at_a_promotion(self):
         by_hand, replica = self.followed()
         link = by_hand.accept()
@@ -231,6 +231,7 @@ class SlowWorkers(Stream):
 
 
 class EndOfTheLink(Stream):
+    @slow
     def test_what_was_received_before_a_reset_is_applied(self):
         by_hand, replica = self.followed()
         link = by_hand.accept()

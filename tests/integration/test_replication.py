@@ -59,6 +59,7 @@ class Load(Background):
 
 
 class Replication(Case):
+    @slow
     def test_a_replica_that_catches_up_serves_meanwhile(self):
         """What waits to be applied takes many short turns, not one. Turns are measured in CPU time."""
         cluster = self.cluster(1, 1, io_threads=1)
@@ -131,6 +132,7 @@ class Replication(Case):
         held = self.replicas_agree(cluster)
         self.assertGreater(len(held), 20000)
 
+    @slow
     def test_partial_resync_after_a_short_break(self):
         cluster = self.cluster(1, 2, kinds=[SUBJECT, REDIS, SUBJECT], repl_backlog_size="64mb", repl_timeout=3,
                                repl_ping_replica_period=1)
@@ -149,6 +151,7 @@ class Replication(Case):
         self.assertEqual(int(primary.info("stats")["sync_full"]), full)
         self.assertGreaterEqual(int(primary.info("stats")["sync_partial_ok"]), 2)
 
+    @slow
     def test_we_replicate_from_redis(self):
         cluster = self.cluster(1, 1, kinds=[REDIS, SUBJECT], io_threads=3)
         with Load(cluster.servers[0]) as load:
@@ -210,6 +213,7 @@ class Replication(Case):
             self.assertIn("NOREPLICAS", str(node.ask(*command)))
         until(lambda: node.info("replication").get("min_slaves_good_slaves") == "0", 5, "it is shown")
 
+    @slow
     def test_questions_about_the_cluster_are_answered_while_a_replica_loads(self):
         cluster = self.cluster(1, 1, io_threads=3)
         primary, replica = cluster.servers
@@ -241,6 +245,7 @@ class Replication(Case):
         self.assertEqual(refused, set())
         self.assertEqual(replica.call("DBSIZE"), keys)
 
+    @slow
     def test_a_small_data_set_is_taken_over_without_a_word_of_loading(self):
         cluster = self.cluster(1, 1, io_threads=3)
         primary, replica = cluster.servers

@@ -48,10 +48,10 @@ class KillAndRestartAtOnce(Case):
         self.assertEqual(old.call("DBSIZE"), 0)
 
 
+@slow
 class WithoutItsOwnFile(Case):
     """Beside nodes.conf lies what a node knows of its data. Without it a primary that owns slots may have lost them."""
 
-    @slow
     def test_no_replicated_key_is_lost(self):
         for primaries in (1, 3):
             with self.subTest(primaries=primaries):
@@ -93,6 +93,7 @@ def identities(cluster):
     return found
 
 
+@slow
 class AllAtOnce(Case):
     def test_all_come_back_with_their_slots_and_epochs(self):
         cluster = self.cluster(3, 1)

@@ -68,6 +68,7 @@ class Checks(RestoreCase):
         self.assertEqual((result["outcome"], result["keys"], result["keysToDelete"]), ("WouldRestore", 2, 1))
         self.assertEqual((self.node.call("INCR", "precious"), self.node.call("DBSIZE")), (2, 1))
 
+    @slow
     def test_files_that_cannot_be_restored_delete_nothing(self):
         good = rdb(string(b"k"))
         for content, words in (({"a.rdb": good, "b.rdb.gz": gzip.compress(good)}, 'a.rdb and .*b.rdb.gz .*same keys.*"k"'),
@@ -84,6 +85,7 @@ class Checks(RestoreCase):
                 self.expect_refused(content, words)
         self.assertEqual(self.restore({"a.rdb": good, "b.rdb": rdb(b"\xfe\x01", string(b"k"))}).result()["keys"], 2)
 
+    @slow
     def test_limits_of_the_target_delete_nothing(self):
         self.node.call("CONFIG", "SET", "proto-max-bulk-len", "1mb")
         self.expect_refused(rdb(b"\x02" + text(b"set") + b"\x01" + text(bytes(2 << 20))), "proto-max-bulk-len")
@@ -94,6 +96,7 @@ class Checks(RestoreCase):
         self.node.call("FLUSHALL")
         self.assertEqual(self.restore(overwrites).result()["keys"], 1)
 
+    @slow
     def test_the_user_needs_the_rights_for_this_data_and_no_more(self):
         content = rdb(string(b"app:1"), b"\xfe\x01\x02" + text(b"app:2") + b"\x01" + text(b"m")) + aof("INCR app:3")
         login = {"GUCCHO_USER": "ops", "GUCCHO_PASSWORD": "pw"}
@@ -162,6 +165,7 @@ class Files(RestoreCase):
         self.assertIn("shard seems to be missing", notes(self.restore(half)))
         self.assertIn("base of an AOF", notes(self.restore(rdb(b"\xfa" + text(b"aof-base") + text(b"1")))))
 
+    @slow
     def test_the_lines_of_the_manual(self):
         work = self.folder()
         source = self.server(REDIS, cluster=False, directory=str(work), appendonly="yes", repl_diskless_sync_delay=0)
@@ -198,6 +202,7 @@ class Endings(RestoreCase):
         result = self.restore(rdb(b"\xfc" + (1000).to_bytes(8, "little"), string(b"gone"), string(b"k"))).result()
         self.assertEqual((result["keys"], result["expired"]), (1, 1))
 
+    @slow
     def test_an_interruption_says_how_to_open_the_cluster(self):
         program, replica = self.held_restore(place := self.place(rdb(string(b"k"))))
         program.process.send_signal(signal.SIGINT)

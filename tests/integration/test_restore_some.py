@@ -28,6 +28,7 @@ class SomeKeys(TransferCase):
     def restore(self, *flags, **environment):
         return self.start("restore", "--from", self.place, "--to", uri(self.target.servers[0]), *flags, **environment)
 
+    @slow
     def test_existing_keys_stay_unless_they_are_to_be_overwritten(self):
         fill(self.source.port, scale=30)
         self.back_up()
@@ -71,6 +72,7 @@ class SomeKeys(TransferCase):
             self.assertEqual(lengths - {0} | {client.call("LLEN", "list")}, {200_000})
             self.assertEqual(client.call("MGET", *range(50_000)), [b"%d" % n for n in range(50_000)])
 
+    @slow
     def test_from_a_running_redis_and_from_its_aof(self):
         redis = self.server(REDIS, cluster=False, appendonly="yes", appendfsync="always")
         fill(redis.port, scale=30, timed_fields=False)

@@ -1,5 +1,6 @@
 """Pruning and the choice of a backup after a loss, beside another cluster, and after a slip on the command line."""
 
+from integration.lib.marks import slow
 from integration.lib.transfer import Program, run_all, uri
 from integration.lib.transfer_case import TransferCase
 from integration.lib.wait import until
@@ -21,6 +22,7 @@ class Retention(TransferCase):
     def restore(self, node, *more):
         return Program("restore", "--from", self.place, "--to", uri(node), "--replace", *more)
 
+    @slow
     def test_the_backup_from_before_one_shard_was_emptied_is_held(self):
         cluster = self.cluster(3, 0)
         for node, tag in zip(cluster.servers, "bca", strict=True):
@@ -36,6 +38,7 @@ class Retention(TransferCase):
         Program(*prune).result()
         self.assertEqual([path.name for path in self.place.iterdir()], ["b"])
 
+    @slow
     def test_a_loss_that_a_node_reports_holds_a_backup_with_as_many_keys(self):
         node = self.cluster(2, 0).servers[0]
         node.call("SET", "b", "precious")
@@ -45,6 +48,7 @@ class Retention(TransferCase):
         until(lambda: node.ask("SET", "b", "other") == "OK", 30, "the node serves again")
         self.assertEqual(self.back_up(node, "after", "--keep", 1).result()["heldIds"], "before")
 
+    @slow
     def test_two_clusters_share_a_folder(self):
         shop, trial, stranger = self.node_with(5), self.node_with(4), self.node_with(1)
         shop_id = self.back_up(shop, "shop").result()["cluster"]

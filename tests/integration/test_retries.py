@@ -5,7 +5,7 @@ import socket
 import threading
 
 from integration.lib import resp
-from integration.lib.marks import length
+from integration.lib.marks import length, slow
 from integration.lib.members import wait_members
 from integration.lib.router import RouterCase, Units
 from integration.lib.server import Server
@@ -101,6 +101,7 @@ class LostReplies(RouterCase):
     def test_the_primary_has_them_after_a_broken_link(self):
         self.expect_pipeline(self.proxy.reset_router)
 
+    @slow
     def test_a_late_request_does_not_run_when_its_node_is_the_primary_again(self):
         link = self.enterContext(self.primary.connect())
         link.pipeline([("CLUSTER", "ROUTER", "HELLO"), ("CLUSTER", "ROUTER", "NUMBER"), ("INCR", "n")])
@@ -171,6 +172,7 @@ class NoSuccessor(RouterCase):
 
 
 class UnderLoad(RouterCase):
+    @slow
     def test_primaries_die_and_no_client_notices(self):
         options = {"acknowledge": "replica", "router_max_wait": 30000, "io_threads": 2}
         cluster = self.routed(3, 1, **options)

@@ -3,6 +3,7 @@
 import time
 from pathlib import Path
 
+from integration.lib.marks import slow
 from integration.lib.resp import encode
 from integration.lib.router import RouterCase
 from integration.lib.server import GUCCHO, REDIS
@@ -41,6 +42,7 @@ class Rights(RouterCase):
         team = self.team(servers[0], "+sort", "%R~*")
         self.assertEqual(team.call("SORT", "own:{a}", "ALPHA", "GET", "secret:{a}*"), [b"hidden"])
 
+    @slow
     def test_a_node_that_cannot_apply_the_rules_runs_nothing(self):
         ours, redis = self.routed(2, kinds=[GUCCHO, REDIS]).servers
         script = ("EVAL", "return redis.call('SET', KEYS[1], 1)", 1, "own:{a}")

@@ -3,6 +3,7 @@
 import threading
 
 from integration.lib import resp
+from integration.lib.marks import slow
 from integration.lib.wait import until
 from integration.test_operator import OperatorCase
 
@@ -63,6 +64,7 @@ class Counter:
 
 
 class Rollout(OperatorCase):
+    @slow
     def test_a_changed_configuration_reaches_every_node_under_load(self):
         cluster = self.local(3, 1).up().wait_settled()
         before = {node.place: node for node in cluster.nodes()}

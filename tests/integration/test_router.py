@@ -4,6 +4,7 @@ where replies must be seen as they came."""
 import time
 
 from integration.lib import resp
+from integration.lib.marks import slow
 from integration.lib.resp import ReplyError
 from integration.lib.router import RouterCase, Units, key_in
 from integration.lib.server import GUCCHO, REDIS
@@ -45,6 +46,7 @@ class Forwarding(RouterCase):
     def test_every_key_with_three_workers(self):
         self.all_keys_through(self.routed(3, 0, io_threads=3))
 
+    @slow
     def test_a_node_that_loads_its_data_is_not_seen(self):
         cluster = self.routed(1, 1, io_threads=3)
         primary, replica = cluster.servers
@@ -212,6 +214,7 @@ class Transactions(RouterCase):
         self.assertIn("TRYAGAIN", str(replies[-1]))
         self.assertEqual(source.call("GET", here), b"1")
 
+    @slow
     def test_slots_move_and_nobody_notices(self):
         cluster = self.routed(3, 0, io_threads=3)
         source, target, other = cluster.servers

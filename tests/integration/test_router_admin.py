@@ -4,6 +4,7 @@ import subprocess
 from pathlib import Path
 
 from integration.lib import resp
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase
 from integration.lib.wait import until
 
@@ -14,6 +15,7 @@ class TwoShards(RouterCase):
     """One cluster serves several checks, since it takes longer to form than they do. A joined answer lacks a node that
     took more than a second, so the checks ask until it is whole."""
 
+    @slow
     def test_at_a_replica(self) -> None:
         self.servers = self.routed(2, 1, io_threads=2, cluster_node_timeout=15000).servers
         self.client = self.raw(self.servers[2])

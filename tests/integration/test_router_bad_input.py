@@ -4,6 +4,7 @@ import re
 from pathlib import Path
 
 from integration.lib import resp
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase
 from integration.lib.server import REDIS
 from integration.lib.wait import until
@@ -16,6 +17,7 @@ def peak_memory(server):
 
 
 class BadInput(RouterCase):
+    @slow
     def test_a_million_keys_and_a_reply_of_many_parts(self):
         server = self.routed(cluster_node_timeout=15000, router_max_wait=20000).servers[0]
         client, other, before = self.raw(server), self.raw(server), peak_memory(server)
@@ -28,6 +30,7 @@ class BadInput(RouterCase):
         self.assertTrue(client.read() == [b"first", *[None] * 999_998, b"last"])
         self.assertLess(peak_memory(server) - before, 200 * MB)
 
+    @slow
     def test_a_client_that_never_reads(self):
         servers = self.routed(cluster_node_timeout=15000).servers
         other, value = self.raw(servers[0]), b"x" * MB

@@ -2,6 +2,7 @@
 
 import time
 
+from integration.lib.marks import slow
 from integration.lib.resp import encode
 from integration.lib.router import RouterCase, key_in
 from integration.lib.wait import until
@@ -11,6 +12,7 @@ MB = 1 << 20
 
 
 class Bystanders(RouterCase):
+    @slow
     def test_odd_replies_and_limits_for_one_client(self) -> None:
         near, far = self.routed(2, 0, io_threads=1).servers
         client, direct = self.raw(near), self.raw(far)

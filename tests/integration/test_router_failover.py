@@ -7,6 +7,7 @@ import time
 import redis
 
 from integration.lib import resp, tls
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase, Units, key_in
 from integration.lib.wait import until
 
@@ -122,6 +123,7 @@ class Failovers(RouterCase):
             self.assertEqual(len(keys_back), len(set(keys_back)), counter.steps_back)
         return counters
 
+    @slow
     def test_a_primary_is_killed_under_writers(self):
         cluster = self.routed(3, 1)
         victim = cluster.owner_of(0)
@@ -134,6 +136,7 @@ class Failovers(RouterCase):
         victim = cluster.owner_of(0)
         self.counting(cluster, victim, victim.kill)
 
+    @slow
     def test_a_primary_is_frozen_under_writers(self):
         cluster = self.routed(3, 1, io_threads=3)
         victim = cluster.owner_of(0)
@@ -141,6 +144,7 @@ class Failovers(RouterCase):
         victim.thaw()
         cluster.wait_healthy()
 
+    @slow
     def test_a_handover_is_not_noticed(self):
         cluster = self.routed(3, 1)
         old = cluster.owner_of(0)
@@ -148,6 +152,7 @@ class Failovers(RouterCase):
         counters = self.counting(cluster, old, lambda: replica.call("CLUSTER", "FAILOVER"))
         self.assertEqual([counter.steps_back for counter in counters], [[]] * len(counters))
 
+    @slow
     def test_a_handover_is_not_noticed_on_the_node_that_hands_over(self):
         """Its workers have commands for each other under way, and some wait for its pause to end."""
         cluster = self.routed(3, 1, io_threads=3)
@@ -172,6 +177,7 @@ class Failovers(RouterCase):
         for appender in appenders:
             self.assertEqual((appender.problems, appender.refused), ([], []))
 
+    @slow
     def test_pipelines_wait_in_order(self):
         cluster = self.routed(3, 1)
         victim = cluster.owner_of(0)
@@ -186,6 +192,7 @@ class Failovers(RouterCase):
         expected = "".join(f"{step}," for step in range(30)).encode()
         self.assertEqual(connection.pipeline([("GET", key) for key in keys]), [expected] * len(keys))
 
+    @slow
     def test_nothing_is_done_twice_or_out_of_order(self):
         cluster = self.routed(3, 1, io_threads=3)
         first, second = cluster.owner_of(0), cluster.owner_of(8000)
@@ -208,6 +215,7 @@ class Failovers(RouterCase):
         for appender in appenders:
             self.assertEqual(appender.problems, [])
 
+    @slow
     def test_what_a_frozen_primary_took_runs_at_its_successor(self):
         cluster = self.routed(3, 1)
         victim = cluster.owner_of(0)
@@ -246,6 +254,7 @@ class Failovers(RouterCase):
         self.assertIn("CLUSTERDOWN", str(replies[0]))
         self.assertIn("CLUSTERDOWN", str(replies[1]))
 
+    @slow
     def test_with_tls(self):
         directory = tempfile.TemporaryDirectory()
         self.addCleanup(directory.cleanup)

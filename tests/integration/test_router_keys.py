@@ -5,6 +5,7 @@ import os
 import threading
 
 from integration.lib import pages, resp
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase, SlotShuttle, move_slots
 from integration.lib.server import GUCCHO, REDIS
 from integration.lib.slots import slot_of
@@ -48,6 +49,7 @@ class SeveralKeys(RouterCase):
         self.assertEqual((client.dbsize(), sorted(client.keys())), (3, [b"a", b"b", b"c"]))
         self.assertIn(cluster.servers[1].node_id(), str(self.raw(cluster.servers[0]).ask("SCAN", 0, "COUNT", 100000)))
 
+    @slow
     def test_while_slots_move(self):
         first, second, third = self.routed(3, 0, io_threads=2).servers
         clients = [self.plain(server) for server in (first, second, third)]
@@ -77,6 +79,7 @@ class StaleRoutes(RouterCase):
     SPIN = "local function now() local t = redis.call('TIME') return t[1] + t[2] / 1e6 end " \
            "local over = now() + ARGV[1] repeat until now() >= over"
 
+    @slow
     def test_no_write_goes_to_a_slot_that_another_worker_has_given_away(self):
         """The slot of "a" leaves during one long turn of the worker of "d"."""
         cluster = self.routed(1, 0, io_threads=2, cluster_node_timeout=15000)
@@ -93,6 +96,7 @@ class StaleRoutes(RouterCase):
             move_slots(other, primary, [slot], f"back-{number}")
 
 
+@slow
 class AllData(RouterCase):
     def test_sums_and_a_server_without_cluster_support(self):
         cluster = self.routed(3, 1)

@@ -4,7 +4,7 @@ import time
 
 from integration.lib import resp
 from integration.lib.background import Background
-from integration.lib.marks import length
+from integration.lib.marks import length, slow
 from integration.lib.router import RouterCase, Units
 from integration.lib.slots import slot_of
 from integration.lib.wait import until
@@ -64,6 +64,7 @@ class Kills(RouterCase):
             self.assertTrue(all(other == first for other in others), "no transaction is done in part")
         print(f"{KILLS} kills, {journal.rounds} turns, {len(journal.safe)} acknowledged by replicas")
 
+    @slow
     def test_three_primaries(self):
         self.play(3, 1, ["bf", "cg", "ad"])
 
@@ -86,6 +87,7 @@ class Kills(RouterCase):
         self.raw(entry).call("RPUSH", "b", "job")
         self.assertEqual(waiter.read(), [b"b", b"job"])
 
+    @slow
     def test_a_hand_over_sends_the_waiting_writes_on_at_once(self):
         cluster = self.routed(1, 2, hz=1, cluster_node_timeout=15000)
         primary, replica, _ = cluster.servers
@@ -96,6 +98,7 @@ class Kills(RouterCase):
             primary.terminate()
         self.assertEqual(units.problems, [])
 
+    @slow
     def test_a_primary_that_is_stopped_redirects_until_the_routers_know(self):
         cluster = self.routed(3, 1, cluster_node_timeout=15000, io_threads=2)
         with Units(cluster.servers[3].router_port, 2) as units:

@@ -3,6 +3,7 @@
 import signal
 import threading
 
+from integration.lib.marks import slow
 from integration.lib.resp import Connection, ReplyError, encode
 from integration.lib.router import RouterCase, key_in, move_slots
 from integration.lib.server import Server
@@ -69,6 +70,7 @@ class Membership(RouterCase):
         for reader, key, _ in cases:
             self.assertEqual([entry[0] for entry in reader.read()[0][1]], [b"2-1", b"3-1"], key)
 
+    @slow
     def test_a_forgotten_node_closes_its_subscribers(self) -> None:
         # One node timeout after it joins, a node repeats its MEET. That would undo a FORGET at the same moment.
         cluster = self.routed(1, 0, cluster_node_timeout=60000)

@@ -3,6 +3,7 @@
 import re
 import time
 
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase
 from integration.lib.spans import A, B, transaction
 from integration.lib.wait import until
@@ -40,6 +41,7 @@ class MessagesCase(RouterCase):
 
 
 class Order(MessagesCase):
+    @slow
     def test_messages_of_all_nodes_and_ways_keep_their_order(self):
         self.start()
         # Three connections in a row are at all workers of a node.
@@ -61,6 +63,7 @@ class Order(MessagesCase):
         for subscriber in subscribers:
             self.assertEqual([int(subscriber.read()[2]) for _ in range(1100)], list(range(1100)))
 
+    @slow
     def test_a_forwarded_script_follows_the_messages_for_other_workers(self):
         """No other node has a subscriber, so no receipt holds the script back."""
         self.start()
@@ -104,6 +107,7 @@ class Counts(MessagesCase):
         return {self.client.call(command, channel, 1), transaction(self.client, (command, channel, 1))[0],
                 self.client.call("EVAL", script, 1, channel)}
 
+    @slow
     def test_scripts_and_transactions_count_all_nodes_at_once(self):
         self.start(replicas=1)
         for server in self.servers:
@@ -122,6 +126,7 @@ class Counts(MessagesCase):
             by_pattern.close()
             until(lambda channel=channel: self.counts("PUBLISH", channel) == {0}, 5, "a closed subscriber does not count")
 
+    @slow
     def test_the_subscribers_of_a_dead_node_do_not_count_and_a_new_process_learns_the_others(self):
         self.start(replicas=1)
         replica = self.servers[4]
@@ -169,6 +174,7 @@ class NoSilentLoss(MessagesCase):
         self.assertEqual([other.read()[2] for other in others], [b"next"] * 3)
         self.assertRaises(EOFError, closed.read)
 
+    @slow
     def test_a_restarted_node_answers_subscribe_when_its_peers_send_to_it(self):
         self.start(replicas=1, cluster_node_timeout=5000)
         *others, restarted = self.servers
@@ -181,6 +187,7 @@ class NoSilentLoss(MessagesCase):
                 publisher.call("PUBLISH", "events", number)
             self.assertCountEqual([int(subscriber.read()[2]) for _ in publishers], range(len(publishers)))
 
+    @slow
     def test_a_message_arrives_though_its_sender_was_forgotten_a_moment_ago(self):
         self.start(replicas=1, cluster_node_timeout=5000)
         subscriber, leaving = self.subscriber(self.servers[0], "SUBSCRIBE", "events"), self.servers[5]
@@ -191,6 +198,7 @@ class NoSilentLoss(MessagesCase):
         self.assertEqual(subscriber.read()[2], b"last")
 
 
+@slow
 class Reach(MessagesCase):
     def test_a_dead_node_makes_a_relay_send_no_more_to_the_others(self):
         self.start(replicas=1)

@@ -1,5 +1,6 @@
 """Scripts, functions, channels, events and caches on the router port: what one node knows, the cluster knows."""
 
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase, move_slots
 from integration.lib.slots import slot_of
 from integration.lib.wait import until
@@ -9,6 +10,7 @@ KEYS = [b"b", b"c", b"a"]  # one for each of three primaries
 
 
 class Scripts(RouterCase):
+    @slow
     def test_a_script_that_one_node_knows_runs_everywhere(self):
         servers = self.routed(3, 1).servers
         for number, knower in enumerate(servers):
@@ -23,6 +25,7 @@ class Scripts(RouterCase):
         client.call("SCRIPT", "FLUSH")
         self.assertRegex(str(client.ask("EVALSHA", sha, 1, "a")), "^NOSCRIPT")
 
+    @slow
     def test_a_node_that_joins_gets_scripts_and_functions(self):
         cluster = self.routed()
         client = self.raw(cluster.servers[0])
@@ -38,6 +41,7 @@ class Scripts(RouterCase):
             client.call("FUNCTION", *command)
             self.assertEqual([len(server.call("FUNCTION", "LIST")) for server in cluster.servers], [left] * 4)
 
+    @slow
     def test_a_program_may_load_what_a_new_node_has_copied(self):
         cluster = self.routed(1, 0)
         client = self.raw(cluster.servers[0])
@@ -62,6 +66,7 @@ class Scripts(RouterCase):
         self.assertIn(lost, str(self.raw(cluster.servers[0]).ask("SCRIPT", "FLUSH")))
 
 
+@slow
 class Channels(RouterCase):
     def test_events_of_every_primary_come_once(self):
         cluster = self.routed(3, 1, io_threads=2)
@@ -98,6 +103,7 @@ class Channels(RouterCase):
 
 
 class Caches(RouterCase):
+    @slow
     def test_keys_of_every_primary_are_invalidated(self):
         servers = self.routed(3, 1).servers
         for mode in ((), ("BCAST",)):

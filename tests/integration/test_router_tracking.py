@@ -1,5 +1,6 @@
 """Client-side caching on the router port: a client's own writes, scripts, NOLOOP and REDIRECT, wherever the keys lie."""
 
+from integration.lib.marks import slow
 from integration.lib.resp import Push, encode
 from integration.lib.router import RouterCase, key_in
 from integration.lib.wait import until
@@ -38,6 +39,7 @@ class Caching(RouterCase):
 
 
 class OwnWrites(Caching):
+    @slow
     def test_the_invalidation_comes_before_the_next_reply(self):
         client = self.tracking()
         for key in KEYS:
@@ -75,6 +77,7 @@ class OwnWrites(Caching):
             client.send(encode("EVAL", script, 2, KEYS[8], key) + encode("PING"))
             self.assertEqual([str(client.read()), client.read(), client.read()], ["NO luck", told(key), "PONG"])
 
+    @slow
     def test_noloop_hides_only_the_own_writes(self):
         for mode in ((), ("BCAST",)):
             client = self.tracking("NOLOOP", *mode)
@@ -108,6 +111,7 @@ class Scripts(Caching):
         self.writer.call("MSET", *(word for key in KEYS[::2] for word in (key, 1)))
         self.assertEqual(self.settle(client), [], "a key that was only declared")
 
+    @slow
     def test_a_read_behind_a_write_is_tracked_with_noloop(self):
         for key in KEYS:
             client = self.tracking("NOLOOP")
@@ -207,6 +211,7 @@ class Memory(Caching):
     def tracked(self):
         return int(self.servers[0].info("stats")["tracking_total_keys"])
 
+    @slow
     def test_tracked_names_take_only_a_share_of_the_limit(self):
         # A worker's table has a 64th of the limit. So 1 GiB has room for 16 of these names, and half of it for 8.
         client = self.tracking()

@@ -121,6 +121,7 @@ class Scaling(Case):
         self.assertEqual(sorted(os.listdir(os.path.join(cluster.state, "nodes"))),
                          ["0-0", "0-1", "1-0", "1-1", "2-0", "2-1"], "what was removed left nothing behind")
 
+    @slow
     def test_a_primary_dies_while_its_slots_move(self):
         cluster = self.local(4, 1, slotMoves=SLOWLY)
         cluster.write(primaries=3)
@@ -151,6 +152,7 @@ class Scaling(Case):
         until(lambda: cluster.node("1-0").slot_count() == 8192, 60, "evenly divided")
         cluster.wait_settled()
 
+    @slow
     def test_rebalance_by_memory_at_a_limited_rate(self):
         cluster = self.local(2, 0).up().wait_settled()
         keys = [key for key in map(str, range(4000)) if slot_of(key) < 8192]

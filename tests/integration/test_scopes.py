@@ -5,6 +5,7 @@ import time
 from pathlib import Path
 
 from integration.lib import resp
+from integration.lib.marks import slow
 from integration.lib.router import RouterCase
 from integration.lib.server import BINARIES
 from integration.lib.wait import until
@@ -38,6 +39,7 @@ BACKGROUND = ("cmdstat_info", "cmdstat_replconf", "cmdstat_ping", "cmdstat_unsub
 
 
 class Scopes(RouterCase):
+    @slow
     def test_every_command_goes_where_the_table_says(self):
         rows = [line.split("\t") for line in subprocess.check_output(Path(BINARIES, "scope_table"), text=True).splitlines()]
         scopes = {name: row[0] for row in rows for name in row[2].split()}

@@ -7,6 +7,7 @@ import threading
 
 from integration.lib import resp
 from integration.lib.cluster import offset
+from integration.lib.marks import slow
 from integration.lib.scripts import BUSY_SCRIPT, ENDLESS, THRESHOLD_MS, Endless, ScriptCase
 from integration.lib.server import REDIS, SUBJECT
 from integration.lib.wait import until
@@ -39,6 +40,7 @@ class Scripts(ScriptCase):
                     self.assertIn("Script killed by user", str(endless.read()))
             server.remove()
 
+    @slow
     def test_of_two_that_need_each_others_worker_one_gives_way(self):
         """TRYAGAIN, which clients answer by running it again, only while it has written nothing."""
         server = self.server(busy_reply_threshold=5000, io_threads=2)
@@ -148,6 +150,7 @@ class Scripts(ScriptCase):
             self.assertIn("SCRIPT KILL", str(endless.answer()))
             self.assertEqual(server.call("SET", "key", 1), "OK")
 
+    @slow
     def test_many_scripts_on_the_keys_of_all_workers(self):
         """They exclude each other: no update is lost."""
         server = self.node(io_threads=3)
@@ -174,6 +177,7 @@ class Scripts(ScriptCase):
         self.assertEqual(problems, [])
         self.assertEqual([int(server.call("GET", f"n{number}")) for number in range(1, 6)], [800] * 5)
 
+    @slow
     def test_half_a_script_is_not_refused(self):
         """What a script may not begin to write it may go on to write: the replicas were enough when it began."""
         cluster = self.cluster(1, 1, io_threads=3, min_replicas_to_write=1, busy_reply_threshold=THRESHOLD_MS)
@@ -225,6 +229,7 @@ class Scripts(ScriptCase):
         for replica in replicas:
             until(lambda: replica.call("FUNCTION", "LIST") == [], 10, f"{replica} forgets the library")
 
+    @slow
     def test_full_sync_carries_functions(self):
         for kinds in ([SUBJECT, REDIS, SUBJECT], [REDIS, SUBJECT, SUBJECT]):
             cluster = self.cluster(1, 2, kinds=kinds, form=False)

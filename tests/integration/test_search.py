@@ -8,6 +8,7 @@ from pathlib import Path
 
 from integration.lib.archive_case import ArchiveCase, write
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.resp import encode
 from integration.lib.server import ROOT
 from integration.lib.transfer import Program, uri
@@ -77,6 +78,7 @@ class OnOneNode(Case):
                                 "FT.CREATE all SCHEMA n TAG", "CLUSTER SEARCH x", "CLUSTER SETINDEXES x"):
                     self.assertIn("NOPERM", str(user.ask(*request.split())), request)
 
+    @slow
     def test_an_index_that_does_not_fit_leaves_nothing(self):
         node = self.indexed(io_threads=1)
         node.call("EVAL", FILL, 0, 100_000)  # more keys than a worker notes in one turn
@@ -92,6 +94,7 @@ class OnOneNode(Case):
         until(lambda: node.info()["search_memory_bytes"] == "0", 20, "the indexes are freed")
         self.assertLess(int(node.info()["used_memory"]), used - (2 << 20))
 
+    @slow
     def test_many_large_results_stay_within_the_memory_limit(self):
         node = self.indexed(io_threads=2, memory_limit="100mb")
         with node.connect() as client:
@@ -105,6 +108,7 @@ class OnOneNode(Case):
         peak_kb = re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{node.process.pid}/status").read_text())[1]
         self.assertLess(int(peak_kb), 120 << 10)  # with the program's own pages, which do not count
 
+    @slow
     def test_a_full_node_indexes_a_long_text_and_can_delete_its_documents(self):
         node = self.indexed(io_threads=2, memory_limit="64mb")
         node.call("FT.ALTER", "i", "SCHEMA", "ADD", "t", "TEXT")
@@ -146,6 +150,7 @@ class OnOneNode(Case):
         self.assertEqual(list(node.info("errorstats")), ["errorstat_ERR"])
 
 
+@slow
 class Transfers(ArchiveCase):
     def setUp(self):
         super().setUp()

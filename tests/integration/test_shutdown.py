@@ -6,6 +6,7 @@ import time
 
 from integration.lib.case import Case
 from integration.lib.cluster import offset
+from integration.lib.marks import slow
 from integration.lib.resp import ReplyError, encode
 from integration.lib.wait import hold, until
 
@@ -28,6 +29,7 @@ class Shutdown(Case):
         until(lambda: not primary.alive(), seconds, f"{primary} ends")
         self.assertEqual(primary.process.returncode, 0)
 
+    @slow
     def test_a_replica_that_is_behind_is_waited_for(self):
         primary, replica = self.behind(shutdown_timeout=60)
         end = offset(primary)
@@ -46,6 +48,7 @@ class Shutdown(Case):
         until(lambda: offset(replica) >= end, 10, "the replica has all")
         self.assertEqual(replica.call("DBSIZE"), COUNT)
 
+    @slow
     def test_sigterm_waits_too_when_the_hand_over_fails(self):
         primary, replica = self.behind(shutdown_timeout=60)
         primary.process.send_signal(signal.SIGTERM)
@@ -54,6 +57,7 @@ class Shutdown(Case):
         self.ends(primary, 60)
         until(lambda: replica.call("DBSIZE") == COUNT, 10, "the replica has all")
 
+    @slow
     def test_no_longer_than_the_timeout(self):
         primary, _ = self.behind(shutdown_timeout=2)
         with primary.connect() as client:
@@ -72,6 +76,7 @@ class Shutdown(Case):
             client.send(encode("SHUTDOWN", "NOW"))
             self.ends(primary, 4)
 
+    @slow
     def test_abort(self):
         primary, replica = self.behind()
         with primary.connect() as client, primary.connect() as writer:
@@ -87,6 +92,7 @@ class Shutdown(Case):
         # The next one is as if there had been none.
         self.assertEqual(primary.terminate(), 0)
 
+    @slow
     def test_nothing_that_was_acknowledged_is_lost_under_load(self):
         for how in (("SHUTDOWN", "FORCE"), ("SHUTDOWN", "NOW")):
             cluster = self.cluster(1, 1, io_threads=3)

@@ -7,6 +7,7 @@ import time
 
 from integration.lib import admin, moves
 from integration.lib.data import Writer
+from integration.lib.marks import slow
 from integration.lib.resp import Connection, ReplyError
 from integration.lib.router import RouterCase
 from integration.lib.server import GUCCHO, kill_at_once
@@ -134,6 +135,7 @@ def contents(server):
     return held
 
 
+@slow
 class Values(MoveCase):
     def test_big_values_of_each_type_move_while_they_are_written(self):
         self.pair(io_threads=2)
@@ -225,6 +227,7 @@ class Switch(MoveCase):
         for server in (self.source, self.target):
             self.assertNotIn("errorstat_TRYAGAIN", server.info("errorstats"))
 
+    @slow
     def test_a_stalled_replica_of_the_target_is_waited_for_and_named(self):
         self.pair(cluster_node_timeout=1000)
         names = self.fill(1000)
@@ -241,6 +244,7 @@ class Switch(MoveCase):
         self.assertEqual(1000, self.keys_at(stalled))
         self.expect_keys(0, 1000)
 
+    @slow
     def test_the_keys_are_in_the_files_of_the_target_and_its_replica(self):
         for directives in ({"save": "3600 1000000"}, {"appendonly": "yes", "appendfsync": "no"}):
             with self.subTest(**directives):
@@ -300,6 +304,7 @@ class Commands(MoveCase):
         self.assertEqual(["IMPORT", "1-2 9-9", source.node_id(), targets[0].node_id(), "success"],
                          [moves.ended(targets[0])[field] for field in shown])
 
+    @slow
     def test_a_cancel_at_any_moment_leaves_one_owner_with_all_keys(self):
         self.pair()
         self.fill(3000)
@@ -328,6 +333,7 @@ class Commands(MoveCase):
         self.nodes.servers[3].thaw()
         self.expect_keys(100, 0)
 
+    @slow
     def test_a_full_target_is_told_with_the_key(self):
         for policy in ("noeviction", "allkeys-lru"):
             with self.subTest(policy=policy):

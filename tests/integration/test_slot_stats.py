@@ -1,6 +1,7 @@
 """CLUSTER SLOT-STATS with cluster-slot-stats-enabled: what commands on keys of a slot cost."""
 
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.resp import encode
 from integration.lib.slots import slot_of
 from integration.lib.wait import until
@@ -33,6 +34,7 @@ class SlotStats(Case):
         self.assertEqual(self.of(server, "key"),
                          {"key-count": 1, "cpu-usec": 0, "network-bytes-in": 0, "network-bytes-out": 0})
 
+    @slow
     def test_what_is_counted(self):
         for workers in (1, 3):
             server = self.cluster(1, 0, io_threads=workers, cluster_slot_stats_enabled="yes").servers[0]

@@ -1,6 +1,7 @@
 """A coordinator or an owner fails while a transaction over several primaries holds its locks."""
 
 from integration.lib import moves, resp
+from integration.lib.marks import slow
 from integration.lib.members import wait_members
 from integration.lib.router import RouterCase
 from integration.lib.slots import slot_of
@@ -33,6 +34,7 @@ class Halted(RouterCase):
         client.send(b"".join(resp.encode(*command) for command in commands))
         self.assertFalse(client.has_input(0.15), commands)
 
+    @slow
     def test_only_the_locked_slots_wait(self):
         self.begin()
         direct, backup = self.first.connect(), self.second.connect()
@@ -65,6 +67,7 @@ class Halted(RouterCase):
         self.assertEqual(self.other.read(), [2, 1])
         self.assertNotIn("errorstat_TRYAGAIN", self.first.info("errorstats"))
 
+    @slow
     def test_it_begins_again_at_the_successors(self):
         self.begin(acknowledge="replica", router_max_wait=20000)
         for victim, key in ((self.first, A), (self.second, B)):
@@ -73,6 +76,7 @@ class Halted(RouterCase):
         self.go_on()
         self.assertEqual((self.client.read(), self.other.call("MGET", A, B)), (1, [b"1", b"1"]))
 
+    @slow
     def test_a_frozen_coordinator_loses_its_locks_and_begins_again(self):
         self.begin(router_max_wait=20000)
         self.coordinator.freeze()
@@ -82,6 +86,7 @@ class Halted(RouterCase):
         self.coordinator.thaw()
         self.assertEqual((self.client.read(), self.other.call("MGET", A, B)), (1, [b"1", b"1"]))
 
+    @slow
     def test_a_restarted_coordinator_says_that_it_uses_no_lock(self):
         self.begin(cluster_node_timeout=60000)
         self.coordinator.kill()

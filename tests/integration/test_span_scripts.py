@@ -4,6 +4,7 @@ import hashlib
 from pathlib import Path
 
 from integration.lib import resp
+from integration.lib.marks import slow
 from integration.lib.pages import metrics
 from integration.lib.router import RouterCase
 from integration.lib.spans import BESIDE_A, A, B, C, counter, transaction
@@ -43,6 +44,7 @@ class AnyKey(RouterCase):
         self.assertEqual(sum(listener.read()[1] == b"moves" for _ in range(18)), 9)
         self.assertFalse(listener.has_input(0.1))
 
+    @slow
     def test_a_pipeline_keeps_its_order_when_a_known_script_first_reaches_out(self):
         for number, client in enumerate(self.clients):
             script = f"if ARGV[1] then redis.call('INCR', ARGV[1]) end return redis.call('INCR', KEYS[1]) --{number}"
@@ -139,6 +141,7 @@ class AnyKey(RouterCase):
         self.assertEqual(sorted(reply for own in replies for reply in own), list(range(1, 121)))
         self.assertEqual(self.other.call("MGET", A, B), [b"120", b"120"])
 
+    @slow
     def test_a_big_set_is_not_copied_for_a_small_one(self):
         self.client.pipeline([("SADD", A, "m1", "m2", "other"), ("SADD", B, *(f"m{i}" for i in range(5000))),
                               ("ZADD", C, *(word for i in range(2, 5000) for word in (i / 4, f"m{i}")))])

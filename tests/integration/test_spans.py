@@ -50,6 +50,7 @@ class Transactions(SpanCase):
             self.assertEqual(transaction(self.client, ("GET", A), ("GET", B), ("GET", C)), [b"1", b"1", None])
             self.second.call("CONFIG", "SET", setting[0], 0)
 
+    @slow
     def test_a_value_that_does_not_fit_its_owner_holds_nobody_up(self):
         self.second.call("CONFIG", "SET", "memory-limit", "64mb")
         value = os.urandom(24 << 20)
@@ -154,6 +155,7 @@ class Scripts(SpanCase):
                          "return redis.call('MGET', keys[1], keys[2], more[1]) end)")
         self.assertEqual(self.other.call("FCALL", "all", 2, A, B, C), [b"b", b"a", b"c"])
 
+    @slow
     def test_keys_do_not_expire_within_it(self):
         self.client.call("SET", B, "here", "PX", 250)
         script = ("local before = redis.call('GET', KEYS[2]); "
@@ -163,6 +165,7 @@ class Scripts(SpanCase):
         self.assertEqual(before, after)
         until(lambda: not self.client.call("EXISTS", B), 5, "it expires afterwards")
 
+    @slow
     def test_they_are_isolated_and_pipelines_keep_their_order(self):
         with Counting([server.router_port for server in self.nodes.servers] * 4) as counting:
             until(lambda: not counting.is_short_of(3000), 60, "all have counted")

@@ -13,6 +13,7 @@ from pathlib import Path
 from integration.lib import admin
 from integration.lib.case import Case
 from integration.lib.limits import failing_disk, no_descriptors
+from integration.lib.marks import slow
 from integration.lib.pages import metrics, open_pages, readiness
 from integration.lib.resp import encode
 from integration.lib.tls import Certificates
@@ -42,6 +43,7 @@ class Surroundings(Case):
         time.sleep(1)
         self.assertLess(server.cpu_seconds() - before, 0.2)
 
+    @slow
     def test_a_voter_without_a_disk_serves_and_votes_later(self):
         cluster = self.cluster(3, 1, cluster_require_full_coverage="no", cluster_node_timeout=1000)
         dead, _, voter, replica = cluster.servers[:4]
@@ -114,6 +116,7 @@ class Surroundings(Case):
         self.assertLess(len(os.listdir(held)), before + 60)
         self.assertEqual(strangers[-1].recv(1), b"")
 
+    @slow
     def test_tls_waits_for_a_frozen_peer_without_work(self):
         cluster = self.cluster(1, 1, tls=self.certificates(), cluster_node_timeout=1000)
         primary, replica = cluster.servers
@@ -136,6 +139,7 @@ class Surroundings(Case):
         with self.assertRaises(OSError):
             connect(server.port + BUS, session)
 
+    @slow
     def test_large_messages_cross_the_bus_unless_a_limit_is_set(self):
         sender, receiver = self.cluster(2, 0, cluster_node_timeout=15000, client_output_buffer_limit="pubsub 0 0 0").servers
         message = b"x" * (65 << 20)

@@ -4,6 +4,7 @@ import socket
 
 from integration.lib.background import Load
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.resp import Push, encode
 from integration.lib.slots import slot_of
 from integration.lib.wait import until
@@ -55,6 +56,7 @@ class Tracking(Case):
             writer.call("SET", key, 3)
         self.assert_silent(*readers, other)
 
+    @slow
     def test_a_change_is_told_before_what_its_writer_knows_of(self):
         """Whoever has the reply to a write may tell a reader: what that has cached is invalidated by then."""
         node = self.node()

@@ -1,6 +1,7 @@
 """`guccho status` shows a standby with its lag, and the age of the last backup."""
 
 from integration.lib.local import LocalCluster
+from integration.lib.marks import slow
 from integration.lib.transfer import Program, uri
 from integration.lib.transfer_case import TransferCase
 from integration.lib.wait import until
@@ -13,6 +14,7 @@ class TransferStatus(TransferCase):
         self.addCleanup(self.local.remove)
         self.local.up().wait_settled()
 
+    @slow
     def test_the_lag_grows_when_the_import_has_died(self):
         following = self.start("import", "--from", uri(self.server(cluster=False)), "--state", self.local.state)
         following.wait_following()

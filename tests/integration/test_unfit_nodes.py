@@ -1,6 +1,7 @@
 """A node that stops takes no slots and no role, and a stalled replica counts as no copy."""
 
 from integration.lib import resp
+from integration.lib.marks import slow
 from integration.lib.members import copies, wait_members
 from integration.lib.router import RouterCase, key_in
 from integration.lib.wait import hold, until
@@ -9,6 +10,7 @@ KEY = key_in(0, 5000)
 
 
 class Stalled(RouterCase):
+    @slow
     def test_a_replica_that_applies_nothing_leaves_the_roster_and_returns_without_a_full_sync(self):
         nodes = self.routed(1, 2, acknowledge="replica", cluster_node_timeout=1000, io_threads=2, busy_reply_threshold=100)
         wait_members(nodes)

@@ -5,6 +5,7 @@ import time
 
 from integration.lib.case import Case
 from integration.lib.cluster import offset
+from integration.lib.marks import slow
 from integration.lib.resp import ReplyError, encode
 from integration.lib.wait import until
 from integration.test_blocking import UNBLOCKED_BY_ROLE
@@ -28,6 +29,7 @@ class Wait(Case):
         self.assertTrue(acknowledged())
         return primary
 
+    @slow
     def test_what_was_sent_together_with_it_counts(self):
         for threads in (1, 3):
             cluster = self.cluster(1, 1, io_threads=threads, repl_ping_replica_period=NEVER)
@@ -91,6 +93,7 @@ class Wait(Case):
                 self.assertIn(waiter.read(), (0, 1))
                 replica.close()
 
+    @slow
     def test_a_primary_that_becomes_a_replica_lets_go(self):
         cluster = self.cluster(3, 1, io_threads=3)
         primary, replica = cluster.servers[0], cluster.servers[3]

@@ -32,6 +32,7 @@ class ZoneCase(RouterCase):
         zones.wait_served(self.nodes.living(), self.keys)
 
 
+@slow
 class Zones(ZoneCase):
     def test_the_zone_of_all_primaries_is_lost(self):
         self.form_crowded(3, 1)
@@ -54,7 +55,6 @@ class Zones(ZoneCase):
         kill_at_once(self.nodes.servers[:2])
         zones.wait_served(self.nodes.living(), self.keys)
 
-    @slow
     def test_a_valkey_node_joins_is_elected_and_leaves(self):
         self.form_crowded(3, 1)
         first, valkey = self.nodes.servers[0], Server(VALKEY)
@@ -74,7 +74,6 @@ class Zones(ZoneCase):
             server.ask("CLUSTER", "FORGET", gone)
         zones.wait_chosen(self.nodes)
 
-    @slow
     def test_a_person_replaces_a_lost_majority(self):
         self.form_crowded(3, 2)
         lost, left = self.nodes.servers[:6], self.nodes.servers[6:]

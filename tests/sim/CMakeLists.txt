@@ -25,8 +25,9 @@ guccho_executable(commit_sim
           commit/owner.cc commit/shard.cc commit/store.cc commit/upkeep.cc commit/world.cc
   DEPS guccho_locks guccho_slots guccho_base fmt::fmt)
 target_compile_options(commit_sim PRIVATE ${GUCCHO_SIM_OPTIONS})
+set_target_properties(commit_sim PROPERTIES EXCLUDE_FROM_ALL ON)  # the tier "sim" builds it
 if(GUCCHO_SANITIZE)
-  set_target_properties(guccho_sim sim commit_sim PROPERTIES EXCLUDE_FROM_ALL ON)  # no test runs them there
+  set_target_properties(guccho_sim sim PROPERTIES EXCLUDE_FROM_ALL ON)  # no test runs them there
 endif()
 
 set(GUCCHO_SEED_OFFSET 0 CACHE STRING "What the random runs of the simulators add to their seeds; see ./dev test --seed")

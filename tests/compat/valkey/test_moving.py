@@ -111,6 +111,7 @@ class Moving(Case):
         for shard in range(3):
             expect_same_data(*cluster.servers[shard::3])
 
+    @slow
     def test_slots_come_over_and_go_back(self):
         old = self.cluster(1, 0, kinds=[VALKEY], **SETTINGS).servers[0]
         with self.checking_load(old, names_in(0, 39, 8)):
@@ -120,6 +121,7 @@ class Moving(Case):
                 until(lambda old=old: old.call("DBSIZE") == 0, 10, "all keys have left")
                 old = new
 
+    @slow
     def test_keys_are_copied(self):
         old, cluster = self.server(VALKEY, cluster=False), self.cluster(3, 0)
         new = cluster.servers[0]

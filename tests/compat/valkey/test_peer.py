@@ -5,6 +5,7 @@ import contextlib
 from compat.moving import Client
 from compat.valkey.held import expect_same_data, held_by, kill_without_data
 from integration.lib.case import Case
+from integration.lib.marks import slow
 from integration.lib.server import GUCCHO, REDIS, VALKEY, Kind
 from integration.lib.wait import until
 
@@ -23,6 +24,7 @@ def write_timed_hashes(server):
 
 
 class Formats(Case):
+    @slow
     def test_replicas_of_both_kinds_sync_at_once(self):
         primary, *replicas = self.cluster(1, 2, kinds=[GUCCHO, VALKEY, GUCCHO]).servers
         for replica in replicas:
@@ -43,6 +45,7 @@ class Formats(Case):
         primary.call("ZUNIONSTORE", "{a}weighted", 1, "{a}z", "WEIGHTS", "0x2")
         expect_same_data(primary, replica)
 
+    @slow
     def test_we_start_on_valkeys_files(self):
         for appendonly in ("no", "yes"):
             theirs = self.cluster(1, 0, kinds=[VALKEY], appendonly=appendonly, availability_zone="a").servers[0]

@@ -7,4 +7,5 @@ if(GUCCHO_WITH_GRPC)
   guccho_executable(operator_kubernetes_live_test COLD
     SOURCES live_test.cc
     DEPS guccho_kubernetes_api GTest::gtest GTest::gtest_main)
+  set_target_properties(operator_kubernetes_live_test PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
