@@ -62,7 +62,7 @@ void KeyChecker::check_copies() {
   }
 }
 
-void KeyChecker::check_settled() {
+void KeyChecker::check_settled(bool had_released_nodes) {
   const sim::KeyLedger& ledger = nodes_.ledger;
   const sim::KeySet lost = ledger.written() - nodes_.served_keys();
   const sim::KeySet acknowledged = lost & ledger.acknowledged();
@@ -83,6 +83,8 @@ void KeyChecker::check_settled() {
   expect_none("key_kept", lost - ledger.destroyed() - ledger.set_aside() - ledger.dropped_by_release(),
               "are in no copy");
   if (cluster_.has_shown("DataLost") || nodes_.has_hit_report()) return;
+  // A replica of 0.4.0 that follows the original does not report the writes of its twin.
+  if (has_twin_ && had_released_nodes) return;
   const sim::KeySet near_fault = acknowledged.where([this](const sim::Key& key) {
     return std::ranges::any_of(
         near_faults_, [&](const auto& range) { return range.first <= key.number && key.number <= range.second; });

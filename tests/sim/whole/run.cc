@@ -165,7 +165,7 @@ class Run {
     nodes_.write_every(0ms);
     const auto is_up = [](const SimNode* node) { return node->answers() && node->process.view()->cluster_ok; };
     for (int i = 0; i < 100 && !std::ranges::all_of(cluster_.world.nodes().all(), is_up); ++i) cluster_.run_for(100ms);
-    if (cluster_.run_for(1s) && demand_settled("settles")) checker_.check_settled();
+    if (cluster_.run_for(1s) && demand_settled("settles")) checker_.check_settled(setup_.is_released);
   }
 
   const RunOrder& order_;
