@@ -44,6 +44,9 @@ class Small(OperatorCase):
     def test_one_plus_one_takes_over_by_proof_of_death(self):
         cluster = self.local(1, 1).up().wait_settled()
         self.assertEqual(cluster.condition("NoAutomaticFailover"), "True", "two are too few to vote")
+        # The voter list begins with the primary alone. A replica that holds that list serves only once the primary is back.
+        until(lambda: all(b"electorate_size:2\r\n" in node.call("INFO", "guccho") for node in cluster.nodes()), 20,
+              "both nodes are on the voter list")
         primary = next(node for node in cluster.nodes() if node.slots)
         with resp.Connection(primary.port) as client:
             self.assertEqual(client.pipeline([("SET", "key", "value"), ("WAIT", 1, 5000)]), ["OK", 1])
