@@ -8,7 +8,7 @@ from integration.lib.background import Background
 from integration.lib.marks import slow
 from integration.lib.router import RouterCase, move_slots
 from integration.lib.slots import slot_of
-from integration.lib.spans import BESIDE_A, A, B, C, counter, transaction
+from integration.lib.spans import BESIDE_A, A, B, C, counter, step, transaction
 from integration.lib.wait import until
 
 STARTS_FIRST = True
@@ -67,6 +67,20 @@ class Transactions(SpanCase):
         self.assertEqual(transaction(self.other, ("GET", A), ("GET", B)), [None, None])
         self.second.call("CLIENT", "UNPAUSE")
         self.assertEqual(self.client.read(), [1, 1])
+
+    def test_reads_that_wait_for_a_lock_go_on_while_writes_are_paused(self):
+        coordinator = self.first.node_id()
+        self.second.call("CLIENT", "PAUSE", 20000, "WRITE")
+        reads = [[("GET", B)], [("MULTI",), ("GET", B), ("CONFIG", "GET", "hz"), ("EXEC",)]]
+        # Connections take the workers in turn, so each read runs at the slot's worker and at the other one.
+        readers = [(self.enterContext(self.second.connect(timeout=5)), read) for read in reads for _ in range(2)]
+        step(self.second, coordinator, "TRYLOCK", 7, 0, ("EXISTS", B), need="READ")
+        for reader, read in readers:
+            reader.send(b"".join(resp.encode(*command) for command in read))
+        time.sleep(0.1)
+        step(self.second, coordinator, "UNLOCK", 7, 0, ("EXISTS", B), need="READ")
+        self.assertEqual([[reader.read() for _ in read][-1] for reader, read in readers],
+                         [None] * 2 + [[None, [b"hz", b"10"]]] * 2)
 
     def test_databases_and_rights(self):
         self.assertEqual(transaction(self.client, ("SET", A, 0), ("SELECT", 2), ("MSET", A, 2, B, 2), ("SELECT", 99))[:3],

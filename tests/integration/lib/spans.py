@@ -19,9 +19,9 @@ def transaction(client: Connection, *commands: tuple[object, ...]) -> object:
 
 
 def step(owner: Server, coordinator: str, name: str, lock: int, number: int, *commands: tuple[object, ...],
-         detail: str = "") -> Any:
+         detail: str = "", need: str = "KEEP") -> Any:
     """Sends a step of a tentative lock, which its coordinator does not know."""
-    opening = ("MULTI", name, lock, number, "KEEP", coordinator, 0, int(time.time() * 1000), 0, detail)
+    opening = ("MULTI", name, lock, number, need, coordinator, 0, int(time.time() * 1000), 0, detail)
     with owner.connect() as link:
         return link.pipeline([("CLUSTER", "ROUTER", "HELLO"), ("MULTI",), opening, *commands, ("EXEC",)])[-1]
 

@@ -13,8 +13,7 @@ void SectionJobs::request(SectionJob job) {
     Connection* connection = uses_.connections.find(job.client_id);
     if (connection == nullptr || connection->closing()) return;
     worker_.clock().now = wall_now();
-    const bool paused = job.writes ? node_.holds_writes(worker_.now()) : node_.pauses.holds(worker_.now(), false);
-    const locks::Verdict verdict = paused ? locks::Verdict::kWait : uses_.lock_gate.admit(job.slots);
+    const locks::Verdict verdict = is_paused(job) ? locks::Verdict::kWait : uses_.lock_gate.admit(job.slots);
     if (verdict == locks::Verdict::kWait) {
       paused_.push_back(job);
     } else if (verdict == locks::Verdict::kRefuse) {
@@ -29,9 +28,14 @@ void SectionJobs::request(SectionJob job) {
   });
 }
 
+bool SectionJobs::is_paused(const SectionJob& job) const {
+  return job.writes ? node_.holds_writes(worker_.now()) : node_.pauses.holds(worker_.now(), false);
+}
+
 void SectionJobs::release_paused() {
-  if (paused_.empty() || node_.holds_writes(worker_.now())) return;
-  for (SectionJob& job : std::exchange(paused_, {})) request(std::move(job));
+  for (SectionJob& job : std::exchange(paused_, {})) {
+    is_paused(job) ? paused_.push_back(std::move(job)) : request(std::move(job));
+  }
 }
 
 bool SectionJobs::take_for(Connection& c) {

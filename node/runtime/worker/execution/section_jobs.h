@@ -46,6 +46,8 @@ class SectionJobs {
   void retry();
 
  private:
+  bool is_paused(const SectionJob& job) const;
+
   WorkerState& worker_;
   NodeState& node_ = worker_.node();
   const Uses uses_;

@@ -84,8 +84,9 @@ bool HeldCommands::take_if_paused(uint16_t from, Task& task, std::span<const std
   return true;
 }
 
+// A read that has waited for a lock goes on during a pause of writes.
 void HeldCommands::run_paused_tasks() {
-  if (node_.holds_writes(worker_.now())) return;
+  if (!std::exchange(has_turn_, false) && node_.holds_writes(worker_.now())) return;
   tasks_due_ = false;
   paused_task_clients_.clear();
   for (HeldTask& held : std::exchange(paused_tasks_, {})) {

@@ -40,7 +40,8 @@ class HeldCommands : public PerWorker<HeldCommands> {
   HeldCommands(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
 
   // ---- pauses ----
-  void retry_tasks() { tasks_due_ = true; }
+  // Some task has its turn at a lock.
+  void retry_tasks() { tasks_due_ = has_turn_ = true; }
   // Whether a command, or the transaction `queue` of an EXEC, waits for the switch of a move (state/slot_hold.h).
   bool waits_for_slots(const commands::Caller& caller, const commands::CommandSpec& spec,
                        std::span<const std::string_view> args, std::span<const commands::QueuedCommand> queue,
@@ -126,6 +127,7 @@ class HeldCommands : public PerWorker<HeldCommands> {
   CountedMemory awaited_{MemoryUse::kAwaited};
   bool due_ = false;
   bool tasks_due_ = false;  // not all paused tasks wait for a turn at a lock
+  bool has_turn_ = false;
 };
 
 }  // namespace guccho::runtime
