@@ -1,6 +1,6 @@
 guccho_library(guccho_base
-  SOURCES clock.cc crc.cc encoding.cc glob.cc intake_mark.cc log.cc memory_limit.cc pages.cc random.cc real.cc
-    spelling.cc version.cc wakeup.cc words.cc
+  SOURCES clock.cc crc.cc encoding.cc glob.cc intake_mark.cc log.cc memory_limit.cc memory_reservation.cc
+    pages.cc random.cc real.cc spelling.cc version.cc wakeup.cc words.cc
   DEPS fmt::fmt spdlog::spdlog)
 # One file knows the release number, so a new number recompiles only that file.
 set_source_files_properties(version.cc PROPERTIES

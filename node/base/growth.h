@@ -2,17 +2,23 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 
 namespace guccho {
+
+// The answer to a request for memory.
+enum class Grant : uint8_t { kGo, kWait, kRefuse };
 
 // The calling thread takes about `bytes` more. An estimate will do: it only decides when to measure.
 void note_growth(size_t bytes);
 
-// Decides whether a buffer of its thread may grow.
+// Decides whether a buffer or a command of its thread may grow.
 class GrowthGuard {
  public:
   // `buffer` is to take `bytes` more, so that `wanted` more bytes of content fit. Refuses by an exception.
   virtual void before_growth(const void* buffer, size_t wanted, size_t bytes) = 0;
+  // Promises the room until the next question, or the end of the worker's turn.
+  virtual bool reserve_for_call(uint64_t bytes) = 0;
 
  protected:
   ~GrowthGuard() = default;

@@ -24,7 +24,10 @@ std::atomic<uint64_t> taken_bytes{0};  // the last measurement, and the growth t
 std::atomic<uint64_t> promised_bytes{0};
 std::atomic<uint64_t> kernel_bytes{0};
 std::atomic<uint64_t> write_line_bytes{0};
-std::array<std::atomic<uint64_t>, 4> counted_bytes{};
+std::atomic<uint64_t> awaited_bytes{0};
+std::atomic<uint64_t> wanted_bytes{0};
+std::atomic<uint64_t> bytes_at_rest{0};
+std::atomic<bool> can_evict_keys{false};
 
 thread_local size_t unreported_growth = 0;
 thread_local GrowthGuard* growth_guard = nullptr;
@@ -91,7 +94,7 @@ bool is_memory_full() {
 bool has_room_for(uint64_t bytes) {
   if (memory_limit() == 0) return true;
   measure_memory();
-  return would_fit(bytes, memory_lines().ceiling);
+  return growth_guard != nullptr ? growth_guard->reserve_for_call(bytes) : would_fit(bytes, memory_lines().ceiling);
 }
 
 void set_kernel_memory(uint64_t bytes) {
@@ -128,24 +131,14 @@ void ask_growth_guard(const void* buffer, size_t wanted, size_t bytes) {
 
 // ---- promises ----
 
-bool MemoryPromise::take(uint64_t bytes, uint64_t line) {
-  promised_bytes.fetch_sub(std::exchange(bytes_, 0));
-  if (bytes <= line) {
-    const uint64_t promised = promised_bytes.fetch_add(bytes) + bytes;
-    if (taken_bytes.load() + promised <= line || measure_memory() + promised <= line) {
-      bytes_ = bytes;
-    } else {
-      promised_bytes.fetch_sub(bytes);
-    }
-  }
+bool detail::replace_promise(uint64_t old_bytes, uint64_t bytes, uint64_t line) {
+  const uint64_t tried = bytes <= line ? bytes : 0;
+  const uint64_t promised = promised_bytes.fetch_add(tried - old_bytes) + tried - old_bytes;
+  const bool fits =
+      bytes == 0 || (bytes <= line && (taken_bytes.load() + promised <= line || measure_memory() + promised <= line));
+  if (!fits) promised_bytes.fetch_sub(tried);
   publish_pressure();
-  return bytes_ == bytes;
-}
-
-void MemoryPromise::shrink_to(uint64_t bytes) {
-  if (bytes >= bytes_) return;
-  promised_bytes.fetch_sub(std::exchange(bytes_, bytes) - bytes);
-  publish_pressure();
+  return fits;
 }
 
 uint64_t promised_memory() {
@@ -156,15 +149,34 @@ bool would_fit(uint64_t bytes, uint64_t line) {
   return bytes <= line && taken_bytes.load() + promised_bytes.load() + bytes <= line;
 }
 
-// ---- counted parts ----
+// ---- waiting ----
 
-uint64_t counted_memory(MemoryUse use) {
-  return counted_bytes[static_cast<size_t>(use)].load(std::memory_order_relaxed);
+void set_memory_at_rest(MemoryAtRest rest) {
+  bytes_at_rest.store(rest.bytes, std::memory_order_relaxed);
+  can_evict_keys.store(rest.can_evict, std::memory_order_relaxed);
 }
 
-void CountedMemory::set(uint64_t bytes) {
-  if (bytes == bytes_) return;
-  counted_bytes[static_cast<size_t>(use_)].fetch_add(bytes - std::exchange(bytes_, bytes), std::memory_order_relaxed);
+MemoryAtRest memory_at_rest() {
+  return {bytes_at_rest.load(std::memory_order_relaxed), can_evict_keys.load(std::memory_order_relaxed)};
+}
+
+bool want_memory(uint64_t bytes) {
+  uint64_t known = wanted_bytes.load();
+  while (known < bytes && !wanted_bytes.compare_exchange_weak(known, bytes)) {
+  }
+  return known < bytes;
+}
+
+uint64_t take_wanted_memory() {
+  return wanted_bytes.exchange(0);
+}
+
+uint64_t awaited_memory() {
+  return awaited_bytes.load(std::memory_order_relaxed);
+}
+
+void AwaitedMemory::set(uint64_t bytes) {
+  if (bytes != bytes_) awaited_bytes.fetch_add(bytes - std::exchange(bytes_, bytes), std::memory_order_relaxed);
 }
 
 }  // namespace guccho

@@ -28,6 +28,8 @@ struct alignas(64) MemoryGauge {
   std::atomic<Pressure> pressure{Pressure::kNone};
 };
 inline MemoryGauge memory_gauge;
+// For MemoryReservation::promise().
+bool replace_promise(uint64_t old_bytes, uint64_t bytes, uint64_t line);
 }  // namespace detail
 
 // 0: no limit.
@@ -67,8 +69,8 @@ uint64_t resident_memory();
 uint64_t measure_memory();
 // For a step that cannot be taken back: measures again if the last result was kFull.
 bool is_memory_full();
-// Whether the process can take `bytes` more and stay below the ceiling. True without a limit. Takes a system call, so
-// ask for 64 KiB or more at a time.
+// Whether the process can take `bytes` more and stay below the ceiling. True without a limit. On a worker, the room is
+// reserved for the running call. Takes a system call, so ask for 64 KiB or more at a time.
 bool has_room_for(uint64_t bytes);
 
 // Memory that the kernel holds for this container, such as the buffers of sockets.
@@ -77,53 +79,45 @@ void set_kernel_memory(uint64_t bytes);
 void set_write_line(uint64_t bytes);
 uint64_t write_line();
 
-// Room that was granted and is not resident yet. It counts as taken, so that two threads cannot count on the same room.
-class MemoryPromise {
- public:
-  MemoryPromise() = default;
-  MemoryPromise(const MemoryPromise&) = delete;
-  MemoryPromise& operator=(const MemoryPromise&) = delete;
-  ~MemoryPromise() { release(); }
-
-  // Replaces this promise by one of `bytes`, if all memory then stays below `line`. Else it ends this promise.
-  bool take(uint64_t bytes, uint64_t line);
-  void shrink_to(uint64_t bytes);
-  void release() {
-    if (bytes_ != 0) shrink_to(0);
-  }
-  uint64_t bytes() const { return bytes_; }
-
- private:
-  uint64_t bytes_ = 0;
-};
+// The room that all reservations were granted, and that is not resident yet.
 uint64_t promised_memory();
-// Whether MemoryPromise::take() would succeed, by the last measurement.
+// Whether MemoryReservation::promise() would succeed, by the last measurement.
 bool would_fit(uint64_t bytes, uint64_t line);
 
-// Parts of the memory account whose owners come and go. kAwaited is no part: clients wait for so much.
-enum class MemoryUse : uint8_t { kSnapshots, kLoads, kRouter, kAwaited };
-uint64_t counted_memory(MemoryUse use);
+// The node's memory once all buffers have emptied.
+struct MemoryAtRest {
+  uint64_t bytes = 0;
+  bool can_evict = false;
+};
+void set_memory_at_rest(MemoryAtRest rest);
+MemoryAtRest memory_at_rest();
+// Evictions are to make room for so many bytes. The wish holds for half a second.
+// Returns false if a wish of this size was there already.
+bool want_memory(uint64_t bytes);
+// Returns the largest wish since the last call.
+uint64_t take_wanted_memory();
+
+uint64_t awaited_memory();
 // Writers wait, or a request or a reply does. A large one does so before the pressure rises.
 inline bool is_memory_short() {
-  return memory_pressure() >= Pressure::kHold || counted_memory(MemoryUse::kAwaited) != 0;
+  return memory_pressure() >= Pressure::kHold || awaited_memory() != 0;
 }
 // The node should give back all memory that it can spare.
 inline bool is_memory_tight() {
   return memory_pressure() != Pressure::kNone || is_memory_short();
 }
 
-// One owner's share of such a part. One thread at a time.
-class CountedMemory {
+// The memory that one owner waits for. One thread at a time.
+class AwaitedMemory {
  public:
-  explicit CountedMemory(MemoryUse use) : use_(use) {}
-  CountedMemory(const CountedMemory&) = delete;
-  CountedMemory& operator=(const CountedMemory&) = delete;
-  ~CountedMemory() { set(0); }
+  AwaitedMemory() = default;
+  AwaitedMemory(const AwaitedMemory&) = delete;
+  AwaitedMemory& operator=(const AwaitedMemory&) = delete;
+  ~AwaitedMemory() { set(0); }
 
   void set(uint64_t bytes);
 
  private:
-  const MemoryUse use_;
   uint64_t bytes_ = 0;
 };
 

@@ -4,7 +4,12 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "node/base/time.h"
+
 namespace guccho {
+
+// So long a command waits for memory before the node refuses it.
+inline constexpr Millis kLongestMemoryWait{4000};
 
 // All in bytes of memory that the kernel cannot take back by itself. All are 0 without a limit.
 struct MemoryLines {

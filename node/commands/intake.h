@@ -20,6 +20,7 @@ class Intake {
   void set_mark(const IntakeMark& mark);
   // While it is, the source alone decides which keys expire or are evicted.
   bool is_marked() const { return state_.load(std::memory_order_relaxed) != IntakeMark::State::kNone; }
+  bool is_partial() const { return IntakeMark{state_.load(std::memory_order_relaxed)}.is_partial(); }
   bool is_written_by(uint64_t run) const { return run != 0 && run_.load(std::memory_order_relaxed) == run; }
 
   // The import's places in its source's streams, as SlotNotes. They are dropped with the mark.

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "node/base/memory_limit.h"
+#include "node/base/memory_reservation.h"
 #include "node/base/wakeup.h"
 #include "node/dataset/host.h"
 #include "node/rdb/record.h"
@@ -42,7 +42,7 @@ class Batch {
   // Its memory. A batch of one short command takes about 2 kB.
   size_t bytes() const { return kEmptyBytes + items_.capacity() * sizeof(Item) + strings_.capacity() + record_bytes_; }
   // It is full: its bytes stand in the memory account until it ends.
-  void count_memory() { memory_.set(bytes()); }
+  void count_memory() { memory_.hold(bytes()); }
   Wakeup& applied() const { return feedback_.applied; }
 
   // On the worker's thread.
@@ -74,7 +74,7 @@ class Batch {
   resp::Buffer strings_;             // each as a length of 32 bits and its bytes
   std::deque<rdb::Record> records_;  // of the items of kind kRecord
   size_t record_bytes_ = 0;
-  CountedMemory memory_{MemoryUse::kLoads};
+  MemoryReservation memory_{MemoryUse::kLoads};
 };
 
 }  // namespace guccho::dataset

@@ -76,7 +76,7 @@ Status Loader::make_room(uint64_t bytes) {
 // awaited.
 void Loader::wait_for_compaction(uint64_t bytes) {
   constexpr Millis kWithoutProgress{2000};
-  CountedMemory awaited(MemoryUse::kAwaited);
+  AwaitedMemory awaited;
   awaited.set(bytes + 1);
   uint64_t least = UINT64_MAX;
   for (Instant end = Instant::max(); !has_room_for(bytes) && monotonic_now() < end && !node_.stopping();) {

@@ -68,7 +68,7 @@ void Pieces::count() {
     held_ = {};
     ready_bytes_ = held_bytes_ = 0;
   }
-  memory_.set(ready_bytes_ + held_bytes_);
+  memory_.hold(ready_bytes_ + held_bytes_);
 }
 
 void Pieces::finished() {

@@ -9,7 +9,7 @@
 #include <mutex>
 #include <optional>
 
-#include "node/base/memory_limit.h"
+#include "node/base/memory_reservation.h"
 #include "node/rdb/snapshot_writer.h"
 
 namespace guccho::dataset {
@@ -71,7 +71,7 @@ class Pieces {
   size_t workers_left_ = 0;
   bool over_ = false;  // given up
   bool cancelled_ = false;
-  CountedMemory memory_{MemoryUse::kSnapshots};
+  MemoryReservation memory_{MemoryUse::kSnapshots};
 };
 
 }  // namespace guccho::dataset

@@ -119,7 +119,7 @@ class Snapshot::Walk final : public rdb::SnapshotWriter {
     // What was there before, since a part may be of any size.
     const size_t before = std::exchange(unfinished_before_, unfinished_bytes());
     if (unfinished_bytes() != before) {
-      unfinished_memory_.set(unfinished_bytes());
+      unfinished_memory_.hold(unfinished_bytes());
       note_growth(unfinished_bytes() - std::min(before, unfinished_bytes()));
     }
     if (before > kAbortBytes) give_up();
@@ -173,7 +173,7 @@ class Snapshot::Walk final : public rdb::SnapshotWriter {
   const size_t index_;
   bool open_ = false;  // our oldest value leaves in parts
   size_t unfinished_before_ = 0;
-  CountedMemory unfinished_memory_{MemoryUse::kSnapshots};
+  MemoryReservation unfinished_memory_{MemoryUse::kSnapshots};
   uint64_t keys_ = 0;  // since the last pass_records()
 };
 
@@ -225,7 +225,7 @@ Result<bool> Snapshot::pump(rdb::StreamWriter& writer) {
     written_of_piece_ = 0;
     ++next_piece_;
   }
-  taken_memory_.set(taken_.bytes);
+  taken_memory_.hold(taken_.bytes);
   const bool finished = taken_.last && next_piece_ == taken_.pieces.size();
   if (finished) writer.finish();
   // The news of pieces that came while the consumer wrote these may be used up.

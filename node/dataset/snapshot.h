@@ -85,7 +85,7 @@ class Snapshot {
   Pieces::Taken taken_;
   size_t next_piece_ = 0;
   size_t written_of_piece_ = 0;
-  CountedMemory taken_memory_{MemoryUse::kSnapshots};
+  MemoryReservation taken_memory_{MemoryUse::kSnapshots};
 };
 
 // A keyspace has one walk at a time, so snapshots for replicas and for files take turns. A turn ends when the last

@@ -9,6 +9,8 @@
 namespace guccho::indexer {
 
 inline constexpr std::string_view kNoRoomForIndex = "OOM The index does not fit into the memory of a shard";
+inline constexpr std::string_view kNoRoomForQuery = "OOM The query does not fit into the node's memory";
+inline constexpr std::string_view kNoRoomForResult = "OOM The result of the query does not fit into the node's memory";
 inline constexpr std::string_view kTimeIsUp = "Timeout limit was reached";
 inline constexpr size_t kMostTagValues = 100'000;
 inline constexpr std::string_view kTooManyTagValues = "The field has more than 100000 tags; use FT.AGGREGATE";

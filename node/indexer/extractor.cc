@@ -51,6 +51,12 @@ Status Extractor::read(store::Keyspace& keyspace, const store::KeyRef& key, stor
   return bytes_ <= kMostBytes ? done : fail(fmt::format("The indexed values have more than {} bytes", kMostBytes));
 }
 
+void Extractor::free_buffers() {
+  for (search::FieldValues& values : document_.fields) values = {};
+  converted_.clear();
+  paths_.free_matches();
+}
+
 void Extractor::set_score(std::optional<double> score) {
   if (score && std::isfinite(*score)) document_.score = *score;
 }

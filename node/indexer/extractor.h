@@ -24,6 +24,8 @@ class Extractor {
   const search::Document& document() const { return document_; }
   size_t bytes() const { return bytes_; }
   std::optional<UnixMillis> next_field_expiry() const { return next_field_expiry_; }
+  // Ends the last document.
+  void free_buffers();
 
  private:
   Status read_hash(const store::HashValue& hash);

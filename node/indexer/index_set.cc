@@ -1,4 +1,4 @@
-// The lives of a worker's indexes, and the notes of changed keys.
+// Creates and drops a worker's indexes, and indexes the keys that have changed.
 #include "node/indexer/index_set.h"
 
 #include <algorithm>
@@ -8,18 +8,25 @@ namespace guccho::indexer {
 using search::Progress;
 
 void IndexSet::adopt(const search::Catalog& catalog, store::Keyspace& keyspace) {
-  auto old = std::exchange(indexes_, {});
-  for (const auto& [name, definition] : catalog.contents().indexes) {
-    const auto same = old.find(name);
-    if (same != old.end() && &same->second.index->keyspace() == &keyspace &&
-        arguments_of(*same->second.index->definition()) == arguments_of(*definition)) {
-      indexes_.insert(old.extract(same));
-    } else {
-      indexes_[name].index = std::make_shared<LiveIndex>(definition, keyspace);
+  const auto& definitions = catalog.contents().indexes;
+  const bool has_other_keys = std::exchange(keyspace_, &keyspace) != &keyspace;
+  std::erase_if(indexes_, [&](const auto& named) {
+    const bool is_dropped = has_other_keys || !definitions.contains(named.first);
+    if (is_dropped) retired_.push_back(named.second.index);
+    return is_dropped;
+  });
+  by_prefix_ = {};
+  for (const auto& [name, definition] : definitions) {
+    Held& held = indexes_[name];
+    if (!held.index || arguments_of(*held.index->definition()) != arguments_of(*definition)) {
+      replace(held, definition);
+      held.gave_up_at.reset();
     }
+    by_prefix_.add(definition->prefixes, &held);
   }
   if (indexes_.empty()) notes_.clear();
-  for (auto& [name, held] : old) retired_.push_back(std::move(held.index));
+  large_.keep_only([&](const store::KeyRef& key) { return !has_other_keys && covers(key.bytes); });
+  list_work();
 }
 
 IndexSet::IndexPtr IndexSet::find(std::string_view name) const {
@@ -27,79 +34,104 @@ IndexSet::IndexPtr IndexSet::find(std::string_view name) const {
   return found != indexes_.end() ? found->second.index : nullptr;
 }
 
-void IndexSet::restart(Held& held) {
-  retired_.push_back(held.index);
-  held = {std::make_shared<LiveIndex>(held.index->definition(), held.index->keyspace())};
+// The caller must list the work again.
+void IndexSet::replace(Held& held, search::DefinitionPtr definition) {
+  if (held.index) {
+    held.claimed_bytes = std::max<uint64_t>(held.claimed_bytes, held.index->bytes());
+    retired_.push_back(held.index);
+  }
+  held.index = std::make_shared<LiveIndex>(std::move(definition), *keyspace_, scan_);
 }
 
-// An empty index takes the place of the incomplete one, and refuses queries until the next attempt.
-void IndexSet::release_if_lacking(Held& held, UnixMillis now) {
-  if (!held.index->lacks_memory()) return;
-  if (!held.gave_up_at) {
-    restart(held);
-    held.index->give_up();
-    held.gave_up_at = now;
-  } else if (std::chrono::abs(now - *held.gave_up_at) >= kRetryPause) {
-    restart(held);
+void IndexSet::list_work() {
+  building_.clear();
+  linking_.clear();
+  lost_.clear();
+  for (auto& [name, held] : indexes_) {
+    if (held.index->is_building()) (held.index->lacks_memory() ? lost_ : building_).push_back(&held);
+    held.is_linking = false;
+    list_if_linking(held);
   }
+}
+
+void IndexSet::list_if_linking(Held& held) {
+  if (held.is_linking || held.index->index().backlog() == 0) return;
+  held.is_linking = true;
+  linking_.push_back(&held);
 }
 
 // ---- notes ----
 
-void IndexSet::note(const store::KeyRef& key) {
+void IndexSet::add_note(const store::KeyRef& key) {
   constexpr size_t kBytesPerNote = 96;
-  const auto covers = [&key](const auto& named) { return named.second.index->covers(key.bytes); };
-  if (noted_bytes_ > kMostNotedBytes || std::ranges::none_of(indexes_, covers) || notes_.contains(key.bytes)) return;
+  if (noted_bytes_ > kMostNotedBytes || notes_.contains(key.bytes)) return;
   notes_.emplace(key.bytes, Note{key.slot, ++last_note_});
   noted_bytes_ += kBytesPerNote + key.bytes.size();
 }
 
-void IndexSet::follow_unnamed_changes(Held& held, const Turn& turn) {
-  const bool has_overflowed = noted_bytes_ > kMostNotedBytes;
-  if (was_flushed_ && held.index->keyspace().keys() == 0) return restart(held);
-  if (was_flushed_ || has_overflowed) held.index->begin_sweep();
-  if (has_overflowed) held.index->begin_scan();
-  while (const std::optional<std::string> key = held.index->take_outdated(turn.now))
+bool IndexSet::note_expired_fields(LiveIndex& index, UnixMillis now) {
+  const uint64_t before = last_note_;
+  while (const std::optional<std::string> key = index.take_outdated(now))
     notes_.emplace(*key, Note{key_slot(*key), ++last_note_});
+  return last_note_ != before;
 }
 
-// The writes are acknowledged already. So at the memory limit, only giving indexes up keeps the node alive.
-void IndexSet::update(const store::KeyRef& key, const Turn& turn) {
-  constexpr int64_t kGrowthPerCheck = int64_t{1} << 20;
-  const bool is_checked = unchecked_growth_ >= kGrowthPerCheck;
-  const bool has_room = !is_checked || turn.has_room(0);
-  if (is_checked || unchecked_growth_ < 0) unchecked_growth_ = 0;
-  for (const auto& [name, held] : indexes_) {
-    LiveIndex& index = *held.index;
-    if (!index.covers(key.bytes)) continue;
-    if (!has_room) index.give_up();
-    const size_t before = index.bytes();
-    index.update(key, turn);
-    unchecked_growth_ += static_cast<int64_t>(index.bytes() - before);
+void IndexSet::follow_unnamed_changes() {
+  const bool has_overflowed = noted_bytes_ > kMostNotedBytes;
+  const bool is_empty = std::exchange(was_flushed_, false) && keyspace_->keys() == 0;
+  for (auto& [name, held] : indexes_) {
+    if (is_empty) {
+      if (held.index->index().size() != 0 || held.index->lacks_memory()) replace(held, held.index->definition());
+      held = {held.index};
+    } else if (held.index->index().size() != 0) {
+      held.index->begin_sweep();
+    }
+    if (has_overflowed) held.index->begin_scan();
   }
+  if (has_overflowed) {
+    notes_.clear();
+    noted_bytes_ = 0;
+  }
+  large_.keep_only([this](const store::KeyRef& key) { return keyspace_->find(key) != nullptr; });
+  list_work();
 }
 
-bool IndexSet::apply_notes(const Turn& turn, const std::function<bool()>& has_time) {
-  for (auto& [name, held] : indexes_) follow_unnamed_changes(held, turn);
-  was_flushed_ = false;
-  if (std::exchange(noted_bytes_, 0) > kMostNotedBytes) notes_.clear();
+size_t IndexSet::update(Held& held, const store::KeyRef& key, const Turn& turn) {
+  const size_t cost = held.index->update(key, turn, large_);
+  list_if_linking(held);
+  return cost;
+}
+
+void IndexSet::update_all(const store::KeyRef& key, const Turn& turn) {
+  if (!large_.empty()) large_.forget(key.bytes);
+  by_prefix_.for_each_owner(key.bytes, [&](Held* held) { update(*held, key, turn); });
+}
+
+// The writes are acknowledged already, so they may use the room up to the ceiling. Notes that wait there count towards
+// the limit of the next turn.
+Progress IndexSet::apply_notes(const Turn& turn, const std::function<bool()>& has_time) {
+  if (was_flushed_ || noted_bytes_ > kMostNotedBytes) follow_unnamed_changes();
   auto note = notes_.begin();
   for (bool may_go_on = true; may_go_on && note != notes_.end();) {
-    if (turn.tentative.contains(note->second.slot)) {
+    const store::KeyRef key(note->second.slot, note->first);
+    if (turn.tentative.contains(key.slot)) {
       ++note;
       continue;
     }
-    update({note->second.slot, note->first}, turn);
+    if (turn.room.is_full() && keyspace_->find(key) != nullptr) return Progress::kBlocked;
+    update_all(key, turn);
     note = notes_.erase(note);
     may_go_on = notes_.size() > kMostWaitingNotes || has_time();
   }
-  for (auto& [name, held] : indexes_) release_if_lacking(held, turn.now);
-  return note == notes_.end();
+  noted_bytes_ = 0;
+  return note == notes_.end() ? Progress::kDone : Progress::kMore;
 }
 
-bool IndexSet::has_notes_until(const LiveIndex& index, uint64_t number) const {
-  return std::ranges::any_of(
-      notes_, [&](const auto& noted) { return noted.second.number <= number && index.covers(noted.first); });
+Grant IndexSet::readiness(const LiveIndex& index, uint64_t note) const {
+  if (index.lacks_memory()) return Grant::kRefuse;
+  const auto is_awaited = [&](const auto& noted) { return noted.second.number <= note && index.covers(noted.first); };
+  if (index.is_building() || std::ranges::any_of(notes_, is_awaited)) return Grant::kWait;
+  return large_.state_of(*index.definition());
 }
 
 std::vector<search::DocumentId> IndexSet::noted_documents(LiveIndex& index) const {
@@ -109,60 +141,6 @@ std::vector<search::DocumentId> IndexSet::noted_documents(LiveIndex& index) cons
   }
   std::ranges::sort(ids);
   return ids;
-}
-
-// ---- work between commands ----
-
-// Freeing comes first, so that an index and its successor need not fit together.
-Progress IndexSet::work(size_t budget, const Turn& turn, const std::function<bool()>& is_full) {
-  if (!retired_.empty()) {
-    // A query lets go of a retired index at its next step.
-    if (retired_.back().use_count() == 1 && !retired_.back()->free_step(budget)) retired_.pop_back();
-    return Progress::kMore;
-  }
-  Progress progress = Progress::kDone;
-  search::Index* most_behind = nullptr;
-  for (const auto& [name, held] : indexes_) {
-    LiveIndex& live = *held.index;
-    if (live.lacks_memory()) continue;
-    if (live.index().backlog() > (most_behind != nullptr ? most_behind->backlog() : 0)) most_behind = &live.index();
-    if (!live.is_building()) continue;
-    const size_t before = live.bytes();
-    const bool has_advanced = live.build_step(budget, turn);
-    if (live.bytes() > before && is_full()) live.give_up();
-    if (has_advanced) return Progress::kMore;
-    progress = Progress::kBlocked;
-  }
-  if (most_behind == nullptr) return progress;
-  most_behind->work(budget);
-  return Progress::kMore;
-}
-
-size_t IndexSet::retired_bytes() const {
-  size_t bytes = 0;
-  for (const IndexPtr& index : retired_) bytes += index->bytes();
-  for (const auto& [name, held] : indexes_) bytes += held.index->index().retired_bytes();
-  return bytes;
-}
-
-void IndexSet::add_sizes(search::IndexSizes& sizes) const {
-  for (const auto& [name, held] : indexes_) {
-    const size_t bytes = held.index->bytes();
-    sizes[name].bytes += bytes - std::min(bytes, held.index->index().retired_bytes());
-    sizes[name].documents += held.index->index().size();
-  }
-}
-
-IndexSet::Totals IndexSet::totals() const {
-  Totals totals;
-  for (const IndexPtr& index : retired_) totals.bytes += index->bytes();
-  for (const auto& [name, held] : indexes_) {
-    totals.documents += held.index->index().size();
-    totals.bytes += held.index->bytes();
-    totals.vector_backlog += held.index->index().backlog();
-    if (held.index->is_building()) ++(held.index->lacks_memory() ? totals.without_memory : totals.building);
-  }
-  return totals;
 }
 
 }  // namespace guccho::indexer

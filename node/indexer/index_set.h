@@ -1,9 +1,14 @@
 // All indexes of one worker. A write only notes its key, and the worker indexes the noted keys at the end of its turn.
+//
+// Only adopt(), a flush and the figures walk all indexes. The cost of anything else follows the indexes that it
+// concerns.
 #pragma once
 
 #include <unordered_map>
 
+#include "node/indexer/index_state.h"
 #include "node/indexer/live_index.h"
+#include "node/indexer/prefix_tree.h"
 #include "node/search/catalog/catalog.h"
 #include "node/search/catalog/index_sizes.h"
 #include "node/store/name_hash.h"
@@ -21,36 +26,53 @@ class IndexSet {
   // An index that lacked memory is built again after this time.
   static constexpr Millis kRetryPause{10'000};
 
+  IndexSet() = default;
+  IndexSet(const IndexSet&) = delete;
+  IndexSet& operator=(const IndexSet&) = delete;
+
   // Keeps each index whose definition and keyspace are unchanged.
   void adopt(const search::Catalog& catalog, store::Keyspace& keyspace);
   // Returns null for an unknown name. A query must end when its index is not the one of that name any more.
   IndexPtr find(std::string_view name) const;
-  bool is_idle() const { return indexes_.empty() && retired_.empty(); }
+  bool empty() const { return indexes_.empty(); }
+  bool has_work(UnixMillis now) const {
+    return !notes_.empty() || was_flushed_ || !retired_.empty() || !building_.empty() || !linking_.empty() ||
+           (!large_.empty() && large_.is_due(now));
+  }
 
   // ---- notes ----
-  void note(const store::KeyRef& key);
+  void note(const store::KeyRef& key) {
+    if (covers(key.bytes)) add_note(key);
+  }
+  bool has_notes() const { return !notes_.empty(); }
   void note_flush() { was_flushed_ = true; }
-  // Returns true if only keys of tentative slots are still noted, and false if the time has run out before.
-  bool apply_notes(const Turn& turn, const std::function<bool()>& has_time);
+  // Notes the keys of which an indexed field has expired. Returns whether there were any.
+  bool note_expired_fields(LiveIndex& index, UnixMillis now);
+  // Returns kDone if only keys of tentative slots are still noted, kMore if the time has run out before, and kBlocked
+  // if the memory has.
+  search::Progress apply_notes(const Turn& turn, const std::function<bool()>& has_time);
   // Notes are numbered in ascending order.
   uint64_t last_note() const { return last_note_; }
-  bool has_notes_until(const LiveIndex& index, uint64_t number) const;
+  // Whether a query may run that must see the writes up to this note. kRefuse: the index lacks memory.
+  Grant readiness(const LiveIndex& index, uint64_t note) const;
   // In ascending order.
   std::vector<search::DocumentId> noted_documents(LiveIndex& index) const;
 
-  // Frees, builds, or links vectors. A build that grows while `is_full` holds gives up.
-  search::Progress work(size_t budget, const Turn& turn, const std::function<bool()>& is_full);
-  // About how much memory work() will free.
-  size_t retired_bytes() const;
+  // ---- index_work.cc ----
+  // Frees, builds, or links vectors.
+  search::Progress work(size_t budget, const Turn& turn);
+  // Frees the largest index, unless one is being freed.
+  void give_up_largest(UnixMillis now);
+  void retry_lost(UnixMillis now);
+  IndexState state() const;
 
   struct Totals {
     uint64_t documents = 0;
     uint64_t bytes = 0;
-    uint64_t vector_backlog = 0;
-    uint64_t building = 0;
-    uint64_t without_memory = 0;
   };
   Totals totals() const;
+  size_t building() const { return building_.size(); }
+  size_t lost() const { return lost_.size(); }
   // Without the memory that work() will free.
   void add_sizes(search::IndexSizes& sizes) const;
 
@@ -61,21 +83,46 @@ class IndexSet {
   };
   struct Held {
     IndexPtr index;
-    std::optional<UnixMillis> gave_up_at = {};
+    // The size of its predecessor. Keys must not take that memory before this index is built.
+    uint64_t claimed_bytes = 0;
+    std::optional<UnixMillis> gave_up_at = {};  // stays until the index is whole again
+    bool is_linking = false;
   };
 
-  void update(const store::KeyRef& key, const Turn& turn);
-  void restart(Held& held);
-  void follow_unnamed_changes(Held& held, const Turn& turn);
-  void release_if_lacking(Held& held, UnixMillis now);
+  bool covers(std::string_view key) const {
+    return by_prefix_.any_owner(key, [](const Held* /*held*/) { return true; });
+  }
 
+  // ---- index_set.cc ----
+  void add_note(const store::KeyRef& key);
+  void replace(Held& held, search::DefinitionPtr definition);
+  void list_work();
+  void list_if_linking(Held& held);
+  void follow_unnamed_changes();
+  size_t update(Held& held, const store::KeyRef& key, const Turn& turn);
+  void update_all(const store::KeyRef& key, const Turn& turn);
+
+  // ---- index_work.cc ----
+  search::Progress build(size_t budget, const Turn& turn);
+  search::Progress scan(size_t budget, const Turn& turn);
+  void link(size_t budget);
+  void give_up(Held& held, UnixMillis now);
+
+  store::Keyspace* keyspace_ = nullptr;
+  KeyScan scan_;
   std::map<std::string, Held, std::less<>> indexes_;
+  PrefixTree<Held*> by_prefix_;
+  std::vector<Held*> building_;
+  std::vector<Held*> linking_;  // their vectors have a backlog
+  std::vector<Held*> lost_;     // they are empty, and refuse queries until their next build
   std::vector<IndexPtr> retired_;
+
   std::unordered_map<std::string, Note, store::NameHash, std::equal_to<>> notes_;
+  LargeDocuments large_;
   size_t noted_bytes_ = 0;  // in this turn
-  int64_t unchecked_growth_ = 0;
   uint64_t last_note_ = 0;
   bool was_flushed_ = false;
+  int64_t scanned_bytes_ = 0;  // the growth of the builds since their last reservation
 };
 
 }  // namespace guccho::indexer

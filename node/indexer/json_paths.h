@@ -15,6 +15,7 @@ class JsonPaths final : private json::MatchSink {
  public:
   // An invalid path has no matches. They are valid until the next call. Fails at the limits of a JSON command.
   Result<std::span<const json::Value>> find(json::Value root, std::string_view path);
+  void free_matches() { matches_ = std::vector<json::Value>(); }
 
  private:
   bool add(json::Value value, json::Location location) override;

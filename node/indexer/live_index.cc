@@ -1,4 +1,4 @@
-// Updates of single keys, the scan of all keys, and the sweep of all documents.
+// Updates of single keys, and the sweep of all documents.
 #include "node/indexer/live_index.h"
 
 #include <algorithm>
@@ -9,19 +9,21 @@
 namespace guccho::indexer {
 namespace {
 
-constexpr size_t kLookupCost = 20;
 constexpr size_t kPutCost = 1000;
 // Smaller documents fit into the margin below the memory limit.
 constexpr size_t kLargeDocumentBytes = size_t{64} << 10;
+// A worker may have a thousand indexes, so each keeps only the buffers of a small document.
+constexpr size_t kMostKeptBytes = size_t{4} << 10;
 
 }  // namespace
 
-LiveIndex::LiveIndex(search::DefinitionPtr definition, store::Keyspace& keyspace)
-    : definition_(std::move(definition)), keyspace_(keyspace) {
+LiveIndex::LiveIndex(search::DefinitionPtr definition, store::Keyspace& keyspace, const KeyScan& scan)
+    : definition_(std::move(definition)), keyspace_(keyspace), scan_(scan) {
   begin_scan();
 }
 
 search::IndexFigures LiveIndex::figures() const {
+  const uint64_t unscanned = lacks_memory_ ? kSlotCount : scan_end_ - std::min(scan_end_, scan_.place());
   return {.documents = index_.size(),
           .terms = index_.term_count(),
           .records = index_.record_count(),
@@ -30,12 +32,12 @@ search::IndexFigures LiveIndex::figures() const {
           .vector_backlog = index_.backlog(),
           .queries = queries_,
           .indexing = is_building(),
-          .percent_indexed = static_cast<double>(next_slot_) / kSlotCount,
+          .percent_indexed = 1 - static_cast<double>(std::min<uint64_t>(unscanned, kSlotCount)) / kSlotCount,
           .last_error = last_error_,
           .last_error_key = last_error_key_};
 }
 
-size_t LiveIndex::update(const store::KeyRef& key, const Turn& turn) {
+size_t LiveIndex::update(const store::KeyRef& key, const Turn& turn, LargeDocuments& large) {
   if (lacks_memory_) return 0;
   store::Entry* entry = keyspace_.find(key);
   if (entry == nullptr || !extractor_.takes(*entry)) {
@@ -44,9 +46,9 @@ size_t LiveIndex::update(const store::KeyRef& key, const Turn& turn) {
   }
   Status indexed = extractor_.read(keyspace_, key, *entry, turn.now);
   const size_t bytes = extractor_.bytes();
-  if (indexed && bytes >= kLargeDocumentBytes && !turn.has_room(estimate_growth(extractor_.document()))) {
-    give_up();
-    return 0;
+  if (indexed && bytes >= kLargeDocumentBytes && !large.reserve(key, estimate_growth(extractor_.document()), turn)) {
+    extractor_.free_buffers();
+    return kPutCost + bytes;
   }
   set_field_expiry(key.bytes, std::nullopt);
   if (indexed) indexed = index_.put(extractor_.document());
@@ -58,6 +60,7 @@ size_t LiveIndex::update(const store::KeyRef& key, const Turn& turn) {
     last_error_ = indexed.error().text;
     last_error_key_ = search::excerpt(key.bytes);
   }
+  if (bytes >= kMostKeptBytes || !indexed) extractor_.free_buffers();
   return kPutCost + 4 * bytes;
 }
 
@@ -82,16 +85,7 @@ std::optional<std::string> LiveIndex::take_outdated(UnixMillis now) {
   return index_.key_of(id).transform([](const auto& key) { return std::string(key.second); });
 }
 
-void LiveIndex::begin_scan() {
-  next_slot_ = 0;
-  next_position_ = 0;
-}
-
-bool LiveIndex::build_step(size_t budget, const Turn& turn) {
-  return next_id_ ? sweep_step(budget, turn) : scan_step(budget, turn);
-}
-
-bool LiveIndex::sweep_step(size_t budget, const Turn& turn) {
+bool LiveIndex::sweep_step(size_t& budget, const Turn& turn) {
   for (search::DocumentId id = next_id_.value_or(0); id < index_.id_limit(); next_id_ = ++id) {
     if (budget == 0) return true;
     store::spend(budget, kLookupCost);
@@ -103,23 +97,6 @@ bool LiveIndex::sweep_step(size_t budget, const Turn& turn) {
     store::spend(budget, kPutCost);
   }
   next_id_.reset();
-  return true;
-}
-
-bool LiveIndex::scan_step(size_t budget, const Turn& turn) {
-  constexpr size_t kKeysAtOnce = 16;
-  while (next_slot_ < kSlotCount && budget != 0) {
-    const Slot slot(static_cast<uint16_t>(next_slot_));
-    std::optional<uint64_t> next;
-    if (keyspace_.owns(slot) && turn.tentative.contains(slot)) return false;
-    if (keyspace_.owns(slot) && keyspace_.slot_keys(slot) != 0) {
-      next = keyspace_.scan_slot(slot, next_position_, kKeysAtOnce, [&](const store::Entry& entry) {
-        store::spend(budget, kLookupCost + (covers(entry.key()) ? update({slot, entry.key()}, turn) : 0));
-      });
-    }
-    next_position_ = next.value_or(0);
-    if (!next) ++next_slot_;
-  }
   return true;
 }
 

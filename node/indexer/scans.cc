@@ -19,9 +19,8 @@ class MatchScan final : public Scan {
       : keys_(live.keyspace(), has_room),
         matcher_(live.index(), question.request->query(),
                  question.request->uses_scores() ? &question.statistics : nullptr),
-        collector_(question.request->collector(live.index(), keys_)) {
-    live.count_query();
-  }
+        collector_(question.request->collector(live.index(), keys_)),
+        live_(live) {}
   Result<Progress> step(const Visibility& visibility, size_t budget) override {
     keys_.set_now(visibility.now);
     Result<Progress> progress = matcher_.step(visibility, budget, *collector_);
@@ -31,12 +30,16 @@ class MatchScan final : public Scan {
     return ended ? progress : std::unexpected(ended.error());
   }
   size_t memory() const override { return collector_->memory(); }
-  std::string take_partial() override { return collector_->take_partial(); }
+  std::string take_partial() override {
+    live_.count_query();
+    return collector_->take_partial();
+  }
 
  private:
   StoredKeys keys_;
   search::Matcher matcher_;
   std::unique_ptr<search::Collector> collector_;
+  LiveIndex& live_;
 };
 
 class TermScan final : public Scan {

@@ -11,6 +11,7 @@ class Scan {
   virtual ~Scan() = default;
 
   virtual Result<search::Progress> step(const search::Visibility& visibility, size_t budget) = 0;
+  // Of the result so far.
   virtual size_t memory() const { return 0; }
   virtual std::string take_partial() = 0;
 };

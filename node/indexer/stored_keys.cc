@@ -22,13 +22,13 @@ void StoredKeys::open(std::string_view key) {
 std::optional<LoadedValue> StoredKeys::first(std::string_view identifier) {
   if (hash_) {
     store::IntText digits;
-    return hash_->get(identifier, digits).transform([this](auto text) { return LoadedValue{.text = copy(text)}; });
+    return hash_->get(identifier, digits).transform([](auto text) { return LoadedValue{.text = std::string(text)}; });
   }
   const std::span<const json::Value> matches = find(identifier);
   if (matches.empty()) return std::nullopt;
   using Kind = LoadedValue::Kind;
   const json::Value value = matches.front();
-  if (value.kind() == json::Kind::kString) return LoadedValue{Kind::kString, copy(value.string())};
+  if (value.kind() == json::Kind::kString) return LoadedValue{Kind::kString, std::string(value.string())};
   if (value.kind() == json::Kind::kBoolean) return LoadedValue{Kind::kBoolean, value.boolean() ? "1" : "0"};
   if (value.kind() == json::Kind::kNull) return LoadedValue{Kind::kNull, ""};
   return LoadedValue{value.is_number() ? Kind::kNumber : Kind::kJson, print(value)};
@@ -45,9 +45,9 @@ std::optional<LoadedValue> StoredKeys::all_matches(std::string_view identifier) 
 std::vector<std::pair<std::string, std::string>> StoredKeys::whole() {
   std::vector<std::pair<std::string, std::string>> fields;
   if (root_) fields.emplace_back("$", print(root_));
-  if (!hash_ || !may_copy(hash_->size() * 2 * sizeof(std::string))) return fields;
+  if (!hash_) return fields;
   fields.reserve(hash_->size());
-  hash_->for_each([&](std::string_view name, std::string_view value) { fields.emplace_back(copy(name), copy(value)); });
+  hash_->for_each([&](std::string_view name, std::string_view value) { fields.emplace_back(name, value); });
   return fields;
 }
 
@@ -58,21 +58,13 @@ std::span<const json::Value> StoredKeys::find(std::string_view path) {
   return matches.value_or(std::span<const json::Value>());
 }
 
-// The collector copies each value once more.
-bool StoredKeys::may_copy(size_t bytes) {
-  unchecked_bytes_ += bytes;
-  if (status_ && unchecked_bytes_ >= kUncheckedResultBytes && !has_room_(3 * std::exchange(unchecked_bytes_, 0)))
-    status_ = fail(std::string(kNoRoomForResult));
-  return status_.has_value();
-}
-
 std::string StoredKeys::print(json::Value value) {
   if (!status_) return {};
   resp::Buffer text;
   json::Budget budget(has_room_);
   json::Printer(text, budget, 0).print(value);
   if (budget.failed()) status_ = fail(budget.error());
-  return copy(text.view());
+  return std::string(status_ ? text.view() : "");
 }
 
 }  // namespace guccho::indexer

@@ -22,8 +22,6 @@ class StoredKeys final : public search::KeyReader {
 
  private:
   std::span<const json::Value> find(std::string_view path);
-  bool may_copy(size_t bytes);
-  std::string copy(std::string_view text) { return std::string(may_copy(text.size()) ? text : ""); }
   std::string print(json::Value value);
 
   store::Keyspace& keyspace_;
@@ -31,14 +29,9 @@ class StoredKeys final : public search::KeyReader {
   JsonPaths paths_;
   UnixMillis now_{};
   Status status_;
-  size_t unchecked_bytes_ = 0;
   // The open key is one of these.
   std::optional<store::HashValue> hash_;
   json::Value root_;
 };
-
-// A result of this size fits into the margin below the memory limit.
-inline constexpr size_t kUncheckedResultBytes = size_t{64} << 10;
-inline constexpr std::string_view kNoRoomForResult = "OOM The result of the query does not fit into the node's memory";
 
 }  // namespace guccho::indexer

@@ -66,7 +66,7 @@ Orders Budget::step(Instant now, const MemoryLines& lines, const Usage& usage) {
           .evict_to = evict_to(lines, usage, recent.least_overhead, recent.most_wanted),
           .write_line = write_line_,
           .overhead = recent.least_overhead,
-          .refuse_writes = closed_since_ && now - *closed_since_ >= kLongestWait,
+          .refuse_writes = closed_since_ && now - *closed_since_ >= kLongestMemoryWait,
           .unsent_is_high = unsent_is_high};
 }
 

@@ -10,9 +10,6 @@
 
 namespace guccho::memory {
 
-// So long a command waits for memory before the node refuses it.
-inline constexpr Millis kLongestWait{4000};
-
 // One look at the node, in bytes.
 struct Usage {
   uint64_t taken = 0;     // all that counts against the limit, as the kernel measured it
@@ -32,7 +29,7 @@ struct Orders {
   uint64_t evict_to = 0;    // lower while buffers or a request need room; it refuses no write
   uint64_t write_line = 0;  // writers wait above it
   uint64_t overhead = 0;
-  bool refuse_writes = false;   // writers have waited for kLongestWait
+  bool refuse_writes = false;   // writers have waited for kLongestMemoryWait
   bool unsent_is_high = false;  // so every write takes memory, also one that deletes
 };
 

@@ -15,8 +15,9 @@ double micros(uint64_t nanos) {
   return static_cast<double>(nanos) / 1e3;
 }
 
+// A shard works for FT commands that other nodes were sent.
 bool was_used(const CommandTotals& c) {
-  return c.calls != 0 || c.rejected != 0 || c.failed != 0;
+  return c.calls != 0 || c.nanos != 0 || c.rejected != 0 || c.failed != 0;
 }
 
 Value command_lines(const Snapshot& s) {
@@ -77,7 +78,7 @@ Value latency_summaries(const Snapshot& s) {
   std::vector<Distribution> out;
   for (const CommandTotals& c : s.commands) {
     if (c.latency.count == 0) continue;
-    Distribution d{.labels = {{"cmd", c.name}}, .count = c.calls, .sum = micros(c.nanos), .points = {}};
+    Distribution d{.labels = {{"cmd", c.name}}, .count = c.calls, .sum = micros(c.latency.sum_nanos), .points = {}};
     for (double p : s.latency_percentiles) d.points.emplace_back(p / 100, micros(c.latency.percentile(p)));
     out.push_back(std::move(d));
   }

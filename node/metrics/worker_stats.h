@@ -32,9 +32,11 @@ struct CommandStats {
   CommandStats& operator=(const CommandStats&) = delete;
   ~CommandStats() { delete latency.load(std::memory_order_relaxed); }
 
-  void record(uint64_t took_nanos) {
+  void record(uint64_t took_nanos) { record(took_nanos, took_nanos); }
+  // For a command that waits for a part of its time.
+  void record(uint64_t took_nanos, uint64_t work_nanos) {
     calls.add();
-    nanos.add(took_nanos);
+    nanos.add(work_nanos);
     Histogram* h = latency.load(std::memory_order_relaxed);
     if (h == nullptr) latency.store(h = new Histogram, std::memory_order_release);
     h->record(took_nanos);

@@ -14,7 +14,7 @@
 namespace guccho::replication {
 namespace {
 
-// Shorter than the wait of writers (memory::kLongestWait): a frozen replica that is in sync costs them no error.
+// Shorter than the wait of writers (kLongestMemoryWait): a frozen replica that is in sync costs them no error.
 constexpr Millis kSilentOnline{3000};
 // Longer than that wait: a full sync is given up only after writes were refused.
 constexpr Millis kSilentInSync{8000};

@@ -333,7 +333,7 @@ void PrimaryLink::finish() {
 }
 
 void PrimaryLink::turn(Instant now) {
-  input_memory_.set(in_.capacity());
+  input_memory_.hold(in_.capacity());
   dealer_.push();
   if (!reading_ && dealer_.unapplied_bytes() <= most_unapplied() / 2 && !thread_.node.must_pause_stream() &&
       !waits_for_room()) {

@@ -19,7 +19,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/base/memory_limit.h"
+#include "node/base/memory_reservation.h"
 #include "node/base/time.h"
 #include "node/base/types.h"
 #include "node/commands/host.h"
@@ -129,8 +129,8 @@ class PrimaryLink final : public EventHandler {
   std::shared_ptr<const config::Config> dial_config_;
   net::Stream stream_;
   resp::Buffer in_;
-  CountedMemory input_memory_{MemoryUse::kLoads};
-  CountedMemory awaited_{MemoryUse::kAwaited};
+  MemoryReservation input_memory_{MemoryUse::kLoads};
+  AwaitedMemory awaited_;
   std::optional<Instant> short_since_;  // of the room for the long command in the input
   resp::Buffer out_;
   resp::CommandParser parser_;

@@ -5,7 +5,7 @@
 #include <mutex>
 #include <unordered_map>
 
-#include "node/base/memory_limit.h"
+#include "node/base/memory_reservation.h"
 #include "node/base/random.h"
 #include "node/outcomes/outcomes.h"
 
@@ -29,14 +29,14 @@ class SharedOutcomes {
     constexpr uint64_t kMostBytes = uint64_t{8} << 20;
     const std::lock_guard lock(mutex_);
     state_.kept.set_capacity(memory_limit() == 0 ? kMostBytes : std::min(kMostBytes, memory_limit() / 128));
-    memory_.set(state_.kept.memory());
+    memory_.hold(state_.kept.memory());
     return work(state_);
   }
 
  private:
   std::mutex mutex_;
   State state_;
-  CountedMemory memory_{MemoryUse::kRouter};
+  MemoryReservation memory_{MemoryUse::kRouter};
 };
 
 }  // namespace guccho::replication

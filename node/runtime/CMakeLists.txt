@@ -19,12 +19,13 @@ guccho_library(guccho_runtime
           worker/core/target.cc worker/core/tracking.cc worker/core/watch_table.cc worker/core/worker_state.cc
           worker/upkeep/defragment.cc worker/upkeep/expiry.cc worker/upkeep/memory_upkeep.cc worker/channels.cc
           worker/upkeep/key_lists.cc worker/nested_turn.cc worker/node_state.cc worker/worker.cc worker/workers.cc
-          worker/upkeep/search_parts.cc worker/upkeep/searches.cc worker/node_search.cc
+          worker/upkeep/index_memory.cc worker/upkeep/search_parts.cc worker/upkeep/searches.cc worker/node_search.cc
           cluster_commands.cc data.cc diagnostics.cc exclusive.cc exec_requests.cc hand_over.cc host.cc huge_pages.cc
           listener.cc measure.cc memory_keeper.cc node.cc ports.cc outcome_commands.cc replica_commands.cc sessions.cc settings.cc
           lock_commands.cc shutdown.cc single_job.cc users.cc
           control/cluster_config.cc control/control.cc control/control_link.cc control/control_wait.cc
           control/control_publish.cc control/state_writer.cc state/bus_outbox.cc state/cursors.cc
+          state/shard_query.cc
           router/links/inquiries.cc router/links/message.cc router/links/route.cc router/links/router_reply.cc
           router/links/router_upstream.cc router/links/upstreams.cc
           router/forwarding/client.cc router/forwarding/job.cc router/forwarding/lanes.cc router/forwarding/replica_reads.cc

@@ -9,6 +9,7 @@
 
 #include "node/base/clock.h"
 #include "node/base/log.h"
+#include "node/base/memory_reservation.h"
 #include "node/config/limits.h"
 #include "node/runtime/worker/worker.h"
 #include "node/scripting/heap.h"
@@ -75,10 +76,7 @@ void MemoryKeeper::stop() {
 }
 
 void MemoryKeeper::want(uint64_t bytes) {
-  uint64_t known = wanted_.load();
-  while (known < bytes && !wanted_.compare_exchange_weak(known, bytes)) {
-  }
-  if (known < bytes) hurry();
+  if (want_memory(bytes)) hurry();
 }
 
 void MemoryKeeper::run() {
@@ -147,7 +145,8 @@ metrics::MemoryAccount MemoryKeeper::account() const {
     a.queues += worker.memory_upkeep().queue_bytes();
   }
   a.queues += node_.workers.at(0).eviction().bytes_under_way();
-  a.clients += counted_memory(MemoryUse::kRouter);
+  using enum MemoryUse;
+  for (const MemoryUse use : {kRouter, kCursors, kQuery, kQuestion, kScan, kAnswer}) a.clients += counted_memory(use);
   a.scripts = scripting::script_memory() + node_.scripts.bytes();
   a.snapshots += counted_memory(MemoryUse::kSnapshots);
   a.loads = counted_memory(MemoryUse::kLoads);
@@ -172,7 +171,7 @@ memory::Usage MemoryKeeper::usage() {
                       .holes = a.fragmentation,
                       .buffers = a.clients + a.queues + a.scripts + a.loads + socket_memory(),
                       .unsent = a.snapshots + at_least_zero(a.replication, node_.config()->repl_backlog_size),
-                      .wanted = wanted_.exchange(0)};
+                      .wanted = take_wanted_memory()};
   for (uint16_t i = 0; i < node_.workers.size(); ++i) {
     Worker& worker = node_.workers.at(i);
     usage.holes = at_least_zero(usage.holes, worker.defragmenter().settled_holes());

@@ -84,7 +84,6 @@ class MemoryKeeper {
   uint64_t trim_threshold_ = 0;
 
   std::atomic<size_t> pending_trims_{0};  // workers that have yet to trim their heaps
-  std::atomic<uint64_t> wanted_{0};
   std::atomic<uint64_t> other_heap_{0};
   std::atomic<uint64_t> kernel_memory_{0};
   std::atomic<uint64_t> socket_memory_{0};

@@ -115,7 +115,7 @@ NOT_VALUES = r"node/types/(\w+\.|\w+/type\.cc|\w+/commands/)"
 
 # Headers of node/base that are not for pure folders.
 IMPURE_BASE_HEADERS = ["node/base/clock.h", "node/base/descriptor.h", "node/base/directory_sync.h", "node/base/log.h",
-                       "node/base/memory_limit.h", "node/base/wakeup.h"]
+                       "node/base/memory_limit.h", "node/base/memory_reservation.h", "node/base/wakeup.h"]
 
 # Libraries that only compute.
 PURE_LIBRARIES = ("fmt/", "openssl/crypto.h", "openssl/sha.h", "nlohmann/", "yaml-cpp/", "re2/", "simdjson.h", "xxhash.h",

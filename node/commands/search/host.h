@@ -5,7 +5,7 @@
 #include "node/search/catalog/catalog.h"
 
 namespace guccho::search {
-struct ParsedQuestion;
+struct Question;
 }
 
 namespace guccho::commands {
@@ -17,8 +17,8 @@ class SearchHost {
   virtual search::CatalogPtr catalog() const = 0;
   // Inside the exclusive section.
   virtual void set_catalog(search::CatalogPtr catalog) = 0;
-  // Completes with this shard's answer. `catalog` is the one under which the question was parsed.
-  virtual void answer(search::ParsedQuestion&& question, search::CatalogStamp catalog, Deferred reply_to) = 0;
+  // Completes with this shard's answer. The question has the stamp of `catalog`.
+  virtual void answer(const search::Question& question, search::CatalogPtr catalog, Deferred reply_to) = 0;
 };
 
 }  // namespace guccho::commands

@@ -74,9 +74,7 @@ void handlers::cluster_search(Context& c) {
   const search::CatalogPtr catalog = c.host.search.catalog();
   // This is routine after each change, so it is no error for the statistics.
   if (question->catalog != catalog->stamp()) return c.reply.simple(search::kOtherCatalog);
-  Result<search::ParsedQuestion> parsed = search::parse_question(*question, *catalog);
-  if (!parsed) return c.reply.error(parsed.error().text);
-  c.host.search.answer(std::move(*parsed), catalog->stamp(), c.defer());
+  c.host.search.answer(*question, catalog, c.defer());
 }
 
 void drop_indexes_after_flush(Context& c) {

@@ -23,7 +23,7 @@ bool Cursors::may_be_at(uint64_t id, const NodeId& node) {
 }
 
 bool Cursors::put(uint64_t id, std::unique_ptr<Cursor> cursor, Instant now) {
-  cursor->memory.set(cursor->rows->memory());
+  cursor->memory.hold(cursor->bytes());
   const Instant until = now + cursor->options.max_idle;
   const std::lock_guard lock(mutex_);
   return kept_.size() < kMost && kept_.emplace(id, Kept{std::move(cursor), until}).second;

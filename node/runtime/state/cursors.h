@@ -4,7 +4,7 @@
 #include <map>
 #include <mutex>
 
-#include "node/base/memory_limit.h"
+#include "node/base/memory_reservation.h"
 #include "node/base/types.h"
 #include "node/search/catalog/catalog.h"
 #include "node/search/request/request.h"
@@ -17,7 +17,10 @@ struct Cursor {
   search::RequestPtr request;
   std::unique_ptr<search::Merger> rows;
   search::CursorOptions options;
-  CountedMemory memory{MemoryUse::kRouter};
+  uint64_t request_bytes = 0;
+  MemoryReservation memory{MemoryUse::kCursors};
+
+  uint64_t bytes() const { return request_bytes + rows->memory(); }
 };
 
 class Cursors {
@@ -28,6 +31,10 @@ class Cursors {
   static uint64_t make_id(const NodeId& node, uint64_t random);
   static bool may_be_at(uint64_t id, const NodeId& node);
 
+  // Clients may forget their cursors for minutes, so all cursors together get only a share of the free memory.
+  static bool has_room_for(const Cursor& cursor) {
+    return counted_memory(MemoryUse::kCursors) + cursor.bytes() <= memory_share(MemoryUse::kCursors);
+  }
   // Returns false if the node has too many cursors, or one of this ID.
   bool put(uint64_t id, std::unique_ptr<Cursor> cursor, Instant now);
   // Returns null unless the cursor is of this definition.

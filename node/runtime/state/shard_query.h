@@ -3,17 +3,22 @@
 
 #include <mutex>
 
-#include "node/base/memory_limit.h"
+#include "node/base/memory_reservation.h"
 #include "node/commands/context.h"
 #include "node/indexer/answers.h"
 #include "node/search/catalog/question.h"
 
 namespace guccho::runtime {
 
+// The ID of the FT command whose statistics get the time of this work.
+uint16_t command_of(search::Topic topic, bool aggregates);
+
 class ShardQuery {
  public:
   struct Order {
+    std::unique_ptr<MemoryReservation> memory;  // of the question
     search::ParsedQuestion question;
+    uint16_t command = 0;
     search::CatalogStamp catalog;
     SlotSet slots;
     Instant deadline;
@@ -26,28 +31,21 @@ class ShardQuery {
   bool is_abandoned() const { return abandoned_.load(); }
   void abandon() { abandoned_.store(true); }
 
-  // Each worker calls it once. The last one gets the reply.
-  std::optional<std::string> add(Result<std::string> partial) {
-    const std::lock_guard lock(mutex_);
-    if (partial) {
-      partials_.push_back(std::move(*partial));
-    } else if (error_.empty()) {
-      error_ = partial.error().text;
-      abandon();
-    }
-    if (--missing_ != 0) return std::nullopt;
-    if (error_.empty()) return indexer::encode_answer(order_.slots, std::exchange(partials_, {}));
-    resp::Buffer reply;
-    resp::ReplyWriter(reply, resp::Version::kResp2).error(error_);
-    return std::string(reply.view());
-  }
+  // While results that wait for other workers take much memory, only their own queries go on.
+  bool may_begin_scan() const;
+  // Each worker calls it once. It returns true for the last one.
+  bool add(Result<std::string> partial);
+  // For that worker. Returns nullopt while the reply waits for memory.
+  std::optional<std::string> take_reply();
+  static std::string error_reply(std::string_view error);
 
  private:
   const Order order_;
   std::atomic<bool> abandoned_{false};
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
   size_t missing_;
   std::vector<std::string> partials_;
+  MemoryReservation results_{MemoryUse::kAnswer};
   std::string error_;
 };
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "node/base/memory_limit.h"
+#include "node/base/memory_reservation.h"
 #include "node/base/types.h"
 #include "node/store/journal.h"
 
@@ -55,7 +55,7 @@ struct Tentative {
   bool has_deferred_writes = false;  // some have not run (Part::kDeferred)
   std::vector<Effect> effects;
   size_t effect_bytes = 0;
-  CountedMemory memory{MemoryUse::kRouter};
+  MemoryReservation memory{MemoryUse::kRouter};
 };
 
 }  // namespace guccho::runtime

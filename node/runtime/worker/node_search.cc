@@ -6,21 +6,57 @@
 #include "node/runtime/worker/worker.h"
 
 namespace guccho::runtime {
+namespace {
+
+// Parses the question, and gives it to all workers. Returns false while it waits for memory.
+bool start_query(Workers& workers, const search::Question& question, const search::Catalog& catalog,
+                 ShardQuery::Order& order) {
+  Worker& home = workers.at(order.reply_to.worker);
+  Result<search::ParsedQuestion> parsed;
+  const Grant grant = order.memory->run([&] { parsed = search::parse_question(question, catalog); });
+  const bool is_wanted = home.has_client(order.reply_to.client_id) && monotonic_now() < order.deadline;
+  if (grant == Grant::kWait && is_wanted) return false;
+  if (grant != Grant::kGo) parsed = fail(std::string(indexer::kNoRoomForQuery));
+  if (!parsed) {
+    workers.complete(order.reply_to, ShardQuery::error_reply(parsed.error().text), Workers::Errors::kUncounted);
+    return true;
+  }
+  order.question = std::move(*parsed);
+  order.slots = home.routes().owned;
+  const auto query = std::make_shared<ShardQuery>(std::move(order), workers.size());
+  for (const auto& worker : workers.all()) {
+    if (worker.get() != &home) worker->post([&searches = worker->searches(), query] { searches.add(query); });
+  }
+  home.searches().add(query);
+  return true;
+}
+
+}  // namespace
 
 void NodeSearch::set_catalog(search::CatalogPtr catalog) {
   catalog_.store(std::move(catalog));
   ++generation_;
 }
 
-void NodeSearch::answer(search::ParsedQuestion&& question, search::CatalogStamp catalog, commands::Deferred reply_to) {
-  Worker& home = node_.workers.at(reply_to.worker);
-  const Instant deadline = monotonic_now() + question.timeout;
-  const auto query = std::make_shared<ShardQuery>(
-      ShardQuery::Order{std::move(question), catalog, home.routes().owned, deadline, reply_to}, node_.workers.size());
-  for (const auto& worker : node_.workers.all()) {
-    if (worker.get() != &home) worker->post([&searches = worker->searches(), query] { searches.add(query); });
-  }
-  home.searches().add(query);
+void NodeSearch::answer(const search::Question& question, search::CatalogPtr catalog, commands::Deferred reply_to) {
+  ShardQuery::Order order{.memory = std::make_unique<MemoryReservation>(MemoryUse::kQuestion),
+                          .command = command_of(question.topic, question.aggregates),
+                          .catalog = catalog->stamp(),
+                          .deadline = monotonic_now() + question.timeout,
+                          .reply_to = reply_to};
+  if (start_query(node_.workers, question, *catalog, order)) return;
+  struct Waiting {
+    ShardQuery::Order order;
+    std::string bytes;
+    search::Question question = {};  // refers to `bytes`
+    MemoryReservation memory{MemoryUse::kRouter};
+  };
+  const std::shared_ptr<Waiting> waiting(new Waiting{std::move(order), question.encode()});
+  waiting->question = search::Question::decode(waiting->bytes).value();
+  waiting->memory.hold(waiting->bytes.size() + question.statistics.size());
+  node_.workers.at(reply_to.worker).searches().add_waiting([this, waiting, catalog = std::move(catalog)] {
+    return start_query(node_.workers, waiting->question, *catalog, waiting->order);
+  });
 }
 
 }  // namespace guccho::runtime

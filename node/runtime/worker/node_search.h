@@ -19,7 +19,7 @@ class NodeSearch final : public commands::SearchHost {
   // Grows with each new catalog, and is cheaper to read.
   uint64_t generation() const { return generation_.load(); }
   // On the worker of the asking connection.
-  void answer(search::ParsedQuestion&& question, search::CatalogStamp catalog, commands::Deferred reply_to) override;
+  void answer(const search::Question& question, search::CatalogPtr catalog, commands::Deferred reply_to) override;
   // Writers wait while some worker has not indexed the earlier writes.
   bool is_behind() const { return workers_behind_.load(std::memory_order_relaxed) != 0; }
   void count_behind(int workers) { workers_behind_ += workers; }

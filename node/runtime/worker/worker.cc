@@ -195,8 +195,7 @@ void Worker::turn(Millis longest_sleep) {
   uint64_t start = 0;
   bool woken = false;
   const Millis timeout = mailbox_.begin_sleep(std::min(longest_sleep, sleep_time(parks)));
-  // A borrower's writes would wait for this worker's next turn to be indexed.
-  const bool lends = count_ > 1 && timeout != Millis(0) && !searches_.is_active();
+  const bool lends = count_ > 1 && timeout != Millis(0);
   if (lends) sleep_lock_.set_asleep(true);
   // The handlers of sockets run inside wait_then().
   const int events = poller_.wait_then(timeout, [&] {
@@ -247,6 +246,7 @@ void Worker::turn(Millis longest_sleep) {
   for (const auto& keyspace : databases_.all()) {
     if (keyspace->has_filled_parts()) node_.huge_pages.add(keyspace->take_filled_parts());
   }
+  memory_gate_.end_turn();
   measure_turn(start);
 }
 
@@ -337,7 +337,7 @@ void Worker::periodic() {
   clients_.look_after(once_a_second);
   stats_.watched_keys.set(watches_.size());
   count_data(*this);
-  searches_.count();
+  searches_.periodic();
   key_lists_.step();
   scripts_.count_memory();
 }

@@ -217,7 +217,7 @@ class Worker final : public WorkerState, public migration::Worker, public datase
   Expiry expiry_{*this, {executor_}};
   Defragmenter defragmenter_{*this};
   KeyLists key_lists_{*this};
-  Searches searches_{*this, {connections_}};
+  Searches searches_{*this, {connections_, eviction_}};
   MemoryUpkeep memory_upkeep_{*this, {connections_, memory_gate_, eviction_, held_, defragmenter_}};
   std::unique_ptr<Forwarder> router_;
 

@@ -118,8 +118,14 @@ uint64_t Workers::data_memory() const {
   uint64_t sum = size() * Worker::kBaseMemory;
   for (const auto& w : workers_) {
     const size_t used = w->databases().sum(data);
-    sum += used - std::min(used, w->searches().retired_bytes());
+    sum += used - std::min(used, w->searches().retired_bytes()) + w->searches().claimed_bytes();
   }
+  return sum;
+}
+
+uint64_t Workers::claimed_memory() const {
+  uint64_t sum = 0;
+  for (const auto& w : workers_) sum += w->searches().claimed_bytes();
   return sum;
 }
 

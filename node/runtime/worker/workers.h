@@ -50,6 +50,8 @@ class Workers final : public commands::DataHost {
   uint64_t used_memory() const;
   // The same without values that only a snapshot keeps and retired parts of indexes: no eviction could free them.
   uint64_t data_memory() const;
+  // Of data_memory(), the bytes that are kept for indexes that are built again.
+  uint64_t claimed_memory() const;
   // The slots that hold keys now.
   SlotSet non_empty_slots() const;
   uint64_t bytes_in_slot(Slot slot) const;

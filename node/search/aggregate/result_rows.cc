@@ -52,6 +52,17 @@ std::string ResultRows::pack(const Row& row) const {
   return packed;
 }
 
+size_t ResultRows::packed_bytes(size_t most_rows) const {
+  if (most_rows >= size_) return bytes_;
+  size_t bytes = 0;
+  WireReader in = unread_;
+  for (auto next = chunks_.begin() + (in.at_end() ? 0 : 1); most_rows != 0; --most_rows) {
+    if (in.at_end()) in = WireReader(*next++);
+    bytes += in.text().size();
+  }
+  return bytes;
+}
+
 void ResultRows::write(resp::ReplyWriter& reply, uint64_t total, size_t most_rows) {
   const size_t count = std::min(size_, most_rows);
   if (!reply.resp3()) {

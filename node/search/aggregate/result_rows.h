@@ -16,6 +16,8 @@ class ResultRows {
   void add(const Row& row, Work& work);
   size_t size() const { return size_; }
   size_t memory() const { return bytes_; }
+  // Of the next rows.
+  size_t packed_bytes(size_t most_rows) const;
 
   // Writes a whole reply, and removes its rows.
   void write(resp::ReplyWriter& reply, uint64_t total, size_t most_rows);

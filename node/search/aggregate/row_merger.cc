@@ -27,6 +27,11 @@ bool RowMerger::write(resp::ReplyWriter& reply, size_t most_rows) {
   return result_.size() > 0;
 }
 
+size_t RowMerger::reply_bytes(size_t most_rows) const {
+  const size_t framing = kRowFraming + plan_->properties.size() * kPairFraming;
+  return result_.packed_bytes(most_rows) + std::min(most_rows, result_.size()) * framing;
+}
+
 size_t RowMerger::memory() const {
   size_t bytes = result_.memory();
   for (const std::string& partial : partials_) bytes += partial.capacity();

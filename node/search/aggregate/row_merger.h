@@ -13,6 +13,7 @@ class RowMerger final : public Merger {
 
   Result<bool> step(size_t budget) override;
   bool write(resp::ReplyWriter& reply, size_t most_rows) override;
+  size_t reply_bytes(size_t most_rows) const override;
   size_t memory() const override;
 
  private:

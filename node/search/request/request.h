@@ -29,8 +29,14 @@ class Merger {
   virtual Result<bool> step(size_t budget) = 0;
   // Writes a whole reply with the next rows, but without a cursor's ID. Returns whether rows are left.
   virtual bool write(resp::ReplyWriter& reply, size_t most_rows) = 0;
+  // About the size of the reply that write() would make.
+  virtual size_t reply_bytes(size_t most_rows) const = 0;
   virtual size_t memory() const = 0;
 };
+
+// RESP's bytes around a row, and around a name and its value.
+inline constexpr size_t kRowFraming = 96;
+inline constexpr size_t kPairFraming = 16;
 
 struct CursorOptions {
   size_t count = 1000;

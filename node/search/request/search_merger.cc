@@ -73,6 +73,15 @@ bool SearchMerger::write(resp::ReplyWriter& reply, size_t /*most_rows*/) {
   return false;
 }
 
+size_t SearchMerger::reply_bytes(size_t /*most_rows*/) const {
+  size_t bytes = 0;
+  for (const auto& [hit, content] : page_) {
+    bytes +=
+        kRowFraming + hit->key.size() + hit->sort.text.size() + hit->content.size() + content.pair_count * kPairFraming;
+  }
+  return bytes;
+}
+
 size_t SearchMerger::memory() const {
   constexpr size_t kSetNodeAndPointers = 64;
   size_t bytes = hits_.size() * (sizeof(SearchHit) + kSetNodeAndPointers) + page_.capacity() * sizeof(PageEntry);

@@ -17,6 +17,7 @@ class SearchMerger final : public Merger {
 
   Result<bool> step(size_t budget) override;
   bool write(resp::ReplyWriter& reply, size_t most_rows) override;
+  size_t reply_bytes(size_t most_rows) const override;
   size_t memory() const override;
 
  private:

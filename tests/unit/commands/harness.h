@@ -71,7 +71,7 @@ struct FakeSearch : SearchHost {
   search::CatalogPtr current = search::Catalog::empty();
   search::CatalogPtr catalog() const override { return current; }
   void set_catalog(search::CatalogPtr next) override { current = std::move(next); }
-  void answer(search::ParsedQuestion&&, search::CatalogStamp, Deferred) override {}
+  void answer(const search::Question&, search::CatalogPtr, Deferred) override {}
 };
 
 // Two keyspaces, as of a node with two workers: slots are even or odd.

@@ -85,7 +85,7 @@ TEST_F(BudgetTest, WritersSlowDownBeforeTheyAreRefused) {
     last_share = usage.unsent - before;
   }
   usage.unsent += kMiB;
-  EXPECT_FALSE(after(kLongestWait - Millis(100), usage).refuse_writes);
+  EXPECT_FALSE(after(kLongestMemoryWait - Millis(100), usage).refuse_writes);
   EXPECT_TRUE(after(Millis(200), usage).refuse_writes);
   EXPECT_FALSE(after(Millis(0), {.data = 180 * kMiB}).refuse_writes);
 }

@@ -51,6 +51,8 @@ void Job::set_command(const commands::CommandSpec& command, std::span<const std:
   request = encode(words);
   args = decode(request);
   slot = first;
+  constexpr size_t kUncountedBytes = 4096;
+  if (request.size() > kUncountedBytes) memory_.hold(request.capacity() + args.capacity() * sizeof(args.front()));
 }
 
 Call Job::call_of_command(Slot at) const {

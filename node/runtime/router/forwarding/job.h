@@ -170,6 +170,7 @@ class Job {
   void set_counted(bool counted);
 
   const uint64_t id_;
+  MemoryReservation memory_{MemoryUse::kRouter};
   Instant deadline_;
   Instant patient_until_ = Instant::max();
   bool waited_ = false;
@@ -206,6 +207,8 @@ class Jobs final : public Sender {
   bool take_prepared(uint64_t client) { return std::exchange(prepared_client_, 0) == client; }
   // The client's blocking command begins now, wherever it will wait.
   void note_blocking(uint64_t client) { blocked_since_[client] = upstreams_.now(); }
+  // Drops the index definitions of all shards.
+  Procedure drop_indexes;
   Rng& random() { return random_; }
   // Null: it has none.
   Job* of_client(uint64_t client) const;

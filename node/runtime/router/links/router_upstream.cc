@@ -202,6 +202,12 @@ bool Upstream::write_from(resp::Buffer& bytes, uint64_t& written) {
   return true;
 }
 
+void Upstream::free_large_buffers() {
+  in_.shrink(2 * kReadChunk);
+  out_.shrink(2 * kReadChunk);
+  memory_.hold(in_.capacity() + out_.capacity());
+}
+
 void Upstream::watch(bool writes) {
   if (std::exchange(watching_writes_, writes) != writes) update_interest();
 }
@@ -254,7 +260,7 @@ void Upstream::read() {
     if (r.status == net::IoStatus::kWouldBlock) break;
     if (r.status != net::IoStatus::kDone) return lose(Millis(0));
     in_.commit(r.bytes);
-    reply_room_.shrink_to(reply_room_.bytes() - std::min(reply_room_.bytes(), r.bytes));
+    reply_room_.shrink_promise(r.bytes);
     take_replies();
     if (state_ != State::kOpen) return;
   } while (stream_.has_buffered_input());
@@ -298,7 +304,7 @@ void Upstream::take_replies() {
     }
     if (status == resp::FrameStatus::kError) return lose(kGreetingPause);
     admitted_ = 0;
-    reply_room_.release();
+    reply_room_.end_promise();
     const std::string_view reply =
         std::exchange(skipping_, false) ? kReplyTooLarge : in_.view().substr(0, framer_.size());
     if (!framer_.is_push() || listener_) take_reply(reply);
@@ -378,7 +384,7 @@ void Upstream::check(Instant now, const cluster::NodeView* node) {
     return lose(Millis(0));
   }
   out_.shrink(kKeptRoom);
-  memory_.set(in_.capacity() + out_.capacity());
+  memory_.hold(in_.capacity() + out_.capacity());
   if (waits_since_ != 0) read();
   if (state_ == State::kClosed) return;
   if (under_way_.empty()) return;
@@ -401,7 +407,7 @@ void Upstream::lose(Millis pause, bool inquires) {
   hangs_up_ = skipping_ = ends_when_idle_ = false;
   admitted_ = waits_since_ = 0;
   awaited_.set(0);
-  reply_room_.release();
+  reply_room_.end_promise();
   ++generation_;
   given_scripts_.clear();
   first_error_.clear();

@@ -7,7 +7,7 @@
 #include <functional>
 #include <set>
 
-#include "node/base/memory_limit.h"
+#include "node/base/memory_reservation.h"
 #include "node/base/time.h"
 #include "node/cluster/view.h"
 #include "node/net/poller.h"
@@ -109,6 +109,8 @@ class Upstream final : public EventHandler {
   void end_if_plain();
   // Likewise when it is numbered and should not be, or the reverse.
   void end_if_misnumbered(const cluster::NodeView* node);
+  // For a link that may stay idle for long, as hundreds of others do.
+  void free_large_buffers();
   bool listens() const { return static_cast<bool>(listener_); }
 
   void on_events(uint32_t events) override;
@@ -163,11 +165,11 @@ class Upstream final : public EventHandler {
   bool ends_when_idle_ = false;
   // Under a memory limit, of the reply that is arriving: the size that has room, and since when it waits for more.
   size_t admitted_ = 0;
-  MemoryPromise reply_room_;
+  MemoryReservation reply_room_;
   uint64_t waits_since_ = 0;  // by nanos_now(); 0: it does not wait
-  CountedMemory awaited_{MemoryUse::kAwaited};
+  AwaitedMemory awaited_;
   bool skipping_ = false;
-  CountedMemory memory_{MemoryUse::kRouter};
+  MemoryReservation memory_{MemoryUse::kRouter};
   Instant not_before_{};        // of the next attempt to connect
   Instant connect_deadline_{};  // of the one under way, greeting included
   Instant next_look_{};         // of is_dropped()

@@ -1,7 +1,6 @@
 // The commands that change definitions and aliases.
 #include "node/indexer/answers.h"
 #include "node/indexer/json_paths.h"
-#include "node/indexer/stored_keys.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/search/procedures.h"
 #include "node/search/catalog/changes.h"
@@ -103,7 +102,7 @@ Steps create_index(SearchJob& search) {
   search.status = check_definition(search, definition);
   if (!search.status) co_return;
   const ClusterCatalog::Change create = [&](const Catalog& catalog) { return with_new_index(catalog, *definition); };
-  co_await search.catalog.change(search.job, create, search.status);
+  co_await search.change_catalog(create);
   co_await await_build(search, *definition, nullptr);
 }
 
@@ -121,7 +120,7 @@ Steps alter_index(SearchJob& search) {
     altered = std::move(*wider);
     return with_changed_index(catalog, altered);
   };
-  co_await search.catalog.change(search.job, alter, search.status);
+  co_await search.change_catalog(alter);
   co_await await_build(search, altered, previous);
 }
 
@@ -136,7 +135,7 @@ Steps drop_index(SearchJob& search) {
     if (Status allowed = check_rights_to(search, catalog, args[1]); !allowed) return std::unexpected(allowed.error());
     return without_index(catalog, args[1]);
   };
-  co_await search.catalog.change(search.job, drop, search.status);
+  co_await search.change_catalog(drop);
   search.reply.ok();
 }
 
@@ -151,7 +150,7 @@ Steps change_alias(SearchJob& search) {
     using enum search::ExistingAlias;
     return with_alias(catalog, args[1], args[2], action == commands::SearchAction::kAddAlias ? kRefuse : kReplace);
   };
-  co_await search.catalog.change(search.job, change, search.status);
+  co_await search.change_catalog(change);
   search.reply.ok();
 }
 

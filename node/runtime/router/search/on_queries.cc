@@ -11,12 +11,36 @@ namespace {
 
 constexpr std::string_view kNoSuchCursor = "Cursor not found";
 
-void write_page(SearchJob& search, uint64_t id, std::unique_ptr<Cursor> cursor) {
-  search.reply.array(2);
-  const bool has_more = cursor->rows->write(search.reply, cursor->options.count);
-  search.reply.integer(has_more ? static_cast<int64_t>(id) : 0);
-  if (has_more && !search.job.worker.node().search.cursors().put(id, std::move(cursor), monotonic_now()))
+void keep_cursor(SearchJob& search, uint64_t id, std::unique_ptr<Cursor> cursor) {
+  if (!search.job.worker.node().search.cursors().put(id, std::move(cursor), monotonic_now()))
     search.fail(fmt::format("Too many cursors allocated: a node keeps at most {}", Cursors::kMost));
+}
+
+// Returns whether rows are left.
+bool write_rows(SearchJob& search, search::Merger& rows, size_t most_rows) {
+  const uint64_t began = nanos_now();
+  const bool has_more = rows.write(search.reply, most_rows);
+  search.work_nanos += nanos_now() - began;
+  return has_more;
+}
+
+void write_page(SearchJob& search, uint64_t id, std::unique_ptr<Cursor> cursor, bool is_new) {
+  search.reply.array(2);
+  const bool has_more = write_rows(search, *cursor->rows, cursor->options.count);
+  search.reply.integer(has_more ? static_cast<int64_t>(id) : 0);
+  if (!has_more) return;
+  if (is_new && !Cursors::has_room_for(*cursor))
+    return search.fail("OOM The cursor does not fit into the node's memory beside the open ones");
+  keep_cursor(search, id, std::move(cursor));
+}
+
+// After a refusal, the cursor stays as it was.
+Steps read_page(SearchJob& search, uint64_t id, std::unique_ptr<Cursor> cursor, size_t count) {
+  if (count == 0) count = cursor->options.count;
+  co_await search.reserve(SearchJob::kReplyCopies * cursor->rows->reply_bytes(count), indexer::kNoRoomForResult);
+  if (!search.status) co_return keep_cursor(search, id, std::move(cursor));
+  cursor->options.count = count;
+  write_page(search, id, std::move(cursor), false);
 }
 
 // Two nodes can have the same number in their cursors' IDs, so each of them is asked.
@@ -53,8 +77,14 @@ Steps list_tags(SearchJob& search) {
   search::Question question{.topic = search::Topic::kTagValues, .args = {search.job.args[1], search.job.args[2]}};
   SearchJob::Answers answers;
   co_await search.ask_shards(std::move(question), answers);
-  const auto tags = indexer::join_tags(answers.partials);
+  Result<std::set<std::string_view>> tags;
+  const std::function<void()> join = [&] { tags = indexer::join_tags(answers.partials); };
+  co_await search.run_with_room(join);
   if (!tags) co_return search.fail(tags.error().text);
+  size_t bytes = 0;
+  for (const std::string_view tag : *tags) bytes += tag.size() + search::kPairFraming;
+  co_await search.reserve(SearchJob::kReplyCopies * bytes, indexer::kNoRoomForResult);
+  if (!search.status) co_return;
   search.reply.set(tags->size());
   for (const std::string_view tag : *tags) search.reply.bulk(tag);
 }
@@ -67,9 +97,9 @@ Steps query_index(SearchJob& search) {
   if (!search.status) co_return;
   if (const std::optional<search::CursorOptions> options = result->request->cursor()) {
     result->options = *options;
-    write_page(search, Cursors::make_id(job.view().self().id, job.jobs.random().next()), std::move(result));
+    write_page(search, Cursors::make_id(job.view().self().id, job.jobs.random().next()), std::move(result), true);
   } else {
-    result->rows->write(search.reply, SIZE_MAX);
+    write_rows(search, *result->rows, SIZE_MAX);
   }
 }
 
@@ -94,8 +124,7 @@ Steps use_cursor(SearchJob& search) {
   } else if (job.spec->search == commands::SearchAction::kDeleteCursor) {
     search.reply.ok();
   } else {
-    if (count != 0) cursor->options.count = count;
-    write_page(search, id, std::move(cursor));
+    co_await read_page(search, id, std::move(cursor), count);
   }
 }
 

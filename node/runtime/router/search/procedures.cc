@@ -37,12 +37,12 @@ Steps procedure_of(SearchJob& search) {
   return list_indexes(search);
 }
 
-// No worker executes the command itself, so its time includes the wait for the shards.
+// The command's latency includes the wait for the shards. Its total time does not, since each shard adds its own work.
 void count_call(SearchJob& search, uint64_t client, uint64_t nanos) {
   WorkerState& worker = search.job.worker;
   const commands::CommandSpec& spec = *search.job.spec;
   metrics::CommandStats& stats = worker.stats().commands[spec.id];
-  stats.record(nanos);
+  stats.record(nanos, search.work_nanos);
   if (!search.status) stats.failed.add();
   if (!search.status && search.status.error().text == indexer::kTimeIsUp) worker.stats().search_timeouts.add();
   const commands::CommandCost cost{.micros = nanos / 1000, .reply_bytes = search.output.size()};
@@ -62,6 +62,11 @@ Steps search_command(Job& job, ClusterCatalog& catalog) {
   } else {
     search.fail("Cannot create or use an index on db != 0");
   }
+  constexpr size_t kUncheckedReply = size_t{32} << 10;
+  const bool lists =
+      job.spec->search == commands::SearchAction::kList || job.spec->search == commands::SearchAction::kDescribe;
+  if (lists && search.output.size() > kUncheckedReply && !has_room_for(search.output.size()))
+    search.fail(kNoRoomForReply);
   count_call(search, client, nanos_now() - began);
   if (search.status) co_return job.answer(search.output.view());
   const std::string& error = search.status.error().text;

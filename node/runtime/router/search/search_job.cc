@@ -6,7 +6,6 @@
 #include "node/base/clock.h"
 #include "node/commands/permission.h"
 #include "node/indexer/answers.h"
-#include "node/indexer/stored_keys.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/fanout/procedures.h"
 #include "node/runtime/worker/connection/rights.h"
@@ -15,15 +14,61 @@ namespace guccho::runtime {
 namespace {
 
 constexpr Millis kLongestQuery = std::chrono::hours(1);
-
-bool has_room_for_copies(size_t bytes) {
-  return bytes < indexer::kUncheckedResultBytes || has_room_for(2 * bytes);
-}
+// A smaller reply fits into the margin below the memory limit.
+constexpr size_t kUncheckedBytes = size_t{64} << 10;
 
 }  // namespace
 
 SearchJob::SearchJob(Job& its_job, ClusterCatalog& its_catalog)
-    : job(its_job), catalog(its_catalog), reply(output, job.client->resp), user_(job.client->user) {}
+    : job(its_job),
+      catalog(its_catalog),
+      reply(output, job.client->resp),
+      user_(job.client->user),
+      began_(monotonic_now()),
+      deadline_(began_ + job.time_left()) {}
+
+// ---- memory ----
+
+Steps SearchJob::wait_after(Grant grant, std::string_view refusal) {
+  if (grant == Grant::kRefuse || monotonic_now() >= deadline_) co_return fail(refusal);
+  co_await job.sleep();
+}
+
+Steps SearchJob::reserve(uint64_t bytes, std::string_view refusal) {
+  while (status) {
+    const Grant grant = memory_.reserve(bytes);
+    if (grant == Grant::kGo) co_return;
+    co_await wait_after(grant, refusal);
+  }
+}
+
+Grant SearchJob::run_timed(const std::function<void()>& work) {
+  const uint64_t began = nanos_now();
+  const Grant grant = memory_.run(work);
+  work_nanos += nanos_now() - began;
+  return grant;
+}
+
+Steps SearchJob::run_with_room(std::function<void()> work) {
+  while (status) {
+    const Grant grant = run_timed(work);
+    if (grant == Grant::kGo) co_return;
+    co_await wait_after(grant, indexer::kNoRoomForQuery);
+  }
+}
+
+// The job keeps the new catalog, and a message with it for each shard, which the link copies.
+Steps SearchJob::change_catalog(ClusterCatalog::Change change) {
+  const uint64_t bytes = job.worker.node().search.catalog()->encoded().size() + job.request.size();
+  memory_.release();
+  deadline_ = monotonic_now() + job.worker.config().router_max_wait;
+  co_await reserve(2 * bytes * (1 + job.worker.routes().shard_slots.size()),
+                   "OOM The index definitions do not fit into the node's memory");
+  co_await catalog.change(job, std::move(change), status);
+  memory_.release();
+}
+
+// ---- questions ----
 
 Status SearchJob::check_rights(const search::Definition& definition, acl::Access access) const {
   if (user_->unrestricted()) return {};
@@ -47,34 +92,43 @@ void SearchJob::set_deadline(search::Topic topic, const search::RequestPtr& requ
   job.limit_reads(deadline_);
 }
 
-Status SearchJob::parse(search::Question& question, Answers& answers) {
-  question.catalog = catalog.cached()->stamp();
+Steps SearchJob::parse(search::Question& question, Answers& answers, Status& parsed) {
+  const search::CatalogPtr known = catalog.cached();
+  question.catalog = known->stamp();
   question.default_dialect = job.worker.config().search_default_dialect;
   question.statistics.clear();
-  if (const search::DefinitionPtr definition = catalog.cached()->find(question.args.front())) {
-    if (Status allowed = check_rights(*definition, acl::kRead); !allowed) return allowed;
-  }
-  Result<search::ParsedQuestion> parsed = search::parse_question(question, *catalog.cached());
-  if (!parsed) {
+  const search::DefinitionPtr definition = known->find(question.args.front());
+  parsed = definition ? check_rights(*definition, acl::kRead) : Status();
+  if (!parsed) co_return;
+  const uint64_t before = memory_.held();
+  const std::function<void()> work = [&] {
+    Result<search::ParsedQuestion> result = search::parse_question(question, *known);
+    if (result) {
+      answers.question = std::move(*result);
+      return set_deadline(question.topic, answers.question.request);
+    }
+    parsed = std::unexpected(result.error());
     // This worker's catalog may be older than the node's. The query's TIMEOUT must then limit the refresh too.
-    if (const auto with_own = search::parse_question(question, *job.worker.node().search.catalog()))
-      set_deadline(question.topic, with_own->request);
-    return std::unexpected(parsed.error());
-  }
-  set_deadline(question.topic, parsed->request);
+    result = search::parse_question(question, *job.worker.node().search.catalog());
+    if (result) set_deadline(question.topic, result->request);
+  };
+  co_await run_with_room(work);
+  request_bytes_ = std::max(request_bytes_, memory_.held() - std::min(before, memory_.held()));
   answers.catalog = question.catalog;
-  answers.question = std::move(*parsed);
-  return {};
+}
+
+Steps SearchJob::ask_shards(search::Question question, Answers& answers) {
+  began_ = monotonic_now();
+  return collect_answers(std::move(question), answers);
 }
 
 // An error under the cached catalog counts only after a refresh has confirmed that catalog.
-Steps SearchJob::ask_shards(search::Question question, Answers& answers) {
-  began_ = monotonic_now();
-  deadline_ = began_ + job.worker.config().search_timeout;
-  job.limit_reads(deadline_);
+Steps SearchJob::collect_answers(search::Question question, Answers& answers) {
+  set_deadline(question.topic, nullptr);
   while (status) {
-    const Status parsed = parse(question, answers);
-    if (parsed) {
+    Status parsed;
+    co_await parse(question, answers, parsed);
+    if (status && parsed) {
       const search::RequestPtr& request = answers.question.request;
       const bool needs_statistics = request && request->uses_scores() && search::needs_statistics(request->query());
       if (needs_statistics) co_await add_statistics(question);
@@ -83,51 +137,60 @@ Steps SearchJob::ask_shards(search::Question question, Answers& answers) {
     }
     job.renew_deadline();
     co_await catalog.refresh(job, status);
-    if (status && !parsed && catalog.cached()->stamp() == question.catalog) status = parsed;
-    if (status && !parsed) status = parse(question, answers);
+    if (status && !parsed && catalog.cached()->stamp() != question.catalog) co_await parse(question, answers, parsed);
+    if (status) status = parsed;
   }
   job.limit_reads(Instant::max());
   if (!status && monotonic_now() >= deadline_) fail(indexer::kTimeIsUp);
 }
 
 Steps SearchJob::add_statistics(search::Question& question) {
+  const uint64_t before = memory_.held();
   search::Question about_terms = question;
   about_terms.topic = search::Topic::kStatistics;
   std::vector<std::string> partials;
   co_await ask_with_catalog(std::move(about_terms), partials);
-  search::Statistics sum;
-  for (const std::string& partial : partials) {
-    if (status) status = sum.add(partial);
-  }
-  if (!partials.empty()) question.statistics = sum.encode();
+  if (partials.empty()) co_return;
+  const std::function<void()> work = [&] {
+    search::Statistics sum;
+    for (const std::string& partial : partials) {
+      if (status) status = sum.add(partial);
+    }
+    question.statistics = sum.encode();
+  };
+  co_await run_with_room(work);
+  memory_.hold(before + question.statistics.size());
 }
 
 Steps SearchJob::ask_with_catalog(search::Question question, std::vector<std::string>& partials) {
+  const uint64_t before = memory_.held();
   for (bool is_first = true; status; is_first = false) {
     question.timeout = std::chrono::ceil<Millis>(deadline_ - monotonic_now());
     if (question.timeout <= Millis(0)) co_return fail(indexer::kTimeIsUp);
-    std::vector<Call> shards =
-        procedures::for_each_shard(job, {.request = encode({"CLUSTER", "SEARCH", question.encode()})});
+    std::vector<Call> shards;
+    const std::function<void()> work = [&] {
+      shards = procedures::for_each_shard(job, {.request = encode({"CLUSTER", "SEARCH", question.encode()})});
+    };
+    co_await run_with_room(work);
+    if (!status) co_return;
     for (Call& call : shards) {
       call.purpose = Purpose::kQuestions;
       call.alone = true;  // a slow query must not hold up other clients
     }
     job.renew_deadline();
     co_await job.at_owners(shards);
+    memory_.hold(before);
     status = status_of(job, shards);
     std::vector<std::string_view> answers;
     size_t bytes = 0;
     for (const Call& call : shards) {
-      // An idle connection would keep its large buffers.
-      if (call.lease && call.reply.size() > reply_allowance() / Upstreams::kMaxIdle + indexer::kUncheckedResultBytes)
-        call.lease->spoil();
       if (!status || call.reply.starts_with('+')) co_return;
       bytes += answers.emplace_back(call.reply).size();
     }
-    if (!has_room_for_copies(bytes)) co_return fail(indexer::kNoRoomForResult);
+    if (bytes >= kUncheckedBytes && !has_room_for(bytes)) co_return fail(indexer::kNoRoomForResult);
     if (auto joined = indexer::join_answers(answers)) {
       partials = std::move(*joined);
-      co_return;
+      co_return memory_.hold(before + bytes);
     }
     // A slot has changed its owner between two answers.
     job.worker.stats().search_retries.add();
@@ -135,24 +198,51 @@ Steps SearchJob::ask_with_catalog(search::Question question, std::vector<std::st
   }
 }
 
-Steps SearchJob::run_query(search::Args args, bool aggregates, Cursor& result) {
+// ---- queries ----
+
+// `missing` gets the memory that the query needs beyond what it holds, if that is not there now.
+Steps SearchJob::merge(Answers& answers, Cursor& result, uint64_t& missing) {
   constexpr size_t kMergeBudget = 100'000;  // 1 ms
-  search::Question question{.aggregates = aggregates, .args = {args.begin(), args.end()}};
-  Answers answers;
-  co_await ask_shards(std::move(question), answers);
-  if (!status) co_return;
   result.catalog = answers.catalog;
   result.definition = answers.question.definition;
   result.request = answers.question.request;
-  result.rows = result.request->merger(std::move(answers.partials));
+  result.request_bytes = request_bytes_;
+  Result<bool> is_done = false;
+  const std::function<void()> work = [&] {
+    if (!result.rows) result.rows = result.request->merger(std::move(answers.partials));
+    is_done = result.rows->step(kMergeBudget);
+  };
   for (;;) {
-    const Result<bool> is_done = result.rows->step(kMergeBudget);
+    if (run_timed(work) != Grant::kGo) co_return void(missing = 1);
     if (!is_done) co_return fail(is_done.error().text);
-    if (!has_room_for_copies(result.rows->memory())) co_return fail(indexer::kNoRoomForResult);
-    if (*is_done) co_return;
+    if (*is_done) break;
     if (monotonic_now() >= deadline_) co_return fail(indexer::kTimeIsUp);
-    result.memory.set(result.rows->memory());
     co_await job.yield();
+  }
+  const std::optional<search::CursorOptions> cursor = result.request->cursor();
+  const uint64_t bytes = kReplyCopies * result.rows->reply_bytes(cursor ? cursor->count : SIZE_MAX);
+  if (memory_.reserve(bytes) != Grant::kGo) missing = bytes;
+}
+
+// A query that must wait for memory frees its results first, or a crowd of them would leave room for none. It asks the
+// shards again once it holds the memory that it was missing.
+Steps SearchJob::run_query(search::Args args, bool aggregates, Cursor& result) {
+  began_ = monotonic_now();
+  memory_.release();
+  for (uint64_t expected = 0; status;) {
+    uint64_t missing = 0;
+    {
+      Answers answers;
+      search::Question question{.aggregates = aggregates, .args = {args.begin(), args.end()}};
+      co_await collect_answers(std::move(question), answers);
+      memory_.hold(memory_.held() - std::min(expected, memory_.held()));
+      if (status) co_await merge(answers, result, missing);
+    }
+    if (missing == 0) co_return;
+    result.rows.reset();
+    result.request.reset();
+    expected = memory_.start_over() + missing;
+    co_await reserve(expected, indexer::kNoRoomForResult);
   }
 }
 

@@ -10,6 +10,9 @@ namespace guccho::runtime {
 // The first error stays in `status` and becomes the reply. Later steps then do nothing.
 class SearchJob {
  public:
+  // A reply is written into the job's buffer, and copied into that of the client.
+  static constexpr uint64_t kReplyCopies = 2;
+
   SearchJob(Job& its_job, ClusterCatalog& its_catalog);
 
   // The answers of all workers of all shards.
@@ -19,8 +22,13 @@ class SearchJob {
     std::vector<std::string> partials;
   };
   Steps ask_shards(search::Question question, Answers& answers);
-  // Leaves the whole result of FT.SEARCH or FT.AGGREGATE in `result`. `args` begin with the index's name.
+  // Leaves the whole result of FT.SEARCH or FT.AGGREGATE in `result`, with room for its first reply. `args` begin with
+  // the index's name.
   Steps run_query(search::Args args, bool aggregates, Cursor& result);
+  Steps change_catalog(ClusterCatalog::Change change);
+  // Both wait for memory, or fail. `work` runs again after an interruption.
+  Steps reserve(uint64_t bytes, std::string_view refusal);
+  Steps run_with_room(std::function<void()> work);
   // The user needs this access to every key that the index could cover.
   Status check_rights(const search::Definition& definition, acl::Access access) const;
   void fail(std::string_view error) { status = guccho::fail(std::string(error)); }
@@ -30,10 +38,15 @@ class SearchJob {
   Status status;
   resp::Buffer output;
   resp::ReplyWriter reply;
+  uint64_t work_nanos = 0;  // at this node, without the time in which it waits
 
  private:
   void set_deadline(search::Topic topic, const search::RequestPtr& request);
-  Status parse(search::Question& question, Answers& answers);
+  Grant run_timed(const std::function<void()>& work);
+  Steps wait_after(Grant grant, std::string_view refusal);
+  Steps parse(search::Question& question, Answers& answers, Status& parsed);
+  Steps collect_answers(search::Question question, Answers& answers);
+  Steps merge(Answers& answers, Cursor& result, uint64_t& missing);
   // Leaves `partials` empty if a shard has another catalog.
   Steps ask_with_catalog(search::Question question, std::vector<std::string>& partials);
   Steps add_statistics(search::Question& question);
@@ -41,6 +54,8 @@ class SearchJob {
   const std::shared_ptr<const acl::User> user_;
   Instant began_;
   Instant deadline_;
+  MemoryReservation memory_{MemoryUse::kQuery};
+  uint64_t request_bytes_ = 0;  // of the parsed query
 };
 
 }  // namespace guccho::runtime

@@ -16,7 +16,7 @@ constexpr size_t kGuardedReply = size_t{32} << 10;
 constexpr uint64_t kLookNanos = 1'000'000;
 
 bool has_waited_too_long(uint64_t since) {
-  return nanos_now() - since >= static_cast<uint64_t>(std::chrono::nanoseconds(memory::kLongestWait).count());
+  return nanos_now() - since >= static_cast<uint64_t>(std::chrono::nanoseconds(kLongestMemoryWait).count());
 }
 
 }  // namespace
@@ -81,7 +81,7 @@ bool MemoryGate::has_room_for_writes(uint64_t size) const {
 }
 
 MemoryGate::Verdict MemoryGate::admit_request(Connection& c, const commands::CommandSpec* spec, uint64_t size,
-                                              uint64_t present, MemoryPromise& promise) {
+                                              uint64_t present, MemoryReservation& room) {
   const MemoryLines lines = memory_lines();
   const bool reads = spec != nullptr && spec->has(commands::kReadonly);
   uint64_t copies = reads ? 2 : copies_of_write();
@@ -95,7 +95,7 @@ MemoryGate::Verdict MemoryGate::admit_request(Connection& c, const commands::Com
   const Waiter::Kind kind = reads ? Waiter::Kind::kReadRequest : Waiter::Kind::kWriteRequest;
   const bool evicts = !reads && size >= large_request() && may_evict_for(copies * size);
   if (evicts) worker_.node().memory_keeper.want(copies * size);
-  if (promise.take(bytes, line_of(kind, bytes))) return Verdict::kGo;
+  if (room.promise(bytes, line_of(kind, bytes))) return Verdict::kGo;
   const uint64_t since = c.requests.room().waits_for_memory_since();
   const bool hopeless =
       !evicts && copies * size > room_at_rest(reads ? line_of(kind, bytes) : lines.stop - lines.band / 4);
@@ -132,7 +132,7 @@ void MemoryGate::before_growth(const void* buffer, size_t wanted, size_t bytes) 
   if (running_ == nullptr || buffer != &running_->out_ || memory_limit() == 0) return;
   const size_t reply = running_->out_.size() - running_->mark_ + wanted;
   if (reply < kGuardedReply || !may_be_refused(*running_)) return;
-  if (!reply_room_.take(bytes, line_of(Waiter::Kind::kReply, reply))) throw ReplyTooLarge{std::max(reply, bytes)};
+  if (!call_room_.promise(bytes, line_of(Waiter::Kind::kReply, reply))) throw ReplyTooLarge{std::max(reply, bytes)};
 }
 
 // ---- waiting ----
@@ -163,7 +163,7 @@ void MemoryGate::release_waiters() {
 }
 
 Pressure MemoryGate::begin_turn() {
-  reply_room_.release();
+  call_room_.end_promise();
   const Pressure pressure = memory_pressure();
   if (pressure > std::exchange(seen_, pressure)) worker_.node().memory_keeper.hurry();
   return pressure;

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "node/base/growth.h"
-#include "node/base/memory_limit.h"
 #include "node/base/relaxed.h"
+#include "node/base/memory_reservation.h"
 #include "node/commands/command.h"
 #include "node/commands/context.h"
 #include "node/resp/buffer.h"
@@ -32,7 +32,7 @@ struct ReplyTooLarge {
 
 class MemoryGate final : public GrowthGuard {
  public:
-  enum class Verdict : uint8_t { kGo, kWait, kRefuse };
+  using Verdict = Grant;
 
   struct Uses {
     ConnectionTable& connections;
@@ -43,10 +43,10 @@ class MemoryGate final : public GrowthGuard {
   Verdict judge_write(uint32_t flags) const;
   void hold_writer(Connection& c, uint32_t flags);
 
-  // A request of `size` bytes is arriving, of which `present` are there. On kGo, `promise` has the room for all its
+  // A request of `size` bytes is arriving, of which `present` are there. On kGo, `room` is promised for all its
   // copies. On kWait, the connection is held.
   Verdict admit_request(Connection& c, const commands::CommandSpec* spec, uint64_t size, uint64_t present,
-                        MemoryPromise& promise);
+                        MemoryReservation& room);
   // False: requests that store so much would be refused, however long they wait.
   bool has_room_for_writes(uint64_t size) const;
   // From this size on, a request keeps its room until it is answered, and evictions make room for it.
@@ -54,8 +54,8 @@ class MemoryGate final : public GrowthGuard {
 
   // For a reply of `bytes` that has waited since `since`, by nanos_now().
   Verdict judge_reply(uint64_t bytes, uint64_t since) const;
-  bool promise_reply(MemoryPromise& promise, uint64_t bytes) const {
-    return promise.take(bytes, line_of(Waiter::Kind::kReply, bytes));
+  bool promise_reply(MemoryReservation& room, uint64_t bytes) const {
+    return room.promise(bytes, line_of(Waiter::Kind::kReply, bytes));
   }
   // False: the command is to be refused.
   bool hold_for_reply(Connection& c, uint64_t bytes);
@@ -87,6 +87,7 @@ class MemoryGate final : public GrowthGuard {
     const uint64_t changes_;
   };
   void before_growth(const void* buffer, size_t wanted, size_t bytes) override;
+  bool reserve_for_call(uint64_t bytes) override { return call_room_.promise(bytes, memory_lines().ceiling); }
 
   // ---- the worker's loop ----
   bool has_waiters() const { return !waiters_.empty(); }
@@ -94,11 +95,12 @@ class MemoryGate final : public GrowthGuard {
   bool reads_little() const { return memory_pressure() >= Pressure::kHold || has_waiters(); }
   bool needs_turn() const {
     return memory_pressure() != Pressure::kNone || seen_ != Pressure::kNone || has_waiters() ||
-           reply_room_.bytes() != 0;
+           call_room_.promised() != 0;
   }
   // Returns the pressure.
   Pressure begin_turn();
   void look_at_waiters(uint64_t now);
+  void end_turn() { call_room_.end_promise(); }
 
  private:
   struct Waiter {
@@ -124,9 +126,9 @@ class MemoryGate final : public GrowthGuard {
   const Uses uses_;
   // Of the thread, since in the exclusive section one thread runs the commands of any worker.
   static inline thread_local const Running* running_ = nullptr;
-  MemoryPromise reply_room_;  // until the next growth, or the end of the turn
+  MemoryReservation call_room_;  // until the next growth, or the end of the turn
   std::vector<Waiter> waiters_;
-  CountedMemory awaited_{MemoryUse::kAwaited};
+  AwaitedMemory awaited_;
   Pressure seen_ = Pressure::kNone;
   uint64_t next_look_ = 0;
 };

@@ -36,7 +36,7 @@ void RequestRoom::admit_request() {
       query_.fit();  // the buffer may be as large as an earlier request
       break;
     case MemoryGate::Verdict::kRefuse:
-      request_room_.release();
+      request_room_.end_promise();
       skipping_ = true;
       skipped_command_ = spec;
       admitted_ = 0;
@@ -73,13 +73,13 @@ void RequestRoom::end_large_request() {
   query_.fit();
   parser_.shrink();
   if (c_.has_outstanding()) return;
-  request_room_.release();
+  request_room_.end_promise();
   large_request_ = false;
 }
 
 void RequestRoom::note_whole_request() {
   if (std::exchange(admitted_, 0) != 0) admitted_command_ = c_.commands + 1;
-  if (!large_request_) request_room_.release();
+  if (!large_request_) request_room_.end_promise();
 }
 
 }  // namespace guccho::runtime

@@ -19,7 +19,7 @@ class RequestRoom {
   size_t admitted() const { return admitted_; }
   UnixMillis admitted_at() const { return admitted_at_; }
   void note_read(size_t bytes) {
-    if (admitted_ != 0) request_room_.shrink_to(request_room_.bytes() - std::min(request_room_.bytes(), bytes));
+    if (admitted_ != 0) request_room_.shrink_promise(bytes);
   }
   // The request does not fit, so skip_request() takes the parser's place.
   bool is_skipping() const { return skipping_; }
@@ -35,7 +35,7 @@ class RequestRoom {
   bool was_admitted(uint64_t command) const {
     return command == admitted_command_ && memory_pressure() != Pressure::kFull;
   }
-  uint64_t promised_bytes() const { return request_room_.bytes(); }
+  uint64_t promised_bytes() const { return request_room_.promised(); }
   void release_if_answered() {
     if (large_request_) [[unlikely]]
       end_large_request();
@@ -48,7 +48,7 @@ class RequestRoom {
   resp::Buffer& query_;
   resp::CommandParser& parser_;
   size_t admitted_ = 0;
-  MemoryPromise request_room_;
+  MemoryReservation request_room_;
   bool large_request_ = false;  // it has request_room_ until it is answered
   bool skipping_ = false;
   const commands::CommandSpec* skipped_command_ = nullptr;

@@ -13,7 +13,7 @@ void promise_room_for_copy(ReplyBatch& replies) {
   if (replies.bytes.size() <= kLeastPromised || memory_limit() == 0) return;
   size_t copied = 0;
   for (const ReplyBatch::Header& h : replies.headers) copied += std::min(h.bytes, resp::Buffer::kLeastPoured);
-  replies.copy.take(copied, UINT64_MAX);
+  replies.copy.promise(copied, UINT64_MAX);
 }
 
 }  // namespace

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "node/base/memory_limit.h"
+#include "node/base/memory_reservation.h"
 #include "node/commands/command.h"
 #include "node/commands/session.h"
 #include "node/resp/buffer.h"
@@ -138,13 +138,13 @@ struct ReplyBatch {
   };
   std::vector<Header> headers;
   resp::Buffer bytes;
-  MemoryPromise copy;  // the room for these bytes in their clients' output
+  MemoryReservation copy;  // the room for these bytes in their clients' output
 
   size_t memory() const { return headers.capacity() * sizeof(Header) + bytes.capacity(); }
   bool reset() {
     headers.clear();
     bytes.clear();
-    copy.release();
+    copy.end_promise();
     return headers.capacity() <= 4096 && bytes.capacity() <= most_spare_bytes();
   }
 };

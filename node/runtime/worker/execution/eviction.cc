@@ -247,6 +247,23 @@ void Eviction::watch_memory() {
   (void)sample_victim(*policy);
 }
 
+bool Eviction::can_evict() const {
+  if (worker_.config().maxmemory_policy == config::MaxmemoryPolicy::kNoEviction || !worker_.routes().is_primary ||
+      node_.loading() || node_.intake.is_marked() || worker_.view().lacks_valid_data())
+    return false;
+  for (uint16_t i = 0; i < count_; ++i) {
+    if (at_worker(i).evictable_keys() != 0) return true;
+  }
+  return false;
+}
+
+bool Eviction::delays_growth() {
+  const uint64_t used = node_.workers.data_memory();
+  if (used <= limit() || !can_evict()) return false;
+  if (node_.may_drop_keys(worker_.now())) ask_all_to_evict();
+  return used > memory_limit_with_slack();
+}
+
 void Eviction::release_waiters() {
   const bool must_wait = limit() != kNoLimit && worker_.routes().is_primary && !node_.intake.is_marked() &&
                          node_.workers.data_memory() + bytes_under_way() > memory_limit_with_slack();

@@ -37,6 +37,10 @@ class Eviction : public PerWorker<Eviction> {
   bool is_asked() const { return asked_.load(); }
   void evict_when_asked();
   void watch_memory();
+  // Whether some worker has keys that the policy lets it evict now.
+  bool can_evict() const;
+  // For data that grows without a command. True: it must wait for the evictions that this call has asked for.
+  bool delays_growth();
   void forget_sample() { score_.store(kNoSample); }
 
   // Connections on hold until keys are evicted.

@@ -195,7 +195,7 @@ std::string OwnerSteps::run_commands(const ExecJob& job, Tentative& tentative, c
   }
   worker_.running() = outer;
   worker_.clock().now = wall_now();
-  tentative.memory.set(tentative.journal.bytes() + tentative.writes.size() + tentative.effect_bytes);
+  tentative.memory.hold(tentative.journal.bytes() + tentative.writes.size() + tentative.effect_bytes);
   if (is_full || !fits(0)) return std::string(kNoRoomForJournal);
   // A lack of memory is no error of the command's own.
   for (resp::Elements replies(out.view().substr(mark)); replies.left() != 0;) {

@@ -124,7 +124,7 @@ class HeldCommands : public PerWorker<HeldCommands> {
   uint64_t last_served_ = 0;                          // the queues take turns, beginning behind this client
   std::vector<commands::KeyPosition> key_scratch_;
   size_t bytes_ = 0;
-  CountedMemory awaited_{MemoryUse::kAwaited};
+  AwaitedMemory awaited_;
   bool due_ = false;
   bool tasks_due_ = false;  // not all paused tasks wait for a turn at a lock
   bool has_turn_ = false;

@@ -93,8 +93,9 @@ bool TaskRunner::run_for(WorkerState& sender, TaskBatch& batch) {
   worker_.databases().set_access_clock(worker_.now());
   run_tasks(sender.index(), batch);
   // Whether the sleeper has work now that its timeout does not know of.
-  const bool has_work = !uses_.connections.scheduled().empty() || !uses_.connections.closed().empty() ||
-                        uses_.held.is_holding() || worker_.databases().sum(&store::Keyspace::pending_frees) > 0;
+  const bool has_work = worker_.sleep_lock().take_work() || !uses_.connections.scheduled().empty() ||
+                        !uses_.connections.closed().empty() || uses_.held.is_holding() ||
+                        worker_.databases().sum(&store::Keyspace::pending_frees) > 0;
   const bool broadcasts = !worker_.tracking().changed.empty();
   if (broadcasts) uses_.tracker.send_broadcasts();
   worker_.append_finished_units();

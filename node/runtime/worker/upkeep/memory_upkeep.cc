@@ -47,6 +47,8 @@ void MemoryUpkeep::look_after_memory(bool once_a_second) {
   }
   queue_bytes_.set(worker_.mailbox().bytes() + worker_.log_batch().memory() + uses_.held.bytes());
   if (memory_limit() == 0) return;
+  if (worker_.index() == 0)
+    set_memory_at_rest({node_.memory_keeper.overhead() + node_.workers.data_memory(), uses_.eviction.can_evict()});
   if (tight) give_back();
   MemoryKeeper::trim_own_heap();
   for (const auto& [id, c] : uses_.connections.all()) {

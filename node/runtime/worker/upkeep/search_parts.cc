@@ -2,8 +2,6 @@
 #include <fmt/core.h>
 
 #include "node/base/clock.h"
-#include "node/base/growth.h"
-#include "node/indexer/stored_keys.h"
 #include "node/runtime/worker/upkeep/searches.h"
 
 namespace guccho::runtime {
@@ -27,6 +25,11 @@ void Searches::add(std::shared_ptr<ShardQuery> query) {
   longest_sleep_ = Millis(0);
 }
 
+void Searches::add_waiting(std::function<bool()> start) {
+  waiting_.push_back(std::move(start));
+  ask_for_turn(Progress::kBlocked);
+}
+
 bool Searches::delays_purge_of(Slot slot) const {
   return is_behind_ ||
          std::ranges::any_of(parts_, [slot](const Part& part) { return part.query->order().slots.contains(slot); });
@@ -43,19 +46,33 @@ void Searches::note_lost_keys(Slot slot) {
 
 void Searches::run_parts() {
   if (parts_.empty()) return;
-  const uint64_t end = nanos_now() + kQueryNanosPerTurn;
+  uint64_t now = nanos_now();
+  const uint64_t end = now + kQueryNanosPerTurn;
   for (size_t left = parts_.size(); left != 0; --left) {
-    if (nanos_now() >= end) return ask_for_turn(Progress::kMore);
+    if (now >= end) return ask_for_turn(Progress::kMore);
     Part& part = parts_.front();
-    const Result<Progress> progress = step(part);
-    if (progress && *progress != Progress::kDone) {
-      ask_for_turn(*progress);
-      parts_.splice(parts_.end(), parts_, parts_.begin());
-      continue;
-    }
-    finish(part, progress ? Result<std::string>(part.scan->take_partial()) : std::unexpected(progress.error()));
-    parts_.pop_front();
+    const Progress progress = advance(part);
+    const uint64_t began = std::exchange(now, nanos_now());
+    worker_.stats().commands[part.query->order().command].nanos.add(now - began);
+    ask_for_turn(progress);
+    progress == Progress::kDone ? parts_.pop_front() : parts_.splice(parts_.end(), parts_, parts_.begin());
   }
+}
+
+Progress Searches::advance(Part& part) {
+  if (!part.replies) {
+    const Result<Progress> progress = step(part);
+    if (progress && *progress != Progress::kDone) return *progress;
+    part.scan.reset();
+    part.memory.release();
+    part.replies =
+        part.query->add(progress ? Result<std::string>(std::move(part.result)) : std::unexpected(progress.error()));
+    if (!part.replies) return Progress::kDone;
+  }
+  std::optional<std::string> reply = part.query->take_reply();
+  if (!reply) return Progress::kBlocked;
+  node_.workers.complete(part.query->order().reply_to, std::move(*reply), Workers::Errors::kUncounted);
+  return Progress::kDone;
 }
 
 Result<Progress> Searches::step(Part& part) {
@@ -69,20 +86,13 @@ Result<Progress> Searches::step(Part& part) {
     if (Result<Progress> begun = begin(part); !begun || *begun != Progress::kDone) return begun;
   }
   const bool needs_all = order.question.topic != search::Topic::kFigures;
-  if (needs_all && part.index->lacks_memory()) return fail(std::string(indexer::kNoRoomForIndex));
+  const Grant readiness = needs_all ? indexes_.readiness(*part.index, part.last_note) : Grant::kGo;
+  // The asking node takes a new index back after this error.
+  const bool is_too_large =
+      order.question.topic == search::Topic::kBuild && part.index->index().size() != 0 && memory_.is_above_data_limit();
+  if (readiness == Grant::kRefuse || is_too_large) return fail(std::string(indexer::kNoRoomForIndex));
   if (part.index != indexes_.find(order.question.definition->name)) return ask_again("The index has changed");
-  if (is_behind_ || waits_for_memory(part)) return Progress::kBlocked;
-  if (needs_all && (part.index->is_building() || indexes_.has_notes_until(*part.index, part.last_note)))
-    return Progress::kBlocked;
-  return scan(part);
-}
-
-// When the results grow large together, only the largest goes on. Its end makes the most room.
-bool Searches::waits_for_memory(const Part& part) const {
-  const size_t allowance = reply_allowance() / node_.workers.size();
-  if (bytes_of_parts_ <= allowance) return false;
-  const size_t largest = std::ranges::max_element(parts_, {}, &Part::bytes)->bytes;
-  return part.bytes < largest && bytes_of_parts_ - largest > allowance;
+  return is_behind_ || readiness == Grant::kWait ? Progress::kBlocked : scan(part);
 }
 
 // From here on the worker has each write that was acknowledged before the query, even if a slot moves away later.
@@ -98,35 +108,34 @@ Result<Progress> Searches::begin(Part& part) {
   if (order.slots != worker_.routes().owned) return ask_again("The slots are changing");
   if (order.catalog != catalog_) return ask_again("The index has changed");
   part.index = indexes_.find(order.question.definition->name);
+  if (indexes_.note_expired_fields(*part.index, worker_.now())) ask_for_turn(Progress::kMore);
   part.last_note = indexes_.last_note();
   return Progress::kDone;
 }
 
+// A scan that must wait for memory frees all of its own, so scans never wait for each other in a cycle.
 Result<Progress> Searches::scan(Part& part) {
   const ShardQuery::Order& order = part.query->order();
-  if (!part.scan) part.scan = indexer::make_scan(order.question, *part.index, has_room_for);
+  if (!part.scan && !part.query->may_begin_scan()) return Progress::kBlocked;
   SlotSet foreign = keyspace_->non_empty_slots();
   (foreign |= tentative_) -= order.slots;
   const std::vector<search::DocumentId> tentative = indexes_.noted_documents(*part.index);
-  Result<Progress> progress =
-      part.scan->step({.slots = foreign.empty() ? nullptr : &order.slots, .now = worker_.now(), .tentative = tentative},
-                      kQueryStepBudget);
-  const size_t bytes = part.scan->memory();
-  if (bytes > part.bytes) note_growth(bytes - part.bytes);
-  bytes_of_parts_ += bytes - std::exchange(part.bytes, bytes);
-  part.memory.set(bytes);
-  if (bytes < part.checked_bytes + indexer::kUncheckedResultBytes) return progress;
-  part.checked_bytes = bytes;
-  // The result is copied on its way to the socket.
-  if (bytes > kMostPartialBytes || !has_room_for(2 * bytes * node_.workers.size()))
-    return fail(std::string(indexer::kNoRoomForResult));
-  return progress;
-}
-
-void Searches::finish(Part& part, Result<std::string> partial) {
-  bytes_of_parts_ -= part.bytes;
-  if (std::optional<std::string> reply = part.query->add(std::move(partial)))
-    node_.workers.complete(part.query->order().reply_to, std::move(*reply), Workers::Errors::kUncounted);
+  const search::Visibility visibility{
+      .slots = foreign.empty() ? nullptr : &order.slots, .now = worker_.now(), .tentative = tentative};
+  Result<Progress> progress = Progress::kBlocked;
+  const Grant grant = part.memory.run([&] {
+    if (!part.scan) part.scan = indexer::make_scan(order.question, *part.index, has_room_for);
+    progress = part.scan->step(visibility, kQueryStepBudget);
+    if (progress == Progress::kDone) part.result = part.scan->take_partial();
+  });
+  if (grant == Grant::kWait) {
+    part.scan.reset();
+    part.memory.start_over();
+    return Progress::kBlocked;
+  }
+  const bool is_too_large = grant == Grant::kRefuse || part.result.size() > kMostPartialBytes ||
+                            (progress == Progress::kMore && part.scan->memory() > kMostPartialBytes);
+  return is_too_large ? fail(std::string(indexer::kNoRoomForResult)) : progress;
 }
 
 }  // namespace guccho::runtime

@@ -2,6 +2,7 @@
 #include "node/runtime/worker/upkeep/searches.h"
 
 #include "node/base/clock.h"
+#include "node/base/log.h"
 #include "node/locks/writes.h"
 
 namespace guccho::runtime {
@@ -12,6 +13,7 @@ Searches::~Searches() {
 
 void Searches::before_change(const store::KeyRef& key) {
   indexes_.note(key);
+  if (indexes_.has_notes()) worker_.sleep_lock().note_work();
   if (!parts_.empty() && !has_all_keys_of(key.slot)) note_lost_keys(key.slot);
 }
 
@@ -68,47 +70,72 @@ void Searches::note_unapplied_writes() {
   }
 }
 
-// As for keys, maxmemory binds neither a replica nor a load.
-bool Searches::is_full() const {
-  const bool is_bound = worker_.routes().is_primary && !node_.loading();
-  const uint64_t limit = is_bound ? node_.memory_keeper.evict_to(worker_.config()) : 0;
-  return (limit != 0 && node_.workers.data_memory() > limit) || is_memory_full();
-}
-
 void Searches::ask_for_turn(search::Progress progress) {
   if (progress == search::Progress::kDone) return;
   longest_sleep_ = std::min(longest_sleep_, Millis(progress == search::Progress::kMore ? 0 : 1));
 }
 
-void Searches::turn() {
+void Searches::work_on_indexes() {
   constexpr size_t kBackgroundBudget = 40'000;  // 0.4 ms
   constexpr uint64_t kIndexingNanos = 2'000'000;
+  const indexer::Turn turn{worker_.now(), tentative_, memory_};
+  const uint64_t began = nanos_now();
+  if (memory_.must_give_way()) indexes_.give_up_largest(turn.now);
+  const bool had_work = indexes_.has_work(turn.now);
+  const search::Progress notes = indexes_.apply_notes(turn, [began] { return nanos_now() < began + kIndexingNanos; });
+  if (const bool is_behind = notes == search::Progress::kMore; std::exchange(is_behind_, is_behind) != is_behind) {
+    node_.search.count_behind(is_behind ? 1 : -1);
+    if (!is_behind) node_.workers.wake_all();
+  }
+  ask_for_turn(notes);
+  ask_for_turn(indexes_.work(kBackgroundBudget, turn));
+  memory_.end_turn();
+  if (had_work) worker_.stats().commands[command_of(search::Topic::kBuild, false)].nanos.add(nanos_now() - began);
+}
+
+void Searches::publish_state() {
+  indexer::IndexState state = indexes_.state();
+  retired_bytes_.set(state.retired_bytes);
+  claimed_bytes_.set(memory_.is_being_filled() ? 0 : state.claimed_bytes);
+  if (state == state_ && generation_ == generation_of_state_) return;
+  if (state.lost_index && !state_.lost_index)
+    log::warning("IndexMissing: the index {} does not fit the memory limit, and refuses queries", *state.lost_index);
+  const std::lock_guard lock(state_mutex_);
+  state_ = std::move(state);
+  generation_of_state_ = generation_;
+}
+
+// A worker that has not seen the newest catalog has not begun its builds.
+indexer::IndexState Searches::state() const {
+  const std::lock_guard lock(state_mutex_);
+  indexer::IndexState state = state_;
+  state.is_building |=
+      generation_of_state_ != node_.search.generation() && !node_.search.catalog()->contents().indexes.empty();
+  return state;
+}
+
+void Searches::turn() {
   longest_sleep_ = Millis::max();
   adopt_catalog();
   find_tentative_slots();
   if (std::ranges::any_of(parts_, [](const Part& part) { return !part.index; })) note_unapplied_writes();
-  const indexer::Turn turn{worker_.now(), tentative_, has_room_for};
-  const uint64_t end = nanos_now() + kIndexingNanos;
-  const bool is_behind = !indexes_.apply_notes(turn, [end] { return nanos_now() < end; });
-  if (std::exchange(is_behind_, is_behind) != is_behind) {
-    node_.search.count_behind(is_behind ? 1 : -1);
-    if (!is_behind) node_.workers.wake_all();
-  }
-  if (is_behind) ask_for_turn(search::Progress::kMore);
-  ask_for_turn(indexes_.work(kBackgroundBudget, turn, [this] { return is_full(); }));
-  retired_bytes_.set(indexes_.retired_bytes());
+  work_on_indexes();
+  publish_state();
+  waiting_.remove_if([](const auto& start) { return start(); });
+  if (!waiting_.empty()) ask_for_turn(search::Progress::kBlocked);
   run_parts();
-  if (!is_active()) longest_sleep_ = Millis::max();
 }
 
-void Searches::count() {
+void Searches::periodic() {
+  if (!memory_.is_being_filled()) indexes_.retry_lost(worker_.now());
+  publish_state();
   const indexer::IndexSet::Totals totals = indexes_.totals();
   metrics::WorkerStats& stats = worker_.stats();
   stats.search_documents.set(totals.documents);
   stats.search_bytes.set(totals.bytes);
-  stats.search_vector_backlog.set(totals.vector_backlog);
-  stats.search_builds.set(totals.building);
-  stats.search_builds_without_memory.set(totals.without_memory);
+  stats.search_vector_backlog.set(state_.vector_backlog);
+  stats.search_builds.set(indexes_.building());
+  stats.search_builds_without_memory.set(indexes_.lost());
   if (worker_.index() == 0) node_.search.cursors().drop_unusable(monotonic_now(), *node_.search.catalog());
 }
 

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <list>
+#include <mutex>
 
 #include "node/indexer/index_set.h"
 #include "node/indexer/scans.h"
 #include "node/runtime/state/shard_query.h"
 #include "node/runtime/worker/connection/connection_table.h"
 #include "node/runtime/worker/core/worker_state.h"
+#include "node/runtime/worker/upkeep/index_memory.h"
 
 namespace guccho::runtime {
 
@@ -15,34 +17,48 @@ class Searches final : private store::KeyObserver {
  public:
   struct Uses {
     ConnectionTable& connections;
+    Eviction& eviction;
   };
   Searches(WorkerState& worker, const Uses& uses) : worker_(worker), uses_(uses) {}
   ~Searches() override;
 
   void add(std::shared_ptr<ShardQuery> query);
-  // False for a node without indexes.
-  bool is_active() const { return !indexes_.is_idle() || !parts_.empty() || generation_ != node_.search.generation(); }
-  Millis longest_sleep() const { return longest_sleep_; }
+  // For a question that waits for the memory to be parsed. Each turn calls `start`, until that returns true.
+  void add_waiting(std::function<bool()> start);
+  // False while no index and no query has work, however many indexes there are.
+  bool is_active() const {
+    return generation_ != node_.search.generation() || !parts_.empty() || !waiting_.empty() ||
+           indexes_.has_work(worker_.now()) ||
+           (!indexes_.empty() && (keyspace_ != &worker_.databases()[Database()] || is_memory_tight()));
+  }
+  Millis longest_sleep() const {
+    return longest_sleep_ != Millis::max() && is_active() ? longest_sleep_ : Millis::max();
+  }
   // After the log has the turn's writes. The output gate then holds an answer until the writes that it shows are safe.
   void turn();
-  void count();
-  // Later turns free this memory, so eviction need not. Any thread.
-  size_t retired_bytes() const { return retired_bytes_.get(); }
+  void periodic();
   void add_sizes(search::IndexSizes& sizes) const { indexes_.add_sizes(sizes); }
   // The keys of a slot that has moved away stay while a query reads them. They also stay while the indexing is behind,
   // since each deletion would add a note.
   bool delays_purge_of(Slot slot) const;
+
+  // ---- any thread ----
+  // Later turns free this memory, so eviction need not.
+  size_t retired_bytes() const { return retired_bytes_.get(); }
+  // Indexes that are built again will take this memory, so keys must not.
+  size_t claimed_bytes() const { return claimed_bytes_.get(); }
+  indexer::IndexState state() const;
 
  private:
   struct Part {
     std::shared_ptr<ShardQuery> query;
     indexer::IndexSet::IndexPtr index;  // null until the part has begun
     std::unique_ptr<indexer::Scan> scan;
+    std::string result;
     uint64_t last_note = 0;  // the query must see the writes up to this note
     bool has_lost_keys = false;
-    size_t bytes = 0;
-    size_t checked_bytes = 0;
-    CountedMemory memory{MemoryUse::kRouter};
+    bool replies = false;  // it was the last part to end
+    MemoryReservation memory{MemoryUse::kScan};
   };
 
   // ---- searches.cc ----
@@ -51,16 +67,16 @@ class Searches final : private store::KeyObserver {
   void adopt_catalog();
   void find_tentative_slots();
   void note_unapplied_writes();
-  bool is_full() const;
+  void work_on_indexes();
+  void publish_state();
   void ask_for_turn(search::Progress progress);
 
   // ---- search_parts.cc ----
   void run_parts();
+  search::Progress advance(Part& part);
   Result<search::Progress> step(Part& part);
   Result<search::Progress> begin(Part& part);
   Result<search::Progress> scan(Part& part);
-  bool waits_for_memory(const Part& part) const;
-  void finish(Part& part, Result<std::string> partial);
   bool has_all_keys_of(Slot slot) const;
   void note_lost_keys(Slot slot);
 
@@ -71,12 +87,18 @@ class Searches final : private store::KeyObserver {
   search::CatalogStamp catalog_;
   store::Keyspace* keyspace_ = nullptr;
   indexer::IndexSet indexes_;
+  IndexMemory memory_{worker_, uses_.eviction};
+  std::list<std::function<bool()>> waiting_;
   std::list<Part> parts_;  // in the order of their next steps
-  size_t bytes_of_parts_ = 0;
   bool is_behind_ = false;
   SlotSet tentative_;
-  Relaxed<size_t> retired_bytes_;
   Millis longest_sleep_ = Millis::max();
+
+  Relaxed<size_t> retired_bytes_;
+  Relaxed<size_t> claimed_bytes_;
+  mutable std::mutex state_mutex_;  // the worker reads these two without it
+  indexer::IndexState state_;
+  uint64_t generation_of_state_ = 0;
 };
 
 }  // namespace guccho::runtime

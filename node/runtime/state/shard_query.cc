@@ -1,0 +1,49 @@
+// Collects the workers' results, and makes the shard's reply.
+#include "node/runtime/state/shard_query.h"
+
+#include "node/commands/command.h"
+
+namespace guccho::runtime {
+
+uint16_t command_of(search::Topic topic, bool aggregates) {
+  const auto id_of = [](std::string_view name) { return commands::resolve({&name, 1})->id; };
+  // In the order of the topics.
+  static const std::array ids = {id_of("FT.SEARCH"), id_of("FT.SEARCH"),  id_of("FT.INFO"),
+                                 id_of("FT.CREATE"), id_of("FT.TAGVALS"), id_of("FT.AGGREGATE")};
+  return aggregates ? ids.back() : ids.at(std::to_underlying(topic));
+}
+
+std::string ShardQuery::error_reply(std::string_view error) {
+  resp::Buffer reply;
+  resp::ReplyWriter(reply, resp::Version::kResp2).error(error);
+  return std::string(reply.view());
+}
+
+bool ShardQuery::may_begin_scan() const {
+  if (counted_memory(MemoryUse::kAnswer) <= memory_share(MemoryUse::kAnswer)) return true;
+  const std::lock_guard lock(mutex_);
+  return !partials_.empty();
+}
+
+bool ShardQuery::add(Result<std::string> partial) {
+  const std::lock_guard lock(mutex_);
+  if (partial) {
+    results_.hold(results_.held() + partial->capacity());
+    partials_.push_back(std::move(*partial));
+  } else if (error_.empty()) {
+    error_ = partial.error().text;
+    abandon();
+  }
+  return --missing_ == 0;
+}
+
+// The reply is a copy of the results. They are freed before the connection copies it.
+std::optional<std::string> ShardQuery::take_reply() {
+  if (!error_.empty()) return error_reply(error_);
+  const Grant grant = results_.reserve(results_.held());
+  if (grant == Grant::kWait) return std::nullopt;
+  if (grant == Grant::kRefuse) return error_reply(indexer::kNoRoomForResult);
+  return indexer::encode_answer(order_.slots, std::exchange(partials_, {}));
+}
+
+}  // namespace guccho::runtime
