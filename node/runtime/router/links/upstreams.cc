@@ -32,21 +32,34 @@ Upstream& Upstreams::shared(const cluster::NodeView& node, UpstreamKind kind) {
   return *found;
 }
 
+// The connection that came back last goes first, so those that a burst has left behind grow old.
 std::unique_ptr<Lease> Upstreams::lease(const NodeId& node, UpstreamKind kind) {
-  const auto idle =
-      std::ranges::find_if(idle_, [&](const Upstream* u) { return u->node() == node && u->kind() == kind; });
-  if (idle == idle_.end()) return std::make_unique<Lease>(*this, make(node, kind));
-  auto lease = std::make_unique<Lease>(*this, **idle);
-  idle_.erase(idle);
+  const auto idle = std::find_if(idle_.rbegin(), idle_.rend(), [&](const Idle& each) {
+    return each.upstream->kind() == kind && each.upstream->node() == node;
+  });
+  if (idle == idle_.rend()) return std::make_unique<Lease>(*this, make(node, kind));
+  auto lease = std::make_unique<Lease>(*this, *idle->upstream);
+  idle_.erase(std::next(idle).base());
   return lease;
 }
 
 void Upstreams::give_back(Upstream& upstream, bool reusable) {
-  if (reusable && idle_.size() < kMaxIdle) return idle_.push_back(&upstream);
-  // What waits at the other node must take nothing more.
+  if (!reusable) return close(upstream);
+  upstream.free_large_buffers();
+  idle_.push_back({&upstream, now()});
+}
+
+// What waits at the other node must take nothing more.
+void Upstreams::close(Upstream& upstream) {
   if (!upstream.is_closed()) upstream.hang_up();
   upstream.listen([](std::string_view) {});
   dead_.push_back(&upstream);
+}
+
+void Upstreams::close_unused() {
+  const Millis kept = memory_pressure() >= Pressure::kHold ? Millis(0) : kIdleTime;
+  for (; idle_.size() > kAlwaysKept && now() - idle_.front().since >= kept; idle_.pop_front())
+    close(*idle_.front().upstream);
 }
 
 bool Upstreams::retries_writes() const {
@@ -78,7 +91,7 @@ void Upstreams::end_turn() {
 // A connection that is leased for WATCH or a blocking command has state at its node, so it waits for its lease's end.
 void Upstreams::end_plain_links() {
   for (const auto& [key, upstream] : shared_) upstream->end_if_plain();
-  for (Upstream* upstream : idle_) upstream->end_if_plain();
+  for (const Idle& idle : idle_) idle.upstream->end_if_plain();
   for (const auto& [upstream, owned] : all_) {
     if (upstream->listens()) upstream->end_if_plain();
   }
@@ -91,7 +104,8 @@ void Upstreams::check() {
   for (Upstream* upstream : upstreams) upstream->check(now(), view.find(upstream->node()));
   if (config::live_of(worker_.config()).links_tls) end_plain_links();
   for (const auto& [key, upstream] : shared_) upstream->end_if_misnumbered(view.find(upstream->node()));
-  for (Upstream* upstream : idle_) upstream->end_if_misnumbered(view.find(upstream->node()));
+  close_unused();
+  for (const Idle& idle : idle_) idle.upstream->end_if_misnumbered(view.find(idle.upstream->node()));
   inquiries_.step();
   const auto drop_if_forgotten = [&](Upstream* upstream) {
     if (view.find(upstream->node()) != nullptr) return false;
@@ -99,7 +113,7 @@ void Upstreams::check() {
     recent_.clear();
     return true;
   };
-  std::erase_if(idle_, drop_if_forgotten);
+  std::erase_if(idle_, [&](const Idle& idle) { return drop_if_forgotten(idle.upstream); });
   std::erase_if(shared_, [&](const auto& entry) { return drop_if_forgotten(entry.second); });
 }
 

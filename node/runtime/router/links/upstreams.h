@@ -2,6 +2,7 @@
 // at the node (WATCH), leases one of its own.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -35,8 +36,9 @@ class Lease {
 
 class Upstreams {
  public:
-  // Connections that are kept for the next leases.
-  static constexpr size_t kMaxIdle = 64;
+  // So many connections are kept for the next leases. Further ones are kept for kIdleTime, while memory is not short.
+  static constexpr size_t kAlwaysKept = 64;
+  static constexpr Millis kIdleTime{10'000};
 
   struct Uses {
     MemoryGate& memory_gate;
@@ -77,6 +79,8 @@ class Upstreams {
   Upstream& make(const NodeId& node, UpstreamKind kind);
   void end_plain_links();
   void give_back(Upstream& upstream, bool reusable);
+  void close(Upstream& upstream);
+  void close_unused();
 
   WorkerState& worker_;
   const Uses uses_;
@@ -87,7 +91,11 @@ class Upstreams {
   std::unordered_map<Upstream*, std::unique_ptr<Upstream>> all_;
   std::map<std::pair<NodeId, UpstreamKind>, Upstream*> shared_;
   std::vector<Upstream*> recent_;  // of shared_, by the node's index in the view
-  std::vector<Upstream*> idle_;
+  struct Idle {
+    Upstream* upstream = nullptr;
+    Instant since;
+  };
+  std::deque<Idle> idle_;  // in the order of their return
   std::vector<Upstream*> dirty_;
   std::vector<Upstream*> dead_;
 };
