@@ -59,6 +59,7 @@ Router::Router(Worker& worker)
              worker.executor(), worker.section_jobs()},
             with_state(procedures::await_invalidations, relay_)) {
   upstreams_.set_reopen_check([this](Slot slot) { return lanes_.is_settled(slot); });
+  jobs_.drop_indexes = [this](Job& job) { return catalog_.drop_all(job); };
 }
 
 // ---- choosing ----

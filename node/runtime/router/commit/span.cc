@@ -63,7 +63,7 @@ void Span::reset() {
   state_ = State::kGood;
   extensions_ = 0;
   covered_slots_ = 0;
-  cannot_lock_ = locked_ = tentative_ = written_ = reply_lost_ = false;
+  drops_indexes = cannot_lock_ = locked_ = tentative_ = written_ = reply_lost_ = false;
 }
 
 void Span::give_up(Cause cause, std::string_view error) {
@@ -100,6 +100,7 @@ Steps Span::attempt(const Body& body) {
   for (const uint32_t node : wrote_at_) job.note_write_at(node);
   copies_.reset();
   count_attempt();
+  if (is_good() && drops_indexes) co_await job.jobs.drop_indexes(job);
   job.outlives_client = false;
 }
 

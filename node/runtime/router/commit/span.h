@@ -51,6 +51,7 @@ class Span {
   const commands::Caller caller;
   bool in_exec = false;
   bool in_script = false;
+  bool drops_indexes = false;  // this attempt has flushed their database
   // The command can run without locks, so the span fails at once if it finds cannot_lock().
   bool has_fallback = false;
   // Set while a key is reserved for the job's client (peeks.h). The span calls it before it waits for a lock.

@@ -4,8 +4,10 @@
 #include <algorithm>
 
 #include "node/base/clock.h"
+#include "node/base/log.h"
 #include "node/resp/reply_reader.h"
 #include "node/runtime/router/fanout/procedures.h"
+#include "node/search/catalog/changes.h"
 #include "node/search/catalog/question.h"
 
 namespace guccho::runtime {
@@ -103,6 +105,16 @@ Steps ClusterCatalog::change(Job& job, Change change, Status& status) {
     cached_ = *next;
     co_return;
   }
+}
+
+Steps ClusterCatalog::drop_all(Job& job) {
+  Status status;
+  job.renew_deadline();
+  co_await refresh(job, status);
+  const Change drop = [](const search::Catalog& catalog) { return search::without_indexes(catalog); };
+  if (!cached_->contents().indexes.empty()) co_await change(job, drop, status);
+  if (!status)
+    log::warning("A transaction has flushed the keys, and their indexes may remain: {}", status.error().text);
 }
 
 void ClusterCatalog::watch_shards(WorkerState& worker, Jobs& jobs) {

@@ -17,6 +17,8 @@ class ClusterCatalog {
   Steps refresh(Job& job, Status& status);
   // Calls `change` again if another client's change comes first.
   Steps change(Job& job, Change change, Status& status);
+  // After a transaction has flushed database 0.
+  Steps drop_all(Job& job);
   // Refreshes after the primaries have changed, so that a new shard gets the definitions without a query.
   void watch_shards(WorkerState& worker, Jobs& jobs);
 

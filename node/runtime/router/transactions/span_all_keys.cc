@@ -41,6 +41,7 @@ Steps unlink_silently(Span& span, Words keys) {
 // A flush cannot be undone, so the span deletes each key.
 Steps clear_database(Span& span, Database db) {
   co_await span.use(db, span.version());
+  span.drops_indexes |= db == Database();
   std::string cursor = "0";
   std::string page;
   do {
