@@ -97,11 +97,13 @@ void add_commands(std::vector<CommandRow>& rows, const Readings& before, const R
   constexpr std::string_view kPrefix = "cmdstat_";
   for (const std::string_view line : lines_of(reading.info)) {
     const std::string_view field = line.substr(0, line.find(':'));
-    const double calls = field.starts_with(kPrefix) ? rate_of(before, reading, field, "calls=") : 0;
-    if (calls == 0) continue;
+    if (!field.starts_with(kPrefix)) continue;
+    const double calls = rate_of(before, reading, field, "calls=");
+    const double micros = rate_of(before, reading, field, "usec=");
+    if (calls == 0 && micros == 0) continue;
     CommandRow& row = row_named(rows, &CommandRow::command, printable(field.substr(kPrefix.size())));
     row.calls_per_second += calls;
-    row.cpu_ratio += rate_of(before, reading, field, "usec=") / 1e6;
+    row.cpu_ratio += micros / 1e6;
   }
 }
 
