@@ -3,8 +3,6 @@
 
 #include <algorithm>
 
-#include "node/cluster/view.h"
-#include "node/commands/host.h"
 #include "node/rdb/dump.h"
 #include "node/rdb/input.h"
 #include "node/rdb/modules.h"
@@ -33,12 +31,6 @@ bool writes_json(std::span<const std::string_view> request) {
 }
 
 }  // namespace
-
-bool ClusterHost::has_older_replica() const {
-  return std::ranges::any_of(view()->nodes, [](const cluster::NodeView& node) {
-    return node.primary == 0 && node.version.is_known() && !node.version.knows_histories();
-  });
-}
 
 std::optional<Feature> find_needed_feature(std::span<const std::string_view> request) {
   if (writes_json(request)) return Feature::kJson;

@@ -1,14 +1,13 @@
 // Where the replication streams of Redis, Valkey and Guccho differ. Most of these commands and options have no record.
 #pragma once
 
-#include <array>
-#include <cstdint>
 #include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
 
 #include "node/commands/text.h"
+#include "node/store/feature_gate.h"
 
 namespace guccho::commands {
 
@@ -18,9 +17,8 @@ inline bool is_cluster_order(std::span<const std::string_view> request) {
   return is(0, "cluster") && request.size() > 2 && (is(1, "setslot") || is(1, "syncslots") || is(1, "failover"));
 }
 
-// What Redis 7.0 lacks, and what we cannot replicate in other words.
-enum class Feature : uint8_t { kFieldExpiry, kJson };
-inline constexpr std::array kAllFeatures = {Feature::kFieldExpiry, Feature::kJson};
+using store::Feature;
+using store::kAllFeatures;
 
 // What a replica must know to apply this request of our log.
 std::optional<Feature> find_needed_feature(std::span<const std::string_view> request);

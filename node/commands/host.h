@@ -191,8 +191,6 @@ class ClusterHost {
 
   // Any thread: the cluster as this node knows it, immutable.
   virtual std::shared_ptr<const cluster::View> view() const = 0;
-  // Whether a replica of this node is known to be Redis, Valkey, or Guccho before 0.4.0.
-  bool has_older_replica() const;
   // Hands a request to the member core; its reply completes `reply_to`.
   virtual void cluster_request(cluster::Request request, Deferred reply_to) = 0;
   virtual std::vector<ClusterLink> cluster_links() const = 0;

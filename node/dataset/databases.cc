@@ -23,6 +23,7 @@ store::Keyspace& Databases::make(Database db) {
   keyspace->set_access_clock(now_);
   keyspace->note_changes(noted_);
   keyspace->spare(spared_);
+  keyspace->set_gate(gate_);
   keyspace->allow_journals();
   made_count_.fetch_add(1);
   by_number_[db.value].store(keyspace.get());
@@ -56,6 +57,11 @@ void Databases::configure(const store::PackedLimits& limits, const store::Access
 void Databases::set_access_clock(UnixMillis now) {
   now_ = now;
   for (const auto& keyspace : all()) keyspace->set_access_clock(now);
+}
+
+void Databases::set_gate(store::FeatureGate& gate) {
+  gate_ = &gate;
+  for (const auto& keyspace : all()) keyspace->set_gate(gate_);
 }
 
 void Databases::spare(const SlotSet& slots) {

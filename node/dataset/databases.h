@@ -59,6 +59,7 @@ class Databases {
   void set_access_clock(UnixMillis now);
   void note_changes(const SlotSet& slots);
   void spare(const SlotSet& slots);
+  void set_gate(store::FeatureGate& gate);
 
  private:
   store::Keyspace& make(Database db);
@@ -72,6 +73,7 @@ class Databases {
   store::AccessPolicy policy_;
   UnixMillis now_{};
   SlotSet noted_;
+  store::FeatureGate* gate_ = nullptr;
   std::shared_ptr<const SlotSet> spared_;
 };
 

@@ -234,6 +234,8 @@ struct ClusterPart {
   uint64_t slots_importing = 0;
   bool awaiting_data = false;  // see cluster::DownReason::kAwaitingTakeover
   bool intake_partial = false;
+  bool refuses_json = false;  // since a replica cannot read it
+  bool refuses_field_expiry = false;
   uint64_t acknowledge_copies = 0;
   std::string acknowledge_members;
   bool acknowledge_member = false;

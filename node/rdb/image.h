@@ -9,6 +9,7 @@
 
 #include "node/base/result.h"
 #include "node/store/entry.h"
+#include "node/store/feature_gate.h"
 #include "node/store/key.h"
 #include "node/store/stored_type.h"
 
@@ -60,6 +61,7 @@ class Image {
   virtual bool empty() const = 0;
   virtual Sizes sizes() const = 0;
   virtual void for_each_element(ElementSink& sink) const = 0;
+  virtual std::optional<store::Feature> feature() const { return store::feature_of(type_); }
   // Makes the key, or adds this part to it. It may take the image's content.
   virtual Result<store::Entry*> load(const Destination& to) = 0;
   // Whether load() would fail because a field or a member comes twice. RESTORE asks before it changes the key.

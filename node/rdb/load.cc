@@ -17,6 +17,7 @@ Status load(store::Keyspace& keyspace, Slot slot, Record&& record) {
   Entry* begun = record.first ? nullptr : keyspace.find(key);
   if (!record.first && begun == nullptr) return fail("an earlier part of the value did not load");
   Image* image = record.image();
+  if (const auto feature = image != nullptr ? image->feature() : std::nullopt) keyspace.admit(*feature);
   if (record.first && image != nullptr) keyspace.erase(key);
   const Result<Entry*> made = image != nullptr ? image->load({keyspace, key, begun, record.last})
                                                : keyspace.set_string(key, std::get<std::string>(record.value));

@@ -36,10 +36,9 @@ bool Feeder::can_continue(const SyncRequest& request) const {
 
 void Feeder::serve(ReplicaFeed& feed, const SyncRequest& request) {
   feed.unknown_features = unknown_features(feed.hello, feed.ip, *node_.view(), *node_.config());
+  publish_unknown_features();
   for (const Feature feature : feed.unknown_features) {
-    const auto uses_it = [feature](const store::Keyspace* keyspace) {
-      return (feature == Feature::kJson ? keyspace->documents() : keyspace->timed_hashes()) != 0;
-    };
+    const auto uses_it = [feature](const store::Keyspace* keyspace) { return keyspace->values_with(feature) != 0; };
     if (std::ranges::any_of(node_.keyspaces(), uses_it)) return refuse(feed, refusal_for(feature));
   }
   if (node_.uses_other_databases() && is_older_member(feed.hello, feed.ip, *node_.view()))
@@ -142,7 +141,15 @@ void Feeder::reap() {
     if (f->dead && full_sync_) full_sync_->forget(f.get());
   }
   std::erase_if(feeds_, [](const auto& f) { return f->dead; });
-  if (feeds_.size() != before) thread_.publish_status();
+  if (feeds_.size() == before) return;
+  publish_unknown_features();
+  thread_.publish_status();
+}
+
+void Feeder::publish_unknown_features() {
+  std::vector<Feature> features;
+  for (const auto& f : feeds_) features.insert(features.end(), f->unknown_features.begin(), f->unknown_features.end());
+  node_.set_unknown_features(features);
 }
 
 void Feeder::stop() {
@@ -155,6 +162,10 @@ void Feeder::check_timeouts(Instant now) {
   const auto config = node_.config();
   for (const auto& f : feeds_) {
     if (f->dead) continue;
+    // repl-assume-field-expiry may have been set since the replica came.
+    if (config->repl_assume_field_expiry && f->hello.major_version == 0 &&
+        std::erase(f->unknown_features, Feature::kFieldExpiry) != 0)
+      publish_unknown_features();
     // Keeps the link alive while a replica waits for its transfer.
     using State = ReplicaFeed::State;
     const bool making = f->state == State::kTransfer && f->needs_length();

@@ -63,6 +63,7 @@ class Feeder {
   bool take_progress() { return std::exchange(has_progress_, false); }
 
  private:
+  void publish_unknown_features();
   void serve(ReplicaFeed& feed, const SyncRequest& request);
   bool can_continue(const SyncRequest& request) const;
   static void refuse(ReplicaFeed& feed, std::string_view reason);

@@ -32,6 +32,8 @@ class Host : public virtual dataset::Host {
   // The writer index of the replication thread.
   virtual size_t replication_writer() const = 0;
   virtual LogDialect& log_dialect() = 0;
+  // What any connected replica lacks.
+  virtual void set_unknown_features(std::span<const Feature> features) = 0;
   virtual SharedOutcomes& outcomes() = 0;
   // The locks of transactions over several primaries (locks/record.h), which a promoted replica keeps.
   virtual void take_lock_record(std::string_view record) = 0;

@@ -45,6 +45,9 @@ class Host final : public migration::Host, public replication::Host, public pers
   oplog::LogHistory& log_history() override { return state_.log_history; }
   timelines::TimelineHistory timeline_history() const override { return state_.log_history.current(); }
   replication::LogDialect& log_dialect() override { return state_.log_dialect; }
+  void set_unknown_features(std::span<const store::Feature> features) override {
+    state_.replica_gate.set_unknown_features(features);
+  }
   size_t replication_writer() const override { return state_.workers.size(); }
   void log_grew() override { state_.host.log_grew(); }
   Status sync_aof() override { return state_.host.sync_aof(); }

@@ -128,11 +128,13 @@ void Keyspace::count_expiry(Slot slot, size_t delta) {
 void Keyspace::count_timed_hash(Slot slot, size_t delta) {
   counters(slot).timed_hashes.add(static_cast<uint32_t>(delta));
   total_.timed_hashes.add(static_cast<uint32_t>(delta));
+  if (delta != 0 && timed_hashes() == 0 && gate_ != nullptr) gate_->note_last_gone(Feature::kFieldExpiry);
 }
 
 void Keyspace::count_document(Slot slot, uint32_t delta) {
   counters(slot).documents.add(delta);
   total_.documents.add(delta);
+  if (delta != 0 && documents() == 0 && gate_ != nullptr) gate_->note_last_gone(Feature::kJson);
 }
 
 void Keyspace::note_bound(const KeyRef& key, int64_t millis) {
@@ -160,6 +162,7 @@ Entry* Keyspace::allocate_entry(const KeyRef& key, Type type, uint8_t repr, size
 Entry* Keyspace::create(const KeyRef& key, Type type, uint8_t repr, size_t payload_size,
                         std::optional<UnixMillis> expiry) {
   assert(owns(key.slot));
+  if (const std::optional<Feature> feature = feature_of(type)) admit(*feature);
   Entry* entry = allocate_entry(key, type, repr, payload_size, expiry);
   attach(key, entry, expiry);
   return entry;

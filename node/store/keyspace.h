@@ -26,6 +26,7 @@
 #include "node/store/change_log.h"
 #include "node/store/defragment.h"
 #include "node/store/entry.h"
+#include "node/store/feature_gate.h"
 #include "node/store/journal.h"
 #include "node/store/key.h"
 #include "node/store/key_observer.h"
@@ -253,6 +254,17 @@ class Keyspace {
   // Null: none.
   void observe(KeyObserver* observer);
 
+  // ---- data that some replicas cannot read ----
+
+  // Null: any data may enter.
+  void set_gate(FeatureGate* gate) { gate_ = gate; }
+  // Before a value gets the feature, and before anything is erased for that value. create() calls it too.
+  void admit(Feature feature) {
+    if (gate_ != nullptr && values_with(feature) == 0) gate_->admit(feature);
+  }
+  // Any thread.
+  size_t values_with(Feature feature) const { return feature == Feature::kJson ? documents() : timed_hashes(); }
+
   // ---- copies of another node's keys ----
 
   // Expiry and eviction leave the keys of these slots alone. Null: none.
@@ -464,6 +476,7 @@ class Keyspace {
   std::unique_ptr<Snapshot> snapshot_;
   std::unique_ptr<ChangeLog> changes_;
   KeyObserver* observer_ = nullptr;
+  FeatureGate* gate_ = nullptr;
   std::shared_ptr<const SlotSet> spared_;
   Relaxed<size_t> spared_keys_;
   Relaxed<size_t> spared_expires_;

@@ -34,6 +34,7 @@
 #include "node/runtime/worker/core/pubsub.h"
 #include "node/runtime/worker/host.h"
 #include "node/runtime/worker/node_search.h"
+#include "node/runtime/worker/replica_gate.h"
 #include "node/runtime/worker/workers.h"
 #include "node/scripting/catalog.h"
 #include "node/scripting/running.h"
@@ -119,6 +120,7 @@ class NodeState {
   oplog::ReplicationLog log;
   oplog::LogHistory log_history{log};
   replication::LogDialect log_dialect;
+  ReplicaGate replica_gate{*this};
   replication::MemberGate member_gate;
   replication::SharedOutcomes outcomes;
   scripting::ScriptCache scripts;

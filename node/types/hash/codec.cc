@@ -37,6 +37,10 @@ class HashFields final : public ListedImage<store::Type::kHash, TimedField> {
     for (const TimedField& each : elements()) sink.give({each.field, each.value}, each.expiry);
   }
   bool has_duplicates() const override { return repeats_a_name(elements(), &TimedField::field); }
+  std::optional<store::Feature> feature() const override {
+    const auto expires = [](const TimedField& each) { return each.expiry != store::HashValue::kNoExpiry; };
+    return std::ranges::any_of(elements(), expires) ? std::optional(store::Feature::kFieldExpiry) : std::nullopt;
+  }
   Result<store::Entry*> load(const Destination& to) override {
     store::HashValue hash(to.keyspace, to.key, to.begun);
     for (const auto& [field, value, expiry] : elements()) {

@@ -132,6 +132,7 @@ bool HashValue::hides(std::string_view field) const {
 }
 
 void HashValue::set_expiry(std::string_view field, UnixMillis when) {
+  keyspace_.admit(Feature::kFieldExpiry);
   change_expiry(field, stored_expiry(when));
 }
 

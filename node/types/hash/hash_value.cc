@@ -149,6 +149,7 @@ void HashValue::add_undo_step(std::string_view field) const {
 }
 
 bool HashValue::set(std::string_view field, std::string_view value, Ttl ttl) {
+  if (ttl.kind == Ttl::Kind::kAt) keyspace_.admit(Feature::kFieldExpiry);
   keyspace_.before_change(key_);
   Keyspace::Charge charge(keyspace_, key_.slot);
   if (!entry_) {

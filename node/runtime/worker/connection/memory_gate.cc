@@ -119,19 +119,19 @@ bool MemoryGate::hold_for_reply(Connection& c, uint64_t bytes) {
 }
 
 // Only a command that has done nothing yet can be left in the middle.
-bool MemoryGate::may_be_refused(const Running& command) const {
-  const commands::CommandSpec& spec = command.spec_;
-  if (commands::is_script_call(spec) || command.caller_.from_primary) return false;
+bool MemoryGate::may_be_refused(const RunningHandler& command) const {
+  const commands::CommandSpec& spec = command.spec;
+  if (commands::is_script_call(spec) || command.caller.from_primary) return false;
   if (spec.has(commands::kReadonly)) return true;
   const bool of_one_keyspace = spec.where == commands::Where::kOwner && !worker_.node().exclusive.inside();
-  return spec.has(commands::kWrite) && !spec.has(commands::kBlocking) && of_one_keyspace &&
-         command.data_.change_count() == command.changes_;
+  return spec.has(commands::kWrite) && !spec.has(commands::kBlocking) && of_one_keyspace && !command.has_changed_data();
 }
 
 void MemoryGate::before_growth(const void* buffer, size_t wanted, size_t bytes) {
-  if (running_ == nullptr || buffer != &running_->out_ || memory_limit() == 0) return;
-  const size_t reply = running_->out_.size() - running_->mark_ + wanted;
-  if (reply < kGuardedReply || !may_be_refused(*running_)) return;
+  const RunningHandler* running = RunningHandler::innermost();
+  if (running == nullptr || buffer != &running->out || memory_limit() == 0) return;
+  const size_t reply = running->out.size() - running->reply_start + wanted;
+  if (reply < kGuardedReply || !may_be_refused(*running)) return;
   if (!call_room_.promise(bytes, line_of(Waiter::Kind::kReply, reply))) throw ReplyTooLarge{std::max(reply, bytes)};
 }
 

@@ -8,13 +8,13 @@
 #include <vector>
 
 #include "node/base/growth.h"
-#include "node/base/relaxed.h"
 #include "node/base/memory_reservation.h"
+#include "node/base/relaxed.h"
 #include "node/commands/command.h"
 #include "node/commands/context.h"
 #include "node/resp/buffer.h"
+#include "node/runtime/state/running_handler.h"
 #include "node/runtime/worker/core/worker_state.h"
-#include "node/store/keyspace.h"
 
 namespace guccho::runtime {
 
@@ -60,32 +60,6 @@ class MemoryGate final : public GrowthGuard {
   // False: the command is to be refused.
   bool hold_for_reply(Connection& c, uint64_t bytes);
 
-  // The command that runs, while it lives.
-  class Running {
-   public:
-    Running(const commands::CommandSpec& spec, const commands::Caller& caller, const resp::Buffer& out,
-            const store::Keyspace& data)
-        : outer_(std::exchange(running_, this)),
-          caller_(caller),
-          spec_(spec),
-          out_(out),
-          mark_(out.size()),
-          data_(data),
-          changes_(data.change_count()) {}
-    ~Running() { running_ = outer_; }
-    Running(const Running&) = delete;
-    Running& operator=(const Running&) = delete;
-
-   private:
-    friend class MemoryGate;
-    const Running* const outer_;
-    const commands::Caller& caller_;
-    const commands::CommandSpec& spec_;
-    const resp::Buffer& out_;
-    const size_t mark_;
-    const store::Keyspace& data_;
-    const uint64_t changes_;
-  };
   void before_growth(const void* buffer, size_t wanted, size_t bytes) override;
   bool reserve_for_call(uint64_t bytes) override { return call_room_.promise(bytes, memory_lines().ceiling); }
 
@@ -118,14 +92,12 @@ class MemoryGate final : public GrowthGuard {
   uint64_t room_at_rest(uint64_t line) const;
   uint64_t copies_of_write() const;
   bool may_evict_for(uint64_t bytes) const;
-  bool may_be_refused(const Running& command) const;
+  bool may_be_refused(const RunningHandler& command) const;
   bool is_ready(const Waiter& waiter) const;
   void release_waiters();
 
   WorkerState& worker_;
   const Uses uses_;
-  // Of the thread, since in the exclusive section one thread runs the commands of any worker.
-  static inline thread_local const Running* running_ = nullptr;
   MemoryReservation call_room_;  // until the next growth, or the end of the turn
   std::vector<Waiter> waiters_;
   AwaitedMemory awaited_;

@@ -15,6 +15,7 @@ WorkerState::WorkerState(NodeState& node, uint16_t index, uint16_t count, size_t
       poller_(events_per_turn),
       stats_(commands::command_id_count()),
       databases_(index, count, node.config()->database_count()) {
+  databases_.set_gate(node.replica_gate);
   poller_.add(mailbox_.fd(), EPOLLIN | EPOLLET, mailbox_.handler());
 }
 

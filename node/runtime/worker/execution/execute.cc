@@ -88,7 +88,7 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
                             *this, worker_.routes().is_primary);
   const uint64_t outer = std::exchange(worker_.running().client, caller.origin());
   try {
-    const MemoryGate::Running running(spec, caller, out, data);
+    RunningHandler running(spec, caller, out, data);
     if (caller.in_exec && must_not_grow(spec, caller)) [[unlikely]] {
       worker_.stats().memory_refusals.add();
       writer.error(kNoRoomToWrite);
@@ -107,6 +107,9 @@ bool Executor::execute(const CommandSpec& spec, std::span<const std::string_view
     }
     worker_.stats().memory_refusals.add();
     writer.error(kNoRoomForReply);
+  } catch (const store::FeatureRefused& refused) {
+    out.truncate(mark);
+    writer.error(ReplicaGate::refusal_for(refused.feature));
   }
   worker_.running().client = outer;
   // A read that blocks counts too, since it does not run again at its timeout.

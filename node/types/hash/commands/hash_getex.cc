@@ -168,10 +168,12 @@ void hsetex(Context& c) {
   if (o.key_exists == (entry == nullptr) || !exist_as_wanted(hash, o, expired)) return c.reply.integer(0);
 
   const bool was_timed = hash.timed();
+  // Such fields are deleted below, so they bring the shard no expiry that an older replica could lack.
+  const bool is_over = o.when && already_expired(c, *o.when);
   for (size_t i = 0; i < o.pairs.size(); i += 2) {
     const std::string_view field = o.pairs[i];
     const std::string_view value = o.pairs[i + 1];
-    Ttl ttl = o.when ? Ttl::at(*o.when) : o.keep_ttl ? Ttl::keep() : Ttl::clear();
+    Ttl ttl = o.when && !is_over ? Ttl::at(*o.when) : o.keep_ttl ? Ttl::keep() : Ttl::clear();
     if (expired.overwrites(field) && o.keep_ttl) {
       // The dead expiry is not to be kept: not by a replica either.
       ttl = Ttl::clear();
@@ -182,7 +184,7 @@ void hsetex(Context& c) {
   expired.announce();
   if (entry == nullptr) c.created(key.bytes);
   c.changed(key.bytes, config::kNotifyHash, "hset");
-  if (o.when && already_expired(c, *o.when)) {
+  if (is_over) {
     delete_pairs(c, key, hash, o);
   } else {
     if (o.when) c.changed(key.bytes, config::kNotifyHash, "hexpire");

@@ -1,5 +1,4 @@
 // The commands that set, merge, empty or delete values of any kind.
-#include "node/commands/host.h"
 #include "node/commands/text.h"
 #include "node/types/json/commands/call.h"
 #include "node/types/json/commands/handlers.h"
@@ -9,18 +8,10 @@ namespace {
 
 enum class Presence : uint8_t { kAlways, kIfAbsent, kIfPresent };
 
-// The first document would cut off a replica that lacks JSON, and leave all keys with one copy less.
-bool may_create(Call& call) {
-  const commands::Context& c = call.c;
-  if (c.data().documents() != 0 || c.caller.from_primary || !c.host.cluster.has_older_replica()) return true;
-  return call.budget.fail("ERR", "JsonUnknown: a replica of this shard is not Guccho 0.4.0 or later");
-}
-
 // For a path without a match. Returns false if the new member has no object to go into.
 bool create_value(Call& call, Document& document, Value value) {
   const Query query = call.path.query;
   if (!document.exists()) {
-    if (!may_create(call)) return false;
     query.empty() ? call.editor.replace(document, {}, value) : call.refuse("new objects must be created at the root");
     return true;
   }
@@ -47,7 +38,6 @@ bool set_value(Call& call, size_t argument, Presence condition) {
   const bool is_present = is_root ? document->exists() : has_matches(call, *document);
   if (condition == (is_present ? Presence::kIfAbsent : Presence::kIfPresent)) return false;
   if (is_root) {
-    if (!is_present && !may_create(call)) return false;
     call.editor.replace(*document, {}, *value);
   } else if (is_present) {
     call.matches.keep_outermost();
