@@ -77,6 +77,7 @@ struct StatusFacts {
   std::optional<Millis> follow_lag;
   std::optional<Millis> archive_age;
   std::vector<ArchiverReport> archivers;
+  std::vector<metrics::IncompleteReason> incomplete;
   std::vector<std::string_view> cross_slot_commands;
   MigrationFacts migration;  // the one that runs, or the last one
 };

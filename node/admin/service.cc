@@ -50,6 +50,7 @@ void keep_facts(v1::NodeStatus& s) {
   s.clear_foreign_keys();
   s.clear_timeline_history();
   for (v1::SetAsideFile& file : *s.mutable_set_aside()) file.clear_age_seconds();
+  for (v1::IncompleteReason& reason : *s.mutable_incomplete()) reason.clear_age_ms();
   s.mutable_memory()->clear_slot_bytes();
   s.clear_replication_offset();
   if (s.has_migration()) {

@@ -177,6 +177,13 @@ void to_proto(const StatusFacts& facts, uint64_t fencing_term, v1::NodeStatus* o
   out->set_timeline_history(timelines::print_history(facts.history));
   const timelines::TimelineName root = facts.view ? facts.view->root : timelines::TimelineName();
   out->set_has_foreign_copy(root.value != 0 && facts.history.root.value != 0 && facts.history.root != root);
+  for (const metrics::IncompleteReason& reason : facts.incomplete) {
+    v1::IncompleteReason* told = out->add_incomplete();
+    told->set_name(std::string(reason.name));
+    told->set_message(reason.message);
+    told->set_age_ms(static_cast<uint64_t>(reason.age.count()));
+    told->set_is_advancing(reason.is_advancing);
+  }
   for (const metrics::SetAsideFile& file : facts.set_aside) {
     v1::SetAsideFile* told = out->add_set_aside();
     told->set_path(file.path);

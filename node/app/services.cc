@@ -91,6 +91,8 @@ class AdminBridge final : public admin::AdminHost {
     facts.follow_lag = node_.state().intake.lag(wall_now());
     facts.archive_age = node_.replication().archive().checkpoint_age(monotonic_now());
     facts.archivers = node_.replication().archive().reports(monotonic_now());
+    // After the link: a replica that has just synced must show the builds that its sync has begun.
+    facts.incomplete = node_.completeness().reasons();
     facts.draining = node_.state().shutdown.is_requested();
     return facts;
   }

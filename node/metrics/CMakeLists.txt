@@ -1,6 +1,6 @@
 guccho_library(guccho_metrics
-  SOURCES constants.cc counter.cc guccho_table.cc newer_table.cc health_rules.cc info.cc keys_table.cc memory_table.cc
-          persistence_table.cc process_table.cc rate.cc registry.cc replication_table.cc search_table.cc
+  SOURCES constants.cc counter.cc guccho_table.cc newer_table.cc health_rules.cc incomplete.cc info.cc keys_table.cc
+          memory_table.cc persistence_table.cc process_table.cc rate.cc registry.cc replication_table.cc search_table.cc
           snapshot.cc standalone.cc stats_table.cc worker_stats.cc
   DEPS guccho_base)
 

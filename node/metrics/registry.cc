@@ -10,7 +10,7 @@ std::span<const Metric> registry() {
     std::vector<Metric> rows;
     for (std::span<const Metric> part :
          {process_table(), memory_table(), persistence_table(), stats_table(), replication_table(), newer_table(),
-          guccho_table(), keys_table(), search_table()}) {
+          guccho_table(), keys_table(), search_table(), incomplete_table()}) {
       rows.insert(rows.end(), part.begin(), part.end());
     }
     return rows;

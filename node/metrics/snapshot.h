@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "node/metrics/counter.h"
+#include "node/metrics/incomplete.h"
 #include "node/metrics/worker_stats.h"
 
 namespace guccho::metrics {
@@ -349,6 +350,7 @@ struct KeyListsPart {
 };
 
 struct Snapshot {
+  std::vector<IncompleteReason> incomplete;
   KeyListsPart key_lists;
   ServerPart server;
   TlsPart tls;

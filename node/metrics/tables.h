@@ -15,6 +15,7 @@ std::span<const Metric> replication_table();  // replication, cluster, keyspace
 std::span<const Metric> newer_table();        // what came after Redis 7.2
 std::span<const Metric> keys_table();
 std::span<const Metric> search_table();
+std::span<const Metric> incomplete_table();
 std::span<const Metric> guccho_table();       // what Redis does not have
 
 // Rows are written with these, so that a row is one line or two.

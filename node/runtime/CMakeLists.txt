@@ -21,7 +21,7 @@ guccho_library(guccho_runtime
           worker/upkeep/key_lists.cc worker/nested_turn.cc worker/node_state.cc worker/worker.cc worker/workers.cc
           worker/upkeep/index_memory.cc worker/upkeep/search_parts.cc worker/upkeep/searches.cc worker/node_search.cc
           worker/replica_gate.cc
-          cluster_commands.cc data.cc diagnostics.cc exclusive.cc exec_requests.cc hand_over.cc host.cc huge_pages.cc
+          completeness.cc cluster_commands.cc data.cc diagnostics.cc exclusive.cc exec_requests.cc hand_over.cc host.cc huge_pages.cc
           listener.cc measure.cc memory_keeper.cc node.cc ports.cc outcome_commands.cc replica_commands.cc sessions.cc settings.cc
           lock_commands.cc shutdown.cc single_job.cc users.cc
           control/cluster_config.cc control/control.cc control/control_link.cc control/control_wait.cc

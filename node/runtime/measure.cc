@@ -232,6 +232,7 @@ metrics::Snapshot Diagnostics::measure() const {
            .sys_main_thread = micros(thread.ru_stime),
            .user_main_thread = micros(thread.ru_utime)};
 
+  s.incomplete = node_.completeness().reasons();
   measure_cluster(*state_.view(), s.cluster);
   s.cluster.state_not_saved = node_.control().disk_failed();
   const int64_t head = state_.log.head();

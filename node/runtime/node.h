@@ -12,6 +12,7 @@
 #include "node/files/data_dir.h"
 #include "node/persistence/persistence.h"
 #include "node/runtime/cluster_commands.h"
+#include "node/runtime/completeness.h"
 #include "node/runtime/data.h"
 #include "node/runtime/diagnostics.h"
 #include "node/runtime/hand_over.h"
@@ -72,6 +73,7 @@ class Node final : public WorkerHost, private commands::SystemHost {
   Settings& settings() { return settings_; }
   Users& users() { return users_; }
   Sessions& sessions() { return sessions_; }
+  Completeness& completeness() { return completeness_; }
   Diagnostics& diagnostics() { return diagnostics_; }
   DataFiles& files() { return files_; }
   Ports& ports() { return ports_; }
@@ -130,6 +132,7 @@ class Node final : public WorkerHost, private commands::SystemHost {
   Settings settings_{*this, state_};
   Users users_{*this, state_};
   Sessions sessions_{*this, state_};
+  Completeness completeness_{*this};
   Diagnostics diagnostics_{*this, state_};
   DataFiles files_{*this, state_};
   Ports ports_{*this, state_};

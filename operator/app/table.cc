@@ -67,6 +67,10 @@ Row row_of(const Instance& instance, const Observed& observed, const RedisCluste
   row.keys = status.keys;
   row.in_sync = status.in_sync ? "yes" : "no";
   row.state = state_text(status);
+  for (const IncompleteReason& reason : status.incomplete) {
+    // The state says why a node lacks its keys.
+    if (status.in_sync && !status.loading && !status.awaiting_data) row.state += ", " + printable(reason.name);
+  }
   if (status.is_member()) row.state += ", member";
   if (!status.slots.empty() && status.members && status.members->empty()) row.state += ", one copy";
   return row;

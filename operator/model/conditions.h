@@ -68,6 +68,7 @@ inline constexpr ConditionKind kConditions[] = {
     {.type = "PersistenceUnavailable"},
     {.type = "StorageUnchanged"},
     {.type = "ClaimDeleted"},
+    {.type = "NodeIncomplete", .stalls = Stalls::kNever},
     {.type = "ForeignKeys"},
     {.type = "CopySetAside", .stalls = Stalls::kNever, .while_down = WhileDown::kKept},
     {.type = "OneCopy"},

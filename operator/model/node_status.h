@@ -74,6 +74,15 @@ struct SetAsideFile {
   friend bool operator==(const SetAsideFile&, const SetAsideFile&) = default;
 };
 
+// A reason why a node does not serve all its data in full. The operator knows none of them by name.
+struct IncompleteReason {
+  std::string name;
+  std::string message = {};  // follows the node's name in a sentence
+  bool is_advancing = false;
+  bool has_lasted = false;  // for a minute
+  friend bool operator==(const IncompleteReason&, const IncompleteReason&) = default;
+};
+
 // The last report of one archiver to a node.
 struct ArchiverStatus {
   std::string series = {};
@@ -119,6 +128,7 @@ struct NodeStatus {
   std::optional<Millis> follow_lag;  // none: no import has reached this process, or the node is older than 0.3.0
   std::optional<Millis> checkpoint_age;  // none: no archiver has reported a checkpoint to this process
   std::vector<ArchiverStatus> archivers;
+  std::vector<IncompleteReason> incomplete;
   ReplOffset offset;
   timelines::TimelineHistory history;  // unknown for a node of 0.3.0 or older
   bool has_foreign_copy = false;       // its data has another root than its shard

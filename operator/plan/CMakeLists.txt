@@ -1,6 +1,6 @@
 guccho_library(guccho_operator_plan COLD
   SOURCES
-    balance.cc capacity.cc death.cc division.cc empty_shards.cc formation.cc handover.cc layout.cc losses.cc majority.cc
+    balance.cc capacity.cc death.cc division.cc empty_shards.cc formation.cc handover.cc incomplete.cc layout.cc losses.cc majority.cc
     move_orders.cc moves.cc news.cc
     picture.cc plan.cc pod_moves.cc repair.cc rollout.cc rollout_memory.cc rollout_resize.cc rollout_stuck.cc scaling.cc
     sights.cc spread.cc status.cc status_change.cc status_moves.cc status_nodes.cc status_ready.cc step.cc

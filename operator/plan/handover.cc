@@ -41,7 +41,10 @@ const Member* successor_of(const Picture& picture, const Member& primary,
     // It would hand the role back.
     if (!follower->status->persistence_error.empty() && primary.usable() && primary.status->persistence_error.empty())
       continue;
-    if (!best || follower->status->offset > best->status->offset) best = follower;
+    const auto rank = [](const Member* member) {
+      return std::pair(member->status->incomplete.empty(), member->status->offset);
+    };
+    if (!best || rank(follower) > rank(best)) best = follower;
   }
   return best;
 }

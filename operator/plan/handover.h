@@ -8,7 +8,7 @@
 namespace guccho::ops {
 
 // The in-sync replica of this primary's own shard that has the most data, of those that stay, that the world does not
-// want to take away, and that `may` accepts; null: none.
+// want to take away, and that `may` accepts; null: none. A complete replica comes before an incomplete one.
 const Member* successor_of(const Picture& picture, const Member& primary,
                            const std::function<bool(const Member&)>& may);
 

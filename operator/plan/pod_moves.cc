@@ -8,6 +8,7 @@
 
 #include "node/base/crc.h"
 #include "operator/plan/handover.h"
+#include "operator/plan/incomplete.h"
 #include "operator/plan/rollout.h"
 #include "operator/plan/spread.h"
 
@@ -83,7 +84,7 @@ void begin(const Picture& picture, Draft& draft, UnixMillis now) {
   if (is_in_sync(*pod)) {
     draft.pod_move = move;
   } else if (const Member* heir = successor_of(picture, *pod, [](const Member&) { return true; })) {
-    draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});
+    if (!catching_up(picture, *heir)) draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});
   }
 }
 

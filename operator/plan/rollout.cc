@@ -14,6 +14,7 @@
 #include "operator/plan/canary.h"
 #include "operator/plan/death.h"
 #include "operator/plan/handover.h"
+#include "operator/plan/incomplete.h"
 #include "operator/plan/voters.h"
 
 namespace guccho::ops {
@@ -159,6 +160,10 @@ bool renew_primary(const Picture& picture, const Rollout& rollout, const Member&
   const auto renewed = [&](const Member& member) { return std::ranges::count(rollout.behind, &member) == 0; };
   const auto reachable = [&](const Member& member) { return renewed(member) && !has_stale_name(picture, member); };
   if (const Member* heir = successor_of(picture, primary, reachable)) {
+    if (auto why = catching_up(picture, *heir)) {
+      if (!draft.rollout_waits) draft.rollout_waits = std::move(*why);
+      return false;
+    }
     draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt, primary.place});
     return true;
   }

@@ -8,6 +8,7 @@
 #include "operator/plan/behaviours.h"
 #include "operator/plan/death.h"
 #include "operator/plan/handover.h"
+#include "operator/plan/incomplete.h"
 #include "operator/plan/voters.h"
 
 namespace guccho::ops {
@@ -54,7 +55,7 @@ std::optional<Hold> retire(const Picture& picture, const Member& leaving, Draft&
     const Member* heir = leaving.answers() ? successor_in(picture, leaving) : nullptr;
     if (!heir) return block("NoSyncedReplica", "it is the primary, and no replica that stays is in sync");
     heir = successor_of(picture, leaving, [&](const Member& member) { return !has_stale_name(picture, member); });
-    if (heir) draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});
+    if (heir && !catching_up(picture, *heir)) draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});
     return std::nullopt;
   }
   if (leaving.answers() && leaving.status->role == Role::kPrimary && leaving.status->keys != 0) {

@@ -11,6 +11,7 @@
 
 #include "operator/plan/behaviours.h"
 #include "operator/plan/handover.h"
+#include "operator/plan/incomplete.h"
 #include "operator/plan/rollout.h"
 #include "operator/plan/voters.h"
 
@@ -121,6 +122,7 @@ void spread_primaries(const Picture& picture, Draft& draft) {
   for (const auto& [machine, primaries] : placement->by_machine) {
     if (primaries.size() <= placement->most()) continue;
     if (const Member* heir = last_heir(picture, *placement, machine)) {
+      if (catching_up(picture, *heir)) return;
       return draft.add(Failover{heir->at(), FailoverMode::kGraceful, std::nullopt});
     }
   }

@@ -7,6 +7,7 @@
 #include "operator/plan/archive.h"
 #include "operator/plan/behaviours.h"
 #include "operator/plan/canary.h"
+#include "operator/plan/incomplete.h"
 #include "operator/plan/standby.h"
 #include "operator/plan/transfers.h"
 
@@ -57,10 +58,11 @@ class StatusMaker {
     const auto unformed = not_formed(picture_);
     const bool formed = picture_.formed_before ? !draft_.data_lost : !unformed && !unready;
     out_.shards = shards(formed);
-    const Reason degraded = formed ? is_degraded(unformed) : std::nullopt;
+    const Reason unfilled = awaited_data(picture_.desired, picture_.observed);
+    Reason degraded = formed ? is_degraded(unformed) : std::nullopt;
+    if (formed && !degraded && !unready && !unfilled) degraded = stalled_reason(picture_);
     const Reason progress = progressing(formed, unformed);
     if (!unready && !formed) ready = {"Ready", ConditionStatus::kFalse, "NotFormed", unformed.value_or("")};
-    const Reason unfilled = awaited_data(picture_.desired, picture_.observed);
     if (!unready && unfilled) ready = {"Ready", ConditionStatus::kFalse, unfilled->name, unfilled->message};
     out_.transfers.standby = standby_of(picture_.observed);
     if (ready.status == ConditionStatus::kTrue && out_.transfers.standby) {
@@ -88,6 +90,7 @@ class StatusMaker {
     if (const auto use = cross_slot_use(picture_)) put("CrossSlotCommands", true, *use);
     if (const auto seeds = unequal_hash_seeds(picture_)) put("HashSeedMismatch", true, *seeds);
     if (const auto clocks = unequal_clocks(picture_)) put("ClockSkew", true, *clocks);
+    if (const auto lasting = lasting_reason(picture_)) put("NodeIncomplete", true, *lasting);
     put_foreign_keys();
     if (const auto kept = copies_set_aside(picture_)) put("CopySetAside", true, *kept);
     put_one_copy();
@@ -202,7 +205,10 @@ Reason StatusMaker::progressing(bool formed, const std::optional<std::string>& u
   if (const std::string& settings = picture_.observed.settings.pending; !settings.empty()) {
     return make(picture_.observed.settings.awaits_silent_node ? "WaitingForNode" : "ApplyingSettings", settings);
   }
-  return running_transfer(picture_.desired, picture_.observed);
+  if (Reason transfer = running_transfer(picture_.desired, picture_.observed)) return transfer;
+  // A change ends when its new replicas are complete. A client's new index begins no change.
+  const bool is_whole = !is_degraded(unformed);
+  return is_whole && memory_.phase != Phase::kReady ? any_catching_up(picture_) : std::nullopt;
 }
 
 void StatusMaker::put_proven_image() {

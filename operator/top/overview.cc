@@ -20,7 +20,7 @@ using transfer::info_field;
 using transfer::number_in;
 
 constexpr size_t kMostRows = 64;
-constexpr std::string_view kStatesByUrgency[] = {"down", "busy", "full", "degraded", "ok"};
+constexpr std::string_view kStatesByUrgency[] = {"down", "busy", "full", "incomplete", "degraded", "ok"};
 
 auto lines_of(std::string_view text) {
   return text | std::views::split('\n') |
@@ -61,6 +61,7 @@ std::string state_of(const ShardRow& row, const Reading& primary) {
     return "busy";
   const bool evicts = info_field(primary.info, "maxmemory_policy").starts_with("allkeys");
   if (!evicts && row.memory_limit_bytes != 0 && row.memory_bytes > row.memory_limit_bytes / 10 * 9) return "full";
+  if (!info_field(primary.info, "incomplete").empty()) return "incomplete";
   return row.copies < row.nodes ? "degraded" : "ok";
 }
 
@@ -188,6 +189,8 @@ Overview overview_of(const Readings& before, const Readings& now) {
   Overview out{.clients = clients_of(now)};
   for (const Reading& reading : now | std::views::values) {
     if (!reading.problem.empty()) out.problems.push_back(printable(reading.name + ": " + reading.problem));
+    if (const std::string_view reasons = info_field(reading.info, "incomplete"); !reasons.empty())
+      out.problems.push_back(printable(reading.name + " is incomplete: " + std::string(reasons)));
     add_keys(out, reading);
     add_slow_commands(out.slow_commands, reading);
     if (!reading.node.is_primary || reading.node.slots.empty()) continue;

@@ -9,7 +9,7 @@ namespace guccho::top {
 
 struct ShardRow {
   std::string primary;
-  std::string state;  // down, busy, full, degraded or ok
+  std::string state;  // down, busy, full, incomplete, degraded or ok
   int64_t slots = 0;
   int64_t copies = 0;  // that are in sync
   int64_t nodes = 0;
@@ -63,7 +63,7 @@ struct Overview {
   std::vector<BigKeyRow> big_keys;
   std::vector<SlowCommandRow> slow_commands;
   std::vector<ClientRow> clients;
-  std::vector<std::string> problems;  // why figures of a node are missing
+  std::vector<std::string> problems;  // why a node is incomplete, or its figures are missing
 };
 
 }  // namespace guccho::top

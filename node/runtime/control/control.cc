@@ -112,6 +112,7 @@ void Control::run() {
       close_plain_links();
       publish_links();
       node_.diagnostics().sample_statistics();
+      (void)node_.completeness().reasons();
     }
     closed_.clear();
   }

@@ -187,6 +187,11 @@ Result<NodeStatus> from_proto(const wire::NodeStatus& message, PeerGroups& known
   out.chooses_voters = std::ranges::count(message.capabilities(), "chosen-voters") != 0;
   out.probes_reads = std::ranges::count(message.capabilities(), "linearizable-reads") != 0;
   out.shard_waits = message.shard_waits();
+  for (const auto& reason : message.incomplete()) {
+    constexpr uint64_t kLastingMillis = 60'000;
+    out.incomplete.push_back(
+        {reason.name(), reason.message(), reason.is_advancing(), reason.age_ms() >= kLastingMillis});
+  }
   out.hash_seed_digest = message.hash_seed_digest();
   out.offset = ReplOffset(message.replication_offset());
   out.history = timelines::parse_history(message.timeline_history());
