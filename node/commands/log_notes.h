@@ -14,6 +14,8 @@ inline constexpr std::string_view kCatalogField = "guccho-indexes";
 inline constexpr std::string_view kCatalogPing = "indexes ";
 // This field (search::IndexSizes) follows the definitions.
 inline constexpr std::string_view kIndexSizesField = "guccho-index-sizes";
+// The memory of an index depends on the number of the node's workers.
+inline constexpr std::string_view kWorkersField = "guccho-workers";
 
 inline std::optional<std::string_view> logged_catalog(std::span<const std::string_view> request) {
   if (request.size() != 2 || !equals_ignore_case("ping", request[0]) || !request[1].starts_with(kCatalogPing))

@@ -31,6 +31,7 @@ Summary Summary::of(Host& node) {
                   .checkpoints = node.checkpoints(),
                   .index_catalog = node.index_catalog(),
                   .index_sizes = node.index_sizes(),
+                  .workers = node.worker_count(),
                   .history = node.timeline_history()};
   for (const store::Keyspace* keyspace : node.keyspaces()) {
     summary.keys += keyspace->keys();
@@ -47,6 +48,7 @@ void Summary::write(rdb::StreamWriter& writer, const rdb::AuxFields& more) const
                            {"redis-bits", "64"},
                            {"ctime", std::to_string(wall_now().time_since_epoch().count() / 1000)},
                            {"used-mem", std::to_string(used_memory)}};
+  if (workers != 0) fields.emplace_back(commands::kWorkersField, std::to_string(workers));
   if (intake.is_set()) fields.emplace_back(kIntakeField, intake.str());
   if (!checkpoints.empty()) fields.emplace_back(kCheckpointsField, checkpoints);
   if (history.is_known()) fields.emplace_back(timelines::kHistoryField, timelines::print_history(history));

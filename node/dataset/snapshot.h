@@ -35,6 +35,7 @@ struct Summary {
   std::string checkpoints = {};
   std::string index_catalog = {};
   std::string index_sizes = {};
+  uint16_t workers = 0;
   std::vector<std::string> transactions = {};
   timelines::TimelineHistory history = {};
 };

@@ -37,14 +37,20 @@ Result<TransferResult> do_compare(TransferParts& parts, const Run& run) {
   TransferResult out{.json = {{"keys", done->keys},
                               {"different", done->different},
                               {"librariesDiffer", done->libraries_differ},
+                              {"indexes", OrderedJson::array()},
                               {"examples", OrderedJson::array()}},
-                     .is_good = done->different == 0 && !done->libraries_differ};
+                     .is_good = done->different == 0 && !done->libraries_differ && done->indexes.empty()};
   for (const Difference& each : done->examples) {
     out.lines.push_back(fmt::format("{}: {} in database {}", each.kind, quoted_key(each.key), each.db.value));
     out.json["examples"].push_back({{"kind", each.kind}, {"database", each.db.value}, {"key", quoted_key(each.key)}});
   }
+  for (const IndexDifference& each : done->indexes) {
+    out.lines.push_back(fmt::format("{}: the index or alias {}", each.kind, quoted_key(each.name)));
+    out.json["indexes"].push_back({{"kind", each.kind}, {"name", quoted_key(each.name)}});
+  }
   if (done->libraries_differ) out.lines.emplace_back("the function libraries differ");
-  out.lines.push_back(fmt::format("{} of {} keys differ", done->different, done->keys));
+  out.lines.push_back(fmt::format("{} of {} keys differ{}", done->different, done->keys,
+                                  done->indexes.empty() ? "" : ", and so do the indexes"));
   return out;
 }
 

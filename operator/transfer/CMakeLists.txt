@@ -5,14 +5,15 @@ add_subdirectory(client)
 add_subdirectory(store)
 guccho_library(guccho_transfer
   SOURCES attempt.cc progress.cc shard.cc
-          keys/dump.cc keys/key_sink.cc keys/sync.cc
+          keys/distinct_sample.cc keys/dump.cc keys/index_counter.cc keys/key_sink.cc keys/sync.cc
           keys/footprint.cc keys/index_footprint.cc keys/modules.cc target/rights.cc target/room.cc
           target/feed.cc target/key_writer.cc target/target.cc
           import/compare.cc import/copy.cc import/digests.cc import/follower.cc import/import.cc import/inflow.cc
           import/replay.cc import/takeover.cc
           import/admission.cc import/batch.cc import/checkpoint.cc import/followers.cc import/refill.cc import/rewind.cc
-          import/source_checks.cc import/stream_cursor.cc target/claim_rules.cc
-  DEPS guccho_transfer_client guccho_transfer_store guccho_commands guccho_rdb guccho_types guccho_search)
+          import/source_catalogs.cc import/source_checks.cc import/stream_cursor.cc target/claim_rules.cc
+  DEPS guccho_transfer_client guccho_transfer_store guccho_commands guccho_rdb guccho_types guccho_search
+       guccho_indexer)
 # This part passes whole blocks of a snapshot on, so it runs no code for each key.
 guccho_library(guccho_transfer_backups COLD
   SOURCES backups/backup.cc backups/catalog.cc backups/chain.cc backups/chain_tips.cc backups/checkpoint_search.cc

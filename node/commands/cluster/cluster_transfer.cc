@@ -205,7 +205,9 @@ void handlers::cluster_intake(Context& c) {
 
 void handlers::cluster_intakemark(Context& c) {
   if (c.argc() == 5 && equals_ignore_case("checkpoints", c.arg(3))) return write_checkpoints(c);
-  if (c.argc() == 4 && equals_ignore_case("indexes", c.arg(2))) return import_indexes(c, c.arg(3));
+  const bool is_current = c.argc() == 5 && equals_ignore_case("current", c.arg(4));
+  if ((c.argc() == 4 || is_current) && equals_ignore_case("indexes", c.arg(2)))
+    return import_indexes(c, c.arg(3), is_current);
   if (c.caller.in_exec) return c.reply.error("ERR Command not allowed inside a transaction");
   const std::optional<IntakeMark> expected = IntakeMark::parse(c.arg(2));
   const std::optional<IntakeMark> wanted = IntakeMark::parse(c.arg(3));

@@ -18,6 +18,6 @@ void cluster_setindexes(Context& c);
 // Database 0 was flushed. The definitions belong to slot 0, so only its owner drops them.
 void drop_indexes_after_flush(Context& c);
 // Takes a catalog of the source of a restore or an import. An empty one drops all definitions.
-void import_indexes(Context& c, std::string_view catalog);
+void import_indexes(Context& c, std::string_view catalog, bool is_current);
 
 }  // namespace guccho::commands

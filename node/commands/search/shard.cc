@@ -84,13 +84,18 @@ void drop_indexes_after_flush(Context& c) {
   install(c, search::without_indexes(*catalog));
 }
 
-void import_indexes(Context& c, std::string_view catalog) {
+void import_indexes(Context& c, std::string_view catalog, bool is_current) {
   const uint64_t run = c.session->intake_run;
   if (!c.is_primary) return c.reply.error("TRYAGAIN This node is a replica");
   if (!c.host.intake.is_written_by(run)) return c.reply.error("OTHERMARK The shard has another mark");
   const Result<search::CatalogPtr> source = search::Catalog::decode(catalog);
   if (!source) return c.reply.error("ERR " + source.error().text);
-  install(c, catalog.empty() ? *source : search::with_imported(c.host.search.catalog(), **source, run));
+  const search::CatalogPtr own = c.host.search.catalog();
+  if (is_current) {
+    install(c, search::with_followed(own, **source, std::max<uint64_t>(c.host.intake.mark().source, 1)));
+  } else {
+    install(c, catalog.empty() ? *source : search::with_imported(own, **source, run));
+  }
   c.reply.ok();
 }
 

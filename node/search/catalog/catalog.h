@@ -30,7 +30,7 @@ class Catalog {
     uint64_t version = 0;  // 0: the cluster never had an index
     std::map<std::string, std::shared_ptr<const Definition>, std::less<>> indexes;
     std::map<std::string, std::string, std::less<>> aliases;
-    // The restore or import that wrote this catalog, and the indexes and aliases that its target had before.
+    // The last restore, or the source of the last import, and the indexes and aliases that did not come from there.
     uint64_t intake_run = 0;
     std::set<std::string> kept_names;
   };

@@ -7,8 +7,30 @@ namespace guccho::search {
 namespace {
 
 Catalog::Contents next_of(const Catalog& catalog) {
-  const Catalog::Contents& old = catalog.contents();
-  return {.version = old.version + 1, .indexes = old.indexes, .aliases = old.aliases};
+  Catalog::Contents next = catalog.contents();
+  ++next.version;
+  return next;
+}
+
+// The source's definitions, and those of the target that did not come from there and whose names are free.
+Catalog::Contents merged_contents(const Catalog::Contents& old, const Catalog& source, uint64_t run) {
+  Catalog::Contents next = source.contents();
+  next.intake_run = run;
+  next.kept_names.clear();
+  const auto stays = [&](const std::string& name) {
+    return !source.find(name) && (old.intake_run != run || old.kept_names.contains(name));
+  };
+  for (const auto& [name, definition] : old.indexes) {
+    if (!stays(name)) continue;
+    next.indexes[name] = definition;
+    next.kept_names.insert(name);
+  }
+  for (const auto& [alias, name] : old.aliases) {
+    if (!stays(alias) || !next.indexes.contains(name)) continue;
+    next.aliases[alias] = name;
+    next.kept_names.insert(alias);
+  }
+  return next;
 }
 
 Result<CatalogPtr> within_limits(Catalog::Contents contents) {
@@ -28,6 +50,7 @@ Result<CatalogPtr> with_new_index(const Catalog& catalog, const Definition& defi
 
 Result<CatalogPtr> with_changed_index(const Catalog& catalog, const Definition& definition) {
   Catalog::Contents next = next_of(catalog);
+  if (next.intake_run != 0 && !next.indexes.contains(definition.name)) next.kept_names.insert(definition.name);
   next.indexes[definition.name] = std::make_shared<const Definition>(definition);
   return within_limits(std::move(next));
 }
@@ -51,6 +74,7 @@ Result<CatalogPtr> with_alias(const Catalog& catalog, std::string_view alias, st
   if (!next.indexes.contains(index)) return fail("Unknown index name (or name is an alias itself)");
   if (next.indexes.contains(alias)) return fail("Alias conflicts with an existing index name");
   if (next.aliases.contains(alias) && existing == ExistingAlias::kRefuse) return fail("Alias already exists");
+  if (next.intake_run != 0 && !next.aliases.contains(alias)) next.kept_names.emplace(alias);
   next.aliases[std::string(alias)] = index;
   return within_limits(std::move(next));
 }
@@ -62,26 +86,18 @@ Result<CatalogPtr> without_alias(const Catalog& catalog, std::string_view alias)
 }
 
 CatalogPtr with_imported(const CatalogPtr& own, const Catalog& source, uint64_t run) {
-  const Catalog::Contents& old = own->contents();
-  const bool is_first = old.intake_run != run;
-  Catalog::Contents next = source.contents();
-  next.intake_run = run;
-  next.kept_names.clear();
-  const auto stays = [&](const std::string& name) {
-    return !source.find(name) && (is_first || old.kept_names.contains(name));
-  };
-  for (const auto& [name, definition] : old.indexes) {
-    if (!stays(name)) continue;
-    next.indexes[name] = definition;
-    next.kept_names.insert(name);
-  }
-  for (const auto& [alias, name] : old.aliases) {
-    if (!stays(alias) || !next.indexes.contains(name)) continue;
-    next.aliases[alias] = name;
-    next.kept_names.insert(alias);
-  }
-  const CatalogPtr merged = std::make_shared<const Catalog>(std::move(next));
-  return is_first || merged->stamp() > own->stamp() ? merged : own;
+  const CatalogPtr merged = std::make_shared<const Catalog>(merged_contents(own->contents(), source, run));
+  return own->contents().intake_run != run || merged->stamp() > own->stamp() ? merged : own;
+}
+
+// The version only rises, or the other shards would bring the old definitions back.
+CatalogPtr with_followed(const CatalogPtr& own, const Catalog& source, uint64_t origin) {
+  if (source.contents().indexes.empty() && own->contents().intake_run != origin) return own;
+  Catalog::Contents next = merged_contents(own->contents(), source, origin);
+  next.version = own->stamp().version;
+  if (next.version != 0 && Catalog(next).stamp() == own->stamp()) return own;
+  next.version = std::max(next.version + 1, source.stamp().version);
+  return std::make_shared<const Catalog>(std::move(next));
 }
 
 }  // namespace guccho::search

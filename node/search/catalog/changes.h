@@ -20,8 +20,10 @@ Result<CatalogPtr> with_alias(const Catalog& catalog, std::string_view alias, st
                               ExistingAlias existing);
 Result<CatalogPtr> without_alias(const Catalog& catalog, std::string_view alias);
 
-// A restore or an import sends the catalogs of all its source's shards, in any order. The result has the newest one,
-// and those earlier indexes of the target whose names are free. Returns `own` for an outdated `source`.
+// A restore sends the catalogs of all its source's shards, in any order. The result has the newest one, and those
+// earlier indexes of the target whose names are free. Returns `own` for an outdated `source`.
 CatalogPtr with_imported(const CatalogPtr& own, const Catalog& source, uint64_t run);
+// An import sends its source's current catalog, whose version may have gone back. `origin` identifies that source.
+CatalogPtr with_followed(const CatalogPtr& own, const Catalog& source, uint64_t origin);
 
 }  // namespace guccho::search

@@ -1,4 +1,4 @@
-// The memory of a node's indexes. A snapshot carries it, so that a restore can check beforehand that they fit.
+// The memory of a node's indexes. A snapshot carries it for the restore of release 0.4.0, which checks that they fit.
 #pragma once
 
 #include <map>
@@ -24,17 +24,6 @@ inline std::string encode_sizes(const IndexSizes& sizes) {
     out.integer(size.documents);
   }
   return bytes;
-}
-
-// The sizes only feed an estimate, so bytes that cannot be read give none.
-inline IndexSizes decode_sizes(std::string_view bytes) {
-  IndexSizes sizes;
-  WireReader in(bytes);
-  while (!in.at_end()) {
-    IndexSize& size = sizes[std::string(in.text())];
-    size = {.bytes = in.integer(), .documents = in.integer()};
-  }
-  return in.failed() ? IndexSizes() : sizes;
 }
 
 }  // namespace guccho::search

@@ -37,6 +37,30 @@ std::string_view difference_of(const Sides& sides) {
   return std::abs(source->expiry - target->expiry) > kSlack ? "expiry" : "";
 }
 
+// An alias has one word, and an index has more.
+std::map<std::string, std::vector<std::string>> meanings_of(const search::Catalog& catalog) {
+  std::map<std::string, std::vector<std::string>> meanings;
+  for (const auto& [name, definition] : catalog.contents().indexes) meanings[name] = arguments_of(*definition);
+  for (const auto& [alias, index] : catalog.contents().aliases) meanings[alias] = {index};
+  return meanings;
+}
+
+// A source without a catalog may be Redis, whose indexes the user has created again at the target. The target's own
+// indexes beside those of an import are no difference either.
+std::vector<IndexDifference> compare_indexes(const search::Catalog& source, const search::Catalog& target) {
+  std::vector<IndexDifference> differences;
+  if (source.stamp().version == 0) return differences;
+  auto at_target = meanings_of(target);
+  for (const auto& [name, meaning] : meanings_of(source)) {
+    const auto same = at_target.extract(name);
+    if (!same || same.mapped() != meaning) differences.push_back({name, same ? "definition" : "missing"});
+  }
+  for (const auto& [name, meaning] : at_target) {
+    if (!target.contents().kept_names.contains(name)) differences.push_back({name, "extra"});
+  }
+  return differences;
+}
+
 // Any thread adds.
 class Partitions {
  public:
@@ -152,11 +176,13 @@ Status compare_once(const std::array<Cluster*, 2>& clusters, Compared& out, Atte
   attempt.progress().begin("comparing", Progress::Unit::kKeys, 0);
   Partitions partitions;
   std::vector<std::set<uint64_t>> libraries(primaries.size());
+  std::vector<search::CatalogPtr> catalogs(primaries.size());
   const UnixMillis now = wall_now();
   Status status = attempt.run_at_once(primaries.size(), [&](size_t i) {
     Digests digests(primaries[i].member.slots, now, std::bind_front(&Partitions::add, &partitions, primaries[i].side));
     Status read = read_primary(primaries[i], digests, attempt);
     libraries[i] = digests.libraries();
+    catalogs[i] = digests.catalog();
     return read;
   });
   if (!status) return status;
@@ -177,7 +203,12 @@ Status compare_once(const std::array<Cluster*, 2>& clusters, Compared& out, Atte
   out.different += out.examples.size();
   out.examples.resize(std::min(out.examples.size(), kMostExamples));
   std::array<std::set<uint64_t>, 2> of_side;
-  for (size_t i = 0; i < primaries.size(); ++i) of_side.at(primaries[i].side).merge(libraries[i]);
+  std::array newest = {search::Catalog::empty(), search::Catalog::empty()};
+  for (size_t i = 0; i < primaries.size(); ++i) {
+    of_side.at(primaries[i].side).merge(libraries[i]);
+    if (catalogs[i]->stamp() > newest.at(primaries[i].side)->stamp()) newest.at(primaries[i].side) = catalogs[i];
+  }
+  out.indexes = compare_indexes(*newest[0], *newest[1]);
   out.libraries_differ = of_side[0] != of_side[1];
   return status;
 }

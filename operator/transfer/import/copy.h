@@ -5,6 +5,7 @@
 
 #include "operator/transfer/import/admission.h"
 #include "operator/transfer/import/import.h"
+#include "operator/transfer/import/source_catalogs.h"
 #include "operator/transfer/target/target.h"
 
 namespace guccho::transfer {
@@ -27,6 +28,7 @@ class Copy {
   const std::vector<Shard>& shards() const { return shards_; }
   const ImportOrder& order() const { return order_; }
   Admission& admission() { return admission_; }
+  SourceCatalogs& catalogs() { return catalogs_; }
 
   bool stores_checkpoints() const { return stores_checkpoints_; }
   // Leaves out the slots that --replace has given up.
@@ -55,6 +57,7 @@ class Copy {
   const std::vector<Shard> shards_;
   const ImportOrder& order_;
   Admission admission_;
+  SourceCatalogs catalogs_;
   bool stores_checkpoints_ = true;
   mutable std::mutex mutex_;  // guards the rest
   Target target_;

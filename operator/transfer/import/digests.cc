@@ -10,6 +10,13 @@ Status Digests::function(std::string_view code) {
   return {};
 }
 
+Status Digests::take_indexes(std::string_view catalog) {
+  Result<search::CatalogPtr> decoded = search::Catalog::decode(catalog);
+  if (!decoded) return std::unexpected(decoded.error());
+  catalog_ = std::move(*decoded);
+  return {};
+}
+
 Status Digests::take(Slot /*slot*/, rdb::Record&& record) {
   rdb::Image* image = record.image();
   const types::Definition& type = types::definition_of(image != nullptr ? image->type() : store::Type::kString);

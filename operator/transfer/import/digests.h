@@ -22,13 +22,16 @@ class Digests final : public KeySink {
 
   Status function(std::string_view code) override;
   const std::set<uint64_t>& libraries() const { return libraries_; }
+  const search::CatalogPtr& catalog() const { return catalog_; }
 
  private:
+  Status take_indexes(std::string_view catalog) override;
   Status take(Slot slot, rdb::Record&& record) override;
 
   const UnixMillis now_;
   const Take take_;
   std::set<uint64_t> libraries_;
+  search::CatalogPtr catalog_ = search::Catalog::empty();
   std::unique_ptr<types::Digest> digest_;  // of the key that is being read
 };
 

@@ -102,10 +102,34 @@ Status Refill::wait_for_verdict() {
   }
 }
 
+Status Refill::read_data(KeySink& sink) {
+  RdbInput input(name_, sink);
+  const auto take = [&](std::string_view bytes) {
+    const uint64_t before = sink.all_keys();
+    const Status fed = input.feed(bytes);
+    parts_.attempt.progress().add(sink.all_keys() - before);
+    return fed ? tend_link() : fed;
+  };
+  const Status status = take(header_);
+  return status ? data_.read(take) : status;
+}
+
+Status Refill::count_indexes() {
+  const std::optional<IndexPlan> plan = plan_indexes(rooms_, *census_->catalog(), true);
+  if (!plan || !packing_of(rooms_)) return {};
+  parts_.attempt.progress().expect_more(census_->all_keys());
+  const auto footprint = std::make_shared<IndexFootprint>(plan->primaries);
+  IndexCounter counter(slots_, *plan, {footprint.get()});
+  const Status read = read_data(counter);
+  if (read) census_->set_indexes(footprint);
+  return parts_.stop.stop_requested() ? read : parts_.attempt.give_up_unless(read);
+}
+
 Status Refill::admit(uint64_t held) {
   Admission& admission = parts_.copy.admission();
   const bool deletes = held != 0 || admission.needs_all();
   Status status = check_rewind();
+  if (status) status = count_indexes();
   if (status) status = parts_.attempt.give_up_unless(check_room(rooms_, {census_.get()}));
   if (status && deletes) {
     status = at_target(
@@ -120,15 +144,7 @@ Status Refill::write_to(Feed& feed) {
   // A scan may return a key twice.
   KeyWriter writer(feed, slots_, inflow_ != nullptr ? KeyWriter::Keys::kAbsent : KeyWriter::Keys::kMayRepeat);
   writer.skip_modules(parts_.copy.order().skips_modules);
-  RdbInput input(name_, writer);
-  const auto take = [&](std::string_view bytes) {
-    const uint64_t before = writer.all_keys();
-    const Status fed = input.feed(bytes);
-    parts_.attempt.progress().add(writer.all_keys() - before);
-    return fed ? tend_link() : fed;
-  };
-  Status status = take(header_);
-  if (status) status = data_.read(take);
+  const Status status = read_data(writer);
   writer.flush();
   if (status) return feed.settle();
   return feed.status() && !parts_.stop.stop_requested() ? parts_.attempt.give_up_unless(status) : status;
@@ -159,6 +175,7 @@ Status Refill::replace() {
   if (!status) return status;
   if (held != 0) feed.clear(slots_);
   if (slots_.size() == kSlotCount) feed.add_to_all(Words{"FUNCTION", "FLUSH"});
+  if (census_->catalog()->stamp().version == 0) feed.add_indexes("");
   status = write_to(feed);
   data_ = {};
   if (status) status = store_checkpoint(feed, copy, slots_, checkpoint().str());

@@ -28,6 +28,8 @@ class Refill {
 
  private:
   Status begin_census();
+  Status read_data(KeySink& sink);
+  Status count_indexes();
   Status admit(uint64_t held);
   Status wait_for_verdict();
   Status write_to(Feed& feed);

@@ -40,7 +40,7 @@ Status KeySink::select(uint64_t database) {
 Status KeySink::aux(std::string_view name, std::string_view value) {
   if (name == "repl-stream-db") stream_database_ = Database(static_cast<uint16_t>(number_in(value)));
   if (name == commands::kCatalogField) return take_indexes(value);
-  if (name == commands::kIndexSizesField) take_index_sizes(value);
+  if (name == commands::kWorkersField) source_workers_ = static_cast<uint16_t>(number_in(value));
   if (name == "aof-base") is_base_of_aof_ = value == "1";
   is_partial_ = name == kIntakeField && IntakeMark::read(value).is_partial();
   if (!is_partial_) return {};
@@ -58,32 +58,43 @@ Status KeySink::module_data(const rdb::ModuleData& data) {
   return {};
 }
 
+void Need::add_feature(std::optional<store::Feature> feature) {
+  json |= feature == store::Feature::kJson;
+  field_expiry |= feature == store::Feature::kFieldExpiry;
+}
+
+Status Need::set_catalog(std::string_view encoded) {
+  Result<search::CatalogPtr> decoded = search::Catalog::decode(encoded);
+  if (!decoded) return std::unexpected(decoded.error());
+  catalog = std::move(*decoded);
+  json |= !catalog->contents().indexes.empty();
+  return {};
+}
+
+void Need::raise_to(const Need& other) {
+  largest_key = std::max(largest_key, other.largest_key);
+  longest_argument = std::max(longest_argument, other.longest_argument);
+  databases = std::max(databases, other.databases);
+  json |= other.json;
+  field_expiry |= other.field_expiry;
+  if (other.catalog->stamp() > catalog->stamp()) catalog = other.catalog;
+}
+
 Census::Census(const SlotSet& slots, const std::optional<store::PackedLimits>& packing)
     : KeySink(slots), packing_(packing), by_slot_(1) {}
 
 Status Census::take_indexes(std::string_view catalog) {
-  Result<search::CatalogPtr> decoded = search::Catalog::decode(catalog);
-  if (!decoded) return std::unexpected(decoded.error());
-  catalog_ = std::move(*decoded);
-  has_json_ |= !catalog_->contents().indexes.empty();
-  return {};
-}
-
-// A restore of selected keys brings no definitions.
-void Census::take_index_sizes(std::string_view sizes) {
-  if (!has_filter()) indexes_ = IndexFootprint(*catalog_, search::decode_sizes(sizes));
+  return of_all_slots_.set_catalog(catalog);
 }
 
 Status Census::take(Slot slot, rdb::Record&& record) {
   const bool begins_key = record.first;
-  has_json_ |= record.image() != nullptr && record.image()->type() == store::Type::kJson;
+  if (record.image() != nullptr) of_all_slots_.add_feature(record.image()->feature());
   const uint64_t longest = longest_argument(record);
-  const bool may_be_indexed = begins_key && record.image() != nullptr && database() == Database();
-  const uint64_t in_indexes = may_be_indexed ? indexes_.take_share(record.key, record.image()->type()) : 0;
   const Result<uint64_t> bytes = packing_ ? measure_footprint(std::move(record), *packing_)
                                           : (begins_key ? record.key.size() : 0) + record.sizes().least_stored;
   if (!bytes) return std::unexpected(bytes.error());
-  count(slot, begins_key, *bytes + in_indexes, longest);
+  count(slot, begins_key, *bytes, longest);
   return {};
 }
 
@@ -113,14 +124,15 @@ void Census::count(Slot slot, bool begins_key, uint64_t bytes, uint64_t longest)
   key_bytes_ += bytes;
   raise(own.largest_key, key_bytes_);
   raise(own.longest_argument, longest);
-  raise(databases_, database().value + 1U);
+  of_all_slots_.databases = std::max<uint64_t>(of_all_slots_.databases, database().value + 1U);
 }
 
 Need Census::need_of(const std::vector<const Census*>& counts, const SlotSet& slots) {
   Need need;
+  std::optional<IndexFootprint> indexes;
   for (const Census* count : counts) {
-    need.databases = std::max<uint64_t>(need.databases, count->databases_);
-    need.json |= count->has_json_;
+    need.raise_to(count->of_all_slots_);
+    if (count->indexes_) (indexes ? *indexes : indexes.emplace()) += *count->indexes_;
     slots.for_each([&](Slot slot) {
       const OfSlot& own = count->by_slot_[count->place_of_[slot.value]];
       need.keys += own.keys;
@@ -129,6 +141,7 @@ Need Census::need_of(const std::vector<const Census*>& counts, const SlotSet& sl
       need.longest_argument = std::max<uint64_t>(need.longest_argument, own.longest_argument);
     });
   }
+  if (indexes) need.bytes += indexes->bytes_in(slots);
   return need;
 }
 

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "node/rdb/reader.h"
+#include "node/search/catalog/catalog.h"
 #include "node/slots/slots.h"
 #include "operator/transfer/keys/footprint.h"
 #include "operator/transfer/keys/index_footprint.h"
@@ -42,10 +43,11 @@ class KeySink : public rdb::RecordSink {
   bool is_base_of_aof() const { return is_base_of_aof_; }
   // The database that the stream behind the snapshot begins in.
   Database stream_database() const { return stream_database_; }
+  // Of the node that wrote the snapshot. 0: it does not say.
+  uint16_t source_workers() const { return source_workers_; }
 
  protected:
   virtual Status take_indexes(std::string_view /*catalog*/) { return {}; }
-  virtual void take_index_sizes(std::string_view /*sizes*/) {}
   virtual Status take(Slot slot, rdb::Record&& record) = 0;
   virtual Status take_string(Slot slot, std::string_view key, std::string_view value, std::optional<UnixMillis> expiry);
   Database database() const { return database_; }
@@ -59,6 +61,7 @@ class KeySink : public rdb::RecordSink {
   std::function<bool(Database, std::string_view)> filter_;
   Database database_;
   Database stream_database_;
+  uint16_t source_workers_ = 0;
   bool is_partial_ = false;
   bool is_base_of_aof_ = false;
   bool skips_modules_ = false;
@@ -75,6 +78,15 @@ struct Need {
   uint64_t longest_argument = 0;
   uint64_t databases = 0;
   bool json = false;  // documents or indexes
+  bool field_expiry = false;
+  search::CatalogPtr catalog = search::Catalog::empty();
+
+  // Of a value, or of a command.
+  void add_feature(std::optional<store::Feature> feature);
+  // It replaces the earlier one of the same shard. Fails for one that this release cannot read.
+  Status set_catalog(std::string_view encoded);
+  // All but the keys and their bytes. Of the shards' catalogs, the newest counts.
+  void raise_to(const Need& other);
 };
 
 // Keeps no key, only the needs of all.
@@ -85,11 +97,12 @@ class Census : public KeySink {
   Status function(std::string_view /*code*/) override { return {}; }
 
   static Need need_of(const std::vector<const Census*>& counts, const SlotSet& slots);
+  const search::CatalogPtr& catalog() const { return of_all_slots_.catalog; }
+  void set_indexes(std::shared_ptr<const IndexFootprint> indexes) { indexes_ = std::move(indexes); }
   uint64_t keys_in(Slot slot) const { return by_slot_[place_of_[slot.value]].keys; }
 
  protected:
   Status take_indexes(std::string_view catalog) override;
-  void take_index_sizes(std::string_view sizes) override;
   Status take(Slot slot, rdb::Record&& record) override;
   Status take_string(Slot slot, std::string_view key, std::string_view value,
                      std::optional<UnixMillis> expiry) override;
@@ -107,14 +120,12 @@ class Census : public KeySink {
   void count(Slot slot, bool begins_key, uint64_t bytes, uint64_t longest);
 
   std::optional<store::PackedLimits> packing_;
-  search::CatalogPtr catalog_ = search::Catalog::empty();
-  IndexFootprint indexes_;
+  Need of_all_slots_;
+  std::shared_ptr<const IndexFootprint> indexes_;  // null: they are not counted
   // A file of one shard has few of the slots. All slots without keys share place 0.
   std::vector<uint16_t> place_of_ = std::vector<uint16_t>(kSlotCount);
   std::vector<OfSlot> by_slot_;
   uint64_t key_bytes_ = 0;  // of the last key so far
-  uint32_t databases_ = 0;
-  bool has_json_ = false;
 };
 
 // One whole RDB stream, in pieces. Its own errors begin with `name`.

@@ -11,7 +11,6 @@
 #include "node/commands/room.h"
 #include "node/persistence/aof_reader.h"
 #include "operator/transfer/import/replay.h"
-#include "operator/transfer/keys/indexes.h"
 
 namespace guccho::transfer {
 namespace {
@@ -71,14 +70,15 @@ Status AofCommands::check(Arguments command) {
     return {};
   }
   ++count_;
-  has_json_ |= commands::needed_feature(command) == commands::Feature::kJson;
-  if (const auto catalog = commands::logged_catalog(command)) has_json_ |= has_indexes(*catalog).value_or(true);
+  need_.add_feature(commands::needed_feature(command));
+  if (const auto catalog = commands::logged_catalog(command)) return need_.set_catalog(*catalog);
   const commands::CommandSpec* spec = commands::resolve(command);
   // Replay judges these, in the rehearsal.
   if (spec == nullptr || !commands::arity_fits(*spec, command.size())) return {};
   if (spec->named_databases != nullptr) {
     for (const std::string_view number : spec->named_databases(command)) {
-      databases_ = std::max(databases_, std::min<uint64_t>(static_cast<uint64_t>(number_in(number)), UINT32_MAX) + 1);
+      const uint64_t database = std::min<uint64_t>(static_cast<uint64_t>(number_in(number)), UINT32_MAX);
+      need_.databases = std::max(need_.databases, database + 1);
     }
   }
   if (spec->role == commands::Role::kPing && command.back().starts_with(kIntakePing))
@@ -86,7 +86,7 @@ Status AofCommands::check(Arguments command) {
   uint64_t bytes = 0;
   for (const std::string_view word : command.subspan(1)) {
     bytes += word.size() + commands::kElementOverhead;
-    longest_argument_ = std::max<uint64_t>(longest_argument_, word.size());
+    need_.longest_argument = std::max<uint64_t>(need_.longest_argument, word.size());
   }
   if (spec->has(commands::kDenyOom) && !spec->keys.empty() && commands::find_keys(*spec, command, keys_)) {
     for (const commands::KeyPosition& key : keys_) growth_[key_slot(command[key.index]).value] += bytes / keys_.size();
@@ -94,10 +94,12 @@ Status AofCommands::check(Arguments command) {
   return {};
 }
 
-void AofCommands::raise(Need& need) const {
-  need.json |= has_json_;
-  need.databases = std::max(need.databases, databases_);
-  need.longest_argument = std::max(need.longest_argument, longest_argument_);
+Status AofCommands::read(const Run& run, const TakeCommand& take) const {
+  for (const File& file : files_) {
+    if (const auto whole = read_aof_commands(file.path, file.bytes, file.whole_size, run, take); !whole)
+      return error_of(whole);
+  }
+  return {};
 }
 
 Status AofCommands::write(Feed& feed, const Run& run) const {

@@ -21,6 +21,7 @@ class AofCommands {
 
   // Checks the commands of the next file, and keeps them. Only the last file may end inside a command or a transaction.
   Status add_file(const std::string& path, Spool&& bytes, bool is_last, const Run& run);
+  Status read(const Run& run, const TakeCommand& take) const;
   Status write(Feed& feed, const Run& run) const;
 
   uint64_t count() const { return count_; }
@@ -29,8 +30,8 @@ class AofCommands {
   const SkippedModules& skipped() const { return skipped_; }
   // The memory of all that the commands write to the slot, as if nothing were overwritten or deleted.
   uint64_t growth(Slot slot) const { return growth_[slot.value]; }
-  // Adds the databases and the longest argument.
-  void raise(Need& need) const;
+  // Adds all but keys and their bytes.
+  void raise(Need& need) const { need.raise_to(need_); }
 
  private:
   struct File {
@@ -45,10 +46,8 @@ class AofCommands {
   uint64_t count_ = 0;
   uint64_t bytes_ = 0;
   uint64_t torn_bytes_ = 0;
-  uint64_t databases_ = 0;
-  uint64_t longest_argument_ = 0;
+  Need need_;
   bool is_of_partial_shard_ = false;
-  bool has_json_ = false;
   SkippedModules skipped_;
   std::vector<uint64_t> growth_ = std::vector<uint64_t>(kSlotCount);
   std::vector<commands::KeyPosition> keys_;

@@ -188,14 +188,36 @@ void Contents::describe(Restored& result) const {
   for (const Census* count : counts()) result.skipped += count->skipped();
 }
 
+Status Contents::count_indexes(const IndexPlan& plan, Attempt& attempt) {
+  const Run run{attempt.stop(), attempt.progress()};
+  run.progress.expect_more(origin_.bytes() + commands_.bytes());
+  std::vector<IndexFootprint> of_readers(readers(), IndexFootprint(plan.primaries));
+  Status status = attempt.run_at_once(readers(), [&](size_t reader) {
+    Status read;
+    for (size_t i = reader; i < origin_.inputs.size() && read; i += readers()) {
+      IndexCounter counter(origin_.inputs[i].slots(), plan, {&of_readers[reader]});
+      read = read_keys(i, counter, run);
+    }
+    return attempt.give_up_unless(read);
+  });
+  if (!status) return status;
+  indexes_ = IndexFootprint(plan.primaries);
+  for (const IndexFootprint& footprint : of_readers) indexes_ += footprint;
+  indexes_after_commands_ = indexes_;
+  IndexCounter counter(all_slots(), plan, {&indexes_after_commands_});
+  return attempt.give_up_unless(commands_.read(run, std::bind_front(&IndexCounter::add_command, &counter)));
+}
+
 Need Contents::need_in(const Room& room) const {
   Need need = need_of(room, counts());
+  need.bytes += indexes_.bytes_in(room.slots);
   commands_.raise(need);
   return need;
 }
 
 uint64_t Contents::growth_in(const Room& room) const {
-  uint64_t growth = 0;
+  const uint64_t in_indexes = indexes_after_commands_.bytes_in(room.slots);
+  uint64_t growth = in_indexes - std::min(in_indexes, indexes_.bytes_in(room.slots));
   room.slots.for_each([&](Slot slot) { growth += commands_.growth(slot); });
   return growth;
 }

@@ -16,6 +16,7 @@ class Contents final : public RestoreData {
   void describe(Restored& result) const override;
   // Fails for damage, for a key that comes twice, and for a library that no node would load.
   Status check(const std::optional<store::PackedLimits>& packing, Attempt& attempt) override;
+  Status count_indexes(const IndexPlan& plan, Attempt& attempt) override;
   Status select(Payloads& payloads, Attempt& attempt) override;
   Need need_in(const Room& room) const override;
   uint64_t growth_in(const Room& room) const override;
@@ -44,6 +45,8 @@ class Contents final : public RestoreData {
   std::vector<std::optional<Census>> censuses_;  // by input; nothing for a file without an RDB
   std::atomic<uint64_t> expired_{0};
   AofCommands commands_;
+  IndexFootprint indexes_;  // of the RDB files
+  IndexFootprint indexes_after_commands_;
 };
 
 }  // namespace guccho::transfer

@@ -6,7 +6,6 @@
 #include "node/commands/dialects.h"
 #include "node/commands/log_notes.h"
 #include "node/commands/room.h"
-#include "operator/transfer/keys/indexes.h"
 
 namespace guccho::transfer {
 namespace {
@@ -38,10 +37,10 @@ Status LogSurvey::add(Arguments command) {
   if (spec->effect == commands::ShardEffect::kSwapsDatabases && !can_swap_) needs_other_keys_ = links_all_ = true;
   const bool has_keys = !spec->has(commands::kPubsub) && !spec->keys.empty() &&
                         commands::find_keys(*spec, command, keys_) && !keys_.empty();
-  if (const auto catalog = commands::logged_catalog(command)) need_.json |= has_indexes(*catalog).value_or(true);
+  if (const auto catalog = commands::logged_catalog(command)) return need_.set_catalog(*catalog);
   if (!has_keys && spec->effect == commands::ShardEffect::kNone) return {};
   ++commands_;
-  need_.json |= commands::needed_feature(command) == commands::Feature::kJson;
+  need_.add_feature(commands::needed_feature(command));
   for (const std::string_view word : command) need_.longest_argument = std::max(need_.longest_argument, word.size());
   changes_wanted_keys_ |= !has_keys;
   if (has_keys) add_keys(*spec, command);
@@ -88,12 +87,6 @@ bool LogSurvey::is_linked(std::string_view key) const {
 
 void LogSurvey::finish() {
   if (!needs_other_keys_ && links_over_slots_ == 0) linked_hashes_ = std::vector<bool>();
-}
-
-void LogSurvey::raise(Need& need) const {
-  need.json |= need_.json;
-  need.databases = std::max(need.databases, need_.databases);
-  need.longest_argument = std::max(need.longest_argument, need_.longest_argument);
 }
 
 }  // namespace guccho::transfer

@@ -36,8 +36,8 @@ class LogSurvey {
   bool changes_wanted_keys() const { return changes_wanted_keys_; }
 
   uint64_t command_count() const { return commands_; }
-  // Adds the databases and the longest argument.
-  void raise(Need& need) const;
+  // Adds all but keys and their bytes.
+  void raise(Need& need) const { need.raise_to(need_); }
   // One shortened request of each command with keys.
   const std::map<uint16_t, std::vector<std::string>>& samples() const { return samples_; }
 

@@ -108,6 +108,39 @@ Status PointInTime::replay_linked(const ShardLog& log, Checked& checked, Attempt
   return must ? attempt.give_up_unless(status_of(linked)) : Status();
 }
 
+// The checkpoints have measured the indexes with the source's workers. A base of 0.4.0 does not name those, so they
+// count as the target's.
+Status PointInTime::count_indexes_of_shard(const ShardLog& log, Checked& checked, const IndexPlan& plan,
+                                           Attempt& attempt) {
+  const uint16_t workers = checked.census.source_workers();
+  const std::vector<PrimaryWorkers> source = {{log.slots, workers != 0 ? workers : plan.primaries.front().workers}};
+  IndexFootprint at_source(source);
+  IndexFootprint at_target(plan.primaries);
+  IndexCounter counter(log.slots, plan, {&at_source, &at_target});
+  if (Status read = read_keys(log, counter, attempt); !read) return read;
+  checked.growth -= std::min(checked.growth, at_source.bytes_in(log.slots));
+  const uint64_t shared_in_base = at_source.shared_bytes_in(log.slots);
+  const IndexFootprint base = at_target;
+  if (Status read = read_commands(log, attempt, std::bind_front(&IndexCounter::add_command, &counter)); !read)
+    return read;
+  const uint64_t shared = at_source.shared_bytes_in(log.slots);
+  checked.growth_of_dictionaries = shared - std::min(shared, shared_in_base);
+  const std::lock_guard lock(indexes_mutex_);
+  indexes_ += base;
+  indexes_after_commands_ += at_target;
+  return {};
+}
+
+Status PointInTime::count_indexes(const IndexPlan& plan, Attempt& attempt) {
+  attempt.progress().expect_more(bytes());
+  return attempt.run_at_once(readers(), [&](size_t reader) {
+    Status read;
+    for (size_t i = reader; i < checked_.size() && read; i += readers())
+      read = count_indexes_of_shard(logs_.shards[i], checked_[i], plan, attempt);
+    return attempt.give_up_unless(read);
+  });
+}
+
 Status PointInTime::select_in_shard(const ShardLog& log, Payloads& payloads, Attempt& attempt) const {
   const IsWanted is_selected = [&](std::string_view key) {
     return payloads.selection().has_name(key) && log.slots.contains(key_slot(key));
@@ -137,13 +170,20 @@ Need PointInTime::need_in(const Room& room) const {
   for (const Checked& each : checked_) counts.push_back(&each.census);
   Need need = need_of(room, counts);
   for (const Checked& each : checked_) each.survey.raise(need);
+  need.bytes += indexes_.bytes_in(room.slots);
   need.keys = 0;
   for (const ShardLog& log : logs_.shards) need.keys += share_of(log.keys, log.slots, room.slots);
   return need;
 }
 
 uint64_t PointInTime::growth_in(const Room& room) const {
-  uint64_t growth = 0;
+  // Only the difference between both clusters' dictionaries is added, since each also has the terms of deleted
+  // documents.
+  uint64_t growth = indexes_after_commands_.shared_bytes_in(room.slots);
+  uint64_t counted_before = indexes_.shared_bytes_in(room.slots);
+  for (size_t i = 0; i < checked_.size(); ++i)
+    counted_before += share_of(checked_[i].growth_of_dictionaries, logs_.shards[i].slots, room.slots);
+  growth -= std::min(growth, counted_before);
   for (size_t i = 0; i < checked_.size(); ++i)
     growth += share_of_growth(checked_[i].growth, logs_.shards[i].slots, room.slots, written_);
   return growth;

@@ -1,6 +1,8 @@
 // The cluster's data at one checkpoint of the archive. docs/internals/archive.md says how it is replayed.
 #pragma once
 
+#include <mutex>
+
 #include "operator/transfer/restore/log_survey.h"
 #include "operator/transfer/restore/restore_data.h"
 #include "operator/transfer/restore/shard_logs.h"
@@ -15,6 +17,7 @@ class PointInTime final : public RestoreData {
   std::string name() const override { return base_.id() + " " + time_text(checkpoint_.time()); }
   void describe(Restored& result) const override;
   Status check(const std::optional<store::PackedLimits>& packing, Attempt& attempt) override;
+  Status count_indexes(const IndexPlan& plan, Attempt& attempt) override;
   Status select(Payloads& payloads, Attempt& attempt) override;
   Need need_in(const Room& room) const override;
   uint64_t growth_in(const Room& room) const override;
@@ -31,6 +34,8 @@ class PointInTime final : public RestoreData {
     LogSurvey survey;
     std::optional<Spool> linked = std::nullopt;  // a snapshot of the linked keys, if they were replayed apart
     uint64_t growth = 0;
+    // The part of the growth that the dictionaries of indexes took with the source's workers.
+    uint64_t growth_of_dictionaries = 0;
   };
 
   Status fetch(Attempt& attempt);
@@ -43,6 +48,7 @@ class PointInTime final : public RestoreData {
                              uint64_t maxmemory = 0) const;
   Status replay_linked(const ShardLog& log, Checked& checked, Attempt& attempt) const;
   Status check_shard(const ShardLog& log, Checked& checked, Attempt& attempt) const;
+  Status count_indexes_of_shard(const ShardLog& log, Checked& checked, const IndexPlan& plan, Attempt& attempt);
   Status select_in_shard(const ShardLog& log, Payloads& payloads, Attempt& attempt) const;
   Status write_shard(const ShardLog& log, const Checked& checked, Feed& feed, Attempt& attempt) const;
 
@@ -53,6 +59,9 @@ class PointInTime final : public RestoreData {
   ShardLogs logs_;
   std::deque<Checked> checked_;                                        // by shard
   std::vector<uint64_t> written_ = std::vector<uint64_t>(kSlotCount);  // each survey adds to its own slots
+  std::mutex indexes_mutex_;                                           // guards the rest while they are counted
+  IndexFootprint indexes_;                                             // of the bases, with the target's workers
+  IndexFootprint indexes_after_commands_;
 };
 
 }  // namespace guccho::transfer

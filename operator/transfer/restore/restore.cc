@@ -101,6 +101,8 @@ class Restorer {
     if (!std::exchange(are_files_checked_, true)) {
       const auto packing = order_.is_dry_run ? packing_of(rooms_).value_or(rooms_[0].packing) : packing_of(rooms_);
       if (Status checked = data_.check(packing, attempt); !checked) return checked;
+      const std::optional<IndexPlan> plan = plan_indexes(rooms_, *data_.need_in(rooms_[0]).catalog, !order_.replaces);
+      if (Status counted = plan && packing ? data_.count_indexes(*plan, attempt) : Status(); !counted) return counted;
     }
     data_.describe(result_);
     if (order_.shifts_ttl) result_.keys += std::exchange(result_.expired, 0);

@@ -19,6 +19,8 @@ class RestoreData {
 
   // Reads every byte. An error gives the attempt up.
   virtual Status check(const std::optional<store::PackedLimits>& packing, Attempt& attempt) = 0;
+  // After check(), if there are indexes. It reads the data once more.
+  virtual Status count_indexes(const IndexPlan& plan, Attempt& attempt) = 0;
   // In the place of check() and all below.
   virtual Status select(Payloads& payloads, Attempt& attempt) = 0;
 

@@ -122,8 +122,22 @@ void Feed::add_to_all(Arguments request, std::string_view tolerated) {
 
 // Release 0.3.0 answers with a syntax error, which matters only if there are indexes.
 void Feed::add_indexes(std::string_view catalog) {
+  if (take_indexes_) return take_indexes_(catalog);
   add_to_all(Words{"CLUSTER", "INTAKEMARK", "INDEXES", catalog},
              has_indexes(catalog).value_or(true) ? "" : "ERR syntax error");
+}
+
+// Release 0.4.0 can only keep the newest catalog, and would drop its own definitions for an empty one.
+void Feed::set_current_indexes(std::string_view catalog) {
+  for (Lane& lane : lanes_) {
+    settle(lane);
+    if (!status_) return;
+    Status done = status_of(lane.node.call({"CLUSTER", "INTAKEMARK", "INDEXES", catalog, "CURRENT"}));
+    const auto is_unknown = [&] { return !done && is_reply(done.error(), "ERR syntax error"); };
+    if (is_unknown() && !catalog.empty())
+      done = status_of(lane.node.call({"CLUSTER", "INTAKEMARK", "INDEXES", catalog}));
+    if (!is_unknown() || has_indexes(catalog).value_or(true)) fail_with(done);
+  }
 }
 
 void Feed::send_if_full(Lane& lane) {

@@ -40,6 +40,10 @@ class Feed {
   void add_to_all(Arguments request, std::string_view tolerated = {});
   // Each primary keeps the newest of these catalogs. An empty one drops all index definitions.
   void add_indexes(std::string_view catalog);
+  // From now on, add_indexes() only calls this.
+  void divert_indexes(std::function<void(std::string_view catalog)> take) { take_indexes_ = std::move(take); }
+  // Each primary takes the catalog of an import's source, whatever its version.
+  void set_current_indexes(std::string_view catalog);
   // Deletes the keys of these slots, in one database or in all.
   void clear(const SlotSet& slots, std::optional<Database> db = std::nullopt);
   uint64_t count_keys(const SlotSet& slots);
@@ -79,6 +83,7 @@ class Feed {
   Attempt& attempt_;
   const Mode mode_;
   std::string tolerated_;
+  std::function<void(std::string_view)> take_indexes_;
   Instant next_keep_alive_{};
   Status status_;
   std::vector<Lane> lanes_;

@@ -46,12 +46,25 @@ uint64_t room_within_memory_limit(std::string_view info, bool may_exceed) {
 void read_memory_limits(std::string_view info, Room& room) {
   room.may_exceed_maxmemory = !info_field(info, "guccho_version").starts_with("0.2.");
   room.lacks_json = !room.may_exceed_maxmemory || info_field(info, "guccho_version").starts_with("0.3.");
+  room.has_replica_without_json = info_count(info, "replica_lacks_json") != 0;
+  room.has_replica_without_field_expiry = info_count(info, "replica_lacks_field_expiry") != 0;
+  room.workers = static_cast<uint16_t>(info_count(info, "worker_threads"));
   room.maxmemory = info_count(info, "maxmemory");
   room.within_memory_limit = room_within_memory_limit(info, room.may_exceed_maxmemory);
   room.evicted_keys = info_count(info, "evicted_keys");
   room.evicts = info_field(info, "maxmemory_policy").starts_with("allkeys");
   if (const uint64_t limit = info_count(info, "mem_data_limit"); limit != 0)
     room.free = minus_or_zero(limit, info_count(info, "mem_account_data"));
+}
+
+// A user without the right to this command gets no count of the target's own indexes.
+Status read_catalog(Connection& node, const IntakeMark& mark, Room& room) {
+  // A shard that is being filled answers only the program that fills it.
+  if (mark.is_partial()) (void)node.call({"CLUSTER", "INTAKE", "ATTACH", mark.str()});
+  const Result<std::string_view> reply = node.call({"CLUSTER", "GETINDEXES"});
+  if (!reply) return node.is_broken() ? status_of(reply) : Status();
+  room.catalog = search::Catalog::decode(resp::text_of(*reply)).value_or(room.catalog);
+  return {};
 }
 
 void read_size_directives(std::string_view reply, Room& room) {
@@ -125,7 +138,11 @@ Result<std::vector<Room>> ask_rooms(const Cluster& cluster, const std::vector<Sh
               .slots = shard.slots,
               .databases = static_cast<uint64_t>(shard.number("databases")),
               .maxmemory = static_cast<uint64_t>(shard.number("room"))};
-    if (const auto info = node->call({"INFO"})) read_memory_limits(resp::text_of(*info), room);
+    std::string info(resp::text_of(node->call({"INFO"}).value_or("")));
+    if (!info.empty()) info += resp::text_of(node->call({"INFO", "guccho"}).value_or(""));
+    if (!info.empty()) read_memory_limits(info, room);
+    const Status read = info_count(info, "search_indexes") != 0 ? read_catalog(*node, shard.mark, room) : Status();
+    if (!read) return error_of(read);
     const auto directives = node->call({"CONFIG", "GET", "*-max-*", "client-query-buffer-limit"});
     if (directives) read_size_directives(*directives, room);
     if (!directives && node->is_broken()) return error_of(directives);
@@ -139,6 +156,18 @@ std::optional<store::PackedLimits> packing_of(const std::vector<Room>& rooms) {
   return limited != rooms.end() ? std::optional(limited->packing) : std::nullopt;
 }
 
+std::optional<IndexPlan> plan_indexes(const std::vector<Room>& rooms, const search::Catalog& source, bool keeps_own) {
+  auto definitions = source.contents().indexes;
+  IndexPlan plan;
+  for (const Room& room : rooms) {
+    const auto& own = room.catalog->contents().indexes;
+    if (keeps_own) definitions.insert(own.begin(), own.end());
+    plan.primaries.push_back({room.slots, room.workers});
+  }
+  for (const auto& [name, definition] : definitions) plan.definitions.push_back(definition);
+  return definitions.empty() ? std::nullopt : std::optional(std::move(plan));
+}
+
 Need need_of(const Room& room, const std::vector<const Census*>& counts) {
   return Census::need_of(counts, room.slots);
 }
@@ -146,6 +175,18 @@ Need need_of(const Room& room, const std::vector<const Census*>& counts) {
 Status check_room(const Room& room, const Need& need) {
   if (need.json && room.lacks_json)
     return fail(fmt::format("JsonUnknown: there are JSON documents or indexes, and {} is older than 0.4.0", room.name));
+  if (need.json && room.has_replica_without_json) {
+    return fail(
+        fmt::format("JsonUnknown: there are JSON documents or indexes, and a replica of {} is not Guccho 0.4.0 "
+                    "or later",
+                    room.name));
+  }
+  if (need.field_expiry && room.has_replica_without_field_expiry) {
+    return fail(
+        fmt::format("FieldExpiryUnknown: there are hash fields that expire, and a replica of {} did not say "
+                    "that it knows them",
+                    room.name));
+  }
   if (need.databases > room.databases) {
     return fail(fmt::format("there are keys in database {}, and {} has only {} databases", need.databases - 1,
                             room.name, room.databases));

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "operator/transfer/attempt.h"
-#include "operator/transfer/keys/key_sink.h"
+#include "operator/transfer/keys/index_counter.h"
 #include "operator/transfer/shard.h"
 
 namespace guccho::transfer {
@@ -21,6 +21,11 @@ struct Room {
   std::optional<uint64_t> free = std::nullopt;  // beside its present data; nullopt: no limit
   bool evicts = false;
   bool lacks_json = false;
+  // So the primary refuses the first such value of its shard.
+  bool has_replica_without_json = false;
+  bool has_replica_without_field_expiry = false;
+  uint16_t workers = 1;
+  search::CatalogPtr catalog = search::Catalog::empty();
 };
 
 // In the order of the shards. Without the right to INFO or CONFIG GET, it goes by the shard's description.
@@ -28,6 +33,9 @@ Result<std::vector<Room>> ask_rooms(const Cluster& cluster, const std::vector<Sh
                                     const std::stop_token& stop);
 // For a Census. Nothing: no primary limits its memory.
 std::optional<store::PackedLimits> packing_of(const std::vector<Room>& rooms);
+
+// The source's indexes, and the target's own if they stay. Nullopt: there is no index.
+std::optional<IndexPlan> plan_indexes(const std::vector<Room>& rooms, const search::Catalog& source, bool keeps_own);
 
 Need need_of(const Room& room, const std::vector<const Census*>& counts);
 // Both are pure. They fail when the keys would not fit an emptied primary.
