@@ -150,8 +150,8 @@ void Upstream::send(const Message& message, bool asking, Instant deadline, Sende
   const size_t loads = names_scripts ? give_scripts(message) : 0;
   const size_t replies_before = loads + message.write_to(out_, asking);
   requests_ += replies_before + 1;
-  under_way_.push_back(
-      {&sender, ticket, sent_ + out_.size(), deadline, replies_before, names_scripts, message.kept ? requests_ : 0});
+  under_way_.push_back({&sender, ticket, sent_ + out_.size(), deadline, replies_before, names_scripts,
+                        message.kept ? requests_ : 0, waited_});
   flush_later();
 }
 
@@ -224,15 +224,18 @@ bool Upstream::find_room() {
   const size_t size = wanted < in_.size() + kReadChunk ? wanted + wanted / 4 : wanted + kReadChunk;
   const uint64_t bytes = 2 * size - in_.size();
   const uint64_t since = waits_since_ != 0 ? waits_since_ : nanos_now();
+  // Clients share the link. The waits of earlier replies count too, so no command waits longer than one reply may.
+  const uint64_t earlier_waits = under_way_.empty() ? 0 : waited_ - under_way_.front().waited;
   if (memory_limit() == 0 || pool_.uses().memory_gate.promise_reply(reply_room_, bytes)) {
     admitted_ = size;
-  } else if (pool_.uses().memory_gate.judge_reply(bytes, since) == MemoryGate::Verdict::kRefuse) {
+  } else if (pool_.uses().memory_gate.judge_reply(bytes, since - earlier_waits) == MemoryGate::Verdict::kRefuse) {
     skipping_ = true;
     in_.consume(framer_.drop(in_.size()));
     in_.fit();
   }
   const bool goes_on = skipping_ || admitted_ == size;
   awaited_.set(goes_on ? 0 : bytes);
+  if (goes_on && waits_since_ != 0) waited_ += nanos_now() - waits_since_;
   if ((std::exchange(waits_since_, goes_on ? 0 : since) == 0) != goes_on) update_interest();
   return goes_on;
 }

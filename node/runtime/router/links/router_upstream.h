@@ -127,6 +127,7 @@ class Upstream final : public EventHandler {
     size_t replies_before = 0;
     bool names_scripts = false;
     uint64_t kept_number = 0;  // of its last request; 0: its outcome is not kept
+    uint64_t waited = 0;       // the link's waited_ when it was sent
   };
 
   bool connect_to_self();
@@ -167,6 +168,7 @@ class Upstream final : public EventHandler {
   size_t admitted_ = 0;
   MemoryReservation reply_room_;
   uint64_t waits_since_ = 0;  // by nanos_now(); 0: it does not wait
+  uint64_t waited_ = 0;       // nanoseconds of all earlier waits
   AwaitedMemory awaited_;
   bool skipping_ = false;
   MemoryReservation memory_{MemoryUse::kRouter};
