@@ -45,11 +45,18 @@ void RequestRoom::admit_request() {
   }
 }
 
-// The commands of a transaction had their room only until they were queued.
+// The commands of a transaction had their room only until they were queued. A coordinator copies them into its steps,
+// and asks for room only for a long one.
 MemoryGate::Verdict RequestRoom::admit_transaction(const commands::CommandSpec& exec) {
-  const size_t size = c_.transaction.queued_bytes;
+  constexpr size_t kBytesPerCommand = 128;
+  constexpr size_t kLongestUncheckedCommand = size_t{256} << 10;
+  const commands::Transaction& transaction = c_.transaction;
+  const size_t size = transaction.queued_bytes + kBytesPerCommand * transaction.queue.size();
   if (memory_limit() == 0 || size <= RequestReader::kBigArgument) return MemoryGate::Verdict::kGo;
-  const MemoryGate::Verdict verdict = c_.uses().memory_gate.admit_request(c_, &exec, size, size, request_room_);
+  const size_t in_steps =
+      transaction.spans_primaries ? std::min(size, kLongestUncheckedCommand * transaction.queue.size()) : 0;
+  const MemoryGate::Verdict verdict =
+      c_.uses().memory_gate.admit_request(c_, &exec, size + in_steps, size, request_room_);
   large_request_ |= verdict == MemoryGate::Verdict::kGo;
   if (verdict == MemoryGate::Verdict::kRefuse) memory_wait_ = {};
   return verdict;

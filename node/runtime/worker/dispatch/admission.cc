@@ -302,6 +302,11 @@ struct OwnState : Check {
                                                                         : uses_.memory_gate.judge_write(refused_for);
     if (verdict == MemoryGate::Verdict::kRefuse || (registers && is_memory_full())) {
       reject(c, &spec, Refusal::no_memory(kNoRoomToWrite));
+      // The transaction will not run, and its queue may be what other writers wait for.
+      if (d.queueing) {
+        c.transaction.queue = std::vector<commands::QueuedCommand>();
+        c.transaction.queued_bytes = 0;
+      }
       return Admitted::kRefused;
     }
     if (verdict == MemoryGate::Verdict::kWait && is_pausable(c)) {
@@ -312,7 +317,8 @@ struct OwnState : Check {
       reject(c, &spec, Refusal::no_memory(kNoRoomForRequest));
       return Admitted::kRefused;
     }
-    if (!uses_.node_checks.waits_for_eviction() && d.runs_queue && (d.flags & commands::kDenyOom) != 0) {
+    const bool makes_copies = (d.flags & commands::kDenyOom) != 0 || c.transaction.spans_primaries;
+    if (!uses_.node_checks.waits_for_eviction() && d.runs_queue && makes_copies) {
       const MemoryGate::Verdict room = c.requests.room().admit_transaction(spec);
       if (room == MemoryGate::Verdict::kRefuse) reject(c, &spec, Refusal::no_memory(kNoRoomForRequest));
       if (room != MemoryGate::Verdict::kGo)
