@@ -10,6 +10,7 @@
 #include "node/commands/connection/sentinel.h"
 #include "node/commands/permission.h"
 #include "node/commands/scripts/scripting.h"
+#include "node/commands/search/handlers.h"
 #include "node/commands/text.h"
 #include "node/runtime/worker/connection/callers.h"
 #include "node/runtime/worker/core/proxy_exec.h"
@@ -177,7 +178,11 @@ struct Intake : Check {
       const bool may_write = node_.intake.is_written_by(c.intake_run);
       return may_write ? Admitted::kPassed : refused(c, &d.spec, "OTHERMARK The shard has another mark");
     }
-    const std::string_view error = c.importing ? "" : node_.intake.refusal(d.flags, worker_.config().await_data);
+    // A query needs equal definitions at all shards, so those of a standby may bring each other up to date.
+    const bool spreads_indexes =
+        c.trusted_router && d.args.size() == 3 && d.spec.handler == commands::handlers::cluster_setindexes;
+    const uint32_t flags = spreads_indexes ? uint32_t{commands::kReadonly} : d.flags;
+    const std::string_view error = c.importing ? "" : node_.intake.refusal(flags, worker_.config().await_data);
     return error.empty() ? Admitted::kPassed : refused(c, &d.spec, error);
   }
 };
@@ -266,6 +271,9 @@ struct OwnState : Check {
     // The state of this node does not matter to a forwarded command. A client of the router port sees one server, so it
     // does not matter to a command about that client's connection either.
     const bool about_connection = spec.where == Where::kHome && (spec.categories & commands::kCatConnection) != 0;
+    // But a transaction's queue, and its copies for the other nodes, take this node's memory.
+    if (d.plan.forward && (d.queueing || d.runs_queue) && is_long(c.transaction))
+      return check_memory(c, d, d.queueing ? uint32_t{commands::kDenyOom} : 0);
     if (d.plan.forward || (c.router && (about_connection || is_closed_to(c, spec)))) return Admitted::kPassed;
     // Only the request for a lock is judged here. A later step must not wait for memory while it has the lock.
     const commands::Part& part = c.transaction.part;
@@ -317,7 +325,7 @@ struct OwnState : Check {
       reject(c, &spec, Refusal::no_memory(kNoRoomForRequest));
       return Admitted::kRefused;
     }
-    const bool makes_copies = (d.flags & commands::kDenyOom) != 0 || c.transaction.spans_primaries;
+    const bool makes_copies = (d.flags & commands::kDenyOom) != 0 || d.plan.forward;
     if (!uses_.node_checks.waits_for_eviction() && d.runs_queue && makes_copies) {
       const MemoryGate::Verdict room = c.requests.room().admit_transaction(spec);
       if (room == MemoryGate::Verdict::kRefuse) reject(c, &spec, Refusal::no_memory(kNoRoomForRequest));
