@@ -18,7 +18,7 @@ constexpr uint64_t kSmallReservation = uint64_t{64} << 10;
 constexpr uint64_t kLeastShare = uint64_t{256} << 10;
 // The figure of the memory at rest may be this old, so even a hopeless reservation waits for a fresh one.
 constexpr Millis kShortestWait{150};
-// A query's wait holds up all queries behind it. If no key can make room, only running queries do, and they end sooner.
+// A query's wait holds up all queries behind it, and only the end of other queries makes room for it.
 constexpr Millis kLongestWaitForQueries{1000};
 
 struct UseState {
@@ -34,14 +34,6 @@ UseState& state_of(MemoryUse use) {
 uint64_t large_reservation_line() {
   const MemoryLines lines = memory_lines();
   return lines.stop - lines.band / 2;
-}
-
-// These bytes stay until the stage `use` has had its memory.
-uint64_t held_by_earlier_stages(MemoryUse use) {
-  uint64_t bytes = 0;
-  for (auto stage = std::to_underlying(MemoryUse::kQuery); stage < std::to_underlying(use); ++stage)
-    bytes += counted_memory(static_cast<MemoryUse>(stage));
-  return bytes;
 }
 
 }  // namespace
@@ -125,21 +117,21 @@ Grant MemoryReservation::reserve(uint64_t bytes) {
 Grant MemoryReservation::wait_for(uint64_t bytes) {
   const MemoryAtRest rest = memory_at_rest();
   const uint64_t own = held_ + bytes;
-  const bool evicts = rest.can_evict && own <= memory_limit() / 2;
+  // Evicted keys leave holes, so the room of one large query could cost a cache most of its keys.
+  const bool is_query = use_ >= MemoryUse::kQuery;
+  const bool evicts = !is_query && rest.can_evict && own <= memory_limit() / 2;
   const bool is_hopeless = !evicts && rest.bytes + own > line_for(bytes);
   const bool is_next = !is_hopeless && (has_turn_ || is_within_share(bytes));
   const Instant now = monotonic_now();
   if (!waits_since_ || !(is_next || is_hopeless)) waits_since_ = now;
-  const Millis patience = !evicts && use_ >= MemoryUse::kQuery ? kLongestWaitForQueries : kLongestMemoryWait;
+  const Millis patience = is_query ? kLongestWaitForQueries : kLongestMemoryWait;
   const bool is_refused = now - *waits_since_ >= (is_hopeless ? kShortestWait : patience);
   if (is_hopeless || is_refused) end_turn();
   if (is_refused) {
     end_wait();
     return Grant::kRefuse;
   }
-  // Interrupted work has not shown all that it needs.
-  const uint64_t wanted = own + held_by_earlier_stages(use_);
-  if (evicts && is_next && rest.bytes + wanted > line_for(bytes)) want_memory(wanted + missing_ / 2);
+  if (evicts && is_next && rest.bytes + own > line_for(bytes)) want_memory(own);
   awaited_.set(is_next ? bytes : 0);
   return Grant::kWait;
 }

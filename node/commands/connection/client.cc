@@ -67,9 +67,11 @@ bool valid_client_name(std::string_view name) {
 }
 
 size_t memory_of(const Session& s) {
+  // With the strings of about three arguments.
+  constexpr size_t kBytesPerCommand = sizeof(QueuedCommand) + 128;
   const Transaction& t = s.transaction;
   return s.query_buffer_used + s.query_buffer_free + s.output_buffer_used + s.output_queue_bytes + t.queued_bytes +
-         t.queue.size() * sizeof(QueuedCommand) + t.watched_keys.size() * sizeof(std::string) + sizeof(Session);
+         t.queue.size() * kBytesPerCommand + t.watched_keys.size() * sizeof(std::string) + sizeof(Session);
 }
 
 std::string describe_client(const Session& s, UnixMillis now) {

@@ -22,6 +22,18 @@ bool is_told_of_own_writes(const Connection& c) {
   return c.router && c.tracking && !c.tracking->no_loop;
 }
 
+// Returns 0 for a short queue, which is not worth counting.
+uint64_t bytes_of_long_queue(const ExecJob& exec) {
+  constexpr size_t kShortQueue = 64;
+  constexpr size_t kBytesPerArgument = sizeof(std::string) + 16;
+  uint64_t bytes = 0;
+  if (exec.queue.size() <= kShortQueue) return bytes;
+  for (const commands::QueuedCommand& command : exec.queue) {
+    for (const std::string& argument : command.args) bytes += kBytesPerArgument + argument.size();
+  }
+  return bytes;
+}
+
 }  // namespace
 
 Job::Job(Jobs& all, uint64_t id) : jobs(all), worker(all.worker_), upstreams(all.upstreams_), uses(all.uses_), id_(id) {
@@ -52,7 +64,7 @@ void Job::set_command(const commands::CommandSpec& command, std::span<const std:
   args = decode(request);
   slot = first;
   constexpr size_t kUncountedBytes = 4096;
-  if (request.size() > kUncountedBytes) memory_.hold(request.capacity() + args.capacity() * sizeof(args.front()));
+  if (request.size() > kUncountedBytes) memory_.hold(request.capacity() + args.capacity() * sizeof(std::string_view));
 }
 
 Call Job::call_of_command(Slot at) const {
@@ -374,6 +386,7 @@ bool Jobs::run() {
     Job& job = *found->second;
     job.sleeps_ = false;
     job.resume_at_.resume();
+    if (job.exec && job.memory_.held() == 0) job.memory_.hold(bytes_of_long_queue(*job.exec));
     if (job.steps_->handle().done()) remove(id);
   }
   return true;
