@@ -12,7 +12,7 @@ namespace {
 
 using TopTable = std::vector<std::string>;  // the heading, then the rows
 
-constexpr size_t kWidestNodeName = 20;
+constexpr size_t kWidestNodeName = 19;
 
 std::string scaled(double value, double step, std::span<const std::string_view> units) {
   size_t unit = 0;
@@ -52,7 +52,7 @@ std::string key_cell(const auto& row) {
 }
 
 TopTable shards_table(const top::Overview& overview, size_t width) {
-  constexpr std::string_view kRow = "{} {:8} {:>5} {:>6} {:>5} {:>6} {:>4} {:>7} {:>5} {:>4}";
+  constexpr std::string_view kRow = "{} {:10} {:>5} {:>6} {:>5} {:>6} {:>4} {:>7} {:>5} {:>4}";
   TopTable table = {fmt::format(kRow, node_cell("PRIMARY", width), "STATE", "SLOTS", "COPIES", "KEYS", "MEMORY", "FULL",
                                 "CALLS/S", "ERR/S", "CPU")};
   for (const top::ShardRow& row : overview.shards) {
@@ -75,7 +75,7 @@ TopTable commands_and_clients_table(const top::Overview& overview) {
                     fmt::format(kClient, "CONNS", "BUFFERS", "CLIENT")};
   for (const top::CommandRow& row : overview.commands) {
     table.push_back(fmt::format(kCommand, row.command, short_count(row.calls_per_second), short_share(row.cpu_ratio),
-                                short_time(row.cpu_ratio / row.calls_per_second)));
+                                row.calls_per_second != 0 ? short_time(row.cpu_ratio / row.calls_per_second) : "-"));
   }
   table.resize(std::max(table.size(), overview.clients.size() + 1), fmt::format(kCommand, "", "", "", ""));
   for (size_t line = 1; const top::ClientRow& row : overview.clients)
