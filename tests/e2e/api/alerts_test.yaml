@@ -555,3 +555,19 @@ tests:
             exp_annotations:
               summary: 'web/shop: the clocks of its nodes differ'
               description: See `kubectl -n web describe rdc shop`.
+  - interval: 1m
+    input_series:
+      - {series: 'guccho_incomplete_seconds{namespace="web", cluster="shop", pod="a", reason="IndexMissing"}', values: '1+60x10'}
+      - {series: 'guccho_incomplete_seconds{namespace="web", cluster="shop", pod="a", reason="Loading"}', values: '0x10'}
+      - {series: 'guccho_incomplete_stalled{namespace="web", cluster="shop", pod="a"}', values: '1x10'}
+      - {series: 'guccho_incomplete_seconds{namespace="web", cluster="shop", pod="b", reason="Syncing"}', values: '1+60x10'}
+      - {series: 'guccho_incomplete_stalled{namespace="web", cluster="shop", pod="b"}', values: '0x10'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: GucchoNodeIncomplete}
+      - eval_time: 6m
+        alertname: GucchoNodeIncomplete
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: web, cluster: shop, pod: a, reason: IndexMissing}
+            exp_annotations:
+              summary: 'web/a stays incomplete: IndexMissing'
+              description: See `kubectl -n web describe rdc shop`.

@@ -125,6 +125,18 @@ groups:
           dashboard_url: /d/guccho-cluster?viewPanel=42&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
           summary: '{{ $labels.namespace }}/{{ $labels.pod }} acknowledges writes that only it has'
           description: *describe
+      - alert: GucchoNodeIncomplete
+        expr: >-
+          max by (namespace, cluster, pod, reason) (guccho_incomplete_seconds > 3600
+          or (guccho_incomplete_seconds > 0 and on (namespace, pod) guccho_incomplete_stalled > 0))
+          unless on (namespace, cluster) guccho_cluster_condition{condition="Ready"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: docs/kubernetes/alerts.md#gucchonodeincomplete
+          dashboard_url: /d/guccho-cluster?viewPanel=21&var-namespace={{ $labels.namespace }}&var-cluster={{ $labels.cluster }}
+          summary: '{{ $labels.namespace }}/{{ $labels.pod }} stays incomplete: {{ $labels.reason }}'
+          description: *describe
       - alert: GucchoClusterDegraded
         expr: >-
           max by (namespace, cluster) (guccho_cluster_condition{condition="Degraded"}) == 1
