@@ -136,16 +136,24 @@ class FieldExpiry(Case):
         until(lambda: offset(primary) == offset(replica) and primary.call("HLEN", "h") == 1, 20, "the primary deletes it")
 
     def test_an_old_redis_is_refused_while_fields_expire(self):
-        # A redis-server 7.0 cannot hold what has expiries in hashes: it is told so, and syncs once none is there.
+        # A redis-server 7.0 cannot hold expiries in hashes. So its primary refuses the first one. If it comes later, it is
+        # told so, and syncs once none is there.
         cluster = self.cluster(1, 1, kinds=[SUBJECT, REDIS], repl_backlog_size="1mb")
         primary, replica = cluster.servers
         primary.call("HSET", "h", "a", 1)
         cluster.wait_replicated()
-        begin = offset(replica)
-        primary.call("HPEXPIREAT", "h", FAR, "FIELDS", 1, "a")
+        timed = self.server(cluster=False)
+        timed.call("HSETEX", "h", "PXAT", FAR, "FIELDS", 1, "a", 2)
+        for write in (("HPEXPIREAT", "h", FAR, "FIELDS", 1, "a"), ("HSETEX", "h", "PXAT", FAR, "FIELDS", 1, "a", 2),
+                      ("HSETEX", "new", "PXAT", FAR, "FIELDS", 1, "a", 2), ("HGETEX", "h", "PXAT", FAR, "FIELDS", 1, "a"),
+                      ("RESTORE", "h", 0, timed.call("DUMP", "h"), "REPLACE")):
+            self.assertIn("FieldExpiryUnknown", str(primary.ask(*write)))
+            self.assertEqual((primary.call("DBSIZE"), primary.call("HGETALL", "h")), (1, [b"a", b"1"]), write)
+        self.assertEqual(primary.info("guccho")["replica_lacks_field_expiry"], "1")
+        replica.terminate()
+        until(lambda: primary.ask("HPEXPIREAT", "h", FAR, "FIELDS", 1, "a") == [1], 10, "the primary takes the expiry")
+        replica.restart()
         until(lambda: "FieldExpiryUnknown" in replica.log(), 30, "the replica is refused by name")
-        self.assertLess(offset(replica) - begin, len("HPEXPIREAT h FIELDS 1 a"))
-        self.assertEqual(replica.call("DBSIZE"), 1)
         primary.call("HPERSIST", "h", "FIELDS", 1, "a")
         until(lambda: replica.call("ROLE")[3] == b"connected", 60, "the replica is synced")
         with replica.connect() as connection:

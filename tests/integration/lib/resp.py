@@ -92,6 +92,17 @@ class Connection:
         value = self._value()
         return value, self._buffer[:self._at]
 
+    def read_until(self, end):
+        """Returns the bytes before `end`, which must be the last that the peer sends."""
+        data = bytearray(self._buffer[self._at:])
+        self._buffer, self._at = b"", 0
+        while not data.endswith(end):
+            more = self._socket.recv(1 << 20)
+            if not more:
+                raise EOFError("the server closed the connection")
+            data += more
+        return bytes(data[:-len(end)])
+
     def read_to_end(self):
         """Reads until the peer closes and returns the bytes."""
         data = self._buffer[self._at:]

@@ -122,6 +122,27 @@ TEST(Rollout, ReplicasFirstAndThePrimaryAfterAHandOver) {
   EXPECT_EQ(next(s), "restart 1-1 (77777777)");
 }
 
+TEST(Rollout, WaitsForWorkThatTheSuccessorHasAndThePrimaryLacks) {
+  Scene s = changed(1, 1);
+  renew(s, {0, 1});
+  const IncompleteReason work{.name = "AnyFeature", .message = "does its work", .is_advancing = true};
+  s.node({0, 1}).incomplete = {work};
+  EXPECT_EQ(next(s), "");
+  EXPECT_THAT(condition(s.run(), "RolloutPending").message, HasSubstr("does its work"));
+  s.node({0, 0}).incomplete = {work};
+  EXPECT_THAT(next(s), HasSubstr("take the primary's role"));
+}
+
+TEST(Rollout, AStalledReasonIsAConditionAndDoesNotBlockTheChangeThatMayEndIt) {
+  Scene s = changed(1, 1);
+  s.node({0, 1}).incomplete = {{.name = "AnyFeature", .message = "has no memory"}};
+  EXPECT_THAT(next(s), HasSubstr("restart 0-1"));
+  EXPECT_EQ(condition(s.run(), "NodeIncomplete").reason, "AnyFeature");
+  EXPECT_EQ(condition(s.run(), "Ready").status, ConditionStatus::kTrue);
+  renew(s, {0, 1});
+  EXPECT_THAT(next(s), HasSubstr("take the primary's role"));
+}
+
 TEST(Rollout, EachIsInSyncAgainBeforeTheNext) {
   const std::vector<std::pair<const char*, std::function<void(Scene&)>>> cases = {
       {"does not answer", [](Scene& s) { s.silence({0, 1}); }},

@@ -66,5 +66,19 @@ TEST(Catalog, AnImportKeepsTheTargetsAliasesAndFollowsThoseOfTheSource) {
   EXPECT_TRUE(target->contents().aliases.empty());
 }
 
+TEST(Catalog, AStandbyFollowsItsSourceBackInTimeAndKeepsItsOwnIndexes) {
+  const CatalogPtr good = with(Catalog::empty(), "good");
+  const CatalogPtr bad = without_index(*with(good, "bad"), "good").value();
+  const CatalogPtr before = with(with_followed(Catalog::empty(), *bad, 7), "own");
+  EXPECT_TRUE(before->find("bad"));
+  const CatalogPtr after = with_followed(Catalog::decode(before->encoded()).value(), *good, 7);
+  EXPECT_GT(after->stamp().version, before->stamp().version);
+  EXPECT_TRUE(after->find("good") && after->find("own"));
+  EXPECT_FALSE(after->find("bad"));
+  EXPECT_EQ(with_followed(after, *good, 7), after);
+  EXPECT_EQ(with_followed(after, *Catalog::empty(), 7)->contents().indexes.size(), 1U);
+  EXPECT_EQ(with_followed(after, *Catalog::empty(), 8), after) << "another source has brought none of them";
+}
+
 }  // namespace
 }  // namespace guccho::search::catalog_test
