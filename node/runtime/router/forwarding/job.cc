@@ -22,6 +22,13 @@ bool is_told_of_own_writes(const Connection& c) {
   return c.router && c.tracking && !c.tracking->no_loop;
 }
 
+constexpr size_t kUncountedBytes = 4096;
+
+uint64_t bytes_of_long_request(const Job& job) {
+  if (job.request.size() <= kUncountedBytes) return 0;
+  return job.request.capacity() + job.args.capacity() * sizeof(std::string_view);
+}
+
 // Returns 0 for a short queue, which is not worth counting.
 uint64_t bytes_of_long_queue(const ExecJob& exec) {
   constexpr size_t kShortQueue = 64;
@@ -63,8 +70,7 @@ void Job::set_command(const commands::CommandSpec& command, std::span<const std:
   request = encode(words);
   args = decode(request);
   slot = first;
-  constexpr size_t kUncountedBytes = 4096;
-  if (request.size() > kUncountedBytes) memory_.hold(request.capacity() + args.capacity() * sizeof(std::string_view));
+  memory_.hold(bytes_of_long_request(*this));
 }
 
 Call Job::call_of_command(Slot at) const {
@@ -386,6 +392,7 @@ bool Jobs::run() {
     Job& job = *found->second;
     job.sleeps_ = false;
     job.resume_at_.resume();
+    if (!job.exec) job.memory_.hold(bytes_of_long_request(job));
     if (job.exec && job.memory_.held() == 0) job.memory_.hold(bytes_of_long_queue(*job.exec));
     if (job.steps_->handle().done()) remove(id);
   }
@@ -423,6 +430,8 @@ void Jobs::replied(uint64_t ticket, std::string_view reply, std::string_view fir
   const Outcome outcome(call->message, reply, first_error);
   call->state = outcome.refused() ? Call::State::kRefused : Call::State::kDone;
   call->reply = outcome.reply();
+  // It may wait long for the replies of the other nodes.
+  if (reply.size() > kUncountedBytes && !job->exec) job->memory_.hold(job->memory_.held() + reply.size());
   call->keys_apart = outcome.keys_apart();
   call->marked = from.is_marked();
   call->generation = from.generation();
