@@ -23,6 +23,8 @@ from integration.lib.wait import until
 from system.cgroup import MIB, MemoryGroup
 from system.isolation import run
 from system.memory_load import NOISE, Load
+from system.promises.storm import FULL_NODE, Storm
+from system.promises.table import Allowed, Table
 
 RUNS_ALONE = True  # it takes both processors and the disk
 LIMITS = (256 * MIB, 128 * MIB, 2048 * MIB)
@@ -32,6 +34,8 @@ MODES = {"no files": {"save": '""', "appendonly": "no"},
          "snapshots": {"save": "3600 1", "appendonly": "no"},
          "append-only file": {"save": '""', "appendonly": "yes"}}
 PATIENCE = 180  # seconds, for a sync or a load of 1.5 GB on a busy machine
+# Beside the load and a storm, a command may also wait longer than router-max-wait for a lock or an index.
+OVERLOADED = Allowed(f"{FULL_NODE.refusals}|.*TRYAGAIN|.*CLUSTERDOWN.*not executed", closed_connections=True)
 
 
 def combinations():
@@ -229,6 +233,8 @@ class Everything(Limited):
         began = time.monotonic()
         self.start(limit, policy, mode)
         try:
+            if SUBJECT is GUCCHO:
+                self.press_with_workloads(number)
             self.fill()
             with self.load:
                 self.disturb(mode)
@@ -253,6 +259,7 @@ class Everything(Limited):
     def start(self, limit, policy, mode):
         self.limit, self.policy, self.earlier_evictions = limit, policy, 0
         self.cluster = routed_cluster(2, 1, maxmemory_policy=policy, cluster_node_timeout=20000, **MODES[mode],
+                                      busy_reply_threshold=60000,  # a script that hoards 500 MB takes seconds
                                       **({"io_threads": 2, "shutdown_timeout": 60} if SUBJECT is GUCCHO else {}))
         self._started.append(self.cluster)
         for server in self.cluster.servers:
@@ -264,8 +271,40 @@ class Everything(Limited):
         self.primary, self.neighbour, self.replica, _ = self.cluster.servers
         self.tags = names_in(0, 8191, 400)
         self.entries = [self.primary, self.primary, self.neighbour]
-        self.load = Load(lambda rng: rng.choice(self.entries).router_port if SUBJECT is GUCCHO else self.primary.port,
-                         self.tags, limit, policy)
+        self.load = self.new_load()
+
+    def new_load(self):
+        return Load(lambda rng: rng.choice(self.entries).router_port if SUBJECT is GUCCHO else self.primary.port,
+                    self.tags, self.limit, self.policy)
+
+    def press_with_workloads(self, number):
+        """All workloads of the table of promises run beside the load. Each round has the storms of a fifth of them.
+        The cluster is empty afterwards, since the later checks count its keys."""
+        keeps_keys = not self.policy.startswith("allkeys")
+        table = Table(lambda: self.neighbour.router_port)
+        self.addCleanup(table.close)
+        table.begin()
+        storms = [Storm(client.workload, lambda: self.primary.router_port, keeps_keys, OVERLOADED)
+                  for client in table.clients[number % 5::5]]
+        self.fill()
+        with self.load, table.running(OVERLOADED, pause=0.5):
+            for storm in storms:
+                storm.run(lambda: self.primary.call("PING"))
+                storm.remove_writes()
+        self.assertEqual(self.load.problems, [])
+        for client in table.clients if keeps_keys else []:
+            assert not client.problem, f"{client.workload.name} {client.problem}"
+        table.close()
+        until(lambda: all(int(server.info("clients")["connected_clients"]) < 100 for server in self.entries), PATIENCE,
+              "the clients of the storms have gone")
+        with Connection(self.primary.router_port, timeout=PATIENCE) as connection:
+            until(lambda: connection.call("FLUSHALL") and time.sleep(1) is None and connection.call("DBSIZE") == 0, PATIENCE,
+                  "the last writes of those clients are flushed too")
+        self.cluster.wait_healthy(PATIENCE)
+        self.cluster.wait_replicated(PATIENCE)
+        for server in self.cluster.servers:
+            server.call("CONFIG", "RESETSTAT")
+        self.load = self.new_load()
 
     def fill(self):
         """Returns the share of the limit that holds data."""

@@ -147,7 +147,7 @@ TIERS = [
                *(f"tests/unit/{name.removesuffix('_test')}" for name in THREADED_TESTS)]),
     Tier("system", When.DUE, [
         SLOW,
-        PythonTests(name="package, file system and soaks", needs=[SYSTEM_PACKAGES, HISTORY_CHECKER, DEBIAN_PACKAGE],
+        PythonTests(name="package, file system and soaks", needs=[SYSTEM_PACKAGES, HISTORY_CHECKER, DEBIAN_PACKAGE, LAST_RELEASE],
                     folders=["system"], root=True, jobs=4),
         PythonTests(name="the files of a release", needs=[KUBERNETES, IMAGE], folders=["release"]),  # Helm is among the programs
     ], inputs=[*EVERY_TIER, *PYTHON_HARNESS, *PRODUCT, "README.md",

@@ -1,0 +1,1 @@
+"""The workloads of the table of promises, and their runner."""
