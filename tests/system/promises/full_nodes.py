@@ -1,4 +1,4 @@
-"""The table of promises for full nodes in control groups. It also holds the allocator's memory against the budget."""
+"""The ordeal of full nodes in control groups. It also holds the allocator's memory against the budget."""
 
 from pathlib import Path
 
@@ -12,7 +12,6 @@ from system.promises.ordeal import Ordeal, info_at, is_complete
 from system.promises.storm import FULL_NODE, Storm
 from system.promises.workload import NOISE
 
-STARTS_FIRST = True
 LIMIT = 128 * MIB
 # No reservation passes the ceiling at 114 MiB. The commands that run at that moment may add a few mebibytes.
 MOST_RESIDENT = LIMIT - 5 * MIB
@@ -100,9 +99,3 @@ class FullNodes(Ordeal):
                 self.assertLess(unexplained, MOST_UNEXPLAINED, "the workload keeps memory that the account lacks")
         until(lambda: all(is_complete(info_at(server.port)) for server in cluster.servers), 30, "the indexes are back")
         self.expect_kept_by(table, cluster)
-
-    def test_with_eviction(self):
-        self.play("volatile-lru")
-
-    def test_without_eviction(self):
-        self.play("noeviction")
