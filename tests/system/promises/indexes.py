@@ -85,7 +85,7 @@ class Aliases(Workload):
     def definitions(self) -> list[Command]:
         indexes = [("FT.CREATE", name, "PREFIX", 1, name, "SCHEMA", "number", "NUMERIC") for name in map(self.key, (1, 2, 3))]
         documents = [("HSET", self.key(f"{size}:{number}"), "number", number) for size in (1, 2, 3) for number in range(size)]
-        return [*indexes, *documents, ("FT.ALIASADD", self.name, self.key(1))]
+        return [*indexes, *documents, *(("FT.ALIASADD", name, self.key(1)) for name in (self.name, self.key("fixed")))]
 
     def step(self, number: int) -> list[Command]:
         return [("FT.ALIASUPDATE", self.name, self.key(1 + (number + 1) % 3))]
@@ -94,7 +94,9 @@ class Aliases(Workload):
         expect(count(connection, self.name), 1 + self.done % 3)
 
     def heavy_reads(self) -> list[Command]:
-        return [("FT.SEARCH", self.name, " ".join(f"-@number:[{number} {number}]" for number in range(10, 3000)), "LIMIT", 0, 0)]
+        """The steps may go on meanwhile, so this uses an alias that they leave alone."""
+        query = " ".join(f"-@number:[{number} {number}]" for number in range(10, 3000))
+        return [("FT.SEARCH", self.key("fixed"), query, "LIMIT", 0, 0)]
 
 
 class Cursors(Workload):
